@@ -39,6 +39,7 @@ const STAGES = [
   suite('console', 'test/console/main.js'),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
   { name: 'site', run: buildSite },
+  { ...suite('kafka', 'test/kafka/main.js'), isLong: true },
 ];
 
 async function check(totals) {

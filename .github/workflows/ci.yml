@@ -49,6 +49,7 @@ jobs:
             check,
             test,
             clients,
+            kafka,
             sdk,
             connect,
             install,

@@ -1,0 +1,78 @@
+package odradek.kafka;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.security.Permission;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Hands out free loopback ports from this worker's range, and refuses connections to every other address. */
+public final class Ports {
+    private static final int FIRST = Integer.getInteger("harness.ports.first");
+    private static final int COUNT = Integer.getInteger("harness.ports.count");
+    private static final Set<Integer> HANDED_OUT = ConcurrentHashMap.newKeySet();
+    private static int cursor;
+
+    private Ports() {
+    }
+
+    public static synchronized int next() {
+        for (int tried = 0; tried < COUNT; tried++) {
+            int port = FIRST + cursor++ % COUNT;
+            if (isFree(port)) {
+                HANDED_OUT.add(port);
+                NodeHost.allow(port);
+                return port;
+            }
+            HANDED_OUT.remove(port);
+        }
+        throw new IllegalStateException("no free port from " + FIRST);
+    }
+
+    /** Returns the address that a server binds in place of the one that it asked for. */
+    public static InetSocketAddress addressFor(InetSocketAddress wanted) {
+        int port = wanted.getPort();
+        if (port != 0 && !HANDED_OUT.contains(port)) {
+            throw new SecurityException("the harness refuses to listen on the fixed port " + port);
+        }
+        return new InetSocketAddress("127.0.0.1", port == 0 ? next() : port);
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+
+    @SuppressWarnings("removal")
+    static void guardConnections() {
+        System.setSecurityManager(new SecurityManager() {
+            @Override
+            public void checkPermission(Permission permission) {
+            }
+
+            @Override
+            public void checkPermission(Permission permission, Object context) {
+            }
+
+            @Override
+            public void checkConnect(String host, int port, Object context) {
+                checkConnect(host, port);
+            }
+
+            @Override
+            public void checkConnect(String host, int port) {
+                // Port -1 is a name lookup, which reads only the suite's hosts file.
+                boolean isLoopback = host.equals("127.0.0.1") || host.equals("localhost");
+                if (port != -1 && !(isLoopback && HANDED_OUT.contains(port))) {
+                    throw new SecurityException("the harness refuses connections to " + host + ":" + port);
+                }
+            }
+        });
+    }
+}
