@@ -56,7 +56,8 @@ async function send(
     throw new ApiError(UNREACHABLE);
   });
   if (response.ok) return response;
-  if (response.status === 401) dispatchSessionEvent(true);
+  // A request from before the login can be refused after it, which says nothing about the new session.
+  if (response.status === 401 && findSession() === session) dispatchSessionEvent(true);
   const { error } = (await response.json().catch(() => ({}))) as { readonly error?: string };
   throw new ApiError(error ?? response.statusText);
 }
