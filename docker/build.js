@@ -82,7 +82,7 @@ function install(packed, architecture) {
   const rest = [join(prefix, 'bin'), ...unused.map(inPackage)];
   for (const path of rest) rmSync(path, { recursive: true });
   trimSqliteDriver(join(prefix, 'lib', 'node_modules', 'better-sqlite3'), architecture);
-  removeTypeDeclarations(join(prefix, 'lib', 'node_modules', '@aws-sdk'));
+  removeDevelopmentFiles(join(prefix, 'lib', 'node_modules'));
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
     // The worker threads of the services load ES modules, although the command itself is CommonJS.
@@ -91,11 +91,14 @@ function install(packed, architecture) {
   }
 }
 
-function removeTypeDeclarations(directory) {
-  const paths = readdirSync(directory, { recursive: true }).filter(
-    (path) => basename(path) === 'dist-types',
+/** Removes the type declarations, source maps and change logs of every installed package. */
+function removeDevelopmentFiles(directory) {
+  const paths = readdirSync(directory, { recursive: true }).filter((path) =>
+    /^(?:dist-types|change(?:log|s)\.md|.*\.d\.[cm]?ts|.*\.(?:[cm]?js|ts)\.map)$/i.test(
+      basename(path),
+    ),
   );
-  for (const path of paths) rmSync(join(directory, path), { recursive: true });
+  for (const path of paths) rmSync(join(directory, path), { recursive: true, force: true });
 }
 
 /** Removes the driver's C sources, and its binaries for other platforms. */
