@@ -49,7 +49,6 @@ jobs:
             check,
             test,
             clients,
-            kafka,
             sdk,
             connect,
             install,
@@ -59,6 +58,7 @@ jobs:
             console,
             windows,
             site,
+            kafka,
           ]
     env:
       STAGE: ${{ matrix.stage }}

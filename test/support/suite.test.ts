@@ -80,6 +80,7 @@ it('the GitHub workflow has a job for each stage of .ci/run', () => {
   const workflow = new URL('../../.github/workflows/ci.yml', import.meta.url);
   const { stage } = parse(readFileSync(workflow, 'utf8')).jobs.stage.strategy.matrix;
   const { lines } = runNode(fileURLToPath(new URL('../ci.js', import.meta.url)), '--list');
+  const names = lines.map((line) => line.replace(' (with --all)', ''));
   // A job builds the release itself if its stage needs one.
-  expect(stage).toEqual(lines.filter((name) => name !== 'release'));
+  expect(stage).toEqual(names.filter((name) => name !== 'release'));
 });
