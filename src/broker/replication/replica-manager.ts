@@ -325,8 +325,11 @@ function topicConfigOf(image: MetadataImageView, topic: string, broker: KafkaCon
   if (topic === REMOTE_LOG_METADATA_TOPIC_NAME)
     return { ...config, flushMessages: 1, remoteStorageEnable: false };
   if (!config.remoteStorageEnable) return config;
-  const isTiered = usesTieredStorage(broker) && !config.cleanupCompact && !isInternalTopic(topic);
-  return isTiered ? config : { ...config, remoteStorageEnable: false };
+  if (!usesTieredStorage(broker) || isInternalTopic(topic))
+    return { ...config, remoteStorageEnable: false };
+  // Validation rejects `compact` for a tiered topic, but the topic can inherit it from a changed broker default. Ending
+  // the tiering would discard the remote records, and compacting only the local ones would restore deleted keys.
+  return { ...config, cleanupCompact: false };
 }
 
 /**

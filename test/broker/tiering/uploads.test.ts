@@ -91,6 +91,19 @@ describe('an upload', () => {
     expect(bench.storedOffsets()).toEqual([0, 2, 4]);
     expect(bench.values()).toEqual([...VALUES, 'f', 'g']);
   });
+
+  it('continues when the default cleanup policy becomes compact, which keeps the remote records', () => {
+    const bench = tiered();
+    for (const policy of ['compact', 'delete']) {
+      bench.configure({ 'log.cleanup.policy': policy }, ConfigResourceType.BROKER, '');
+      bench.sim.runFor(1000);
+      expect(bench.values()).toEqual(VALUES);
+      bench.sim.restart('clean');
+    }
+    bench.configure({ 'log.cleanup.policy': 'compact' }, ConfigResourceType.BROKER, '');
+    bench.fill([['f']], 'g').untilTiered();
+    expect(bench.values()).toEqual([...VALUES, 'f', 'g']);
+  });
 });
 
 describe('remote segments are deleted', () => {
