@@ -1,9 +1,13 @@
 /** A test broker with a remote tier in a directory, and the faults of that store. */
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DirectoryBackend } from '../../src/broker/runtime/tiering/directory-backend.ts';
+import { S3Backend } from '../../src/broker/runtime/tiering/s3-backend.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { until } from '../support/until.js';
 
@@ -70,6 +74,32 @@ it('a key cannot leave the directory of the store', async () => {
   await backend.check();
   await expect(backend.delete('../outside.log')).rejects.toThrow('lies outside');
   expect(readdirSync(directory).sort()).toEqual(['outside.log', 'tier']);
+});
+
+it('a key cannot leave the bucket of the store', async () => {
+  const paths: string[] = [];
+  const server = createServer((request, response) => {
+    paths.push(request.url!);
+    response.writeHead(204, { connection: 'close' }).end();
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const settings = {
+    kind: 's3',
+    bucket: 'tier',
+    region: 'us-east-1',
+    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    isPathStyle: true,
+    storageClass: null,
+    partBytes: 1024,
+    provider: 'EnvironmentVariableCredentialsProvider',
+    keys: { accessKeyId: 'id', secretAccessKey: 'secret' },
+  } as const;
+  const backend = new S3Backend(settings, new AbortController().signal);
+  await backend.delete('a..b/0.log');
+  await expect(backend.delete('../other/0.log')).rejects.toThrow('lies outside');
+  await expect(backend.get('a/../../other/0.log', null)).rejects.toThrow('lies outside');
+  expect(paths).toEqual(['/tier/a..b/0.log']);
 });
 
 it('a broker without tiered storage loads none of its code', () => {

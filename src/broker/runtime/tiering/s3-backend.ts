@@ -60,11 +60,13 @@ export class S3Backend implements StoreBackend {
     return this.client.checkBucket();
   }
 
-  get(key: string, range: ByteRange | null): Promise<Buffer> {
+  async get(key: string, range: ByteRange | null): Promise<Buffer> {
+    checkKey(key);
     return this.client.getObject(key, range);
   }
 
   async put(key: string, content: Content): Promise<void> {
+    checkKey(key);
     const { client, partBytes } = this;
     if (content.sizeBytes <= partBytes)
       return client.putObject(key, await content.read(0, content.sizeBytes));
@@ -81,7 +83,8 @@ export class S3Backend implements StoreBackend {
     }
   }
 
-  delete(key: string): Promise<void> {
+  async delete(key: string): Promise<void> {
+    checkKey(key);
     return this.client.deleteObject(key);
   }
 
@@ -100,4 +103,10 @@ export class S3Backend implements StoreBackend {
       }
     }
   }
+}
+
+/** A key comes from the metadata topic, which clients may be able to write. In a URL, `..` can select another bucket. */
+function checkKey(key: string): void {
+  if (key.split('/').includes('..'))
+    throw new StoreError(`the key ${key} lies outside the remote tier`, false);
 }
