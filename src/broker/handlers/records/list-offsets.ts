@@ -128,18 +128,12 @@ export function onRemoteOffsets(
   for (const [i, { partition, timestamp, answer }] of searches.entries()) {
     const { errorCode, found } = results[i]!;
     const error = errorCode || checkReplica(broker, partition, request.replicaId);
-    if (error !== ErrorCode.NONE) answer.errorCode = error;
-    else
-      Object.assign(
-        answer,
-        answerOf(
-          context,
-          request,
-          partition,
-          timestamp,
-          bounded(found, lastOffsetFor(request, partition.log!)),
-        ),
-      );
+    if (error !== ErrorCode.NONE) {
+      answer.errorCode = error;
+      continue;
+    }
+    const visible = bounded(found, lastOffsetFor(request, partition.log!));
+    Object.assign(answer, answerOf(context, request, partition, timestamp, visible));
   }
   broker.reply(context.ticket, response);
 }
