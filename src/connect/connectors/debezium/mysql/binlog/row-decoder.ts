@@ -26,31 +26,32 @@ type Storage = { readonly code: number; readonly size: number; readonly scale: n
 
 const { VARCHAR, STRING, BLOB } = TypeCode;
 const CODES: Readonly<Record<Family, readonly number[]>> = {
-  ...{
-    boolean: [TypeCode.TINY],
-    int8: [TypeCode.TINY],
-    int16: [TypeCode.SHORT],
-    int24: [TypeCode.INT24],
-  },
-  ...{
-    int32: [TypeCode.LONG],
-    int64: [TypeCode.LONGLONG],
-    decimal: [TypeCode.DECIMAL],
-    bit: [TypeCode.BIT],
-  },
+  boolean: [TypeCode.TINY],
+  int8: [TypeCode.TINY],
+  int16: [TypeCode.SHORT],
+  int24: [TypeCode.INT24],
+  int32: [TypeCode.LONG],
+  int64: [TypeCode.LONGLONG],
+  decimal: [TypeCode.DECIMAL],
+  bit: [TypeCode.BIT],
   // FLOAT(30) is stored as a double, and so is REAL unless the SQL mode says otherwise.
-  ...{ float: [TypeCode.FLOAT, TypeCode.DOUBLE], double: [TypeCode.FLOAT, TypeCode.DOUBLE] },
-  ...{ date: [TypeCode.DATE], time: [TypeCode.TIME], year: [TypeCode.YEAR] },
-  ...{ datetime: [TypeCode.DATETIME], timestamp: [TypeCode.TIMESTAMP] },
-  ...{
-    text: [VARCHAR, STRING, BLOB],
-    bytes: [VARCHAR, STRING, BLOB],
-    enum: [TypeCode.ENUM],
-    set: [TypeCode.SET],
-  },
-  ...{ point: [TypeCode.GEOMETRY], geometry: [TypeCode.GEOMETRY] },
+  float: [TypeCode.FLOAT, TypeCode.DOUBLE],
+  double: [TypeCode.FLOAT, TypeCode.DOUBLE],
+  date: [TypeCode.DATE],
+  time: [TypeCode.TIME],
+  year: [TypeCode.YEAR],
+  datetime: [TypeCode.DATETIME],
+  timestamp: [TypeCode.TIMESTAMP],
+  text: [VARCHAR, STRING, BLOB],
+  bytes: [VARCHAR, STRING, BLOB],
+  enum: [TypeCode.ENUM],
+  set: [TypeCode.SET],
+  point: [TypeCode.GEOMETRY],
+  geometry: [TypeCode.GEOMETRY],
   // MariaDB stores JSON as text, and a vector as bytes.
-  ...{ json: [TypeCode.JSON, BLOB], vector: [TypeCode.VECTOR, VARCHAR], uuid: [STRING] },
+  json: [TypeCode.JSON, BLOB],
+  vector: [TypeCode.VECTOR, VARCHAR],
+  uuid: [STRING],
 };
 /** The types whose size is that of the length before each value. */
 const LARGE_TYPES: readonly number[] = [BLOB, TypeCode.JSON, TypeCode.GEOMETRY, TypeCode.VECTOR];
@@ -156,31 +157,33 @@ function cellReader(column: Column, storage: Storage, charsets: Charsets): CellR
     case 'int32': {
       const length = { boolean: 1, int8: 1, int16: 2, int24: 3, int32: 4 }[family];
       return isUnsigned(column)
-        ? (it) => it.uint(length)
-        : (it) => it.bytes.readIntLE(it.skip(length), length);
+        ? (reader) => reader.uint(length)
+        : (reader) => reader.bytes.readIntLE(reader.skip(length), length);
     }
     case 'int64':
-      return isUnsigned(column) ? (it) => it.uint64() : (it) => it.bytes.readBigInt64LE(it.skip(8));
+      return isUnsigned(column)
+        ? (reader) => reader.uint64()
+        : (reader) => reader.bytes.readBigInt64LE(reader.skip(8));
     case 'float':
     case 'double':
       return code === TypeCode.FLOAT
-        ? (it) => it.bytes.readFloatLE(it.skip(4))
-        : (it) => it.bytes.readDoubleLE(it.skip(8));
+        ? (reader) => reader.bytes.readFloatLE(reader.skip(4))
+        : (reader) => reader.bytes.readDoubleLE(reader.skip(8));
     case 'decimal':
       return decimalReader(size, scale);
     case 'bit':
-      return (it) => it.take(size);
+      return (reader) => reader.take(size);
     case 'date':
       return readDate;
     case 'datetime':
-      return (it) => readDateTime(it, size);
+      return (reader) => readDateTime(reader, size);
     case 'timestamp':
-      return (it) => readTimestamp(it, size);
+      return (reader) => readTimestamp(reader, size);
     case 'time':
-      return (it) => readTime(it, size);
+      return (reader) => readTime(reader, size);
     case 'year':
-      return (it) => {
-        const since1900 = it.uint(1);
+      return (reader) => {
+        const since1900 = reader.uint(1);
         return since1900 === 0 ? 0 : 1900 + since1900;
       };
     case 'enum':
@@ -201,13 +204,13 @@ function memberReader(column: Column, size: number): CellReader {
   };
   if (familyOf(column) === 'enum') {
     const values = ['', ...members];
-    return (it) => values[it.uint(size)] ?? unknown();
+    return (reader) => values[reader.uint(size)] ?? unknown();
   }
-  return (it) => {
-    const start = it.skip(size);
+  return (reader) => {
+    const start = reader.skip(size);
     const chosen: string[] = [];
     for (let index = 0; index < size * 8; index++)
-      if (hasBit(it.bytes, start, index)) chosen.push(members[index] ?? unknown());
+      if (hasBit(reader.bytes, start, index)) chosen.push(members[index] ?? unknown());
     return chosen.join(',');
   };
 }
@@ -215,15 +218,15 @@ function memberReader(column: Column, size: number): CellReader {
 function stringReader(column: Column, { code, size }: Storage, charsets: Charsets): CellReader {
   const lengthBytes = LARGE_TYPES.includes(code) ? size : size > 255 ? 2 : 1;
   const family = familyOf(column);
-  if (code === TypeCode.JSON) return (it) => jsonText(it.take(it.uint(lengthBytes)));
+  if (code === TypeCode.JSON) return (reader) => jsonText(reader.take(reader.uint(lengthBytes)));
   if (family === 'text' || family === 'json') {
     const decode = charsets.decoder(column.charsetName ?? 'utf8mb4');
-    return (it) => decode(it.bytes, it.skip(it.uint(lengthBytes)), it.at);
+    return (reader) => decode(reader.bytes, reader.skip(reader.uint(lengthBytes)), reader.at);
   }
   // The binlog omits the trailing zeros of a fixed length. The copy lets go of the socket's buffer.
-  const read = (it: Reader): Buffer => {
-    const bytes = it.take(it.uint(lengthBytes));
+  const read = (reader: Reader): Buffer => {
+    const bytes = reader.take(reader.uint(lengthBytes));
     return Buffer.concat([bytes], code === STRING ? size : bytes.length);
   };
-  return family === 'uuid' ? (it) => formatUuid(read(it)) : read;
+  return family === 'uuid' ? (reader) => formatUuid(read(reader)) : read;
 }

@@ -9,8 +9,12 @@ import { DdlError, phrases, quoteIdentifier, Tokens } from './tokens.ts';
 export type SchemaChange = {
   readonly database: string;
   readonly ddl: string;
-} /** With `hasEmptyTable`, Debezium gives the event an empty `source.table` instead of none. */ & (
-  | { readonly type: 'DATABASE'; readonly hasEmptyTable?: boolean }
+} & (
+  | {
+      readonly type: 'DATABASE';
+      /** Whether Debezium gives the event an empty `source.table` instead of none. */
+      readonly hasEmptyTable?: boolean;
+    }
   | {
       readonly type: 'CREATE' | 'ALTER';
       readonly id: TableName;
