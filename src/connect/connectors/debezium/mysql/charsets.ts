@@ -7,6 +7,7 @@
 
 import assert from 'node:assert';
 import { isAscii } from 'node:buffer';
+import { TextDecoder } from 'node:util';
 
 export type Decoder = (bytes: Buffer, start: number, end: number) => string;
 
@@ -22,8 +23,12 @@ const utf32: Decoder = (bytes, start, end) => {
 };
 
 function standard(encoding: string): Decoder {
-  return (bytes, start, end) =>
-    new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes.subarray(start, end));
+  // The decoder is created on first use, because a Node without full ICU lacks some encodings.
+  let decoder: TextDecoder | undefined;
+  return (bytes, start, end) => {
+    decoder ??= new TextDecoder(encoding, { ignoreBOM: true });
+    return decoder.decode(bytes.subarray(start, end));
+  };
 }
 
 export class Charsets {
