@@ -1,7 +1,9 @@
 /** The parts of the MySQL source that need no server. The suites `debezium-mysql*` compare them with servers and Debezium. */
 import { describe, expect, it } from 'vitest';
 import { parseGtidSet } from '../../../../src/connect/connectors/debezium/mysql/binlog/gtid-set.ts';
+import { membersOf } from '../../../../src/connect/connectors/debezium/mysql/events/cells.ts';
 import { checkOffset } from '../../../../src/connect/connectors/debezium/mysql/offsets.ts';
+import { replay } from '../../../../src/connect/connectors/debezium/mysql/schema/history.ts';
 import {
   type NameCase,
   ServerSchema,
@@ -48,6 +50,14 @@ describe('table definitions', () => {
         schema.tables,
       ]).toEqual([true, []]);
     }
+  });
+
+  it('a snapshot in the history is replayed with escapes, also after NO_BACKSLASH_ESCAPES', () => {
+    const schema = schemaOf(0, "SET sql_mode='NO_BACKSLASH_ESCAPES'");
+    const ddl = String.raw`CREATE TABLE t (e enum('a\\b'))`;
+    const position = { snapshot: 'INITIAL' };
+    replay(schema, { source: {}, position, ts_ms: 0, databaseName: 'db', ddl }, () => true);
+    expect(membersOf(schema.tables[0]!.columns[0]!)).toEqual([String.raw`a\b`]);
   });
 
   it.each([

@@ -83,9 +83,11 @@ export function statementKey({ position, ddl }: HistoryRecord, hasGtids: boolean
 /** `isRecorded` says whether the history has all statements about a table. Any other table's definition would go stale. */
 export function replay(
   schema: ServerSchema,
-  { ddl, databaseName, tableChanges = [] }: HistoryRecord,
+  { position, ddl, databaseName, tableChanges = [] }: HistoryRecord,
   isRecorded: (table: TableName) => boolean,
 ): void {
+  // A snapshot's statements have backslash escapes, whatever the sql_mode of the history's earlier statements was.
+  if (position['snapshot']) schema.session.hasBackslashEscapes = true;
   schema.apply(ddl, databaseName ?? '');
   // A history of only the captured tables lacks the statements of a table that was renamed or copied into one.
   for (const { id, table } of tableChanges) {
