@@ -60,6 +60,22 @@ describe('table definitions', () => {
     expect(membersOf(schema.tables[0]!.columns[0]!)).toEqual([String.raw`a\b`]);
   });
 
+  it('DROP CONSTRAINT removes the key only if it names the primary key', () => {
+    const keyAfter = (name: string) =>
+      schemaOf(0, 'create table t (a int primary key)', `alter table t drop constraint ${name}`)
+        .tables[0]!.keyNames;
+    expect([keyAfter('positive'), keyAfter('`PRIMARY`')]).toEqual([['a'], []]);
+  });
+
+  it.each([
+    [false, 'INT'],
+    [true, 'INT UNSIGNED'],
+  ])('only MariaDB executes a comment that starts with M! (MariaDB: %s)', (isMariadb, typeName) => {
+    const schema = new ServerSchema({ isMariadb, nameCase: 0, charset: 'utf8mb4' });
+    schema.apply('create table t (a int /*M!100100 unsigned */ /*!50100 not null */)', 'db');
+    expect(schema.find(T)).toMatchObject({ columns: [{ typeName, optional: false }] });
+  });
+
   it.each([
     "create user u identified by 'p'",
     "alter user u identified as 'hash'",

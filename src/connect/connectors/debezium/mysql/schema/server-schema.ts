@@ -65,7 +65,7 @@ export class ServerSchema {
   /** By database and name. A string stands for a table whose definition is unknown, and says why. */
   private readonly databases = new Map<string, Map<string, Table | string>>();
   private readonly charsets = new Map<string, string>();
-  private tokens = new Tokens('', true);
+  private tokens = new Tokens('', true, false);
   private database = '';
   /** The tables that the current statement has named so far. */
   private subjects: TableName[] = [];
@@ -96,7 +96,7 @@ export class ServerSchema {
 
   /** Applies a statement that ran with `database` as its default. A table that it fails on loses its definition. */
   apply(sql: string, database: string): Outcome {
-    this.tokens = new Tokens(sql, this.session.hasBackslashEscapes);
+    this.tokens = new Tokens(sql, this.session.hasBackslashEscapes, this.isMariadb);
     this.database = database;
     this.subjects = [];
     try {

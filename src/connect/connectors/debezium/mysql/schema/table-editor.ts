@@ -24,7 +24,7 @@ type Placement = { readonly column: Column; readonly after: string | null | unde
 const NEUTRAL_CLAUSES =
   phrases(`ALGORITHM, LOCK, FORCE, ENABLE KEYS, DISABLE KEYS, WITH VALIDATION, WITHOUT VALIDATION,
   SECONDARY_LOAD, SECONDARY_UNLOAD, ALTER INDEX, ALTER KEY, ALTER CHECK, ALTER CONSTRAINT, RENAME INDEX, RENAME KEY,
-  DROP FOREIGN KEY, DROP CHECK, DROP CONSTRAINT, DROP PERIOD FOR`);
+  DROP FOREIGN KEY, DROP CHECK, DROP PERIOD FOR`);
 /** Clauses of that kind which end the statement, and may contain commas. */
 const FINAL_CLAUSES =
   phrases(`PARTITION BY, REMOVE PARTITIONING, UPGRADE PARTITIONING, ORDER BY, DISCARD, IMPORT,
@@ -181,7 +181,7 @@ export class TableEditor {
   private drop(): void {
     const { tokens } = this;
     if (tokens.accept('PRIMARY KEY')) this.keepsKey = false;
-    else if (tokens.accept('INDEX', 'KEY')) {
+    else if (tokens.accept('INDEX', 'KEY', 'CONSTRAINT')) {
       tokens.accept('IF EXISTS');
       if (tokens.name().toUpperCase() === 'PRIMARY') this.keepsKey = false;
     } else {

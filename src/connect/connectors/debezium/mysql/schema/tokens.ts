@@ -17,7 +17,9 @@ export type Token = {
 export class DdlError extends Error {}
 
 /** White space, comments, and the delimiters of versioned comments, whose content the server has executed. */
-const IGNORED = /\s+|(?:--(?=\s|$)|#)[^\n]*|\/\*M?!\d{0,6}|\/\*[\s\S]*?\*\/|\*\/(?!\*)/y;
+const IGNORED = /\s+|(?:--(?=\s|$)|#)[^\n]*|\/\*!\d{0,6}|\/\*[\s\S]*?\*\/|\*\/(?!\*)/y;
+/** MariaDB also executes the content of a comment that starts with `M!`. */
+const MARIADB_IGNORED = new RegExp(`/\\*M!\\d{0,6}|${IGNORED.source}`, 'y');
 const NUMBER = /(?:\d+\.?\d*|(?<![\w$`"])\.\d+)(?:e[+-]?\d+)?(?![\w$\u0080-\uffff])/iy;
 const WORD = /[\w$\u0080-\uffff]+/y;
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -48,11 +50,13 @@ export function quoteIdentifier(name: string): string {
 export class Tokens {
   readonly sql: string;
   private readonly hasBackslashEscapes: boolean;
+  private readonly ignored: RegExp;
   /** Tokens are scanned on demand, because the start of a statement often shows that it is of no interest. */
   private readonly ahead: Token[] = [];
   private scanned = 0;
 
-  constructor(sql: string, hasBackslashEscapes: boolean) {
+  constructor(sql: string, hasBackslashEscapes: boolean, isMariadb: boolean) {
+    this.ignored = isMariadb ? MARIADB_IGNORED : IGNORED;
     this.sql = sql;
     this.hasBackslashEscapes = hasBackslashEscapes;
   }
@@ -143,7 +147,7 @@ export class Tokens {
 
   private scan(): Token | null {
     const { sql } = this;
-    while (this.match(IGNORED) !== null);
+    while (this.match(this.ignored) !== null);
     const start = this.scanned;
     const first = sql[start];
     if (first === undefined) return null;
