@@ -2,6 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { parseGtidSet } from '../../../../src/connect/connectors/debezium/mysql/binlog/gtid-set.ts';
 import { membersOf } from '../../../../src/connect/connectors/debezium/mysql/events/cells.ts';
+import { mapColumn } from '../../../../src/connect/connectors/debezium/mysql/events/column-types.ts';
+import type { MysqlConfig } from '../../../../src/connect/connectors/debezium/mysql/mysql-config.ts';
 import { checkOffset } from '../../../../src/connect/connectors/debezium/mysql/offsets.ts';
 import { replay } from '../../../../src/connect/connectors/debezium/mysql/schema/history.ts';
 import {
@@ -74,6 +76,15 @@ describe('table definitions', () => {
     const schema = new ServerSchema({ isMariadb, nameCase: 0, charset: 'utf8mb4' });
     schema.apply('create table t (a int /*M!100100 unsigned */ /*!50100 not null */)', 'db');
     expect(schema.find(T)).toMatchObject({ columns: [{ typeName, optional: false }] });
+  });
+
+  it('a member that may have lost an emoji in SHOW CREATE TABLE causes a warning', () => {
+    const sql =
+      "create table t (a enum('?'), b set('x','y?'), c enum('?') charset latin1, d enum('x'))";
+    const warned: string[] = [];
+    for (const column of schemaOf(0, sql).tables[0]!.columns)
+      mapColumn(column, {} as MysqlConfig, () => warned.push(column.name));
+    expect(warned).toEqual(['a', 'b']);
   });
 
   it.each([

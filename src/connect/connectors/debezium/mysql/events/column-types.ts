@@ -61,6 +61,8 @@ const INTEGERS = {
   int16: ['int16', 'int32'],
   int24: ['int32', 'int32'],
 } as const;
+/** The character sets with characters beyond U+FFFF, which the server cannot print in a definition. */
+const FULL_UNICODE = /^(utf8mb4|utf16|utf32|gb18030)/;
 const INT64_MAX = 2n ** 63n - 1n;
 
 /** `Input` is the kind of cell that the column's family has. */
@@ -79,7 +81,7 @@ export function mapColumn(
   warn: (problem: string) => void,
 ): ColumnMapping<Cell> {
   const type =
-    mapNumber(column, config, warn) ?? mapTime(column, config) ?? mapOther(column, config);
+    mapNumber(column, config, warn) ?? mapTime(column, config) ?? mapOther(column, config, warn);
   const lengthMax = familyOf(column) === 'text' ? column.length : undefined;
   return { ...type, isRequired: !column.optional, fallback: defaultOf(column, type), lengthMax };
 }
@@ -196,7 +198,7 @@ function mapTime(column: Column, config: MysqlConfig): Mapping | null {
   }
 }
 
-function mapOther(column: Column, config: MysqlConfig): Mapping {
+function mapOther(column: Column, config: MysqlConfig, warn: (problem: string) => void): Mapping {
   const family = familyOf(column);
   switch (family) {
     case 'enum':
@@ -204,6 +206,10 @@ function mapOther(column: Column, config: MysqlConfig): Mapping {
       const allowed = membersOf(column)
         .map((it) => it.replace(/[\\,]/g, '\\$&'))
         .join(',');
+      if (allowed.includes('?') && FULL_UNICODE.test(column.charsetName ?? ''))
+        warn(
+          'a member contains "?". If SHOW CREATE TABLE prints that for an emoji, streamed changes have "?" too.',
+        );
       return mapping(
         debeziumSchema('string', family === 'enum' ? 'data.Enum' : 'data.EnumSet', { allowed }),
         '',
