@@ -13,6 +13,7 @@ import {
   type SaslWork,
   type VerifyToken,
 } from '../../protocol/sasl/sasl-work.ts';
+import type { SignedTokenRules } from '../core/authentication/bearer-config.ts';
 import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
 import { readSaslConfig } from '../core/authentication/sasl-config.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
@@ -31,6 +32,8 @@ export class ThreadSaslWorker implements SaslWorker {
     string,
     { readonly rules: string; readonly verifier: TokenVerifier }
   > = new Map();
+  /** The listeners that are open, or being opened. */
+  private readonly listenerNames: Set<string> = new Set();
   private isClosed = false;
   private kerberos: KerberosWorker | null = null;
 
@@ -48,27 +51,41 @@ export class ThreadSaslWorker implements SaslWorker {
     if (kerberosLoginsOf(config).length > 0) this.checkLogins(config, await this.loadKerberos());
   }
 
-  /** Prepares a listener for its current config. It can be called again after a change. Throws a `ConfigError`. */
+  /**
+   * Prepares a listener for its current config. It can be called again after a change, once the previous call has
+   * settled. Throws a `ConfigError`, in which case the listener keeps the keys that it had.
+   */
   async openListener(config: KafkaConfig, name: string): Promise<void> {
     const { bearerRules, kerberos } = readSaslConfig(config, name);
+    this.listenerNames.add(name);
     if (kerberos !== null) {
       (await this.loadKerberos()).checkListener(new ListenerConfig(config, name), kerberos);
     }
     const rules = JSON.stringify(bearerRules);
     if (this.verifierByListener.get(name)?.rules === rules) return;
-    this.closeListener(name);
-    if (bearerRules?.kind !== 'signed') return;
-    const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
-    if (this.isClosed) return;
-    const verifier = new TokenVerifier(bearerRules, this.logger);
-    this.verifierByListener.set(name, { rules, verifier });
-    await verifier.open().catch((error: unknown) => {
-      this.closeListener(name);
-      throw error;
-    });
+    const verifier = bearerRules?.kind === 'signed' ? await this.loadVerifier(bearerRules) : null;
+    this.closeVerifier(name);
+    if (verifier === null) return;
+    if (this.isClosed || !this.listenerNames.has(name)) verifier.close();
+    else this.verifierByListener.set(name, { rules, verifier });
   }
 
   closeListener(name: string): void {
+    this.listenerNames.delete(name);
+    this.closeVerifier(name);
+  }
+
+  private async loadVerifier(rules: SignedTokenRules): Promise<TokenVerifier> {
+    const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
+    const verifier = new TokenVerifier(rules, this.logger);
+    await verifier.open().catch((error: unknown) => {
+      verifier.close();
+      throw error;
+    });
+    return verifier;
+  }
+
+  private closeVerifier(name: string): void {
     this.verifierByListener.get(name)?.verifier.close();
     this.verifierByListener.delete(name);
   }
