@@ -5,6 +5,7 @@
 
 import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { Listener, PeerRole } from '../../../protocol/config/endpoints.ts';
+import { GSSAPI } from '../../../protocol/sasl/login-modules.ts';
 import { readPeerCredentials } from '../../core/authentication/peer-credentials.ts';
 import { readPrincipalMapper } from '../../core/authentication/principal-mapper.ts';
 import { readSaslConfig } from '../../core/authentication/sasl-config.ts';
@@ -51,7 +52,9 @@ export function securityChangeError(
   if (problem !== undefined) return problem;
   for (const listener of next.listeners) {
     const isNew = !now.listeners.some(({ name }) => name === listener.name);
-    if (!isNew && kerberosTextOf(now, listener) === kerberosTextOf(next, listener)) continue;
+    const isNewLogin = !logsInWithKerberos(now, listener) && logsInWithKerberos(next, listener);
+    const isChanged = kerberosTextOf(now, listener) !== kerberosTextOf(next, listener);
+    if (!isNew && !isNewLogin && !isChanged) continue;
     const ofKeys = findKeyStoreProblem(next, listener.name);
     if (ofKeys !== null) return ofKeys;
   }
@@ -68,6 +71,12 @@ function problemsOf(config: KafkaConfig): string[] {
     const result = orConfigError(check);
     return result instanceof ConfigError ? [result.message] : [];
   });
+}
+
+/** Returns whether this node would use the listener's keytab to authenticate to other brokers. */
+function logsInWithKerberos(config: KafkaConfig, { name }: Listener): boolean {
+  const mechanism = config.string('sasl.mechanism.inter.broker.protocol');
+  return name === config.interBrokerListenerName && mechanism === GSSAPI;
 }
 
 function kerberosTextOf(config: KafkaConfig, { name, securityProtocol }: Listener): string {

@@ -3,12 +3,15 @@ import { randomBytes } from 'node:crypto';
 import fs, { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import { Replay } from '../../../../src/broker/recorder/replay.ts';
+import { ThreadSaslWorker } from '../../../../src/broker/runtime/sasl-worker.ts';
+import { securityChangeError } from '../../../../src/broker/security/authentication/check-access-config.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { Initiator } from '../../../../src/platform/kerberos/protocol/initiator.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { KERBEROS_MODULE } from '../../../../src/protocol/sasl/login-modules.ts';
+import { KERBEROS_MODULE, PLAIN_MODULE } from '../../../../src/protocol/sasl/login-modules.ts';
 import {
   fileWriter,
   issueTicket,
@@ -27,6 +30,10 @@ function newInitiator(options: TicketOptions = {}): Initiator {
   return new Initiator(issueTicket(Date.now(), options), Date.now(), randomBytes);
 }
 
+function keytabLogin(keytab: string): string {
+  return `${KERBEROS_MODULE} required useKeyTab=true keyTab=${JSON.stringify(keytab)} principal="kafka/localhost@ODRADEK.TEST";`;
+}
+
 async function start(config: Record<string, string> = {}, isRecorded = false) {
   const write = fileWriter();
   vi.stubEnv('KRB5_CONFIG', write('krb5.conf', ''));
@@ -41,7 +48,7 @@ async function start(config: Record<string, string> = {}, isRecorded = false) {
       'security.inter.broker.protocol': 'SASL_PLAINTEXT',
       'connection.failed.authentication.delay.ms': 0,
       'delegation.token.secret.key': 'secret',
-      [JAAS_KEY]: `${KERBEROS_MODULE} required useKeyTab=true keyTab=${JSON.stringify(keytab)} principal="kafka/localhost@ODRADEK.TEST";`,
+      [JAAS_KEY]: keytabLogin(keytab),
       ...config,
     },
   });
@@ -93,6 +100,35 @@ it('applies a dynamic change of the rules, and rejects invalid ones', async () =
   expect(await alter('RULE:[1]')).toMatch('Invalid rule');
   expect(await alter('RULE:[1:$1]/U')).toBeNull();
   expect(await logIn(newInitiator())).toBe('ALICE');
+});
+
+it('rejects a dynamic switch to GSSAPI between brokers if the node could not log in', async () => {
+  const write = fileWriter();
+  vi.stubEnv('KRB5_CONFIG', write('krb5.conf', ''));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const mechanismKey = 'sasl.mechanism.inter.broker.protocol';
+  const properties = {
+    'process.roles': 'broker',
+    'node.id': '1',
+    'controller.quorum.voters': '2@127.0.0.1:9093',
+    'controller.listener.names': 'CONTROLLER',
+    listeners: 'SASL_PLAINTEXT://127.0.0.1:9092',
+    'listener.security.protocol.map': 'SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN,GSSAPI',
+    [mechanismKey]: 'PLAIN',
+    'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${PLAIN_MODULE} required username="a" password="b" user_a="b";`,
+    [JAAS_KEY]: keytabLogin(write('keytab', keytabBytes(keytabEntry()))),
+  };
+  const now = new KafkaConfig(new Map(Object.entries(properties)));
+  const worker = new ThreadSaslWorker(() => {}, { debug() {}, info() {}, warn() {}, error() {} });
+  await worker.open(now);
+  const errorOf = (changes: Record<string, string>): string | null => {
+    const next = now.withDynamic(new Map(), new Map(Object.entries(changes)));
+    return securityChangeError(now, next, (config, name) => worker.findProblem(config, name));
+  };
+  expect(errorOf({ [mechanismKey]: 'GSSAPI' })).toMatch('sasl.kerberos.service.name is not set');
+  expect(errorOf({ [mechanismKey]: 'GSSAPI', 'sasl.kerberos.service.name': 'kafka' })).toBeNull();
 });
 
 it('closes the connection of a replay without a response, so that a client retries', async () => {
