@@ -122,3 +122,23 @@ it("gives schemas the target's ids, and leaves a key that only looks like an id"
     { key: numberKey, value: withSchemaId(4, Buffer.of(2)) },
   ]);
 });
+
+it("leaves an int64 value that begins like the id of a record type's schema", async () => {
+  const [source, target] = [await startCluster(true), await startCluster(true)];
+  const [from, to] = [source, target].map(({ kafka }) =>
+    registryOf({ registry: kafka.schemaRegistryUrl! }),
+  );
+  await to!.register('other', { schema: '"long"' });
+  const id = await from!.register('com.example.Name', { schema: '"string"' });
+  const copier = new SchemaCopier(from!, to!);
+  const translate = (value: Buffer) =>
+    copier.translate('t', { key: null, value, headers: [] }, 'value');
+  const number = Buffer.alloc(8);
+  number.writeBigInt64BE(BigInt(id) << 24n);
+
+  expect(await translate(withSchemaId(id, Buffer.of(0)))).toEqual(withSchemaId(2, Buffer.of(0)));
+  expect(await translate(number)).toEqual(number);
+  expect(copier.warnings).toEqual([
+    expect.stringContaining(`values of t begin like schema id ${id},`),
+  ]);
+});

@@ -10,12 +10,14 @@ import {
 } from '../../schema/core/schema-id.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
 
+const INT64_BYTES = 8;
+
 export class SchemaCopier {
   /** Describes the ids that were left as they are, although the source's registry has them. */
   readonly warnings: string[] = [];
   private readonly source: RegistryClient;
   private readonly target: RegistryClient;
-  /** The target's id for each `subject/id` of the source, or null if that id is no schema of the subject. */
+  /** The target's id for each `subject/id/mayBeNumber` of the source, or null if that id is no schema of the subject. */
   private readonly ids: Map<string, number | null> = new Map();
   private readonly versions: Map<string, number> = new Map();
   /** The ids that the source's registry has. Other bytes only look like an id. */
@@ -34,8 +36,10 @@ export class SchemaCopier {
   async translate(topic: string, record: RecordParts, part: RecordPart): Promise<Buffer | null> {
     const framed = framedPart(record, part);
     if (framed === null || !(await this.exists(framed.schemaId))) return record[part];
-    const key = `${topic}-${part}/${framed.schemaId}`;
-    if (!this.ids.has(key)) this.ids.set(key, await this.copy(topic, part, framed.schemaId));
+    const mayBeNumber = part === 'key' || record.value?.length === INT64_BYTES;
+    const key = `${topic}-${part}/${framed.schemaId}/${mayBeNumber}`;
+    if (!this.ids.has(key))
+      this.ids.set(key, await this.copy(topic, part, framed.schemaId, mayBeNumber));
     const id = this.ids.get(key)!;
     // A GUID is a hash of its schema, so it is the same in every registry.
     return id === null || typeof framed.schemaId === 'string'
@@ -64,16 +68,21 @@ export class SchemaCopier {
     }
   }
 
-  private async copy(topic: string, part: RecordPart, id: SchemaId): Promise<number | null> {
-    const subject =
-      typeof id === 'string' ? `${topic}-${part}` : await this.subjectOf(topic, part, id);
+  private async copy(
+    topic: string,
+    part: RecordPart,
+    id: SchemaId,
+    mayBeNumber: boolean,
+  ): Promise<number | null> {
+    const own = `${topic}-${part}`;
+    const subject = typeof id === 'string' ? own : await this.subjectOf(own, id, mayBeNumber);
     if (subject !== undefined)
       return this.target.register(
         subject,
         await this.withOwnReferences(await this.source.schemaOf(id)),
       );
     this.warnings.push(
-      `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${topic}-${part}. ` +
+      `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${own}. ` +
         'They are unchanged, so your registry may resolve that id to another schema',
     );
     return null;
@@ -81,20 +90,19 @@ export class SchemaCopier {
 
   /**
    * A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
-   * topic's subject, or for a value to a subject that is named after a record type.
+   * topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.
    */
   private async subjectOf(
-    topic: string,
-    part: RecordPart,
+    own: string,
     id: number,
+    mayBeNumber: boolean,
   ): Promise<string | undefined> {
     const subjects = await this.source.request<string[]>(
       'GET',
       `/schemas/ids/${id}/subjects?deleted=true`,
     );
-    const byRecordName =
-      part === 'value' ? subjects.find((it) => !/-(?:key|value)$/.test(it)) : undefined;
-    return subjects.find((it) => it === `${topic}-${part}`) ?? byRecordName;
+    if (subjects.includes(own)) return own;
+    return mayBeNumber ? undefined : subjects.find((it) => !/-(?:key|value)$/.test(it));
   }
 
   private async withOwnReferences({
