@@ -142,6 +142,13 @@ describe("Confluent's MessageTimestampRouter", () => {
     expect(route(jsonRecord('{"ts":"2019-08-06"}'))?.topic).toBe('logs-2019.08.06');
   });
 
+  it('reads ISO 8601 by default, and names the topic after the day in UTC', () => {
+    const byDefault = transformOf('MessageTimestampRouter', { 'message.timestamp.keys': 'ts' });
+    expect(byDefault(jsonRecord('{"ts":"2019-08-06T23:30:00.000-02:00"}'))?.topic).toBe(
+      'logs-2019.08.07',
+    );
+  });
+
   it('fails a record without a valid timestamp', () => {
     expect(() => route(jsonRecord('{}'))).toThrow('The value has none of the fields timestamp, ts');
     expect(() => route(jsonRecord('{"ts":"soon"}'))).toThrow(

@@ -3,15 +3,9 @@
  * RFC 9535 or evaluate scripts, and they need plain JSON, in which longs and decimals lose digits.
  */
 import { JavaRegex, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
+import { Decimal } from '../../data/decimal.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
-import {
-  type Comparison,
-  type Condition,
-  type Expression,
-  type Literal,
-  type Path,
-  parseDecimal,
-} from './condition.ts';
+import type { Comparison, Condition, Expression, Literal, Path } from './condition.ts';
 
 const QUOTED = /'((?:[^'\\]|\\['"\\])*)'|"((?:[^"\\]|\\['"\\])*)"/y;
 const DEPTH_MAX = 100;
@@ -119,7 +113,7 @@ class ConditionParser {
       /true|false|null|-?\d+(\.\d+)?([eE][+-]?\d{1,3})?/y,
       'a string, a number, true, false or null',
     );
-    return parseDecimal(word) ?? (JSON.parse(word) as boolean | null);
+    return Decimal.parse(word) ?? (JSON.parse(word) as boolean | null);
   }
 
   /** Skips white space, and consumes the token if it comes next. */

@@ -77,26 +77,17 @@ function requireAt(value: Value, path: Path): Value {
 function literalOf(value: Value): Literal {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   const number = numericOf(value);
-  const decimal = number === null ? null : parseDecimal(String(number));
+  const decimal = number === null ? null : Decimal.parse(String(number));
   if (decimal === null)
     throw new DataError(`filter.condition cannot compare a value of the type ${typeNameOf(value)}`);
   return decimal;
-}
-
-/** Returns null unless the text is a finite number. */
-export function parseDecimal(text: string): Decimal | null {
-  const [, whole, fraction = '', exponent = '0'] =
-    /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,3}))?$/i.exec(text) ?? [];
-  return whole === undefined
-    ? null
-    : new Decimal(BigInt(whole + fraction), fraction.length - Number(exponent));
 }
 
 /** A number equals a string with its value, but a string equals only a number with its text, as in Jayway's library. */
 function isEqual(left: Literal, right: Literal): boolean {
   if (typeof left === 'string' && right instanceof Decimal) return left === right.toString();
   if (left instanceof Decimal && typeof right === 'string')
-    return order(left, parseDecimal(right)) === 0;
+    return order(left, Decimal.parse(right)) === 0;
   return left === right || order(left, right) === 0;
 }
 
