@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { findUnknownSettings, readFlows } from '../../../src/cli/mirror/mirror-flows.ts';
+import { bindingsOf } from '../../../src/client/admin/acls.ts';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { topicResource } from '../../../src/client/admin/configs.ts';
 import { Client } from '../../../src/client/client.ts';
@@ -18,14 +19,20 @@ import {
 } from '../../../src/connect/connectors/mirror/offset-translation.ts';
 import { ReplicationPolicy } from '../../../src/connect/connectors/mirror/replication-policy.ts';
 import type { SourcePlugin } from '../../../src/connect/data/plugin.ts';
+import {
+  AclOperation,
+  AclPermissionType,
+  PatternType,
+  ResourceType,
+} from '../../../src/protocol/acl.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { POLL_OPTIONS, startWorker } from '../worker/herder/test-worker.ts';
 
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const PARTITION = { topic: 't', partition: 0 };
 
-async function startCluster() {
-  const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout });
+async function startCluster(config: Record<string, string> = {}) {
+  const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout, config });
   const client = new Client({ bootstrapServers: kafka.bootstrapServers });
   onTestFinished(() => client.close().then(() => kafka.stop()));
   return { kafka, client, admin: new Admin(client) };
@@ -120,6 +127,41 @@ it('replicates records, partitions, configs and the offsets of a group', async (
     .toMatchObject([{ topic: 'A.orders', partition: 1, offset: 3 }]);
   await target.kafka.records('heartbeats', { count: 1 });
   expect(worker.log).toEqual([]);
+});
+
+it('replicates the literal ACLs of topics, without the permission to write', async () => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  const [source, target] = [await startCluster(config), await startCluster(config)];
+  const { ALL, READ, WRITE } = AclOperation;
+  const { ALLOW, DENY } = AclPermissionType;
+  const acl = (resourceName: string, user: string, permissionType: number, operation: number) => ({
+    resourceType: ResourceType.TOPIC,
+    patternType: PatternType.LITERAL,
+    resourceName,
+    principal: `User:${user}`,
+    host: '*',
+    permissionType,
+    operation,
+  });
+  await source.admin.topics.createOne({ name: 'orders', partitions: 1 });
+  await source.admin.acls.create([
+    acl('orders', 'owner', ALLOW, ALL),
+    acl('orders', 'writer', ALLOW, WRITE),
+    acl('orders', 'banned', DENY, ALL),
+    { ...acl('ord', 'prefix', ALLOW, READ), patternType: PatternType.PREFIXED },
+  ]);
+  await startMirror(source.kafka.bootstrapServers, target.kafka.bootstrapServers);
+  await expect
+    .poll(
+      async () => new Set((await target.admin.acls.describe({})).acls.flatMap(bindingsOf)),
+      POLL_OPTIONS,
+    )
+    .toEqual(
+      new Set([acl('A.orders', 'owner', ALLOW, READ), acl('A.orders', 'banned', DENY, ALL)]),
+    );
 });
 
 it('never translates an offset beyond the next record, whatever is skipped or repeated', () => {

@@ -1,11 +1,11 @@
 /** `MirrorHeartbeatConnector`: writes a record to the target at intervals, by which others can see the flow. */
-import { Client, type ClientOptions } from '../../../client/client.ts';
+import { Client } from '../../../client/client.ts';
 import { createMissingTopic } from '../../../client/topic-setup.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import type { SourceTask, TaskContext } from '../../data/plugin.ts';
 import type { SourceRecord } from '../../data/record.ts';
-import { internalTopic } from './clusters.ts';
+import { clientOptionsOf, internalTopic } from './clusters.ts';
 import { intervalMsOf, type MirrorConfig } from './mirror-config.ts';
 import { encodeHeartbeat, internalRecord } from './mirror-records.ts';
 import { HEARTBEATS_TOPIC } from './replication-policy.ts';
@@ -19,12 +19,8 @@ export class HeartbeatTask implements SourceTask {
     this.signal = signal;
   }
 
-  static async open(
-    config: MirrorConfig,
-    target: ClientOptions,
-    { signal }: TaskContext,
-  ): Promise<HeartbeatTask> {
-    const client = new Client(target);
+  static async open(config: MirrorConfig, { signal }: TaskContext): Promise<HeartbeatTask> {
+    const client = new Client(clientOptionsOf(config, 'target', 'admin'));
     const topic = internalTopic(HEARTBEATS_TOPIC, config['heartbeats.topic.replication.factor']);
     await createMissingTopic(client, topic).finally(() => client.close());
     return new HeartbeatTask(config, signal);

@@ -4,7 +4,7 @@ import { ConnectError } from '../../data/errors.ts';
 import { CONNECT_VERSION, type Plugin, type SourcePlugin } from '../../data/plugin.ts';
 import type { Flat } from '../../data/record.ts';
 import { CheckpointTask } from './checkpoint-task.ts';
-import { checkClusters, clientOptionsOf } from './clusters.ts';
+import { checkClusters } from './clusters.ts';
 import { HeartbeatTask } from './heartbeat-task.ts';
 import { MIRROR_CONFIG, type MirrorConfig } from './mirror-config.ts';
 import { ReplicationTask, readsCommittedOnly } from './replication-task.ts';
@@ -72,8 +72,7 @@ const plugins: readonly Plugin[] = [
   ),
   // As in Java, a flow that is not enabled still gets heartbeats.
   connector('Heartbeat', (config) => (config['emit.heartbeats.enabled'] ? 1 : 0), {
-    create: (config, context) =>
-      HeartbeatTask.open(config, clientOptionsOf(config, 'target', 'admin'), context),
+    create: (config, context) => HeartbeatTask.open(config, context),
   }),
 ];
 export default plugins;
