@@ -1,5 +1,7 @@
 /** Turns `mm2.properties` into a Connect worker and its connectors for each pair of clusters (MirrorMakerConfig). */
+
 import { UserError } from '../../base/user-error.ts';
+import { SECURITY_PROPERTY } from '../../client/client-properties.ts';
 import { MIRROR_CONFIG } from '../../connect/connectors/mirror/mirror-config.ts';
 import { settingStatus } from '../../connect/data/setting-support.ts';
 import {
@@ -15,7 +17,6 @@ export type Flow = {
 };
 
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
-const CLIENT_SETTING = /^(?:bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/;
 const ROLE_SETTING = /^(?:producer|consumer|admin)\./;
 const WORKER_SETTING =
   /^(?:(?:offset|config|status)\.storage|(?:key|value|header)\.converter|task\.|worker\.|config\.providers)/;
@@ -60,8 +61,12 @@ export function findUnknownSettings(file: Properties): string[] {
     (name) =>
       !['clusters', ...WITHOUT_EFFECT].includes(name) &&
       !prefixes.some((prefix) => name.startsWith(prefix)) &&
-      !(CLIENT_SETTING.test(name) || WORKER_SETTING.test(name) || isConnectorSetting(name)),
+      !(isClientSetting(name) || WORKER_SETTING.test(name) || isConnectorSetting(name)),
   );
+}
+
+function isClientSetting(name: string): boolean {
+  return name === 'bootstrap.servers' || SECURITY_PROPERTY.test(name);
 }
 
 function clustersOf(file: Properties): string[] {
@@ -98,7 +103,7 @@ function pick(properties: Properties, isKept: (name: string) => boolean): [strin
 /** Returns a cluster's own settings, over the client settings that the file has for all clusters. */
 function clusterProperties(file: Properties, alias: string): Properties {
   const properties = new Map([
-    ...pick(file, (name) => CLIENT_SETTING.test(name)),
+    ...pick(file, isClientSetting),
     ...propertiesWithPrefix(file, `${alias}.`),
   ]);
   if (!properties.has('bootstrap.servers'))
@@ -122,16 +127,16 @@ function flowOf(file: Properties, source: string, target: string): Flow {
     const properties = clusterProperties(file, alias);
     // The target's consumer and producer settings tune the worker, which has them already.
     const isOwn = (setting: string): boolean =>
-      side === 'source' || CLIENT_SETTING.test(setting.replace(ROLE_SETTING, ''));
+      side === 'source' || isClientSetting(setting.replace(ROLE_SETTING, ''));
     return [
       [`${side}.cluster.alias`, alias] as const,
-      ...pick(properties, (it) => CLIENT_SETTING.test(it)).map(
+      ...pick(properties, isClientSetting).map(
         ([it, value]) => [`${side}.cluster.${it}`, value] as const,
       ),
       // A flow's `producer.*`, `consumer.*` and `admin.*` apply to both clusters, but never replace a cluster's credentials.
       ...pick(own, (it) => ROLE_SETTING.test(it)).flatMap(([it]) => {
         const setting = it.replace(ROLE_SETTING, '');
-        const value = CLIENT_SETTING.test(setting) ? properties.get(setting) : undefined;
+        const value = isClientSetting(setting) ? properties.get(setting) : undefined;
         return value === undefined ? [] : [[`${side}.${it}`, value] as const];
       }),
       ...pick(properties, (it) => ROLE_SETTING.test(it) && isOwn(it)).map(

@@ -1,5 +1,7 @@
 /** The settings that Confluent's Schema Registry and REST Proxy share: listeners, TLS, CORS, the Kafka client. */
+
 import { UserError } from '../../base/user-error.ts';
+import { SECURITY_PROPERTY } from '../../client/client-properties.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
 import { loadTlsOptions } from '../../platform/tls/tls-options.ts';
@@ -19,7 +21,6 @@ export type ServerProperties = {
 };
 
 const KEY_STORE = /^ssl\.(?:keystore\.|key\.password$)/;
-const CLIENT_SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 
 /**
  * Reads the listener, TLS and Kafka client settings of a Confluent service.
@@ -58,7 +59,7 @@ function readCertificate(properties: ServiceProperties): ServerCertificate {
 }
 
 function readClientProperties(properties: ServiceProperties, prefix: string): Map<string, string> {
-  const client = properties.withPrefix(prefix, CLIENT_SECURITY);
+  const client = properties.withPrefix(prefix, SECURITY_PROPERTY);
   const servers = properties.text(`${prefix}bootstrap.servers`, 'bootstrap.servers');
   if (servers !== undefined) {
     // Strip prefixes such as `PLAINTEXT://`, which Confluent allows. Only `security.protocol` selects the protocol.

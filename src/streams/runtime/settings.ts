@@ -1,6 +1,7 @@
 /** Validates the options of `start()` and applies their defaults. */
 
 import type { ClientOptions } from '../../client/client.ts';
+import { SECURITY_PROPERTY } from '../../client/client-properties.ts';
 import type { FetchOptions } from '../../client/consumer/fetcher.ts';
 import type { ProducerOptions } from '../../client/producer/producer-types.ts';
 import { CompressionType } from '../../protocol/compression/compression.ts';
@@ -76,7 +77,7 @@ export function clientOptions(options: Options, applicationId: string): ClientOp
   const properties = options.read('security', (what, value) => {
     if (typeof value !== 'object' || value === null) throw invalid(what, 'an object', typeof value);
     for (const [name, setting] of Object.entries(value)) {
-      if (/^(security\.protocol$|ssl\.|sasl\.)/.test(name) && typeof setting === 'string') continue;
+      if (SECURITY_PROPERTY.test(name) && typeof setting === 'string') continue;
       throw new TopologyError(
         `${what} takes strings for security.protocol, ssl.* and sasl.*, but has "${name}"`,
       );

@@ -1,14 +1,12 @@
 /** The connections to the source and the target cluster. */
-import { messageOf } from '../../../base/error-message.ts';
-import { type ClientOptions, parseBootstrapServers } from '../../../client/client.ts';
+import type { ClientOptions } from '../../../client/client.ts';
+import { checkServers, foreignClusterSecurity } from '../../../client/client-properties.ts';
 import type { TopicSpec } from '../../../client/topic-setup.ts';
 import type { Problem } from '../../data/config.ts';
 import type { MirrorConfig } from './mirror-config.ts';
 
 export type Side = 'source' | 'target';
 type Role = 'consumer' | 'producer' | 'admin';
-
-const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 
 /** Returns a client's properties: `SIDE.cluster.*`, overridden by `ROLE.*`, overridden by `SIDE.ROLE.*`. */
 export function clientPropertiesOf(
@@ -28,16 +26,12 @@ export function clientPropertiesOf(
 
 export function clientOptionsOf(config: MirrorConfig, side: Side, role: Role): ClientOptions {
   const all = clientPropertiesOf(config, side, role);
-  const properties = new Map([...all].filter(([name]) => SECURITY.test(name)));
-  // An empty JAAS config keeps the client from sending the credentials in the worker's JAAS file to another cluster.
-  const usesSasl = properties.get('security.protocol')?.toUpperCase().includes('SASL');
-  if (usesSasl && !properties.has('sasl.jaas.config')) properties.set('sasl.jaas.config', '');
   return {
     bootstrapServers: all.get('bootstrap.servers') ?? '',
     clientId:
       all.get('client.id') ??
       `${config['source.cluster.alias']}->${config['target.cluster.alias']}|${role}`,
-    properties: properties.size === 0 ? undefined : properties,
+    properties: foreignClusterSecurity(all),
   };
 }
 
@@ -45,14 +39,11 @@ export function checkClusters(config: MirrorConfig, sides: readonly Side[]): Pro
   const problems = sides.flatMap((side): Problem[] => {
     const key = `${side}.cluster.bootstrap.servers`;
     const { bootstrapServers } = clientOptionsOf(config, side, 'admin');
-    if (bootstrapServers === '')
-      return [{ key, message: `Missing required configuration "${key}"` }];
-    try {
-      parseBootstrapServers(bootstrapServers);
-      return [];
-    } catch (error) {
-      return [{ key, message: messageOf(error) }];
-    }
+    const message =
+      bootstrapServers === ''
+        ? `Missing required configuration "${key}"`
+        : checkServers(bootstrapServers);
+    return message === undefined ? [] : [{ key, message }];
   });
   const consumer = clientPropertiesOf(config, 'source', 'consumer');
   for (const [name, values] of Object.entries(CONSUMER_CHOICES)) {

@@ -2,7 +2,12 @@
  * The options of a task's Kafka clients, from Java's client properties: the worker's `producer.*`, `consumer.*` and
  * `admin.*`, and over them the connector's `producer.override.*`, `consumer.override.*` and `admin.override.*`.
  */
-import { type ClientOptions, parseBootstrapServers } from '../../../client/client.ts';
+import type { ClientOptions } from '../../../client/client.ts';
+import {
+  checkServers,
+  foreignClusterSecurity,
+  SECURITY_PROPERTY,
+} from '../../../client/client-properties.ts';
 import type { ConsumerOptions } from '../../../client/consumer/consumer-options.ts';
 import { cooperativeStickyAssignor } from '../../../client/group/sticky-assignor.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
@@ -24,7 +29,6 @@ export type ClientKind = 'producer' | 'consumer' | 'admin';
 const MIB = 1024 * 1024;
 /** The producer sends only with unexpired metadata. Java's also refreshes it at most every `retry.backoff.ms`. */
 const METADATA_AGE_MIN_MS = 100;
-const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
 
 /** A shorter `request.timeout.ms` would make a task give up every connection to a busy broker. */
@@ -133,28 +137,14 @@ export class ClientSettings {
     this.connectorConfig = connectorConfig;
   }
 
-  /** Returns the connection options. A client inherits the worker's credentials only for the worker's own cluster. */
+  /** Returns the connection options. */
   client(kind: ClientKind, defaultClientId: string): ClientOptions {
     const raw = this.raw(kind);
-    const own = this.worker.client;
-    const bootstrapServers = raw['bootstrap.servers']?.trim() || own.bootstrapServers;
-    const base = bootstrapServers === own.bootstrapServers ? own : { bootstrapServers };
-    const security = Object.entries(raw).filter(([name]) => SECURITY.test(name));
-    const properties = new Map([...((base as ClientOptions).properties ?? []), ...security]);
-    // An empty JAAS config keeps the client from reading the worker's JAAS file.
-    if (
-      base !== own &&
-      properties.get('security.protocol')?.toUpperCase().includes('SASL') &&
-      !properties.has('sasl.jaas.config')
-    ) {
-      properties.set('sasl.jaas.config', '');
-    }
     const clientId = raw['client.id'] ?? defaultClientId;
     const timeoutMs = raw['request.timeout.ms'];
     return {
-      ...base,
+      ...this.connection(raw),
       clientId,
-      properties: properties.size === 0 ? undefined : properties,
       ...(timeoutMs && { responseTimeoutMs: Math.max(Number(timeoutMs), RESPONSE_TIMEOUT_MIN_MS) }),
     };
   }
@@ -207,6 +197,17 @@ export class ClientSettings {
       ...(groupInstanceId !== null && { groupInstanceId }),
       ...(isCooperative && { assignor: cooperativeStickyAssignor }),
     };
+  }
+
+  /** A client inherits the worker's credentials only for the worker's own cluster. */
+  private connection(raw: Record<string, string>): ClientOptions {
+    const own = this.worker.client;
+    const bootstrapServers = raw['bootstrap.servers']?.trim() || own.bootstrapServers;
+    const security = Object.entries(raw).filter(([name]) => SECURITY_PROPERTY.test(name));
+    if (bootstrapServers !== own.bootstrapServers)
+      return { bootstrapServers, properties: foreignClusterSecurity(security) };
+    const properties = new Map([...(own.properties ?? []), ...security]);
+    return { ...own, properties: properties.size === 0 ? undefined : properties };
   }
 
   private raw(kind: ClientKind): Record<string, string> {
@@ -265,13 +266,4 @@ export function checkClientSettings(kind: ClientKind, properties: Properties): P
 function byteArrayClass(suffix: string): ReturnType<typeof setting.string> {
   const className = `org.apache.kafka.common.serialization.ByteArray${suffix}`;
   return unsupported(setting.string({ default: className }), 'Use a converter.');
-}
-
-function checkServers(servers: string): string | undefined {
-  try {
-    parseBootstrapServers(servers);
-    return undefined;
-  } catch (error) {
-    return (error as Error).message;
-  }
 }

@@ -1,26 +1,16 @@
 /** The Kafka clients that a connector opens by itself, for its schema history and its signals. */
 
 import { UserError } from '../../../../base/user-error.ts';
-import { Client, parseBootstrapServers } from '../../../../client/client.ts';
+import { Client } from '../../../../client/client.ts';
+import { foreignClusterSecurity } from '../../../../client/client-properties.ts';
 import { KafkaError } from '../../../../client/kafka-error.ts';
 import type { RawConfig } from '../../../data/config.ts';
 import { withPrefix } from '../../../data/config.ts';
 import { ConnectError, RetriableError } from '../../../data/errors.ts';
 
-const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
-
 /** The names of a client's connection properties behind a prefix, as patterns. */
 export function securitySettings(prefix: string): string[] {
   return ['security.protocol', 'ssl.*', 'sasl.*'].map((name) => prefix + name);
-}
-
-export function checkServers(servers: string): string | undefined {
-  try {
-    parseBootstrapServers(servers);
-    return undefined;
-  } catch (error) {
-    return (error as Error).message;
-  }
 }
 
 /** Returns a client with the connection properties behind the prefixes. A later prefix takes precedence. */
@@ -31,16 +21,10 @@ export function newClient(
   ...prefixes: readonly string[]
 ): Client {
   const entries = prefixes.flatMap((prefix) => Object.entries(withPrefix(raw, prefix)));
-  const properties = new Map(
-    entries.flatMap(([name, value]) =>
-      SECURITY.test(name) && value !== null ? [[name, value] as const] : [],
-    ),
+  const properties = foreignClusterSecurity(
+    entries.filter((it): it is [string, string] => it[1] !== null),
   );
-  return new Client({
-    bootstrapServers,
-    clientId,
-    properties: properties.size === 0 ? undefined : properties,
-  });
+  return new Client({ bootstrapServers, clientId, properties });
 }
 
 /** Throws the client's error as Connect's. `subject` says what the connector was doing. */

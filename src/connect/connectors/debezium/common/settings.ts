@@ -1,4 +1,6 @@
 /** The settings that Debezium's PostgreSQL and MySQL sources have in common. */
+
+import { checkServers } from '../../../../client/client-properties.ts';
 import {
   atLeast,
   nonEmpty,
@@ -10,7 +12,6 @@ import {
 import { checkPatterns, patternsSetting } from '../../sql/name-patterns.ts';
 import { PLACEHOLDER_SETTING } from '../../sql/unavailable-value.ts';
 import { checkColumnMasks } from './column-masks.ts';
-import { checkServers } from './kafka-client.ts';
 
 export const TIME_MODES = [
   'adaptive',

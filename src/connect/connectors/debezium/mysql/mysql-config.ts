@@ -1,4 +1,6 @@
 /** The settings of Debezium's `MySqlConnector` and `MariaDbConnector`. */
+
+import { checkServers } from '../../../../client/client-properties.ts';
 import {
   atLeast,
   between,
@@ -11,7 +13,6 @@ import {
 import type { MysqlServer } from '../../sql/mysql-connection.ts';
 import type { KeyStore } from '../../sql/mysql-tls.ts';
 import { patternsSetting } from '../../sql/name-patterns.ts';
-import { checkServers } from '../common/kafka-client.ts';
 import {
   COMMON_SETTINGS,
   type CommonConfig,
