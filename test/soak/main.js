@@ -60,8 +60,10 @@ async function runBatch({ file, title, count, batches }, firstSeed) {
   const failed = testResults
     .flatMap((it) => it.assertionResults)
     .filter(({ status }) => status === 'failed');
+  // Vitest also fails for an error outside the tests, such as an unhandled rejection.
+  if (failed.length === 0 && error !== null) throw error;
   if (failed.length + numPassedTests === 0)
-    throw error ?? new Error(`no test in ${file} matches "${title}"`);
+    throw new Error(`no test in ${file} matches "${title}"`);
   batches.push(firstSeed);
   if (failed.length === 0) return;
   const lines = failed.map(({ fullName, failureMessages: [message] }) => {
