@@ -63,6 +63,6 @@ async function buildHarness(out, jars, libraries) {
   await java('Patcher', join(out, 'common'), join(out, 'odradek'));
   const testJars = readdirSync(jars).filter((name) => TEST_JARS.test(name));
   const found = await java('TestFinder', ...testJars.map((name) => join(jars, name)));
-  writeFileSync(join(out, 'found.log'), found);
+  for (const line of found.match(/^cannot load .*/gm) ?? []) console.warn(line);
   writeFileSync(join(out, 'tests.txt'), found.match(/^\S+#\S+$/gm).join('\n'));
 }

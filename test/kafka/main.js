@@ -39,6 +39,8 @@ async function runOnce(name) {
   const logDirectory = join(logs, name.replace(/.*\./, '').replace('#', '.'));
   try {
     const outcome = await worker.run(name, logDirectory);
+    // Neither another attempt nor an exclusion excuses a crash.
+    if (outcome.crashes.length > 0) throw new Error(outcome.crashes.join('; '));
     if (outcome.failures.length === 0) rmSync(logDirectory, { recursive: true, force: true });
     return outcome;
   } finally {

@@ -1,8 +1,10 @@
 // Runs the Odradek nodes of one test worker. They share this process, which saves a startup and a JIT warm-up for each node.
-// NodeHost.java sends one JSON command in each line of stdin. Each line of stdout is `ID ready` or `ID stopped REASON`.
+// NodeHost.java sends one JSON command in each line of stdin. Each line of stdout is `ID ready`,
+// `ID crashed REASON` or `ID stopped REASON`.
 import { closeSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { HaltError } from '../../dist/base/halt.js';
 import { BrokerProcess } from '../../dist/broker/runtime/broker-process.js';
 import { readNodeConfig } from '../../dist/cli/start/node-config.js';
 import { LazyPinoLogger } from '../../dist/platform/process/pino-logger.js';
@@ -30,6 +32,10 @@ function guardConnections() {
   };
 }
 
+function lineOf(error) {
+  return String(error.message).replaceAll('\n', ' ');
+}
+
 async function runNode({ id, configFile, logFile, kafkaOpts }) {
   const fd = openSync(logFile, 'a');
   const logger = new LazyPinoLogger({ level: 'info', fd, pretty: false });
@@ -45,9 +51,13 @@ async function runNode({ id, configFile, logFile, kafkaOpts }) {
     nodes.set(id, node);
     await node.start();
     console.log(`${id} ready`);
-    await node.closed;
+    await node.closed.catch((error) => {
+      // Some tests provoke a halt, which is Kafka's behavior too. No test expects any other fatal error.
+      if (!(error instanceof HaltError)) console.log(`${id} crashed ${lineOf(error)}`);
+      throw error;
+    });
   } catch (error) {
-    reason = String(error.message).replaceAll('\n', ' ');
+    reason = lineOf(error);
     logger.error(error.stack);
   }
   logger.flush();

@@ -30,6 +30,7 @@ const JVM_OPTIONS = [
  * @typedef {object} Outcome
  * @property {number} passed The number of invocations that passed. It is 0 for a method that Apache Kafka has disabled.
  * @property {string[]} failures
+ * @property {string[]} crashes The fatal errors that stopped running nodes.
  * @property {string[]} unsupported The members of the broker's objects that the test used, and that have no stand-in.
  */
 
@@ -53,7 +54,7 @@ export class Worker {
     const failure = child.killed
       ? `timed out after ${TIMEOUT_MS / 1000} s`
       : `the JVM has exited: see ${this.#logFile}`;
-    return { passed: 0, failures: [failure], unsupported: [] };
+    return { passed: 0, failures: [failure], crashes: [], unsupported: [] };
   }
 
   /** Kills the JVM. Its Node process exits when its stdin closes. The next test starts a new JVM. */

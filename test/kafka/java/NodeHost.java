@@ -65,6 +65,8 @@ final class NodeHost {
         int id = Integer.parseInt(words[0]);
         if (words[1].equals("ready")) {
             RUNS.get(id).ready.complete(true);
+        } else if (words[1].equals("crashed")) {
+            Worker.noteCrash(words[2]);
         } else {
             Run run = RUNS.remove(id);
             run.stopped.complete(words[2]);

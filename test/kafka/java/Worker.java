@@ -29,6 +29,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 public final class Worker {
     static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> UNSUPPORTED = ConcurrentHashMap.newKeySet();
+    private static final Set<String> CRASHES = ConcurrentHashMap.newKeySet();
     private static volatile Path logDirectory;
     private static volatile boolean isClosing;
 
@@ -80,15 +81,22 @@ public final class Worker {
         UNSUPPORTED.add(member);
     }
 
+    /** Fails the current test, which may well pass with the remaining nodes. */
+    static void noteCrash(String reason) {
+        CRASHES.add("a node crashed: " + reason);
+    }
+
     private static Map<String, Object> run(String name) throws Exception {
         UNSUPPORTED.clear();
+        CRASHES.clear();
         TestExecutionSummary summary = execute(name.split("#")[0], name.split("#")[1]);
         OdradekNode.killAll();
         try (PrintStream file = new PrintStream(logDirectory.resolve("failures.txt").toFile())) {
             summary.getFailures().forEach(it -> it.getException().printStackTrace(file));
         }
         List<String> failures = summary.getFailures().stream().map(it -> describe(it.getException())).toList();
-        return Map.of("passed", summary.getTestsSucceededCount(), "failures", failures, "unsupported", UNSUPPORTED);
+        return Map.of("passed", summary.getTestsSucceededCount(), "failures", failures, "unsupported", UNSUPPORTED,
+            "crashes", CRASHES);
     }
 
     private static TestExecutionSummary execute(String className, String methodName) throws Exception {
