@@ -16,13 +16,17 @@ vi.mock('node:net', async (original) => ({ ...(await original()), ...(await simu
 /** Only about one seed in 40 reveals the rarest bug, and any change to the runtime shifts those seeds. */
 const MUTATION_SEEDS_MAX = 150;
 
-const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
-  { exactlyOnce, groupProtocol: 'classic' as const },
-  { exactlyOnce, groupProtocol: 'streams' as const },
+const MODES: readonly Mode[] = [
+  { exactlyOnce: true, hasAsyncStep: true },
+  { exactlyOnce: true, hasAsyncStep: false },
+  { exactlyOnce: false, hasAsyncStep: true },
+].flatMap((mode) => [
+  { ...mode, groupProtocol: 'classic' as const },
+  { ...mode, groupProtocol: 'streams' as const },
 ]);
 
 describe.each(byTier(MODES.slice(0, 1), MODES))(
-  'a $groupProtocol group with exactlyOnce: $exactlyOnce',
+  'a $groupProtocol group with exactlyOnce: $exactlyOnce, hasAsyncStep: $hasAsyncStep',
   (mode) => {
     it.each(seedsOf(1, 3))(
       'keeps its processing guarantee while instances and brokers fail, seed %i',

@@ -6,7 +6,7 @@ import { type HostedTask, TaskSet } from '../../../src/streams/runtime/task-set.
 import { type Mutation, replace } from '../../simulator/mutation.ts';
 import type { Mode } from './simulation.ts';
 
-const EXACTLY_ONCE: Mode = { exactlyOnce: true, groupProtocol: 'classic' };
+const EXACTLY_ONCE: Mode = { exactlyOnce: true, groupProtocol: 'classic', hasAsyncStep: true };
 
 type StreamsMutation = Mutation & {
   readonly mode: Mode;
@@ -45,8 +45,8 @@ export const STREAMS_MUTATIONS: readonly StreamsMutation[] = [
   },
   {
     bug: 'an instance does not commit before a rebalance',
-    firstSeed: 2,
-    mode: EXACTLY_ONCE,
+    // The records of a revoked task must be in the open transaction, which then commits without that task's offsets.
+    mode: { ...EXACTLY_ONCE, hasAsyncStep: false },
     apply: () =>
       replace<'commit', (checkpoints: boolean) => Promise<void>>(
         Instance.prototype,
@@ -60,7 +60,7 @@ export const STREAMS_MUTATIONS: readonly StreamsMutation[] = [
   {
     bug: 'offsets are committed while records are still in the record cache or in async calls',
     firstSeed: 3,
-    mode: { exactlyOnce: false, groupProtocol: 'classic' },
+    mode: { exactlyOnce: false, groupProtocol: 'classic', hasAsyncStep: true },
     apply: () => replace<'flush', () => boolean>(Task.prototype, 'flush', () => () => true),
   },
 ];

@@ -2,9 +2,9 @@
  * Runs three instances of the real runtime and client on simulated brokers, while instances crash, restart, freeze and
  * lose their network, connections break, and brokers crash. A seed determines the options, the faults and all timing.
  *
- * The topology has an async step, a repartition, a table join and an aggregation. `History` checks its committed
- * output. After the faults, all orders must arrive, every task must run on exactly one instance, and the state must be
- * complete, both on those instances and on a new one that restores it from the changelogs. The broker refuses
+ * The topology has a repartition, a table join, an aggregation and, in most modes, an async step. `History` checks its
+ * committed output. After the faults, all orders must arrive, every task must run on exactly one instance, and the state
+ * must be complete, both on those instances and on a new one that restores it from the changelogs. The broker refuses
  * some outputs, which must reach the dead letter topic. Every instance must report an outage of the whole cluster.
  */
 
@@ -26,7 +26,15 @@ import { History } from './history.ts';
 import { ordersTopology, RECEIPT_LIMITS } from './topology.ts';
 import { SimProcess, World } from './world.ts';
 
-export type Mode = { readonly exactlyOnce: boolean; readonly groupProtocol: 'classic' | 'streams' };
+export type Mode = {
+  readonly exactlyOnce: boolean;
+  readonly groupProtocol: 'classic' | 'streams';
+  /**
+   * With exactly-once, an async step makes the instance hold its records until the commit. Only a topology without one
+   * has a transaction open between commits.
+   */
+  readonly hasAsyncStep: boolean;
+};
 
 const PARTITIONS = 3;
 const ACCOUNTS = Array.from({ length: 8 }, (_, at) => `account-${at}`);
@@ -81,7 +89,7 @@ export class StreamsSimulation {
   private producer!: Producer;
   private failure: { readonly error: unknown } | null = null;
 
-  constructor(seed: number, mode: Mode) {
+  constructor(seed: number, { hasAsyncStep, ...mode }: Mode) {
     const standbyReplicas = seed % 2;
     const properties = {
       ...PROPERTIES,
@@ -92,7 +100,7 @@ export class StreamsSimulation {
     const isClassic = mode.groupProtocol === 'classic';
     this.world = new World(this.cluster);
     this.driver = new SimProcess(this.world);
-    this.topology = ordersTopology(() => sleep(prng.below(20)));
+    this.topology = ordersTopology(hasAsyncStep ? () => sleep(prng.below(20)) : null);
     this.options = {
       ...mode,
       bootstrapServers: nodes.map(({ nodeId }) => `node${nodeId}:9092`).join(','),

@@ -17,10 +17,10 @@ export function flawOf(id: number): 'large' | 'future' | 'old' | undefined {
 
 /**
  * Writes the id of every order to `seen`, and the list of each account's order ids to `totals`. Unlike a sum, a list
- * shows which order was lost or repeated. `delay` is the work of the async step. Each order also has a receipt, or a dead
- * letter in `refused`.
+ * shows which order was lost or repeated. Each order also has a receipt, or a dead letter in `refused`. `delay` is the
+ * work of the async step, and null leaves that step out.
  */
-export function ordersTopology(delay: () => Promise<void>): Topology {
+export function ordersTopology(delay: (() => Promise<void>) | null): Topology {
   const app = streams('orders');
   const accounts = app.table(topic('accounts', { key: text, value: text }));
   const placed = app.stream(topic('orders', { key: text, value: json<Order>() }));
@@ -32,12 +32,10 @@ export function ordersTopology(delay: () => Promise<void>): Topology {
       context.forward({ key, value: String(id).padEnd(flaw === 'large' ? 3000 : 0), timestamp });
     })
     .to(topic('receipts', { key: text, value: text }), { onError: { deadLetter: 'refused' } });
-  const orders = placed
-    .mapValuesAsync((order) => delay().then(() => order), {
-      concurrency: 4,
-      timeout: 500,
-      retries: 1,
-    })
+  const limits = { concurrency: 4, timeout: 500, retries: 1 };
+  const delayed =
+    delay === null ? placed : placed.mapValuesAsync((order) => delay().then(() => order), limits);
+  const orders = delayed
     .selectKey((order) => order.account)
     .join(accounts, (order) => order.id, { name: 'by-account' });
   orders.to(topic('seen', { key: text, value: json<number>() }));
