@@ -14,7 +14,7 @@ import type { StorageTopic } from '../settings/worker-settings.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
 
 type SendListener = {
-  readonly onAcknowledged?: (sent: SentRecord) => void;
+  readonly onAcknowledged: (sent: SentRecord) => void;
   readonly onRejected: ((error: unknown) => void) | null;
 };
 
@@ -62,10 +62,17 @@ export class RecordWriter {
 
   /**
    * Sends a record and reports its outcome. Without `onRejected`, a rejection fails the task. So does an outage that
-   * outlasts `delivery.timeout.ms`, because it says nothing about the record.
+   * outlasts `delivery.timeout.ms`, because it says nothing about the record, and an error that `onAcknowledged` throws.
    */
   send(topic: string, record: ProducerRecord, { onAcknowledged, onRejected }: SendListener): void {
-    this.producer.sendBuffered(topic, record).then(onAcknowledged, (error: unknown) => {
+    const acknowledge = (sent: SentRecord): void => {
+      try {
+        onAcknowledged(sent);
+      } catch (error) {
+        this.fail(error);
+      }
+    };
+    this.producer.sendBuffered(topic, record).then(acknowledge, (error: unknown) => {
       if (!onRejected || isRetriable(error) || this.control.isFinished) this.fail(error);
       else onRejected(error);
     });

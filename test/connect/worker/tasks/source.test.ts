@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
 import { topicResource } from '../../../../src/client/admin/configs.ts';
 import { Client } from '../../../../src/client/client.ts';
+import type { SourcePlugin } from '../../../../src/connect/data/plugin.ts';
 import {
   DataError,
   defineConverter,
@@ -154,6 +155,20 @@ describe('a source task', () => {
     const { start } = await worker(kafka, [source.plugin], { offsetFlushIntervalMs: 1e9 });
     expect(await start(SOURCE).trace()).toContain('producing to out-0 failed');
     expect(source.committed).toEqual([]);
+  });
+
+  it("fails if the plug-in's acknowledged() throws", async () => {
+    const kafka = await broker();
+    const plugin = listSource(['a']).plugin as SourcePlugin;
+    const acknowledged = (): void => {
+      throw new Error('a bug in the plug-in');
+    };
+    const faulty: SourcePlugin = {
+      ...plugin,
+      create: async (...args) => ({ ...(await plugin.create(...args)), acknowledged }),
+    };
+    const { start } = await worker(kafka, [faulty]);
+    expect(await start(SOURCE).trace()).toContain('a bug in the plug-in');
   });
 
   it('retries an asynchronous converter for errors.retry.timeout', async () => {
