@@ -1,5 +1,6 @@
 /** Lists groups with their lag. Offsets are fetched in batches, so many groups need few requests. */
 
+import { inBatches } from '../base/collections/batches.ts';
 import type { Admin } from '../client/admin/admin.ts';
 import type { ListedGroup } from '../client/admin/groups.ts';
 import type { PartitionOffset } from '../client/admin/offsets.ts';
@@ -91,8 +92,7 @@ export async function readPositions(
   const assignments = new Map<string, readonly TopicPartition[]>();
   for (const coordinatorId of new Set(groups.map((it) => it.coordinatorId))) {
     const ofCoordinator = groups.filter((it) => it.coordinatorId === coordinatorId);
-    for (let i = 0; i < ofCoordinator.length; i += GROUPS_PER_REQUEST) {
-      const batch = ofCoordinator.slice(i, i + GROUPS_PER_REQUEST);
+    for (const batch of inBatches(ofCoordinator, GROUPS_PER_REQUEST)) {
       const shareIds = batch.filter((it) => it.groupType === 'share').map((it) => it.groupId);
       const otherIds = batch.filter((it) => it.groupType !== 'share').map((it) => it.groupId);
       for (const [id, offsets] of await admin.shareGroups.offsetsOfMany(coordinatorId, shareIds)) {

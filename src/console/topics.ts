@@ -1,5 +1,6 @@
 /** The topic pages of the console: list, describe, create, change, empty and delete. */
 
+import { inBatches } from '../base/collections/batches.ts';
 import type { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
@@ -69,8 +70,7 @@ export async function listTopics(
   }
   const { count, items } = paginate([...regular, ...internal], page);
   const topics: TopicSummary[] = [];
-  for (let i = 0; i < items.length; i += TOPICS_PER_REQUEST) {
-    const batch = items.slice(i, i + TOPICS_PER_REQUEST);
+  for (const batch of inBatches(items, TOPICS_PER_REQUEST)) {
     const ranges = await admin.offsets.ranges(batch);
     const sizes = await leaderSizes(admin, batch);
     topics.push(...batch.map((topic) => summaryOf(topic, ranges, sizes)));

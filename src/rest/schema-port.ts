@@ -35,7 +35,7 @@ export type SchemaPort = {
   find(reference: SchemaReference): Promise<SelectedSchema>;
   /** Serializes a value. `json` is its source text in the request. */
   encode(schema: SelectedSchema, json: string): Promise<Buffer>;
-  /** Deserializes a key or value to JSON text. `framed` is null if it has no schema id, which is an error. */
+  /** Deserializes a key or value to JSON text. */
   decode(format: SchemaFormat, framed: Framed): Promise<string>;
 };
 

@@ -1,4 +1,6 @@
 /** Asks every broker of a cluster for its facts, as a Kafka client. Each broker applies its ACLs to that client. */
+
+import { inBatches } from '../base/collections/batches.ts';
 import { UserError } from '../base/user-error.ts';
 import {
   type ClusterFacts,
@@ -110,8 +112,7 @@ export async function findDescribableTopics(
 
 async function describableTopics(client: Client, topics: readonly string[]): Promise<Set<string>> {
   const allowed = new Set<string>();
-  for (let start = 0; start < topics.length; start += TOPICS_PER_REQUEST) {
-    const page = topics.slice(start, start + TOPICS_PER_REQUEST);
+  for (const page of inBatches(topics, TOPICS_PER_REQUEST)) {
     for (const it of await authorizedTopics(client, AclOperation.DESCRIBE, page)) allowed.add(it);
   }
   return allowed;

@@ -1,5 +1,6 @@
 /** Inspects transactions and producers, and ends transactions by force (KIP-664). */
 
+import { inBatches } from '../../base/collections/batches.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -140,8 +141,8 @@ export class TransactionAdmin {
     partitions: readonly TopicPartition[],
   ): Promise<PartitionProducers[]> {
     const found: PartitionProducers[] = [];
-    for (let at = 0; at < partitions.length; at += PARTITIONS_PER_REQUEST) {
-      const byTopic = groupByTopic(partitions.slice(at, at + PARTITIONS_PER_REQUEST));
+    for (const batch of inBatches(partitions, PARTITIONS_PER_REQUEST)) {
+      const byTopic = groupByTopic(batch);
       const response = await this.client.requestFrom(brokerId, describeProducers, {
         topics: Array.from(byTopic, ([name, ofTopic]) => {
           return { name, partitionIndexes: ofTopic.map(({ partition }) => partition) };

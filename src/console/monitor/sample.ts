@@ -2,6 +2,8 @@
  * Reads the state of a cluster once. Everything except the diagnostics uses Kafka's standard APIs, so it works with any
  * cluster. Only the brokers and topics are essential: any other part that fails leaves a gap, and the rest is kept.
  */
+
+import { inBatches } from '../../base/collections/batches.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
 import type { Admin } from '../../client/admin/admin.ts';
@@ -139,7 +141,7 @@ async function logDirsOf(
   // A request without a list also counts the topics that the user may not describe.
   if (replicas.length <= PARTITIONS_PER_REQUEST) return inTime(admin.cluster.logDirs(nodeId));
   const byPath = new Map<string, LogDir>();
-  for (const batch of batchesOf(replicas)) {
+  for (const batch of inBatches(replicas, PARTITIONS_PER_REQUEST)) {
     const wanted = Array.from(groupByTopic(batch), ([topic, ofTopic]) => {
       return { topic, partitions: ofTopic.map(({ partition }) => partition) };
     });
@@ -162,7 +164,7 @@ async function readEnds(
   const ends = new Map<string, number>();
   const read = async (leaderId: number): Promise<void> => {
     const led = partitions.filter((it) => it.leaderId === leaderId);
-    for (const batch of batchesOf(led)) {
+    for (const batch of inBatches(led, PARTITIONS_PER_REQUEST)) {
       const listed = await inTime(admin.offsets.list(batch, LATEST_TIMESTAMP));
       for (const [key, { offset, errorCode }] of listed) {
         if (errorCode === ErrorCode.NONE) ends.set(key, offset);
@@ -172,11 +174,6 @@ async function readEnds(
   const leaderIds = [...new Set(partitions.map(({ leaderId }) => leaderId))];
   await Promise.all(leaderIds.map((it) => read(it).catch(ignoreExpected)));
   return ends;
-}
-
-function* batchesOf<Item>(items: readonly Item[]): Generator<Item[]> {
-  for (let i = 0; i < items.length; i += PARTITIONS_PER_REQUEST)
-    yield items.slice(i, i + PARTITIONS_PER_REQUEST);
 }
 
 export function ignoreExpected(error: unknown): null {

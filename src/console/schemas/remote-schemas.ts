@@ -2,6 +2,8 @@
  * The schemas of a registry in another process, which may store them in another cluster. They are read through its
  * REST API into the registry's own state, so that lists, diffs and checks work as they do on `_schemas`.
  */
+
+import { inBatches } from '../../base/collections/batches.ts';
 import { NotFoundError } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { readRecord } from '../../schema-registry/core/registry-record.ts';
@@ -39,10 +41,8 @@ export class RemoteSchemas {
     this.loaded = loaded;
     const { state, configured } = loaded;
     const subjects = subjectsOf(state).filter((it) => !configured.has(it));
-    for (let i = 0; i < subjects.length; i += CONCURRENT_REQUESTS) {
-      await Promise.all(
-        subjects.slice(i, i + CONCURRENT_REQUESTS).map((it) => loadConfig(call, state, it)),
-      );
+    for (const batch of inBatches(subjects, CONCURRENT_REQUESTS)) {
+      await Promise.all(batch.map((it) => loadConfig(call, state, it)));
     }
     for (const subject of subjects) configured.add(subject);
     return state;

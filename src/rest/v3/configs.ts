@@ -1,6 +1,7 @@
 /** Topic configs, broker configs, and the dynamic defaults of all brokers, which version 3 calls cluster configs. */
 
 import { randomUUID } from 'node:crypto';
+import { inBatches } from '../../base/collections/batches.ts';
 import type {
   ConfigChange,
   ConfigEntry,
@@ -119,10 +120,8 @@ async function* describeTopics(
   names: readonly string[],
   keys: string[] | null,
 ): AsyncGenerator<DescribedConfigs> {
-  for (let at = 0; at < names.length; at += TOPICS_PER_REQUEST) {
-    const resources = names
-      .slice(at, at + TOPICS_PER_REQUEST)
-      .map((name) => topicOwner(name).resource);
+  for (const batch of inBatches(names, TOPICS_PER_REQUEST)) {
+    const resources = batch.map((name) => topicOwner(name).resource);
     for (const result of await admin.configs.describe(resources, { keys, includeSynonyms: true })) {
       if (result.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) continue;
       checkKafkaReply(result.errorCode, result.errorMessage, 'describing configs');

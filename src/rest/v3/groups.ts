@@ -1,4 +1,6 @@
 /** Consumer groups: their members, assignments and lag. */
+
+import { inBatches } from '../../base/collections/batches.ts';
 import type { DescribedGroup, DescribedMember } from '../../client/admin/group-description.ts';
 import { compareTopicPartitions, topicPartitionKey } from '../../client/partition-offsets.ts';
 import {
@@ -26,8 +28,8 @@ export async function listGroups({ admin, cluster }: HandlerContext): Promise<ob
     return summary;
   };
   const groups: GroupSummary[] = [];
-  for (let at = 0; at < ids.length; at += PARALLEL_MAX) {
-    groups.push(...(await Promise.all(ids.slice(at, at + PARALLEL_MAX).map(summarize))));
+  for (const batch of inBatches(ids, PARALLEL_MAX)) {
+    groups.push(...(await Promise.all(batch.map(summarize))));
   }
   const url = cluster.url('consumer-groups');
   return streamedCollection('KafkaConsumerGroupList', url, groups, (group) =>
