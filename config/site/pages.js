@@ -89,11 +89,11 @@ export function writePages(directory, sourceUrl) {
 }
 
 /**
- * Returns the links in the first column of the tables in a part of a page.
+ * Returns the links in the lists, and in the first column of the tables, in a part of a page.
  * @type {(page: string, text: string) => { text: string, link: string }[]}
  */
 function listedPages(page, text) {
-  const cells = convertPage(page, text).match(/^\|[^|]*/gm) ?? [];
+  const cells = convertPage(page, text).match(/^(?:- .*|\|[^|]*)/gm) ?? [];
   return [...cells.join('').matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)].map(([, label, link]) => ({
     text: label.replaceAll('`', ''),
     link,
