@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { findFreePorts } from '../../dist/platform/net/free-ports.js';
 import { until } from '../support/until.js';
 import { cpuSeconds, openFiles, peakMegabytes, residentMegabytes } from './machine.js';
+import { askBroker } from './wire.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 export const usualLauncher = join(here, '..', '..', 'bin', 'odradek.js');
@@ -146,6 +147,18 @@ class BrokerProcess {
 
   get isRunning() {
     return running.has(this);
+  }
+
+  get dataDirectories() {
+    return [this.dataDirectory];
+  }
+
+  createTopic(name, partitionCount, configs) {
+    return askBroker(this, (client) => client.createTopic(name, partitionCount, configs));
+  }
+
+  deleteTopic(name) {
+    return askBroker(this, (client) => client.deleteTopic(name));
   }
 
   cpuSeconds() {

@@ -1,5 +1,5 @@
 // Starts three combined brokers and controllers of Odradek or Apache Kafka from properties files. Apart from their
-// addresses, the nodes have Apache Kafka's default configs.
+// addresses and the caller's configs, the nodes have Apache Kafka's defaults.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,14 +7,14 @@ import { findFreePorts } from '../../dist/platform/net/free-ports.js';
 import { until } from '../support/until.js';
 import { usualLauncher } from './broker.js';
 import { exactCpuSeconds, loopSeconds } from './machine.js';
-import { POLL_MS, WireClient } from './wire.js';
+import { askBroker, POLL_MS } from './wire.js';
 
 const NODE_IDS = [1, 2, 3];
 const CLUSTER_ID = 'benchesbenchesbenchegg';
 const TIMEOUT_MS = 180_000;
 
 /** Writes each node's properties and formats its storage, so that neither is part of a measured startup. */
-async function prepare(bench, kind) {
+async function prepare(bench, kind, configs) {
   const ports = await findFreePorts('127.0.0.1', 2 * NODE_IDS.length);
   const voters = NODE_IDS.map((id) => `${id}@127.0.0.1:${ports[2 * id - 1]}`);
   return NODE_IDS.map((id) => {
@@ -27,6 +27,7 @@ async function prepare(bench, kind) {
       'controller.listener.names=CONTROLLER',
       `controller.quorum.voters=${voters}`,
       `log.dirs=${join(directory, 'data')}`,
+      ...Object.entries(configs).map(([key, value]) => `${key}=${value}`),
     ];
     mkdirSync(directory);
     writeFileSync(file, `${lines.join('\n')}\n`);
@@ -35,20 +36,10 @@ async function prepare(bench, kind) {
   });
 }
 
-/** Calls `ask` with a new connection to a broker. */
-async function askBroker({ port }, ask) {
-  const client = await WireClient.open(port);
-  try {
-    return await ask(client);
-  } finally {
-    client.close();
-  }
-}
-
 export class Cluster {
-  /** `optionsOf(directory)` returns the options of `startBroker` for a node. */
-  static async start(bench, kind, optionsOf = () => ({})) {
-    const directories = await prepare(bench, kind);
+  /** `optionsOf(directory)` returns the options of `startBroker` for a node. All nodes get `configs`. */
+  static async start(bench, kind, optionsOf = () => ({}), configs = {}) {
+    const directories = await prepare(bench, kind, configs);
     const cluster = new Cluster(kind, (id) => {
       const directory = directories[id - 1];
       return bench.start(kind, { directory, ...optionsOf(directory) });
@@ -123,6 +114,14 @@ export class Cluster {
     if (response.topics[0].errorCode !== 0)
       throw new Error(`creating ${name}: ${response.topics[0].errorMessage}`);
     await this.awaitInSync(name);
+  }
+
+  deleteTopic(name) {
+    return this.ask(1, (client) => client.deleteTopic(name));
+  }
+
+  get dataDirectories() {
+    return [...this.nodes.values()].map(({ dataDirectory }) => dataDirectory);
   }
 
   /** Returns the id of the active controller. */

@@ -47,6 +47,11 @@ export function writtenBytes(pid) {
   return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]);
 }
 
+/** Returns what a process has read from block devices, which excludes hits in the page cache. */
+export function readBytes(pid) {
+  return Number(/^read_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]);
+}
+
 /** Returns the CPU time of the thread that runs the event loop. */
 export function loopSeconds(pid) {
   return schedulerSeconds(`/proc/${pid}/task/${pid}`);

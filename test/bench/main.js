@@ -14,19 +14,21 @@ import { chooseBenches, measureWithin } from './within.js';
 /** All published benchmarks and profiles, in the order in which they run. */
 const ALL = Object.keys(PLAN);
 const BENCHES = ALL.filter((name) => !name.includes(' '));
+/** These benchmarks have cases that `--case` can select. */
+const WITH_CASES = ['produce', 'replicated', 'stalls'];
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
 npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
 npm run bench -- NAME...       these only
 npm run bench -- profile LOAD  where our own broker spends its time: produce, consume, latency, ...
 npm run bench -- guard [COMMIT]  this build and another in turn: which rows are worse; usual: where the branch has left main
-npm run bench -- publish       write the saved results to docs/reference/benchmarks.md and test/bench/RESULTS.md
+npm run bench -- publish       add the saved results to docs/reference/benchmarks.md and test/bench/RESULTS.md
 
   --minutes N            run the benchmarks that fit into the time; without names, those that have no results for this commit
   --only odradek|kafka   one kind instead of both in turn
   --against COMMIT       another commit of this repository in place of Apache Kafka; nothing is kept
   --quick                fewer rounds, less data
-  --case PATTERN         stalls: only the cases whose names match
+  --case PATTERN         ${WITH_CASES.join(', ')}: only the cases whose names match
   --full                 add the cases that the default omits
   --rounds N             how often each kind is measured (default and minimum for publishing: 5)
   --megabytes N          how much data, where a bench has a choice
@@ -44,6 +46,7 @@ const WITHOUT_DATA = [
   'groups-large',
   'checksums',
   'tests',
+  'snapshots',
   'suite',
   'embedded',
   'growth',
@@ -53,7 +56,7 @@ const ON_DISK = ['disk'];
 /** These benchmarks compare Odradek with Apache Kafka and with no other broker. */
 const OF_TWO = [
   ...['startup', 'produce', 'consume', 'latency', 'restart', 'memory', 'groups', 'compaction'],
-  ...['cluster', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
+  ...['cluster', 'replicated', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];
 /** These benchmarks can compare two Odradek builds. */
 const OF_TWO_BUILDS = [...OF_TWO, 'beside', 'stalls'];
@@ -169,7 +172,9 @@ function findSlip(names, { kinds, against, minutes, casePattern }) {
   unknown.push(...kinds.filter((kind) => !KINDS.includes(kind)));
   if (unknown.length > 0) return `there is no ${unknown.join(', ')}`;
   if (minutes !== undefined && !(minutes > 0)) return '--minutes takes a number above 0';
-  if (casePattern !== undefined && names.join() !== 'stalls') return '--case is for stalls';
+  if (casePattern !== undefined && !WITH_CASES.includes(names.join())) {
+    return `--case is for one of ${WITH_CASES.join(', ')}`;
+  }
   if (against !== undefined) {
     if (kinds.length === 1) return '--against compares two: it goes without --only';
     if (minutes !== undefined) return '--minutes is for what is kept, --against keeps nothing';
@@ -212,9 +217,7 @@ async function main() {
     return;
   }
   if (names[0] === 'publish') {
-    const { isPublished, text } = publish(readResults(ALL));
-    console.log(text);
-    process.exitCode = isPublished ? 0 : 1;
+    console.log(publish(readResults(ALL)));
     return;
   }
   const slip = findSlip(names, options);

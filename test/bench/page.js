@@ -4,19 +4,20 @@ import { findReason } from './reasons.js';
 import { formatNumber, kindNames, roundsOf, spreadText, tableLine } from './report.js';
 
 const FOLDER = 'docs/reference';
+const NOT_PUBLISHED = 'No figures are published.';
 const notPublished = (name) =>
-  `No figures are published. To measure them, run \`npm run bench -- ${name}\`.\n`;
+  `${NOT_PUBLISHED} To measure them, run \`npm run bench -- ${name}\`.\n`;
 const NO_REASON = 'No cause has been established.';
 
 /** The rows of the summary: each title maps to a benchmark and the label of its row. */
 const SUMMARY = {
   'Startup, until the first response': ['startup', 'exec to ApiVersions, new directory'],
   'Idle memory': ['startup', 'resident memory, idle'],
-  'Produce throughput, 1 KB records': ['produce', '1 KB, 6 partitions, acks=all: throughput'],
+  'Produce throughput, 1 KB records': ['produce', '1 KB: throughput'],
   'Consume throughput, 1 KB records': ['consume', 'catch-up: throughput'],
   'End-to-end latency at 1,000 records/s, p50': ['latency', 'alone: p50'],
   'End-to-end latency at 1,000 records/s, p99': ['latency', 'alone: p99'],
-  'Produce throughput with three replicas': ['cluster', 'produce, warm: throughput'],
+  'Produce throughput with three replicas': ['replicated', '1 KB, call per record: throughput'],
   'Failover after `kill -9` of a leader': [
     'cluster',
     'kill -9 of a leader to the next acknowledgement',
@@ -29,6 +30,15 @@ const SUMMARY = {
     'suite',
     'exec to the first record of a new group, kafkajs',
   ],
+};
+
+/** The benchmarks in the table of loads, each with the words that precede the labels of its rows. */
+const LOADS = {
+  produce: 'produce, ',
+  replicated: 'three replicas, ',
+  consume: '',
+  tls: 'TLS, ',
+  disk: 'disk, ',
 };
 
 /** The figures of the README: each phrase maps to a title in the summary. */
@@ -55,23 +65,52 @@ function summaryRows(reports) {
   return Object.entries(SUMMARY).flatMap(([title, [name, label]]) => {
     const report = reports.find((it) => it.name === name);
     const row = report?.rows.find((it) => it.label === label);
-    return row === undefined ? [] : [{ title, row }];
+    return row === undefined ? [] : [{ title, row, report }];
   });
 }
 
-/** Describes the hardware and the software versions that were measured. */
+/** Describes the hardware and the software versions that were measured, and which benchmarks ran on each other machine. */
 export function environment(reports) {
-  return `Measured on: ${[...new Set(reports.map(({ machine }) => machine))].join('. ')}.`;
+  const namesOn = (machine) => reports.filter((it) => it.machine === machine).map((it) => it.name);
+  const [first, ...others] = new Set(reports.map(({ machine }) => machine));
+  const parts = first.split('; ');
+  const differences = others.map((machine) => {
+    const different = machine.split('; ').filter((part) => !parts.includes(part));
+    return ` For ${namesOn(machine).join(', ')}: ${different.join('; ')}.`;
+  });
+  return `Measured on: ${first}.${differences.join('')}`;
+}
+
+export function isEmpty(section) {
+  return section.startsWith(NOT_PUBLISHED);
 }
 
 export function summary(reports) {
-  const rows = summaryRows(reports).map(({ title, row }) => {
+  const found = summaryRows(reports);
+  if (found.length === 0) return notPublished('core');
+  const rows = found.map(({ title, row, report }) => {
     const figures = [figureOf(row, 'odradek'), figureOf(row, 'kafka')];
-    return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length];
+    return [title, ...figures, formatNumber(row.ratio), roundsOf(report)];
   });
-  if (rows.length === 0) return notPublished('core');
   const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds'];
   return `${table(head, rows)}\n${environment(reports)}\n`;
+}
+
+/** Returns a table with a line for each produce and consume load: its throughput, and the ratio of its CPU time per GB. */
+export function loads(reports) {
+  const lines = Object.entries(LOADS).flatMap(([name, prefix]) => {
+    const { rows = [] } = reports.find((it) => it.name === name) ?? {};
+    return rows
+      .filter(({ label, ratio }) => label.endsWith(': throughput') && Number.isFinite(ratio))
+      .map((row) => {
+        const load = row.label.replace(/: throughput$/, '');
+        const cpu = rows.find(({ label }) => label === `${load}: CPU`);
+        const rates = ['odradek', 'kafka'].map((kind) => spreadText(row.samples[kind]));
+        return [prefix + load, ...rates, formatNumber(row.ratio), formatNumber(cpu?.ratio)];
+      });
+  });
+  if (lines.length === 0) return notPublished(Object.keys(LOADS).join(' '));
+  return table(['Load', 'Odradek, MB/s', 'Apache Kafka, MB/s', 'Ratio', 'CPU ratio'], lines);
 }
 
 /** Returns the README's sentence with those of its figures that were measured. */
@@ -86,8 +125,14 @@ export function headline(reports) {
   return `In the benchmarks, Odradek ${new Intl.ListFormat('en').format(phrases)}.\n`;
 }
 
+/** Returns the anchor that code hosts derive from the heading of a report's table in RESULTS.md. */
+export function anchorOf({ name, title }) {
+  const kept = `${name}: ${title}`.toLowerCase().replace(/[^\p{L}\p{N}\- ]/gu, '');
+  return `#${kept.replaceAll(' ', '-')}`;
+}
+
 function provenance(report) {
-  return `Rounds: ${roundsOf(report)}. Command: \`${report.command}\`.`;
+  return `Rounds: ${roundsOf(report)}. [Details](../../test/bench/RESULTS.md${anchorOf(report)}).`;
 }
 
 /** Returns whether any other broker is better in this row. Figures whose ratio prints as 1.00 are a tie. */
@@ -121,7 +166,7 @@ function comparison({ kinds }, rows) {
 export function behind(reports) {
   const missing = [];
   const sections = reports.flatMap((report) => {
-    const { name, title } = report;
+    const { name } = report;
     const rows = report.rows.filter(isBehind);
     if (rows.length === 0) return [];
     const reasons = rows.map(({ label }) => {
@@ -130,16 +175,15 @@ export function behind(reports) {
       return reason ?? NO_REASON;
     });
     const paragraphs = [...new Set(reasons), provenance(report)].join('\n\n');
-    return [`### ${name}: ${title}\n\n${comparison(report, rows)}\n${paragraphs}\n`];
+    return [`### Benchmark \`${name}\`\n\n${comparison(report, rows)}\n${paragraphs}\n`];
   });
   return { text: sections.join('\n') || 'Odradek is behind in no row.\n', missing };
 }
 
-/** Returns a table of the rows of one benchmark whose labels match, with the notes on its method. */
+/** Returns a table of the rows of one benchmark whose labels match. It links to all rows and the notes on the method. */
 export function excerpt(reports, name, pattern = /./) {
   const report = reports.find((it) => it.name === name);
   const rows = report?.rows.filter(({ label }) => pattern.test(label)) ?? [];
   if (rows.length === 0) return notPublished(name);
-  const paragraphs = [report.notes.join(' '), provenance(report)].filter(Boolean);
-  return `${comparison(report, rows)}\n${paragraphs.join('\n\n')}\n`;
+  return `${comparison(report, rows)}\n${provenance(report)}\n`;
 }

@@ -28,7 +28,7 @@ const { missedGoals } = (await import(`${import.meta.dirname}/results-page.js`))
 
 /** Returns the report as `publish` reads it, from JSON. */
 function kept(report: Report): object {
-  return JSON.parse(JSON.stringify({ ...report.data(), commit: 'abc1234' }));
+  return JSON.parse(JSON.stringify({ ...report.data(), commit: 'abc1234', machine: 'a machine' }));
 }
 
 function latency(): Report {

@@ -16,6 +16,7 @@ const ADVANTAGE_MAX = 64;
 const SECTIONS = {
   startup: 'Start and stop',
   cluster: 'Three nodes, three replicas',
+  replicated: 'Produce with three replicas',
   restart: 'Restart after kill -9',
   produce: 'Produce',
   consume: 'Consume',

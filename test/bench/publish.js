@@ -1,5 +1,5 @@
-// npm run bench -- publish: turns the saved results into test/bench/RESULTS.md, the plots, and the marked sections of
-// docs/reference/benchmarks.md and README.md. These then show the saved results and no others.
+// npm run bench -- publish: adds the saved results to published.json, and generates from that file test/bench/RESULTS.md,
+// the plots, and the marked sections of docs/reference/benchmarks.md and README.md.
 //
 // A published figure comes from at least five rounds, without --quick, --case or --only, of a build without
 // uncommitted changes. Each table names its commit.
@@ -7,8 +7,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './commits.js';
 import { growthSvg } from './growth-plot.js';
-import { behind, excerpt, headline, summary } from './page.js';
+import { behind, excerpt, headline, isEmpty, loads, summary } from './page.js';
 import { plotSvg } from './plot.js';
+import { readPublished, withResults, writePublished } from './published.js';
 import { PUBLISHED_ROUNDS, withEnoughRounds } from './report.js';
 import { missedGoals, resultsPage } from './results-page.js';
 
@@ -25,14 +26,23 @@ function replaceSections(path, sections) {
 }
 
 function sectionsOf(reports) {
-  const whole = ['cluster', 'streams', 'sql', 'console', 'connect', 'embedded'];
   return {
     summary: summary(reports),
+    loads: loads(reports),
     behind: behind(reports).text,
-    suite: excerpt(reports, 'suite', /test files/),
-    snapshots: excerpt(reports, 'tests', /^restore a snapshot/),
+    cluster: excerpt(reports, 'cluster', /^(?!.*(event loops|kill -9))/),
+    suite: excerpt(reports, 'suite', /each: (time added to|peak)/),
+    embedded: excerpt(reports, 'embedded', /first record/),
+    snapshots: excerpt(reports, 'snapshots'),
     recording: excerpt(reports, 'recording', /lost to recording/),
-    ...Object.fromEntries(whole.map((name) => [name, excerpt(reports, name)])),
+    streams: excerpt(reports, 'streams', /^pipeline|^10M|^1M keys in memory/),
+    sql: excerpt(reports, 'sql'),
+    console: excerpt(
+      reports,
+      'console',
+      /^(text search from the beginning|CSV export): (time|peak)/,
+    ),
+    connect: excerpt(reports, 'connect'),
   };
 }
 
@@ -55,25 +65,35 @@ function select(results) {
   return selected;
 }
 
-/** Publishes saved results in the repository at `directory`. The returned `text` is the message for the user. */
-export function publish(results, directory = root) {
-  const { reports, profiles, omitted } = select(results);
-  if (reports.length === 0) {
-    return { isPublished: false, text: ['Nothing to publish.', ...omitted].join('\n') };
-  }
-  const at = (path) => join(directory, path);
-  replaceSections(at('docs/reference/benchmarks.md'), sectionsOf(reports));
+/** Generates every page and plot, and returns a line for each section without figures and each row without a reason. */
+function writePages(at, { reports, profiles }) {
+  const sections = sectionsOf(reports);
+  replaceSections(at('docs/reference/benchmarks.md'), sections);
   replaceSections(at('README.md'), { headline: headline(reports) });
   writeFileSync(at('test/bench/RESULTS.md'), resultsPage(reports, profiles));
   writeFileSync(at('test/bench/results.svg'), plotSvg(reports));
   const growth = reports.find(({ name }) => name === 'growth');
   if (growth === undefined) rmSync(at('test/bench/growth.svg'), { force: true });
   else writeFileSync(at('test/bench/growth.svg'), growthSvg(growth));
+  const empty = Object.keys(sections).filter((name) => isEmpty(sections[name]));
   const missing = new Set([...behind(reports).missing, ...missedGoals(reports).missing]);
-  const lines = [
-    `Published ${[...reports, ...profiles].map(({ name }) => name).join(', ')}.`,
-    ...omitted,
+  return [
+    ...empty.map((name) => `No figures in the section "${name}" of the manual`),
     ...[...missing].map((row) => `No reason in test/bench/reasons.js for ${row}`),
   ];
-  return { isPublished: true, text: lines.join('\n') };
+}
+
+/**
+ * Publishes saved results in the repository at `directory`. Benchmarks without such results keep their published figures,
+ * so this also updates the pages after a change to reasons.js. Returns the message for the user.
+ */
+export function publish(results, directory = root) {
+  const selected = select(results);
+  const at = (path) => join(directory, path);
+  const file = at('test/bench/published.json');
+  const published = withResults(readPublished(file), selected);
+  writePublished(file, published);
+  const names = [...selected.reports, ...selected.profiles].map(({ name }) => name);
+  const first = names.length === 0 ? 'No new results.' : `Published ${names.join(', ')}.`;
+  return [first, ...selected.omitted, ...writePages(at, published)].join('\n');
 }

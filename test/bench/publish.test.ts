@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ const { publish } = await import(`${import.meta.dirname}/publish.js`);
 
 const PAGE = 'docs/reference/benchmarks.md';
 const RESULTS = 'test/bench/RESULTS.md';
+const PUBLISHED = 'test/bench/published.json';
 const IDLE = 'resident memory, idle';
 let directory: string;
 const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
@@ -16,7 +17,7 @@ const read = (path: string): string => readFileSync(join(directory, path), 'utf8
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'odradek-publish-'));
   mkdirSync(join(directory, 'test/bench'), { recursive: true });
-  for (const path of [PAGE, 'README.md']) {
+  for (const path of [PAGE, 'README.md', PUBLISHED]) {
     cpSync(join(import.meta.dirname, '../..', path), join(directory, path));
   }
 });
@@ -35,31 +36,47 @@ function saved(name: string, commit: string | null, roundsByLabel: Record<string
   return JSON.parse(JSON.stringify(whole));
 }
 
-it('publishes rows of five rounds with their range and commit, and no other figures', () => {
+it('publishes rows of five rounds with their range and commit, and no rows of fewer', () => {
+  writeFileSync(join(directory, PUBLISHED), JSON.stringify({ reports: [], profiles: [] }));
   const results = [
     saved('startup', 'aaaaaaa', { [IDLE]: 5, 'measured rarely': 4 }),
     saved('sql', 'bbbbbbb', { query: 5 }),
-    saved('produce', 'aaaaaaa', { '1 KB, 6 partitions, acks=all: throughput': 2 }),
+    saved('produce', 'aaaaaaa', { '1 KB: throughput': 2 }),
   ];
-  const { text } = publish(results, directory);
+  const text = publish(results, directory);
   expect(text).toContain('Published startup, sql.');
   expect(text).toContain('Omitted 1 of 2 rows of startup: fewer than 5 rounds');
   expect(read(PAGE)).toContain('| Idle memory | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 | 5 |');
-  expect(read(PAGE)).toContain('Rounds: 5. Command: `sql`.');
+  expect(text).toContain('No figures in the section "recording"');
+  expect(read(PAGE)).toContain(`Rounds: 5. [Details](../../${RESULTS}#sql-title).`);
   expect(read(RESULTS)).toContain('Commit: bbbbbbb.');
   expect(read(PAGE)).toContain('<!-- begin recording -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
-  expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB, 6 partitions/);
+  expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB: throughput/);
   expect(read('README.md')).toContain('Odradek idles in 3.00 MB (Apache Kafka: 10.0 MB).\n');
 });
 
-it('changes nothing if no result can be published', () => {
-  const before = read(PAGE);
+it('keeps the published figures of the benchmarks that have no new results', () => {
+  const sectionOf = (name: string): string => read(PAGE).split(` ${name} -->`)[1]!;
+  const kept = ['connect', 'streams', 'suite', 'cluster', 'console', 'embedded', 'loads'];
+  publish([], directory);
+  const before = kept.map(sectionOf);
+  publish([saved('sql', 'bbbbbbb', { query: 5 })], directory);
+  publish([saved('startup', 'aaaaaaa', { [IDLE]: 5 })], directory);
+  expect(kept.map(sectionOf)).toEqual(before);
+  for (const section of before) expect(section).toMatch(/^\| .* \d.* \|$/m);
+  expect(sectionOf('sql')).toContain('| query | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 |');
+  expect(read(RESULTS)).toContain('### groups: ');
+});
+
+it('changes no figure if no result can be published', () => {
+  publish([], directory);
+  const before = [PAGE, RESULTS, PUBLISHED].map(read);
   const results = [
     saved('startup', null, { [IDLE]: 5 }),
     { ...saved('sql', 'aaaaaaa', { query: 5 }), isPartial: true },
     saved('console', 'aaaaaaa', { search: 4 }),
   ];
-  expect(publish(results, directory).isPublished).toBe(false);
-  expect(read(PAGE)).toBe(before);
+  expect(publish(results, directory)).toContain('No new results.');
+  expect([PAGE, RESULTS, PUBLISHED].map(read)).toEqual(before);
 });

@@ -48,7 +48,7 @@ const REASONS = [
   },
   {
     bench: 'produce',
-    row: /^1 KB, 6 partitions, acks=all: /,
+    row: /^1 KB: /,
     reason: ONE_THREAD,
   },
   {

@@ -176,7 +176,8 @@ export function withEnoughRounds(report) {
 }
 
 /** Returns the number of rounds. It ignores rows with a single sample, such as a peak over all rounds. */
-export function roundsOf({ rows, curves }) {
+export function roundsOf({ rounds, rows, curves }) {
+  if (rounds !== undefined) return rounds;
   const counts = [
     ...rows.flatMap((row) => Object.values(row.samples)),
     ...curves.flatMap((curve) => Object.values(curve.samplesBySize)),

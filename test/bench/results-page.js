@@ -1,5 +1,5 @@
 // Generates test/bench/RESULTS.md: the goals, every raw table, the longest ticks and the profiles.
-import { environment, withUnit } from './page.js';
+import { anchorOf, environment, withUnit } from './page.js';
 import { findReason } from './reasons.js';
 import {
   formatNumber,
@@ -62,18 +62,12 @@ export function missedGoals(reports) {
   return { text: lines.join('\n'), missing };
 }
 
-/** Returns the anchor that code hosts derive from a heading. */
-function anchorOf(heading) {
-  const kept = heading.toLowerCase().replace(/[^\p{L}\p{N}\- ]/gu, '');
-  return `#${kept.replaceAll(' ', '-')}`;
-}
-
 function contents(reports) {
   const lines = ['| benchmark | goals met | command |', '|---|---|---|'];
   for (const report of reports) {
     const { name, title, command } = report;
     const goals = goalsOf(report);
-    const link = `[${name}](${anchorOf(`${name}: ${title}`)}): ${title}`;
+    const link = `[${name}](${anchorOf(report)}): ${title}`;
     lines.push(tableLine([link, goals.length === 0 ? '' : metText(goals), `\`${command}\``]));
   }
   return lines.join('\n');

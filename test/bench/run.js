@@ -76,14 +76,20 @@ export class BenchRun {
     if (all.length === 0) return;
     const sum = (field) => all.reduce((total, times) => total + times[field], 0);
     const longest = (field) => Math.max(...all.map((times) => times[field]));
+    const hasBare = this.storage === 'tmpfs' && !this.isQuick;
     report.ticks = {
       longestMs: longest('longestMs'),
       busyMs: longest('longestBusyMs'),
       longCount: sum('busyAbove20Ms'),
       count: sum('count'),
       // This baseline separates the machine's share of long ticks from the broker's.
-      bare: this.storage === 'tmpfs' ? measureBareWrites(this.directory, TICK_GOAL_MS) : undefined,
+      bare: hasBare ? measureBareWrites(this.directory, TICK_GOAL_MS) : undefined,
     };
+  }
+
+  /** Returns whether `--case` selects the case with this name. */
+  includes(name) {
+    return new RegExp(this.options.casePattern ?? '').test(name);
   }
 
   /** Returns `--rounds`, or else the benchmark's default. */

@@ -227,6 +227,16 @@ export class WireClient {
 /** The errors of a broker that the metadata names as leader, but that has not applied that metadata yet. */
 const RETRIABLE_ERRORS = [3, 5, 6, 100];
 
+/** Calls `ask` with a new connection to a broker. */
+export async function askBroker({ port }, ask) {
+  const client = await WireClient.open(port);
+  try {
+    return await ask(client);
+  } finally {
+    client.close();
+  }
+}
+
 export const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export function check(what, { errorCode, errorMessage }) {

@@ -1,5 +1,7 @@
 // Measures a restart after SIGKILL, with data in every partition. The time runs from exec until the broker responds to
-// ApiVersions, reports a leader for every partition, and has acknowledged a record.
+// ApiVersions, reports a leader for every partition, and has acknowledged a record. Each round starts from a copy of
+// the same killed broker's directory, so that no round finds what an earlier one has recovered.
+import { execFileSync } from 'node:child_process';
 import { buildBatch, randomText, WireClient } from '../wire.js';
 
 const TOPICS = 20;
@@ -36,32 +38,49 @@ async function serve(port) {
   return { leadersMs, producedMs: performance.now() };
 }
 
+/** Copies a directory with `cp`, which keeps Apache Kafka's preallocated index files sparse. */
+function copy(from, to) {
+  execFileSync('cp', ['-a', from, to]);
+}
+
+/** Fills a broker and kills it. Returns its directory, which has been deleted, and a copy of that directory. */
+async function prepareKilled(bench, kind, megabytes) {
+  const broker = await bench.start(kind);
+  const client = await WireClient.open(broker.port);
+  const filledMegabytes = await fill(client, megabytes);
+  client.close();
+  bench.progress(`${kind}: ${filledMegabytes.toFixed(0)} MB written, killing`);
+  await broker.kill();
+  const saved = bench.newDirectory(kind);
+  copy(broker.directory, saved);
+  await broker.discard();
+  return { directory: broker.directory, saved };
+}
+
+async function measure(bench, report, kind, { directory, saved }) {
+  copy(saved, directory);
+  const startMs = performance.now();
+  const broker = await bench.start(kind, { directory });
+  const { leadersMs, producedMs } = await serve(broker.port);
+  const cpu = broker.cpuSeconds();
+  report.add(kind, 'exec to first ApiVersions', 'ms', broker.readyMs);
+  report.add(kind, 'exec to a leader for every partition', 'ms', leadersMs - startMs);
+  const goal = { max: 2000, ratioMax: 0.1 };
+  report.add(kind, 'exec to the first record acknowledged', 'ms', producedMs - startMs, { goal });
+  report.add(kind, 'CPU until then', 's', cpu);
+  report.add(kind, 'resident memory then', 'MB', broker.residentMegabytes());
+  report.add(kind, 'open files then', '', broker.openFiles());
+  await broker.discard();
+}
+
 export async function run(bench) {
   const megabytes = bench.options.megabytes ?? (bench.isQuick ? 200 : 1000);
   const report = bench.report(
     'restart',
     `restart after SIGKILL with ${TOPICS * PARTITIONS_PER_TOPIC} partitions and ${megabytes} MB`,
   );
-  await bench.alternate(bench.rounds(5), async (kind) => {
-    const directory = bench.newDirectory(kind);
-    const before = await bench.start(kind, { directory });
-    const client = await WireClient.open(before.port);
-    const filledMegabytes = await fill(client, megabytes);
-    client.close();
-    bench.progress(`${filledMegabytes.toFixed(0)} MB written, killing`);
-    await before.kill();
-    const startMs = performance.now();
-    const broker = await bench.start(kind, { directory });
-    const { leadersMs, producedMs } = await serve(broker.port);
-    const cpu = broker.cpuSeconds();
-    report.add(kind, 'exec to first ApiVersions', 'ms', broker.readyMs);
-    report.add(kind, 'exec to a leader for every partition', 'ms', leadersMs - startMs);
-    const goal = { max: 2000, ratioMax: 0.1 };
-    report.add(kind, 'exec to the first record acknowledged', 'ms', producedMs - startMs, { goal });
-    report.add(kind, 'CPU until then', 's', cpu);
-    report.add(kind, 'resident memory then', 'MB', broker.residentMegabytes());
-    report.add(kind, 'open files then', '', broker.openFiles());
-    await broker.discard();
-  });
+  const killed = new Map();
+  for (const kind of bench.kinds) killed.set(kind, await prepareKilled(bench, kind, megabytes));
+  await bench.alternate(bench.rounds(5), (kind) => measure(bench, report, kind, killed.get(kind)));
   return report;
 }

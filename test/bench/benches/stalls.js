@@ -268,9 +268,8 @@ async function measure(bench, report, kind, launcher, label, prepare) {
 export async function run(bench) {
   const kinds = ['odradek', ...bench.kinds.filter((kind) => kind === 'other')];
   const report = bench.report('stalls', 'heavy requests to the services beside the broker', kinds);
-  const pattern = new RegExp(bench.options.casePattern ?? '');
-  const cases = Object.entries(CASES).filter(([label]) => pattern.test(label));
-  if (cases.length === 0) throw new Error(`no case matches ${pattern}`);
+  const cases = Object.entries(CASES).filter(([label]) => bench.includes(label));
+  if (cases.length === 0) throw new Error(`no case matches ${bench.options.casePattern}`);
   for (let round = 0; round < bench.rounds(5); round++) {
     for (const [label, prepare] of cases) {
       if (bench.isQuick && SLOW.test(label)) continue;

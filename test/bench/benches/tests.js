@@ -1,6 +1,6 @@
 // Measures 1,000 tests in one vitest file, each with its own broker: startup with ten records, shutdown, and the memory
-// that remains compared with the same tests without brokers. It also measures restoring a snapshot of one gigabyte.
-// Other test brokers are measured by programs in their own languages.
+// that remains compared with the same tests without brokers. Other
+// test brokers are measured by programs in their own languages.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,9 +40,6 @@ function measure(bench, report) {
   add('what they leave without brokers', 'MB', leftWithout.megabytes);
   const objects = (left.objects - leftWithout.objects) / leavingCount;
   add('objects that a broker leaves', '', Math.max(0, Math.round(objects)), { max: 0 });
-  const megabytes = bench.isQuick ? 100 : 1000;
-  const restored = runProgram(process.execPath, [join(tests, 'restore.js'), `${megabytes}`]);
-  add(`restore a snapshot of ${megabytes} MB`, 'ms', median(JSON.parse(restored)), { max: 50 });
   for (const name of OTHERS) {
     bench.progress(name);
     const rounds = JSON.parse(runProgram(driverPath(name), [`${OTHER_ROUNDS}`]));

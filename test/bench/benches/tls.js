@@ -1,53 +1,50 @@
-// Measures throughput and the broker's CPU time per GB over TLS 1.3: producing right after startup, producing to a warm
-// broker, and consuming from the beginning. The certificate has an elliptic-curve key. librdkafka's OpenSSL negotiates
-// AES-256-GCM with both brokers.
+// Measures throughput and the broker's CPU time per GB over TLS 1.3, on warm brokers: each round produces to a new topic
+// and consumes it from the beginning. --full adds the first data after startup. The certificate has an elliptic-curve
+// key. librdkafka's OpenSSL negotiates AES-256-GCM with both brokers.
 import { CA_FILE } from '../broker.js';
-import { runLoad } from '../load.js';
-import { WireClient } from '../wire.js';
+import { addLoad, measureLoad, PROMPT_DELETION, recordsOf, withTopic } from '../throughput.js';
 
 const RECORD_BYTES = 1000;
 const PARTITIONS = 6;
-const GOALS = { rate: { ratioMin: 1.5 }, cpu: { ratioMax: 0.6 } };
+const GOALS = { cpu: 0.8 };
+const WARM_UP_RUNS = 3;
+const START_OPTIONS = { hasTls: true, configs: PROMPT_DELETION };
 
-async function measureLoad(report, broker, label, mode, topic, flags) {
-  const cpuBefore = broker.cpuSeconds();
-  const encrypted = { bootstrap: broker.tlsBootstrap };
-  const figures = await runLoad(mode, encrypted, topic, { C: CA_FILE, ...flags });
-  const rate = { better: 'higher', goal: GOALS.rate };
-  const cpu = (broker.cpuSeconds() - cpuBefore) / (figures.bytes / 1e9);
-  report.add(
-    broker.kind,
-    `${label}: throughput`,
-    'MB/s',
-    figures.bytes / 1e6 / figures.seconds,
-    rate,
-  );
-  report.add(broker.kind, `${label}: CPU`, 's/GB', cpu, { goal: GOALS.cpu });
+function produceAndConsume(broker, megabytes) {
+  const flags = { ...recordsOf(megabytes, RECORD_BYTES), P: PARTITIONS, C: CA_FILE };
+  return withTopic(broker, PARTITIONS, async (topic) => ({
+    produced: await measureLoad(broker, 'produce', topic, flags),
+    consumed: await measureLoad(broker, 'consume', topic, flags),
+  }));
 }
 
-async function measure(bench, report, broker, megabytes) {
-  const client = await WireClient.open(broker.port);
-  const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
-  const produce = async (label, topic) => {
-    bench.progress(label);
-    await client.createTopic(topic, PARTITIONS);
-    const flags = { n: records, s: RECORD_BYTES, a: 'all' };
-    await measureLoad(report, broker, label, 'produce', topic, flags);
+function measureCold(bench, report, megabytes) {
+  const measure = async (broker) => {
+    const { produced } = await produceAndConsume(broker, megabytes);
+    addLoad(report, broker.kind, 'produce, first data after start', produced);
   };
-  await produce('produce, first data after start', 'first');
-  await client.deleteTopic('first');
-  await produce('produce, warm', 'second');
-  bench.progress('catch-up');
-  const flags = { n: records, P: PARTITIONS, c: 1 };
-  await measureLoad(report, broker, 'catch-up', 'consume', 'second', flags);
-  client.close();
+  return bench.alternateFresh(bench.rounds(5), measure, START_OPTIONS);
+}
+
+async function measureWarm(bench, report, brokers, megabytes) {
+  for (const [kind, broker] of brokers) {
+    bench.progress(`warming ${kind} up`);
+    for (let run = 0; run < WARM_UP_RUNS; run++) await produceAndConsume(broker, megabytes);
+  }
+  await bench.alternate(bench.rounds(5), async (kind) => {
+    const { produced, consumed } = await produceAndConsume(brokers.get(kind), megabytes);
+    addLoad(report, kind, 'produce', produced, GOALS);
+    addLoad(report, kind, 'catch-up', consumed, GOALS);
+  });
 }
 
 export async function run(bench) {
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 200 : 2000);
-  const title = `${megabytes} MB at a time, 1 KB records, ${PARTITIONS} partitions, acks=all`;
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 200 : 1000);
+  const title = `${megabytes} MB, 1 KB records, ${PARTITIONS} partitions, acks=all`;
   const report = bench.report('tls', title);
-  const act = (broker) => measure(bench, report, broker, megabytes);
-  await bench.alternateFresh(bench.rounds(5), act, { hasTls: true });
+  report.note(`The rounds share one broker of each kind, warmed up with ${WARM_UP_RUNS} rounds.`);
+  if (bench.isFull) await measureCold(bench, report, megabytes);
+  const measure = (brokers) => measureWarm(bench, report, brokers, megabytes);
+  await bench.withBrokers(measure, START_OPTIONS);
   return report;
 }

@@ -2,11 +2,13 @@
  * A librdkafka load generator that is fast enough for either broker. It produces, consumes or measures latency, and
  * prints one line of JSON.
  *
- *   load produce  -b HOST:PORT -t TOPIC -n RECORDS -s BYTES [-a ACKS] [-z CODEC] [-p PRODUCERS] [-r BYTES_PER_SECOND] [-d SECONDS]
+ *   load produce  -b HOST:PORT -t TOPIC -n RECORDS -s BYTES [-a ACKS] [-z CODEC] [-p PRODUCERS] [-r BYTES_PER_SECOND] [-d SECONDS] [-e] [-j]
  *   load consume  -b HOST:PORT -t TOPIC -n RECORDS -P PARTITIONS [-c CONSUMERS] [-g GROUPS] [-T]
  *   load latency  -b HOST:PORT -t TOPIC -r RECORDS_PER_SECOND -s BYTES [-d SECONDS] [-w WARM_UP_SECONDS] [-A]
  *
- * produce stops after RECORDS or SECONDS, whichever comes first. -r limits its rate.
+ * produce stops after RECORDS or SECONDS, whichever comes first. -r limits its rate. It passes 500 records to each call
+ * of librdkafka, without a copy. With -e, each record takes one call and is copied, as in most applications. The records
+ * are random letters, or JSON with -j.
  *
  * consume divides the partitions among the consumers of each group, and each group reads all RECORDS. -T starts at the
  * end of the log, and prints "ready" to stderr once it is there.
@@ -34,7 +36,7 @@ static const char *brokers = "127.0.0.1:9092", *topic = "bench", *acks = "all", 
 static long record_count = 1000000, record_bytes = 1000, rate = 0;
 static int thread_count = 1, group_count = 1, partition_count = 1;
 static double seconds_max = 1e9, warm_up_seconds = 0;
-static bool from_end = false, until_acknowledged = false;
+static bool from_end = false, until_acknowledged = false, is_call_per_record = false, is_json = false;
 static char pool[POOL_BYTES];
 static atomic_long error_count;
 static atomic_bool is_stopping;
@@ -66,12 +68,33 @@ static void on_stop(int signal_number) {
   is_stopping = true;
 }
 
-/* Fills the pool with random letters, which compress to about 0.6 of their size, like text. */
-static void fill_pool(void) {
-  unsigned state = 1;
-  for (long i = 0; i < POOL_BYTES; i++) {
-    state = state * 1664525u + 1013904223u;
-    pool[i] = (char)('A' + (state >> 16) % 26);
+static unsigned next_random(void) {
+  static unsigned state = 1;
+  state = state * 1664525u + 1013904223u;
+  return state >> 16;
+}
+
+/* Fills the pool with random letters. LZ4 and Snappy find no matches in them, so they do not suit the codecs. */
+static void fill_pool_with_letters(void) {
+  for (long i = 0; i < POOL_BYTES; i++) pool[i] = (char)('A' + next_random() % 26);
+}
+
+/* Fills the pool with JSON events, which have repeated names and random values. */
+static void fill_pool_with_json(void) {
+  static const char *const types[] = {"page_view", "add_to_cart", "checkout", "search", "login"};
+  static const char *const countries[] = {"US", "DE", "BR", "IN", "JP", "FR", "GB"};
+  char event[256];
+  for (long position = 0, id = 0; position < POOL_BYTES; id++) {
+    unsigned r[8];
+    for (int i = 0; i < 8; i++) r[i] = next_random();
+    long size = snprintf(event, sizeof event,
+                         "{\"id\":%ld,\"time\":%ld,\"type\":\"%s\",\"user\":\"user-%u\",\"session\":\"%04x%04x\",\"country\":\"%s\","
+                         "\"url\":\"https://shop.example.com/products/%u\",\"amount\":%u.%02u,\"currency\":\"EUR\"}",
+                         id, 1700000000000 + id * 7, types[r[0] % 5], r[1], r[2], r[3], countries[r[4] % 7], r[5] % 5000, r[6] % 500,
+                         r[7] % 100);
+    if (size > POOL_BYTES - position) size = POOL_BYTES - position;
+    memcpy(pool + position, event, (size_t)size);
+    position += size;
   }
 }
 
@@ -109,6 +132,18 @@ static rd_kafka_t *new_producer(void) {
   return new_client(RD_KAFKA_PRODUCER, conf);
 }
 
+/* Produces the messages with one call and one copy each. Returns how many fit into the producer's queue. */
+static int produce_each(rd_kafka_t *client, rd_kafka_topic_t *handle, const rd_kafka_message_t *messages, int count) {
+  for (int i = 0; i < count; i++) {
+    if (rd_kafka_produce(handle, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, messages[i].payload, messages[i].len, NULL, 0, NULL)) {
+      if (rd_kafka_last_error() != RD_KAFKA_RESP_ERR__QUEUE_FULL) die("produce", rd_kafka_err2str(rd_kafka_last_error()));
+      return i;
+    }
+    rd_kafka_poll(client, 0);
+  }
+  return count;
+}
+
 static void *produce(void *argument) {
   long *produced = argument, quota = record_count / thread_count;
   rd_kafka_t *client = new_producer();
@@ -137,7 +172,8 @@ static void *produce(void *argument) {
       position += record_bytes;
       if (position + record_bytes > POOL_BYTES) position = (position * 31) % 997;
     }
-    int accepted = rd_kafka_produce_batch(handle, RD_KAFKA_PARTITION_UA, 0, messages, (int)wanted);
+    int accepted = is_call_per_record ? produce_each(client, handle, messages, (int)wanted)
+                                      : rd_kafka_produce_batch(handle, RD_KAFKA_PARTITION_UA, 0, messages, (int)wanted);
     *produced += accepted;
     rd_kafka_poll(client, accepted == wanted ? 0 : 1);
   }
@@ -364,7 +400,7 @@ int main(int argc, char **argv) {
   if (argc < 2) die("usage", "load produce|consume|latency OPTIONS");
   int option;
   optind = 2;
-  while ((option = getopt(argc, argv, "b:t:n:s:a:z:p:c:g:P:r:d:w:C:TA")) != -1) {
+  while ((option = getopt(argc, argv, "b:t:n:s:a:z:p:c:g:P:r:d:w:C:TAej")) != -1) {
     switch (option) {
       case 'b': brokers = optarg; break;
       case 't': topic = optarg; break;
@@ -381,11 +417,14 @@ int main(int argc, char **argv) {
       case 'C': ca_file = optarg; break;
       case 'T': from_end = true; break;
       case 'A': until_acknowledged = true; break;
+      case 'e': is_call_per_record = true; break;
+      case 'j': is_json = true; break;
       default: return 2;
     }
   }
   signal(SIGTERM, on_stop);
-  fill_pool();
+  if (is_json) fill_pool_with_json();
+  else fill_pool_with_letters();
   if (strcmp(argv[1], "produce") == 0) run_produce();
   else if (strcmp(argv[1], "consume") == 0) run_consume();
   else if (strcmp(argv[1], "latency") == 0) run_latency();
