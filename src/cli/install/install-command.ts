@@ -12,7 +12,7 @@ export function addInstall(program: Command): void {
     .addHelpText(
       'after',
       "\nThe tested version goes into Odradek's cache directory, after a check of its checksum. The command needs no npm," +
-        '\nbut uses the registry and credentials of NPM_CONFIG_REGISTRY and .npmrc.',
+        '\nbut uses the registry, credentials, proxy and CAs of .npmrc, NPM_CONFIG_* and HTTPS_PROXY.',
     )
     .action(async (libraries: string[]) => {
       const { installLibraries } = await import('./install-library.ts');

@@ -1,45 +1,30 @@
-/** Downloads tarballs from the npm registry that npm would use: https://docs.npmjs.com/cli/configuring-npm/npmrc */
-import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
+/** Downloads tarballs from the npm registry that npm would use. */
+import type { IncomingMessage } from 'node:http';
 import { messageOf } from '../../base/error-message.ts';
 import { byteSizeText } from '../../base/text/byte-size.ts';
 import { UserError } from '../../base/user-error.ts';
 import { authorizationOf, parseServiceUrl } from '../../http/service-client.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { NpmSettings } from './npm-settings.ts';
+import { routedGet } from './routed-request.ts';
 
 const DEFAULT_REGISTRY = 'https://registry.npmjs.org';
+const REDIRECTS_MAX = 20;
 const SILENCE_MS_MAX = 60_000;
 /** Several times the size of the largest package, which is DuckDB's binary. */
 const TARBALL_BYTES_MAX = 256 * 1024 * 1024;
 
 export class PackageRegistry {
-  private readonly settings: Map<string, string> = new Map();
+  private readonly settings: NpmSettings;
   private readonly silenceMsMax: number;
 
-  /** Reads the user's `.npmrc`, then the project's, then the environment. A later setting overrides an earlier one. */
   constructor(
     environment: NodeJS.ProcessEnv,
     project: string,
     silenceMsMax: number = SILENCE_MS_MAX,
   ) {
     this.silenceMsMax = silenceMsMax;
-    const variable = (name: string): string | undefined =>
-      environment[`npm_config_${name}`] || environment[`NPM_CONFIG_${name.toUpperCase()}`];
-    const files = [variable('userconfig') || join(homedir(), '.npmrc'), join(project, '.npmrc')];
-    for (const text of files.filter((it) => existsSync(it)).map((it) => readUserText(it))) {
-      for (const [, key, , value] of text.matchAll(
-        /^[ \t]*([^\s#;=]+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm,
-      )) {
-        this.settings.set(
-          key!,
-          value!.replace(/\$\{(\w+)\??\}/g, (_, name) => environment[name] ?? ''),
-        );
-      }
-    }
-    const registry = variable('registry');
-    if (registry) this.settings.set('registry', registry);
+    this.settings = new NpmSettings(environment, project);
   }
 
   /** @param onProgress Receives the size that has arrived, such as `1.5 MB`. */
@@ -55,8 +40,8 @@ export class PackageRegistry {
       return await this.read(url, authorizationOf(login) ?? this.authorizationFor(url), onProgress);
     } catch (error) {
       throw new UserError(
-        `cannot download ${url}: ${messageOf((error as Error).cause ?? error)}\n` +
-          'NPM_CONFIG_REGISTRY or .npmrc selects the registry and its credentials',
+        `cannot download ${url}: ${messageOf(error) || (error as NodeJS.ErrnoException).code}\n` +
+          '.npmrc or NPM_CONFIG_* sets the registry, its credentials, the proxy and cafile',
       );
     }
   }
@@ -77,7 +62,6 @@ export class PackageRegistry {
     return null;
   }
 
-  /** `fetch` follows redirects, which registries use for their storage, and sends no credentials to another origin. */
   private async read(
     url: string,
     authorization: string | null,
@@ -87,12 +71,10 @@ export class PackageRegistry {
     const silence = new Error(`no data for ${this.silenceMsMax / 1000} s`);
     const timer = setTimeout(() => controller.abort(silence), this.silenceMsMax);
     try {
-      const headers = authorization === null ? {} : { authorization };
-      const response = await fetch(url, { headers, signal: controller.signal });
-      if (!response.ok) throw new Error(`HTTP ${response.status} ${response.statusText}`);
+      const response = await this.open(new URL(url), authorization, controller.signal);
       const chunks: Uint8Array[] = [];
       let sizeBytes = 0;
-      for await (const chunk of response.body ?? []) {
+      for await (const chunk of response as AsyncIterable<Buffer>) {
         timer.refresh();
         chunks.push(chunk);
         sizeBytes += chunk.length;
@@ -100,9 +82,33 @@ export class PackageRegistry {
         onProgress(byteSizeText(sizeBytes));
       }
       return Buffer.concat(chunks);
+    } catch (error) {
+      throw controller.signal.aborted ? silence : error;
     } finally {
       clearTimeout(timer);
       controller.abort();
     }
+  }
+
+  /** Follows redirects, which registries use for their storage, and sends no credentials to another origin. */
+  private async open(
+    first: URL,
+    authorization: string | null,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    let url = first;
+    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+      const headers =
+        authorization !== null && url.origin === first.origin ? { authorization } : {};
+      const response = await routedGet(url, headers, this.settings.routeTo(url), signal);
+      const { statusCode = 0, statusMessage } = response;
+      if (statusCode === 200) return response;
+      response.destroy();
+      const { location } = response.headers;
+      if (statusCode < 300 || statusCode >= 400 || location === undefined)
+        throw new Error(`HTTP ${statusCode} ${statusMessage}`);
+      url = new URL(location, url);
+    }
+    throw new Error(`more than ${REDIRECTS_MAX} redirects`);
   }
 }

@@ -116,6 +116,7 @@ beforeAll(async () => {
     SCHEMA_REGISTRY_URL: main['schemaRegistryUrl'],
     KAFKA_CONNECT_URL: main['connectUrl'],
     NPM_CONFIG_REGISTRY: `http://127.0.0.1:${(npmRegistry.address() as AddressInfo).port}`,
+    NPM_CONFIG_NOPROXY: '127.0.0.1',
   });
   await shell('odradek schemas register payments-value invoice.avsc');
 }, TIMEOUT_MS);
