@@ -11,6 +11,7 @@ import { parseSync } from 'rolldown/utils';
  * @typedef {Record<string, any>} Node An ESTree node.
  * @typedef {{ path: string, text: string, body: Node[], comments: Node[] }} Source
  * @typedef {{ name: string, source: Source, statement: Node, node: Node }} Declaration
+ * @typedef {{ id: string, title: string, sources: RegExp }} Part
  */
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -21,8 +22,32 @@ const GENERATED =
 
 const INTRODUCTION = `# JavaScript API
 
-Each module of the package has a page that lists its exports. For guides with examples, see [Testing](../testing/README.md) and
+Each module of the package has one or more pages that list its exports. For guides with examples, see [Testing](../testing/README.md) and
 [Streams](../streams/README.md).`;
+
+/**
+ * The further pages of a module that is too long for one. Each takes the declarations of the source files that match.
+ * @type {Record<string, Part[]>}
+ */
+const PARTS = {
+  'odradek/testing': [
+    { id: 'records', title: 'Records and groups', sources: /\/(?:topics|groups)\/[^/]+$/ },
+    { id: 'faults', title: 'Faults and time', sources: /\/(?:faults|time)\/[^/]+$/ },
+  ],
+  'odradek/streams': [
+    { id: 'dsl', title: 'Streams, tables and windows', sources: /\/(?:dsl|windows)\.ts$/ },
+    {
+      id: 'steps',
+      title: 'Step options and processors',
+      sources: /\/(?:options|processor|stores)\.ts$/,
+    },
+    {
+      id: 'running',
+      title: 'Running and testing',
+      sources: /\/(?:running-application|test-driver)\.ts$/,
+    },
+  ],
+};
 
 /** @type {Map<string, Source>} */
 const sources = new Map();
@@ -194,9 +219,22 @@ function typeNamesIn(node) {
   return [...(own === undefined ? [] : [own]), ...Object.values(node).flatMap(typeNamesIn)];
 }
 
-/** @type {(entry: string) => string} */
-function fileOf(entry) {
-  return `${entry.replace('odradek/', '').replaceAll('/', '-')}.md`;
+/** @type {(entry: string, part?: Part) => string} */
+function fileOf(entry, part) {
+  return `${entry.replace('odradek/', '').replaceAll('/', '-')}${part ? `-${part.id}` : ''}.md`;
+}
+
+/** @type {(entry: string, declaration: Declaration) => Part | undefined} */
+function partOf(entry, { source }) {
+  return PARTS[entry]?.find(({ sources }) => sources.test(source.path.replaceAll('\\', '/')));
+}
+
+/**
+ * Returns the parts of a module, where undefined stands for its main page.
+ * @type {(entry: string) => (Part | undefined)[]}
+ */
+function partsOf(entry) {
+  return [undefined, ...(PARTS[entry] ?? [])];
 }
 
 /** @type {(declaration: Declaration) => number} */
@@ -206,12 +244,46 @@ function isType({ node }) {
 
 /** @type {(entries: [string, Declaration[]][]) => string} */
 function indexPage(entries) {
-  const rows = entries.map(([entry, declarations]) => {
-    const names = declarations.filter((it) => !isType(it)).map(({ name }) => inline(name));
-    return `| [${inline(entry)}](api/${fileOf(entry)}) | ${names.join(', ')} |`;
-  });
+  const rows = entries.flatMap(([entry, declarations]) =>
+    partsOf(entry).map((part) => {
+      const own = declarations.filter((it) => partOf(entry, it) === part);
+      const names = own.filter((it) => !isType(it)).map(({ name }) => inline(name));
+      const label = part ? `${inline(entry)}: ${part.title}` : inline(entry);
+      return `| [${label}](api/${fileOf(entry, part)}) | ${names.join(', ') || 'Only types'} |`;
+    }),
+  );
   const table = ['| Module | Functions, classes and constants |', '|---|---|', ...rows].join('\n');
   return `${joined([INTRODUCTION, GENERATED, table])}\n`;
+}
+
+/**
+ * `others` are the links to exports that another module documents.
+ * @type {(entry: string, part: Part | undefined, own: Declaration[], supporting: Declaration[], others: string[]) => string}
+ */
+function modulePage(entry, part, own, supporting, others) {
+  /** @type {(title: string, declarations: Declaration[], note?: string) => string} */
+  const section = (title, declarations, note = '') => {
+    const list = declarations.filter((it) => partOf(entry, it) === part);
+    return list.length === 0 ? '' : joined([`## ${title}`, note, ...list.map(render)]);
+  };
+  const siblings = partsOf(entry)
+    .filter((it) => it !== part)
+    .map((it) => `- [${it?.title ?? 'Main page'}](${fileOf(entry, it)})`);
+  const values = own.filter((it) => !isType(it));
+  const page = joined([
+    `# ${entry}${part ? `: ${part.title}` : ''}`,
+    GENERATED,
+    siblings.length === 0 ? '' : `The module has these other pages:\n\n${siblings.join('\n')}`,
+    part || others.length === 0 ? '' : `This module also exports ${others.join(', ')}.`,
+    section('Functions, classes and constants', values),
+    section('Types', own.filter(isType)),
+    section(
+      'Supporting types',
+      supporting,
+      'These types appear in signatures but are not exported.',
+    ),
+  ]);
+  return `${page}\n`;
 }
 
 /**
@@ -225,13 +297,14 @@ export function apiPages() {
   for (const [entry, declarations] of entries) {
     for (const { node } of declarations) if (!home.has(node)) home.set(node, entry);
   }
-  const modules = entries.map(([entry, declarations]) => {
+  const modules = entries.flatMap(([entry, declarations]) => {
     const own = declarations.filter(({ node }) => home.get(node) === entry);
     const others = declarations
       .filter((it) => !own.includes(it))
-      .map(
-        ({ name, node }) => `[${inline(name)}](${fileOf(home.get(node))}#${name.toLowerCase()})`,
-      );
+      .map((it) => {
+        const file = fileOf(home.get(it.node), partOf(home.get(it.node), it));
+        return `[${inline(it.name)}](${file}#${it.name.toLowerCase()})`;
+      });
     own.sort((a, b) => isType(a) - isType(b));
     // The loop also visits the types that it appends, so it collects indirect references too.
     const all = [...own];
@@ -242,22 +315,10 @@ export function apiPages() {
         all.push(type);
       }
     }
-    /** @type {(title: string, list: Declaration[], note?: string) => string} */
-    const section = (title, list, note = '') =>
-      list.length === 0 ? '' : joined([`## ${title}`, note, ...list.map(render)]);
-    const note = 'These types appear in the signatures above but are not exported.';
-    const page = joined([
-      `# ${entry}`,
-      GENERATED,
-      others.length === 0 ? '' : `This module also exports ${others.join(', ')}.`,
-      section(
-        'Functions, classes and constants',
-        own.filter((it) => !isType(it)),
-      ),
-      section('Types', own.filter(isType)),
-      section('Supporting types', all.slice(own.length), note),
+    return partsOf(entry).map((part) => [
+      `${FOLDER}/${fileOf(entry, part)}`,
+      modulePage(entry, part, own, all.slice(own.length), others),
     ]);
-    return [`${FOLDER}/${fileOf(entry)}`, `${page}\n`];
   });
   return new Map([[`${FOLDER}.md`, indexPage(entries)], ...modules]);
 }

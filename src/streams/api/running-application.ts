@@ -25,7 +25,10 @@ export type StartOptions = ConnectionOptions & {
   readonly groupProtocol?: 'classic' | 'streams';
   /** Commits outputs, state and offsets in one transaction. Default: false, which is at-least-once. */
   readonly exactlyOnce?: boolean;
-  /** The time between commits. Default: 100 ms with `exactlyOnce`, otherwise 1 s. */
+  /**
+   * The time between commits. It stretches up to 2 s while commits take longer than that interval. Default: 100 ms with
+   * `exactlyOnce`, otherwise 1 s.
+   */
   readonly commitInterval?: Duration;
   /** Whether the updates of a key between two commits collapse into one. Default: true. */
   readonly cache?: boolean;
@@ -47,8 +50,8 @@ export type StartOptions = ConnectionOptions & {
   /** The group removes an instance that sends no heartbeat for this long. Default: `'45s'`. */
   readonly sessionTimeout?: Duration;
   /**
-   * The `transaction.timeout.ms` with `exactlyOnce`. Default: 10 s, plus the commit interval and the time that the
-   * async steps may take.
+   * The `transaction.timeout.ms` with `exactlyOnce`. Default: 10 s, plus the commit interval and twice the time that
+   * the async steps may take.
    */
   readonly transactionTimeout?: Duration;
   /** `group.instance.id`: an instance that restarts within the session timeout keeps its tasks. Default: none. */
