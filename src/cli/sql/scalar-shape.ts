@@ -18,6 +18,12 @@ const MICROSECOND_DIGITS = 6;
 /** The years that TIMESTAMP_NS holds. */
 const NANOSECOND_YEARS = { first: '1678', last: '2261' };
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d(?:\.(\d+))?)?(Z|[+-]\d\d:\d\d)?)?$/;
+/** The matches of `DATE_TIME` that are valid without a look at the calendar, and that TIMESTAMP_NS holds. */
+const ORDINARY_TIME = new RegExp(
+  String.raw`^(?:19|20)\d\d-(?!02-(?:29|3)|(?:0[469]|11)-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])` +
+    String.raw`(?:[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.(?=\d)(\d*[1-9])?0*)?(Z|[+-](?:0\d|1[0-4]):[0-5]\d)?)?$`,
+);
+const DATE_LENGTH = 'YYYY-MM-DD'.length;
 
 export class ScalarShape {
   /** Null before the first value. */
@@ -44,6 +50,35 @@ export class ScalarShape {
           : this.kind === null
             ? kind
             : 'VARCHAR';
+  }
+
+  get isText(): boolean {
+    return this.kind === 'VARCHAR';
+  }
+
+  get isBoolean(): boolean {
+    return this.kind === 'BOOLEAN';
+  }
+
+  get isDouble(): boolean {
+    return this.kind === 'DOUBLE';
+  }
+
+  /** Returns true only if adding a BIGINT, or a fraction of at most 15 digits, would change nothing. */
+  holdsNumber(wholeDigits: number, scale: number): boolean {
+    if (this.kind !== 'EXACT') return this.isDouble;
+    return wholeDigits <= this.wholeDigits && scale <= Math.min(this.scale, GUESSED_SCALE_MAX);
+  }
+
+  /** Returns true only if the text is a date or timestamp, and adding it would change nothing. */
+  holdsTime(text: string): boolean {
+    const match = ORDINARY_TIME.exec(text);
+    if (match === null) return false;
+    const [, fraction = '', zone = ''] = match;
+    const kind = text.length === DATE_LENGTH ? 'DATE' : zone === '' ? 'LOCAL' : 'UTC';
+    return (
+      kind === this.kind && fraction.length <= this.scale && (this.hasOffsets || zone.length <= 1)
+    );
   }
 
   get sqlType(): string {

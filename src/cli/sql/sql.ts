@@ -1,5 +1,5 @@
 /**
- * `odradek sql`: runs a query in DuckDB, in a temporary database into which the topics of the query are loaded.
+ * `odradek sql`: runs a query in DuckDB, over temporary files into which the topics of the query are copied.
  *
  * A topic is loaded when DuckDB reports its table as missing. DuckDB's `getTableNames` cannot be used for that, because it
  * returns nothing for a query with USING, NATURAL JOIN, ASOF JOIN or PIVOT.
@@ -22,7 +22,6 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
-import { RECORDS_SCHEMA } from './topic-view.ts';
 
 type SqlOptions = OutputOptions &
   RegistryOptions & {
@@ -54,9 +53,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
     );
     const connection = await instance.connect();
     try {
-      await connection.run(
-        `CREATE SCHEMA ${RECORDS_SCHEMA}; SET enable_progress_bar_print = false; SET enable_progress_bar = true`,
-      );
+      await connection.run('SET enable_progress_bar_print = false; SET enable_progress_bar = true');
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
       const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
       const statements = SHOW_TABLES.test(query) ? await topicListQuery(client) : query;
@@ -64,7 +61,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
         client,
         query,
         queryRunner(duckDb, connection, statements, format),
-        (topic) => loadTopic(client, connection, topic, reading),
+        (topic) => loadTopic(client, connection, topic, directory, reading),
       );
     } catch (error) {
       throw toUserError(error, query);

@@ -1,26 +1,15 @@
-/** Writes the SQL for the table that holds a topic's records, and for the view that adds the fields of their values. */
+/** Writes the SQL for a topic's view, which reads the file of `RecordFile` and adds the fields of the values. */
 import { quoteName, quoteText } from '../../base/text/sql-quoting.ts';
 import type { ValueShape } from './value-shape.ts';
-
-/** The schema of the record tables. It keeps them apart from the views, which have the names of the topics. */
-export const RECORDS_SCHEMA = 'odradek_records';
 
 const RECORD_COLUMNS: readonly (readonly [name: string, expression: string])[] = [
   ['key', 'r.key'],
   ['value', 'r.value'],
-  ['headers', 'r.headers::JSON'],
-  ['partition', 'r.partition'],
+  ['headers', "coalesce(r.headers, '{}')::JSON"],
+  ['partition', 'r.partition::INTEGER'],
   ['offset', 'r."offset"'],
   ['timestamp', 'epoch_ms(r.time_ms)'],
 ];
-
-/** `exact_value` is the value with quotes around the numbers that DuckDB's JSON parser would round, if it has any. */
-export function recordTableSql(topic: string): string {
-  const columns =
-    'key VARCHAR, value VARCHAR, is_object BOOLEAN, exact_value VARCHAR, ' +
-    'headers VARCHAR, partition INTEGER, "offset" BIGINT, time_ms BIGINT';
-  return `CREATE TABLE ${RECORDS_SCHEMA}.${quoteName(topic)} (${columns})`;
-}
 
 /**
  * Returns the statement that creates the view, and the columns that had to be renamed. The fields keep their names, so a
@@ -28,6 +17,7 @@ export function recordTableSql(topic: string): string {
  */
 export function topicViewSql(
   topic: string,
+  path: string,
   shape: ValueShape,
 ): { readonly sql: string; readonly renamed: ReadonlyMap<string, string> } {
   const fields = [...shape.fields]
@@ -42,7 +32,9 @@ export function topicViewSql(
     if (name !== wanted) renamed.set(wanted, name);
     return `${expression} AS ${quoteName(name)}`;
   });
-  const table = `${RECORDS_SCHEMA}.${quoteName(topic)}`;
+  // DuckDB takes the path for a glob, and a directory such as `a=b` for a column.
+  const glob = quoteText(path.replace(/[*?[]/g, '[$&]'));
+  const table = `read_parquet(${glob}, hive_partitioning = false)`;
   return {
     sql: `CREATE VIEW ${quoteName(topic)} AS SELECT ${columns.join(', ')} FROM ${table} r`,
     renamed,
@@ -52,7 +44,7 @@ export function topicViewSql(
 /** Each field is extracted by an expression of its own, so that a query pays only for the fields that it uses. */
 function fieldSql(name: string, { structure, sqlType }: ValueShape): string {
   const pointer = quoteText(`/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
-  const json = 'CASE WHEN r.is_object THEN coalesce(r.exact_value, r.value) END';
+  const json = 'CASE WHEN r.not_object IS NULL THEN coalesce(r.exact_value, r.value) END';
   if (structure === 'JSON') return `nullif(json_extract(${json}, ${pointer}), 'null')`;
   if (typeof structure === 'string')
     return `json_extract_string(${json}, ${pointer})::${structure}::${sqlType}`;

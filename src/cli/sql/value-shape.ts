@@ -20,9 +20,9 @@ export type Structure = string | readonly [Structure] | { readonly [field: strin
 export class ValueShape {
   readonly fields: Map<string, ValueShape> = new Map();
   /** `JSON` is a mix of the other kinds. It is null while all values are null. */
-  private type: 'SCALAR' | 'STRUCT' | 'LIST' | 'JSON' | null = null;
-  private readonly scalars: ScalarShape = new ScalarShape();
-  private element: ValueShape | null = null;
+  type: 'SCALAR' | 'STRUCT' | 'LIST' | 'JSON' | null = null;
+  readonly scalars: ScalarShape = new ScalarShape();
+  element: ValueShape | null = null;
   private readonly depth: number;
   private readonly budget: { shapes: number };
 

@@ -1,0 +1,128 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DuckDBInstance } from '@duckdb/node-api';
+import { expect, it, onTestFinished } from 'vitest';
+import { Prng } from '../../src/base/prng.ts';
+import { RecordFile } from '../../src/cli/sql/record-file.ts';
+import { ShapeMatcher } from '../../src/cli/sql/shape-matcher.ts';
+import { topicViewSql } from '../../src/cli/sql/topic-view.ts';
+import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
+import { ANY, type ValueType } from '../../src/schema/core/data/value-type.ts';
+import { byTier } from '../support/tier.ts';
+
+const EMPTY = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: null, value: null };
+
+function write(records: readonly Partial<FetchedRecord>[], type?: ValueType) {
+  const parts: Buffer[] = [];
+  const file = new RecordFile((bytes) => parts.push(Buffer.from(bytes)), 'utf8');
+  for (const it of records) file.append({ ...EMPTY, headers: [], ...it } as FetchedRecord, type);
+  file.finish();
+  return { file, bytes: Buffer.concat(parts) };
+}
+
+async function query(records: readonly Partial<FetchedRecord>[], sql: string) {
+  const directory = mkdtempSync(join(tmpdir(), "odradek-[a]'key=1-"));
+  const instance = await DuckDBInstance.create();
+  const connection = await instance.connect();
+  onTestFinished(() => {
+    connection.closeSync();
+    instance.closeSync();
+    rmSync(directory, { recursive: true });
+  });
+  const { file, bytes } = write(records);
+  const path = join(directory, 't.parquet');
+  writeFileSync(path, bytes);
+  await connection.run(topicViewSql('t', path, file.shape).sql);
+  return (await connection.runAndReadAll(sql)).getRowsJson();
+}
+
+it('writes a file without records that DuckDB reads', async () => {
+  expect(await query([], 'select count(*) from t')).toEqual([['0']]);
+});
+
+it('keeps the values and NULLs of each row together across row groups', async () => {
+  const records = Array.from({ length: 70_000 }, (_, n) => ({
+    offset: 2 ** 40 + n,
+    partition: n % 5,
+    timestamp: n % 7 === 0 ? -1 : n,
+    key: n % 3 === 0 ? null : Buffer.from(`ké${n}`),
+    value:
+      n % 11 === 0
+        ? null
+        : Buffer.from(`{"n":${n},"pad":"${n === 69_000 ? 'x'.repeat(5e6) : ''}"}`),
+  }));
+  const sql = `select count(*), count(distinct i) from (select *, "offset" - ${2 ** 40} as i from t)
+    where partition = i % 5
+      and epoch_ms(timestamp) is not distinct from if(i % 7 = 0, null, i)
+      and key is not distinct from if(i % 3 = 0, null, 'ké' || i)
+      and n is not distinct from if(i % 11 = 0, null, i)`;
+  expect(await query(records, sql)).toEqual([['70000', '70000']]);
+});
+
+it.each([
+  '{"id":1234567890123456789,"total":-12.50,"ok":true,"none":null,"ratio":0.30000000000000004}',
+  ' {\r\n\t"a" : [ { "b" : [ ] } , { "b" : [ 1 , null ] } ] , "c" : { } } ',
+  String.raw`{"größe":"Zürich \"\\\n\u00e9 😀","a\"b":"","mixed":[1,{"x":["y"]}]}`,
+  '{"day":"2026-01-31","local":"2026-01-31 13:05:00.120","utc":"2026-01-31T13:05:00+02:00"}',
+])('does not parse a second value like %s', (json) => {
+  const value = Buffer.from(json);
+  expect(new ShapeMatcher(write([]).file.shape).matches(value)).toBe(false);
+  expect(new ShapeMatcher(write([{ value }]).file.shape).matches(value)).toBe(true);
+});
+
+/** A field mostly keeps to one family, so that the shape settles and then meets a value just outside it. */
+const FAMILIES = [
+  '0 -0 7 -42 100 1.0 1.50 0.05 12.125 0.00000001 0.000000001 1e2 1E-2 01 1. .5 - 1e400',
+  '999999999999999999 1000000000000000000 9223372036854775807 9223372036854775808 -9223372036854775809',
+  '0.30000000000000004 0.10000000000000001 12345678901234567.89 1234567890123.5 12345678901234.5 1.5 3',
+  String.raw`"" "a" "é" "\n" "\\" "\"" "\u0000" "\ud800" "\ud83d\ude00" "\x" "\u12" "1234567890123456"`,
+  '"2026-01-31" "2024-02-29" "2026-02-29" "2026-04-31" "2026-13-01" "1500-01-01" "2026-01-31T13:05"',
+  '"2026-01-31T13:05:00" "2026-01-31T24:00:01" "2026-01-31T13:05:60" "2026-01-31T13:05:00." "2026-01-31"',
+  '"2026-01-31T13:05:00Z" "2026-01-31T13:05:00.0000001Z" "2026-01-31T13:05:00.50+02:00" "2026-01-31T13:05:00+25:00" "2300-01-01T00:00:00Z"',
+  'true false null tru nul',
+].map((family) => family.split(' '));
+const NAMES = ['"a"', '"A"', '"ab"', '"\\u0061"', '"é"', '""', '"__proto__"'];
+const MARKS = Buffer.from('{}[]",:\\ \t\n\v\0-.0e\x80\xc3\xff', 'latin1');
+
+function randomValues(random: Prng): Buffer[] {
+  const pick = <Item>(items: ArrayLike<Item>): Item => items[random.below(items.length)]!;
+  const newTemplate = (depth: number): (() => string) => {
+    const family = pick(FAMILIES);
+    if (depth > 0 && (depth > 2 || random.chance(0.7))) {
+      const usual = pick(family);
+      return () =>
+        random.chance(0.7) ? usual : pick(random.chance(0.9) ? family : pick(FAMILIES));
+    }
+    const isList = depth > 0 && random.chance(0.5);
+    const members = Array.from({ length: 1 + random.below(2) }, () => {
+      const [name, value] = [isList ? '' : `${pick(NAMES)}:`, newTemplate(depth + 1)];
+      return () => name + (random.chance(0.02) ? pick(['{}', '[]', '1']) : value());
+    });
+    return () => {
+      const text = members.filter(() => random.chance(0.9)).map((member) => member());
+      return isList ? `[${text}]` : `{${text}}`;
+    };
+  };
+  const template = newTemplate(0);
+  return Array.from({ length: 8 }, () => {
+    const bytes = [...Buffer.from(template())];
+    if (random.chance(0.2)) {
+      const inserted = random.chance(0.7) ? [pick(MARKS)] : [];
+      bytes.splice(random.below(bytes.length + 1), random.below(2), ...inserted);
+    }
+    return Buffer.from(bytes);
+  });
+}
+
+it('writes the same file and view whether values are matched or parsed', () => {
+  for (let seed = 0; seed < byTier(1000, 20_000); seed++) {
+    const records = randomValues(new Prng(seed)).map((value) => ({ value }));
+    // A value with a declared type is always parsed, and ANY declares nothing about it.
+    const [matched, parsed] = [undefined, ANY].map((type) => {
+      const { file, bytes } = write(records, type);
+      return [topicViewSql('t', 't', file.shape).sql, file.notes(), bytes.toString('latin1')];
+    });
+    expect(matched, `seed ${seed}`).toEqual(parsed);
+  }
+});
