@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { crc32c } from '../../src/base/crc32c.ts';
 import type { Client } from '../../src/client/client.ts';
 import { Fetcher } from '../../src/client/consumer/fetcher.ts';
 import type { Position } from '../../src/client/partition-offsets.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { FetchRequest, FetchResponse } from '../../src/protocol/generated/fetch.ts';
 import type { MetadataResponseTopic } from '../../src/protocol/generated/metadata.ts';
+import { CRC_START, setCrc, setRecordCount } from '../../src/protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../src/protocol/records/record-batch-builder.ts';
 
 const TOPIC_ID = '00000000-0000-0000-0000-000000000001';
@@ -145,6 +147,21 @@ it('returns intact batches before it reports a corrupt one', async () => {
   expect((await pollRecords(fetcher)).map(({ value }) => `${value}`)).toEqual(['a', 'b']);
   const text = 'fetching orders-1: the batch at offset 1 is corrupt';
   await expect(fetcher.poll()).rejects.toThrow(text);
+});
+
+it('decodes a poll in slices up to a malformed batch, and then reports that batch', async () => {
+  const bytes = batchesOf('a', 'b', 'c', 'd', 'e', 'f');
+  const size = bytes.length / 6;
+  setRecordCount(bytes, 4 * size, 2);
+  setCrc(bytes, 4 * size, crc32c(bytes, 4 * size + CRC_START, 5 * size));
+  const fetcher = fetcherOf(answer(0, ErrorCode.NONE, bytes), 1);
+  const slices = [...fetcher.decodeSlices(await fetcher.poll(), 2)];
+  expect(slices.map((records) => records.map(({ value }) => value).join(''))).toEqual([
+    'ab',
+    'cd',
+    '',
+  ]);
+  await expect(fetcher.poll()).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
 });
 
 it('throws on CORRUPT_MESSAGE instead of retrying forever', async () => {

@@ -36,6 +36,8 @@ export type ConsumePlan = {
   /** Loads what `print` needs for these records, such as their schemas. */
   readonly prepare?: (records: readonly FetchedRecord[]) => Promise<void>;
   readonly print: RecordPrinter;
+  /** Decodes and prints about this many records at a time instead of a whole poll. It requires that `group` is null. */
+  readonly sliceRecords?: number;
   /** The progress line of a command that prints no records. It is shown even if standard output is a terminal. */
   readonly progressText?: (recordCount: number) => string;
 };
@@ -172,7 +174,7 @@ class ConsumeLoop {
 
   private async step(): Promise<void> {
     const { consumer } = this;
-    const { endsAtEnd, maxRecords } = this.plan;
+    const { endsAtEnd, maxRecords, sliceRecords } = this.plan;
     if (this.outageSinceMs !== null || Date.now() >= this.nextRefreshAtMs) await this.refresh();
     await consumer.update();
     if (this.awaitsGroupOffsets || !(await this.commitPrinted())) {
@@ -186,10 +188,13 @@ class ConsumeLoop {
       this.isStopped = true;
       return;
     }
-    const records = await consumer.pollRecords();
+    const slices =
+      sliceRecords === undefined
+        ? [await consumer.pollRecords()]
+        : await consumer.pollSlices(sliceRecords);
     this.outageSinceMs = null;
     this.hasBegun = true;
-    if (!consumer.mustRejoin) await this.print(records);
+    if (!consumer.mustRejoin) for (const records of slices) await this.print(records);
   }
 
   private async loadTopics(): Promise<void> {

@@ -22,6 +22,9 @@ export type LoadOptions = {
   readonly schemas: SchemaRecords | null;
 };
 
+/** A poll can return so many small records that the garbage collector would copy them while they wait. */
+const SLICE_RECORDS = 1000;
+
 export async function loadTopic(
   client: Client,
   connection: DuckDBConnection,
@@ -47,6 +50,7 @@ export async function loadTopic(
     idleMsMax: Infinity,
     isCommittedOnly,
     key: null,
+    sliceRecords: SLICE_RECORDS,
     prepare: async (records) => schemas?.load(records),
     print(record) {
       const decoded = schemas?.decode(record) ?? record;

@@ -166,6 +166,14 @@ export class Consumer {
     return this.fetcher.decode(await this.poll());
   }
 
+  /**
+   * Polls, and decodes about `count` records at a time, so that they can be garbage-collected while they are young. The
+   * positions are already past all slices, so the caller must take every slice before it polls or commits.
+   */
+  async pollSlices(count: number): Promise<Iterable<FetchedRecord[]>> {
+    return this.fetcher.decodeSlices(await this.poll(), count);
+  }
+
   /** Makes a `poll` that is waiting for a fetch response return immediately. */
   wakeup(): void {
     this.fetcher.wakeup();

@@ -177,8 +177,15 @@ export class Fetcher {
    * that batch.
    */
   decode(batches: readonly FetchedBatch[]): FetchedRecord[] {
-    const records: FetchedRecord[] = [];
+    const [records] = this.decodeSlices(batches, Infinity);
+    return records!;
+  }
+
+  /** Like `decode`, but lazy: yields the records of whole batches whenever there are `countMin`, and then the rest. */
+  *decodeSlices(batches: readonly FetchedBatch[], countMin: number): Generator<FetchedRecord[]> {
+    let records: FetchedRecord[] = [];
     const malformed = new Set<string>();
+    let hasYielded = false;
     for (const batch of batches) {
       if (malformed.size > 0 && malformed.has(topicPartitionKey(batch))) continue;
       try {
@@ -190,9 +197,13 @@ export class Fetcher {
         this.deferCorruption(error, position);
         malformed.add(topicPartitionKey(batch));
       }
+      if (records.length < countMin) continue;
+      yield records;
+      records = [];
+      hasYielded = true;
     }
-    if (records.length === 0) this.throwDeferred();
-    return records;
+    if (records.length === 0 && !hasYielded) this.throwDeferred();
+    yield records;
   }
 
   /** Makes a `poll` that is waiting for a fetch response return immediately. */
