@@ -40,7 +40,7 @@ export const PLAN = {
   snapshots: { seconds: [0, 4] },
   beside: { seconds: [0, 13] },
   client: { seconds: [10, 40] },
-  sql: { seconds: [30, 45] },
+  sql: { seconds: [10, 14] },
   console: { seconds: [5, 15] },
   connect: { seconds: [5, 45] },
   stalls: { seconds: [0, 60] },

@@ -156,6 +156,14 @@ const REASONS = [
       'A library cannot limit that for its process, but [an option of Node](/docs/streams/running.md#memory) can.',
   },
   {
+    bench: 'sql',
+    row: /time$/,
+    reason:
+      'One thread fetches the records, decodes them, checks each value against the inferred column types and writes it to a temporary ' +
+      'file, and the query starts only after that. The check takes about a third of that thread, decoding a quarter, and writing a ' +
+      'quarter. DuckDB then parses the JSON once for each field of the query.',
+  },
+  {
     bench: 'embedded',
     row: /^JUnit/,
     reason:
