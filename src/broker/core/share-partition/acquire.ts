@@ -1,4 +1,5 @@
 /** Acquires records of a share-partition for a member (SharePartition.acquire). */
+import { assert } from '../../../base/assert.ts';
 import {
   addInFlightRange,
   changeRanges,
@@ -88,13 +89,11 @@ class RecordAcquirer {
     this.findKnown(firstOffset, lastOffset);
     const { partition, acquisition, lockedUntilMs } = this;
     const { memberId } = acquisition;
-    partition.runs = changeRanges(partition.runs, this.acquired, (run, { deliveryCount }) => ({
-      ...run,
-      state: DeliveryState.ACQUIRED,
-      deliveryCount,
-      memberId,
-      lockedUntilMs,
-    }));
+    partition.runs = changeRanges(partition.runs, this.acquired, (run, { deliveryCount }) => {
+      assert(isAcquirable(run), 'only available records are acquired');
+      assert(deliveryCount === run.deliveryCount + 1, 'an acquisition counts as one delivery');
+      return { ...run, state: DeliveryState.ACQUIRED, deliveryCount, memberId, lockedUntilMs };
+    });
   }
 
   private findKnown(firstOffset: number, lastOffset: number): void {

@@ -10,7 +10,7 @@
  * is being persisted; an acquired record has exactly one owner and a lock that expires.
  */
 import { assert } from '../../../base/assert.ts';
-import type { StateBatch } from '../share-state/state-batches.ts';
+import { combineBatches, type StateBatch } from '../share-state/state-batches.ts';
 import {
   addInFlightRange,
   changeRanges,
@@ -49,21 +49,30 @@ export function newSharePartition(
 ): SharePartitionState {
   const runs: InFlightRange[] = [];
   let nextOffset = startOffset;
-  const add = (firstOffset: number, lastOffset: number, state: number, count: number): void => {
+  const add = (
+    firstOffset: number,
+    lastOffset: number,
+    state: DeliveryState,
+    count: number,
+  ): void => {
     const batchRecords = lastOffset - firstOffset + 1;
     addInFlightRange(runs, {
       firstOffset,
       lastOffset,
-      state: state as DeliveryState,
+      state,
       deliveryCount: count,
       batchRecords,
       ...FREE,
     });
   };
-  for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {
+  for (const batch of combineBatches([], stateBatches, startOffset)) {
+    const { firstOffset, lastOffset, deliveryState, deliveryCount } = batch;
     // Offsets in a gap between the persisted state batches were never acknowledged, so they are available for delivery.
     if (firstOffset > nextOffset) add(nextOffset, firstOffset - 1, DeliveryState.AVAILABLE, 0);
-    add(firstOffset, lastOffset, deliveryState, deliveryCount);
+    // No acquisition lock survives a reload, so records in any state but a final one are available too.
+    const isFinal =
+      deliveryState === DeliveryState.ACKNOWLEDGED || deliveryState === DeliveryState.ARCHIVED;
+    add(firstOffset, lastOffset, isFinal ? deliveryState : DeliveryState.AVAILABLE, deliveryCount);
     nextOffset = lastOffset + 1;
   }
   const partition = { startOffset, nextOffset, runs, nextTransitionId: 1 };
@@ -211,6 +220,7 @@ function rolledBack(
   config: SharePartitionConfig,
   nowMs: number,
 ): InFlightRange {
+  assert(run.state !== DeliveryState.ACQUIRED, 'records are not acquired during a state write');
   const acquired = {
     ...run,
     state: DeliveryState.ACQUIRED,

@@ -2,7 +2,7 @@
  * The share coordinator for one partition of `__share_group_state` (ShareCoordinatorShard, KIP-932). Partition leaders
  * persist the progress of share groups here, and a new leader reads it back.
  */
-import { unreachable } from '../../../base/assert.ts';
+import { assert, unreachable } from '../../../base/assert.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { Outbox } from '../outbox.ts';
@@ -17,7 +17,7 @@ import {
   type ShareUpdate,
   shareKey,
 } from './share-state-hard.ts';
-import { combineBatches, type StateBatch } from './state-batches.ts';
+import { combineBatches, isValidBatch, type StateBatch } from './state-batches.ts';
 
 type CommandBase = SharePartition & {
   readonly ticket: number;
@@ -187,6 +187,9 @@ function findRefusal(
       'The share coordinator rejected the request because the share-group state epoch did not match.',
     ];
   }
+  if (kind === 'write' && !command.stateBatches.every(isValidBatch)) {
+    return [ErrorCode.INVALID_REQUEST, 'A state batch has an invalid range of offsets.'];
+  }
   if (isKnown) return null;
   return [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'];
 }
@@ -265,6 +268,11 @@ function changed(
   wallMs: number,
 ): ShareStateRecord {
   const at = { groupId, topicId, partition };
+  assert(
+    update.startOffset === NO_START_OFFSET || update.startOffset >= snapshot.startOffset,
+    'only an initialization moves the start offset back',
+  );
+  assert(update.leaderEpoch >= snapshot.leaderEpoch, 'the leader epoch must not decrease');
   if (updateCount < updatesPerSnapshot) return { kind: 'update', ...at, value: update };
   const value = {
     ...applyUpdate(snapshot, update),

@@ -3,6 +3,8 @@
  * after the start offset that have the same state. Where two batches overlap, the higher delivery count wins, then the
  * higher state, because a state only moves forward within one delivery.
  */
+import { assert } from '../../../base/assert.ts';
+
 export type StateBatch = {
   readonly firstOffset: number;
   /** The last offset of the batch, inclusive. */
@@ -14,14 +16,25 @@ export type StateBatch = {
 
 /**
  * Returns the `known` batches merged with the `newer` ones, sorted, without offsets below `startOffset` (-1 keeps all).
- * The batches in `newer` may overlap each other.
+ * The batches in `newer` may overlap each other. Invalid batches, which only a damaged log holds, are dropped.
  */
 export function combineBatches(
   known: readonly StateBatch[],
   newer: readonly StateBatch[],
   startOffset: number,
 ): readonly StateBatch[] {
-  return trim(overlay(known, disjoint(newer)), startOffset);
+  return trim(
+    overlay(known.filter(isValidBatch), disjoint(newer.filter(isValidBatch))),
+    startOffset,
+  );
+}
+
+/** Returns true if the batch is a range of offsets that a log can have. Larger numbers would be rounded. */
+export function isValidBatch({
+  firstOffset,
+  lastOffset,
+}: Pick<StateBatch, 'firstOffset' | 'lastOffset'>): boolean {
+  return 0 <= firstOffset && firstOffset <= lastOffset && lastOffset < Number.MAX_SAFE_INTEGER;
 }
 
 function trim(batches: readonly StateBatch[], startOffset: number): readonly StateBatch[] {
@@ -75,6 +88,7 @@ function later(a: StateBatch, b: StateBatch): StateBatch {
 
 function add(batches: StateBatch[], next: StateBatch): void {
   const last = batches.at(-1);
+  assert(next.firstOffset > (last?.lastOffset ?? -1), 'state batches do not overlap');
   const isSame =
     last !== undefined &&
     last.lastOffset + 1 === next.firstOffset &&

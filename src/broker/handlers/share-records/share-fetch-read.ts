@@ -20,6 +20,7 @@ import {
   type OffsetRange,
 } from '../../core/share-partition/acquire.ts';
 import { fetchOffset } from '../../core/share-partition/share-partition.ts';
+import { isValidBatch } from '../../core/share-state/state-batches.ts';
 import type { Log } from '../../log/log.ts';
 import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -86,7 +87,8 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
   for (const readable of result.readable) {
     const data = acquireRecords(broker, fetch, readable, remaining);
     for (const it of data.acquiredRecords) remaining -= it.lastOffset - it.firstOffset + 1;
-    if (data.acquiredRecords.length > 0) given.push({ topicId: readable.entry.topicId, data });
+    if (data.acquiredRecords.length > 0 || data.errorCode !== ErrorCode.NONE)
+      given.push({ topicId: readable.entry.topicId, data });
   }
   // The response may be empty if all records were aborted. The client then fetches again immediately.
   respondToShareFetch(broker, left, [...given, ...result.failed]);
@@ -194,6 +196,8 @@ function acquireRecords(
 ): ReadSharePartition['data'] {
   const { sharePartitions, nowMs, counters } = broker;
   const batches = [...batchesOf(chunks)];
+  if (!haveAscendingOffsets(batches))
+    return refusedPartition(entry.partition.partitionIndex, ErrorCode.CORRUPT_MESSAGE);
   const acquired = acquire(
     entry.state!,
     sharePartitions.settingsOf(groupId),
@@ -237,6 +241,13 @@ function* batchesOf(chunks: readonly Buffer[]): Generator<Batch> {
       start = end;
     }
   }
+}
+
+/** Returns false if the disk has damaged a base offset, which the batch's checksum does not cover. */
+function haveAscendingOffsets(batches: readonly Batch[]): boolean {
+  return batches.every(
+    (batch, i) => isValidBatch(batch) && batch.firstOffset > (batches[i - 1]?.lastOffset ?? -1),
+  );
 }
 
 /** Returns the batches from the first to the last that contains an acquired record. */

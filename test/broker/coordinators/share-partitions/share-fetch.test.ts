@@ -132,6 +132,22 @@ describe('a share fetch', () => {
     expect(a.take([[5, 5, 1]])).toBe(`error ${INVALID_RECORD_STATE}`);
   });
 
+  it('a ShareFetch returns CORRUPT_MESSAGE if the disk has damaged the base offset of a batch', () => {
+    const bench = new Bench();
+    for (const value of ['1', '2', '3']) bench.produce(value);
+    const { sim } = bench;
+    const path = `${sim.broker.partitions.find('t', 0)!.log!.directory}/${'0'.repeat(20)}.log`;
+    const positionBytes = batchOfLog(bench, 0).length;
+    sim.stop();
+    const file = sim.disk.open(path, false);
+    sim.disk.writeSync(file, positionBytes, Buffer.alloc(8));
+    sim.disk.close(file);
+    sim.restart('process');
+    sim.runFor(1000);
+    const [data] = new Member(bench, 'a').fetch().responses[0]!.partitions;
+    expect(data).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE, acquiredRecords: [] });
+  });
+
   it('a ShareFetch waits for new records, and for records that others release or whose lock expires', () => {
     const bench = new Bench();
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];

@@ -105,6 +105,24 @@ describe('the state of a share group', () => {
     expect(write(2, 5)).toBe(ErrorCode.NONE);
   });
 
+  it.each([
+    { firstOffset: 5, lastOffset: 4 },
+    { firstOffset: -1, lastOffset: 4 },
+    { firstOffset: 0, lastOffset: 2 ** 62 },
+  ])('rejects a state batch from $firstOffset to $lastOffset', (range) => {
+    const it = new Coordinator();
+    it.ask('initialize', { stateEpoch: 1, startOffset: 0 });
+    const stateBatches = [BATCH, { ...BATCH, ...range }];
+    const written = it.ask('write', {
+      stateEpoch: 1,
+      leaderEpoch: 0,
+      startOffset: 0,
+      stateBatches,
+    });
+    expect(written['errorCode']).toBe(ErrorCode.INVALID_REQUEST);
+    expect(it.ask('read', { leaderEpoch: 0 })).toMatchObject({ ...DONE, stateBatches: [] });
+  });
+
   it('share group state does not move backwards on a late write', () => {
     const it = new Coordinator();
     it.ask('initialize', { stateEpoch: 1, startOffset: 0 });

@@ -152,6 +152,22 @@ describe('a share partition', () => {
     expect(partition.startOffset).toBe(20);
   });
 
+  it('loads stored state batches that are unsorted, overlap, or have invalid offsets and states', () => {
+    const stored = [
+      [8, 9, 2],
+      [0, 5, 1],
+      [5, 6, 7],
+      [12, 11, 2],
+      [10, 2 ** 62, 2],
+    ].map(([first, last, state]) => {
+      return { firstOffset: first!, lastOffset: last!, deliveryState: state!, deliveryCount: 1 };
+    });
+    const partition = newSharePartition(3, stored);
+    expect(take(partition, 'a', { recordsMax: 7, isStrict: true })).toBe(
+      '3-6 x2, 7-7 x1, 10-11 x1',
+    );
+  });
+
   it('archives aborted records', () => {
     const partition = newSharePartition(0, []);
     const aborted = [
