@@ -29,13 +29,27 @@ export class StreamsClient {
   /** The assignment that the client is applying, or null. */
   private next: Tasks | null = null;
   private lastSaid: Tasks | null = null;
+  /** The tasks that the last heartbeat reported, or null if it omitted them. */
+  private reported: Tasks | null = null;
+  /** An assignment that the coordinator withdrew without waiting, while the client was still applying it. */
+  private withdrawn: Tasks | null = null;
 
   constructor(memberId: string, processId: string) {
     this.memberId = memberId;
     this.processId = processId;
   }
 
+  /**
+   * The tasks that no other member may run. The protocol cannot protect every running task: a member that reports
+   * exactly the tasks that it may keep looks the same whether it has missed an assignment or is still applying it. The
+   * coordinator does not wait for such a member (`mayOwnRevokedTasks`), and neither does Apache Kafka's.
+   */
+  get exclusiveTasks(): Tasks {
+    return this.tasks === this.withdrawn ? common(this.tasks, this.told) : this.tasks;
+  }
+
   heartbeat(): Partial<StreamsGroupHeartbeatRequest> {
+    this.reported = null;
     const { epoch: memberEpoch, processId } = this;
     if (memberEpoch === 0) {
       const topology = topologyOf(['t'], ['log']);
@@ -46,6 +60,7 @@ export class StreamsClient {
     this.lastSaid = this.tasks;
     this.begin();
     if (!isNews) return { memberEpoch };
+    this.reported = this.tasks;
     const activeTasks = [...this.tasks.active];
     return { memberEpoch, activeTasks, standbyTasks: [...this.tasks.standby], warmupTasks: [] };
   }
@@ -68,7 +83,11 @@ export class StreamsClient {
     }
     this.epoch = memberEpoch;
     if (activeTasks === null || standbyTasks === null) return;
-    this.told = { active: activeTasks, standby: standbyTasks };
+    const told = { active: activeTasks, standby: standbyTasks };
+    const kept = common(this.told, told);
+    if (this.next !== null && this.reported !== null && isSame(this.reported, kept))
+      this.withdrawn = this.next;
+    this.told = told;
     this.begin();
   }
 
@@ -87,6 +106,16 @@ export class StreamsClient {
   private begin(): void {
     if (this.next === null && !isSame(this.told, this.tasks)) this.next = this.told;
   }
+}
+
+function common(a: Tasks, b: Tasks): Tasks {
+  const ofRole = (role: keyof Tasks): TaskIds =>
+    a[role].flatMap(({ subtopologyId, partitions }) => {
+      const other = b[role].find((it) => it.subtopologyId === subtopologyId);
+      const shared = partitions.filter((it) => other?.partitions.includes(it));
+      return shared.length === 0 ? [] : [{ subtopologyId, partitions: shared }];
+    });
+  return { active: ofRole('active'), standby: ofRole('standby') };
 }
 
 function isSame(a: Tasks, b: Tasks): boolean {

@@ -178,10 +178,10 @@ class Simulation {
       }
     }
     const run = new Held();
-    for (const { memberId, processId, tasks } of this.clients) {
+    for (const { memberId, processId, exclusiveTasks } of this.clients) {
       // Skip a fenced client that has not noticed yet: its commits are rejected.
       if (!group.memberById.has(memberId)) continue;
-      const { active, standby } = tasks;
+      const { active, standby } = exclusiveTasks;
       for (const task of active) run.add(processId, task.subtopologyId, task.partitions, true);
       for (const task of standby) run.add(processId, task.subtopologyId, task.partitions, false);
     }
@@ -220,4 +220,8 @@ class Held {
 
 it('streams groups keep their invariants in a seeded simulation', () => {
   runSeeds(seedsOf(4, 40), (seed) => new Simulation(seed).run());
+});
+
+it('a member that reports only its kept tasks is not waited for, although it is starting another', () => {
+  new Simulation(1085014020).run();
 });
