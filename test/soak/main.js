@@ -21,6 +21,7 @@ const SIMULATORS = [
   ['consumer groups', 'broker/core/group/consumer-simulation', 'seeded simulation', 200],
   ['share groups', 'broker/core/group/share-simulation', 'seeded simulation', 30],
   ['streams groups', 'broker/core/group/streams-simulation', 'seeded simulation', 40],
+  ['mixed groups', 'broker/core/group/mixed-simulation', 'seeded simulation', 60],
   ['log crashes', 'broker/log/crash', 'random crash histories', 150],
   ['log model', 'broker/log/model', 'random histories satisfy', 60],
   ['compaction', 'broker/log/compaction', 'compaction keeps the newest', 60],

@@ -7,6 +7,7 @@ import type { Broker } from '../../../src/broker/broker.ts';
 import { DeliveryState, isDone } from '../../../src/broker/core/share-partition/deliveries.ts';
 import type { SharePartitionState } from '../../../src/broker/core/share-partition/share-partition.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
+import { checkGroupInvariants } from './group-invariants.ts';
 
 export function checkStateInvariants(broker: Broker): void {
   for (const { log } of broker.partitions.values()) {
@@ -20,6 +21,8 @@ export function checkStateInvariants(broker: Broker): void {
   }
   for (const { state } of broker.sharePartitions.values())
     if (state !== null) checkDeliveries(state);
+  for (const { activeCore } of broker.groups['shards'].all())
+    if (activeCore !== null) checkGroupInvariants(activeCore['hard'], activeCore['soft']);
 }
 
 function checkOffsets(log: Log): void {

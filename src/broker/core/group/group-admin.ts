@@ -1,4 +1,5 @@
 /** Handles DescribeGroups, ListGroups and DeleteGroups. */
+import { assert } from '../../../base/assert.ts';
 import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { DeleteGroupsResponse } from '../../../protocol/generated/delete-groups.ts';
@@ -207,16 +208,14 @@ export function deleteGroups(d: Decision, command: DeleteGroupsCommand): void {
 }
 
 function findNotDeletable(d: Decision, groupId: string): ErrorCode {
-  const group = d.soft.groupById.get(groupId);
-  if (group !== undefined) {
-    return group.state === 'Empty' ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
-  }
   if (!hasGroup(d, groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
   return isEmptyGroup(d, groupId) ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
 }
 
-/** Returns true if a consumer, share or streams group with this id exists and has no members. */
-export function isEmptyGroup({ hard }: Decision, groupId: string): boolean {
+/** Returns true if a group with this id exists and is empty. */
+export function isEmptyGroup({ hard, soft }: Decision, groupId: string): boolean {
+  const classic = soft.groupById.get(groupId);
+  if (classic !== undefined) return classic.state === 'Empty';
   return findModernGroup(hard, groupId)?.memberById.size === 0;
 }
 
@@ -229,25 +228,28 @@ function statesToDelete(
   return startDeletingAll(openShareWorkingState(d, groupId));
 }
 
-/** Deletes a group of any type. Its committed offsets are not deleted. */
+/**
+ * Deletes a group of any type, but not its committed offsets. If a damaged log has given the id to groups of two types,
+ * it deletes the one that `isEmptyGroup` examines.
+ */
 export function removeAnyGroup(d: Decision, groupId: string): void {
   const group = d.soft.groupById.get(groupId);
-  const streamsGroup = d.hard.streamsGroupById.get(groupId);
   if (group !== undefined) {
     removeGroup(d, group);
   } else if (d.hard.consumerGroupById.has(groupId)) {
     emitGroupTombstones(openConsumerWorkingState(d, groupId));
     forgetModernSoft(d, groupId);
-  } else if (streamsGroup !== undefined) {
-    removeStreamsGroup(d, streamsGroup);
-  } else {
+  } else if (d.hard.shareGroupById.has(groupId)) {
     emitShareGroupTombstones(openShareWorkingState(d, groupId));
     forgetModernSoft(d, groupId);
     d.soft.shareSoftByGroup.delete(groupId);
+  } else {
+    removeStreamsGroup(d, d.hard.streamsGroupById.get(groupId)!);
   }
 }
 
 export function removeGroup(d: Decision, group: ClassicGroup): void {
+  assert(group.memberById.size === 0, 'only an empty group is deleted');
   d.out.records.push({ kind: 'groupMetadata', groupId: group.groupId, value: null });
   for (const pending of group.pendingMemberById.values()) d.soft.timers.cancel(pending.session);
   d.soft.timers.cancel(group.joinTimer);

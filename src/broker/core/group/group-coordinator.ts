@@ -205,7 +205,8 @@ export function onWriteFailed(
 
 /**
  * Reverts the soft state to match the log after `records` could not be written. Returns true if the shard must be
- * reloaded instead, which is the case when a group was being converted between protocols.
+ * reloaded instead, which is the case when a group was being converted between protocols, or when the log's last
+ * record of a deleted classic group is outdated.
  */
 export function revertSoftState(
   hard: GroupHardView,
@@ -231,9 +232,10 @@ export function revertSoftState(
     if (consumer.length > 0 || records.some(isStreamsRecord)) return true;
     const { groupId, value } = record;
     // Restore a classic group whose tombstone was not written. It was empty, so its last metadata record fully
-    // describes it.
+    // describes it, unless the write of the empty generation failed too. The stored members then need session timers.
     if (value !== null || soft.groupById.has(groupId)) continue;
     const metadata = hard.metadataByGroup.get(groupId);
+    if (metadata !== undefined && metadata.members.length > 0) return true;
     const group =
       metadata === undefined
         ? newClassicGroup(groupId, 0)

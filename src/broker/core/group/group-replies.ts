@@ -1,4 +1,5 @@
 /** Builds the JoinGroup and SyncGroup responses of classic groups, and completes members' pending requests. */
+import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { JoinGroupResponse } from '../../../protocol/generated/join-group.ts';
 import type { SyncGroupResponse } from '../../../protocol/generated/sync-group.ts';
@@ -107,6 +108,7 @@ export function awaitJoin(
 }
 
 export function awaitSync(d: Decision, member: ClassicMember, ticket: number): void {
+  assert(member.awaitedJoin === null, 'a member syncs only after it has joined');
   completeSyncWithError(d, member, ErrorCode.REBALANCE_IN_PROGRESS);
   member.awaitedSyncTicket = ticket;
 }

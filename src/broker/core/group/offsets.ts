@@ -4,6 +4,7 @@
  * A commit must come from a member of the current generation. While the group is empty, any client may commit with
  * generation -1.
  */
+import { assert } from '../../../base/assert.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { OffsetCommitResponse } from '../../../protocol/generated/offset-commit.ts';
@@ -122,6 +123,7 @@ export type OffsetToCommit = {
 
 export function commitPartition(d: Decision, commit: OffsetToCommit): ErrorCode {
   const { groupId, topic, topicId, partition, producer, expireTimestampMs } = commit;
+  assert(hasGroup(d, groupId), 'a committed offset belongs to a group');
   if (hasLongMetadata(d, partition)) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
   d.out.records.push({
     kind: 'offsetCommit',

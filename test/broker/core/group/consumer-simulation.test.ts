@@ -8,9 +8,7 @@
  */
 
 import { expect, it } from 'vitest';
-import { hasSameEntries } from '../../../../src/base/collections/maps.ts';
 import { Prng } from '../../../../src/base/prng.ts';
-import type { ConsumerGroupView } from '../../../../src/broker/core/group/consumer/consumer-hard.ts';
 import type { ConsumerHeartbeatCommand } from '../../../../src/broker/core/group/group-command.ts';
 import type { GroupConfig } from '../../../../src/broker/core/group/group-state.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
@@ -240,18 +238,6 @@ class Simulation {
   private check(): void {
     const group = this.harness.hard.consumerGroupById.get(GROUP);
     if (group === undefined) return;
-    checkCounts(group);
-    const owners = new Set<string>();
-    for (const member of group.memberById.values()) {
-      if (member.memberEpoch > group.groupEpoch) throw new Error(`epoch of ${member.memberId}`);
-      for (const partitions of [member.assigned, member.pendingRevocation]) {
-        for (const [topicId, epochs] of partitions) {
-          for (const partition of epochs.keys()) {
-            addOnce(owners, `${topicId}:${partition}`);
-          }
-        }
-      }
-    }
     const held = new Set<string>();
     for (const client of this.clients) {
       // Skip a fenced client that has not noticed yet: its commits are rejected.
@@ -310,21 +296,6 @@ class Simulation {
     }
     expect([...owned].sort()).toEqual([...wanted].sort());
   }
-}
-
-/** Verifies the incrementally maintained member counts per topic and regular expression. */
-function checkCounts(group: ConsumerGroupView): void {
-  const topics = new Map<string, number>();
-  const patterns = new Map<string, number>();
-  for (const { subscribedTopicNames, subscribedTopicRegex } of group.memberById.values()) {
-    for (const name of subscribedTopicNames) topics.set(name, (topics.get(name) ?? 0) + 1);
-    const pattern = subscribedTopicRegex ?? '';
-    if (pattern !== '') patterns.set(pattern, (patterns.get(pattern) ?? 0) + 1);
-  }
-  const isRight =
-    hasSameEntries(topics, group.memberCountByTopic) &&
-    hasSameEntries(patterns, group.memberCountByRegex);
-  if (!isRight) throw new Error('a topic or an expression is counted wrong');
 }
 
 /** Throws on a duplicate. It runs so often that `expect` would dominate the test's time. */

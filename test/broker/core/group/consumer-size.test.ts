@@ -15,7 +15,7 @@ it('writes few records when one member joins or leaves a group of 1,000', () => 
   for (const topic of TOPICS) cluster.setTopic(topic, 1000);
   const consumer = { ...defaultGroupConfig.consumer, assignmentIntervalMs: 60_000 };
   const harness = new GroupHarness({ ...defaultGroupConfig, consumer }, 1, cluster);
-  harness.checksReplay = false;
+  harness.checksState = false;
   let ticket = 0;
   let mostRecords = 0;
   const beat = (memberId: string, memberEpoch: number): ConsumerGroupHeartbeatResponse => {

@@ -1,7 +1,9 @@
 /**
  * A host for the group coordinator's core, without a broker. It keeps a log of encoded records, holds replies until
- * their records are committed, and checks after every decision that the log alone rebuilds the hard state.
+ * their records are committed, and checks after every decision that the log alone rebuilds the hard state and that the
+ * invariants hold.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { type ClusterView, EMPTY_CLUSTER } from '../../../../src/broker/core/group/cluster-view.ts';
@@ -11,6 +13,9 @@ import {
   decide,
   newGroupSoft,
   nextDeadlineMs,
+  onTimerWriteFailed,
+  onWriteFailed,
+  revertSoftState,
 } from '../../../../src/broker/core/group/group-coordinator.ts';
 import {
   type GroupHard,
@@ -29,7 +34,9 @@ import type {
   GroupSoft,
 } from '../../../../src/broker/core/group/group-state.ts';
 import type { EncodedRecord, Reply } from '../../../../src/broker/core/outbox.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { NO_PRODUCER_ID } from '../../../../src/protocol/records/record-batch.ts';
+import { checkGroupInvariants } from '../../../simulator/checkers/group-invariants.ts';
 
 export const defaultGroupConfig: GroupConfig = {
   minSessionTimeoutMs: 6000,
@@ -73,7 +80,11 @@ export const defaultGroupConfig: GroupConfig = {
 export type LoggedRecord = EncodedRecord & {
   readonly offset: number;
   readonly producerId: number;
+  /** The outcome, if the record is a transaction marker. */
+  readonly isCommit?: boolean;
 };
+
+const TIMERS_AT_ONCE_MAX = 10_000;
 
 function newGroupOutbox(): GroupOutbox {
   return { records: [], replies: [], continuations: [] };
@@ -89,13 +100,18 @@ export class GroupHarness {
   isHeld = false;
   readonly replies: Reply[] = [];
   readonly records: GroupRecord[] = [];
-  /** Whether to check the replayed state after each decision. Tests of large groups turn it off for speed. */
-  checksReplay = true;
+  /** While true, appends are refused, as they are below `min.insync.replicas`. */
+  refusesWrites = false;
+  /** Whether to check the state after each decision. Tests of large groups turn it off for speed. */
+  checksState = true;
+  /** The config for the next reload. */
+  config: GroupConfig;
+  /** Called when pending requests are lost. */
+  onReload = (): void => {};
   /** The state rebuilt from the encoded records, which must equal `hard`. */
   private replayed: GroupHard = newGroupHard();
   private committedCount = 0;
   private nextOffset = 0;
-  private readonly config: GroupConfig;
   private readonly prng: Prng;
   private readonly held: (Reply | GroupContinuation)[] = [];
 
@@ -112,14 +128,27 @@ export class GroupHarness {
   run(command: GroupCommand): void {
     const out = newGroupOutbox();
     decide(this.hard, this.soft, command, this.nowMs, this.wallMs, out);
-    this.apply(out);
+    if (this.refusesWrites && out.records.length > 0) this.onRefused(out, command);
+    else this.apply(out);
+    if (this.checksState) checkGroupInvariants(this.hard, this.soft);
+  }
+
+  endTransaction(producerId: number, isCommit: boolean): void {
+    const offset = this.nextOffset++;
+    const key = Buffer.from(`marker ${offset}`);
+    const marker = { key, value: key, offset, producerId, isCommit };
+    this.log.push(marker);
+    for (const hard of [this.hard, this.replayed]) replayEncoded(hard, marker);
   }
 
   /** Advances the clock to `nowMs`, firing each deadline on the way. */
   advanceTo(nowMs: number): void {
-    for (;;) {
+    for (let count = 0; ; count++) {
       const deadlineMs = nextDeadlineMs(this.soft);
       if (deadlineMs > nowMs) break;
+      if (deadlineMs > this.nowMs) count = 0;
+      if (count > TIMERS_AT_ONCE_MAX)
+        throw new Error(`a timer fires endlessly: ${JSON.stringify(this.soft.lastTimer?.event)}`);
       this.moveTo(Math.max(deadlineMs, this.nowMs));
       this.run({ kind: 'deadline' });
     }
@@ -139,6 +168,7 @@ export class GroupHarness {
 
   /** Simulates a failover: the soft state and all pending requests are lost. */
   reload(log: readonly LoggedRecord[] = this.log): void {
+    this.onReload();
     this.held.length = 0;
     this.isHeld = false;
     this.log = [...log];
@@ -153,6 +183,27 @@ export class GroupHarness {
     this.nowMs = nowMs;
   }
 
+  /** Handles a refused append as `ShardHost` does. */
+  private onRefused(
+    { records, replies, continuations }: GroupOutbox,
+    command?: GroupCommand,
+  ): void {
+    const { hard, soft, nowMs, wallMs } = this;
+    const errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (revertSoftState(hard, soft, records, nowMs)) {
+      this.reload();
+      return;
+    }
+    for (const { ticket } of replies) this.replies.push({ ticket, response: { errorCode } });
+    for (const continuation of continuations) {
+      const out = newGroupOutbox();
+      onWriteFailed(hard, soft, continuation, errorCode, nowMs, wallMs, out);
+      if (out.records.length > 0) this.onRefused(out);
+      else this.apply(out);
+    }
+    if (command?.kind === 'deadline') onTimerWriteFailed(hard, soft, errorCode, nowMs);
+  }
+
   private apply(out: GroupOutbox): void {
     for (const record of out.records) {
       const offset = this.nextOffset++;
@@ -161,9 +212,11 @@ export class GroupHarness {
       const producerId = record.kind === 'offsetCommit' ? record.producerId : NO_PRODUCER_ID;
       const encoded = { offset, producerId, ...encodeGroupRecord(record) };
       this.log.push(encoded);
-      if (this.checksReplay) replayEncoded(this.replayed, encoded);
+      if (this.checksState) replayEncoded(this.replayed, encoded);
     }
-    if (this.checksReplay && out.records.length > 0) expect(this.replayed).toEqual(this.hard);
+    // Node's comparison is much faster than `expect`, which explains a difference better.
+    if (this.checksState && out.records.length > 0 && !isDeepStrictEqual(this.replayed, this.hard))
+      expect(this.replayed).toEqual(this.hard);
     if (!this.isHeld) this.committedCount = this.log.length;
     // Continuations run first, so their replies precede the reply to the request that wrote the record.
     for (const continuation of out.continuations) this.release(continuation);
@@ -189,8 +242,12 @@ export function hardFromLog(log: readonly LoggedRecord[]): GroupHard {
   return hard;
 }
 
-function replayEncoded(hard: GroupHard, { key, value, offset, producerId }: LoggedRecord): void {
-  const record = decodeGroupRecord(key, value, producerId);
+function replayEncoded(hard: GroupHard, logged: LoggedRecord): void {
+  const { key, value, offset, producerId, isCommit } = logged;
+  const record: GroupRecord | undefined =
+    isCommit === undefined
+      ? decodeGroupRecord(key, value, producerId)
+      : { kind: 'transactionEnded', producerId, committed: isCommit };
   if (record !== undefined) replay(hard, record, offset);
 }
 

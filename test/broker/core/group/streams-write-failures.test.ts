@@ -74,3 +74,13 @@ it('reloads from the log after a failed conversion to a classic group', () => {
   expect(refused.records.map(({ kind }) => kind)).toContain('groupMetadata');
   expect(refused.mustLoadAgain).toBe(true);
 });
+
+it('expires a member whose ids were used before, in a consumer group whose write failed', () => {
+  const group = new Refusing();
+  group.refuse(request('beat', { member: 'a', topics: 't' }));
+  group.advanceTo(1000);
+  group.run(request('streams-beat', { member: 'a' }));
+  expect(group.memberIds).toEqual(['a']);
+  group.advanceTo(2 * SESSION_TIMEOUT_MS);
+  expect(group.memberIds).toEqual([]);
+});

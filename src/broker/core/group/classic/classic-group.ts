@@ -190,6 +190,12 @@ export function transitionTo(group: ClassicGroup, state: ClassicGroupState, wall
     previousStates[state].includes(group.state),
     `group ${group.groupId} cannot transition from ${group.state} to ${state}`,
   );
+  const { memberById, leaderId, protocolName } = group;
+  if (state === 'Empty') assert(memberById.size === 0, 'an empty group has no members');
+  if (state === 'CompletingRebalance' || state === 'Stable') {
+    assert(leaderId !== null && memberById.has(leaderId), 'a generation has a leader');
+    assert(protocolName !== null, 'a generation has a protocol');
+  }
   group.previousState = group.state;
   group.state = state;
   group.currentStateTimestampMs = wallMs;

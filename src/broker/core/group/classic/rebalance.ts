@@ -119,6 +119,7 @@ function completeJoinPhase(d: Decision, group: ClassicGroup): void {
     member.isNew = false;
     group.pendingSyncMemberIds.add(member.memberId);
   }
+  assert(group.awaitedJoinCount === 0, 'the join phase completes every JoinGroup');
   d.soft.timers.schedule(group.syncTimer, d.nowMs + groupRebalanceTimeoutMs(group));
 }
 

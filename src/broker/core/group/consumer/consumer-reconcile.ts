@@ -5,6 +5,7 @@
  * only the partitions that it may keep. It receives a new partition only when no other member has it assigned or
  * pending revocation. A partition therefore never has two owners.
  */
+import { assert } from '../../../../base/assert.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import { MemberState } from '../modern/modern-hard.ts';
@@ -39,6 +40,41 @@ export function isReconciledTo(member: ConsumerMember, assignmentEpoch: number):
 
 /** Returns the member's next assignment and state, or `null` if nothing changes. */
 export function reconcile(r: Reconciliation): CurrentAssignment | null {
+  const after = step(r);
+  if (after !== null) assertHandover(r, after);
+  return after;
+}
+
+/** Asserts the rules that keep a partition from having two owners. They hold for any stored state of the member. */
+function assertHandover(r: Reconciliation, after: CurrentAssignment): void {
+  const { memberEpoch, assigned } = r.member;
+  assert(
+    after.memberEpoch === memberEpoch || after.pendingRevocation.size === 0,
+    'a member keeps its epoch until it has revoked its partitions',
+  );
+  for (const [topicId, epochs] of after.assigned) {
+    for (const partition of epochs.keys()) {
+      const isKept = has(assigned, topicId, partition);
+      assert(isKept || !r.isHeld(topicId, partition), 'a member receives only free partitions');
+    }
+  }
+  for (const { topicId, partitions } of r.owned ?? []) {
+    for (const partition of partitions) {
+      assert(
+        !has(assigned, topicId, partition) ||
+          has(after.assigned, topicId, partition) ||
+          has(after.pendingRevocation, topicId, partition),
+        'a partition is not released while its member reports it as owned',
+      );
+    }
+  }
+}
+
+function has(partitions: PartitionEpochs, topicId: Uuid, partition: number): boolean {
+  return partitions.get(topicId)?.has(partition) === true;
+}
+
+function step(r: Reconciliation): CurrentAssignment | null {
   const { member } = r;
   if (member.state === MemberState.STABLE) {
     if (member.memberEpoch !== r.assignmentEpoch) return nextAssignment(r);

@@ -5,6 +5,7 @@
  */
 import { type DeadlineHeap, newDeadline } from '../../../../base/collections/deadline-heap.ts';
 import type { ConsumerMember } from '../consumer/consumer-hard.ts';
+import { findModernGroup } from '../group-kinds.ts';
 import type {
   Decision,
   GroupDeadline,
@@ -84,8 +85,11 @@ export function confirmTimeout(
 ): boolean {
   const member = group?.memberById.get(timer.memberId);
   if (member === undefined) {
-    // The member is not in the group, for example because its record could not be written. Only its timers remain.
-    cancelMemberTimers(d, timer.groupId, timer.memberId);
+    // The member is not in the group, for example because its record could not be written. Only its timers remain,
+    // unless both ids have since been used for another type of group.
+    const { groupId, memberId } = timer;
+    if (findModernGroup(d.hard, groupId)?.memberById.has(memberId) !== true)
+      cancelMemberTimers(d, groupId, memberId);
     return false;
   }
   // Ignore a rebalance timeout that was started in another member epoch than the current one.

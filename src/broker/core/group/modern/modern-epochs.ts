@@ -3,6 +3,7 @@
  * interval (KIP-1263), and recording a new target assignment.
  */
 
+import { assert } from '../../../../base/assert.ts';
 import type { Decision } from '../group-state.ts';
 import { groupHash } from '../metadata-hash.ts';
 import { modernSoftOf } from './member-timers.ts';
@@ -53,11 +54,14 @@ type TargetRecord<Type extends ModernGroupType, Target> =
 /** Returns the records of a new target assignment: one for each member whose target changed, then the epoch. */
 export function targetRecords<Type extends ModernGroupType, Target>(
   type: Type,
-  { groupId, targetByMember }: ModernGroupView<unknown, Target>,
+  { groupId, assignmentEpoch, memberById, targetByMember }: ModernGroupView<unknown, Target>,
   targets: ReadonlyMap<string, Target>,
   isSame: (before: Target, after: Target) => boolean,
   epoch: TargetEpoch,
 ): TargetRecord<Type, Target>[] {
+  assert(epoch.assignmentEpoch > assignmentEpoch, 'a new target assignment has a higher epoch');
+  for (const memberId of memberById.keys())
+    assert(targets.has(memberId), 'a target assignment covers every member');
   const records: TargetRecord<Type, Target>[] = [];
   const kind = `${type}TargetMember` as const;
   for (const [memberId, value] of targets) {

@@ -3,6 +3,7 @@
  * (GroupMetadataManager.shareGroupHeartbeat). Unlike in other modern groups (modern-epochs.ts), only initialized
  * partitions are assigned, and no revocation is needed, because several members may share a partition.
  */
+import { assert } from '../../../../base/assert.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
 import { type Assignment, EMPTY_TARGET, isSameTarget, topicIdsOf } from '../modern/assignment.ts';
@@ -79,6 +80,10 @@ export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs
     memberById.set(memberId, { topicIds, target });
   }
   const targets = assignShares({ memberById, assignableByTopic });
+  for (const target of targets.values()) {
+    for (const topicId of target.keys())
+      assert(group.states.initialized.has(topicId), 'only topics with share state are assigned');
+  }
   const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
   for (const record of targetRecords('share', group, targets, isSameTarget, epoch)) {
     emitShare(work, record);

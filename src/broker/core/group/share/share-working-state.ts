@@ -4,6 +4,7 @@
  * heartbeat, which emits none, copies nothing. A share group is small (`group.share.max.size`), so a plain copy
  * replaces the copy-on-write draft of consumer groups.
  */
+import { assert } from '../../../../base/assert.ts';
 import type { Decision } from '../group-state.ts';
 import { membershipTombstones } from '../modern/tombstones.ts';
 import {
@@ -53,6 +54,7 @@ export function shareTopicNames(group: ShareGroupView): Set<string> {
 
 /** Emits the tombstones that delete the group. */
 export function emitShareGroupTombstones(work: ShareWorkingState): void {
+  assert(work.group.memberById.size === 0, 'only an empty group is deleted');
   const { groupId } = work;
   for (const record of membershipTombstones('share', work.group)) emitShare(work, record);
   emitShare(work, { kind: 'shareStates', groupId, value: null });

@@ -3,6 +3,7 @@
  * groups, members report tasks, and a member's removal leaves the metadata hash unchanged, because the topics belong to
  * the topology.
  */
+import { assert } from '../../../../base/assert.ts';
 import type { StreamsGroupHeartbeatRequestTaskIds } from '../../../../protocol/generated/streams-group-heartbeat.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
@@ -134,6 +135,7 @@ export function onStreamsTimer(d: Decision, timer: MemberTimeout): void {
 
 /** Emits the tombstones that delete the group. Its committed offsets are not deleted. */
 export function removeStreamsGroup(d: Decision, group: StreamsGroupView): void {
+  assert(group.memberById.size === 0, 'only an empty group is deleted');
   const { groupId } = group;
   const { records } = d.out;
   for (const record of membershipTombstones('streams', group)) records.push(record);

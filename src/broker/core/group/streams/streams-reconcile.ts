@@ -5,6 +5,7 @@
  * the tasks that it may keep. It receives a new active task only when no other member holds it as active. It never
  * receives a task that its own process holds in another role, because a task has one state directory per process.
  */
+import { assert } from '../../../../base/assert.ts';
 import {
   type HeldTasks,
   NOTHING_HELD,
@@ -34,6 +35,41 @@ export type TaskReconciliation = {
  * fenced.
  */
 export function reconcileTasks(r: TaskReconciliation): StreamsCurrentAssignment | null {
+  const after = step(r);
+  if (after !== null && after !== r.member) assertHandover(r, after);
+  return after;
+}
+
+/** Asserts the rules that keep a task from being active on two members. They hold for any stored state of the member. */
+function assertHandover(
+  { member, owned, holders }: TaskReconciliation,
+  { assigned, pendingRevocation }: StreamsCurrentAssignment,
+): void {
+  for (const [id, epochs] of assigned.active) {
+    for (const task of epochs.keys()) {
+      assert(
+        isActive(member.assigned, id, task) || !holders.active.has(taskKey(id, task)),
+        'a member receives only active tasks that no member holds',
+      );
+    }
+  }
+  for (const [id, tasks] of owned?.active ?? []) {
+    for (const task of tasks) {
+      assert(
+        !isActive(member.assigned, id, task) ||
+          isActive(assigned, id, task) ||
+          isActive(pendingRevocation, id, task),
+        'an active task is not released while its member reports it as owned',
+      );
+    }
+  }
+}
+
+function isActive({ active }: HeldTasks, subtopologyId: string, task: number): boolean {
+  return active.get(subtopologyId)?.has(task) === true;
+}
+
+function step(r: TaskReconciliation): StreamsCurrentAssignment | null {
   const { member, assignmentEpoch, owned } = r;
   const { memberEpoch } = member;
   switch (member.state) {
