@@ -79,6 +79,9 @@ function install(packed, architecture) {
   const inPackage = (path) => join(prefix, 'lib', 'node_modules', 'odradek', path);
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
   const unused = ['dist/types', 'docker', 'docs', 'node_modules/@bokuweb'];
+  const koffi = `node_modules/@koromix/koffi-linux-${architecture}`;
+  unused.push(`${koffi}/musl_${architecture}`);
+  cpSync(join(root, 'config/release/koffi'), inPackage(koffi), { recursive: true });
   const rest = [join(prefix, 'bin'), ...unused.map(inPackage)];
   for (const path of rest) rmSync(path, { recursive: true });
   trimSqliteDriver(join(prefix, 'lib', 'node_modules', 'better-sqlite3'), architecture);

@@ -12,6 +12,8 @@ import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
 
 /** Files that the command never loads: type declarations, documents, and zstd as WebAssembly, which Node 22 has built in. */
 const UNUSED = /\.d\.[cm]?ts$|\.md$|^docs\/|^package-lock\.json$|^node_modules\/(@bokuweb\/|\.)/;
+/** The Linux files need glibc, but koffi's package also has a binary for musl. */
+const MUSL = /\/musl_\w+\//;
 
 /**
  * @param {Platform} platform
@@ -24,7 +26,7 @@ export async function buildRuntime(platform, packedFile, work) {
   // The package of the Windows build lacks Node's licence, which is the same for all platforms.
   const hostNode = await nodeBuild(hostPlatform());
   const [node] = await Promise.all([nodeBuild(platform), install(platform, packedFile, directory)]);
-  const app = readTree(directory).filter(({ path }) => !UNUSED.test(path));
+  const app = readTree(directory).filter(({ path }) => !UNUSED.test(path) && !MUSL.test(path));
   const texts = [
     `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
     `Node.js ${NODE_VERSION} (MIT)\n\n${readFileSync(join(hostNode.directory, 'LICENSE'), 'utf8')}`,
@@ -73,7 +75,9 @@ function licenseOf(directory) {
   const { name, version, license } = JSON.parse(
     readFileSync(join(directory, 'package.json'), 'utf8'),
   );
-  const file = readdirSync(directory).find((it) => /^licen[cs]e/i.test(it));
-  const text = file === undefined ? '' : `\n${readFileSync(join(directory, file), 'utf8')}`;
+  // koffi's parent package is not installed.
+  const folder = name.startsWith('@koromix/') ? join(root, 'config/release/koffi') : directory;
+  const file = readdirSync(folder).find((it) => /^licen[cs]e/i.test(it));
+  const text = file === undefined ? '' : `\n${readFileSync(join(folder, file), 'utf8')}`;
   return `${name} ${version} (${license})\n${text}`;
 }

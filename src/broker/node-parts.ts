@@ -24,6 +24,7 @@ import { newAuthorizer } from './core/metadata/authorizer.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
 import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
+import type { Sendfile } from './log/sendfile.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
 import { IneffectiveConfigs } from './node/ineffective-configs.ts';
 import { InternalTickets } from './node/internal-tickets.ts';
@@ -169,7 +170,7 @@ export class NodeParts implements NodeView {
     this.answers = new ResponseQueue();
     this.faultPort = options.faultPort ?? null;
     this.tickets = new InternalTickets(this.answers);
-    this.connections = new Connections(transport, queueLimits(config), nowMs);
+    this.connections = new Connections(transport, queueLimits(config), nowMs, sendfileOf(options));
     const { answers, tickets, connections, refusals } = this;
     const memory = frameMemory(answers, connections);
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, memory);
@@ -231,10 +232,16 @@ export class NodeParts implements NodeView {
   }
 }
 
+/** Fault injection delays and cuts responses, for which it needs their bytes. */
+function sendfileOf({ config, transport, faultPort = null }: BrokerOptions): Sendfile | undefined {
+  return config.boolean('odradek.sendfile') && faultPort === null ? transport.sendfile : undefined;
+}
+
 function frameMemory(answers: ResponseQueue, connections: Connections): FrameMemory {
   return {
     // While any response is queued in `answers`, treat all memory as in use, since that response may reference it.
     isHeld: (memory) => !answers.isEmpty || connections.holds(memory),
     releaseFrame: (frame) => connections.release(frame),
+    sendfile: connections.sendfile,
   };
 }

@@ -33,7 +33,8 @@ export type OpenNode = {
 };
 
 /** Tells the logs whether unsent responses still reference a buffer, and lets them release request frames. */
-export type FrameMemory = Required<Pick<LogManagerOptions, 'isHeld' | 'releaseFrame'>>;
+export type FrameMemory = Required<Pick<LogManagerOptions, 'isHeld' | 'releaseFrame'>> &
+  Pick<LogManagerOptions, 'sendfile'>;
 
 export function openNode(
   disk: Disk,

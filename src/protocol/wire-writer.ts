@@ -5,9 +5,10 @@
  */
 import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
+import { FileRange } from './file-range.ts';
 
-/** The value of a `records` field in a response: one buffer, or a list of consecutive pieces. */
-export type RecordsData = Buffer | readonly Buffer[] | null;
+/** The value of a `records` field in a response: one buffer, a list of consecutive pieces, or a range of a file. */
+export type RecordsData = Buffer | readonly Buffer[] | FileRange | null;
 
 const FIRST_CHUNK_BYTES = 512;
 const CHUNK_BYTES_MAX = 64 * 1024;
@@ -33,7 +34,8 @@ export class WireWriter {
    */
   private start: number;
   private position: number;
-  private done: Buffer[];
+  private done: (Buffer | FileRange)[];
+  private hasRanges: boolean;
   private doneBytes: number;
   private frame: Buffer | null;
 
@@ -43,6 +45,7 @@ export class WireWriter {
     this.start = 0;
     this.position = 0;
     this.done = [];
+    this.hasRanges = false;
     this.doneBytes = 0;
     this.frame = null;
   }
@@ -60,16 +63,24 @@ export class WireWriter {
 
   /** Fills in the length prefix and returns the chunks of the frame. */
   endFrame(): Buffer[] {
+    this.endFrameWithRanges();
+    return this.chunks();
+  }
+
+  /** Like `endFrame`, for a response whose records may be file ranges. */
+  endFrameWithRanges(): (Buffer | FileRange)[] {
     assert(this.frame !== null);
     // The length prefix is at the start of the frame's first chunk.
     this.frame.writeInt32BE(this.sizeBytes - 4, 0);
-    return this.chunks();
+    this.flushChunk();
+    return this.done;
   }
 
   /** Returns everything written, in order. The writer must not be used afterwards. */
   chunks(): Buffer[] {
+    assert(!this.hasRanges, 'a file range is not in memory');
     this.flushChunk();
-    return this.done;
+    return this.done as Buffer[];
   }
 
   toBuffer(): Buffer {
@@ -261,6 +272,7 @@ export class WireWriter {
   private rawRecords(value: RecordsData): void {
     if (value === null) return;
     if (Buffer.isBuffer(value)) this.raw(value);
+    else if (value instanceof FileRange) this.reference(value);
     else for (let i = 0; i < value.length; i++) this.raw(value[i]!);
   }
 
@@ -271,6 +283,11 @@ export class WireWriter {
       value.copy(this.chunk, position);
       return;
     }
+    this.reference(value);
+  }
+
+  private reference(value: Buffer | FileRange): void {
+    if (value instanceof FileRange) this.hasRanges = true;
     this.flushChunk();
     this.done.push(value);
     this.doneBytes += value.length;
@@ -354,7 +371,7 @@ export class WireWriter {
     let index = done.length;
     let startBytes = this.doneBytes;
     while (startBytes > atBytes) startBytes -= done[--index]!.length;
-    const chunk = done[index]!;
+    const chunk = done[index] as Buffer;
     const at = atBytes - startBytes;
     const pieces = [chunk.subarray(0, at), bytes, chunk.subarray(at + 1)];
     done.splice(index, 1, ...pieces.filter(({ length }) => length > 0));
@@ -368,9 +385,10 @@ function truncate(value: string): string {
     .replace(/\ufffd+$/, '');
 }
 
-function recordsSizeBytes(value: RecordsData): number {
+/** Returns the size of the records, or -1 for null. */
+export function recordsSizeBytes(value: RecordsData): number {
   if (value === null) return -1;
-  if (Buffer.isBuffer(value)) return value.length;
+  if (Buffer.isBuffer(value) || value instanceof FileRange) return value.length;
   let sizeBytes = 0;
   for (let i = 0; i < value.length; i++) sizeBytes += value[i]!.length;
   return sizeBytes;

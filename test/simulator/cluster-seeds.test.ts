@@ -1,12 +1,16 @@
-import { describe, it } from 'vitest';
-import { seedsOf } from '../support/seeds.ts';
+import { describe, expect, it } from 'vitest';
+import { IS_SEED_GIVEN, seedsOf } from '../support/seeds.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
 describe('a cluster with faults and all kinds of clients', () => {
   it.each(seedsOf(1, 6))(
     'has no lost records, no duplicates and no hung clients, seed %i',
     (seed) => {
-      new ClusterSimulation(seed).run();
+      const simulation = new ClusterSimulation(seed);
+      simulation.run();
+      const ports = simulation.cluster.nodes.flatMap(({ sim }) => sim.sendfile ?? []);
+      if (IS_SEED_GIVEN || ports.length === 0) return;
+      expect(ports.some(({ sentBytes }) => sentBytes > 0)).toBe(true);
     },
   );
 });

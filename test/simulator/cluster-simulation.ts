@@ -90,6 +90,7 @@ export class ClusterSimulation {
       delayMsMax: [0, 3, 40][prng.below(3)]!,
       lossProbability: prng.chance(0.3) ? 0.002 : 0,
       selectsNearReplicas: true,
+      hasSendfile: seed % 4 < 2,
       properties: {
         'min.insync.replicas': '2',
         'offsets.topic.num.partitions': '2',

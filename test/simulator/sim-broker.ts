@@ -18,6 +18,7 @@ import type { SimDisk } from './sim-disk.ts';
 import { type SimConnection, SimNet } from './sim-net.ts';
 import type { SimObjectStore } from './sim-object-store.ts';
 import { SimSaslWorker } from './sim-sasl-worker.ts';
+import { SimSendfile } from './sim-sendfile.ts';
 
 export type SimBrokerOptions = {
   readonly seed?: number;
@@ -25,6 +26,8 @@ export type SimBrokerOptions = {
   /** Defaults to a MemoryDisk. */
   readonly disk?: SimDisk;
   readonly faultPort?: FaultPort;
+  /** Whether fetches may be sent as file ranges. Defaults to false. */
+  readonly hasSendfile?: boolean | undefined;
   /** The store of a broker whose properties enable tiered storage. */
   readonly objectStore?: SimObjectStore | undefined;
   /** The path of a recording for `Replay`. The file is complete after `endRecording`. */
@@ -66,6 +69,7 @@ export class SimBroker {
   readonly net: SimNet = new SimNet();
   readonly lines: LogLine[] = [];
   readonly disk: Disk;
+  readonly sendfile: SimSendfile | undefined;
   broker: Broker;
   /** How far the stopwatch advances on each read. Work takes no time by default; only timing tests set this. */
   microsPerLook = 0;
@@ -86,6 +90,9 @@ export class SimBroker {
     this.simDisk = options.disk ?? null;
     this.disk = options.disk ?? new MemoryDisk();
     this.prng = new Prng(options.seed ?? 1);
+    if (options.hasSendfile === true)
+      this.sendfile = new SimSendfile(this.net, this.disk, this.prng.split());
+    this.net.sendfile = this.sendfile;
     this.faultPort = options.faultPort ?? null;
     this.objectStore = options.objectStore;
     this.recorder =

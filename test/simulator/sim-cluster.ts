@@ -42,6 +42,7 @@ export type SimClusterOptions = {
   readonly selectsNearReplicas?: boolean;
   /** Adds a client listener named `SASL`. */
   readonly hasSaslListener?: boolean;
+  readonly hasSendfile?: boolean;
 };
 
 /** One direction of a connection. */
@@ -121,6 +122,7 @@ export class SimCluster {
   private readonly lossProbability: number;
   private readonly selectsNearReplicas: boolean;
   private readonly hasSaslListener: boolean;
+  private readonly hasSendfile: boolean;
   private readonly objectStore: SimObjectStore | undefined;
   private readonly links: Set<Link> = new Set();
   private readonly properties: Readonly<Record<string, string>>;
@@ -131,6 +133,7 @@ export class SimCluster {
     this.lossProbability = options.lossProbability ?? 0;
     this.selectsNearReplicas = options.selectsNearReplicas === true;
     this.hasSaslListener = options.hasSaslListener === true;
+    this.hasSendfile = options.hasSendfile === true;
     this.objectStore = options.objectStore;
     this.prng = new Prng(seed);
     const ids = Array.from({ length: nodes }, (_, i) => i + 1);
@@ -293,6 +296,7 @@ export class SimCluster {
         ...this.properties,
       },
       objectStore: this.objectStore,
+      hasSendfile: this.hasSendfile,
       member: { clock, endPoints, controllerEndPoints },
       ...(disk === undefined ? {} : { disk }),
     });

@@ -5,6 +5,8 @@
  */
 import type { Broker } from '../../src/broker/broker.ts';
 import type { Transport } from '../../src/broker/connections/transport.ts';
+import type { Sendfile } from '../../src/broker/log/sendfile.ts';
+import { areInMemory, type Chunk } from '../../src/protocol/file-range.ts';
 import {
   type ApiName,
   decodeResponse,
@@ -39,10 +41,12 @@ export class SimConnection {
   isClosed = false;
   pauseCount = 0;
   receivedBytes = 0;
-  unsent: Uint8Array[] = [];
+  unsent: Chunk[] = [];
   unsentBytes = 0;
   /** True once the broker has asked to close the connection after all output is delivered. */
   isClosing = false;
+  /** True once the broker has reset the connection. The broker learns of the close after its tick. */
+  private isReset = false;
   protected readonly net: SimNet;
   private received: Buffer = Buffer.alloc(0);
   private lastCorrelationId = 0;
@@ -89,12 +93,31 @@ export class SimConnection {
     this.net.broker.onClosed(this.connectionId);
   }
 
-  /** Delivers all of the broker's pending output to the client. */
+  enqueue(chunks: readonly Chunk[]): void {
+    if (this.isClosed || this.isReset) return;
+    if (this.isClosing) throw new Error('sent on a connection that is being closed');
+    for (const chunk of chunks) {
+      this.unsent.push(chunk);
+      this.unsentBytes += chunk.length;
+    }
+  }
+
+  /** Closes the connection from the broker's side, and discards its pending output. */
+  reset(): void {
+    this.isReset = true;
+    this.unsent = [];
+    this.unsentBytes = 0;
+  }
+
+  /** Delivers all of the broker's pending output to the client. Output with file ranges may take several calls. */
   deliver(): void {
+    if (this.isReset) this.cut();
     if (this.isClosed || !this.isReading) return;
     const hadUnsent = this.unsent.length > 0;
     if (hadUnsent) {
-      const bytes = Buffer.concat(this.unsent);
+      const { unsent, net } = this;
+      const bytes = areInMemory(unsent) ? Buffer.concat(unsent) : net.sendfile!.resolve(unsent);
+      if (bytes === null) return;
       this.unsent = [];
       this.unsentBytes = 0;
       this.net.onDelivered(this.connectionId, bytes);
@@ -141,6 +164,7 @@ export type SimPeers = {
 export class SimNet implements Transport {
   broker!: Broker;
   peers: SimPeers | null = null;
+  sendfile: (Sendfile & { resolve(chunks: readonly Chunk[]): Buffer | null }) | undefined;
   private lastOutgoingId = 0;
   readonly connections: Map<number, SimConnection> = new Map();
   /** Called with all bytes delivered to clients, for tracing. */
@@ -199,13 +223,7 @@ export class SimNet implements Transport {
       this.peers?.send(connectionId, Buffer.concat(chunks));
       return;
     }
-    const connection = this.connections.get(connectionId);
-    if (connection === undefined || connection.isClosed) return;
-    if (connection.isClosing) throw new Error('sent on a connection that is being closed');
-    for (const chunk of chunks) {
-      connection.unsent.push(chunk);
-      connection.unsentBytes += chunk.length;
-    }
+    this.connections.get(connectionId)?.enqueue(chunks);
   }
 
   close(connectionId: number): void {
@@ -233,7 +251,7 @@ export class SimNet implements Transport {
 
   holds(memory: ArrayBufferLike): boolean {
     for (const { unsent } of this.connections.values()) {
-      if (unsent.some(({ buffer }) => buffer === memory)) return true;
+      if (unsent.some((it) => 'buffer' in it && it.buffer === memory)) return true;
     }
     return false;
   }

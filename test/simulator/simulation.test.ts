@@ -12,10 +12,11 @@ describe('a simulated broker with its clients', () => {
     new Simulation(seed).run(STEPS);
   });
 
-  it('the simulation covers acknowledged records and broker restarts', () => {
+  it('the simulation covers acknowledged records, broker restarts and file ranges', () => {
     const results = [0, 1, 2, 3, 4].map((seed) => new Simulation(seed).run(STEPS));
     expect(results.reduce((sum, { ackedCount }) => sum + ackedCount, 0)).toBeGreaterThan(200);
     expect(results.some(({ restarts }) => restarts > 0)).toBe(true);
+    expect(results.some(({ sendfileBytes }) => sendfileBytes > 0)).toBe(true);
   });
 
   it.each(byTier([1], [1, 2, 3]))('a simulated broker is deterministic, seed %i', (seed) => {

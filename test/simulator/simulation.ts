@@ -26,6 +26,8 @@ export type SimulationResult = {
   readonly traceHash: string;
   readonly ackedCount: number;
   readonly restarts: number;
+  /** The bytes sent as file ranges, which odd seeds enable. */
+  readonly sendfileBytes: number;
 };
 
 /** Much longer than any long poll. */
@@ -54,7 +56,12 @@ export class Simulation {
       delayMax: prng.below(4),
     });
     this.hasFaults = prng.chance(0.8);
-    this.sim = new SimBroker({ seed, disk: this.disk, properties: drawProperties(prng) });
+    this.sim = new SimBroker({
+      seed,
+      disk: this.disk,
+      properties: drawProperties(prng),
+      hasSendfile: seed % 2 === 1,
+    });
     this.sim.net.onDelivered = (connectionId, bytes) => {
       this.trace.update(`${connectionId} ${this.sim.clock.nowMs} `).update(bytes);
     };
@@ -79,7 +86,12 @@ export class Simulation {
     this.finish();
     let ackedCount = 0;
     for (const { acked } of this.model.livePartitions) ackedCount += acked.size;
-    return { traceHash: this.trace.digest('hex'), ackedCount, restarts: this.restarts };
+    return {
+      traceHash: this.trace.digest('hex'),
+      ackedCount,
+      restarts: this.restarts,
+      sendfileBytes: this.sim.sendfile?.sentBytes ?? 0,
+    };
   }
 
   private step(): void {

@@ -108,7 +108,7 @@ export function fetch(
 export function batchesOf(partition: FetchedPartition): DecodedBatch[] {
   const { records } = partition;
   if (records === null) return [];
-  return decodeBatches(Buffer.isBuffer(records) ? records : Buffer.concat(records));
+  return decodeBatches(Buffer.isBuffer(records) ? records : Buffer.concat(records as Buffer[]));
 }
 
 export function recordsOf(partition: FetchedPartition): DecodedRecord[] {

@@ -38,6 +38,7 @@ function expectVariety(total: Partial<TransactionCounts>, seeds: number): void {
   expect(total.reloads).toBeGreaterThan(seeds);
   expect(total.repeats).toBeGreaterThan(seeds * 10);
   expect(total.polled).toBeGreaterThan(seeds * 10);
+  expect(total.sendfileBytes).toBeGreaterThan(seeds * 100);
 }
 
 describe('a deliberate bug', () => {

@@ -51,6 +51,8 @@ export type TransactionCounts = {
   reloads: number;
   repeats: number;
   polled: number;
+  /** The bytes sent as file ranges, which odd seeds enable. */
+  sendfileBytes: number;
 };
 
 export class TransactionSimulation {
@@ -78,6 +80,7 @@ export class TransactionSimulation {
       reloads: 0,
       repeats: 0,
       polled: 0,
+      sendfileBytes: 0,
     };
     this.prng = new Prng(seed);
     this.sent = [];
@@ -89,7 +92,12 @@ export class TransactionSimulation {
       readLaterProbability: 0.5,
       delayMax: 4,
     });
-    this.sim = new SimBroker({ seed, disk, properties: TRANSACTION_PROPERTIES });
+    this.sim = new SimBroker({
+      seed,
+      disk,
+      properties: TRANSACTION_PROPERTIES,
+      hasSendfile: seed % 2 === 1,
+    });
     this.reader = this.sim.connect();
     this.zombie = this.sim.connect();
     createSimTopic(this.sim, this.reader, TOPIC, PARTITIONS);
@@ -128,6 +136,7 @@ export class TransactionSimulation {
       else this.clients[this.prng.below(this.clients.length)]!.step();
       if (this.prng.chance(0.7)) this.tick();
     }
+    this.counts.sendfileBytes = this.sim.sendfile?.sentBytes ?? 0;
     return this.finish();
   }
 

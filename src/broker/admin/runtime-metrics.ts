@@ -32,6 +32,12 @@ export function writeRuntimeMetrics(text: MetricsText, view: ProcessView): void 
   text.counter('odradek_event_loop_idle_seconds_total', waited, idle / 1000);
   const pool = 'Memory pooled for receiving requests.';
   text.gauge('odradek_receive_pool_bytes', pool, view.receivePoolBytes);
+  const zeroCopy = 'Bytes of record batches sent with sendfile, without a copy.';
+  text.counter(
+    'odradek_sendfile_bytes_total',
+    zeroCopy,
+    view.broker?.connections.sendfile?.sentBytes ?? 0,
+  );
   writeKafkaEquivalents(text, view);
 }
 

@@ -3,6 +3,7 @@
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import { hostAddress } from '../../base/text/java-address.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import type { Chunk } from '../../protocol/file-range.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
 import { ANONYMOUS_PRINCIPAL, type Requester } from './request-context.ts';
 import type { ConnectionInfo } from './transport.ts';
@@ -31,7 +32,7 @@ export type ReplySlot = {
   /** The request inside an Envelope, whose response is wrapped in the Envelope response. Null for other requests. */
   inner: InnerRequest | null;
   /** The encoded response. Null until it is ready; empty if there is none to send (Produce with acks=0). */
-  chunks: readonly Uint8Array[] | null;
+  chunks: readonly Chunk[] | null;
 };
 
 export class Connection {

@@ -8,8 +8,10 @@
 import { assert } from '../../base/assert.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { areInMemory, type Chunk } from '../../protocol/file-range.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { Sendfile } from '../log/sendfile.ts';
 import {
   Connection,
   isNextRequestAllowed,
@@ -54,6 +56,8 @@ export class Connections {
   private readonly byId: Map<number, Connection> = new Map();
   private readonly slotByTicket: Map<number, ReplySlot> = new Map();
   private readonly transport: Transport;
+  /** Undefined if records are always copied. */
+  readonly sendfile: Sendfile | undefined;
   private nextTicket = 1;
   /**
    * The request bytes read since startup. `sentBytes` and `openedCount` are the totals of response bytes sent and
@@ -87,8 +91,9 @@ export class Connections {
   /** The connections that are paused because `queued.max.request.bytes` was reached. */
   private readonly pausedForMemory: Set<Connection> = new Set();
 
-  constructor(transport: Transport, limits: QueueLimits, nowMs: number) {
+  constructor(transport: Transport, limits: QueueLimits, nowMs: number, sendfile?: Sendfile) {
     this.transport = transport;
+    this.sendfile = sendfile;
     this.limits = limits;
     this.nextIdleCheckAtMs = nowMs;
     this.oldestActiveAtMs = nowMs;
@@ -187,7 +192,7 @@ export class Connections {
     for (const { slots } of this.withUnsent) {
       for (let i = 0; i < slots.size; i++) {
         const chunks = slots.at(i)!.chunks;
-        if (chunks?.some(({ buffer }) => buffer === memory)) return true;
+        if (chunks?.some((it) => 'buffer' in it && it.buffer === memory)) return true;
       }
     }
     return false;
@@ -245,10 +250,23 @@ export class Connections {
   }
 
   /**
+   * Returns whether the response to a request may contain file ranges. It must be next in its connection's order, because
+   * ranges cannot wait outside the transport (`LentFiles`).
+   */
+  acceptsRanges(ticket: number): boolean {
+    const slot = this.slotByTicket.get(ticket);
+    if (this.sendfile === undefined || slot === undefined || slot.inner !== null) return false;
+    const { connectionId } = slot;
+    return (
+      this.byId.get(connectionId)?.slots.peek() === slot && this.sendfile.accepts(connectionId)
+    );
+  }
+
+  /**
    * Stores an encoded response in its slot of the connection's response queue. Returns the response's size in bytes, or
    * 0 if the client has closed the connection.
    */
-  fill(slot: ReplySlot, chunks: readonly Uint8Array[]): number {
+  fill(slot: ReplySlot, chunks: readonly Chunk[]): number {
     assert(slot.chunks === null, 'a ticket received two responses');
     slot.chunks = chunks;
     this.slotByTicket.delete(slot.ticket);
@@ -306,7 +324,7 @@ export class Connections {
   }
 
   private sendRepliesOf(connection: Connection, nowMs: number): void {
-    const outgoing: Uint8Array[] = [];
+    const outgoing: Chunk[] = [];
     const { hidesSecrets = false } = this.transport;
     let hasSecrets = false;
     for (;;) {
@@ -326,7 +344,9 @@ export class Connections {
     if (outgoing.length === 0) return;
     connection.lastActiveAtMs = nowMs;
     connection.sentAtMs = nowMs;
-    this.transport.send(connection.requester.connectionId, outgoing, hasSecrets);
+    const { connectionId } = connection.requester;
+    if (areInMemory(outgoing)) this.transport.send(connectionId, outgoing, hasSecrets);
+    else this.sendfile!.send(connectionId, outgoing);
   }
 
   /**

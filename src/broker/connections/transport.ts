@@ -4,10 +4,13 @@
  * broker handles them in its next tick.
  */
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
+import type { Sendfile } from '../log/sendfile.ts';
 
 export interface Transport {
   /** If true, callers of `send` must flag data that contains secrets, so that a recording can omit it. */
   readonly hidesSecrets?: boolean;
+  /** Absent if the transport needs every response in memory, as a recording does. */
+  readonly sendfile?: Sendfile | undefined;
   /**
    * Opens a connection to another node and returns its id, which is negative. Data that is sent before the connection
    * is established is queued. If connecting fails or times out, `onClosed` follows; `onConnected` is never called.

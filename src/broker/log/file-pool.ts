@@ -1,6 +1,7 @@
 /**
  * Keeps the number of open files bounded: files open when used, and the one unused for longest is
- * closed when there are too many. A pinned file (a write, read or flush is in flight) stays open.
+ * closed when there are too many. A pinned file (a write, read or flush is in flight, or a response
+ * references it) stays open.
  *
  * Writes, flushes and reads each wait once `inFlightMax` of their kind are in flight. The log therefore makes progress
  * with `reservedFiles` descriptors, however many partitions it has.

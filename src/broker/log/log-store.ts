@@ -13,7 +13,9 @@ import { FilePool } from './file-pool.ts';
 import type { IsHeld, LogDirectory } from './log-directory.ts';
 import { ProducerAppend } from './producers/producer-append.ts';
 import { ColdReads } from './reading/cold-reads.ts';
+import { LentFiles } from './reading/lent-files.ts';
 import { Tail } from './reading/tail.ts';
+import type { Sendfile } from './sendfile.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
@@ -39,6 +41,7 @@ export type LogStoreOptions = {
   readonly directories: readonly LogDirectory[];
   readonly isHeld: IsHeld;
   readonly releaseFrame: (frame: Buffer) => void;
+  readonly sendfile?: Sendfile | undefined;
   producerIdExpirationMs: number;
   readonly fileDeleteDelayMs: number;
   readonly recoveryThreads: number;
@@ -49,6 +52,8 @@ export class LogStore {
   readonly files: FilePool;
   readonly tail: Tail;
   readonly coldReads: ColdReads;
+  /** Null if records are always copied. */
+  readonly lentFiles: LentFiles | null;
   readonly producerAppend: ProducerAppend;
   readonly logger: BrokerLogger;
   readonly prng: Prng;
@@ -109,9 +114,11 @@ export class LogStore {
   constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
     this.disk = disk;
     this.files = new FilePool(disk, options.openFilesMax);
-    const { coldReadBytesMax, isHeld } = options;
+    const { coldReadBytesMax, isHeld, sendfile, openFilesMax } = options;
     this.tail = new Tail(options.tailBytesMax, isHeld, options.releaseFrame);
     this.coldReads = new ColdReads(disk, this.files, coldReadBytesMax, isHeld);
+    this.lentFiles =
+      sendfile === undefined ? null : new LentFiles(sendfile, this.files, openFilesMax);
     this.producerAppend = new ProducerAppend();
     this.logger = logger;
     this.prng = prng;
@@ -150,6 +157,7 @@ export class LogStore {
     this.recallBytesLeft = RECALL_BYTES_PER_TICK;
     this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
     this.coldReads.beginTick();
+    this.lentFiles?.reclaim();
   }
 
   /**

@@ -37,6 +37,7 @@ import {
 import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
+import { type RangeRead, readRange } from './reading/range-read.ts';
 import {
   type FoundOffset,
   findOffsetByTimestamp,
@@ -217,6 +218,16 @@ export class Log extends LogState {
   ): LogRead {
     const purpose = fromDisk ? 'send' : 'sendWhatIsHere';
     return readLog(this, offset, sizeBytesMax, endOffset, atLeastOne, purpose);
+  }
+
+  /** Like `readToSend`, but returns a range of a segment file (see `LentFiles`), or null if the read must be copied. */
+  readRange(
+    offset: number,
+    sizeBytesMax: number,
+    endOffset: number,
+    atLeastOne: boolean,
+  ): RangeRead | null {
+    return readRange(this, offset, sizeBytesMax, endOffset, atLeastOne);
   }
 
   findOffsetByTimestamp(timestamp: number): FoundOffset | null {

@@ -182,6 +182,7 @@ export class WriteQueue {
   }
 
   private runTruncate(segment: Segment, sizeBytes: number): void {
+    this.store.lentFiles?.beforeTruncation(segment.file, sizeBytes);
     try {
       this.store.disk.truncate(this.store.files.use(segment.file), sizeBytes);
       // Without an fsync, a power loss could restore old bytes after newly written ones. Flush older segments first,

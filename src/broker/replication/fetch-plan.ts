@@ -16,6 +16,8 @@ export type FetchPlan = {
   readonly maxBytes: number;
   /** The response size above which no further disk read is started for this fetch. */
   readonly fromDiskBytes: number;
+  /** The response size above which no further file range is added. 0 if the connection needs the bytes in memory. */
+  readonly asRangesBytes: number;
   readonly isReadCommitted: boolean;
   /** Whether a follower replica may serve the request (KIP-392). */
   readonly readsFollowers: boolean;

@@ -496,6 +496,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   private async abandonDisk(): Promise<void> {
+    this.server.sendfile?.revokeQueued();
     if (this.fileDisk !== null) await this.fileDisk.abandon();
     this.locks?.release();
   }

@@ -17,6 +17,8 @@ export class DescriptorBudget {
   readonly limit: number | null;
   /** Number of file descriptors in use for accepted sockets and open log files. */
   usedCount = 0;
+  /** Number of log files that must stay open until a socket has sent their ranges. They are no part of a log's reserve. */
+  sendingCount = 0;
   private inferredLimit = Infinity;
   private inferredAtMs = -Infinity;
 

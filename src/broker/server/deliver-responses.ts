@@ -4,9 +4,10 @@
  * for the controller in this process. This module handles those as well, so nothing deliverable remains when `deliver`
  * returns.
  */
-import { unreachable } from '../../base/assert.ts';
+import { assert, unreachable } from '../../base/assert.ts';
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { areInMemory, type Chunk } from '../../protocol/file-range.ts';
 import { writeResponseHeader } from '../../protocol/generated/headers.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import type { InnerRequest, ReplySlot } from '../connections/connection.ts';
@@ -96,9 +97,10 @@ function deliverWithFault(
     return;
   }
   const { kind, response } = answer;
-  const whole = Buffer.concat(
-    kind === 'frame' ? withLength(response as Buffer) : encodeReply(apis, slot, response!),
-  );
+  const chunks =
+    kind === 'frame' ? withLength(response as Buffer) : encodeReply(apis, slot, response!);
+  assert(areInMemory(chunks));
+  const whole = Buffer.concat(chunks);
   connections.fillAndClose(slot, [whole.subarray(0, whole.length >> 1)]);
 }
 
@@ -139,9 +141,11 @@ function countErrors(broker: RequestPorts, slot: ReplySlot, response: object): v
   if (hasErrors) clientRefusals.noteErrors(slot, requester, response, nowMs);
 }
 
-function fill(broker: RequestPorts, slot: ReplySlot, chunks: readonly Uint8Array[]): void {
+function fill(broker: RequestPorts, slot: ReplySlot, chunks: readonly Chunk[]): void {
   const sizeBytes = broker.connections.fill(slot, chunks);
-  if (sizeBytes >= SEND_NOW_BYTES) broker.connections.sendNow(slot.connectionId, broker.nowMs);
+  // A file range of any size must reach the transport before its log can change.
+  if (sizeBytes >= SEND_NOW_BYTES || !areInMemory(chunks))
+    broker.connections.sendNow(slot.connectionId, broker.nowMs);
 }
 
 /** Makes the requester retry. A forwarding broker gets NOT_CONTROLLER, and a client's connection is closed. */
@@ -158,19 +162,23 @@ function refuse(broker: RequestPorts, slot: ReplySlot): void {
 }
 
 /** Encodes a response with its length prefix and header. The `records` of a Fetch are not copied. */
-function encodeReply(apis: ApiTable<RequestPorts>, slot: ReplySlot, response: object): Buffer[] {
+function encodeReply(
+  apis: ApiTable<RequestPorts>,
+  slot: ReplySlot,
+  response: object,
+): readonly Chunk[] {
   return slot.inner === null
     ? encodeFrame(slot, apis.get(slot.apiKey), response)
     : encodeForwardedReply(apis, slot, slot.inner, response);
 }
 
-function encodeFrame(slot: ReplySlot, api: ServedApi<RequestPorts>, response: object): Buffer[] {
+function encodeFrame(slot: ReplySlot, api: ServedApi<RequestPorts>, response: object): Chunk[] {
   const writer = new WireWriter();
   writer.beginFrame();
   const headerVersion = responseHeaderVersion(slot.apiKey, slot.apiVersion);
   writeResponseHeader(writer, { correlationId: slot.correlationId }, headerVersion);
   api.write(writer, response, slot.apiVersion);
-  return writer.endFrame();
+  return writer.endFrameWithRanges();
 }
 
 /** Encodes the response to a forwarded request inside an Envelope response (KIP-590). */
@@ -179,7 +187,7 @@ function encodeForwardedReply(
   slot: ReplySlot,
   inner: InnerRequest,
   response: object,
-): Buffer[] {
+): Chunk[] {
   const { apiKey, apiVersion, correlationId } = inner;
   const writer = new WireWriter();
   writeResponseHeader(writer, { correlationId }, responseHeaderVersion(apiKey, apiVersion));

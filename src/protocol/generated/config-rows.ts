@@ -485,6 +485,7 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.memory","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.schema.registry.acls","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.scram.for.plain.users","BOOLEAN","false","","LOW","","acts"],
+  ["odradek","odradek.sendfile","BOOLEAN","true","","LOW","","acts"],
   ["odradek","odradek.service.heap.megabytes","INT","512","[32,...]","LOW","","acts"],
   ["odradek","odradek.strict","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.tail.bytes","LONG","12582912","[1048576,...]","MEDIUM","","acts"],

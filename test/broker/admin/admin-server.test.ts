@@ -277,6 +277,7 @@ describe('/metrics', () => {
       'odradek_event_loop_delay_seconds',
       'odradek_tail_bytes',
       'odradek_receive_pool_bytes',
+      'odradek_sendfile_bytes_total',
     ]) {
       expect(families.has(name)).toBe(true);
     }

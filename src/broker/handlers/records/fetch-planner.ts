@@ -26,6 +26,8 @@ import type { RecordPorts } from './record-ports.ts';
 const DISK_BYTES_MAX_LOW_LATENCY = 1024 * 1024;
 const LOW_LATENCY_MS = 5;
 const DISK_BYTES_MAX_HIGH_LATENCY = 8 * 1024 * 1024;
+/** The same limit for file ranges, whose bytes never pass through the CPU cache. */
+const RANGES_BYTES_MAX = 8 * 1024 * 1024;
 
 /** From this version on, a consumer sends its rack and can be redirected to a follower. */
 const FIRST_VERSION_WITH_RACK_ID = 11;
@@ -81,6 +83,7 @@ export function planFetch(
     minBytes,
     maxBytes,
     fromDiskBytes: Math.max(minBytes, fromDiskBytesOf(broker, context)),
+    asRangesBytes: broker.connections.acceptsRanges(context.ticket) ? RANGES_BYTES_MAX : 0,
     isReadCommitted: request.isolationLevel === READ_COMMITTED,
     readsFollowers: replicaId < 0 && apiVersion >= FIRST_VERSION_WITH_RACK_ID,
     rackId: replicaId < 0 && selectsPreferredReadReplica(broker, request) ? request.rackId : '',

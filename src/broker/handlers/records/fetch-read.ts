@@ -214,7 +214,10 @@ function readRecords(
   const index = item.asked.partitionIndex;
   const isFirst = result.sizeBytes === 0;
   const fromDisk = result.sizeBytes < plan.fromDiskBytes;
-  const read = log.readToSend(fetchOffset, sizeBytesMax, endOffset, isFirst, fromDisk);
+  const asRange = result.sizeBytes < plan.asRangesBytes;
+  const read =
+    (asRange ? log.readRange(fetchOffset, sizeBytesMax, endOffset, isFirst) : null) ??
+    log.readToSend(fetchOffset, sizeBytesMax, endOffset, isFirst, fromDisk);
   if (read.kind === 'pending') {
     result.pendingReadIds.push(read.readId);
     return withoutRecords(plan, item.asked, partition);
@@ -232,7 +235,7 @@ function readRecords(
     data.abortedTransactions = aborted;
   }
   result.sizeBytes += read.sizeBytes;
-  data.records = read.chunks;
+  data.records = read.kind === 'range' ? read.range : read.chunks;
   return data;
 }
 

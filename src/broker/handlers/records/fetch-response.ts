@@ -10,7 +10,7 @@ import type {
   FetchResponsePartitionData,
 } from '../../../protocol/generated/fetch.ts';
 import { writeFetchResponse } from '../../../protocol/generated/fetch.ts';
-import { WireWriter } from '../../../protocol/wire-writer.ts';
+import { recordsSizeBytes, WireWriter } from '../../../protocol/wire-writer.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
@@ -110,15 +110,8 @@ function noteReplicated(
     const { partition } = plan.items[i]!;
     const records = answers[i]?.records;
     if (partition === null || records === null || records === undefined) continue;
-    if (records !== NO_RECORDS) quotas.asLeader.record(partition, sizeOf(records), nowMs);
+    if (records !== NO_RECORDS) quotas.asLeader.record(partition, recordsSizeBytes(records), nowMs);
   }
-}
-
-function sizeOf(records: Buffer | readonly Buffer[]): number {
-  if (Buffer.isBuffer(records)) return records.length;
-  let sizeBytes = 0;
-  for (const chunk of records) sizeBytes += chunk.length;
-  return sizeBytes;
 }
 
 function count(
@@ -139,7 +132,8 @@ function count(
     const answer = answers[i];
     if (answer === null || answer === undefined) continue;
     if (answer.errorCode !== ErrorCode.NONE) traffic.unreadablePartitions++;
-    else if (!isFollower && answer.records !== null) traffic.fetchedBytes += sizeOf(answer.records);
+    else if (!isFollower && answer.records !== null)
+      traffic.fetchedBytes += recordsSizeBytes(answer.records);
   }
   const slot = connections.findSlot(ticket);
   if (slot !== undefined) counters.onFetchCompleted(isFollower, slot.takenAtMs, nowMs);

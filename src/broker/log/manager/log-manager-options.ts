@@ -3,6 +3,7 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { CleanerOptions } from '../cleaner/log-cleaner.ts';
 import type { IsHeld } from '../log-directory.ts';
+import type { Sendfile } from '../sendfile.ts';
 
 export type LogManagerOptions = {
   /** `log.dirs` and `metadata.log.dir`, with the ids from their meta.properties. The directories must exist. */
@@ -31,6 +32,8 @@ export type LogManagerOptions = {
   readonly isHeld?: IsHeld;
   /** Called to return a Produce request's buffer that the log retained (`LogManager.offer`) and no longer needs. */
   readonly releaseFrame?: (frame: Buffer) => void;
+  /** Without this port, `Log.readRange` returns no ranges. */
+  readonly sendfile?: Sendfile | undefined;
   /** producer.id.expiration.ms */
   readonly producerIdExpirationMs?: number;
   /** producer.id.expiration.check.interval.ms */

@@ -76,6 +76,7 @@ export class LogManager {
       directories: this.directories,
       isHeld: options.isHeld ?? (() => true),
       releaseFrame: options.releaseFrame ?? (() => {}),
+      sendfile: options.sendfile,
       producerIdExpirationMs: options.producerIdExpirationMs ?? 24 * 3600 * 1000,
       fileDeleteDelayMs: options.fileDeleteDelayMs ?? defaultLogConfig.fileDeleteDelayMs,
       recoveryThreads: options.recoveryThreads ?? 1,

@@ -102,6 +102,10 @@ export class LogTail {
     return entry.positionBytes + at - entry.start;
   }
 
+  has(offset: number): boolean {
+    return this.find(offset) >= 0;
+  }
+
   /** Fills `out`, starting with the batch that contains `offset`. Returns false if that batch is not in the tail. */
   read(
     offset: number,

@@ -54,6 +54,14 @@ export class OffsetIndex {
     return entry < 0 ? 0 : this.positionAt(entry);
   }
 
+  /** Returns the position of the last entry that is below both `offset` and `positionBytes`, or 0 if there is none. */
+  lookUpBefore(offset: number, positionBytes: number): number {
+    const isBefore = (i: number): boolean =>
+      this.offsetAt(i) < offset && this.positionAt(i) < positionBytes;
+    const count = partitionPoint(0, this.count, isBefore);
+    return count === 0 ? 0 : this.positionAt(count - 1);
+  }
+
   /**
    * Returns the position of the first indexed batch within `windowBytes` before `endBytes`. If there is none, returns
    * the position of the last known batch before that window.

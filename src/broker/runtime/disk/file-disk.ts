@@ -78,7 +78,6 @@ export class FileDisk implements Disk {
   private readonly openFiles: Set<FileHandle>;
   private readonly spareFiles: FileHandle[];
   private keepsSpares: boolean;
-  private readonly reservedCount: number;
   private readonly budget: DescriptorBudget;
   /** Number of asynchronous requests in flight. */
   private pendingIoCount: number;
@@ -93,7 +92,6 @@ export class FileDisk implements Disk {
     this.budget = processDescriptors();
     const half = Math.floor((this.budget.limit ?? FILE_LIMIT_USUAL) / 2);
     this.openFilesMax = Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, half));
-    this.reservedCount = reservedFiles(this.openFilesMax);
     this.closeOne = () => false;
     this.wake = wake;
     this.nowMs = nowMs;
@@ -340,6 +338,10 @@ export class FileDisk implements Disk {
     const taken = this.completions;
     this.completions = [];
     return taken;
+  }
+
+  private get reservedCount(): number {
+    return reservedFiles(this.openFilesMax) + this.budget.sendingCount;
   }
 
   private openNow(path: string, flags: string | number, waitsForLock = false): FileHandle {

@@ -16,6 +16,7 @@ export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: bool
     protectedListener: protectedListenerOf(config),
     backlog: Math.max(LISTEN_BACKLOG, config.int('socket.listen.backlog.size')),
     addsIpv6Loopback: config.boolean('odradek.ipv6.loopback'),
+    hasFiles: !config.boolean('odradek.memory'),
     unref,
     logger,
   });

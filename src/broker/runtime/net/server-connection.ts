@@ -11,9 +11,11 @@ import {
   type PreAuthMemory,
 } from '../../../platform/net/frame-splitter.ts';
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
+import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
 import { coalesceSmallChunks } from './coalesce-chunks.ts';
 import { type Receiver, receiveDirectly } from './direct-receive.ts';
+import { RangeQueue, type RangeSender, writeChunks } from './range-queue.ts';
 import { UnsentChunks } from './unsent-chunks.ts';
 
 export type PreAuthLimits = {
@@ -56,6 +58,10 @@ export class ServerConnection implements Receiver {
   private readonly splitter: FrameSplitter;
   /** Tracks unsent large buffers. Created lazily, because most connections never get a large response. */
   private leaving: UnsentChunks | null = null;
+  /** Created with the first file range. */
+  private queue: RangeQueue | null = null;
+  /** Whether the connection closes once `queue` is empty. */
+  private isClosing = false;
   /** Whether the connection is about to be closed because it sent an invalid frame. */
   private isRefused = false;
 
@@ -78,29 +84,50 @@ export class ServerConnection implements Receiver {
     return this.commons.isController;
   }
 
+  get unsentBytes(): number {
+    return this.socket.writableLength + (this.queue?.sizeBytes ?? 0);
+  }
+
   send(chunks: readonly Uint8Array[]): void {
-    const { socket } = this;
+    const { socket, queue } = this;
     if (socket.destroyed) return;
+    if (queue !== null && queue.sizeBytes > 0) {
+      queue.send(chunks);
+      return;
+    }
     const small = coalesceSmallChunks(chunks);
     if (small !== null) {
       socket.write(small);
       return;
     }
-    const last = chunks.length - 1;
     this.leaving ??= new UnsentChunks(this.commons.unsentCountByBuffer);
-    const onLeft = this.leaving.add(chunks);
-    if (last > 0) socket.cork();
-    for (let i = 0; i < last; i++) socket.write(chunks[i]!);
-    socket.write(chunks[last]!, onLeft);
-    if (last > 0) socket.uncork();
+    writeChunks(socket, { chunks, onLeft: this.leaving.add(chunks) });
+  }
+
+  sendWithRanges(chunks: readonly Chunk[], sender: RangeSender): void {
+    if (this.socket.destroyed) return;
+    this.leaving ??= new UnsentChunks(this.commons.unsentCountByBuffer);
+    this.queue ??= new RangeQueue(this.socket, sender, this.leaving, this.onEmptied.bind(this));
+    this.queue.send(chunks);
+  }
+
+  /** Resets the connection if it was given a range of the file. Unlike a close, a reset discards the kernel's buffer. */
+  revoke(file: RangeFile): void {
+    const { socket, queue } = this;
+    if (queue === null || !queue.files.has(file)) return;
+    // libuv cannot reset a socket that is shutting down.
+    if (socket.writable) socket.resetAndDestroy();
+    else socket.destroy();
+    queue.clear();
   }
 
   /** Closes the connection after all pending data has been sent. */
   close(): void {
     const { socket } = this;
     if (socket.destroyed) return;
-    socket.destroySoon();
-    if (socket.writableLength === 0) return;
+    this.isClosing = true;
+    if ((this.queue?.sizeBytes ?? 0) === 0) socket.destroySoon();
+    if (this.unsentBytes === 0) return;
     const timer = destroyAfter(socket, CLOSE_TIMEOUT_MS);
     if (this.commons.unref) timer.unref();
   }
@@ -137,6 +164,11 @@ export class ServerConnection implements Receiver {
     else destroyAfter(socket.pause(), delayMs);
   }
 
+  private onEmptied(): void {
+    if (this.isClosing) this.socket.destroySoon();
+    else this.onDrained();
+  }
+
   private onDrained(): void {
     if (this.commons.events.onDrained(this.connectionId)) this.commons.wake();
   }
@@ -144,6 +176,7 @@ export class ServerConnection implements Receiver {
   private onClosed(): void {
     const { commons, connectionId } = this;
     commons.forget(connectionId);
+    this.queue?.clear();
     this.leaving?.clear();
     this.splitter.close();
     commons.events.onClosed(connectionId);

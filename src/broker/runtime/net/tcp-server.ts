@@ -20,7 +20,9 @@ import type { TransportEvents } from '../../connections/transport.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
 import type { CompletedHandshake, Handshakes } from '../tls/handshakes.ts';
 import { type ConnectionLimits, ConnectionSlots } from './connection-slots.ts';
+import { HAS_LINUX_CALLS } from './linux-calls.ts';
 import { type ListenerContext, type PreAuthLimits, ServerConnection } from './server-connection.ts';
+import { SocketSendfile } from './socket-sendfile.ts';
 import { watchWaitingSocket } from './waiting-socket.ts';
 
 export type ListenAddress = {
@@ -42,6 +44,8 @@ export type TcpServerOptions = {
   readonly backlog: number;
   /** Whether a client listener on `127.0.0.1` also listens on `::1`, if it can. */
   readonly addsIpv6Loopback?: boolean;
+  /** Whether the logs are real files, whose ranges a socket can send. */
+  readonly hasFiles?: boolean;
   /** Whether listeners and connections are unref'd, so that they do not keep the process alive. */
   readonly unref: boolean;
   readonly logger: BrokerLogger;
@@ -73,6 +77,7 @@ type AcceptedSocket = {
 };
 
 export class TcpServer {
+  readonly sendfile: SocketSendfile | undefined;
   private readonly options: TcpServerOptions;
   private listeners: readonly ListenAddress[];
   /** The listeners that are bound, or being bound. */
@@ -104,6 +109,8 @@ export class TcpServer {
 
   constructor(options: TcpServerOptions) {
     this.options = options;
+    const hasSendfile = options.hasFiles === true && HAS_LINUX_CALLS;
+    this.sendfile = hasSendfile ? new SocketSendfile(this.served, options.logger) : undefined;
     this.listeners = options.listeners;
     this.refusals = new RateLimitedWarnings(options.logger);
     this.clientSlots = new ConnectionSlots(options.protectedListener);
@@ -266,7 +273,7 @@ export class TcpServer {
   }
 
   unsentBytes(connectionId: number): number {
-    return this.served.get(connectionId)?.socket.writableLength ?? 0;
+    return this.served.get(connectionId)?.unsentBytes ?? 0;
   }
 
   /** Total size of the idle receive buffers. */

@@ -2,14 +2,17 @@
 
 import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { Transport } from '../../connections/transport.ts';
+import type { Sendfile } from '../../log/sendfile.ts';
 import type { TcpClient } from './tcp-client.ts';
 import type { TcpServer } from './tcp-server.ts';
 
 export class TcpTransport implements Transport {
+  readonly sendfile: Sendfile | undefined;
   private readonly server: TcpServer;
   private readonly client: TcpClient;
 
   constructor(server: TcpServer, client: TcpClient) {
+    this.sendfile = server.sendfile;
     this.server = server;
     this.client = client;
   }

@@ -1,0 +1,155 @@
+/**
+ * Finds the committed batches that a Fetch can send as a range of a segment file, without reading their records. Both
+ * ends of the range come from the offset index and the batch headers that follow an index entry.
+ *
+ * This is only a fast path. If anything is unusual (a small read, a cold page cache, a sparse index, a damaged header),
+ * there is no range, and `readLog` serves the read or reports the error.
+ */
+import type { FileRange } from '../../../protocol/file-range.ts';
+import {
+  baseOffset,
+  batchSizeBytes,
+  HEADER_SIZE_BYTES,
+  lastOffset,
+  magic,
+} from '../../../protocol/records/record-batch.ts';
+import type { LogState } from '../log-state.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { LentFiles } from './lent-files.ts';
+
+export type RangeRead = {
+  readonly kind: 'range';
+  readonly range: FileRange;
+  readonly sizeBytes: number;
+  /** Offset at which the next read continues. */
+  readonly nextOffset: number;
+};
+
+type Batch = {
+  readonly startBytes: number;
+  readonly endBytes: number;
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+};
+
+/** The size limit of a range with several batches. It bounds the time of one system call. */
+const RANGE_BYTES_MAX = 4 * 1024 * 1024;
+/** Holds the headers between two index entries at the default `index.interval.bytes`. */
+const WINDOW: Buffer = Buffer.allocUnsafeSlow(4096 + HEADER_SIZE_BYTES);
+const WINDOW_READS_MAX = 16;
+
+/** Returns the batches that `readLog` would, up to the high watermark, as a range. Returns null if there is none. */
+export function readRange(
+  log: LogState,
+  offset: number,
+  sizeBytesMax: number,
+  endOffset: number,
+  atLeastOne: boolean,
+): RangeRead | null {
+  const { lentFiles } = log.store;
+  if (lentFiles === null || sizeBytesMax < lentFiles.sendfile.rangeBytesMin) return null;
+  const end = Math.min(endOffset, log.highWatermark, log.writtenEndOffset);
+  if (offset < log.localLogStartOffset || offset >= end || log.tail.has(offset)) return null;
+  const segment = log.segments.at(Math.max(0, log.segments.floorIndex(offset)))!;
+  if (!lentFiles.canLend(segment.file)) return null;
+  const search = new RangeSearch(log, segment, lentFiles);
+  let read: RangeRead | null = null;
+  log.store.attempt(log.logDirectory, `reading ${segment.file.path}`, () => {
+    read = search.find(offset, Math.min(sizeBytesMax, RANGE_BYTES_MAX), end, atLeastOne);
+  });
+  return read;
+}
+
+class RangeSearch {
+  private readonly log: LogState;
+  private readonly segment: Segment;
+  private readonly lentFiles: LentFiles;
+  /** The part of the file that is in `WINDOW`. */
+  private windowStartBytes = 0;
+  private windowEndBytes = 0;
+  private readsLeft: number = WINDOW_READS_MAX;
+
+  constructor(log: LogState, segment: Segment, lentFiles: LentFiles) {
+    this.log = log;
+    this.segment = segment;
+    this.lentFiles = lentFiles;
+  }
+
+  /** Throws on an I/O error. */
+  find(
+    offset: number,
+    sizeBytesMax: number,
+    endOffset: number,
+    atLeastOne: boolean,
+  ): RangeRead | null {
+    const { file, offsetIndex, writtenBytes } = this.segment;
+    const { sendfile } = this.lentFiles;
+    const indexedBytes = offsetIndex.lookUp(offset);
+    const expectedBytes = Math.min(sizeBytesMax, writtenBytes - indexedBytes);
+    if (expectedBytes < sendfile.rangeBytesMin || !sendfile.prepare(expectedBytes)) return null;
+
+    let first = this.batchAt(indexedBytes);
+    while (first !== null && first.lastOffset < offset) first = this.batchAt(first.endBytes);
+    if (first === null || first.lastOffset >= endOffset) return null;
+    const { startBytes } = first;
+    const limitBytes = Math.min(startBytes + sizeBytesMax, writtenBytes);
+    if (first.endBytes > limitBytes && !atLeastOne) return null;
+
+    // All batches before an index entry have lower offsets than the entry, so their headers need not be read.
+    let endBytes = Math.max(first.endBytes, offsetIndex.lookUpBefore(endOffset, limitBytes));
+    let nextOffset = first.lastOffset + 1;
+    while (endBytes < limitBytes) {
+      const batch = this.batchAt(endBytes);
+      if (batch === null || batch.baseOffset < nextOffset) return null;
+      const fits = batch.endBytes <= limitBytes && batch.lastOffset < endOffset;
+      nextOffset = fits ? batch.lastOffset + 1 : Math.min(batch.baseOffset, endOffset);
+      if (!fits) break;
+      endBytes = batch.endBytes;
+    }
+
+    const sizeBytes = endBytes - startBytes;
+    if (sizeBytes < sendfile.rangeBytesMin) return null;
+    if (sendfile.isCached(file, startBytes, sizeBytes) === false) return null;
+    const range = this.lentFiles.lend(file, startBytes, endBytes);
+    return { kind: 'range', range, sizeBytes, nextOffset };
+  }
+
+  /** Returns the batch at a file position, or null if its header is implausible or cannot be read cheaply. */
+  private batchAt(startBytes: number): Batch | null {
+    const isInWindow =
+      startBytes >= this.windowStartBytes && startBytes + HEADER_SIZE_BYTES <= this.windowEndBytes;
+    if (!isInWindow && !this.readWindow(startBytes)) return null;
+    const at = startBytes - this.windowStartBytes;
+    const batch = {
+      startBytes,
+      endBytes: startBytes + batchSizeBytes(WINDOW, at),
+      baseOffset: baseOffset(WINDOW, at),
+      lastOffset: lastOffset(WINDOW, at),
+    };
+    const isPlausible =
+      magic(WINDOW, at) === 2 &&
+      batch.endBytes >= startBytes + HEADER_SIZE_BYTES &&
+      batch.endBytes <= this.segment.writtenBytes &&
+      batch.lastOffset < this.log.logEndOffset;
+    return isPlausible ? batch : null;
+  }
+
+  private readWindow(startBytes: number): boolean {
+    const { file, writtenBytes } = this.segment;
+    const { disk, files } = this.log.store;
+    const sizeBytes = Math.min(WINDOW.length, writtenBytes - startBytes);
+    if (sizeBytes < HEADER_SIZE_BYTES || this.readsLeft-- === 0 || files.isGone(file)) return false;
+    const handle = files.use(file);
+    const isCached = this.lentFiles.sendfile.isCached(file, startBytes, sizeBytes);
+    if (isCached === false) return false;
+    // If the system cannot tell, the duration of recent reads decides, as it does for reads that copy.
+    const target = WINDOW.subarray(0, sizeBytes);
+    const readBytes = isCached
+      ? disk.readSync(handle, startBytes, target)
+      : disk.tryRead(handle, startBytes, target);
+    if (readBytes !== sizeBytes) return false;
+    this.windowStartBytes = startBytes;
+    this.windowEndBytes = startBytes + sizeBytes;
+    return true;
+  }
+}

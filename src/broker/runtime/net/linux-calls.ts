@@ -1,0 +1,57 @@
+/**
+ * The system calls for zero-copy transfer, which Node does not offer. This is the only module that uses koffi.
+ *
+ * It loads koffi's prebuilt package for the platform directly. The `koffi` package adds only a loader, C++ sources and an
+ * install script, which some package managers refuse to run without approval.
+ */
+import { loadPackage } from '../../../base/load-package.ts';
+
+export type LinuxCalls = {
+  /** Calls sendfile(2). Returns the number of bytes sent, or the negated `errno`. */
+  sendfile(socket: number, file: number, positionBytes: number, sizeBytes: number): number;
+  /** Returns whether all the bytes are in the page cache, or null if the kernel refuses cachestat(2) (Linux 6.5). */
+  isCached(file: number, positionBytes: number, sizeBytes: number): boolean | null;
+};
+
+type Koffi = {
+  load(library: null): { func(prototype: string): (...args: unknown[]) => number };
+  errno(): number;
+};
+
+/** The C libraries have no wrapper for cachestat. Its number is the same on x64 and arm64. */
+const SYS_CACHESTAT = 451;
+
+/** Bun and Deno imitate Node's sockets, but buffer their data elsewhere. */
+export const HAS_LINUX_CALLS: boolean =
+  process.platform === 'linux' &&
+  (process.arch === 'x64' || process.arch === 'arm64') &&
+  !('bun' in process.versions || 'deno' in process.versions);
+
+/** Throws if the optional package is not installed or cannot be loaded. */
+export function loadLinuxCalls(): LinuxCalls {
+  const koffi = loadPackage(`@koromix/koffi-linux-${process.arch}`) as Koffi;
+  const libc = koffi.load(null);
+  const sendfile = libc.func('long sendfile(int socket, int file, void *position, size_t size)');
+  const syscall = libc.func(
+    'long syscall(long number, long file, void *in, void *out, long flags)',
+  );
+  const pageBytes = libc.func('int getpagesize()')();
+  /** `struct cachestat_range`. Its first field also serves as the position for sendfile. */
+  const range = new BigUint64Array(2);
+  /** `struct cachestat`, whose first field is the number of cached pages. */
+  const counts = new BigUint64Array(5);
+  return {
+    sendfile(socket, file, positionBytes, sizeBytes) {
+      range[0] = BigInt(positionBytes);
+      const sentBytes = sendfile(socket, file, range, sizeBytes);
+      return sentBytes < 0 ? -koffi.errno() : sentBytes;
+    },
+    isCached(file, positionBytes, sizeBytes) {
+      range[0] = BigInt(positionBytes);
+      range[1] = BigInt(sizeBytes);
+      if (syscall(SYS_CACHESTAT, file, range, counts, 0) !== 0) return null;
+      const endPage = Math.ceil((positionBytes + sizeBytes) / pageBytes);
+      return Number(counts[0]) >= endPage - Math.floor(positionBytes / pageBytes);
+    },
+  };
+}

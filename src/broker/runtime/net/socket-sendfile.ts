@@ -1,0 +1,121 @@
+/**
+ * Implements the Sendfile port for the connections of a `TcpServer`. If the system call is unavailable or fails for any
+ * reason other than the peer, the broker logs that once and copies records from then on.
+ */
+import { constants } from 'node:os';
+import { getSystemErrorName } from 'node:util';
+import type { BrokerLogger } from '../../../base/logger.ts';
+import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
+import type { Sendfile } from '../../log/sendfile.ts';
+import { processDescriptors } from '../descriptor-budget.ts';
+import { type LinuxCalls, loadLinuxCalls } from './linux-calls.ts';
+import { descriptorOf, type RangeSender } from './range-queue.ts';
+import type { ServerConnection } from './server-connection.ts';
+
+/** The native package is loaded after this many bytes were copied, so that a broker with little data never loads it. */
+const LOAD_AFTER_BYTES = 4 * 1024 * 1024;
+/** The errors of a socket that is full or broken. The write that follows waits, or reports the error. */
+const SOCKET_ERRORS = [
+  'EAGAIN',
+  'EINTR',
+  'EPIPE',
+  'ECONNRESET',
+  'ECONNABORTED',
+  'ENOTCONN',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOBUFS',
+  'ENOMEM',
+] as const;
+
+export class SocketSendfile implements Sendfile, RangeSender {
+  /** Ranges of 64 KiB take as much CPU time as copies do. */
+  readonly rangeBytesMin: number = 256 * 1024;
+  sentBytes = 0;
+  private readonly connections: ReadonlyMap<number, ServerConnection>;
+  private readonly logger: BrokerLogger;
+  private readonly load: () => LinuxCalls;
+  private readonly queuedCountByFile: Map<RangeFile, number> = new Map();
+  private calls: LinuxCalls | null = null;
+  private hasFailed = false;
+  private copiedBytes = 0;
+
+  constructor(
+    connections: ReadonlyMap<number, ServerConnection>,
+    logger: BrokerLogger,
+    load: () => LinuxCalls = loadLinuxCalls,
+  ) {
+    this.connections = connections;
+    this.logger = logger;
+    this.load = load;
+  }
+
+  accepts(connectionId: number): boolean {
+    const connection = this.connections.get(connectionId);
+    return !this.hasFailed && connection !== undefined && descriptorOf(connection.socket) >= 0;
+  }
+
+  prepare(sizeBytes: number): boolean {
+    if (this.hasFailed) return false;
+    if (this.calls !== null) return true;
+    this.copiedBytes += sizeBytes;
+    if (this.copiedBytes <= LOAD_AFTER_BYTES) return false;
+    try {
+      this.calls = this.load();
+    } catch (error) {
+      this.hasFailed = true;
+      const [reason] = (error as Error).message.split('\n');
+      this.logger.info(`sendfile is unavailable, so fetched records are copied: ${reason}`);
+    }
+    return !this.hasFailed;
+  }
+
+  isCached({ handle }: RangeFile, positionBytes: number, sizeBytes: number): boolean | null {
+    return this.calls!.isCached(handle, positionBytes, sizeBytes);
+  }
+
+  send(connectionId: number, chunks: readonly Chunk[]): void {
+    this.connections.get(connectionId)?.sendWithRanges(chunks, this);
+  }
+
+  holds(file: RangeFile): boolean {
+    return this.queuedCountByFile.has(file);
+  }
+
+  revoke(file: RangeFile): void {
+    for (const connection of this.connections.values()) connection.revoke(file);
+  }
+
+  /** Revokes the files of all queued ranges. Call it before closing files that are still pinned. */
+  revokeQueued(): void {
+    for (const file of [...this.queuedCountByFile.keys()]) this.revoke(file);
+  }
+
+  transfer(socket: number, file: RangeFile, positionBytes: number, sizeBytes: number): number {
+    const result = this.calls!.sendfile(socket, file.handle, positionBytes, sizeBytes);
+    if (result >= 0) {
+      this.sentBytes += result;
+      return result;
+    }
+    if (!SOCKET_ERRORS.some((name) => constants.errno[name] === -result)) {
+      this.onFailure(getSystemErrorName(result));
+    }
+    return 0;
+  }
+
+  count(file: RangeFile, change: 1 | -1): void {
+    const { queuedCountByFile } = this;
+    const { size } = queuedCountByFile;
+    const count = (queuedCountByFile.get(file) ?? 0) + change;
+    if (count > 0) queuedCountByFile.set(file, count);
+    else queuedCountByFile.delete(file);
+    processDescriptors().sendingCount += queuedCountByFile.size - size;
+  }
+
+  onFailure(reason: string): void {
+    if (this.hasFailed) return;
+    this.hasFailed = true;
+    this.logger.warn(`sendfile failed, so fetched records are copied from now on: ${reason}`);
+  }
+}

@@ -1,0 +1,25 @@
+/** Bytes of a response that stay in a file until the transport sends them (Kafka's FileRecords). */
+
+/** An open file. Files are compared by object identity, because the system reuses the handle of a closed file. */
+export type RangeFile = { readonly handle: number };
+
+export class FileRange {
+  readonly file: RangeFile;
+  readonly positionBytes: number;
+  /** The size in bytes, named as in a buffer. */
+  readonly length: number;
+
+  constructor(file: RangeFile, positionBytes: number, length: number) {
+    this.file = file;
+    this.positionBytes = positionBytes;
+    this.length = length;
+  }
+}
+
+/** A piece of an encoded response. */
+export type Chunk = Uint8Array | FileRange;
+
+export function areInMemory(chunks: readonly Chunk[]): chunks is readonly Uint8Array[] {
+  for (let i = 0; i < chunks.length; i++) if (chunks[i] instanceof FileRange) return false;
+  return true;
+}
