@@ -9,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
+import { checkSendfileUse, sendfileConfigs } from './sendfile-use.js';
 import { launcher, startTimeoutMs } from './target.js';
 
 const run = promisify(execFile);
@@ -16,6 +17,8 @@ const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
 const NODE_IDS = [1, 2, 3];
 const KILLS = ['controller', 'leader', 'controller', 'leader'];
 const ACKED_BETWEEN = 5000;
+/** Makes the log of each partition large enough for its leader to load sendfile. */
+const VALUE_BYTES = 500;
 
 export class Node {
   constructor(nodeId, directory, configs) {
@@ -101,7 +104,7 @@ export async function newNodes(directory, configsOf = () => ({}), NodeClass = No
 
 /** Runs python/kill.py, and tracks its output and its count of acknowledged records. */
 export class Producer {
-  constructor(python, bootstrap, suite, pauseSeconds = 0) {
+  constructor(python, bootstrap, suite, pauseSeconds = 0, valueBytes = 0) {
     this.acked = 0;
     this.said = [];
     const env = {
@@ -110,6 +113,7 @@ export class Producer {
       MODE: 'idempotent',
       REPLICAS: '3',
       PAUSE_SECONDS: String(pauseSeconds),
+      VALUE_BYTES: String(valueBytes),
     };
     this.process = spawn(python, ['python/kill.py'], {
       cwd: import.meta.dirname,
@@ -173,15 +177,17 @@ async function findVictim(kind, nodes, bootstrap, topic) {
   });
 }
 
-async function killCase(context, python) {
+async function killCase(context, python, hasSendfile) {
   const directory = join(context.directory, 'cluster-kill');
   mkdirSync(directory, { recursive: true });
-  const { nodes, bootstrapOf, bootstrap } = await newNodes(directory);
+  const adminPorts = await Promise.all(NODE_IDS.map(() => freePort()));
+  const configsOf = (id) => sendfileConfigs(hasSendfile, adminPorts[id - 1]);
+  const { nodes, bootstrapOf, bootstrap } = await newNodes(directory, configsOf);
   let producer;
   try {
     for (const node of nodes) node.start();
     await Promise.all(nodes.map((node) => node.serves()));
-    producer = new Producer(python, bootstrap, context.suite);
+    producer = new Producer(python, bootstrap, context.suite, 0, VALUE_BYTES);
     const createdIn = [];
     for (const [at, kind] of KILLS.entries()) {
       await producer.ackedMore(ACKED_BETWEEN);
@@ -195,7 +201,7 @@ async function killCase(context, python) {
       victim.start();
       await victim.serves();
     }
-    const summary = await producer.finish();
+    const summary = `${await producer.finish()}, ${await checkSendfileUse(nodes.map(({ configs }) => configs))}`;
     const names = (await odradek('topics', 'list', '-b', bootstrap)).map((it) => it.name ?? it);
     for (const at of KILLS.keys()) {
       if (!names.includes(`t${at}`)) throw new Error(`topic t${at} is lost: there is ${names}`);
@@ -214,10 +220,10 @@ async function killCase(context, python) {
   }
 }
 
-export async function runClusterKillSuite(context, python) {
+export async function runClusterKillSuite(context, python, hasSendfile) {
   const startMs = performance.now();
   try {
-    const summary = await killCase(context, python);
+    const summary = await killCase(context, python, hasSendfile);
     const elapsedSeconds = ((performance.now() - startMs) / 1000).toFixed(1);
     context.report(`ok ${context.suite} kills (${elapsedSeconds} s, ${summary})`);
   } catch (error) {

@@ -6,18 +6,27 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
+import { checkSendfileUse, sendfileConfigs } from './sendfile-use.js';
 import { startTarget } from './target.js';
 
 /** How many more records must be acknowledged before each kill. Small values kill right after a restart. */
 const ackedBeforeKills = [20_000, 500, 60_000, 5_000];
 
-async function killCase(context, python, mode) {
+async function killCase(context, python, mode, hasSendfile) {
   const dataDir = join(context.directory, mode);
   const port = await freePort();
-  let server = await startTarget(context.target, dataDir, { port });
+  const isOurs = context.target === 'odradek';
+  const configs = isOurs ? sendfileConfigs(hasSendfile, await freePort()) : {};
+  let server = await startTarget(context.target, dataDir, { port, configs });
   const child = spawn(python, ['python/kill.py'], {
     cwd: import.meta.dirname,
-    env: { ...process.env, BOOTSTRAP: server.bootstrap, SUITE: context.suite, MODE: mode },
+    env: {
+      ...process.env,
+      BOOTSTRAP: server.bootstrap,
+      SUITE: context.suite,
+      MODE: mode,
+      VALUE_BYTES: '100',
+    },
   });
   let acked = 0;
   const said = [];
@@ -44,11 +53,12 @@ async function killCase(context, python, mode) {
         () => acked >= wanted || code !== undefined,
       );
       await server.kill();
-      server = await startTarget(context.target, dataDir, { port });
+      server = await startTarget(context.target, dataDir, { port, configs });
     }
     child.stdin.write('stop\n');
     await until('the program to end', 120_000, () => code !== undefined);
     if (code !== 0) throw new Error(said.slice(-3).join(' '));
+    if (isOurs) said.push(`${said.at(-1)}, ${await checkSendfileUse([configs])}`);
     await server.stop();
   } catch (error) {
     console.log(`${said.slice(-20).join('\n')}\nthe end of the broker's log:\n${server.logTail()}`);
@@ -72,8 +82,8 @@ async function runKillCase(context, mode, run) {
   }
 }
 
-export async function runKillSuite(context, python) {
+export async function runKillSuite(context, python, hasSendfile) {
   for (const mode of ['idempotent', 'plain']) {
-    await runKillCase(context, mode, () => killCase(context, python, mode));
+    await runKillCase(context, mode, () => killCase(context, python, mode, hasSendfile));
   }
 }

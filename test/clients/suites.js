@@ -30,6 +30,7 @@ import { runRestSuite } from './rest.js';
 import { runSchemaRegistrySuite } from './schema-registry.js';
 import { runKerberosClusterSuite, runSecureClusterSuite } from './secure-cluster.js';
 import { runSecuritySuite } from './security.js';
+import { runSendfileSuite } from './sendfile.js';
 import { runShareHandoverSuite } from './share-handover.js';
 import { runStreamsSuite } from './streams.js';
 import { runStreamsGroupsSuite } from './streams-groups.js';
@@ -154,6 +155,20 @@ function inTestsSuite(client, needs, node) {
   return { name: `in-tests-${client}`, needs, waits: true, targets: ['odradek'], run };
 }
 
+/** Defines a suite with sendfile, and a second one without it. */
+function withAndWithoutSendfile(name, run) {
+  const common = { needs: ['python'], waits: true };
+  return [
+    { ...common, name, run: (context) => run(context, python(), true) },
+    {
+      ...common,
+      name: `${name}-without-sendfile`,
+      targets: ['odradek'],
+      run: (context) => run(context, python(), false),
+    },
+  ];
+}
+
 /** Defines an exactly-once suite for one client: transactional loops while processes are killed. */
 function eosSuite(name, step, program) {
   const run = (context) => runEosSuite(context, program());
@@ -247,11 +262,12 @@ const all = [
   },
   ...tieredSuites,
   ...quorumSuites,
+  ...withAndWithoutSendfile('cluster-kill', runClusterKillSuite),
   {
-    name: 'cluster-kill',
+    name: 'sendfile',
     needs: ['python'],
-    waits: true,
-    run: (context) => runClusterKillSuite(context, python()),
+    targets: ['odradek'],
+    run: (context) => runSendfileSuite(context, python()),
   },
   { name: 'own-client', needs: [], waits: true, run: (context) => runOwnClientSuite(context) },
   {
@@ -309,12 +325,7 @@ const all = [
         javaProgram('StreamsTools'),
       ),
   },
-  {
-    name: 'kill',
-    needs: ['python'],
-    waits: true,
-    run: (context) => runKillSuite(context, python()),
-  },
+  ...withAndWithoutSendfile('kill', runKillSuite),
   {
     name: 'client-metrics',
     needs: ['python', 'java'],

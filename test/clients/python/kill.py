@@ -18,6 +18,8 @@ MODE = os.environ["MODE"]
 TOPIC = f"{SUITE}-{MODE}"
 # The pause after every thousand records, for suites that need a steady rate instead of full speed.
 PAUSE_SECONDS = float(os.environ.get("PAUSE_SECONDS", "0"))
+# Values are padded with spaces to this size, for suites that need enough data for zero-copy fetches.
+VALUE_BYTES = int(os.environ.get("VALUE_BYTES", "0"))
 acked = [[] for _ in range(PARTITIONS)]
 failed = []
 
@@ -42,7 +44,8 @@ def produce_until(stopped):
     sent = 0
     while not stopped.is_set():
         try:
-            producer.produce(TOPIC, b"%d" % sent, None, sent % PARTITIONS, on_delivery=delivered)
+            value = (b"%d" % sent).ljust(VALUE_BYTES)
+            producer.produce(TOPIC, value, None, sent % PARTITIONS, on_delivery=delivered)
             sent += 1
         except BufferError:
             producer.poll(0.02)
