@@ -52,6 +52,9 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       settingsOf(directory, options),
     );
     const connection = await instance.connect();
+    // `process.exit`, which a signal causes, waits for the thread that runs the query.
+    const interrupt = (): void => connection.interrupt();
+    process.prependListener('exit', interrupt);
     try {
       await connection.run('SET enable_progress_bar_print = false; SET enable_progress_bar = true');
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
@@ -66,6 +69,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
     } catch (error) {
       throw toUserError(error, query);
     } finally {
+      process.off('exit', interrupt);
       connection.closeSync();
       instance.closeSync();
     }
