@@ -115,6 +115,15 @@ it('decodes Avro with its nullable fields, and reports a missing --schema', asyn
   );
 });
 
+it('reads every record once if a poll is decoded in several slices', async () => {
+  for (const first of [0, 1100, 2200]) {
+    const length = first === 2200 ? 300 : 1100;
+    await odradek('produce', 'many', ...Array.from({ length }, (_, n) => `{"n":${first + n}}`));
+  }
+  const query = 'select count(*) as rows, count(distinct n) as numbers from many';
+  expect(await sql(query, '--json')).toBe('{"rows":2500,"numbers":2500}\n');
+});
+
 it('omits aborted transactions and records before --since', async () => {
   const client = new Client(kafka);
   const producer = new Producer(client, { transactionalId: 'sql', allowAutoTopicCreation: true });
