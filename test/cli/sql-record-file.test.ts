@@ -9,7 +9,7 @@ import { ShapeMatcher } from '../../src/cli/sql/shape-matcher.ts';
 import { topicViewSql } from '../../src/cli/sql/topic-view.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
 import { ANY, type ValueType } from '../../src/schema/core/data/value-type.ts';
-import { byTier } from '../support/tier.ts';
+import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 
 const EMPTY = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: null, value: null };
 
@@ -59,6 +59,63 @@ it('keeps the values and NULLs of each row together across row groups', async ()
       and n is not distinct from if(i % 11 = 0, null, i)`;
   expect(await query(records, sql)).toEqual([['70000', '70000']]);
 });
+
+it('writes statistics with which DuckDB skips no matching row', async () => {
+  // Each padded row ends a row group.
+  const pad = Buffer.alloc(4 * 1024 * 1024, 'x');
+  const records = [
+    { offset: 2 ** 32 + 1, timestamp: -1 },
+    { offset: 5, timestamp: -1, value: pad },
+    { offset: 9, timestamp: 7, key: Buffer.alloc(0), value: Buffer.alloc(0) },
+    { offset: 2, timestamp: -1, value: pad },
+    { offset: 3, timestamp: 8, key: Buffer.from('k'), value: Buffer.from('{}') },
+  ];
+  const conditions = ['"offset" > 4294967296', '"offset" < 3', 'timestamp is null', 'key is null'];
+  const counts = [...conditions, 'key is not null', "key = ''", "value = ''"].map(
+    (it) => `(select count(*)::integer from t where ${it})`,
+  );
+  expect(await query(records, `select ${counts}`)).toEqual([[1, 1, 3, 3, 2, 1, 1]]);
+});
+
+const valuesOf = (...texts: string[]) => texts.map((it) => ({ value: Buffer.from(it) }));
+
+it.each([
+  ['{"a":1.25,"a":1}', 'a', '1.25'],
+  [String.raw` {"a" : "x", "\u0061" : 1} `, 'a', 'x'],
+  ['{"a":12345678901234567.89,"a":1}', 'a', '12345678901234567.89'],
+  ['{"a":null,"a":1}', 'a', null],
+  ['{"a":{"x":1},"a":{"y":2}}', 'a.x', '1'],
+  ['{"a":[{"x":1.25,"x":1}]}', 'a[1].x', '1.25'],
+  ['{"__proto__":1.25,"__proto__":1}', '__proto__', '1.25'],
+])('reads the first value of the repeated key in %s', async (json, field, expected) => {
+  const rows = await query(valuesOf(json, json), `select (${field})::varchar from t`);
+  expect(rows).toEqual([[expected], [expected]]);
+});
+
+it.each([
+  ['600 levels', `${'['.repeat(600)}${']'.repeat(600)}`],
+  ['a fraction with a million zeros', `0.${'0'.repeat(1e6)}1`],
+  ['numbers and quotes in a string', String.raw`"\\\" 0.10000000000000000001 \\"`],
+])('keeps the digits of a field beside %s', async (_name, other) => {
+  const records = valuesOf(`{"other":${other},"a":12345678901234567.89}`);
+  expect(await query(records, 'select a::varchar from t')).toEqual([['12345678901234567.89']]);
+});
+
+it('infers the same type in either order if a time has more than nine decimals', () => {
+  const values = valuesOf('{"a":"2026-01-31T13:05:00"}', '{"a":"2026-01-31T13:05:00.0000000000"}');
+  for (const records of [values, values.toReversed()]) {
+    expect(write(records).file.shape.sqlType).toBe('STRUCT("a" VARCHAR)');
+  }
+});
+
+if (IS_FULL_TIER) {
+  it('keeps the digits of a field beside a string with ten million escapes', async () => {
+    const records = valuesOf(`{"text":"${'\\n'.repeat(1e7)}","a":12345678901234567.89}`);
+    expect(await query(records, 'select length(text), a::varchar from t')).toEqual([
+      ['10000000', '12345678901234567.89'],
+    ]);
+  });
+}
 
 it.each([
   '{"id":1234567890123456789,"total":-12.50,"ok":true,"none":null,"ratio":0.30000000000000004}',

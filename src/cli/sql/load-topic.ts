@@ -38,7 +38,7 @@ export async function loadTopic(
   const offsetCount = [...bounds.values()].reduce((sum, it) => sum + it.end - it.start, 0);
   // Not every topic name is a valid file name.
   const path = join(directory, `${randomUUID()}.parquet`);
-  const rows = new RecordFile((bytes) => appendTo(path, bytes), reading.encoding);
+  const file = new RecordFile((bytes) => appendTo(path, bytes), reading.encoding);
   await consume(client, {
     topics: { names: [topic], patterns: [] },
     waitsForTopics: false,
@@ -54,7 +54,7 @@ export async function loadTopic(
     prepare: async (records) => schemas?.load(records),
     print(record) {
       const decoded = schemas?.decode(record) ?? record;
-      rows.append(
+      file.append(
         decoded,
         decoded.value === record.value ? undefined : schemas?.valueTypeOf(record),
       );
@@ -62,14 +62,14 @@ export async function loadTopic(
     },
     progressText: (count) => `reading ${topic}: ${count} of about ${offsetCount} records`,
   });
-  rows.finish();
-  const { sql, renamed } = topicViewSql(topic, path, rows.shape);
+  file.finish();
+  const { sql, renamed } = topicViewSql(topic, path, file.shape);
   await connection.run(sql);
   const renames = Array.from(
     renamed,
     ([from, to]) => `the values have a field ${from}, so the other column of that name is ${to}`,
   );
-  for (const note of [...rows.notes(), ...renames]) printNote(`${topic}: ${printableText(note)}`);
+  for (const note of [...file.notes(), ...renames]) printNote(`${topic}: ${printableText(note)}`);
 }
 
 function appendTo(path: string, bytes: Buffer): void {

@@ -1,13 +1,12 @@
 /** Writes a topic's records as a Parquet file for DuckDB, and collects the shape of their values. */
 import { isUtf8 } from 'node:buffer';
-import { LONG_NUMBER, significantDigits } from '../../base/json/exact-json.ts';
-import { parsePlainJson } from '../../base/json/plain-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ValueType } from '../../schema/core/data/value-type.ts';
 import { framedPart } from '../../schema/core/schema-id.ts';
 import type { Encoding } from '../records/record-text.ts';
 import { ParquetColumn, ParquetWriter } from './parquet-writer.ts';
 import { ShapeMatcher } from './shape-matcher.ts';
+import { parseObject, withQuotedFractions } from './value-json.ts';
 import { ValueShape } from './value-shape.ts';
 
 /** The latest time that DuckDB's TIMESTAMP and JavaScript's `Date` both hold. */
@@ -47,16 +46,16 @@ export class RecordFile {
     const { columns } = this;
     const { row } = this.writer;
     const { key, value, headers, timestamp } = record;
-    const isPlain = this.encoding === 'utf8';
+    const readsUtf8 = this.encoding === 'utf8';
     if (key !== null) {
-      if (isPlain && isUtf8(key)) columns.key.setUtf8(row, key);
+      if (readsUtf8 && isUtf8(key)) columns.key.setUtf8(row, key);
       else columns.key.setText(row, this.textOf(key));
     }
     if (value !== null) {
-      if (isPlain && type === undefined && this.matcher.matches(value)) {
+      if (readsUtf8 && type === undefined && this.matcher.matches(value)) {
         columns.value.setUtf8(row, value);
         this.objectCount++;
-      } else this.parseValue(record, this.textOf(value), type);
+      } else this.appendParsedValue(record, this.textOf(value), type);
     }
     if (headers.length > 0) {
       // If several headers have the same name, the last one counts, as with `lastHeader` of Kafka's Java client.
@@ -90,11 +89,17 @@ export class RecordFile {
     return notes;
   }
 
-  private parseValue(record: FetchedRecord, text: string, type: ValueType | undefined): void {
+  private appendParsedValue(
+    record: FetchedRecord,
+    text: string,
+    type: ValueType | undefined,
+  ): void {
     const { columns } = this;
     const { row } = this.writer;
     columns.value.setText(row, text);
-    if (this.addObject(text, type)) {
+    const object = parseObject(text);
+    if (object !== null) {
+      this.shape.add(object, type);
       this.objectCount++;
       const exact = withQuotedFractions(text);
       if (exact !== null) columns.exactValue.setText(row, exact);
@@ -110,40 +115,4 @@ export class RecordFile {
     this.hasInvalidText ||= text.includes('\ufffd') && !isUtf8(bytes);
     return text;
   }
-
-  /** Adds the value to the shape and returns true if it is a JSON object that DuckDB can parse. */
-  private addObject(text: string, type: ValueType | undefined): boolean {
-    if (!/^\s*\{/.test(text)) return false;
-    // DuckDB rejects the escape of a lone surrogate, which JavaScript accepts.
-    if (text.includes('\\u') && hasLoneSurrogate(text)) return false;
-    try {
-      this.shape.add(parseKeepingDigits(text), type);
-      return true;
-    } catch {
-      return false;
-    }
-  }
-}
-
-/** Parses JSON. If a double may not hold one of its numbers, all numbers are `JsonNumber`s. */
-function parseKeepingDigits(json: string): unknown {
-  const value: unknown = JSON.parse(json);
-  return LONG_NUMBER.test(json) ? parsePlainJson(json, (number) => number) : value;
-}
-
-/** Returns the JSON with quotes around each fraction that has other digits than its double. Returns null if there is none. */
-function withQuotedFractions(json: string): string | null {
-  if (!LONG_NUMBER.test(json)) return null;
-  const quoted = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
-    if (token.startsWith('"') || !/[.eE]/.test(token)) return token;
-    return significantDigits(token) === significantDigits(String(Number(token)))
-      ? token
-      : `"${token}"`;
-  });
-  return quoted.length === json.length ? null : quoted;
-}
-
-function hasLoneSurrogate(json: string): boolean {
-  const escapes = json.matchAll(/\\(?:ud[89ab]..\\ud[c-f]..|(ud[89a-f]..)|.)/gi);
-  return [...escapes].some(([, lone]) => lone !== undefined);
 }

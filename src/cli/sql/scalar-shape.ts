@@ -21,7 +21,7 @@ const DATE_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d(?:\.(\d+))?)?(Z|[+
 /** The matches of `DATE_TIME` that are valid without a look at the calendar, and that TIMESTAMP_NS holds. */
 const ORDINARY_TIME = new RegExp(
   String.raw`^(?:19|20)\d\d-(?!02-(?:29|3)|(?:0[469]|11)-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])` +
-    String.raw`(?:[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.(?=\d)(\d*[1-9])?0*)?(Z|[+-](?:0\d|1[0-4]):[0-5]\d)?)?$`,
+    String.raw`(?:[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.(?=\d{1,9}(?!\d))(\d*[1-9])?0*)?(Z|[+-](?:0\d|1[0-4]):[0-5]\d)?)?$`,
 );
 const DATE_LENGTH = 'YYYY-MM-DD'.length;
 
@@ -116,7 +116,7 @@ export class ScalarShape {
   private numberKind(given: number | JsonNumber, declared: ValueType | undefined): Kind {
     const number = typeof given === 'number' ? new JsonNumber(String(given)) : given;
     const [, whole = '', fraction = '', exponent = '0'] =
-      /^-?(\d+)\.?(\d*?)0*(?:e(.+))?$/i.exec(number.text) ?? [];
+      /^-?(\d+)(?:\.(\d*[1-9])?0*)?(?:e(.+))?$/i.exec(number.text) ?? [];
     const scale = Math.max(0, fraction.length - Number(exponent));
     const isInteger = /^-?\d+$/.test(number.text);
     const declaredScale = declared?.kind === 'decimal' ? declared.scale : null;

@@ -9,9 +9,10 @@ import { type Scalar, ScalarShape } from './scalar-shape.ts';
 
 /** An object with more keys than this is probably a map. It stays JSON, which also bounds the memory of the inference. */
 const FIELDS_MAX = 1000;
-/** The most fields of all levels together, and the deepest level, that get a type of their own. */
+/** The most fields of all levels together that get a type of their own. */
 const SHAPES_MAX = 20_000;
-const DEPTH_MAX = 16;
+/** The deepest level that gets a type of its own. */
+export const DEPTH_MAX = 16;
 
 /** The structure argument of DuckDB's `json_transform`: a type name, `[element]`, or `{field: structure}`. */
 export type Structure = string | readonly [Structure] | { readonly [field: string]: Structure };
