@@ -1,7 +1,9 @@
 /** A client's Kerberos identity: its TGT, from a credential cache or a keytab, and its tickets for services. */
 import { randomBytes } from 'node:crypto';
 import { lookup, lookupService } from 'node:dns/promises';
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { RecentItems } from '../../base/collections/recent-items.ts';
 import { UserError } from '../../base/user-error.ts';
 import type {
   GssapiResult,
@@ -36,13 +38,14 @@ import { isUsable, TicketSlot } from './ticket-slot.ts';
 
 const AMBIENT: Ambient = { wallMs, randomBytes };
 const REALM_HOPS_MAX = 10;
+const SHARED_LOGINS_MAX = 1000;
 /** A ticket that no server has accepted for this long is replaced, because the service's key may have been rotated. */
 const UNCONFIRMED_MS_MAX = 1000;
 
 type Server = { readonly tickets: TicketSlot; unconfirmedSinceMs: number };
 
 /** Clients with the same settings share a login, so that a process does not ask the KDC once for each of its clients. */
-const loginsBySettings: Map<string, KerberosLogin> = new Map();
+const loginsBySettings: RecentItems<KerberosLogin> = new RecentItems(SHARED_LOGINS_MAX);
 
 export class KerberosLogin {
   private readonly krb5: Krb5Config;
@@ -58,8 +61,8 @@ export class KerberosLogin {
   static of(config: KerberosConfig): KerberosLogin {
     const paths = krb5ConfigPaths(process.env);
     const key = JSON.stringify([config, [...config.options], paths, process.env['KRB5CCNAME']]);
-    const login = loginsBySettings.get(key) ?? new KerberosLogin(config, new Krb5Config(paths));
-    loginsBySettings.set(key, login);
+    const login = loginsBySettings.find(key) ?? new KerberosLogin(config, new Krb5Config(paths));
+    loginsBySettings.put(key, login);
     return login;
   }
 
@@ -138,6 +141,8 @@ export class KerberosLogin {
   }
 
   private readCachedTgt(path: string): Credential {
+    if (!existsSync(path))
+      throw new KerberosError(`the credential cache ${path} does not exist: run kinit`);
     const { principal, credentials } = parseCredentialCache(readUserFile(path), path);
     const wanted = findPrincipal(this.config.options, this.krb5) ?? principal;
     const service = ticketGrantingService(wanted.realm);

@@ -1,6 +1,9 @@
 /** The HDFS sink against Hadoop's minicluster with Kerberos, and MIT's KDC. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import plugins from '../../../src/connect/connectors/hdfs/index.ts';
 import { newNegotiator } from '../../../src/connect/connectors/hdfs/spnego.ts';
 import { WebHdfsClient } from '../../../src/connect/connectors/hdfs/webhdfs-client.ts';
@@ -72,6 +75,28 @@ it('gets a new delegation token when the old one has expired', async () => {
   const isRefused = () => expect(client.exists('/ready')).rejects.toThrow(RetriableError);
   await vi.waitFor(isRefused, { timeout: 60_000, interval: 500 });
   expect(await client.exists('/ready')).toBe(true);
+});
+
+it.each([
+  ['no token', () => undefined, 'the response has no SPNEGO token'],
+  ['a malformed token', () => 'Negotiate AAAA', "the server's token is malformed"],
+  ["an earlier response's token", (earlier?: string) => earlier, 'has not proved that it is HTTP/'],
+])('refuses a server that responds with %s', async (_, headerOf, message) => {
+  const negotiator = newNegotiator(SUPERUSER, keytab, 'localhost');
+  const { authorization } = await negotiator();
+  const earlier = await fetch(`${server.url}/webhdfs/v1/?op=GETDELEGATIONTOKEN`, {
+    headers: { authorization },
+  });
+  const [header, body] = [headerOf(earlier.headers.get('www-authenticate')!), await earlier.text()];
+  const impostor = createServer((_request, response) => {
+    const headers = { connection: 'close', ...(header && { 'www-authenticate': header }) };
+    response.writeHead(200, headers).end(body);
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void impostor.close());
+  await once(impostor, 'listening');
+  const url = `http://127.0.0.1:${(impostor.address() as AddressInfo).port}`;
+  const client = new WebHdfsClient(url, { negotiator, tokenMs: 0 }, new AbortController().signal);
+  await expect(client.exists('/ready')).rejects.toThrow(message);
 });
 
 it('retries while the KDC is down', async () => {

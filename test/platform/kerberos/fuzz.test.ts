@@ -112,6 +112,11 @@ const TARGETS: readonly (readonly [string, Buffer, (bytes: Buffer) => unknown])[
   ['a last token', lastToken, (bytes) => server.next(bytes)],
   ['an AP-REP', server.firstToken, (bytes) => newInitiator().next(bytes)],
   [
+    'a SPNEGO reply',
+    asn1.tagged(1, asn1.sequence({ 2: asn1.octets(server.firstToken) })),
+    (bytes) => newInitiator().verifySpnegoReply(bytes),
+  ],
+  [
     "a KDC's error",
     asn1.message(MessageType.ERROR, { 6: asn1.integer(25), 12: asn1.octets(asn1.list([hint])) }),
     replyToLogin,

@@ -82,6 +82,11 @@ it.each<[string, TicketOptions, Partial<ApRequest>]>([
   ['a ticket with 60 KB of groups', { groupBytes: 60_000 }, {}],
   ['a ticket whose realms the KDC has checked', { transited: 'MIDDLE.TEST', flags: flag(12) }, {}],
   [
+    "another realm's client whose path the KDC has not checked, as Java does",
+    { client: principal('bob@FAR.TEST'), transited: 'MIDDLE.TEST' },
+    {},
+  ],
+  [
     'a service name in another case',
     { service: { ...keytabEntry(), principal: principal('KAFKA/LocalHost') } },
     {},
@@ -141,7 +146,12 @@ it.each<[string, TicketOptions, Partial<ApRequest>, string]>([
   ],
   ['an authenticator of another protocol', {}, { checksumType: 16 }, 'no GSS-API checksum'],
   ['a short GSS-API checksum', {}, { checksum: Buffer.of(16) }, 'no GSS-API checksum'],
-  ['unchecked realms', { transited: 'MIDDLE.TEST' }, {}, 'has not checked the realms'],
+  [
+    'a local client that comes from other realms',
+    { transited: 'MIDDLE.TEST' },
+    {},
+    'has not checked',
+  ],
   [
     'a slash in a name',
     { client: { components: ['kafka/localhost'], realm: REALM } },
@@ -196,6 +206,14 @@ it('a full replay cache refuses authenticators until old ones expire', () => {
   expect(() => accept(tokenWith(), service)).toThrow(refusal('replay cache is full', true));
   const wallMs = NOW_MS + SKEW_MS + 1000;
   expect(() => accept(tokenWith({}, { wallMs }), service, wallMs)).not.toThrow();
+});
+
+it('a client that has filled its share of the replay cache leaves room for the others', () => {
+  const service = { ...newService(), replays: new ReplayCache(8) };
+  const logIn = (name: string) => accept(tokenWith({ client: principal(name) }), service);
+  for (let count = 0; count < 4; count++) logIn('busy');
+  expect(() => logIn('busy')).toThrow(refusal('busy@ODRADEK.TEST: its share', true));
+  for (const name of ['alice', 'alice', 'bob', 'carol']) expect(() => logIn(name)).not.toThrow();
 });
 
 it('refuses a last token that is altered, reflected, of another key or for a security layer', () => {

@@ -23,12 +23,21 @@ export function newNegotiator(principal: string, keytab: string, host: string): 
   } catch (error) {
     rethrow(error);
   }
-  return {
-    async authorization() {
-      const { firstToken } = await login.initiate(host).catch(rethrow);
-      return `Negotiate ${encodeSpnegoToken(firstToken).toString('base64')}`;
-    },
-    confirm: () => login.confirm(host),
+  return async () => {
+    const initiator = await login.initiate(host).catch(rethrow);
+    return {
+      authorization: `Negotiate ${encodeSpnegoToken(initiator.firstToken).toString('base64')}`,
+      verify(header = '') {
+        const token = /\bNegotiate +([\w+/=]+)/i.exec(header)?.[1];
+        try {
+          if (token === undefined) throw new KerberosError('the response has no SPNEGO token');
+          initiator.verifySpnegoReply(Buffer.from(token, 'base64'));
+        } catch (error) {
+          rethrow(error);
+        }
+        login.confirm(host);
+      },
+    };
   };
 }
 

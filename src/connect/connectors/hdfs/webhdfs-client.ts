@@ -30,13 +30,13 @@ const TEMPORARY = [
   'startup mode',
 ];
 
-/** Proves the client's Kerberos identity to the NameNode. */
-export type Negotiator = {
-  /** Returns an `Authorization` header, which is valid for one request. */
-  authorization(): Promise<string>;
-  /** Notes that the NameNode has accepted such a header. */
-  confirm(): void;
-};
+/** Starts the Kerberos exchange of one request, in which the client and the NameNode prove their identities. */
+export type Negotiator = () => Promise<{
+  /** The request's `Authorization` header. */
+  readonly authorization: string;
+  /** Throws unless the response's `WWW-Authenticate` header comes from the NameNode's principal. */
+  verify(header: string | undefined): void;
+}>;
 
 /** With Kerberos, the client gets a delegation token for its requests, and replaces it every `tokenMs`. */
 export type HdfsLogin =
@@ -148,15 +148,15 @@ export class WebHdfsClient {
 
   async #fetchToken(negotiator: Negotiator): Promise<string> {
     const url = new URL(`${this.#origin}/webhdfs/v1/?op=GETDELEGATIONTOKEN`);
-    const headers = { authorization: await negotiator.authorization() };
+    const { authorization, verify } = await negotiator();
     const answer = await sendRequest('HDFS', url, {
       method: 'GET',
-      headers,
+      headers: { authorization },
       body: null,
       signal: this.#signal,
     });
     if (answer.status >= 300) throw failure('GETDELEGATIONTOKEN', answer);
-    negotiator.confirm();
+    verify(answer.headers['www-authenticate']);
     const text = jsonOf<{ Token?: { urlString?: unknown } | null } | null>('HDFS', answer)?.Token
       ?.urlString;
     if (typeof text === 'string') return text;

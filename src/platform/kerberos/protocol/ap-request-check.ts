@@ -49,7 +49,8 @@ export function verifyApRequest(bytes: Buffer, service: Service, wallMs: number)
     throw refusal(client, `the clock skew of ${seconds} s is too great`);
   }
   checkValidity(client, ticket, service.clockSkewMs, wallMs);
-  service.replays.add(cipher, timeMs + service.clockSkewMs, wallMs);
+  checkTransit(client, ticket, service.principal.realm);
+  service.replays.add(principalText(client), cipher, timeMs + service.clockSkewMs, wallMs);
   return {
     client,
     wantsReply: (request.flags(2) & MUTUAL_REQUIRED) !== 0,
@@ -120,9 +121,19 @@ function checkValidity(
   if (wallMs - endMs > skewMs) {
     throw refusal(client, `the ticket expired at ${new Date(endMs).toISOString()}`);
   }
-  if (ticket.fields(4).bytes(1).length > 0 && (flags & TRANSITED_POLICY_CHECKED) === 0) {
-    throw refusal(client, 'the KDC has not checked the realms through which the ticket has passed');
-  }
+}
+
+/**
+ * Like Java, accepts any path between realms, so the principal rules decide which realms have access. But the service's
+ * own realm has no such path: another realm's KDC could have made up that client.
+ */
+function checkTransit(client: Principal, ticket: asn1.Fields, ownRealm: string): void {
+  const isChecked = (ticket.flags(0) & TRANSITED_POLICY_CHECKED) !== 0;
+  if (isChecked || client.realm !== ownRealm || ticket.fields(4).bytes(1).length === 0) return;
+  throw refusal(
+    client,
+    'the ticket has passed through other realms, which the KDC has not checked',
+  );
 }
 
 function refusal(client: Principal, why: string, isRetriable = false): KerberosError {

@@ -114,6 +114,11 @@ export function readMessage(bytes: Buffer, messageType: number): Fields {
   return new Fields(readDer(expectTag(readDer(bytes), APPLICATION | messageType).content));
 }
 
+/** Reads the SEQUENCE in one alternative of a CHOICE. */
+export function readChoice(bytes: Buffer, alternative: number): Fields {
+  return new Fields(readDer(expectTag(readDer(bytes), CONTEXT | alternative).content));
+}
+
 function expectTag(value: DerValue, tag: number): DerValue {
   if (value.tag === tag) return value;
   throw new DerError(`expected tag 0x${tag.toString(16)}, found 0x${value.tag.toString(16)}`);

@@ -44,6 +44,11 @@ export function encodeSpnegoToken(initialToken: Buffer): Buffer {
   return encodeDer(CONTEXT_TOKEN_TAG, SPNEGO_OID, asn1.tagged(0, offer));
 }
 
+/** Returns the Kerberos token in a server's SPNEGO token (NegTokenResp). */
+export function readSpnegoReply(token: Buffer): Buffer {
+  return asn1.readChoice(token, 1).bytes(2);
+}
+
 /** What one side of an established context needs to write and read wrap tokens. */
 export type WrapContext = {
   readonly key: Key;

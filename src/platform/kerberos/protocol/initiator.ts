@@ -20,6 +20,7 @@ import {
   GSS_CHECKSUM_TYPE,
   NO_SECURITY_LAYER,
   readContextToken,
+  readSpnegoReply,
   TokenId,
   unwrap,
   type WrapContext,
@@ -67,6 +68,11 @@ export class Initiator {
       throw new KerberosError('the server requires a SASL security layer');
     }
     return { token: wrap(this.context, NO_SECURITY_LAYER), isLast: true };
+  }
+
+  /** Verifies the SPNEGO token in an HTTP response. Throws a `KerberosError` if it is invalid. */
+  verifySpnegoReply(token: Buffer): void {
+    parsing("the server's token", () => this.verifyReply(readSpnegoReply(token)));
   }
 
   private verifyReply(token: Buffer): WrapContext {
