@@ -2,8 +2,10 @@
  * Translates the JAAS file of `KAFKA_OPTS=-Djava.security.auth.login.config=FILE` into the equivalent configs,
  * `listener.name.NAME.MECHANISM.sasl.jaas.config` (JaasContext.loadServerContext).
  */
+import { UserError } from '../base/user-error.ts';
+import { ANY_LISTENER, jaasKeyOf } from '../broker/core/config/listener-config.ts';
 import { readJaasFile } from '../platform/config/java-options.ts';
-import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { jaasConfigText, type LoginModule } from '../protocol/sasl/jaas.ts';
 import {
   BEARER_MODULE,
   KERBEROS_MODULE,
@@ -12,6 +14,7 @@ import {
 } from '../protocol/sasl/login-modules.ts';
 
 const SERVER_CONTEXT = 'KafkaServer';
+const LISTENER_CONTEXT = /^([^.A-Z]+)\.KafkaServer$/;
 const MECHANISMS_BY_MODULE: { readonly [moduleName: string]: readonly string[] } = {
   [PLAIN_MODULE]: ['plain'],
   [SCRAM_MODULE]: ['scram-sha-256', 'scram-sha-512'],
@@ -28,21 +31,52 @@ export function jaasFileProperties(
   kafkaOpts: string | undefined,
 ): Map<string, string> {
   const added = new Map<string, string>();
-  const contexts = asksForSasl(properties) ? readJaasFile(kafkaOpts) : null;
+  const contexts = readContexts(properties, kafkaOpts);
   if (contexts === null) return added;
-  for (const name of listenerNames(properties)) {
-    const context = contexts.get(`${name}.${SERVER_CONTEXT}`) ?? contexts.get(SERVER_CONTEXT) ?? [];
-    for (const module of context) {
-      for (const mechanism of MECHANISMS_BY_MODULE[module.name] ?? []) {
-        const key = `listener.name.${name}.${mechanism}.sasl.jaas.config`;
-        if (!properties.has(key) && !added.has(key)) added.set(key, jaasConfigText(module));
-      }
+  const common = configsByMechanism(contexts.get(SERVER_CONTEXT) ?? []);
+  const byListener = new Map(
+    [ANY_LISTENER, ...listenerNames(properties)].map((it) => [it, common]),
+  );
+  for (const [context, modules] of contexts) {
+    const name = LISTENER_CONTEXT.exec(context)?.[1];
+    if (name === undefined) continue;
+    // An empty config keeps a listener with a context of its own from admitting the users of `KafkaServer`.
+    const hidden = [...common.keys()].map((mechanism) => [mechanism, ''] as const);
+    byListener.set(name, new Map([...hidden, ...configsByMechanism(modules)]));
+  }
+  for (const [name, configs] of byListener) {
+    for (const [mechanism, text] of configs) {
+      const key = jaasKeyOf(name, mechanism);
+      if (!properties.has(key)) added.set(key, text);
     }
   }
   return added;
 }
 
-/** Returns whether any listener uses SASL. If none does, the JAAS file is not read, as in Apache Kafka. */
+/** As in Apache Kafka, a bad file fails startup only if a listener uses SASL. */
+function readContexts(
+  properties: ReadonlyMap<string, string>,
+  kafkaOpts: string | undefined,
+): ReturnType<typeof readJaasFile> {
+  try {
+    return readJaasFile(kafkaOpts);
+  } catch (error) {
+    if (error instanceof UserError && !asksForSasl(properties)) return null;
+    throw error;
+  }
+}
+
+/** The first module for a mechanism applies. */
+function configsByMechanism(modules: readonly LoginModule[]): Map<string, string> {
+  const configs = new Map<string, string>();
+  for (const module of modules) {
+    for (const mechanism of MECHANISMS_BY_MODULE[module.name] ?? []) {
+      if (!configs.has(mechanism)) configs.set(mechanism, jaasConfigText(module));
+    }
+  }
+  return configs;
+}
+
 function asksForSasl(properties: ReadonlyMap<string, string>): boolean {
   const keys = ['listeners', 'listener.security.protocol.map'];
   return keys.some((key) => /\bSASL_(?:PLAINTEXT|SSL)\b/i.test(properties.get(key) ?? ''));

@@ -1,4 +1,5 @@
 // Adds and removes a listener at run time. `--target kafka` compares Apache Kafka's results and messages.
+import { join } from 'node:path';
 import { freePort } from '../support/free-port.js';
 import { run } from '../support/run.js';
 import { untilSucceeds } from '../support/until.js';
@@ -100,6 +101,14 @@ export async function runListenersSuite(context, javaProgram) {
     });
     await runCase(context, 'a removed listener is closed', async () => {
       await fixed.alter({ listeners: null });
+      await fixed.expectMetadata('first', /Connection refused/, 1);
+    });
+    await runCase(context, 'a listener with an unusable key store stays closed', async () => {
+      await fixed.alter({
+        ...fixed.adding('SASL_SSL', 'first'),
+        'listener.name.added.ssl.keystore.location': join(context.directory, 'missing.p12'),
+        'listener.name.added.ssl.keystore.password': 'secret',
+      });
       await fixed.expectMetadata('first', /Connection refused/, 1);
     });
     if (context.target === 'kafka') return;

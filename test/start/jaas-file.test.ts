@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { ListenerConfig } from '../../src/broker/core/config/listener-config.ts';
 import { parseJaasConfig } from '../../src/protocol/sasl/jaas.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 
@@ -32,8 +33,12 @@ function propertiesWith(
 }
 
 function optionsOf(properties: Map<string, string>, listener: string, mechanism: string) {
-  const text = properties.get(`listener.name.${listener}.${mechanism}.sasl.jaas.config`);
-  return text === undefined ? undefined : Object.fromEntries(parseJaasConfig(text).options);
+  const staticOnly = {
+    staticProperties: properties,
+    textAsSet: (key: string) => properties.get(key),
+  };
+  const text = new ListenerConfig(staticOnly as never, listener).findJaasConfig(mechanism);
+  return text && Object.fromEntries(parseJaasConfig(text).options);
 }
 
 describe('the JAAS file of KAFKA_OPTS', () => {
@@ -70,7 +75,15 @@ describe('the JAAS file of KAFKA_OPTS', () => {
     expect(propertiesWith(file, { [key]: own }).get(key)).toBe(own);
   });
 
-  it('the JAAS file is not read without a SASL listener', () => {
+  it('the JAAS file configures listeners that are added later', () => {
+    const plain = { listeners: 'PLAINTEXT://:9092', 'listener.security.protocol.map': '' };
+    const properties = propertiesWith(file, plain);
+    expect(optionsOf(properties, 'added', 'scram-sha-256')).toEqual({ username: 'node' });
+    expect(optionsOf(properties, 'inner', 'plain')).toEqual({ user_bob: 'b' });
+    expect(optionsOf(properties, 'inner', 'scram-sha-256')).toBeUndefined();
+  });
+
+  it('the JAAS file may be invalid without a SASL listener', () => {
     const plain = { listeners: 'PLAINTEXT://:9092', 'listener.security.protocol.map': '' };
     expect(() => propertiesWith('no such {', plain)).not.toThrow();
   });

@@ -16,19 +16,31 @@ import type {
 import { KERBEROS_EXAMPLE } from '../core/authentication/sasl-config.ts';
 import type { ListenerConfig } from '../core/config/listener-config.ts';
 
+type Loaded = { readonly settings: string; readonly service: KerberosService };
+
 export class KerberosWorker {
   private readonly logger: BrokerLogger;
   /** One cache serves all listeners, because they may have the same principal. */
   private readonly replays: ReplayCache = new ReplayCache();
-  private readonly servicesBySettings: Map<string, KerberosService> = new Map();
+  private readonly loadedByListener: Map<string, Loaded> = new Map();
 
   constructor(logger: BrokerLogger) {
     this.logger = logger;
   }
 
-  /** Loads the listener's keytab. Throws a `ConfigError` if the listener could not authenticate any client. */
+  /** Throws a `ConfigError` if the listener could not authenticate any client with these settings. */
   checkListener(listener: ListenerConfig, kerberos: AcceptGssapi['listener']): void {
-    asConfigError(listener, () => this.loadService(kerberos));
+    asConfigError(listener, () => this.load(kerberos));
+  }
+
+  /** Like `checkListener`, but keeps the keys until the listener is closed or its settings change. */
+  openListener(listener: ListenerConfig, kerberos: AcceptGssapi['listener']): void {
+    const loaded = asConfigError(listener, () => this.load(kerberos));
+    this.loadedByListener.set(listener.listenerName, loaded);
+  }
+
+  closeListener(name: string): void {
+    this.loadedByListener.delete(name);
   }
 
   /** Throws a `ConfigError` if this node could not authenticate to its peers. The KDC need not be up. */
@@ -40,17 +52,18 @@ export class KerberosWorker {
     if (work.kind === 'initiateGssapi') return initiateGssapi(work);
     try {
       const { listener, context, token } = work;
-      const loaded = this.servicesBySettings.get(settingsOf(listener));
-      return (loaded ?? this.loadService(listener)).step(context, token);
+      return this.load(listener).service.step(context, token);
     } catch (error) {
       return failureOf(error);
     }
   }
 
-  private loadService(listener: AcceptGssapi['listener']): KerberosService {
-    const service = new KerberosService(listener, this.replays, this.logger);
-    this.servicesBySettings.set(settingsOf(listener), service);
-    return service;
+  /** Reads the keytab only if no open listener has the same settings. */
+  private load(kerberos: AcceptGssapi['listener']): Loaded {
+    const settings = settingsOf(kerberos);
+    for (const loaded of this.loadedByListener.values())
+      if (loaded.settings === settings) return loaded;
+    return { settings, service: new KerberosService(kerberos, this.replays, this.logger) };
   }
 }
 
@@ -59,9 +72,9 @@ function settingsOf({ options, rules }: AcceptGssapi['listener']): string {
   return JSON.stringify([[...options], rules]);
 }
 
-function asConfigError(listener: ListenerConfig, check: () => void): void {
+function asConfigError<Result>(listener: ListenerConfig, check: () => Result): Result {
   try {
-    check();
+    return check();
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const named = /^sasl\.kerberos\.[a-z.]+/.exec(error.message)?.[0];

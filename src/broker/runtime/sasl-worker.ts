@@ -58,9 +58,9 @@ export class ThreadSaslWorker implements SaslWorker {
   async openListener(config: KafkaConfig, name: string): Promise<void> {
     const { bearerRules, kerberos } = readSaslConfig(config, name);
     this.listenerNames.add(name);
-    if (kerberos !== null) {
-      (await this.loadKerberos()).checkListener(new ListenerConfig(config, name), kerberos);
-    }
+    const worker = kerberos === null ? null : await this.loadKerberos();
+    if (kerberos === null || !this.listenerNames.has(name)) this.kerberos?.closeListener(name);
+    else worker!.openListener(new ListenerConfig(config, name), kerberos);
     const rules = JSON.stringify(bearerRules);
     if (this.verifierByListener.get(name)?.rules === rules) return;
     const verifier = bearerRules?.kind === 'signed' ? await this.loadVerifier(bearerRules) : null;
@@ -72,6 +72,7 @@ export class ThreadSaslWorker implements SaslWorker {
 
   closeListener(name: string): void {
     this.listenerNames.delete(name);
+    this.kerberos?.closeListener(name);
     this.closeVerifier(name);
   }
 

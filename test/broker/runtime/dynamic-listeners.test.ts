@@ -12,9 +12,10 @@ import { ConfigOperation } from '../../../src/broker/core/controller/configs/alt
 import { startBrokerProcess } from '../../../src/broker/runtime/broker-process.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { PLAIN_MODULE } from '../../../src/protocol/sasl/login-modules.ts';
+import { KERBEROS_MODULE, PLAIN_MODULE } from '../../../src/protocol/sasl/login-modules.ts';
 import { startAdmin } from '../../../src/start/admin.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
+import { fileWriter, keytabBytes, keytabEntry } from '../../platform/kerberos/test-realm.ts';
 import { authenticateClient } from '../../support/authenticate.ts';
 import { freePort } from '../../support/free-port.js';
 import { TcpClient } from '../../support/tcp-client.ts';
@@ -48,7 +49,7 @@ async function open(port: number): Promise<TcpClient> {
   return client;
 }
 
-async function start(config: Record<string, string> = {}, dataDir?: string) {
+async function start(config: Record<string, string> = {}, dataDir?: string, environment = {}) {
   const lines: string[] = [];
   const note = (message: string): void => void lines.push(message);
   const overrides = new Map(
@@ -59,7 +60,9 @@ async function start(config: Record<string, string> = {}, dataDir?: string) {
     }),
   );
   const broker = await startBrokerProcess({
-    config: new KafkaConfig(nodeProperties({ memory: dataDir === undefined, dataDir, overrides })),
+    config: new KafkaConfig(
+      nodeProperties({ memory: dataDir === undefined, dataDir, overrides, environment }),
+    ),
     logger: { debug() {}, info: note, warn: note, error: note },
     startAdmin,
   });
@@ -78,11 +81,12 @@ async function start(config: Record<string, string> = {}, dataDir?: string) {
     return (await admin.request('IncrementalAlterConfigs', 1, { resources })).responses[0]!
       .errorMessage;
   };
-  /** Makes a change, and waits for a log line. */
-  const apply = async (changes: Changes, logged: string): Promise<void> => {
+  /** Makes a change, waits for a log line, and returns what was logged. */
+  const apply = async (changes: Changes, logged: string): Promise<string> => {
     lines.length = 0;
     expect(await alter(changes)).toBeNull();
     await vi.waitFor(() => expect(lines.join('\n')).toContain(logged), WAIT_MS);
+    return lines.join('\n');
   };
   return { broker, alter, apply };
 }
@@ -132,6 +136,40 @@ it('an added SASL listener authenticates its clients, and takes new passwords on
     ErrorCode.SASL_AUTHENTICATION_FAILED,
     ErrorCode.NONE,
   ]);
+});
+
+it('an added SASL listener takes its users from the JAAS file', async () => {
+  const file = fileWriter()('jaas', `KafkaServer { ${PLAIN_MODULE} required user_bob="b"; };`);
+  const environment = { KAFKA_OPTS: `-Djava.security.auth.login.config=${file}` };
+  const config = { 'sasl.enabled.mechanisms': 'PLAIN' };
+  const [port, { apply }] = [await freePort(), await start(config, undefined, environment)];
+  await apply(adding(port, 'SASL_PLAINTEXT'), 'Opened');
+  const { errorCode } = await authenticateClient(await open(port), 'PLAIN', 'bob', 'b');
+  expect(errorCode).toBe(ErrorCode.NONE);
+});
+
+it('an added GSSAPI listener stays closed until its keytab is usable, and reads it only when it opens', async () => {
+  const write = fileWriter();
+  vi.stubEnv('KRB5_CONFIG', write('krb5.conf', ''));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const keytab = JSON.stringify(write('keytab', 'x'));
+  const [port, { alter, apply }] = [await freePort(), await start()];
+  const added = {
+    ...adding(port, 'SASL_PLAINTEXT'),
+    'listener.name.added.gssapi.sasl.jaas.config': `${KERBEROS_MODULE} required useKeyTab=true keyTab=${keytab} principal="kafka/localhost@ODRADEK.TEST";`,
+  };
+  await apply(added, 'cannot set up the listener ADDED');
+  await expect(open(port)).rejects.toThrow('ECONNREFUSED');
+  write('keytab', keytabBytes(keytabEntry()));
+  await apply({ 'log.retention.ms': '1000' }, 'Opened');
+  write('keytab', 'x');
+  const other = {
+    listeners: `${added['listeners']},OTHER://127.0.0.1:${await freePort()}`,
+    [MAP]: `${added[MAP]},OTHER:PLAINTEXT`,
+  };
+  expect(await apply(other, 'Opened')).not.toContain('cannot set up');
+  await apply({ listeners: null }, 'Closed');
+  expect(await alter(added)).toMatch('keytab');
 });
 
 it('an added TLS listener stays closed until its key store is usable', async () => {

@@ -102,7 +102,7 @@ function readPlainPasswords(listener: ListenerConfig): ReadonlyMap<string, strin
 }
 
 function readKerberos(listener: ListenerConfig): AcceptGssapi['listener'] {
-  if (listener.findOwn(JAAS_KEY, GSSAPI) === undefined) {
+  if (listener.findJaasConfig(GSSAPI) === undefined) {
     // GSSAPI is the default of `sasl.enabled.mechanisms`, so the mistake may be that this config is not set.
     const why = `GSSAPI (Kerberos) requires ${listener.keyOf(JAAS_KEY, GSSAPI)}: set it, or enable only other mechanisms`;
     throw listener.refuse(MECHANISMS_KEY, why, SUPPORTED_MECHANISMS);
@@ -140,9 +140,8 @@ export function readLoginModule(
   const key = listener.keyOf(JAAS_KEY, mechanism);
   // Keep the value out of the error, because it contains passwords.
   const refuse = (why: string): ConfigError => new ConfigError(key, null, `${key}: ${why}`, valid);
-  const text = listener.findOwn(JAAS_KEY, mechanism);
-  if (typeof text !== 'string')
-    throw refuse('no JAAS config is set, so authentication is not possible');
+  const text = listener.findJaasConfig(mechanism);
+  if (text === undefined) throw refuse('no JAAS config is set, so authentication is not possible');
   try {
     const module = parseJaasConfig(text);
     if (module.name === moduleName) return module;

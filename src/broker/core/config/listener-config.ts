@@ -13,6 +13,13 @@ import {
 import { TypedConfigs } from '../../../protocol/config/typed-configs.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 
+/** The listener name under which the static config has the JAAS file's context `KafkaServer`, for listeners that are added later. */
+export const ANY_LISTENER = '*';
+
+export function jaasKeyOf(listenerName: string, mechanism: string): string {
+  return `listener.name.${listenerName}.${mechanism}.sasl.jaas.config`.toLowerCase();
+}
+
 export class ListenerConfig extends TypedConfigs {
   readonly listenerName: string;
   private readonly config: KafkaConfig;
@@ -61,6 +68,14 @@ export class ListenerConfig extends TypedConfigs {
     const definition = findBrokerDefinition(key);
     assert(definition !== undefined, `unknown config ${key}`);
     return parseConfigValue({ ...definition, name: ownKey }, text).value;
+  }
+
+  /** Returns the mechanism's JAAS config, or undefined if it is not set or empty. */
+  findJaasConfig(mechanism: string): string | undefined {
+    const text =
+      this.findOwnText('sasl.jaas.config', mechanism) ??
+      this.config.staticProperties.get(jaasKeyOf(ANY_LISTENER, mechanism));
+    return text || undefined;
   }
 
   /** Returns the unparsed value set for this listener and mechanism, or undefined if there is none. */
