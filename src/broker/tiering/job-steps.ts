@@ -7,6 +7,7 @@ import { randomUuid } from '../../base/uuid.ts';
 import { epochsBetween } from '../core/tiering/lineage.ts';
 import {
   formatSegmentObjects,
+  type KeyScheme,
   type ObjectSuffix,
   objectKeyOf,
 } from '../core/tiering/object-layout.ts';
@@ -66,7 +67,7 @@ export function isUnchanged({ log, local, layoutVersion }: UploadSource): boolea
 /** Reads the segment's indexes. Throws on an I/O error. */
 export function planUpload(
   { node, prng }: TierHost,
-  { keyPrefix, chunkBytes }: TierSettings,
+  { keyScheme, chunkBytes }: TierSettings,
   { owner }: RemoteLog,
   source: UploadSource,
 ): Upload {
@@ -96,7 +97,7 @@ export function planUpload(
   };
   const objects = formatSegmentObjects(segment, indexes, chunkBytes, node.nodeId);
   const put = (suffix: ObjectSuffix, content: ObjectSource): JobStep => {
-    return { kind: 'put', key: objectKeyOf(segment, keyPrefix, suffix), source: content };
+    return { kind: 'put', key: objectKeyOf(segment, keyScheme, suffix), source: content };
   };
   const steps: JobStep[] = [
     { kind: 'publish', events: [segment] },
@@ -108,10 +109,10 @@ export function planUpload(
   return { source, segment, steps };
 }
 
-export function planDeletion(segments: readonly RemoteSegment[], keyPrefix: string): JobStep[] {
+export function planDeletion(segments: readonly RemoteSegment[], keyScheme: KeyScheme): JobStep[] {
   const suffixes: readonly ObjectSuffix[] = ['rsm-manifest', 'indexes', 'log'];
   const keys = segments.flatMap((segment) =>
-    suffixes.map((suffix) => objectKeyOf(segment, keyPrefix, suffix)),
+    suffixes.map((suffix) => objectKeyOf(segment, keyScheme, suffix)),
   );
   return [
     changeState(segments, SegmentState.DELETE_STARTED),

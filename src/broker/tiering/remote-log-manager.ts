@@ -71,7 +71,7 @@ export class RemoteLogManager implements RemoteTier {
 
   constructor(host: TierHost, settings: TierSettings, store: ObjectStore) {
     const { node } = host;
-    const { keyPrefix } = settings;
+    const { keyScheme } = settings;
     const { counters } = this;
     const warnings = new RateLimitedWarnings(node.logger);
     this.host = host;
@@ -85,10 +85,10 @@ export class RemoteLogManager implements RemoteTier {
     this.metadata = new MetadataReader(host, warnings);
     this.cache = new ObjectCache(node, store, settings.cacheBytes, counters, warnings);
     const { metadata, cache } = this;
-    this.reader = new RemoteReader({ cache, keyPrefix }, metadata);
+    this.reader = new RemoteReader({ cache, keyScheme }, metadata);
     this.searches = new TimestampSearches(host, this.reader);
     this.bootstraps = new FollowerBootstraps(host, this.reader.access, counters);
-    this.jobs = new TierJobs({ host, store, metadata, counters, warnings, keyPrefix });
+    this.jobs = new TierJobs({ host, store, metadata, counters, warnings, keyScheme });
     this.copyQuota = newQuota(node, 'copy');
     this.fetchQuota = newQuota(node, 'fetch');
     this.scheduler = new JobScheduler(host, settings, metadata, this.jobs, this.copyQuota);

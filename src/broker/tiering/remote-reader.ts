@@ -3,30 +3,17 @@
  * and stays within one segment. It loads the following blocks in the background, so that a consumer that catches up
  * rarely waits for the store.
  */
-import {
-  batchSizeBytes,
-  isTransactional,
-  lastOffset,
-} from '../../protocol/records/record-batch.ts';
 import type { SharedSegment } from '../core/tiering/remote-segments.ts';
 import type { Log } from '../log/log.ts';
 import type { AbortedEntry, AbortedTransaction } from '../log/segments/transaction-index.ts';
+import { scanBatches } from './batch-scan.ts';
 import type { MetadataReader } from './metadata-reader.ts';
 import { PENDING, Unavailable } from './object-cache.ts';
 import { type RemoteLog, viewOf } from './remote-log.ts';
 import type { RemoteRead, RemoteReadRequest } from './remote-tier.ts';
-import { openSegment, type SegmentAccess, type SegmentObjects } from './segment-objects.ts';
+import { openSegment, type SegmentAccess } from './segment-objects.ts';
 
 export type RemoteBatches = Extract<RemoteRead, { kind: 'data' }>;
-
-type Scan = {
-  readonly chunks: Buffer[];
-  sizeBytes: number;
-  nextOffset: number;
-  /** The file position after the last batch that was taken or skipped. */
-  position: number;
-  hasTransactions: boolean;
-};
 
 export class RemoteReader {
   readonly access: SegmentAccess;
@@ -56,7 +43,7 @@ export class RemoteReader {
         request,
       );
       if (scan instanceof Unavailable) return scan;
-      const { chunks, sizeBytes, nextOffset, position } = scan;
+      const { sizeBytes, nextOffset, position } = scan;
       // Compaction may have removed the end of the segment before the topic was tiered.
       if (sizeBytes === 0 && position >= objects.sizeBytes) {
         offset = shared.endOffset;
@@ -65,6 +52,8 @@ export class RemoteReader {
       const needsAborted = request.isReadCommitted && scan.hasTransactions;
       const aborted = needsAborted ? this.findAborted(remote, log, offset, nextOffset) : [];
       if (aborted instanceof Unavailable) return aborted;
+      const slices = objects.slices(position - sizeBytes, sizeBytes);
+      const chunks = request.isParsed && slices.length > 1 ? [Buffer.concat(slices)] : slices;
       if (sizeBytes > 0)
         this.readAhead(remote, log, shared, objects.readAhead(position, aheadBytes));
       return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };
@@ -126,49 +115,4 @@ export class RemoteReader {
     if (local === null) return new Unavailable('the log directory is offline');
     return [...found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })), ...local];
   }
-}
-
-/** Takes whole batches from the one that contains `offset`, as far as they are in memory. */
-function scanBatches(
-  objects: SegmentObjects,
-  offset: number,
-  endOffset: number,
-  { sizeBytesMax, atLeastOne }: RemoteReadRequest,
-): Scan | Unavailable {
-  const index = objects.offsetIndex();
-  if (index instanceof Unavailable) return index;
-  const scan: Scan = {
-    chunks: [],
-    sizeBytes: 0,
-    nextOffset: offset,
-    position: index.lookUp(offset),
-    hasTransactions: false,
-  };
-  // Adjacent batches in one buffer form one chunk.
-  const runs: { readonly buffer: Buffer; readonly start: number; end: number }[] = [];
-  let unavailable: Unavailable | null = null;
-  while (scan.position < objects.sizeBytes) {
-    unavailable = objects.seek(scan.position);
-    if (unavailable !== null) break;
-    const last = lastOffset(objects.buffer, objects.at);
-    const sizeBytes = batchSizeBytes(objects.buffer, objects.at);
-    if (last >= offset) {
-      const fits =
-        scan.sizeBytes + sizeBytes <= sizeBytesMax || (atLeastOne && scan.sizeBytes === 0);
-      if (last >= endOffset || !fits) break;
-      unavailable = objects.view(scan.position, sizeBytes);
-      if (unavailable !== null) break;
-      const { buffer, at } = objects;
-      const run = runs.at(-1);
-      if (run?.buffer === buffer && run.end === at) run.end += sizeBytes;
-      else runs.push({ buffer, start: at, end: at + sizeBytes });
-      scan.sizeBytes += sizeBytes;
-      scan.nextOffset = last + 1;
-      scan.hasTransactions ||= isTransactional(buffer, at);
-    }
-    scan.position += sizeBytes;
-  }
-  if (unavailable !== null && scan.sizeBytes === 0) return unavailable;
-  for (const { buffer, start, end } of runs) scan.chunks.push(buffer.subarray(start, end));
-  return scan;
 }

@@ -42,12 +42,14 @@ export type RemoteReadRequest = {
   readonly sizeBytesMax: number;
   readonly atLeastOne: boolean;
   readonly isReadCommitted: boolean;
+  /** Whether the broker itself parses the batches. Their checksums are then verified, and they form one chunk. */
+  readonly isParsed: boolean;
 };
 
 export type RemoteRead =
   | {
       readonly kind: 'data';
-      /** Whole batches. Their memory is never reused. */
+      /** Whole batches, which may span chunks. Their memory is never reused. */
       readonly chunks: Buffer[];
       readonly sizeBytes: number;
       readonly nextOffset: number;

@@ -2,15 +2,22 @@
  * Access to the objects of one remote segment through the cache. The segment file is read in blocks: the chunks of a
  * compressed segment, and otherwise ranges of a fixed size.
  */
+import { assert } from '../../base/assert.ts';
+import { crc32c } from '../../base/crc32c.ts';
 import { decompressZstd } from '../../protocol/compression/zstd.ts';
 import {
+  baseOffset,
   batchSizeBytes,
+  CRC_START,
+  crc,
   HEADER_SIZE_BYTES,
+  lastOffset,
   MAGIC_V2,
   magic,
 } from '../../protocol/records/record-batch.ts';
 import {
   type IndexName,
+  type KeyScheme,
   type Manifest,
   objectKeyOf,
   parseManifest,
@@ -24,7 +31,7 @@ import type { RemoteLog } from './remote-log.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 
-export type SegmentAccess = { readonly cache: ObjectCache; readonly keyPrefix: string };
+export type SegmentAccess = { readonly cache: ObjectCache; readonly keyScheme: KeyScheme };
 
 /** Returns the segment once its manifest is in memory. */
 export function openSegment(
@@ -34,7 +41,7 @@ export function openSegment(
 ): SegmentObjects | Unavailable {
   const manifest = access.cache.get(remote, 'indexes', segment.id, () => {
     return {
-      key: objectKeyOf(segment, access.keyPrefix, 'rsm-manifest'),
+      key: objectKeyOf(segment, access.keyScheme, 'rsm-manifest'),
       range: null,
       decode: parseManifest,
     };
@@ -77,7 +84,7 @@ export class SegmentObjects {
     const { segment, access } = this;
     return access.cache.get(this.remote, 'indexes', `${segment.id}.${name}`, () => {
       return {
-        key: objectKeyOf(segment, access.keyPrefix, 'indexes'),
+        key: objectKeyOf(segment, access.keyScheme, 'indexes'),
         range: this.manifest.indexes[name],
         decode,
       };
@@ -111,20 +118,43 @@ export class SegmentObjects {
     });
   }
 
+  /** Returns the position of a batch that starts at or before the offset, or else of the first batch. */
+  positionBefore(offset: number): number | Unavailable {
+    const index = this.offsetIndex();
+    if (index instanceof Unavailable) return index;
+    const position = index.lookUp(offset);
+    if (position === 0) return position;
+    const unavailable = this.seek(position);
+    if (unavailable !== null) return unavailable;
+    // The index has no checksum, and a wrong entry would skip records.
+    return baseOffset(this.buffer, this.at) <= offset ? position : this.corrupt(position);
+  }
+
   /** Makes the header of the batch at this file position available in `buffer`. Returns null on success. */
   seek(position: number): Unavailable | null {
     if (position + HEADER_SIZE_BYTES > this.sizeBytes) return this.corrupt(position);
     const unavailable = this.view(position, HEADER_SIZE_BYTES);
     if (unavailable !== null) return unavailable;
-    const sizeBytes = batchSizeBytes(this.buffer, this.at);
-    const isBatch = magic(this.buffer, this.at) === MAGIC_V2 && sizeBytes >= HEADER_SIZE_BYTES;
-    return isBatch && position + sizeBytes <= this.sizeBytes ? null : this.corrupt(position);
+    const { buffer, at } = this;
+    const sizeBytes = batchSizeBytes(buffer, at);
+    const isBatch = magic(buffer, at) === MAGIC_V2 && sizeBytes >= HEADER_SIZE_BYTES;
+    const isInSegment =
+      position + sizeBytes <= this.sizeBytes && lastOffset(buffer, at) < this.segment.endOffset;
+    return isBatch && isInSegment ? null : this.corrupt(position);
   }
 
-  /** Makes a range of the file available in `buffer`. Only a range that spans blocks is copied. Returns null on success. */
-  view(position: number, sizeBytes: number): Unavailable | null {
-    this.at = position - this.bufferPosition;
-    if (this.at >= 0 && this.at + sizeBytes <= this.buffer.length) return null;
+  /** Loads a batch and checks its checksum. Returns null on success. */
+  verify(position: number, sizeBytes: number): Unavailable | null {
+    const unavailable = this.view(position, sizeBytes);
+    if (unavailable !== null) return unavailable;
+    const { buffer, at } = this;
+    const isIntact = crc32c(buffer, at + CRC_START, at + sizeBytes) === crc(buffer, at);
+    return isIntact ? null : this.corrupt(position);
+  }
+
+  /** Returns null if a range of the file is in memory, and otherwise starts loading it. */
+  load(position: number, sizeBytes: number): Unavailable | null {
+    if (this.isInBuffer(position, sizeBytes)) return null;
     const { blockBytes, remote } = this;
     const { cache } = this.access;
     const first = Math.floor(position / blockBytes);
@@ -133,20 +163,22 @@ export class SegmentObjects {
       const message = `a batch or chunk of segment ${this.segment.id} does not fit in rsm.config.fetch.chunk.cache.size`;
       return cache.reject(remote, `${this.segment.id}@${position}`, message);
     }
-    const found = Array.from({ length: count }, (_, i) => {
-      return cache.get(remote, 'records', this.blockId(first + i), () =>
-        this.describeBlock(first + i),
-      );
-    });
+    const found = Array.from({ length: count }, (_, i) => this.block(first + i));
     const missing = found.filter((it) => it instanceof Unavailable);
-    if (missing.length > 0) return missing.find(({ error }) => error !== null) ?? missing[0]!;
-    const [block, ...more] = found as [Buffer, ...Buffer[]];
-    const skipped = position - first * blockBytes;
-    this.buffer =
-      count === 1 ? block : Buffer.concat([block.subarray(skipped), ...more], sizeBytes);
-    this.at = count === 1 ? skipped : 0;
-    this.bufferPosition = position - this.at;
-    return null;
+    return missing.find(({ error }) => error !== null) ?? missing[0] ?? null;
+  }
+
+  /** Returns a range that is in memory, as one part of each of its blocks. */
+  slices(position: number, sizeBytes: number): Buffer[] {
+    const slices: Buffer[] = [];
+    for (let next = position, end = position + sizeBytes; next < end; ) {
+      const block = this.block(Math.floor(next / this.blockBytes));
+      assert(Buffer.isBuffer(block), 'the range must be loaded');
+      const start = next % this.blockBytes;
+      slices.push(block.subarray(start, start + end - next));
+      next += this.blockBytes - start;
+    }
+    return slices;
   }
 
   /** Starts loading up to `sizeBytes` from this position. Returns how many of them lie beyond the end of the segment. */
@@ -164,12 +196,36 @@ export class SegmentObjects {
     return position + sizeBytes - end;
   }
 
+  /** Makes a range of the file available in `buffer`. Only a range that spans blocks is copied. Returns null on success. */
+  private view(position: number, sizeBytes: number): Unavailable | null {
+    if (!this.isInBuffer(position, sizeBytes)) {
+      const unavailable = this.load(position, sizeBytes);
+      if (unavailable !== null) return unavailable;
+      const blockEnd = (Math.floor(position / this.blockBytes) + 1) * this.blockBytes;
+      const slices = this.slices(position, Math.max(sizeBytes, blockEnd - position));
+      this.buffer = slices.length === 1 ? slices[0]! : Buffer.concat(slices);
+      this.bufferPosition = position;
+    }
+    this.at = position - this.bufferPosition;
+    return null;
+  }
+
+  private isInBuffer(position: number, sizeBytes: number): boolean {
+    const at = position - this.bufferPosition;
+    return at >= 0 && at + sizeBytes <= this.buffer.length;
+  }
+
+  private block(block: number): Buffer | Unavailable {
+    const describe = (): ObjectPart<Buffer> => this.describeBlock(block);
+    return this.access.cache.get(this.remote, 'records', this.blockId(block), describe);
+  }
+
   private blockId(block: number): string {
     return `${this.segment.id}#${block}`;
   }
 
   private describeBlock(block: number): ObjectPart<Buffer> {
-    const key = objectKeyOf(this.segment, this.access.keyPrefix, 'log');
+    const key = objectKeyOf(this.segment, this.access.keyScheme, 'log');
     const position = block * this.blockBytes;
     const size = Math.min(this.blockBytes, this.sizeBytes - position);
     const { chunkPositions } = this.manifest;
@@ -184,7 +240,7 @@ export class SegmentObjects {
 
   private corrupt(position: number): Unavailable {
     const { segment, access } = this;
-    const message = `${objectKeyOf(segment, access.keyPrefix, 'log')} has no valid batch at byte ${position}`;
+    const message = `${objectKeyOf(segment, access.keyScheme, 'log')} has no valid batch at byte ${position}`;
     return access.cache.reject(this.remote, `${segment.id}@${position}`, message);
   }
 }

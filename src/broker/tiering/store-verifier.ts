@@ -45,7 +45,7 @@ export class StoreVerifier {
     } else if (result.error !== null) {
       if (++this.failures === FAILURES_MAX) {
         throw new HaltError(
-          `the remote segments of ${remote.name} cannot be read: ${result.error}. Check the rsm.config.* settings, ` +
+          `the remote segments of ${remote.name} cannot be read: ${result.error}. Check --tier or the rsm.config.* settings, ` +
             'or set odradek.tier.verify=false to start without these segments.',
         );
       }

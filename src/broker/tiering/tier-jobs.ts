@@ -5,10 +5,12 @@
  * An upload that cannot finish turns into the deletion of its own objects. Once it has sent COPY_FINISHED it never does,
  * because a replica may have seen that event and deleted its local copy.
  */
+
 import { assert } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
+import type { KeyScheme } from '../core/tiering/object-layout.ts';
 import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
 import { isUnchanged, type JobStep, planDeletion, type Upload } from './job-steps.ts';
@@ -45,7 +47,7 @@ export type JobContext = {
   readonly metadata: MetadataReader;
   readonly counters: TierCounters;
   readonly warnings: RateLimitedWarnings;
-  readonly keyPrefix: string;
+  readonly keyScheme: KeyScheme;
 };
 
 /** With the default backoff, a job is given up after about two minutes. */
@@ -80,7 +82,7 @@ export class TierJobs {
 
   startDeletion(remote: RemoteLog, segments: readonly RemoteSegment[]): void {
     this.context.counters.add('deleteRequests', remote, segments.length);
-    this.start('deletion', remote, null, planDeletion(segments, this.context.keyPrefix));
+    this.start('deletion', remote, null, planDeletion(segments, this.context.keyScheme));
   }
 
   takeEnded(): readonly EndedJob[] {
@@ -202,7 +204,7 @@ export class TierJobs {
   }
 
   private abandon(job: Job): void {
-    job.steps = planDeletion([job.upload!.segment], this.context.keyPrefix);
+    job.steps = planDeletion([job.upload!.segment], this.context.keyScheme);
     job.upload = null;
     job.isSuccessful = false;
     this.resetStep(job);

@@ -109,6 +109,7 @@ export class TimestampSearches {
         sizeBytesMax: SCAN_BYTES,
         atLeastOne: true,
         isReadCommitted: false,
+        isParsed: true,
       };
       const read = reader.read(remote, log, request, 0);
       if (read instanceof Unavailable) return read;

@@ -15,6 +15,33 @@ import { SEGMENTS, TieredBench, timeOf, VALUES } from './tiered-bench.ts';
 
 const tiered = (): TieredBench => new TieredBench().fill(SEGMENTS).untilTiered();
 
+function sharedBench(): TieredBench {
+  const properties = { 'share.coordinator.state.topic.num.partitions': '1' };
+  return new TieredBench({}, properties).fill(SEGMENTS).untilTiered();
+}
+
+/** Returns the partition in the first ShareFetch response of a new group. */
+function shareFetch(bench: TieredBench, reset: string) {
+  const { sim, topicId } = bench;
+  bench.configure({ 'share.auto.offset.reset': reset }, ConfigResourceType.GROUP, 'g');
+  sim.requestOnce('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`g:${topicId}:0`] });
+  const state = [{ topicId, partitions: [{ partition: 0, stateEpoch: 1, startOffset: -1 }] }];
+  sim.requestOnce('InitializeShareGroupState', 0, { groupId: 'g', topics: state });
+  const { responses } = sim.requestOnce('ShareFetch', 2, {
+    ...{
+      groupId: 'g',
+      memberId: 'm',
+      maxWaitMs: 5000,
+      minBytes: 1,
+      maxBytes: 1000,
+      maxRecords: 9,
+      batchSize: 9,
+    },
+    topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }],
+  });
+  return responses[0]!.partitions[0]!;
+}
+
 describe('a tiered partition', () => {
   it('serves every record and every kind of offset, also after a restart', () => {
     const bench = tiered();
@@ -57,32 +84,10 @@ describe('a tiered partition', () => {
   });
 
   it('starts a share group at a time in the remote tier', () => {
-    const bench = new TieredBench({}, { 'share.coordinator.state.topic.num.partitions': '1' })
-      .fill(SEGMENTS)
-      .untilTiered();
-    const { sim, topicId } = bench;
-    sim.clock.advance(timeOf(62) - 500 - sim.clock.wallMs);
-    bench.configure(
-      { 'share.auto.offset.reset': 'by_duration:PT60S' },
-      ConfigResourceType.GROUP,
-      'g',
-    );
-    sim.requestOnce('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`g:${topicId}:0`] });
-    const state = [{ topicId, partitions: [{ partition: 0, stateEpoch: 1, startOffset: -1 }] }];
-    sim.requestOnce('InitializeShareGroupState', 0, { groupId: 'g', topics: state });
-    const { responses } = sim.requestOnce('ShareFetch', 2, {
-      ...{
-        groupId: 'g',
-        memberId: 'm',
-        maxWaitMs: 5000,
-        minBytes: 1,
-        maxBytes: 1000,
-        maxRecords: 9,
-        batchSize: 9,
-      },
-      topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }],
-    });
-    expect(responses[0]!.partitions[0]!.acquiredRecords).toMatchObject([
+    const bench = sharedBench();
+    const { clock } = bench.sim;
+    clock.advance(timeOf(62) - 500 - clock.wallMs);
+    expect(shareFetch(bench, 'by_duration:PT60S').acquiredRecords).toMatchObject([
       { firstOffset: 2, lastOffset: 3 },
     ]);
   });
@@ -147,6 +152,9 @@ describe('a damaged segment', () => {
     ['.log', () => null, 'does not exist'],
     ['.log', (bytes) => bytes.subarray(0, -1), 'shorter than its manifest says'],
     ['.log', (bytes) => Buffer.alloc(bytes.length), 'no valid batch at byte 0'],
+    // Bytes 23 to 26 are the first batch's last offset delta, which would make a fetch skip it or stop before it.
+    ['.log', (bytes) => Buffer.from(bytes).fill(0xff, 23, 27), 'no valid batch at byte 0'],
+    ['.log', (bytes) => Buffer.from(bytes).fill(1, 23, 24), 'no valid batch at byte 0'],
     [
       '.rsm-manifest',
       () => Buffer.from('{"version":"1","encryption":{}}'),
@@ -172,6 +180,24 @@ describe('a damaged segment', () => {
       expect(valuesOf(bench.fetch(4))).toEqual(['e']);
     },
   );
+
+  it('fails a search by time and a share fetch if a checksum is wrong', () => {
+    const bench = sharedBench();
+    const { objects } = bench.store;
+    const key = bench.store.keysWith('.log')[0]!;
+    // Bytes 35 to 42 are the first batch's largest timestamp.
+    objects.set(key, Buffer.from(objects.get(key)!).fill(0, 35, 43));
+    expect(bench.offsetOf(timeOf(0))).toBe('UNKNOWN_SERVER_ERROR');
+    expect(shareFetch(bench, 'earliest').errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
+  });
+
+  it('is an error if its offset index points past the offset', () => {
+    const bench = new TieredBench({ 'index.interval.bytes': '1' }).fill([[...'abc']]).untilTiered();
+    const indexes = bench.store.objects.get(bench.store.keysWith('.indexes')[0]!)!;
+    // The entry of offset 1 gets the position of offset 2.
+    indexes.copy(indexes, 4, 12, 16);
+    expect(bench.fetch(1).errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
+  });
 });
 
 describe('startup', () => {

@@ -32,40 +32,47 @@ export type Manifest = {
   readonly indexes: Readonly<Record<IndexName, ByteRange>>;
 };
 
-const CustomField = { KEY_PREFIX: 1, KEY: 2 } as const;
+export type KeyScheme = {
+  readonly prefix: string;
+  /** Whether a segment's metadata may name another prefix, under which the plug-in has uploaded it. */
+  readonly usesStoredPrefix: boolean;
+};
+
+const KEY_PREFIX_TAG = 1;
 /** The plug-in's own limit for the decompressed list of chunk sizes. */
 const CHUNK_LIST_BYTES_MAX = 10 * 1024 * 1024;
 
-/** Returns the key of one of a segment's objects. */
+/**
+ * Returns the key of one of a segment's objects. The plug-in can also store the rest of the key, which always equals the
+ * computed one. It is ignored, so that a record in the metadata topic cannot direct a read or a deletion at another object.
+ */
 export function objectKeyOf(
   segment: RemoteSegment,
-  keyPrefix: string,
+  scheme: KeyScheme,
   suffix: ObjectSuffix,
 ): string {
   const { owner, startOffset, id, customMetadata } = segment;
-  const custom = readCustomFields(customMetadata);
+  const prefix = (scheme.usesStoredPrefix ? storedPrefixOf(customMetadata) : null) ?? scheme.prefix;
   const name = `${owner.name}-${owner.id}/${owner.partition}/${String(startOffset).padStart(20, '0')}-${id}`;
-  return `${custom.get(CustomField.KEY_PREFIX) ?? keyPrefix}${custom.get(CustomField.KEY) ?? name}.${suffix}`;
+  return `${prefix}${name}.${suffix}`;
 }
 
 /** Reads the tagged fields that `custom.metadata.fields.include` makes the plug-in store. */
-function readCustomFields(bytes: Buffer | null): Map<number, string> {
-  const fields = new Map<number, string>();
-  if (bytes === null || bytes.length === 0) return fields;
+function storedPrefixOf(bytes: Buffer | null): string | null {
+  if (bytes === null || bytes.length === 0) return null;
   try {
     const r = new WireReader(bytes);
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
       const end = r.taggedFieldEnd();
-      if (tag === CustomField.KEY_PREFIX || tag === CustomField.KEY)
-        fields.set(tag, r.compactString());
+      if (tag === KEY_PREFIX_TAG) return r.compactString();
       r.position = end;
     }
   } catch (error) {
     // Another plug-in wrote these bytes. Its objects will be reported as missing under the default names.
     if (!(error instanceof ProtocolError)) throw error;
   }
-  return fields;
+  return null;
 }
 
 /** Returns the contents of `.indexes` and `.rsm-manifest` for an uncompressed segment. */

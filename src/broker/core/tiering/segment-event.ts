@@ -46,7 +46,7 @@ export type RemoteSegment = {
   readonly isTxnIndexEmpty: boolean;
   /** The wall-clock time at which the upload started. */
   readonly startedAtMs: number;
-  /** Bytes that the storage plug-in has attached. They can override the names of the objects. */
+  /** Bytes that the storage plug-in has attached. They can override the prefix of the objects' keys. */
   readonly customMetadata: Buffer | null;
   readonly state: SegmentState;
 };
@@ -134,6 +134,9 @@ function readSegment(r: WireReader): SegmentEvent {
   if (startOffset < 0 || record.endOffset < startOffset || sizeBytes < 0 || epochs.length === 0) {
     throw new ProtocolError(`segment ${id} has an invalid range or size, or no leader epoch`);
   }
+  // The name becomes part of the objects' keys.
+  if (!/^[\w.-]+$/.test(owner.name))
+    throw new ProtocolError(`segment ${id} has an invalid topic name`);
   return {
     owner,
     id,

@@ -13,6 +13,7 @@ import {
   pluginInteger,
   STORAGE_MANAGER_KEY,
 } from '../config/tiered-storage-config.ts';
+import type { KeyScheme } from './object-layout.ts';
 
 export type S3Settings = {
   readonly kind: 's3';
@@ -33,7 +34,7 @@ export type S3Settings = {
 
 export type TierSettings = {
   readonly store: S3Settings | { readonly kind: 'directory'; readonly root: string };
-  readonly keyPrefix: string;
+  readonly keyScheme: KeyScheme;
   /** The chunk size in new manifests. Apache Kafka reads a segment in chunks of this size. */
   readonly chunkBytes: number;
   /** The memory for records that were read from the store. */
@@ -59,7 +60,12 @@ export function readTierSettings(config: KafkaConfig): TierSettings {
     plugin.reject('segment.format', 'kafka');
   return {
     store: readStore(plugin),
-    keyPrefix: plugin.text('key.prefix') ?? '',
+    keyScheme: {
+      prefix: plugin.text('key.prefix') ?? '',
+      usesStoredPrefix: /\bOBJECT_PREFIX\b/.test(
+        plugin.text('custom.metadata.fields.include') ?? '',
+      ),
+    },
     chunkBytes: plugin.integer('chunk.size', 1) ?? 4 * MEBIBYTE,
     cacheBytes: readCacheBytes(plugin),
     ignoredKeys: plugin.unreadKeys(),

@@ -185,6 +185,7 @@ function readRemote(
     sizeBytesMax,
     atLeastOne,
     isReadCommitted,
+    isParsed: false,
   });
   if (read.kind === 'local') return undefined;
   if (read.kind === 'failed') return failedPartition(asked.partitionIndex, read.errorCode);

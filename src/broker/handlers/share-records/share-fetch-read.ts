@@ -155,6 +155,7 @@ function readPartition(
     sizeBytesMax: bytesMax,
     atLeastOne: result.sizeBytes === 0,
     isReadCommitted,
+    isParsed: true,
   };
   const remote = offset < log.localLogStartOffset ? broker.tier!.read(partition, request) : null;
   const read = remote === null || remote.kind === 'local' ? readLocal(log, request) : remote;

@@ -46,11 +46,21 @@ describe('a record of the metadata topic', () => {
     }
   });
 
-  it('can override the prefix of its objects', () => {
+  it('can override the prefix of its objects if the config allows it, and never their names', () => {
     const name = 't-h7YYqpWpQEWim9YiS_0K7g/0/00000000000000000000-ziRDkdMjTPGpJiP30zZhEg.log';
-    expect(objectKeyOf(segment, 'new/', 'log')).toBe(`new/${name}`);
-    const customMetadata = Buffer.from([2, 0, 1, 8, 1, 5, 5, ...Buffer.from('old/')]);
-    expect(objectKeyOf({ ...segment, customMetadata }, 'new/', 'log')).toBe(`old/${name}`);
+    const [prefix, key] = [Buffer.from('old/'), Buffer.from('else')];
+    const customMetadata = Buffer.from([3, 0, 1, 8, 1, 5, 5, ...prefix, 2, 5, 5, ...key]);
+    const keyOf = (it: RemoteSegment, usesStoredPrefix: boolean) =>
+      objectKeyOf(it, { prefix: 'new/', usesStoredPrefix }, 'log');
+    expect(keyOf(segment, true)).toBe(`new/${name}`);
+    expect(keyOf({ ...segment, customMetadata }, true)).toBe(`old/${name}`);
+    expect(keyOf({ ...segment, customMetadata }, false)).toBe(`new/${name}`);
+  });
+
+  it('is rejected if its topic name is a path', () => {
+    const owner = { ...segment.owner, name: 'other-cluster/t' };
+    const record = encodeSegmentEvent({ ...segment, owner }, 1, 0);
+    expect(() => decodeSegmentEvent(record)).toThrow('invalid topic name');
   });
 
   it('cannot make a segment readable again, however late it arrives', () => {
@@ -95,7 +105,7 @@ describe('the settings of tiered storage', () => {
   it('follow from --tier and the environment', () => {
     const environment = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://127.0.0.1:1' };
     expect(settingsOf('s3://bucket/a/b/', {}, environment)).toMatchObject({
-      keyPrefix: 'a/b/',
+      keyScheme: { prefix: 'a/b/', usesStoredPrefix: false },
       store: {
         bucket: 'bucket',
         region: 'eu-west-1',
@@ -103,8 +113,9 @@ describe('the settings of tiered storage', () => {
         isPathStyle: true,
       },
     });
-    expect(settingsOf('s3://bucket')).toMatchObject({
-      keyPrefix: '',
+    const stored = { 'rsm.config.custom.metadata.fields.include': 'REMOTE_SIZE,OBJECT_PREFIX' };
+    expect(settingsOf('s3://bucket', stored)).toMatchObject({
+      keyScheme: { prefix: '', usesStoredPrefix: true },
       store: { endpoint: null, isPathStyle: false },
     });
     for (const location of ['gs://bucket', 's3://', ''])
