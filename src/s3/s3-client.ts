@@ -54,11 +54,12 @@ export class S3Client {
     this.#newError = options.newError;
   }
 
-  /** Throws if the bucket does not exist. Access is not checked, because a writer may lack the right to list. */
-  async checkBucket(): Promise<void> {
+  /** Throws if the bucket does not exist. Returns false if access is denied, as it is to a writer without the right to list. */
+  async checkBucket(): Promise<boolean> {
     const { status } = await this.#send({ method: 'HEAD', key: '' });
     if (status === 404)
       throw this.#newError(`Non-existent S3 bucket: ${this.#options.bucketUrl}`, false);
+    return status !== 403;
   }
 
   async putObject(key: string, body: Buffer): Promise<void> {

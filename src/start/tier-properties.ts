@@ -23,6 +23,8 @@ export function applyTier(
   add(STORAGE_MANAGER_KEY, AIVEN_CLASSES.manager);
   // The smallest limit that does not force the active segment to roll.
   add('log.local.retention.bytes', '1');
+  // With the default, uploaded segments would stay on a small disk for five more minutes.
+  add('log.retention.check.interval.ms', '10000');
   for (const [name, value] of Object.entries(storeProperties(location.trim(), environment))) {
     add(`rsm.config.${name}`, value);
   }

@@ -54,7 +54,7 @@ it('startup fails on a store that cannot be used, and on a recording', async () 
   const file = join(newDirectory(), 'file');
   writeFileSync(file, '');
   await expect(startTestBroker({ config: configOf(file) })).rejects.toThrow(
-    'cannot use the remote tier',
+    `cannot use the remote tier: ${file} is not a directory`,
   );
   await expect(startTestBroker({ config: configOf(dirname(file)), record: file })).rejects.toThrow(
     'cannot be recorded',
@@ -76,11 +76,11 @@ it('a key cannot leave the directory of the store', async () => {
   expect(readdirSync(directory).sort()).toEqual(['outside.log', 'tier']);
 });
 
-it('a key cannot leave the bucket of the store', async () => {
+it('a key cannot leave the bucket of the store, and denied access is reported', async () => {
   const paths: string[] = [];
   const server = createServer((request, response) => {
     paths.push(request.url!);
-    response.writeHead(204, { connection: 'close' }).end();
+    response.writeHead(request.method === 'HEAD' ? 403 : 204, { connection: 'close' }).end();
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
@@ -100,6 +100,7 @@ it('a key cannot leave the bucket of the store', async () => {
   await expect(backend.delete('../other/0.log')).rejects.toThrow('lies outside');
   await expect(backend.get('a/../../other/0.log', null)).rejects.toThrow('lies outside');
   expect(paths).toEqual(['/tier/a..b/0.log']);
+  await expect(backend.check()).rejects.toThrow('the credentials are wrong');
 });
 
 it('a broker without tiered storage loads none of its code', () => {

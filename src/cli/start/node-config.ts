@@ -1,4 +1,5 @@
 /** Reads a node's config for a command, and turns config and storage errors into messages for the user. */
+import { HaltError } from '../../base/halt.ts';
 import { UserError } from '../../base/user-error.ts';
 import { configWarnings, unknownConfigText } from '../../broker/core/config/config-effects.ts';
 import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
@@ -79,7 +80,11 @@ export function unusedDataDirWarnings({ memory, dataDir }: NodeOptions): string[
  */
 export function toUserError(error: unknown, sources: ConfigSources = {}): unknown {
   if (error instanceof ConfigError) return new UserError(configErrorText(error, sources));
-  if (error instanceof DirectoryInUseError || error instanceof StorageError) {
+  if (
+    error instanceof DirectoryInUseError ||
+    error instanceof StorageError ||
+    error instanceof HaltError
+  ) {
     return new UserError(error.message);
   }
   const { code, syscall, message } = error as NodeJS.ErrnoException;

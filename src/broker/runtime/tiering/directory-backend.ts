@@ -27,7 +27,7 @@ export class DirectoryBackend implements StoreBackend {
   }
 
   async check(): Promise<void> {
-    if (this.createsRoot) await mkdir(this.root, { recursive: true });
+    if (this.createsRoot) await mkdir(this.root, { recursive: true }).catch(ignoreExisting);
     if (!(await stat(this.root)).isDirectory())
       throw new StoreError(`${this.root} is not a directory`, false);
     await access(this.root, constants.W_OK);
@@ -88,6 +88,10 @@ export class DirectoryBackend implements StoreBackend {
     const parent = dirname(path);
     return parent === this.root ? [] : [parent, ...this.parentsOf(parent)];
   }
+}
+
+function ignoreExisting(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'EEXIST') throw error;
 }
 
 async function flushDirectory(path: string): Promise<void> {

@@ -56,8 +56,11 @@ export class S3Backend implements StoreBackend {
     this.partBytes = settings.partBytes;
   }
 
-  check(): Promise<void> {
-    return this.client.checkBucket();
+  /** A denial counts as temporary, so that it only causes a warning: the credentials may still suffice for objects. */
+  async check(): Promise<void> {
+    if (await this.client.checkBucket()) return;
+    const advice = 'the credentials are wrong, or lack the right s3:ListBucket';
+    throw new StoreError(`S3 denies access to the bucket: ${advice}`, true);
   }
 
   async get(key: string, range: ByteRange | null): Promise<Buffer> {

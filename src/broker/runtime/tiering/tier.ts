@@ -62,5 +62,5 @@ async function checkStore(backend: StoreBackend, logger: BrokerLogger): Promise<
   );
   if (failure === null) return;
   if (!failure.isTemporary) throw new UserError(`cannot use the remote tier: ${failure.message}`);
-  logger.warn(`the remote tier is not available: ${failure.message}`);
+  logger.warn(`the remote tier may be unavailable: ${failure.message}`);
 }
