@@ -13,7 +13,7 @@ import {
 import { TypedConfigs } from '../../../protocol/config/typed-configs.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 
-/** The listener name under which the static config has the JAAS file's context `KafkaServer`, for listeners that are added later. */
+/** The listener name of the static configs that hold the JAAS file's context `KafkaServer` for added listeners. */
 export const ANY_LISTENER = '*';
 
 export function jaasKeyOf(listenerName: string, mechanism: string): string {

@@ -5,7 +5,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { Lineage } from './lineage.ts';
-import type { RemoteSegments } from './remote-segments.ts';
+import type { RemoteSegments, SharedSegment } from './remote-segments.ts';
 import { type RemoteSegment, SegmentState } from './segment-event.ts';
 
 export type TieredLogView = Lineage & {
@@ -44,25 +44,34 @@ export function retainedStartOffset(
   log: TieredLogView,
   { bytesMax, localOnlyBytes, isExpired }: Retention,
 ): number {
-  const chain = [];
-  let sizeBytes = localOnlyBytes;
-  for (let offset = log.startOffset; ; ) {
-    const next = segments.find(segments.firstOffsetFrom(offset, log), log);
-    if (next === undefined) break;
-    chain.push(next);
-    sizeBytes += next.segment.sizeBytes;
-    offset = next.endOffset;
-  }
-  let startOffset = log.startOffset;
-  for (const { segment, endOffset } of chain) {
+  let [startOffset, removedBytes] = [log.startOffset, 0];
+  let chainBytes: number | undefined;
+  // The exact size takes a pass over all segments, so it is computed only if its upper bound exceeds the limit.
+  const isTooLarge = (): boolean => {
+    const remoteBytesMax = bytesMax - localOnlyBytes + removedBytes;
+    if (bytesMax < 0 || segments.readableBytes < remoteBytesMax) return false;
+    chainBytes ??= [...chainOf(segments, log)].reduce((sum, it) => sum + it.segment.sizeBytes, 0);
+    return chainBytes >= remoteBytesMax;
+  };
+  for (const { segment, endOffset } of chainOf(segments, log)) {
     // Local records that were not uploaded have an age of their own, so retention must not pass over them.
     if (segment.startOffset > Math.max(startOffset, log.localStartOffset)) break;
-    sizeBytes -= segment.sizeBytes;
-    if (!isExpired(segment.maxTimestamp) && (bytesMax < 0 || sizeBytes < bytesMax)) break;
+    removedBytes += segment.sizeBytes;
+    if (!isExpired(segment.maxTimestamp) && !isTooLarge()) break;
     startOffset = endOffset;
   }
   assert(startOffset <= log.endOffset, 'retention must not pass the log end offset');
   return startOffset;
+}
+
+/** Yields the segments that have the log's remote records, oldest first. */
+function* chainOf(segments: RemoteSegments, log: TieredLogView): Generator<SharedSegment> {
+  for (let offset = log.startOffset; ; ) {
+    const next = segments.find(segments.firstOffsetFrom(offset, log), log);
+    if (next === undefined) return;
+    yield next;
+    offset = next.endOffset;
+  }
 }
 
 /** Returns the segments that the leader deletes. None of them is the only copy of a record in the log. */

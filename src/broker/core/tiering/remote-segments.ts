@@ -17,6 +17,8 @@ export type SharedSegment = { readonly segment: RemoteSegment; readonly endOffse
 export class RemoteSegments {
   /** The highest end offset of a readable segment that a leader has deleted, which it does only below its log start. */
   deletedEndOffset = 0;
+  /** The total size of the readable segments, including those that overlap. */
+  readableBytes = 0;
   private readonly byId: Map<Uuid, RemoteSegment> = new Map();
   private readonly readable: RemoteSegment[] = [];
   /** The most offsets that one segment has had. It bounds the search for the segments that contain an offset. */
@@ -55,11 +57,13 @@ export class RemoteSegments {
     const at = this.indexAfter(after.startOffset);
     if (after.state === SegmentState.COPY_FINISHED) {
       this.readable.splice(at, 0, after);
+      this.readableBytes += after.sizeBytes;
       this.spanMax = Math.max(this.spanMax, after.endOffset - after.startOffset);
     } else if (before.state === SegmentState.COPY_FINISHED) {
       const index = this.readable.lastIndexOf(before, at - 1);
       assert(index >= 0, 'a segment in COPY_FINISHED must be readable');
       this.readable.splice(index, 1);
+      this.readableBytes -= before.sizeBytes;
       this.deletedEndOffset = Math.max(this.deletedEndOffset, before.endOffset);
     }
   }

@@ -1,8 +1,9 @@
 /** The formats of tiered storage, checked against bytes that Apache Kafka 4.3.1 and Aiven's plug-in 1.0.0 wrote. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import { sharedEndOffset } from '../../../../src/broker/core/tiering/lineage.ts';
 import { objectKeyOf } from '../../../../src/broker/core/tiering/object-layout.ts';
+import { retainedStartOffset } from '../../../../src/broker/core/tiering/remote-retention.ts';
 import { RemoteSegments } from '../../../../src/broker/core/tiering/remote-segments.ts';
 import {
   decodeSegmentEvent,
@@ -95,6 +96,23 @@ it.each([
     expect(sharedEndOffset(remote, { epochs, endOffset })).toBe(shared);
   },
 );
+
+it('retention counts overlapping segments once, and looks at only the oldest while nothing is due', () => {
+  const segments = new RemoteSegments();
+  for (let i = 0; i < 200; i++) {
+    const startOffset = (i % 100) * 10;
+    const range = { startOffset, endOffset: startOffset + 10, epochs: epochsOf([0, startOffset]) };
+    for (const state of [SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED])
+      segments.apply({ ...segment, ...range, id: String(i), sizeBytes: 1, state });
+  }
+  const log = { epochs: epochsOf([0, 0]), startOffset: 0, localStartOffset: 1000, endOffset: 1000 };
+  const startWith = (bytesMax: number) =>
+    retainedStartOffset(segments, log, { bytesMax, localOnlyBytes: 5, isExpired: () => false });
+  const find = vi.spyOn(segments, 'find');
+  expect([-1, 205].map(startWith)).toEqual([0, 0]);
+  expect(find.mock.calls.length).toBeLessThan(10);
+  expect([150, 105, 104, 100].map(startWith)).toEqual([0, 0, 10, 50]);
+});
 
 describe('the settings of tiered storage', () => {
   const settingsOf = (tier: string, properties = {}, environment = {}) => {
