@@ -35,7 +35,7 @@ export const PLAN = {
   cores: { seconds: [0, 45], megabytes: 500 },
   tls: { seconds: [40, 11] },
   share: { seconds: [0, 60], megabytes: 200 },
-  tiered: { seconds: [60, 10], megabytes: 500 },
+  tiered: { seconds: [60, 10] },
   recording: { seconds: [0, 8] },
   snapshots: { seconds: [0, 4] },
   beside: { seconds: [0, 13] },

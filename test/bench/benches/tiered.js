@@ -45,7 +45,7 @@ async function read(broker, records) {
 export async function run(bench) {
   process.env['CLIENTS_CACHE'] ??= join(homedir(), '.cache', 'odradek-clients');
   execFileSync('bash', [join(import.meta.dirname, '../../clients/prepare.sh'), 'aiven']);
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 300 : 1000);
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 300 : 500);
   const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
   const report = bench.report(
     'tiered',
@@ -54,6 +54,7 @@ export async function run(bench) {
   const configs = { ...tieredConfigs(bench.newDirectory('remote')), ...READ_AHEAD };
   const measure = async (brokers) => {
     for (const broker of brokers.values()) {
+      bench.progress(`${broker.kind}, uploading and warming up`);
       await fill(broker, records);
       for (let count = 0; count < WARM_UP_READS; count++) await read(broker, records);
     }
