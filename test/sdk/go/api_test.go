@@ -90,6 +90,17 @@ func TestBrokerControl(t *testing.T) {
 		equal(t, []any{request.ClientID, request.Acks, request.Topics[0].Topic}, []any{"kgo", int16(-1), "orders"})
 	})
 
+	t.Run("fails the uploads to a remote tier", func(t *testing.T) {
+		kafka := odradektest.Start(t, patient,
+			odradektest.WithConfig("odradek.tier", t.TempDir()),
+			odradektest.WithConfig("remote.log.manager.task.interval.ms", "20"))
+		kafka.CreateTopic(odradektest.Topic{Name: "tiered", Config: map[string]string{"internal.segment.bytes": "100"}})
+		fault := kafka.AddFault(odradektest.Fault{Tier: "down"})
+		kafka.Produce("tiered", odradektest.Record{Value: "a"})
+		kafka.Produce("tiered", odradektest.Record{Value: "b"})
+		equal(t, fault.AwaitHits(1) > 0, true)
+	})
+
 	t.Run("saves a snapshot, and expires records in virtual time", func(t *testing.T) {
 		kafka := shared.For(t)
 		kafka.Produce("old", odradektest.Record{Value: "a"})

@@ -96,6 +96,21 @@ def test_faults_hit_and_requests_are_listed(shared):
         fault.hit()
 
 
+def test_tier_faults_hit_the_uploads(tmp_path):
+    config = {
+        "odradek.tier": str(tmp_path),
+        "remote.log.manager.task.interval.ms": 20,
+        "remote.log.manager.task.retry.backoff.ms": 10,
+    }
+    with odradek.start(config=config, timeout=60) as kafka:
+        kafka.create_topic("tiered", Topic(config={"internal.segment.bytes": 100}))
+        fault = kafka.faults.add(tier="down")
+        for value in "ab":
+            kafka.produce("tiered", value)
+        fault.hit()
+        assert list(tmp_path.iterdir()) == []
+
+
 def test_errors_name_their_cause(shared):
     shared.create_topic("empty")
     with pytest.raises(WaitError, match="empty"):

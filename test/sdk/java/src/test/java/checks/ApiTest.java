@@ -124,6 +124,24 @@ class ApiTest {
     }
 
     @Test
+    void tierFaultsHitTheUploads(@TempDir Path tier) {
+        var options = TestBroker.options()
+            .config("odradek.tier", tier.toString())
+            .config("remote.log.manager.task.interval.ms", "20")
+            .config("remote.log.manager.task.retry.backoff.ms", "10")
+            .topic(Topic.named("tiered").config("internal.segment.bytes", 100));
+        try (TestBroker broker = options.timeout(MINUTE).start()) {
+            broker.produce("tiered", "first");
+            for (Fault fault : List.of(Fault.downTier(), Fault.deniedTier(), Fault.slowTier(Duration.ofMillis(1)))) {
+                ActiveFault active = broker.faults().add(fault);
+                broker.produce("tiered", "next");
+                active.awaitHits(1);
+                active.remove();
+            }
+        }
+    }
+
+    @Test
     void errorsNameTheirCause() {
         kafka.createTopic(Topic.named("empty"));
         assertThatThrownBy(() -> kafka.withTimeout(Duration.ofMillis(200)).records("empty", 1))
