@@ -154,7 +154,7 @@ it('an added GSSAPI listener stays closed until its keytab is usable, and reads 
   onTestFinished(() => void vi.unstubAllEnvs());
   const keytab = JSON.stringify(write('keytab', 'x'));
   const [port, { alter, apply }] = [await freePort(), await start()];
-  const added = {
+  const added: Changes = {
     ...adding(port, 'SASL_PLAINTEXT'),
     'listener.name.added.gssapi.sasl.jaas.config': `${KERBEROS_MODULE} required useKeyTab=true keyTab=${keytab} principal="kafka/localhost@ODRADEK.TEST";`,
   };
