@@ -38,6 +38,8 @@ export default defineConfig({
   cacheDir: 'dist/cache',
   // The manual names the addresses of a local broker's services.
   ignoreDeadLinks: 'localhostLinks',
+  // The theme gives all inline code the colour of a link, so a link around code needs another mark.
+  head: [['style', {}, '.vp-doc a code { text-decoration: underline }']],
   markdown: {
     html: false,
     attrs: { disable: true },
