@@ -84,6 +84,30 @@ function assignedDirectory(sim: SimBroker): string | undefined {
 }
 
 describe('moving a log to another directory', () => {
+  it.each(['0', '1'])(
+    'continues at once when a throttle of %s bytes per second is raised',
+    (rate) => {
+      const sim = start(new SimDisk(new Prng(1), FAST));
+      const connection = sim.connect();
+      const throttle = (value: string) => {
+        const name = 'replica.alter.log.dirs.io.max.bytes.per.second';
+        const configs = [{ name, configOperation: 0, value }];
+        const resources = [{ resourceType: 4, resourceName: '1', configs }];
+        sim.request(connection, 'IncrementalAlterConfigs', 1, { resources });
+      };
+      createSimTopic(sim, connection, 't', 1);
+      fill(sim, connection, 0, 700);
+      const [from, to] = placesOf(sim, 't');
+      throttle(rate);
+      expect(alter(sim, connection, 't', 0, to)).toBe(0);
+      sim.runFor(5000);
+      expect(placesOf(sim, 't')[0]).toBe(from);
+      throttle('3000000');
+      sim.runFor(2000);
+      expect(placesOf(sim, 't')[0]).toBe(to);
+    },
+  );
+
   it('moving a log to another directory keeps the log available, reports the future replica, and is permanent', () => {
     const disk = new SimDisk(new Prng(3), { writeLaterProbability: 0.3, delayMax: 3 });
     const sim = start(disk);

@@ -67,7 +67,7 @@ export class LogMoves {
   private isSliceSpent: boolean;
   /** Whether every move is waiting, so that no tick is needed before the next disk completion. */
   private isBlocked: boolean;
-  private notBeforeMs: number;
+  private lastSlice: { readonly atMs: number; readonly sizeBytes: number };
 
   constructor(store: LogStore, logsByName: Map<string, Log>, caseVariants: CaseVariants) {
     this.moves = new Map();
@@ -81,7 +81,13 @@ export class LogMoves {
     this.preferredPathByName = new Map();
     this.isSliceSpent = false;
     this.isBlocked = false;
-    this.notBeforeMs = 0;
+    this.lastSlice = { atMs: 0, sizeBytes: 0 };
+  }
+
+  /** The end of the pause after the last slice. It follows the current rate, so that a raised throttle applies at once. */
+  private get notBeforeMs(): number {
+    const { atMs, sizeBytes } = this.lastSlice;
+    return sizeBytes === 0 ? 0 : atMs + Math.floor((sizeBytes * 1000) / this.bytesPerSecondMax);
   }
 
   /** Whether the log's name clashes with another partition's on a case-insensitive `destination` directory. */
@@ -359,8 +365,7 @@ export class LogMoves {
       return 'waits';
     }
     this.isSliceSpent = true;
-    const rate = this.bytesPerSecondMax;
-    if (rate < Infinity) this.notBeforeMs = store.nowMs + (read.sizeBytes / rate) * 1000;
+    this.lastSlice = { atMs: store.nowMs, sizeBytes: read.sizeBytes };
     for (const chunk of read.chunks) this.append(move, chunk);
     return 'more';
   }
