@@ -9,6 +9,8 @@ import type {
   DescribeClusterResponse,
 } from '../../../protocol/generated/describe-cluster.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { MetadataVersion } from '../../core/metadata/features.ts';
+import { metadataVersionOf } from '../../core/metadata/image.ts';
 import { reachableBrokers } from '../../node/metadata-view.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
@@ -27,7 +29,15 @@ export function handleDescribeCluster(
 ): void {
   const { endpointType } = request;
   const ownType = context.requester.isController ? ENDPOINT_CONTROLLER : ENDPOINT_BROKER;
-  if (endpointType !== ownType) {
+  const hasControllers = metadataVersionOf(broker.image) >= MetadataVersion.CONTROLLER_REGISTRATION;
+  if (ownType === ENDPOINT_CONTROLLER && !hasControllers) {
+    broker.reply(context.ticket, {
+      ...emptyResponse(),
+      errorCode: ErrorCode.UNSUPPORTED_VERSION,
+      errorMessage:
+        'Direct-to-controller communication is not supported with the current MetadataVersion.',
+    });
+  } else if (endpointType !== ownType) {
     const error = wrongEndpoint(context.apiVersion, endpointType, ownType);
     broker.reply(context.ticket, { ...emptyResponse(), ...error });
   } else if (ownType === ENDPOINT_BROKER) {

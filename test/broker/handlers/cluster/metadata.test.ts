@@ -223,4 +223,17 @@ describe('DescribeCluster', () => {
     );
     expect(codes).toEqual([114, 115]);
   });
+
+  it('returns UNSUPPORTED_VERSION on a controller whose metadata version has no controller registrations', () => {
+    const sim = new SimBroker();
+    const describeControllers = () =>
+      sim.request(sim.connect('CONTROLLER'), 'DescribeCluster', 2, {
+        includeClusterAuthorizedOperations: false,
+        includeFencedBrokers: false,
+        endpointType: 2,
+      }).errorCode;
+    expect(describeControllers()).toBe(0);
+    (sim.broker.image.features as Map<string, number>).set('metadata.version', 14);
+    expect(describeControllers()).toBe(35);
+  });
 });
