@@ -120,7 +120,26 @@ function validateRemoteStorage(
         'an empty list.',
     );
   }
-  return validateLocalRetention(value, 'ms') ?? validateLocalRetention(value, 'bytes');
+  return (
+    validateLocalRetention(value, 'bytes') ??
+    validateLocalRetention(value, 'ms') ??
+    validateRetentionWithoutCopies(value, 'bytes') ??
+    validateRetentionWithoutCopies(value, 'ms')
+  );
+}
+
+function validateRetentionWithoutCopies(
+  value: (name: string) => ConfigValue,
+  unit: 'ms' | 'bytes',
+): ConfigRejection | null {
+  if (value('remote.log.copy.disable') !== true) return null;
+  const local = value(`local.retention.${unit}`);
+  if (local === -2 || local === value(`retention.${unit}`)) return null;
+  return invalidConfig(
+    `When \`remote.log.copy.disable\` is set to true, the \`local.retention.${unit}\` and ` +
+      `\`retention.${unit}\` must be set to the identical value because there will be no more ` +
+      'logs copied to the remote storage.',
+  );
 }
 
 function validateLocalRetention(
