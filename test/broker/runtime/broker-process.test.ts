@@ -440,6 +440,13 @@ describe('unsupported Java plugins', () => {
     });
   });
 
+  it('a principal builder of one listener fails startup', async () => {
+    const key = 'listener.name.plaintext.principal.builder.class';
+    await expect(startBroker({ port: 0, config: { [key]: 'com.example.Mine' } })).rejects.toThrow(
+      `Invalid value com.example.Mine for configuration ${key}`,
+    );
+  });
+
   it('an authorizer other than Apache Kafka’s own is rejected', async () => {
     const config = { 'authorizer.class.name': 'com.example.Mine' };
     await expect(startBroker({ port: 0, config })).rejects.toThrow(/only org/);

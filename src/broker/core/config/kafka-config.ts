@@ -12,6 +12,7 @@ import {
   type ConfigDefinition,
   configDefinitions,
   findBrokerDefinition,
+  listenerConfigBaseName,
 } from '../../../protocol/config/config-definitions.ts';
 import {
   ConfigError,
@@ -109,6 +110,7 @@ export class KafkaConfig {
         this.parsed.set(definition.name, this.parse(definition));
       }
     }
+    checkListenerPrincipalBuilders(staticProperties);
 
     this.nodeId = this.int('node.id');
     this.isStrict = this.boolean('odradek.strict');
@@ -457,6 +459,14 @@ export class KafkaConfig {
  */
 function withoutAnyAddress(listener: Listener): Listener {
   return listener.host === '0.0.0.0' ? { ...listener, host: '' } : listener;
+}
+
+/** Nothing reads a listener's own principal builder, so a custom one would be ignored and ACLs would miss their users. */
+function checkListenerPrincipalBuilders(properties: ReadonlyMap<string, string>): void {
+  for (const [name, text] of properties) {
+    if (listenerConfigBaseName(name) === 'principal.builder.class')
+      parseConfigValue({ ...findBrokerDefinition(name)!, name }, text);
+  }
 }
 
 function unusableError(name: string, text: string): ConfigError | null {
