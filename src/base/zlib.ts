@@ -19,12 +19,55 @@ export function gzip(input: Buffer, level: number): Buffer {
 const INFLATE_BYTES_MIN = 1024;
 const INFLATE_BYTES_MAX = 256 * 1024;
 
+/** Returns the uncompressed size with which a gzip stream ends. The client controls that value, so it is only a hint. */
+export function gzipSizeHint(input: Buffer): number {
+  return input.length < 4 ? 0 : input.readUInt32LE(input.length - 4);
+}
+
 export function gunzip(input: Buffer, sizeBytesMax: number): Buffer {
-  // A gzip stream ends with its uncompressed size. The client controls that value, so it is only a hint.
-  const claimedBytes = input.length < 4 ? 0 : input.readUInt32LE(input.length - 4);
+  const claimedBytes = gzipSizeHint(input);
   // Make the output chunk one byte larger than the declared size: zlib allocates a second chunk if the first is full.
   const chunkSize = Math.min(INFLATE_BYTES_MAX, Math.max(INFLATE_BYTES_MIN, claimedBytes + 1));
   return zlib().gunzipSync(input, { maxOutputLength: Math.max(1, sizeBytesMax), chunkSize });
+}
+
+/** The private API of a stream that `gunzipSync` and `zstdDecompressSync` themselves use. */
+type SyncApi = {
+  readonly _handle?: {
+    readonly writeSync?: (flush: number, ...inputThenOutput: (Buffer | number)[]) => void;
+  } | null;
+  /** Holds two numbers after each write: the free bytes in the output buffer, and the input bytes not yet consumed. */
+  readonly _writeState?: Uint32Array;
+};
+
+/** Node's types omit the documented `reset` method of a Gunzip stream. */
+type GzipStream = Zlib.Gunzip & Zlib.ZlibReset & SyncApi;
+
+/** The stream that `gunzipInto` reuses. It is null before the first call, and after input that the stream rejected. */
+let gzipStream: GzipStream | null = null;
+
+/**
+ * Decompresses into the caller's buffer with a reused context. `gunzip` allocates a new context, window and output each
+ * time, which takes a third of its time for a megabyte of JSON.
+ *
+ * Returns the decompressed size. Returns 0 if the caller must fall back to `gunzip`: the content is empty or corrupt, it
+ * fills the output, other bytes follow it, or this Node version lacks the private API.
+ */
+export function gunzipInto(input: Buffer, output: Buffer): number {
+  const { createGunzip, constants } = zlib();
+  gzipStream ??= createGunzip().on('error', () => {}) as GzipStream;
+  const { _handle: handle, _writeState: left } = gzipStream;
+  if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
+  // With Z_FINISH, truncated input is an error, and an error destroys the stream.
+  handle.writeSync(constants.Z_FINISH, input, 0, input.length, output, 0, output.length);
+  const roomBytes = left[0]!;
+  if (!gzipStream.destroyed && roomBytes > 0 && left[1] === 0) {
+    gzipStream.reset();
+    return output.length - roomBytes;
+  }
+  gzipStream.destroy();
+  gzipStream = null;
+  return 0;
 }
 
 /** Returns the unsigned CRC-32 (not CRC-32C) of the input. */
@@ -58,20 +101,11 @@ export function zstdDecompress(input: Buffer, sizeBytesMax: number, boundBytes: 
   });
 }
 
-/** The private API of a zstd stream that `zstdDecompressSync` itself uses. */
-type ZstdStream = Zlib.ZstdDecompress & {
-  readonly _handle?: {
-    readonly writeSync?: (flush: number, ...inputThenOutput: (Buffer | number)[]) => void;
-  } | null;
-  /** Holds two numbers after each write: the free bytes in the output buffer, and the input bytes not yet consumed. */
-  readonly _writeState?: Uint32Array;
-};
-
 /**
  * The zstd stream that `zstdDecompressInto` reuses. It is null before the first call, and after a frame that the stream
  * did not decompress completely.
  */
-let cachedStream: ZstdStream | null = null;
+let zstdStream: (Zlib.ZstdDecompress & SyncApi) | null = null;
 
 /**
  * Decompresses into the caller's buffer with a reused context. `zstdDecompress` allocates a new context, window and
@@ -85,13 +119,13 @@ let cachedStream: ZstdStream | null = null;
  */
 export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
   const { createZstdDecompress, constants } = zlib();
-  cachedStream ??= createZstdDecompress().on('error', () => {});
-  const { _handle: handle, _writeState: left } = cachedStream;
+  zstdStream ??= createZstdDecompress().on('error', () => {});
+  const { _handle: handle, _writeState: left } = zstdStream;
   if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
   // Write the frame in two parts. Given a whole frame at once, zstd takes a shortcut that validates less than
   // consumers' streaming decoders do.
   handle.writeSync(constants.ZSTD_e_continue, frame, 0, 1, output, 0, output.length);
-  if (!cachedStream.destroyed) {
+  if (!zstdStream.destroyed) {
     handle.writeSync(
       constants.ZSTD_e_continue,
       frame,
@@ -103,10 +137,10 @@ export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
     );
   }
   const roomBytes = left[0]!;
-  const hasEnded = !cachedStream.destroyed && roomBytes > 0 && left[1] === 0;
+  const hasEnded = !zstdStream.destroyed && roomBytes > 0 && left[1] === 0;
   if (hasEnded && roomBytes < output.length) return output.length - roomBytes;
-  cachedStream.destroy();
-  cachedStream = null;
+  zstdStream.destroy();
+  zstdStream = null;
   return 0;
 }
 

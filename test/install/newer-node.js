@@ -6,7 +6,7 @@ import { here, nodeOf, nodes, ownNode, run } from './project.js';
 const root = join(here, '..', '..');
 const FILES = [
   'protocol/compression',
-  'base/zstd-into',
+  'base/decompress-into',
   'broker/runtime/net/direct-receive',
   'broker/runtime/tls/tls-listener',
 ];

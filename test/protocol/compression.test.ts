@@ -19,7 +19,7 @@ import {
   decompressZstd,
   decompressZstdWasm,
 } from '../../src/protocol/compression/zstd.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
+import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 
 const { NONE, GZIP, SNAPPY, LZ4, ZSTD } = CompressionType;
 const codecs = [GZIP, SNAPPY, LZ4, ZSTD] as const;
@@ -259,14 +259,52 @@ describe('lz4 frames', () => {
 });
 
 /** Returns the decompressed text, or the kind of error. */
-function outcomeOf(frame: Buffer, bytesMax: number, scratch: Scratch | null): string {
+function outcomeOf(
+  frame: Buffer,
+  bytesMax: number,
+  scratch: Scratch | null,
+  codec: number = ZSTD,
+): string {
   try {
-    return decompressZstd(frame, bytesMax, scratch).toString('latin1');
+    return decompress(codec, frame, bytesMax, scratch).toString('latin1');
   } catch (error) {
     if (!(error instanceof CompressionError)) throw error;
     return error.kind;
   }
 }
+
+describe('gzip', () => {
+  it('gzip gives the same result with and without scratch memory, regardless of the previous input', () => {
+    const prng = new Prng(13);
+    const pick = <T>(all: readonly T[]): T => all[prng.below(all.length)]!;
+    const scratch = new Scratch();
+    const harms: readonly ((packed: Buffer) => Buffer)[] = [
+      (packed) => packed,
+      (packed) => packed.subarray(0, prng.below(packed.length)),
+      // A second member that is whole, follows an empty one, or is cut off before a plausible size.
+      (packed) => Buffer.concat([packed, packed]),
+      (packed) => Buffer.concat([compress(GZIP, Buffer.alloc(0)), packed]),
+      (packed) => Buffer.concat([packed, packed.subarray(0, 12), Buffer.from([0, 0, 1, 0])]),
+      (packed) => Buffer.concat([packed, Buffer.alloc(3), packed.subarray(-4)]),
+      (packed) => Buffer.concat([packed, prng.bytes(prng.below(9))]),
+      (packed) => {
+        const at = prng.chance(0.5) ? prng.below(packed.length) : packed.length - 1 - prng.below(8);
+        return Buffer.from(packed).fill(packed[at]! ^ (1 << prng.below(8)), at, at + 1);
+      },
+    ];
+    for (let i = 0; i < byTier(200, 2000); i++) {
+      const input = words(prng, pick([0, 1, 100, 5000, 40_000]));
+      const packed = compress(GZIP, input, 1);
+      const harmed = pick(harms)(packed);
+      const bytesMax = pick([1 + (input.length >> 1), Math.max(1, input.length), 2 ** 30]);
+      const [fast, plain] = [scratch, null].map((it) => outcomeOf(harmed, bytesMax, it, GZIP));
+      expect(fast === plain, `input ${i}`).toBe(true);
+      const output = decompress(GZIP, packed, input.length, scratch);
+      expect(output.equals(input), `after input ${i}`).toBe(true);
+      if (input.length > 0) expect(output.buffer === scratch.take(1).buffer).toBe(true);
+    }
+  });
+});
 
 type ZstdBlock = readonly [type: number, sizeBytes: number, hex: string];
 

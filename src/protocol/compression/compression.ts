@@ -4,10 +4,10 @@
  * `decompress` throws only `CompressionError`.
  */
 import { loadPackage } from '../../base/load-package.ts';
-import { gunzip, gzip, isTooLargeError } from '../../base/zlib.ts';
+import { gunzip, gunzipInto, gzip, gzipSizeHint, isTooLargeError } from '../../base/zlib.ts';
 import { CompressionError, missingPackage } from './compression-error.ts';
 import { decompressLz4Frame } from './lz4-frame.ts';
-import type { Scratch } from './scratch.ts';
+import { SCRATCH_BYTES_MAX, type Scratch } from './scratch.ts';
 import { compressSnappy, decompressSnappy } from './snappy.ts';
 import { compressZstd, decompressZstd } from './zstd.ts';
 
@@ -77,7 +77,7 @@ export function decompress(
       if (input.length > maxOutputBytes) throw tooLarge(maxOutputBytes);
       return input;
     case CompressionType.GZIP:
-      return decompressGzip(input, maxOutputBytes);
+      return decompressGzip(input, maxOutputBytes, scratch);
     case CompressionType.SNAPPY:
       return decompressSnappy(input, maxOutputBytes, scratch);
     case CompressionType.LZ4:
@@ -93,7 +93,14 @@ function tooLarge(maxOutputBytes: number): CompressionError {
   return new CompressionError('tooLarge', `more than ${maxOutputBytes} bytes`);
 }
 
-function decompressGzip(input: Buffer, maxOutputBytes: number): Buffer {
+function decompressGzip(input: Buffer, maxOutputBytes: number, scratch: Scratch | null): Buffer {
+  // Add one byte, because a completely full output buffer could mean truncated output.
+  const roomBytes = Math.min(gzipSizeHint(input), maxOutputBytes) + 1;
+  if (scratch !== null && roomBytes <= SCRATCH_BYTES_MAX) {
+    const output = scratch.take(roomBytes);
+    const sizeBytes = gunzipInto(input, output);
+    if (sizeBytes > 0) return output.subarray(0, sizeBytes);
+  }
   try {
     return gunzip(input, maxOutputBytes);
   } catch (error) {
