@@ -7,7 +7,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findFreePorts } from '../../dist/platform/net/free-ports.js';
 import { until } from '../support/until.js';
-import { cpuSeconds, openFiles, peakMegabytes, residentMegabytes } from './machine.js';
+import {
+  compilerSeconds,
+  cpuSeconds,
+  openFiles,
+  peakMegabytes,
+  residentMegabytes,
+} from './machine.js';
 import { askBroker } from './wire.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
@@ -163,6 +169,10 @@ class BrokerProcess {
 
   cpuSeconds() {
     return cpuSeconds(this.pid);
+  }
+
+  compilerSeconds() {
+    return compilerSeconds(this.pid);
   }
 
   residentMegabytes() {

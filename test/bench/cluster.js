@@ -141,6 +141,10 @@ export class Cluster {
     );
   }
 
+  compilerSeconds() {
+    return this.sum((broker) => broker.compilerSeconds());
+  }
+
   loopSeconds() {
     return this.sum(({ pid }) => loopSeconds(pid));
   }

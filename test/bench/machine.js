@@ -23,6 +23,21 @@ export function exactCpuSeconds(pid) {
   return seconds.reduce((sum, one) => sum + one, 0);
 }
 
+/** Returns the CPU time of a JVM's compiler threads, or 0 for any other process. */
+export function compilerSeconds(pid) {
+  const secondsOf = (task) => {
+    try {
+      const isCompiler = /^C[12] Compiler/.test(readFileSync(`${task}/comm`, 'utf8'));
+      return isCompiler ? schedulerSeconds(task) : 0;
+    } catch {
+      // The thread has exited.
+      return 0;
+    }
+  };
+  const directory = `/proc/${pid}/task`;
+  return readdirSync(directory).reduce((sum, it) => sum + secondsOf(`${directory}/${it}`), 0);
+}
+
 function statusMegabytes(pid, field) {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)[1]) / 1024;

@@ -43,21 +43,25 @@ export function recordsOf(megabytes, sizeBytes) {
 
 /**
  * Runs a load, over TLS if `flags.C` names a CA file. Returns its `rate` in MB/s, and the CPU seconds per GB of the
- * target (`cpu`) and of the client (`clientCpu`). Sizes count the records' values before compression.
+ * target (`cpu`), of a JVM's compiler within it (`compilerCpu`), and of the client (`clientCpu`). Sizes count the records'
+ * values before compression.
  */
 export async function measureLoad(target, mode, topic, flags) {
   const bootstrap = flags.C === undefined ? target.bootstrap : target.tlsBootstrap;
+  const compilerBefore = target.compilerSeconds();
   const cpuBefore = target.cpuSeconds();
   const { bytes, seconds, clientCpuSeconds } = await runLoad(mode, { bootstrap }, topic, flags);
   return {
     rate: bytes / 1e6 / seconds,
     cpu: (target.cpuSeconds() - cpuBefore) / (bytes / 1e9),
+    compilerCpu: (target.compilerSeconds() - compilerBefore) / (bytes / 1e9),
     clientCpu: clientCpuSeconds / (bytes / 1e9),
   };
 }
 
 /** Adds the figures of `measureLoad` to a report. `goals` has the least ratio of `rate` and the highest of `cpu`. */
-export function addLoad(report, kind, label, { rate, cpu, clientCpu }, goals = {}) {
+export function addLoad(report, kind, label, figures, goals = {}) {
+  const { rate, cpu, compilerCpu, clientCpu } = figures;
   const rateGoal = goals.rate === undefined ? undefined : { ratioMin: goals.rate };
   const cpuGoal = goals.cpu === undefined ? undefined : { ratioMax: goals.cpu };
   report.add(kind, `${label}: throughput`, 'MB/s', rate, { better: 'higher', goal: rateGoal });
@@ -65,6 +69,10 @@ export function addLoad(report, kind, label, { rate, cpu, clientCpu }, goals = {
   // The client's CPU time limits the ratio of the throughputs. It is not a result of the broker, so it has no ratio.
   if (kind === 'odradek' && clientCpu !== undefined) {
     report.add(kind, `${label}: CPU of the client`, 's/GB', clientCpu);
+  }
+  // This row shows whether the JVM was warm.
+  if (kind === 'kafka' && compilerCpu !== undefined) {
+    report.add(kind, `${label}: CPU of the JIT compiler`, 's/GB', compilerCpu);
   }
 }
 

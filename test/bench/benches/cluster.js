@@ -1,9 +1,11 @@
 // Measures a cluster of three nodes with three replicas: its startup, produce with acks=all, memory, end-to-end latency,
-// and the time that a partition is unavailable after its leader is killed.
+// and the time that a partition is unavailable after its leader is killed. Every round has a new cluster, whose JVMs are
+// still compiling code. replicated.js measures warm clusters.
 import { rmSync } from 'node:fs';
 import { until } from '../../support/until.js';
 import { Cluster } from '../cluster.js';
 import { runLoad } from '../load.js';
+import { measureLoad, recordsOf } from '../throughput.js';
 import { buildBatch, randomText } from '../wire.js';
 
 const RECORD_BYTES = 1000;
@@ -17,15 +19,9 @@ const LATENCY_RATE = 100;
 
 /** Produces to a topic with three replicas, and returns the throughput and the CPU time of all nodes. */
 export async function produceReplicated(cluster, megabytes) {
-  const before = [cluster.cpuSeconds(), cluster.loopSeconds()];
-  const { bytes, seconds } = await runLoad('produce', cluster, TOPIC, {
-    n: (megabytes * 1e6) / RECORD_BYTES,
-    s: RECORD_BYTES,
-  });
-  const [cpu, loop] = [cluster.cpuSeconds(), cluster.loopSeconds()].map(
-    (it, at) => (it - before[at]) / (bytes / 1e9),
-  );
-  return { rate: bytes / 1e6 / seconds, cpu, loop };
+  const loopBefore = cluster.loopSeconds();
+  const figures = await measureLoad(cluster, 'produce', TOPIC, recordsOf(megabytes, RECORD_BYTES));
+  return { ...figures, loop: (cluster.loopSeconds() - loopBefore) / (megabytes / 1000) };
 }
 
 export async function warmUp(cluster, megabytes) {
@@ -66,10 +62,15 @@ async function measure(report, cluster, megabytes) {
     report.add(cluster.kind, label, unit, value, options);
   add('exec until all three serve', 'ms', cluster.readyMs, { goal: { ratioMax: 0.07 } });
   await warmUp(cluster, megabytes);
-  const { rate, cpu, loop } = await produceReplicated(cluster, megabytes);
-  add('produce, warm: throughput', 'MB/s', rate, { better: 'higher', goal: { ratioMin: 2 } });
-  add('produce, warm: CPU of all nodes', 's/GB', cpu, { goal: { ratioMax: 0.45 } });
-  if (cluster.kind !== 'kafka') add('produce, warm: CPU of the three event loops', 's/GB', loop);
+  const { rate, cpu, compilerCpu, loop } = await produceReplicated(cluster, megabytes);
+  add('produce after startup: throughput', 'MB/s', rate, {
+    better: 'higher',
+    goal: { ratioMin: 2 },
+  });
+  add('produce after startup: CPU of all nodes', 's/GB', cpu, { goal: { ratioMax: 0.45 } });
+  if (cluster.kind === 'kafka')
+    add('produce after startup: CPU of the JIT compiler', 's/GB', compilerCpu);
+  else add('produce after startup: CPU of the three event loops', 's/GB', loop);
   const memory = cluster.sum((broker) => broker.residentMegabytes());
   add('resident memory of all nodes after that', 'MB', memory, { goal: { ratioMax: 0.15 } });
   await cluster.createTopic('timed', 1);
