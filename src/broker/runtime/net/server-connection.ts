@@ -67,12 +67,11 @@ export class ServerConnection implements Receiver {
 
   /** Starts reading `socket`, which must be unconsumed. No frame is delivered before the constructor returns. */
   constructor(connectionId: number, socket: Socket, commons: ListenerContext) {
-    const { events, frameBytesMax, frameBuffers, logins, preAuthMemory } = commons;
+    const { frameBytesMax, frameBuffers, logins, preAuthMemory } = commons;
     this.socket = socket;
     this.connectionId = connectionId;
     this.commons = commons;
-    const onFrame = events.onFrame.bind(events, connectionId);
-    this.splitter = new FrameSplitter(frameBytesMax, onFrame, frameBuffers);
+    this.splitter = new FrameSplitter(frameBytesMax, this.onFrame.bind(this), frameBuffers);
     if (logins !== null) this.splitter.limitFrames(logins.frameBytesMax, preAuthMemory);
     socket.on('drain', this.onDrained.bind(this));
     socket.on('close', this.onClosed.bind(this));
@@ -151,7 +150,13 @@ export class ServerConnection implements Receiver {
     } catch (error) {
       if (!(error instanceof FrameTooLargeError)) throw error;
       this.refuse(error.message);
+      this.commons.wake();
     }
+  }
+
+  /** Only a complete frame schedules a tick. A large one arrives in many reads, which give the broker nothing to do. */
+  private onFrame(frame: Buffer): void {
+    this.commons.events.onFrame(this.connectionId, frame);
     this.commons.wake();
   }
 

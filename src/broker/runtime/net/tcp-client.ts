@@ -85,7 +85,10 @@ export class TcpClient {
   }
 
   private receive(connectionId: number, socket: Socket, role: PeerRole, address: string): void {
-    const onFrame = (frame: Buffer): void => this.events?.onFrame(connectionId, frame);
+    const onFrame = (frame: Buffer): void => {
+      this.events?.onFrame(connectionId, frame);
+      this.wake();
+    };
     // Only the Fetch responses of brokers are large, and only those are released.
     const buffers = role === 'broker' ? this.frameBuffers : null;
     const splitter = new FrameSplitter(this.options.frameBytesMax, onFrame, buffers);
@@ -98,7 +101,6 @@ export class TcpClient {
         this.options.logger.warn(`closing the connection to ${address}: ${error.message}`);
         socket.destroy();
       }
-      this.wake();
     };
     const isPlain = !this.tlsByRole.has(role);
     if (isPlain && receiveDirectly(socket, { target: () => splitter.target(), received })) return;

@@ -62,6 +62,17 @@ describe('a server connection', () => {
     expect(told).toEqual(['7: one', '7: two', '7 forgotten', '7 closed']);
   });
 
+  it('a server connection schedules a tick for a complete frame, and none for a part', async () => {
+    const { served, client, told } = await serveOne(null);
+    served.socket.on('woken', () => told.push('woken'));
+    const frame = frameOf('one');
+    client.write(frame.subarray(0, 5));
+    await expect.poll(() => served.socket.bytesRead, { timeout: 20_000 }).toBe(5);
+    client.write(frame.subarray(5));
+    await once(served.socket, 'woken');
+    expect(told).toEqual(['7: one', 'woken']);
+  });
+
   it('a server connection ignores data after a rejected frame while it waits to close', async () => {
     const { served, client, told } = await serveOne({ frameBytesMax: 3, failureDelayMs: 60_000 });
     client.write(frameOf('long'));
