@@ -31,20 +31,37 @@ const REASONS = [
   {
     bench: 'produce',
     row: /^100 B.*throughput$/,
-    reason: 'The producer is the bottleneck: the broker is busy for only a third of the time.',
+    reason:
+      'The producer is the bottleneck: with small records, it needs more CPU time than the broker. Reading the records takes 5 % of ' +
+      "the broker's time.",
+  },
+  {
+    bench: 'produce',
+    row: /gzip: throughput$/,
+    reason:
+      'The producer compresses in one thread, which takes several times as long as decompressing. ' +
+      'It limits both brokers alike.',
   },
   {
     bench: 'produce',
     row: /zstd/,
     reason:
-      'The producer, which compresses in one thread, is the bottleneck: the broker is busy for only a third of the time. Like Apache ' +
-      'Kafka, the broker decompresses each batch to validate it.',
+      'The producer compresses in one thread. Node 20 has no zstd, so the broker decompresses in WebAssembly, which takes about twice ' +
+      'as long as the native zstd of Node 22.15 and later.',
   },
   {
     bench: 'produce',
-    row: /lz4/,
+    row: /lz4|snappy/,
     reason:
-      'The producer compresses on one of the two cores. On the other, the broker decompresses each batch to validate it, as Apache Kafka does.',
+      'The producer compresses on one of the two cores, and needs about as much CPU time as the broker. Like Apache Kafka, the ' +
+      'broker decompresses each batch to validate it.',
+  },
+  {
+    bench: 'produce',
+    row: /call per record/,
+    reason:
+      "One call and one copy per record raise the client's CPU time by two thirds, and new memory pages cost more than reused ones. " +
+      'Both costs are the same with either broker.',
   },
   {
     bench: 'produce',
@@ -61,6 +78,13 @@ const REASONS = [
   },
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
   { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
+  {
+    bench: 'replicated',
+    row: /throughput$|CPU$/,
+    reason:
+      'Three brokers and the client share two cores. In a `perf` profile, the kernel takes 40 % of the time, mostly to copy each ' +
+      'byte through sockets and into files, as it does for Apache Kafka. No JavaScript function has more than 2 %.',
+  },
   {
     bench: 'cluster',
     row: /^resident memory/,
@@ -93,6 +117,13 @@ const REASONS = [
     bench: 'tls',
     row: /^catch-up: throughput/,
     reason: `The broker encrypts in ${ONE_THREAD_LINK}, and the consumer decrypts on the other of the two cores.`,
+  },
+  {
+    bench: 'tls',
+    row: /^produce: /,
+    reason:
+      'Node passes each TLS record of 16 KB to JavaScript in a call of its own. In a `perf` profile, these calls take 14 % of the ' +
+      "broker's time, decryption 10 % and the kernel 36 %.",
   },
   {
     bench: 'recording',

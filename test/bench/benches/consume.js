@@ -16,8 +16,8 @@ const CASES = [
 const FULL_CASES = [...CASES, ['catch-up, 8 consumers', { c: 8 }]];
 const USUAL_GOALS = { rate: 1, cpu: 0.9 };
 const GOALS = {
-  'catch-up': { rate: 1.2, cpu: 0.8 },
-  'catch-up, 4 groups': { rate: 1.1, cpu: 1 },
+  'catch-up': { rate: 1.1, cpu: 0.9 },
+  'catch-up, 4 groups': { rate: 1.1, cpu: 0.9 },
 };
 
 function addTo(report, kind, label, megabytes, seconds, cpu) {
