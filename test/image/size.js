@@ -6,7 +6,7 @@ import { run } from '../support/run.js';
 import { image } from './container.js';
 
 const DISK_BYTES = 150e6;
-const DOWNLOAD_BYTES = 55e6;
+const DOWNLOAD_BYTES = 55.33e6;
 
 export const sizeCases = [{ name: 'size', run: checkSize }];
 

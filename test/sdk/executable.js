@@ -36,6 +36,7 @@ export const executableCases = {
     for (const name of ['Odradek', 'Node.js', 'snappy', 'lz4-napi', '@node-rs/crc32', 'fastify']) {
       assert.match(text, new RegExp(`^${name} [\\d.]+ \\(.+\\)\n\n\\s*\\S`, 'm'), name);
     }
+    if (process.platform === 'linux') assert.match(text, /^@koromix\/koffi-.+\n\nMIT License/m);
   },
 
   async 'many processes unpack into an empty cache at once'(workspace) {
