@@ -4,10 +4,14 @@ import { posix } from 'node:path';
 
 const ONE_THREAD_LINK = '[one thread](/docs/operating/performance.md)';
 
-const TWO_COPIES =
-  'Node has no `sendfile`, so the broker copies fetched records twice: from the page cache to memory, and from there to the socket. ' +
-  "Apache Kafka uses zero-copy transfer. In a `perf` profile of one consumer, `pread` takes 33 % of the broker's CPU time and `writev` " +
-  '30 %. Four groups share their reads, so the shares are 14 % and 50 %. Garbage collection takes less than 1 %.';
+const FETCH_OVERHEAD =
+  'Both brokers send the records with `sendfile`. In a `perf` profile of one consumer or of four groups, that call is the smaller part ' +
+  "of the broker's CPU time, and no other function stands out. Most of the rest is JavaScript that runs once for each request or tick, " +
+  "which is too seldom for V8 to have optimized it, and V8's compiler threads.";
+
+const TLS_COPIES =
+  'With TLS, the broker cannot use `sendfile`. In a `perf` profile, copying takes about twice as long as encrypting: the broker reads ' +
+  "the records into memory, Node joins a response's buffers and copies the encrypted bytes once more, and the kernel copies them to the socket.";
 
 const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
@@ -76,8 +80,8 @@ const REASONS = [
       "the broker's time, and CRC-32C and V8's optimizing compiler 15 % each. Writing files in the thread pool takes a quarter of the " +
       `work off the broker's ${ONE_THREAD_LINK} but leaves the total unchanged, so it could help only with an idle core.`,
   },
-  { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
-  { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
+  { bench: 'consume', row: /CPU$/, reason: FETCH_OVERHEAD },
+  { bench: 'consume', row: /^catch-up.*throughput$/, reason: FETCH_OVERHEAD },
   {
     bench: 'replicated',
     row: /throughput$|CPU$/,
@@ -113,6 +117,7 @@ const REASONS = [
     reason:
       "The increase includes 4 MB for Node's optimizing compiler if the idle broker has not loaded it yet.",
   },
+  { bench: 'tls', row: /^catch-up: CPU/, reason: TLS_COPIES },
   {
     bench: 'tls',
     row: /^catch-up: throughput/,
