@@ -50,6 +50,29 @@ export const takeBuiltins = {
   },
 };
 
+const DEFERRED_BUILTIN =
+  /^let (\w+) = (require\("node:(?:crypto|fs\/promises|readline\/promises|tls)"\));$/gm;
+
+/**
+ * Makes a CommonJS chunk load these built-in modules at their first use. Each takes milliseconds, and only a few of the
+ * modules in a large chunk use it.
+ */
+export const deferBuiltins = {
+  name: 'defer-builtins',
+  renderChunk(code) {
+    let deferred = code;
+    for (const [statement, name, load] of code.matchAll(DEFERRED_BUILTIN)) {
+      const mention = new RegExp(`(?<![\\w$.])${name}(?![\\w$])(\\.?)`, 'g');
+      // A chunk that uses the module object itself, and not only its properties, keeps loading it eagerly.
+      if ([...code.matchAll(mention)].filter(([, dot]) => dot === '').length > 1) continue;
+      deferred = deferred
+        .replace(statement, `let ${name};`)
+        .replace(mention, (text, dot) => (dot === '' ? text : `(${name} ??= ${load}).`));
+    }
+    return deferred === code ? null : { code: deferred, map: null };
+  },
+};
+
 export const common = { cwd: root, platform: 'node', external: isInstalled, logLevel: 'warn' };
 export const output = {
   dir: 'dist/bundle',

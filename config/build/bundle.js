@@ -10,6 +10,7 @@ import { build } from 'rolldown';
 import {
   common,
   commonJs,
+  deferBuiltins,
   findLazyPackages,
   lazyPackages,
   moduleGroup,
@@ -21,6 +22,7 @@ import {
   takeBuiltins,
 } from './bundle-parts.js';
 import { cacheChunks } from './cached-chunks.js';
+import { constantExports } from './constant-exports.js';
 
 /**
  * The CLI's modules, from which the chunk groups are derived. By default the bundler emits a chunk for each set of
@@ -90,7 +92,7 @@ const scripts = await build({
     'jest-environment': 'dist/testing/jest/environment.js',
     'jest-setup': 'dist/testing/jest/setup.js',
   },
-  plugins: [findLazyPackages, takeBuiltins],
+  plugins: [findLazyPackages, takeBuiltins, deferBuiltins, constantExports],
   output: { ...output, ...commonJs, codeSplitting },
 });
 // The worker threads of the services. A build of their own keeps them from splitting the chunks that a broker loads.

@@ -1,18 +1,18 @@
 // Makes the large chunks of the library's ES build cacheable. Node 20 has no code cache for ES modules, and the cache of
 // later versions covers no function that runs after loading. So each of these chunks becomes three files:
 //
-// - NAME.js keeps the chunk's imports and exports, so the other chunks are unaffected.
-// - body-NAME.js has the chunk's code as one function, which takes the imports and returns the exports.
+// - body-NAME.js has the chunk's code as one function, which takes the imports and returns the exports as an object.
 // - cached-NAME.js compiles that function with a V8 code cache (bin/compiled.cjs).
+// - NAME.js calls the function. Its only export is the object, because linking hundreds of named exports takes milliseconds.
 //
-// `imports` in package.json selects one of the last two. Only runtimes set the `node-addons` condition, so a bundler
+// `imports` in package.json selects one of the first two. Only runtimes set the `node-addons` condition, so a bundler
 // finds the body through an ordinary import.
+import { checkExportsAreConstant } from './constant-exports.js';
 
 const IMPORT = /^import (?:(.+) from )?"[^"]+";\n/gm;
+const NAMED_IMPORT = /^import \{ (.+) \} from "\.\/([^"]+)";\n/gm;
 const EXPORT = /^export \{ (.+) \};\n?/m;
 const DYNAMIC_IMPORT = /\bimport\(("[^"]+")\)/g;
-/** The exports of a body are copied once, so a variable that is assigned later would keep its first value. */
-const LIVE_BINDING = /^export let /m;
 
 /** Returns the local names of `a, { b as c, d }` or `* as e`. */
 function localNames(clause = '') {
@@ -22,12 +22,23 @@ function localNames(clause = '') {
     .filter(Boolean);
 }
 
+/** Rewrites the imports of the cached chunks, whose names are `fileNames`, to read from their default exports. */
+function importObjects(code, fileNames) {
+  return code
+    .replace(NAMED_IMPORT, (statement, names, fileName) => {
+      if (!fileNames.includes(fileName)) return statement;
+      const object = `__chunk${fileNames.indexOf(fileName)}`;
+      return `import ${object} from "./${fileName}";\nconst { ${names.replaceAll(' as ', ': ')} } = ${object};\n`;
+    })
+    .replace(DYNAMIC_IMPORT, (call, id) =>
+      fileNames.some((it) => id === `"./${it}"`) ? `${call}.then((it) => it.default)` : call,
+    );
+}
+
 function splitChunk({ fileName, code }) {
   const imports = [...code.matchAll(IMPORT)];
   const imported = imports.flatMap(([, clause]) => localNames(clause));
-  const [exportStatement, exportList] = EXPORT.exec(code);
-  const exported = exportList.split(', ').map((it) => it.split(' ')[0]);
-  const own = [...new Set(exported)].filter((it) => !imported.includes(it)).join(', ');
+  const exported = EXPORT.exec(code)[1].replace(/([\w$]+) as ([\w$]+)/g, '$2: $1');
   const lazy = new Set([...code.matchAll(DYNAMIC_IMPORT)].map(([, id]) => id));
   const statements = code
     .replace(IMPORT, '')
@@ -40,10 +51,9 @@ function splitChunk({ fileName, code }) {
     facade: [
       ...imports.map(([statement]) => statement),
       `import __body from "#body/${fileName}";\n`,
-      `const [${own}] = __body(${['import.meta.url', lazyImports, ...imported].join(', ')});\n`,
-      exportStatement,
+      `export default __body(${['import.meta.url', lazyImports, ...imported].join(', ')});\n`,
     ].join(''),
-    body: `export default (function (${parameters}) { "use strict";\n${statements}\nreturn [${own}];\n});\n`,
+    body: `export default (function (${parameters}) { "use strict";\n${statements}\nreturn { ${exported} };\n});\n`,
     cached: [
       'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);\n',
       `const filename = require.resolve("./body-${fileName}");\n`,
@@ -57,10 +67,17 @@ export function cacheChunks(names) {
   return {
     name: 'cache-chunks',
     generateBundle(_, bundle) {
-      for (const chunk of Object.values(bundle).filter(({ name }) => names.includes(name))) {
-        const live = chunk.moduleIds.find((id) => LIVE_BINDING.test(this.getModuleInfo(id)?.code));
-        if (live !== undefined) this.error(`${live} exports a variable, which must be a constant`);
-        const { facade, body, cached } = splitChunk(chunk);
+      const chunks = Object.values(bundle);
+      const cachedChunks = chunks.filter(({ name }) => names.includes(name));
+      const fileNames = cachedChunks.map(({ fileName }) => fileName);
+      for (const chunk of chunks) {
+        const code = importObjects(chunk.code, fileNames);
+        if (!cachedChunks.includes(chunk)) {
+          chunk.code = code;
+          continue;
+        }
+        checkExportsAreConstant(this, chunk);
+        const { facade, body, cached } = splitChunk({ fileName: chunk.fileName, code });
         chunk.code = facade;
         this.emitFile({ type: 'asset', fileName: `body-${chunk.fileName}`, source: body });
         this.emitFile({ type: 'asset', fileName: `cached-${chunk.fileName}`, source: cached });
