@@ -2,7 +2,6 @@
  * Assembles one broker from its ports (disk, sockets, clock, event loop) and runs it. This is the only place that
  * connects a broker to real I/O; both `odradek start` and `startBroker` use it.
  */
-import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { Durations, type DurationsView } from '../../base/durations.ts';
 import { HaltError } from '../../base/halt.ts';
@@ -12,6 +11,7 @@ import { type DirectoryLocks, lockDirectories } from '../../platform/files/direc
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
+import { randomBytes } from '../../platform/random-bytes.ts';
 import { nowMs, setImmediate, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
@@ -298,7 +298,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
   /** Creates a broker instance on the ports of this process, from the data on its disk. */
   protected newBroker(): Broker {
-    const seed = randomInt(2 ** 32);
+    const seed = randomBytes(4).readUInt32LE();
     const options = {
       config: this.config,
       disk: this.disk,
