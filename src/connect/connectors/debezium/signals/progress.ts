@@ -74,6 +74,12 @@ export function progressEntries({ queue, cursor, isPaused, topicOffset }: Progre
   };
 }
 
+/** Returns what outlives a new snapshot: the place in the signal topic, whose earlier signals must not run again. */
+export function signalPositionOf(offset: Flat | null): Flat {
+  const topicOffset = offset?.[TOPIC_OFFSET];
+  return topicOffset == null ? {} : { [TOPIC_OFFSET]: topicOffset };
+}
+
 export function withoutProgress(offset: Flat): Flat {
   const entries = Object.entries(offset);
   return Object.fromEntries(

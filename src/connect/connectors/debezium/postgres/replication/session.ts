@@ -7,7 +7,7 @@ import { PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection
 import type { CaptureSession, SessionOptions } from '../../common/capture-task.ts';
 import { type ChangeStream, IDLE_POLL_MS, streamBatches } from '../../common/stream-batches.ts';
 import { IncrementalSnapshots } from '../../signals/incremental-snapshots.ts';
-import { withoutProgress } from '../../signals/progress.ts';
+import { signalPositionOf, withoutProgress } from '../../signals/progress.ts';
 import type { PostgresEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
@@ -196,16 +196,17 @@ export class Session implements CaptureSession {
     changes,
   }: Opened): AsyncGenerator<SourceRecord[]> {
     const { config, context } = this.options;
+    const signalPosition = signalPositionOf(this.options.offset);
     if (point !== null) {
       await sleep(config['snapshot.delay.ms'], context.signal);
-      yield* snapshot.records(point);
+      yield* snapshot.records(point, signalPosition);
       if (changes !== null) await sleep(config['streaming.delay.ms'], context.signal);
     }
     if (changes === null) return this.close();
     const { events } = this.options;
     const stream = this.stream!;
     const parts = { sql, catalog, events, changes, stream };
-    const offset = point === null ? (this.options.offset ?? {}) : {};
+    const offset = point === null ? (this.options.offset ?? {}) : signalPosition;
     this.snapshots = IncrementalSnapshots.open(
       events,
       () => chunkSource(parts),

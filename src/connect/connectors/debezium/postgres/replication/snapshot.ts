@@ -1,7 +1,7 @@
 /** Reads the existing rows of the captured tables in one transaction. */
 import { quoteName, quoteText } from '../../../../../base/text/sql-quoting.ts';
 import { ConnectError } from '../../../../data/errors.ts';
-import type { SourceRecord } from '../../../../data/record.ts';
+import type { Flat, SourceRecord } from '../../../../data/record.ts';
 import { type PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import { overrideOf } from '../../common/settings.ts';
 import { chooseTables, snapshotRecords } from '../../common/snapshot-records.ts';
@@ -59,7 +59,8 @@ export class Snapshot {
     return { lsn: slot.lsn, txId: BigInt(row![0]!), timeMicros: BigInt(row![1]!) };
   }
 
-  async *records(point: SnapshotPoint): AsyncGenerator<SourceRecord[]> {
+  /** Every offset includes `entries`. */
+  async *records(point: SnapshotPoint, entries: Flat): AsyncGenerator<SourceRecord[]> {
     const tables = chooseTables(this.events, await this.catalog.tables());
     if (this.config['snapshot.locking.mode'] === 'shared' && tables.length > 0) {
       await this.connection.query(
@@ -79,7 +80,7 @@ export class Snapshot {
       map: async (listed) => this.events.mapTable(await this.catalog.describe(listed)),
       rows: (_, table) => this.rows(table),
       source: (table, marker) => this.events.source(table, point, marker),
-      offset: (isLast) => snapshotOffset(point, isLast),
+      offset: (isLast) => ({ ...snapshotOffset(point, isLast), ...entries }),
       end: () => this.connection.query('COMMIT'),
     });
   }
