@@ -12,6 +12,7 @@ import {
   startChanges,
   takeUntil,
 } from './debezium/changes.ts';
+import { compareAlterations } from './debezium/mysql-alterations.ts';
 import {
   type Flavor,
   mysqlConfig,
@@ -42,6 +43,18 @@ const TRICKY_DDL = [
   'create table _t_gho like t; alter table _t_gho add l int default 9 after id; rename table t to _t_del, _t_gho to t',
   'rename table t to away; alter table away add o int default 2 first; rename table away to t',
   'alter table t add (m int default 1, n int as (m + 1), index (m)), alter column l set default -4',
+];
+
+const MYSQL_REFUSALS: [string, RegExp][] = [
+  [
+    "set binlog_row_value_options = 'PARTIAL_JSON'; update t set j = json_set(j, '$[0]', 2)",
+    /only parts of its JSON/,
+  ],
+];
+const MARIADB_REFUSALS: [string, RegExp][] = [
+  ['alter table t add b inet6', /INET6 is not supported: alter table t add b inet6/],
+  ['alter table t add b text compressed', /compressed columns are not supported/],
+  ['alter table t add b text unique; insert into t (id) values (3)', /hidden columns/],
 ];
 
 let kafka: TestBroker;
@@ -80,6 +93,13 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     const snapshot = await takeUntil(source, (it) => changeOf(it).source['snapshot'] === 'last');
     return { config, source, snapshot, offset: offsetOf(snapshot) };
   };
+  const purgeOldFiles = () =>
+    expect
+      .poll(async () => {
+        await sql(`purge binary logs to '${(await sql('show binary logs')).at(-1)!['Log_name']}'`);
+        return sql('show binary logs');
+      })
+      .toHaveLength(1);
   const expectLoss = async (
     config: Config,
     offset: Flat,
@@ -210,6 +230,14 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     expect(rows[4]!['a']).toBe('__debezium_unavailable_value');
   });
 
+  it('has an unchanged geometry with binlog_row_image=NOBLOB, which omits only BLOB and TEXT', async () => {
+    await sql('alter table t add n int, add g point; update t set g = point(1, 2)');
+    const { source } = await start();
+    await sql('set binlog_row_image = noblob; update t set n = 1');
+    const row = { g: { x: 1, y: 2 } };
+    expect(changeOf((await source.take(1))[0]!)).toMatchObject({ before: row, after: row });
+  });
+
   it('keeps the bits of an unsigned BIGINT beyond int64, with a warning', async () => {
     const { source } = await start();
     await sql(
@@ -223,6 +251,19 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     [
       "set binlog_format = 'STATEMENT'; insert into t (id) values (3)",
       /binlog_format=ROW: insert into t \(id\) values \(3\)/,
+    ],
+    [
+      "create view v as select id from t; set binlog_format = 'STATEMENT'; insert ignore v values (3)",
+      /binlog_format=ROW: insert ignore v values/,
+    ],
+    [
+      `create table u (id int); create trigger copy after insert on u for each row insert into t (id) values (new.id);
+        set binlog_format = 'STATEMENT'; insert into u values (3)`,
+      /binlog_format=ROW: insert into u values/,
+    ],
+    [
+      'alter table t drop a, drop j, add g point; set binlog_row_image = minimal; delete from t',
+      /lacks the column g: binlog_row_image was not FULL/,
     ],
     [
       'set binlog_row_image = minimal; update t set a = 1',
@@ -240,35 +281,66 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
       'set sql_log_bin = 0; alter table t add b int; set sql_log_bin = 1; alter table t drop b',
       /no column b: alter table t drop b/,
     ],
-    isMariadb
-      ? ['alter table t add b inet6', /inet6 is unexpected: alter table t add b inet6/]
-      : [
-          "set binlog_row_value_options = 'PARTIAL_JSON'; update t set j = json_set(j, '$[0]', 2)",
-          /only parts of its JSON/,
-        ],
+    ...(isMariadb ? MARIADB_REFUSALS : MYSQL_REFUSALS),
   ])(
     'emits the earlier changes and then fails, also after a restart: %s',
     async (statements, reason) => {
       await sql('alter table t add a int, add j json');
       const { config, source } = await start();
-      await sql(`create table u (id int); set binlog_format = 'STATEMENT'; insert into u values (1); set binlog_format = 'ROW';
-      insert into t values (2, 2, json_array(1, repeat('x', 100))); ${statements}`);
+      await sql(`insert into t values (2, 2, json_array(1, repeat('x', 100))); ${statements}`);
       const records = await source.take(1);
       await expect(source.take(1)).rejects.toThrow(reason);
       await expect((await startChanges(config, offsetOf(records))).take(1)).rejects.toThrow(reason);
     },
   );
 
+  it('warns once of writes in the statement format to a database that is not captured', async () => {
+    await sql('create database tools; create table tools.beat (id int primary key, n int)');
+    onTestFinished(async () => void (await sql('drop database tools')));
+    const { source } = await start({ 'database.include.list': 'test' });
+    const beat = 'insert into tools.beat values (1, 1) on duplicate key update n = n + 1';
+    await sql(`set binlog_format = 'STATEMENT'; ${beat}; ${beat}`);
+    await sql('insert into t values (2)');
+    expect(rowsOf(await source.take(1))).toEqual([{ id: 2 }]);
+    expect(source.warnings).toEqual([expect.stringContaining(beat)]);
+  });
+
+  it('streams the emoji of an ENUM or SET whose definition comes from a snapshot, also after a restart', async () => {
+    const members = Array.from({ length: 63 }, (_, index) => `'m${index}'`);
+    await sql(`alter table t add e enum('😀', 'why?', 'it''s \\\\ $& 🐎') default '😀', add s set(${members}, '🐴'),
+        add u enum('é', '😁') charset utf16 not null default '😁', add v varchar(5) default '🐎';
+      drop user if exists cdc; create user cdc identified by 'p';
+      grant select, reload, replication slave, replication client on *.* to cdc`);
+    const { config, source, offset } = await start({
+      'database.user': 'cdc',
+      'database.password': 'p',
+    });
+    await sql(
+      "insert into t values (2, 1, '🐴', 2, 'a'), (3, 2, 'm1,🐴', 1, 'b'), (4, 3, '', 2, 'c')",
+    );
+    const rows = (await sql('select * from t where id > 1')).map((it) => ({
+      ...it,
+      id: +it['id']!,
+    }));
+    const records = await source.take(3).finally(source.stop);
+    expect(rowsOf(records)).toEqual(rows);
+    expect(jsonText(records[0]!.value)).not.toContain('"default":"?"');
+    expect(rowsOf(await (await startChanges(config, offset)).take(3))).toEqual(rows);
+  });
+
+  if (flavor !== 'mysql-files') {
+    it('applies the clauses of one ALTER TABLE as the server does', async () => {
+      const { acceptedCount, differences } = await compareAlterations(site, 1, 2500);
+      expect(differences).toEqual([]);
+      expect(acceptedCount).toBeGreaterThan(100);
+    });
+  }
+
   it('fails after a purge of the binlog, unless the mode is when_needed', async () => {
     const { config, source, offset } = await start();
     await source.stop();
     await sql('insert into t values (2); flush binary logs');
-    await expect
-      .poll(async () => {
-        await sql(`purge binary logs to '${(await sql('show binary logs')).at(-1)!['Log_name']}'`);
-        return sql('show binary logs');
-      })
-      .toHaveLength(1);
+    await purgeOldFiles();
     await expectLoss(config, offset, /binlog does not continue from the stored offset/, [1, 2]);
   });
 
@@ -378,6 +450,35 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
   });
 
   if (isMariadb) {
+    it('fails on a replaced server that has reached the same GTID in a file of the same name', async () => {
+      const fill = 'create table t (id int primary key); insert into t values (1)';
+      const first = await startBinlogServer(flavor);
+      onTestFinished(first.close);
+      await first.sql(fill);
+      const { config, source, offset } = await start({ 'database.port': String(first.port) });
+      await first.sql('insert into t values (2)');
+      const streamed = offsetOf(await source.take(1).finally(source.stop));
+      const second = await startBinlogServer(flavor);
+      onTestFinished(second.close);
+      await second.sql(`${fill}; insert into t values (7); insert into t values (8)`);
+      const moved = { ...config, 'database.port': String(second.port) };
+      for (const stored of [offset, streamed])
+        await expectLoss(moved, stored, /the server was replaced or restored/, [1, 7, 8]);
+    });
+
+    it("continues after a restart of the server and a purge of the offset's file, if no change is lost", async () => {
+      const { config, source, offset } = await start();
+      await source.stop();
+      await site.server.stop();
+      await site.server.start();
+      await sql('insert into t values (2)');
+      for (const prepare of [async () => {}, purgeOldFiles]) {
+        await prepare();
+        const resumed = await startChanges(config, offset);
+        expect(rowsOf(await resumed.take(1).finally(resumed.stop))).toEqual([{ id: 2 }]);
+      }
+    });
+
     it("reads UUID columns, and passes over sequences and other tables' unknown types", async () => {
       const { source } = await start({ 'table.include.list': 'test.(t|s)' });
       await sql(`create table u (a inet6); create sequence s; alter table t add column if not exists id int, add a uuid, drop if exists b;

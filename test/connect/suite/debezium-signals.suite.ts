@@ -269,8 +269,17 @@ describe.each(['postgres', 'mysql', 'mysql-files', 'mariadb'] as const)('%s', (f
     await send(config['topic.prefix']!, 'id = 2');
     const records = await takeData(source, 1).finally(source.stop);
     await send(config['topic.prefix']!, 'id = 3');
-    records.push(...(await takeData(await startChanges(config, offsetOf(records)), 1)));
+    const next = await startChanges(config, offsetOf(records));
+    records.push(...(await takeData(next, 1)));
     expect(idsOf(records)).toEqual([2, 3]);
+
+    // A new snapshot, complete or interrupted, does not make the earlier signals run again.
+    await next.stop();
+    const again = await startChanges({ ...config, 'snapshot.mode': 'always' }, offsetOf(records));
+    const snapshot = await takeData(again, 3);
+    expect(snapshot.map((it) => offsetOf([it])['signal_topic_offset'])).toEqual([3, 3, 3]);
+    await send(config['topic.prefix']!, 'id = 1');
+    expect(idsOf(await takeData(again, 1))).toEqual([1]);
   });
 
   if (flavor === 'postgres' || flavor === 'mysql') {

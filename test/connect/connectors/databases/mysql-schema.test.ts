@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { parseGtidSet } from '../../../../src/connect/connectors/debezium/mysql/binlog/gtid-set.ts';
 import { membersOf } from '../../../../src/connect/connectors/debezium/mysql/events/cells.ts';
 import { mapColumn } from '../../../../src/connect/connectors/debezium/mysql/events/column-types.ts';
-import type { MysqlConfig } from '../../../../src/connect/connectors/debezium/mysql/mysql-config.ts';
+import {
+  type MysqlConfig,
+  mysqlConfig,
+} from '../../../../src/connect/connectors/debezium/mysql/mysql-config.ts';
 import { checkOffset } from '../../../../src/connect/connectors/debezium/mysql/offsets.ts';
 import { replay } from '../../../../src/connect/connectors/debezium/mysql/schema/history.ts';
 import {
@@ -94,6 +97,25 @@ describe('table definitions', () => {
   ])('a statement with credentials causes no schema change event: %s', (sql) =>
     expect(schemaOf(0).apply(sql, 'db')).toEqual({ changes: [] }),
   );
+});
+
+describe("an old file's settings", () => {
+  const parse = (name: string, value: string) => () =>
+    mysqlConfig('mysql').parse({
+      ...{ 'database.hostname': 'db', 'database.user': 'u', 'database.server.name': 'shop' },
+      ...{ 'database.history.kafka.topic': 'h', 'database.history.kafka.bootstrap.servers': 'k:1' },
+      [name]: value,
+    });
+
+  it('database.useSSL is tolerated unless it asks for TLS', () => {
+    expect(parse('database.useSSL', 'false')).not.toThrow();
+    expect(parse('database.useSSL', 'true')).toThrow('use database.ssl.mode');
+  });
+
+  it('snapshot.mode=never is refused with its alternative', () => {
+    expect(parse('snapshot.mode', 'never')).toThrow('Use no_data');
+    expect(parse('snapshot.mode', 'nevre')).toThrow('when_needed');
+  });
 });
 
 describe('GTID sets', () => {

@@ -57,7 +57,7 @@ export async function startStreaming(
 ): Promise<Capture> {
   const id = (await server.sql('select connection_id() id'))[0]!['id'];
   const capture = await start();
-  const readers = `select 1 from information_schema.processlist where command like 'Binlog Dump%' and id > ${id}`;
+  const readers = `select 1 from information_schema.processlist where state like '%has sent all binlog%' and id > ${id}`;
   await untilUnlessFailed(
     capture,
     'streaming to start',

@@ -48,6 +48,7 @@ type MappedField<Cell> = {
   readonly name: string;
   readonly schema: Schema;
   readonly index: number;
+  readonly hasPlaceholder: boolean;
   read(cell: Row<Cell>[number]): Value;
 };
 
@@ -115,6 +116,14 @@ export class TableMapping<Cell> {
     return [...this.keyFields, ...this.valueFields].some((field) => field.index === index);
   }
 
+  /** Returns whether a record would be wrong without a column, because no placeholder can stand for its value. */
+  needs(index: number): boolean {
+    return (
+      this.keyFields.some((field) => field.index === index) ||
+      this.valueFields.some((field) => field.index === index && !field.hasPlaceholder)
+    );
+  }
+
   key(row: Row<Cell>): Data {
     if (this.keyFields.length === 0) return NULL_DATA;
     return {
@@ -180,12 +189,12 @@ function mapField<Cell>(
         : { ...mapping.schema.parameters, ...mask.parameters },
   };
   const missing = isRequired ? (fallback ?? mapping.zero) : null;
-  const placeholder = placeholderOf(schema, config['unavailable.value.placeholder']) ?? missing;
+  const placeholder = placeholderOf(schema, config['unavailable.value.placeholder']);
   const onFailure = config['event.converting.failure.handling.mode'];
   let hasWarned = false;
   const convert = (cell: Row<Cell>[number]): Value => {
     if (cell === null) return missing;
-    if (cell === undefined) return placeholder;
+    if (cell === undefined) return placeholder ?? missing;
     try {
       return mapping.parse(cell) ?? missing;
     } catch (cause) {
@@ -200,7 +209,12 @@ function mapField<Cell>(
     mask === null
       ? withSchema(convert, schema)
       : (cell: Row<Cell>[number]) => mask.apply(convert(cell));
-  return { name: adjustName(name, fieldAdjustment(config)), schema, read };
+  return {
+    name: adjustName(name, fieldAdjustment(config)),
+    schema,
+    read,
+    hasPlaceholder: placeholder !== null,
+  };
 }
 
 function fieldAdjustment(config: CommonConfig): Adjustment {

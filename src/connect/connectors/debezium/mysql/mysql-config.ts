@@ -80,6 +80,15 @@ const required = (doc: string): Setting<string> =>
   setting.string({ check: nonEmpty, importance: 'HIGH', doc });
 const password = (doc: string): Setting<string | null> => setting.password({ default: null, doc });
 
+function snapshotMode(): Setting<MysqlConfig['snapshot.mode']> {
+  const choice = mode(SNAPSHOT_MODES, 'When the existing rows are read.');
+  const check: typeof choice.check = (value) =>
+    /^never$/i.test(value)
+      ? 'Without a snapshot, the definitions of the tables are unknown. Use no_data, which reads them but no rows.'
+      : choice.check!(value);
+  return { ...choice, check: Object.assign(check, choice.check) };
+}
+
 const SETTINGS = {
   ...COMMON_SETTINGS,
   'database.port': setting.int({
@@ -122,7 +131,7 @@ const SETTINGS = {
 
   'database.include.list': patternsSetting('Patterns of the databases to capture.'),
   'database.exclude.list': patternsSetting('Patterns of the databases to skip.'),
-  'snapshot.mode': mode(SNAPSHOT_MODES, 'When the existing rows are read.'),
+  'snapshot.mode': snapshotMode(),
   'snapshot.locking.mode': mode(
     ['minimal', 'extended', 'none'],
     'Whether writes are blocked while the definitions are read, during the whole snapshot, or never.',

@@ -11,6 +11,7 @@ import { quoteIdentifier } from './schema/tokens.ts';
 export type ServerFacts = Dialect & {
   /** MariaDB has none. */
   readonly uuid: string | null;
+  readonly serverId: number;
   readonly hasGtids: boolean;
   readonly collation: string;
   /** Why changes cannot be captured, or null. */
@@ -24,8 +25,9 @@ export type TextRows = readonly (readonly string[])[];
 /** The formats that the connector parses, whatever the server's defaults are. The server must also wait while Kafka is slow. */
 const PREPARE_SESSION = `SET time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1, character_set_results = utf8mb4,
   autocommit = 1, net_write_timeout = 86400, wait_timeout = 2147483`;
-const VARIABLES = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'server_uuid', 'gtid_mode', 'lower_case_table_names',
-  'character_set_server', 'collation_server', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options')`;
+const VARIABLES = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'server_uuid', 'server_id', 'gtid_mode',
+  'lower_case_table_names', 'character_set_server', 'collation_server', 'log_bin', 'binlog_format', 'binlog_row_image',
+  'binlog_row_value_options')`;
 const SYNTAX_ERROR = 1064;
 
 export function connect(
@@ -67,6 +69,7 @@ export async function describeServer(connection: MysqlConnection): Promise<Serve
   return {
     isMariadb,
     uuid: variables.get('server_uuid') ?? null,
+    serverId: Number(variables.get('server_id')),
     hasGtids: isMariadb || variables.get('gtid_mode') === 'ON',
     nameCase: Number(variables.get('lower_case_table_names')) as NameCase,
     charset: variables.get('character_set_server')!,
@@ -148,11 +151,25 @@ export async function findVisiblePosition(connection: MysqlConnection): Promise<
   };
 }
 
-export function offsetAt({ file, pos, gtids }: LogEnd, { uuid }: ServerFacts): Flat {
+/** Returns MariaDB's GTID position at a place in its binlog. */
+export async function findGtidsAt(
+  connection: MysqlConnection,
+  { file, pos }: FilePosition,
+): Promise<string> {
+  const [row] = await connection.run<unknown[][]>('SELECT BINLOG_GTID_POS(?, ?)', [file, pos]);
+  return String(row![0] ?? '');
+}
+
+export function offsetAt(
+  { file, pos, gtids }: LogEnd,
+  { uuid }: ServerFacts,
+  fileId: string | null,
+): Flat {
   return {
     file,
     pos,
     ...(gtids !== null && { gtids }),
     ...(uuid !== null && { server_uuid: uuid }),
+    ...(fileId !== null && { file_id: fileId }),
   };
 }

@@ -10,13 +10,14 @@ import type { CaptureSession, SessionOptions } from '../common/capture-task.ts';
 import { queueBytesMax } from '../common/settings.ts';
 import { type ChangeStream, IDLE_POLL_MS, streamBatches } from '../common/stream-batches.ts';
 import { IncrementalSnapshots } from '../signals/incremental-snapshots.ts';
-import { withoutProgress } from '../signals/progress.ts';
+import { signalPositionOf, withoutProgress } from '../signals/progress.ts';
 import { BinlogStream, BinlogUnavailableError } from './binlog/binlog-stream.ts';
 import { type GtidSet, parseGtidSet } from './binlog/gtid-set.ts';
 import { chunkSource } from './chunk-source.ts';
 import { BinlogEvents } from './events/binlog-events.ts';
 import { BinlogPosition } from './events/binlog-position.ts';
 import type { MysqlEvents } from './events/mysql-events.ts';
+import { isReplaced, readFileId } from './file-id.ts';
 import { HistoryTopic } from './history-topic.ts';
 import type { MysqlConfig } from './mysql-config.ts';
 import { filePositionOf, gtidsOf, isSnapshotIncomplete, precedes } from './offsets.ts';
@@ -134,13 +135,17 @@ export class Session implements CaptureSession {
       this.recorded.clear();
       await this.history.append(snapshot.historyRecords(offset));
     }
-    return this.run(snapshot, earlier ?? { offset, schema: snapshot.schema });
+    const start = { ...offset, ...signalPositionOf(this.options.offset) };
+    return this.run(snapshot, earlier ?? { offset: start, schema: snapshot.schema });
   }
 
   private async beginSnapshot(): Promise<{ readonly snapshot: Snapshot; readonly offset: Flat }> {
     await sleep(this.config['snapshot.delay.ms'], this.options.context.signal);
     const snapshot = new Snapshot(this.sql, this.facts, this.options.events);
-    return { snapshot, offset: offsetAt(await snapshot.begin(() => this.connect()), this.facts) };
+    const end = await snapshot.begin(() => this.connect());
+    const hasFileId = this.facts.isMariadb && this.config['snapshot.mode'] !== 'initial_only';
+    const fileId = hasFileId ? await readFileId(await this.connect(), end, this.config) : null;
+    return { snapshot, offset: offsetAt(end, this.facts, fileId) };
   }
 
   /**
@@ -202,6 +207,8 @@ export class Session implements CaptureSession {
     // Nothing but its UUID ties a file position, or an empty set of transactions, to a server.
     if (!gtids?.toString() && (offset['server_uuid'] ?? facts.uuid) !== facts.uuid)
       return `The stored offset ${file}:${pos} belongs to the server ${offset['server_uuid']}, not to this one`;
+    if (facts.isMariadb && (await isReplaced(await this.connect(), offset, facts, config)))
+      return `The binlog ${file} of the stored offset is not this server's, so the server was replaced or restored`;
     const connection = await this.connect();
     try {
       const stream = await BinlogStream.open(connection, {

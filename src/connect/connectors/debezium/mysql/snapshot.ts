@@ -8,12 +8,14 @@ import { chooseTables, snapshotRecords } from '../common/snapshot-records.ts';
 import type { Row, TableMapping, TableName } from '../common/table-mapping.ts';
 import type { Cell } from './events/cells.ts';
 import { type EventPlace, type MysqlEvents, SYSTEM_DATABASES } from './events/mysql-events.ts';
+import { restoreCharacters } from './lost-characters.ts';
 import { filePositionOf } from './offsets.ts';
 import type { HistoryRecord } from './schema/history.ts';
 import { quoteTable, type SchemaChange, ServerSchema } from './schema/server-schema.ts';
 import type { Table } from './schema/table.ts';
 import { quoteIdentifier } from './schema/tokens.ts';
 import {
+  findGtidsAt,
   findLogEnd,
   findVisiblePosition,
   type LogEnd,
@@ -62,9 +64,8 @@ export class Snapshot {
     await sql.run('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ');
     await sql.run('START TRANSACTION WITH CONSISTENT SNAPSHOT');
     if (facts.isMariadb && facts.binlogProblem === null) {
-      const { file, pos } = await findVisiblePosition(sql);
-      const [row] = await sql.run<unknown[][]>('SELECT BINLOG_GTID_POS(?, ?)', [file, pos]);
-      end = { file, pos, gtids: String(row![0] ?? '') };
+      const position = await findVisiblePosition(sql);
+      end = { ...position, gtids: await findGtidsAt(sql, position) };
     }
     await this.readDefinitions();
     if (mode !== 'extended') this.lock?.close();
@@ -183,15 +184,23 @@ export class Snapshot {
       ])
         this.apply(ddl, name, own.length > 0);
       for (const table of own) {
-        const rows = await textRows(sql, `SHOW CREATE TABLE ${quoteTable(table)}`).catch(
-          (error) => {
-            if (error instanceof RetriableError || events.captures(table)) throw error;
-            return [];
-          },
-        );
-        for (const [, ddl] of rows) this.apply(ddl!, name);
+        const ddl = await this.readDefinition(table).catch((error) => {
+          if (error instanceof RetriableError || events.captures(table)) throw error;
+          return null;
+        });
+        if (ddl !== null) this.apply(ddl, name);
       }
     }
+  }
+
+  private async readDefinition(id: TableName): Promise<string> {
+    const ddl = (await textRows(this.sql, `SHOW CREATE TABLE ${quoteTable(id)}`))[0]![1]!;
+    if (!ddl.includes('?')) return ddl;
+    const printed = new ServerSchema(this.facts);
+    printed.apply(ddl, id.schema);
+    const table = printed.find(id);
+    if (typeof table !== 'object') return ddl;
+    return restoreCharacters(this.sql, table, ddl, this.facts.isMariadb);
   }
 
   private apply(ddl: string, database: string, isEvent: boolean = true): void {

@@ -7,7 +7,7 @@ import { type Cell, textParser } from './events/cells.ts';
 import { isFloat32 } from './events/column-types.ts';
 import { quoteTable } from './schema/server-schema.ts';
 import { familyOf, indexOfColumn, type Table } from './schema/table.ts';
-import { quoteIdentifier } from './schema/tokens.ts';
+import { quoteIdentifier, quoteText } from './schema/tokens.ts';
 
 /** Returns the SELECT of the columns that records need, and then of `keyColumns`. A user may lack the privilege for others. */
 export function selectOf(
@@ -80,11 +80,7 @@ function keyFormOf(table: Table, columnName: string): KeyForm {
     return { selected: `${name} + 0e0`, compared: `${name} + 0e0`, literal: number };
   if (/^(int|boolean|decimal|year)/.test(family))
     return { selected: name, compared: name, literal: number };
-  return {
-    selected: name,
-    compared: name,
-    literal: (text) => `'${text.replace(/['\\]/g, '$&$&')}'`,
-  };
+  return { selected: name, compared: name, literal: quoteText };
 }
 
 export function chunkTable(

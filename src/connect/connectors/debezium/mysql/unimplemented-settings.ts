@@ -23,6 +23,7 @@ const ALL_SOURCES = 'The connector reads the transactions of all sources.';
 const REFUSED_PARAMETERS = `${Object.values(MYSQL_PARAMETERS.refused).join(' ')} sessionVariables socketTimeout connectTimeout`;
 const TLS_PARAMETERS = `sslMode useSSL useSsl requireSSL verifyServerCertificate tlsVersions enabledTLSProtocols
   clientCertificateKeyStoreUrl clientCertificateKeyStorePassword trustCertificateKeyStoreUrl trustCertificateKeyStorePassword`;
+const USE_SSL_MODE = 'For TLS, use database.ssl.mode and the other database.ssl settings.';
 const KAFKA_HISTORY = /\.Kafka(Schema|Database)History$/;
 
 export function unimplementedSettings(
@@ -40,6 +41,8 @@ export function unimplementedSettings(
       doc: 'Only KafkaSchemaHistory is implemented.',
     }),
     'connect.keep.alive': tuning(setting.boolean({ default: true }), 'The task always reconnects.'),
+    // Many old files have this parameter with the value false, which demands nothing of the connection.
+    'database.useSSL': off(USE_SSL_MODE),
     'binlog.buffer.size': only(
       '0',
       'The connector warns if a transaction whose changes it has emitted is rolled back.',
@@ -111,7 +114,7 @@ export const OTHER_SETTINGS: OtherSettings = {
     ...Object.fromEntries(
       driverSettings({
         [NO_PASS_THROUGH]: REFUSED_PARAMETERS,
-        'For TLS, use database.ssl.mode and the other database.ssl settings.': TLS_PARAMETERS,
+        [USE_SSL_MODE]: TLS_PARAMETERS,
       }),
     ),
   },

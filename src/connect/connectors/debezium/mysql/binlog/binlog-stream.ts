@@ -21,6 +21,8 @@ export type StreamOptions = {
   readonly position: number;
   /** Whether MariaDB sends the statement of each row change. */
   readonly annotates: boolean;
+  /** Whether the server ends the stream at the end of the binlog. It applies to a file position. */
+  readonly ends?: boolean;
   readonly queueBytesMax: number;
   /** The connection counts as lost if the server, which sends heartbeats, is silent for this long. */
   readonly silenceMs: number;
@@ -30,7 +32,7 @@ export type StreamOptions = {
 export class BinlogUnavailableError extends ConnectError {}
 
 const [DUMP, DUMP_GTID] = [0x12, 0x1e];
-const [SEND_ANNOTATIONS, THROUGH_GTID] = [2, 4];
+const [NON_BLOCKING, SEND_ANNOTATIONS, THROUGH_GTID] = [1, 2, 4];
 const [END_PACKET, ERROR_PACKET] = [0xfe, 0xff];
 const FATAL_READ_ERROR = 1236;
 const PACKET_HEADER_BYTES = 4;
@@ -191,7 +193,7 @@ export class BinlogStream {
   }
 }
 
-function dumpRequest({ replicaId, gtids, file, position, annotates }: StreamOptions): Buffer {
+function dumpRequest({ replicaId, gtids, file, position, annotates, ends }: StreamOptions): Buffer {
   const int = (value: number, length: number): Buffer => {
     const bytes = Buffer.alloc(length);
     bytes.writeUIntLE(value, 0, Math.min(length, 6));
@@ -204,7 +206,7 @@ function dumpRequest({ replicaId, gtids, file, position, annotates }: StreamOpti
       ? [
           int(DUMP, 1),
           int(start, 4),
-          int(annotates ? SEND_ANNOTATIONS : 0, 2),
+          int((annotates ? SEND_ANNOTATIONS : 0) | (ends ? NON_BLOCKING : 0), 2),
           int(replicaId, 4),
           Buffer.from(name),
         ]

@@ -54,6 +54,7 @@ export type EventBody =
     }
   | { readonly type: 'STATEMENT_TEXT'; readonly sql: string }
   | { readonly type: 'PAYLOAD'; readonly events: Buffer }
+  | { readonly type: 'FORMAT'; readonly fileId: string }
   | { readonly type: 'COMMIT' | 'OTHER' };
 
 export type BinlogEvent = {
@@ -79,10 +80,10 @@ const MARIADB_STANDALONE = 1;
 const COMMIT: EventBody = { type: 'COMMIT' };
 const OTHER: EventBody = { type: 'OTHER' };
 /**
- * Stop, the variables and file blocks of a statement, format description, ignorable, previous GTIDs, Group Replication's
+ * Stop, the variables and file blocks of a statement, ignorable, previous GTIDs, Group Replication's
  * context and view change, and MariaDB's checkpoint, GTID list and start of encryption.
  */
-const WITHOUT_EFFECT = new Set([3, 5, 9, 11, 13, 14, 15, 17, 28, 35, 36, 37, 161, 163, 164]);
+const WITHOUT_EFFECT = new Set([3, 5, 9, 11, 13, 14, 17, 28, 35, 36, 37, 161, 163, 164]);
 const ROW_OPS = ['c', 'u', 'd'] as const;
 
 /** `bytes` is one event without its checksum. */
@@ -114,6 +115,9 @@ function decodeBody(code: number, reader: Reader, serverId: number, end: number)
       return decodeQuery(reader, 13, false);
     case 4:
       return { type: 'ROTATE', position: Number(reader.uint64()), file: reader.rest().toString() };
+    case FORMAT_DESCRIPTION:
+      // The first event of a file says which server has created it, and when.
+      return { type: 'FORMAT', fileId: `${serverId}-${reader.bytes.readUInt32LE(0)}` };
     case 16:
     case 38:
       return COMMIT;

@@ -3,7 +3,7 @@
  * set and members come from the table's definition, which must therefore agree with the map.
  */
 import { ConnectError } from '../../../../data/errors.ts';
-import type { Row } from '../../common/table-mapping.ts';
+import type { Row, TableMapping } from '../../common/table-mapping.ts';
 import type { Charsets } from '../charsets.ts';
 import { type Cell, membersOf } from '../events/cells.ts';
 import { type Column, type Family, familyOf, isUnsigned, type Table } from '../schema/table.ts';
@@ -63,6 +63,8 @@ const WITH_SIZE: readonly number[] = [
   TypeCode.DATETIME,
   TypeCode.TIMESTAMP,
 ];
+const HIDDEN_COLUMNS =
+  "It was altered with sql_log_bin=0, or it has MariaDB's hidden columns for system versioning or a unique key on long text, which are not supported";
 
 export class RowDecoder {
   readonly table: Table;
@@ -77,7 +79,7 @@ export class RowDecoder {
     const { columns } = table;
     if (columns.length !== map.columnTypes.length)
       throw this.mismatch(
-        `it has ${columns.length} columns there, and ${map.columnTypes.length} in the binlog`,
+        `it has ${columns.length} columns there, and ${map.columnTypes.length} in the binlog. ${HIDDEN_COLUMNS}`,
       );
     const metadata = new Reader(map.metadata);
     this.readers = columns.map((column, index) => {
@@ -108,13 +110,13 @@ export class RowDecoder {
     return row;
   }
 
-  /** Returns the number of columns in an image. Only large values, which have a placeholder, may be missing. */
-  countPresent(present: Buffer): number {
+  /** Returns the number of columns in an image. Only large values may be missing, if a placeholder can stand for them. */
+  countPresent(present: Buffer, mapping: TableMapping<Cell>): number {
     const { schema, name, columns } = this.table;
     let count = 0;
     for (let index = 0; index < columns.length; index++) {
       if (hasBit(present, 0, index)) count++;
-      else if (!LARGE_TYPES.includes(this.columnTypes[index]!)) {
+      else if (!LARGE_TYPES.includes(this.columnTypes[index]!) || mapping.needs(index)) {
         throw new ConnectError(
           `A change of ${schema}.${name} lacks the column ${columns[index]!.name}: binlog_row_image was not FULL`,
         );

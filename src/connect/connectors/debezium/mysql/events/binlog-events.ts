@@ -2,7 +2,7 @@
 import { ConnectError } from '../../../../data/errors.ts';
 import type { Flat, Position } from '../../../../data/record.ts';
 import { type Origin, StreamRecords } from '../../common/stream-records.ts';
-import type { TableMapping } from '../../common/table-mapping.ts';
+import type { TableMapping, TableName } from '../../common/table-mapping.ts';
 import { TypeCode } from '../binlog/column-codes.ts';
 import type { BinlogEvent, Query, Rows, TableMap } from '../binlog/events.ts';
 import { Reader } from '../binlog/reader.ts';
@@ -34,6 +34,8 @@ export class BinlogEvents {
   private readonly tables = new Map<number, MappedTable | null>();
   private readonly decoders = new WeakMap<Table, MappedTable>();
   private readonly isCaptured = new Map<string, boolean>();
+  /** The databases that are not captured, and whose writes in the statement format have caused a warning. */
+  private readonly warnedDatabases = new Set<string | undefined>();
   private isHalted = false;
 
   constructor(
@@ -148,7 +150,7 @@ export class BinlogEvents {
       throw new ConnectError(
         `An update of ${mapping.id} has only parts of its JSON values, because of binlog_row_value_options`,
       );
-    const counts = present.map((bitmap) => decoder.countPresent(bitmap));
+    const counts = present.map((bitmap) => decoder.countPresent(bitmap, mapping));
     const reader = new Reader(rows);
     for (let index = 0; reader.hasMore; index++) {
       at.place.row = index;
@@ -228,12 +230,21 @@ export class BinlogEvents {
     const { events } = this;
     const { file, pos } = this.at.place;
     const { reason, tables, changesRows } = failure;
-    if (tables === null || tables.some((table) => events.captures(table))) {
-      const quoted = sql.length > QUOTED_LENGTH_MAX ? `${sql.slice(0, QUOTED_LENGTH_MAX)}...` : sql;
-      const message = `Cannot interpret the statement at ${file}:${pos}, because ${reason}: ${quoted}`;
+    // The connector knows neither views nor triggers, so a write to any table of a captured database counts.
+    const isAffected = (table: TableName): boolean =>
+      events.captures(table) || (changesRows === true && events.capturesSchema(table.schema));
+    const quoted = sql.length > QUOTED_LENGTH_MAX ? `${sql.slice(0, QUOTED_LENGTH_MAX)}...` : sql;
+    const message = `Cannot interpret the statement at ${file}:${pos}, because ${reason}: ${quoted}`;
+    if (tables === null || tables.some(isAffected)) {
       if (!events.config['schema.history.internal.skip.unparseable.ddl'])
         throw new ConnectError(message);
       events.environment.warn(message);
+    } else if (changesRows && !this.warnedDatabases.has(tables[0]?.schema)) {
+      this.warnedDatabases.add(tables[0]?.schema);
+      events.environment.warn(
+        `${message}. Its database is not captured, but changes that such statements make to a captured table ` +
+          'through a view, a trigger or a function are missed.',
+      );
     }
     const change: SchemaChange = { type: 'DATABASE', database, ddl: sql };
     if (!changesRows && tables?.some((table) => events.recordsTable(table)))

@@ -20,6 +20,7 @@ export class BinlogPosition {
   readonly gtids: GtidSet | null;
   latestGtid: Gtid | null = null;
   private readonly serverUuid: string | null;
+  private fileId: Flat[string];
   private gtidsText: string | null = null;
   /** The position after the current event. */
   private end: number;
@@ -47,6 +48,7 @@ export class BinlogPosition {
     };
     this.gtids = gtids;
     this.serverUuid = serverUuid;
+    this.fileId = start['file_id'] ?? null;
     this.end = pos;
     this.resumed = event + row > 0 ? { file, pos, event, row } : null;
   }
@@ -77,11 +79,13 @@ export class BinlogPosition {
       return;
     }
     if (body.type === 'ROTATE') {
+      if (body.file !== place.file) this.fileId = null;
       [place.file, this.end] = [body.file, body.position];
       // A transaction lies in one file. Only a crash of the server can have cut one off, which is then rolled back.
       [this.group, this.transaction] = [null, null];
       return;
     }
+    if (body.type === 'FORMAT') this.fileId = body.fileId;
     if (this.transaction !== null) this.transaction.eventCount++;
     if (end >= this.end) [place.pos, this.end] = [end - sizeBytes, end];
     place.serverId = serverId;
@@ -135,6 +139,7 @@ export class BinlogPosition {
     if (place.serverId !== 0) offset['server_id'] = place.serverId;
     if (transaction !== null) offset['event'] = transaction.eventCount + (rowCount > 0 ? 0 : 1);
     if (this.serverUuid !== null) offset['server_uuid'] = this.serverUuid;
+    else if (this.fileId !== null) offset['file_id'] = this.fileId;
     return offset;
   }
 

@@ -29,7 +29,7 @@ import {
   type TypeMapping,
 } from '../../common/type-mapping.ts';
 import type { MysqlConfig } from '../mysql-config.ts';
-import { type Column, familyOf, isUnsigned } from '../schema/table.ts';
+import { type Column, familyOf, hasFullUnicode, isUnsigned } from '../schema/table.ts';
 import { unquote } from '../schema/tokens.ts';
 import {
   type Cell,
@@ -61,8 +61,6 @@ const INTEGERS = {
   int16: ['int16', 'int32'],
   int24: ['int32', 'int32'],
 } as const;
-/** The character sets with characters beyond U+FFFF, which the server cannot print in a definition. */
-const FULL_UNICODE = /^(utf8mb4|utf16|utf32|gb18030)/;
 const INT64_MAX = 2n ** 63n - 1n;
 
 /** `Input` is the kind of cell that the column's family has. */
@@ -206,9 +204,9 @@ function mapOther(column: Column, config: MysqlConfig, warn: (problem: string) =
       const allowed = membersOf(column)
         .map((it) => it.replace(/[\\,]/g, '\\$&'))
         .join(',');
-      if (allowed.includes('?') && FULL_UNICODE.test(column.charsetName ?? ''))
+      if (allowed.includes('?') && hasFullUnicode(column))
         warn(
-          'a member contains "?". If SHOW CREATE TABLE prints that for an emoji, streamed changes have "?" too.',
+          'a member contains "?". If that stands for an emoji in a schema history that Debezium wrote, take a new snapshot.',
         );
       return mapping(
         debeziumSchema('string', family === 'enum' ? 'data.Enum' : 'data.EnumSet', { allowed }),

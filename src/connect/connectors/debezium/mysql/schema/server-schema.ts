@@ -30,6 +30,7 @@ export type Outcome = {
   readonly failure?: {
     readonly reason: string;
     readonly tables: readonly TableName[] | null;
+    /** Set for a statement that writes rows. Through a view, a trigger or a function, it may write to other tables too. */
     readonly changesRows?: true;
   };
 };
@@ -52,6 +53,10 @@ const SILENT_OBJECTS =
   SQL SECURITY, SERVER`);
 const NOT_ROW_FORMAT = 'its session did not have binlog_format=ROW';
 const ROW_STATEMENTS = ['INSERT', 'UPDATE', 'DELETE', 'REPLACE', 'LOAD', 'WITH'];
+/** The words of such a statement that the name of a table or a view follows. */
+const BEFORE_TABLE =
+  phrases(`INSERT, REPLACE, UPDATE, INTO, TABLE, FROM, JOIN, STRAIGHT_JOIN, LOW_PRIORITY, HIGH_PRIORITY,
+  DELAYED, IGNORE`);
 
 export function quoteTable({ schema, name }: TableName): string {
   return `${quoteIdentifier(schema)}.${quoteIdentifier(name)}`;
@@ -146,14 +151,13 @@ export class ServerSchema {
     const { tokens } = this;
     const tables: TableName[] = [];
     while (!tokens.isAtEnd) {
-      const kind = tokens.peek()!.kind;
-      const id = kind === 'word' || kind === 'name' ? this.tableName() : void tokens.next();
-      if (
-        id !== undefined &&
-        this.find(id) !== undefined &&
-        !tables.some((it) => this.find(it) === this.find(id))
-      )
-        tables.push(id);
+      tokens.accept('KEY UPDATE');
+      let isTable = false;
+      while (tokens.accept(...BEFORE_TABLE)) isTable = true;
+      const kind = tokens.peek()?.kind;
+      const isName = kind === 'word' || kind === 'name' || (isTable && kind === 'string');
+      const id = isName ? this.tableName() : void tokens.next();
+      if (id !== undefined && (isTable || this.find(id) !== undefined)) tables.push(id);
     }
     return {
       changes: [],

@@ -1,8 +1,9 @@
 /**
  * Applies the clauses of CREATE TABLE and ALTER TABLE to a definition.
  *
- * The server does not apply the clauses of one statement in turn. DROP, CHANGE, MODIFY and RENAME all name columns of the
- * old table, so two columns can swap their names. Only then are columns added and moved, by their new names.
+ * The server does not apply the clauses of one statement in turn. DROP, CHANGE, MODIFY, ALTER and RENAME first name columns
+ * of the old table, so two columns can swap their names. Only then are columns added and moved, by their new names, and a
+ * clause that has found no old column applies to one of these.
  */
 import type { TableName } from '../../common/table-mapping.ts';
 import { type Column, hasCharset, indexOfColumn, type Table } from './table.ts';
@@ -17,8 +18,15 @@ import {
 } from './table-elements.ts';
 import { DdlError, phrases, type Tokens } from './tokens.ts';
 
-/** A column that is added, or moved. `after` is null for FIRST, and undefined for the end of the table. */
-type Placement = { readonly column: Column; readonly after: string | null | undefined };
+/** An ADD, CHANGE or MODIFY clause. `after` is null for FIRST, and undefined if the clause names no place. */
+type Definition = {
+  readonly column: Column;
+  readonly after: string | null | undefined;
+  readonly replacedName?: string;
+};
+
+/** An ALTER COLUMN or RENAME COLUMN clause. */
+type Alteration = { readonly name: string; apply(column: Column): Column };
 
 /** Clauses that change no column and no unique key. */
 const NEUTRAL_CLAUSES =
@@ -41,9 +49,11 @@ export class TableEditor {
   private readonly old: Table;
   private readonly databaseCharset: string;
   private readonly isMariadb: boolean;
-  /** What each column of the old table has become. Null means that it is dropped. */
-  private readonly successors: (Column | null)[];
-  private readonly placements: Placement[] = [];
+  private readonly dropped = new Set<number>();
+  private readonly definitions: Definition[] = [];
+  /** The columns that IF NOT EXISTS takes as existing. They include those of clauses that IF EXISTS has skipped. */
+  private readonly mentioned: Column[] = [];
+  private readonly alterations: Alteration[] = [];
   private readonly keys: KeyElement[] = [];
   private keepsKey = true;
   private charsetName: string;
@@ -54,7 +64,6 @@ export class TableEditor {
     this.tokens = tokens;
     this.old = old;
     this.databaseCharset = databaseCharset;
-    this.successors = [...old.columns];
     this.charsetName = old.charsetName;
   }
 
@@ -67,9 +76,10 @@ export class TableEditor {
     }
     const { column, key } = parseColumn(tokens);
     const after = this.parsePlace();
-    const known = [...this.old.columns, ...this.placements.map((it) => it.column)];
-    if (isOptional && indexOfColumn(known, column.name) >= 0) return;
-    this.placements.push({ column, after });
+    if (isOptional && indexOfColumn([...this.old.columns, ...this.mentioned], column.name) >= 0)
+      return;
+    this.mentioned.push(column);
+    this.definitions.push({ column, after });
     this.addColumnKey(column, key);
   }
 
@@ -108,21 +118,11 @@ export class TableEditor {
   }
 
   result(): Table {
-    const columns = this.successors.filter((column) => column !== null);
-    for (const { column, after } of this.placements) {
-      if (columns.includes(column)) columns.splice(columns.indexOf(column), 1);
-      const index =
-        after === undefined
-          ? columns.length
-          : after === null
-            ? 0
-            : requireColumn(columns, after) + 1;
-      columns.splice(index, 0, column);
-    }
+    const { columns, successors } = this.resolveColumns();
     const repeated = columns.find(({ name }, index) => indexOfColumn(columns, name) !== index);
     if (repeated !== undefined)
       throw new DdlError(`the table already has the column ${repeated.name}`);
-    const keyNames = this.resolveKey(columns);
+    const keyNames = this.resolveKey(columns, successors);
     const { charsetName } = this;
     const withCharset = (column: Column): Column => {
       const keeps =
@@ -135,12 +135,51 @@ export class TableEditor {
     return { ...this.old, charsetName, columns: columns.map(withCharset), keyNames };
   }
 
+  /** Returns the new columns, and what each column of the old table has become, or null if it is dropped. */
+  private resolveColumns(): { columns: Column[]; successors: (Column | null)[] } {
+    const alterations = [...this.alterations];
+    const altered = (column: Column): Column => {
+      const index = indexOfColumn(alterations, column.name);
+      return index < 0 ? column : alterations.splice(index, 1)[0]!.apply(column);
+    };
+    const replacements = new Set<Definition>();
+    const successors = this.old.columns.map((column, index) => {
+      if (this.dropped.has(index)) return null;
+      const name = column.name.toLowerCase();
+      const replacement = this.definitions.find((it) => it.replacedName?.toLowerCase() === name);
+      if (replacement !== undefined) replacements.add(replacement);
+      return replacement?.column ?? altered(column);
+    });
+    const columns = successors.filter((column) => column !== null);
+    for (const definition of this.definitions) {
+      const { column, after, replacedName } = definition;
+      if (replacements.has(definition)) {
+        if (after === undefined) continue;
+        columns.splice(columns.indexOf(column), 1);
+      } else if (replacedName !== undefined) {
+        // MariaDB lets a clause redefine a column that the same statement has added. It goes by the new name.
+        const index = indexOfColumn(columns, column.name);
+        if (index < 0 || successors.includes(columns[index]!)) throw missingColumn(replacedName);
+        columns.splice(index, 1);
+      }
+      const index =
+        after === undefined
+          ? columns.length
+          : after === null
+            ? 0
+            : requireColumn(columns, after) + 1;
+      columns.splice(index, 0, altered(column));
+    }
+    if (alterations.length > 0) throw missingColumn(alterations[0]!.name);
+    return { columns, successors };
+  }
+
   /** Returns the key's columns, and makes those of a new primary key NOT NULL. */
-  private resolveKey(columns: Column[]): string[] {
+  private resolveKey(columns: Column[], successors: readonly (Column | null)[]): string[] {
     const { old } = this;
     let keyNames = (this.keepsKey ? old.keyNames : []).flatMap((name) => {
       const index = indexOfColumn(old.columns, name);
-      const successor = this.successors[index] ?? columns[indexOfColumn(columns, name)];
+      const successor = successors[index] ?? columns[indexOfColumn(columns, name)];
       return successor === undefined ? [] : [successor.name];
     });
     for (const { key, names, allowsNull } of this.keys) {
@@ -185,9 +224,9 @@ export class TableEditor {
       tokens.accept('IF EXISTS');
       if (tokens.name().toUpperCase() === 'PRIMARY') this.keepsKey = false;
     } else {
-      const index = this.findOldColumn();
-      tokens.name();
-      if (index >= 0) this.successors[index] = null;
+      const isSkipped = this.skipsColumn();
+      const name = tokens.name();
+      if (!isSkipped) this.dropped.add(requireColumn(this.old.columns, name));
       tokens.accept('RESTRICT', 'CASCADE');
     }
   }
@@ -195,49 +234,48 @@ export class TableEditor {
   private change(): void {
     const { tokens } = this;
     const renames = tokens.expect('CHANGE', 'MODIFY') === 'CHANGE';
-    const index = this.findOldColumn();
-    if (renames) tokens.name();
+    const isSkipped = this.skipsColumn();
+    const replacedName = renames ? tokens.name() : tokens.peekName();
     const { column, key } = parseColumn(tokens);
     const after = this.parsePlace();
-    if (index < 0) return;
-    this.successors[index] = column;
-    if (after !== undefined) this.placements.push({ column, after });
+    this.mentioned.push(column);
+    if (isSkipped) return;
+    this.definitions.push({ column, after, replacedName });
     this.addColumnKey(column, key);
   }
 
   private alterColumn(): void {
     const { tokens } = this;
-    const index = this.findOldColumn();
-    tokens.name();
-    const column = this.successors[index];
-    if (!column) tokens.skipItem();
-    else if (!tokens.accept('SET VISIBLE', 'SET INVISIBLE')) {
-      const sets = tokens.expect('SET DEFAULT', 'DROP DEFAULT') === 'SET DEFAULT';
-      const defaultValueExpression = sets ? parseDefault(tokens, column) : undefined;
-      this.successors[index] = { ...column, defaultValueExpression };
-    }
+    const isSkipped = this.skipsColumn();
+    const name = tokens.name();
+    if (tokens.accept('SET VISIBLE', 'SET INVISIBLE')) return;
+    const sets = tokens.expect('SET DEFAULT', 'DROP DEFAULT') === 'SET DEFAULT';
+    const defaultOf = sets ? parseDefault(tokens) : () => undefined;
+    const apply = (column: Column): Column => ({
+      ...column,
+      defaultValueExpression: defaultOf(column),
+    });
+    if (!isSkipped) this.alterations.push({ name, apply });
   }
 
   private renameColumn(): void {
     const { tokens } = this;
-    const index = this.findOldColumn();
-    tokens.name();
-    tokens.expect('TO');
+    const isSkipped = this.skipsColumn();
     const name = tokens.name();
-    const column = this.successors[index];
-    if (column) this.successors[index] = { ...column, name };
+    tokens.expect('TO');
+    const newName = tokens.name();
+    if (!isSkipped) this.alterations.push({ name, apply: (it) => ({ ...it, name: newName }) });
   }
 
-  /** Reads up to a column's name, and returns its index in the old table. With IF EXISTS, that may be -1. */
-  private findOldColumn(): number {
+  /** Reads up to a column's name. Returns true if the clause has IF EXISTS, and the old table lacks that column. */
+  private skipsColumn(): boolean {
     const { tokens, old } = this;
     tokens.accept('COLUMN');
     const isOptional = tokens.accept('IF EXISTS') !== undefined;
-    const name = tokens.peekName();
-    return isOptional ? indexOfColumn(old.columns, name) : requireColumn(old.columns, name);
+    return isOptional && indexOfColumn(old.columns, tokens.peekName()) < 0;
   }
 
-  private parsePlace(): Placement['after'] {
+  private parsePlace(): Definition['after'] {
     if (this.tokens.accept('FIRST')) return null;
     return this.tokens.accept('AFTER') ? this.tokens.name() : undefined;
   }
@@ -245,6 +283,10 @@ export class TableEditor {
 
 function requireColumn(columns: readonly Column[], name: string): number {
   const index = indexOfColumn(columns, name);
-  if (index < 0) throw new DdlError(`the table has no column ${name}`);
+  if (index < 0) throw missingColumn(name);
   return index;
+}
+
+function missingColumn(name: string): DdlError {
+  return new DdlError(`the table has no column ${name}`);
 }

@@ -1,6 +1,6 @@
 /** Parses the parts that CREATE TABLE and ALTER TABLE share: columns, keys and character sets. */
 import { type Column, TYPE_NAMES, typeOf } from './table.ts';
-import { phrases, type Tokens } from './tokens.ts';
+import { DdlError, phrases, type Tokens } from './tokens.ts';
 
 export type KeyKind = 'primary' | 'unique';
 
@@ -96,25 +96,34 @@ export function parseColumn(tokens: Tokens): ColumnElement {
   return { column, key };
 }
 
-/** Reads what follows DEFAULT, and returns it if it is a literal. */
-export function parseDefault(tokens: Tokens, column: Pick<Column, 'typeName'>): string | undefined {
+/** Reads what follows DEFAULT. The returned function gives its literal for the type of a column, if it is one. */
+export function parseDefault(tokens: Tokens): (column: Column) => string | undefined {
+  const { text, bits } = parseLiteral(tokens);
+  return (column) => (typeOf(column).family === 'bit' ? bits : text);
+}
+
+/** `bits` is the meaning of the literal for a BIT column, and `text` for any other. */
+function parseLiteral(tokens: Tokens): { readonly text?: string; readonly bits?: string } {
+  const either = (text: string) => ({ text, bits: text });
   const sign = tokens.accept('-', '+') ?? '';
-  const isBit = typeOf(column).family === 'bit';
-  if (tokens.isAt('(')) return void tokens.skip();
-  if (tokens.accept('NEXT VALUE FOR')) return void skipQualifiedName(tokens);
+  if (tokens.isAt('(', 'NEXT VALUE FOR')) {
+    if (tokens.accept('NEXT VALUE FOR')) skipQualifiedName(tokens);
+    else tokens.skip();
+    return {};
+  }
   const isNow = tokens.isAt(...NOW);
   const { kind, text } = tokens.next();
   if (kind === 'number')
-    return isBit && /^\d+$/.test(text) ? BigInt(text).toString(2) : sign + text;
-  if (kind === 'string') return restOfString(tokens, text);
+    return { text: sign + text, bits: /^\d+$/.test(text) ? BigInt(text).toString(2) : sign + text };
+  if (kind === 'string') return either(restOfString(tokens, text));
   if (kind === 'word' && tokens.peek()?.kind === 'string') {
     // The word is a character set, a type such as DATE, or the letter of a bit or hexadecimal literal.
     const content = restOfString(tokens, tokens.next().text);
-    return /^x$/i.test(text) || /^b$/i.test(text) !== isBit ? undefined : content;
+    return /^x$/i.test(text) ? {} : /^b$/i.test(text) ? { bits: content } : { text: content };
   }
   if (/^_/.test(text) && /^0[xb]/.test(tokens.peek()?.text ?? '')) tokens.next();
   if (tokens.isAt('(')) tokens.skip();
-  return isNow ? EPOCH : /^(true|false)$/i.test(text) ? text : undefined;
+  return isNow ? either(EPOCH) : /^(true|false)$/i.test(text) ? either(text) : {};
 }
 
 /** Adjacent strings form one. */
@@ -125,6 +134,8 @@ function restOfString(tokens: Tokens, first: string): string {
 }
 
 function parseType(tokens: Tokens, name: string): Draft {
+  if (tokens.isAt('INET4', 'INET6'))
+    throw new DdlError(`the type ${tokens.name().toUpperCase()} is not supported`);
   const declared = tokens.expect('SERIAL', ...TYPE_NAMES);
   const typeName = declared === 'SERIAL' ? 'BIGINT UNSIGNED' : declared;
   const { family } = typeOf({ typeName });
@@ -169,7 +180,7 @@ function parseTypeAttribute(tokens: Tokens, draft: Draft): boolean {
 function parseValueAttribute(tokens: Tokens, draft: Draft): boolean {
   if (tokens.accept('NOT NULL')) draft.optional = false;
   else if (tokens.accept('NULL')) draft.optional = true;
-  else if (tokens.accept('DEFAULT')) draft.defaultValueExpression = parseDefault(tokens, draft);
+  else if (tokens.accept('DEFAULT')) draft.defaultValueExpression = parseDefault(tokens)(draft);
   else if (tokens.accept('AUTO_INCREMENT')) draft.autoIncremented = true;
   else if (tokens.accept('SERIAL DEFAULT VALUE')) makeSerial(draft);
   else if (tokens.accept('PRIMARY KEY', 'KEY'))
@@ -177,7 +188,7 @@ function parseValueAttribute(tokens: Tokens, draft: Draft): boolean {
   else if (tokens.accept('UNIQUE KEY', 'UNIQUE')) draft.key ??= 'unique';
   else if (tokens.accept('ON UPDATE', 'ON DELETE')) {
     if (tokens.accept(...REFERENCE_ACTIONS)) return true;
-    parseDefault(tokens, draft);
+    parseLiteral(tokens);
     draft.autoIncremented = true;
   } else return false;
   return true;
@@ -185,6 +196,7 @@ function parseValueAttribute(tokens: Tokens, draft: Draft): boolean {
 
 function skipAttribute(tokens: Tokens): void {
   if (tokens.accept(...FLAGS)) return;
+  if (tokens.isAt('COMPRESSED')) throw new DdlError('compressed columns are not supported');
   if (tokens.accept('CONSTRAINT')) {
     if (!tokens.isAt('CHECK')) tokens.name();
   } else if (tokens.accept('REFERENCES')) {

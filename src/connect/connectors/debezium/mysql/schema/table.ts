@@ -110,12 +110,17 @@ export function hasCharset(column: Pick<Column, 'typeName'>): boolean {
   return ['text', 'enum', 'set'].includes(typeOf(column).family);
 }
 
+/** Returns whether the column's character set goes beyond U+FFFF. */
+export function hasFullUnicode({ charsetName }: Column): boolean {
+  return /^(utf8mb4|utf16|utf32|gb18030)/.test(charsetName ?? '');
+}
+
 export function isUnsigned({ typeName }: Column): boolean {
   return typeName.includes(' UNSIGNED');
 }
 
 /** Column names ignore case. */
-export function indexOfColumn(columns: readonly Column[], name: string): number {
+export function indexOfColumn(columns: readonly Pick<Column, 'name'>[], name: string): number {
   const wanted = name.toLowerCase();
   return columns.findIndex((column) => column.name.toLowerCase() === wanted);
 }

@@ -43,6 +43,12 @@ export function unquote(quoted: string): string {
     );
 }
 
+/** Quotes a string as SHOW CREATE TABLE does. */
+export function quoteText(text: string): string {
+  const escapes: Readonly<Record<string, string>> = { '\0': '\\0', '\n': '\\n', '\r': '\\r' };
+  return `'${text.replace(/['\\\0\n\r]/g, (it) => escapes[it] ?? it + it)}'`;
+}
+
 export function quoteIdentifier(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }
