@@ -3,6 +3,7 @@
  * belongs here.
  */
 import type { ClientOptions } from '../client/client.ts';
+import { foreignClusterSecurity } from '../client/client-properties.ts';
 import { securityProtocolOf } from '../protocol/config/endpoints.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
 import { SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
@@ -18,6 +19,8 @@ export type ConnectionOptions = {
   readonly tls?: boolean | undefined;
   /** A PEM file with the CA certificates to trust. */
   readonly tlsCa?: string | undefined;
+  /** Whether this is a command's second cluster. The JAAS file of `KAFKA_OPTS` has the credentials of the first. */
+  readonly isForeign?: boolean;
 };
 
 const DEFAULT_BOOTSTRAP_SERVERS = '127.0.0.1:9092';
@@ -34,7 +37,8 @@ export function clientOptions(
     options.bootstrapServer ??
     findBootstrapServers(environment) ??
     (file.get('bootstrap.servers')?.trim() || DEFAULT_BOOTSTRAP_SERVERS);
-  const properties = securityProperties(file, options, environment);
+  const own = securityProperties(file, options, environment);
+  const properties = options.isForeign ? foreignClusterSecurity(own ?? []) : own;
   return properties === undefined ? { bootstrapServers } : { bootstrapServers, properties };
 }
 

@@ -40,7 +40,7 @@ export class ServiceClient {
   readonly origin: string;
   private readonly service: Service;
   private readonly options: ServiceClientOptions;
-  private readonly base: string;
+  readonly base: string;
   private readonly authorization: string | null;
 
   /** @throws UserError If the URL is invalid. */

@@ -38,6 +38,11 @@ export class RegistryClient implements SchemaSource {
     this.instances = urls.map((url) => new ServiceClient(SERVICE, { ...options, url }));
   }
 
+  /** The first instance's URL, without credentials. */
+  get url(): string {
+    return this.instances[0]!.base;
+  }
+
   /**
    * Sends a request to an API path and returns the parsed response.
    * @throws UserError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
@@ -72,15 +77,15 @@ export class RegistryClient implements SchemaSource {
     includesDeleted = false,
   ): Promise<SchemaVersion> {
     const query = includesDeleted ? '?deleted=true' : '';
-    return this.request('GET', `${pathOf(subject)}/versions/${version}${query}`);
+    return this.request('GET', `${subjectPath(subject)}/versions/${version}${query}`);
   }
 
   lookUp(subject: string, schema: StoredSchema, normalizes = false): Promise<SchemaVersion> {
-    return this.request('POST', pathOf(subject) + normalizeQuery(normalizes), schema);
+    return this.request('POST', subjectPath(subject) + normalizeQuery(normalizes), schema);
   }
 
   async register(subject: string, schema: StoredSchema, normalizes = false): Promise<number> {
-    const path = `${pathOf(subject)}/versions${normalizeQuery(normalizes)}`;
+    const path = `${subjectPath(subject)}/versions${normalizeQuery(normalizes)}`;
     return (await this.request<{ readonly id: number }>('POST', path, schema)).id;
   }
 }
@@ -101,7 +106,7 @@ async function send(
   throw new RegistryResponseError(message, status, code);
 }
 
-function pathOf(subject: string): string {
+export function subjectPath(subject: string): string {
   return `/subjects/${encodeURIComponent(subject)}`;
 }
 

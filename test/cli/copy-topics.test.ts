@@ -1,5 +1,8 @@
 /** Tests `odradek mirror TOPIC --from`. */
-import { expect, it, onTestFinished } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SchemaCopier } from '../../src/cli/mirror/schema-copier.ts';
 import { registryOf } from '../../src/cli/schemas/registry-client.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
@@ -9,6 +12,7 @@ import { Producer } from '../../src/client/producer/producer.ts';
 import { readTopicConfig } from '../../src/client/topic-setup.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 import { runCommand } from './run-command.ts';
 
 async function startCluster(schemaRegistry = false) {
@@ -51,7 +55,16 @@ it('copies the committed records since a time, with the partitions and configs o
     await (value === 'aborted' ? producer.abortTransaction() : producer.commitTransaction());
   }
   await producer.close();
+  const writes = [
+    'Produce',
+    'CreateTopics',
+    'OffsetCommit',
+    'JoinGroup',
+    'InitProducerId',
+  ] as const;
+  const faults = writes.map((api) => source.kafka.faults.add({ api, delayMs: 1 }));
   expect(await copy(source, target, 'orders', '--since', '1h')).toBe('copied 1 record of orders\n');
+  expect(writes.filter((_, index) => faults[index]!.hits > 0)).toEqual([]);
   expect(await target.kafka.records('orders')).toMatchObject([{ partition: 1, value: 'new' }]);
   expect((await target.client.getTopic('orders', false)).partitions).toHaveLength(3);
   expect(await readTopicConfig(target.client, 'orders', 'retention.ms')).toBe('-1');
@@ -112,7 +125,7 @@ it("gives schemas the target's ids, and leaves a key that only looks like an id"
   );
 
   const output = await run(source, target, 'orders', '--from-registry', fromUrl, '--registry', url);
-  expect(String(output.stdout)).toContain('copied 1 schema\n');
+  expect(String(output.stdout)).toContain('copied 2 schemas\n');
   expect(output.stderr).toContain(`warning: keys of orders begin like schema id ${id},`);
   const copied = await to.versionOf('orders-value', 'latest');
   expect(copied).toMatchObject({ id: 4, references: [{ subject: 'unit', version: 2 }] });
@@ -141,4 +154,125 @@ it("leaves an int64 value that begins like the id of a record type's schema", as
   expect(copier.warnings).toEqual([
     expect.stringContaining(`values of t begin like schema id ${id},`),
   ]);
+});
+
+it('does not give the source the credentials of the JAAS file', async () => {
+  const [source, target] = [await startCluster(), await startCluster()];
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-mirror-'));
+  const [jaas, config] = [join(directory, 'jaas.conf'), join(directory, 'source.properties')];
+  const module = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+  writeFileSync(jaas, `KafkaClient { ${module} required username="a" password="b"; };`);
+  writeFileSync(config, 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n');
+  vi.stubEnv('KAFKA_OPTS', `-Djava.security.auth.login.config=${jaas}`);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  });
+  await expect(copy(source, target, 'orders', '--from-config', config)).rejects.toThrow(
+    'sasl.jaas.config is not set',
+  );
+});
+
+describe('the versions of a copied subject', () => {
+  const typed = (type: string) => ({ schema: JSON.stringify(type) });
+  async function startRegistries() {
+    const clusters = [await startCluster(true), await startCluster(true)] as const;
+    const [from, to] = clusters.map(({ kafka }) =>
+      registryOf({ registry: kafka.schemaRegistryUrl! }),
+    );
+    const copier = new SchemaCopier(from!, to!);
+    const idAfterCopy = async (id: number) => {
+      const record = { key: null, value: withSchemaId(id, Buffer.of(0)), headers: [] };
+      return (await copier.translate('t', record, 'value'))!.readUInt32BE(1);
+    };
+    return { clusters, from: from!, to: to!, copier, idAfterCopy };
+  }
+
+  it('keep their order and their latest, whichever the records use first, even if they are incompatible or deleted', async () => {
+    const { from, to, copier, idAfterCopy } = await startRegistries();
+    await from.request('PUT', '/config', { compatibility: 'NONE' });
+    const ids: number[] = [];
+    for (const type of ['int', 'long', 'string', 'boolean'])
+      ids.push(await from.register('t-value', typed(type)));
+    await from.request('DELETE', '/subjects/t-value/versions/4');
+    await to.register('other', typed('float'));
+
+    const copied = [
+      await idAfterCopy(ids[1]!),
+      await idAfterCopy(ids[0]!),
+      await idAfterCopy(ids[3]!),
+    ];
+    expect(await copier.finish()).toBe(4);
+    const schemas = await Promise.all(copied.map((id) => to.schemaOf(id)));
+    expect(schemas).toMatchObject(['long', 'int', 'boolean'].map(typed));
+    expect(await to.versionOf('t-value', 'latest')).toMatchObject({
+      version: 3,
+      ...typed('string'),
+    });
+    expect(copier.warnings).toEqual([expect.stringContaining('t-value is now NONE')]);
+  });
+
+  if (IS_FULL_TIER) {
+    it("must pass the compatibility check of the target's own subject", async () => {
+      const { from, to, idAfterCopy } = await startRegistries();
+      await to.register('t-value', typed('int'));
+      await expect(idAfterCopy(await from.register('t-value', typed('string')))).rejects.toThrow(
+        'your subject t-value refuses a schema of the source',
+      );
+    });
+
+    it.each([false, true])(
+      'keep their metadata, rules and GUID, or else cause a warning (renumbered reference: %s)',
+      async (isRenumbered) => {
+        const { from, to, copier } = await startRegistries();
+        const unit = (...symbols: string[]) => ({
+          schema: JSON.stringify({ type: 'enum', name: 'Unit', symbols }),
+        });
+        if (isRenumbered) await to.register('unit', unit('kg', 'g'));
+        for (const it of [unit('kg'), unit('kg', 'g')]) await from.register('unit', it);
+        const contract = {
+          metadata: { properties: { owner: 'billing' } },
+          ruleSet: { domainRules: [{ name: 'r', kind: 'CONDITION', mode: 'WRITE', type: 'CEL' }] },
+        };
+        const { guid } = await from.request<{ guid: string }>(
+          'POST',
+          '/subjects/t-value/versions',
+          {
+            schema: '{"type":"record","name":"Order","fields":[{"name":"unit","type":"Unit"}]}',
+            references: [{ name: 'Unit', subject: 'unit', version: 2 }],
+            ...contract,
+          },
+        );
+        const header = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex');
+        const headers = [{ key: '__value_schema_id', value: header }];
+        await copier.translate('t', { key: null, value: Buffer.of(0), headers }, 'value');
+        expect(await to.versionOf('t-value', 1)).toMatchObject(
+          isRenumbered ? contract : { ...contract, guid },
+        );
+        expect(copier.warnings).toEqual(
+          isRenumbered ? [expect.stringContaining(`GUID ${guid}`)] : [],
+        );
+      },
+    );
+  }
+
+  it("are never written to the source's own registry", async () => {
+    const { clusters, from } = await startRegistries();
+    const url = clusters[0].kafka.schemaRegistryUrl!;
+    vi.stubEnv('SCHEMA_REGISTRY_URL', `${url}/`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await expect(copy(...clusters, 't', '--from-registry', url)).rejects.toThrow(
+      'is both --from-registry and your registry',
+    );
+    // Under another name the registry is not recognized, but it has every schema already, even a deleted one.
+    const id = await from.register('t-value', typed('int'));
+    await from.request('DELETE', '/subjects/t-value');
+    const copier = new SchemaCopier(from, from);
+    await copier.translate(
+      't',
+      { key: null, value: withSchemaId(id, Buffer.of(0)), headers: [] },
+      'value',
+    );
+    expect([await copier.finish(), await from.request('GET', '/subjects')]).toEqual([0, []]);
+  });
 });

@@ -59,13 +59,13 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
   }
   const sinceMs =
     options.since === undefined ? EARLIEST_TIMESTAMP : parseSince(options.since, Date.now());
-  const { fromRegistry: url } = options;
-  const loginHint = 'put NAME:PASSWORD@ into --from-registry';
-  const schemas =
-    url === undefined
-      ? null
-      : new SchemaCopier(new RegistryClient({ url, loginHint }), registryOf(options));
-  return useClient({ bootstrapServer: options.from, commandConfig: options.fromConfig }, (source) =>
+  const schemas = newSchemaCopier(options);
+  const from = {
+    bootstrapServer: options.from,
+    commandConfig: options.fromConfig,
+    isForeign: true,
+  };
+  return useClient(from, (source) =>
     useClient(options, async (target) => {
       const topics = await new Admin(source).topics.allWithLeaders([...new Set(names)]);
       for (const topic of topics) await checkTarget(target, topic);
@@ -82,9 +82,21 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
         printLine(`copied ${count} record${count === 1 ? '' : 's'} of ${topic.name}`);
       }
       if (schemas === null) return;
-      printLine(`copied ${schemas.count} schema${schemas.count === 1 ? '' : 's'}`);
+      const count = await schemas.finish();
+      printLine(`copied ${count} schema${count === 1 ? '' : 's'}`);
       for (const warning of schemas.warnings) printNote(`warning: ${warning}`);
     }),
+  );
+}
+
+function newSchemaCopier(options: CopyOptions): SchemaCopier | null {
+  if (options.fromRegistry === undefined) return null;
+  const loginHint = 'put NAME:PASSWORD@ into --from-registry';
+  const source = new RegistryClient({ url: options.fromRegistry, loginHint });
+  const target = registryOf(options);
+  if (source.url !== target.url) return new SchemaCopier(source, target);
+  throw new UserError(
+    `${source.url} is both --from-registry and your registry: name yours with --registry, or omit --from-registry if the clusters share it`,
   );
 }
 

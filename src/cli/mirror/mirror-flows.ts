@@ -144,6 +144,9 @@ function flowOf(file: Properties, source: string, target: string): Flow {
       ),
     ];
   });
+  // Checkpoints are on by default, but need offset syncs.
+  const syncs = 'emit.offset-syncs.enabled';
+  const hasSyncs = (own.get(syncs) ?? file.get(syncs))?.toLowerCase() !== 'false';
   const connectors = [
     'MirrorSourceConnector',
     'MirrorHeartbeatConnector',
@@ -154,6 +157,7 @@ function flowOf(file: Properties, source: string, target: string): Flow {
         ['name', className],
         ['connector.class', `org.apache.kafka.connect.mirror.${className}`],
         ['enabled', 'false'],
+        ...(hasSyncs ? [] : [['emit.checkpoints.enabled', 'false'] as const]),
         ...pick(file, isConnectorSetting),
         ...connections,
         ...own,

@@ -1,6 +1,5 @@
 /** Registers the schemas of copied records in the target's registry, and gives the records the ids that they have there. */
 import { isDeepStrictEqual } from 'node:util';
-import type { SchemaReference, StoredSchema } from '../../schema/core/registered-schema.ts';
 import {
   framedPart,
   type RecordPart,
@@ -9,27 +8,31 @@ import {
   withSchemaId,
 } from '../../schema/core/schema-id.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
+import type { SubjectVersion } from '../../schema/schema-source.ts';
+import { SubjectCopier, unlessMissing } from './subject-copier.ts';
 
 const INT64_BYTES = 8;
 
 export class SchemaCopier {
-  /** Describes the ids that were left as they are, although the source's registry has them. */
   readonly warnings: string[] = [];
   private readonly source: RegistryClient;
   private readonly target: RegistryClient;
   /** The target's id for each `subject/id/mayBeNumber` of the source, or null if that id is no schema of the subject. */
   private readonly ids: Map<string, number | null> = new Map();
-  private readonly versions: Map<string, number> = new Map();
+  private readonly subjects: SubjectCopier;
   /** The ids that the source's registry has. Other bytes only look like an id. */
   private knownIds: Promise<ReadonlySet<number>> | null = null;
 
   constructor(source: RegistryClient, target: RegistryClient) {
     this.source = source;
     this.target = target;
+    this.subjects = new SubjectCopier(source, target, (message) => this.warnings.push(message));
   }
 
-  get count(): number {
-    return new Set([...this.ids.values()].filter((id) => id !== null)).size;
+  /** Completes the subjects that the copy has created, and returns the number of schemas that the target has gained. */
+  async finish(): Promise<number> {
+    await this.subjects.finish();
+    return this.subjects.count;
   }
 
   /** Returns the key or the value as it must be written to the target. */
@@ -41,7 +44,7 @@ export class SchemaCopier {
     if (!this.ids.has(key))
       this.ids.set(key, await this.copy(topic, part, framed.schemaId, mayBeNumber));
     const id = this.ids.get(key)!;
-    // A GUID is a hash of its schema, so it is the same in every registry.
+    // A GUID is a hash of its schema, so it stays as it is.
     return id === null || typeof framed.schemaId === 'string'
       ? record[part]
       : withSchemaId(id, framed.payload);
@@ -75,12 +78,14 @@ export class SchemaCopier {
     mayBeNumber: boolean,
   ): Promise<number | null> {
     const own = `${topic}-${part}`;
-    const subject = typeof id === 'string' ? own : await this.subjectOf(own, id, mayBeNumber);
-    if (subject !== undefined)
-      return this.target.register(
-        subject,
-        await this.withOwnReferences(await this.source.schemaOf(id)),
-      );
+    if (typeof id === 'string') return this.copyByGuid(own, id);
+    const uses = await this.usesOf(id);
+    // A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
+    // topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.
+    const use =
+      uses.findLast(({ subject }) => subject === own) ??
+      uses.findLast(({ subject }) => !mayBeNumber && !/-(?:key|value)$/.test(subject));
+    if (use !== undefined) return (await this.subjects.copy(use)).id;
     this.warnings.push(
       `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${own}. ` +
         'They are unchanged, so your registry may resolve that id to another schema',
@@ -88,44 +93,22 @@ export class SchemaCopier {
     return null;
   }
 
-  /**
-   * A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
-   * topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.
-   */
-  private async subjectOf(
-    own: string,
-    id: number,
-    mayBeNumber: boolean,
-  ): Promise<string | undefined> {
-    const subjects = await this.source.request<string[]>(
+  private async copyByGuid(own: string, guid: string): Promise<null> {
+    const [found] = await this.source.request<{ id: number }[]>(
       'GET',
-      `/schemas/ids/${id}/subjects?deleted=true`,
+      `/schemas/guids/${guid}/ids`,
     );
-    if (subjects.includes(own)) return own;
-    return mayBeNumber ? undefined : subjects.find((it) => !/-(?:key|value)$/.test(it));
-  }
-
-  private async withOwnReferences({
-    schema,
-    schemaType,
-    references = [],
-  }: StoredSchema): Promise<StoredSchema> {
-    const own: SchemaReference[] = [];
-    for (const reference of references)
-      own.push({ ...reference, version: await this.copyVersion(reference) });
-    return { schema, schemaType, references: own };
-  }
-
-  /** Copies a schema that another refers to, and returns its version in the target. */
-  private async copyVersion({ subject, version }: SchemaReference): Promise<number> {
-    const key = `${subject}/${version}`;
-    if (!this.versions.has(key)) {
-      const schema = await this.withOwnReferences(
-        await this.source.versionOf(subject, version, true),
+    const uses = await this.usesOf(found!.id);
+    await this.subjects.copy(uses.findLast(({ subject }) => subject === own) ?? uses[0]!);
+    if ((await unlessMissing(this.target.schemaOf(guid))) === null)
+      this.warnings.push(
+        `your registry cannot resolve the GUID ${guid} in the headers for ${own}, because its copy of that schema has ` +
+          'references with other version numbers, or other metadata',
       );
-      await this.target.register(subject, schema);
-      this.versions.set(key, (await this.target.lookUp(subject, schema)).version);
-    }
-    return this.versions.get(key)!;
+    return null;
+  }
+
+  private usesOf(id: number): Promise<SubjectVersion[]> {
+    return this.source.request('GET', `/schemas/ids/${id}/versions?deleted=true`);
   }
 }

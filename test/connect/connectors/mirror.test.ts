@@ -19,6 +19,7 @@ import {
 } from '../../../src/connect/connectors/mirror/offset-translation.ts';
 import { ReplicationPolicy } from '../../../src/connect/connectors/mirror/replication-policy.ts';
 import type { SourcePlugin } from '../../../src/connect/data/plugin.ts';
+import { FOREIGN_SETTING, settingStatus } from '../../../src/connect/data/setting-support.ts';
 import {
   AclOperation,
   AclPermissionType,
@@ -197,19 +198,29 @@ it('keeps old offsets translatable with a bounded number of syncs', () => {
   expect(store.translate(PARTITION, 0)).toBe(0);
 });
 
-it('refuses to commit translated offsets without checkpoints', async () => {
+it.each([
+  ['sync.group.offsets.enabled', 'emit.checkpoints.enabled'],
+  ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'],
+])('refuses %s without %s', async (key, needed) => {
   const checkpoints = mirror.find(({ className }) =>
     className.includes('Checkpoint'),
   ) as SourcePlugin;
   const config = MIRROR_CONFIG.parse({
     'source.cluster.bootstrap.servers': 'a:1',
     'target.cluster.bootstrap.servers': 'b:1',
-    'sync.group.offsets.enabled': 'true',
-    'emit.checkpoints.enabled': 'false',
+    [key]: 'true',
+    [needed]: 'false',
   });
   expect(await checkpoints.validate!(config)).toMatchObject([
-    { message: 'sync.group.offsets.enabled=true needs emit.checkpoints.enabled=true' },
+    { message: `${key}=true needs ${needed}=true` },
   ]);
+});
+
+it('warns of a client setting whose prefix Java ignores too', () => {
+  for (const name of ['isolation.level', 'auto.offset.reset', 'sasl.jaas.config']) {
+    expect(settingStatus(MIRROR_CONFIG, `source.cluster.consumer.${name}`)).toBe(FOREIGN_SETTING);
+    expect(settingStatus(MIRROR_CONFIG, `source.consumer.${name}`).status).toBe('implemented');
+  }
 });
 
 describe('the replication policy', () => {
@@ -287,6 +298,15 @@ describe('mm2.properties', () => {
       'target.cluster.sasl.mechanism': 'PLAIN',
     });
     expect(findUnknownSettings(file)).toEqual(['topcis']);
+  });
+
+  it('turns checkpoints off with offset syncs, unless the file asks for them', () => {
+    const checkpointsOf = (more: Record<string, string>) =>
+      readFlows(fileOf({ 'A->B.emit.offset-syncs.enabled': 'false', ...more }), undefined).map(
+        ({ connectors }) => connectors[2]!.get('emit.checkpoints.enabled'),
+      );
+    expect(checkpointsOf({})).toEqual(['false', undefined]);
+    expect(checkpointsOf({ 'emit.checkpoints.enabled': 'true' })).toEqual(['true', 'true']);
   });
 
   it("does not replace a cluster's credentials with those of a flow's producer", () => {

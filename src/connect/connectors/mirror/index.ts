@@ -27,7 +27,7 @@ function connector(
     config: MIRROR_CONFIG,
     validate: async (config) => [
       ...checkClusters(config, name === 'Heartbeat' ? ['target'] : ['source', 'target']),
-      ...(name === 'Checkpoint' ? checkOffsetCommits(config) : []),
+      ...(name === 'Checkpoint' ? checkPrerequisites(config) : []),
     ],
     async taskConfigs(config, maxTasks): Promise<Flat[]> {
       const count = taskCountOf(config, maxTasks);
@@ -42,11 +42,14 @@ function connector(
 }
 
 /** Translated offsets come from checkpoints, and checkpoints from offset syncs. */
-function checkOffsetCommits(config: MirrorConfig): Problem[] {
-  const key = 'sync.group.offsets.enabled';
-  return (['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'] as const)
-    .filter((needed) => config.enabled && config[key] && !config[needed])
-    .map((needed) => ({ key, message: `${key}=true needs ${needed}=true` }));
+function checkPrerequisites(config: MirrorConfig): Problem[] {
+  const pairs = [
+    ['sync.group.offsets.enabled', 'emit.checkpoints.enabled'],
+    ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'],
+  ] as const;
+  return pairs
+    .filter(([key, needed]) => config.enabled && config[key] && !config[needed])
+    .map(([key, needed]) => ({ key, message: `${key}=true needs ${needed}=true` }));
 }
 
 const plugins: readonly Plugin[] = [

@@ -176,14 +176,16 @@ export const MIRROR_CONFIG: ConfigDefinition<MirrorConfig> = defineConfig(
   {
     implemented: [
       ...['*bootstrap.servers', '*security.protocol', '*ssl.*', '*sasl.*', '*client.id'],
-      ...[
-        '*consumer.isolation.level',
-        '*consumer.auto.offset.reset',
-        'task.index',
-        'task.count',
-        'task.assigned.*',
-      ],
+      ...['', 'source.', 'target.'].flatMap((side) => [
+        `${side}consumer.isolation.level`,
+        `${side}consumer.auto.offset.reset`,
+      ]),
+      ...['task.index', 'task.count', 'task.assigned.*'],
     ],
+    // The prefix for one kind of client is `source.consumer.`, without `cluster`.
+    foreign: ['source', 'target'].flatMap((side) =>
+      ['consumer', 'producer', 'admin'].map((role) => `${side}.cluster.${role}.*`),
+    ),
     renamed: {
       'topics.blacklist': 'topics.exclude',
       'groups.blacklist': 'groups.exclude',
