@@ -123,8 +123,8 @@ it('has an entry for each built-in connector', async () => {
     .map(({ className }) => className)
     // This class is another name of the HDFS sink.
     .filter((className) => !className.endsWith('.Hdfs3SinkConnector'))
-    // Their peer is another Kafka cluster, which mirror.suite.ts sets up.
-    .filter((className) => !className.includes('.mirror.'));
+    // These carry no data: each of their records replaces an earlier one. mirror.suite.ts kills them.
+    .filter((className) => !/\.Mirror(Checkpoint|Heartbeat)Connector$/.test(className));
   expect(new Set(SUBJECTS.map(({ connector }) => connector))).toEqual(new Set(connectors));
 });
 

@@ -33,7 +33,7 @@ const suites = readdirSync(import.meta.dirname)
 async function prepare(cases) {
   if (cases.some(({ name }) => /debezium|faults|jdbc|memory|pipeline/.test(name)))
     postgresPrograms();
-  if (cases.some(({ name }) => /mysql|jdbc$/.test(name))) mysqlProgram();
+  if (cases.some(({ name }) => /mysql|memory|jdbc$/.test(name))) mysqlProgram();
 }
 
 await runSuite({ cases: selectByName(suites, options.suite, options), prepare }, options);

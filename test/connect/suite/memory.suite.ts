@@ -12,6 +12,7 @@ import { IN_512_MEGABYTES, Program } from '../../cli/program-process.ts';
 import { until } from '../../support/until.js';
 import { type RestClient, restClient } from '../worker/herder/test-worker.ts';
 import { connectorConfig } from './debezium/capture.ts';
+import { mysqlConfig, startBinlogServer } from './debezium/mysql-capture.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
 import { startPostgres } from './servers/postgres.ts';
 
@@ -126,7 +127,45 @@ describe('a FileStream sink', { timeout: TIMEOUT_MS }, () => {
   });
 });
 
-describe('a table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
+const WIDE_TOPIC = 'shop.wide';
+
+/** `start` creates a connector with these further settings, and gives it the rows. */
+function describeWideRows(
+  title: string,
+  start: (name: string, settings: object) => Promise<void>,
+): void {
+  const settings = {
+    'value.converter': 'JsonConverter',
+    transforms: 'route',
+    'transforms.route.type': 'org.apache.kafka.connect.transforms.RegexRouter',
+    'transforms.route.regex': '.*\\.wide.*',
+    'transforms.route.replacement': WIDE_TOPIC,
+  };
+  const hasFailed = async (name: string) =>
+    (await api.send('GET', `/connectors/${name}/status`)).text.includes('"FAILED"');
+  const traceOf = async (name: string) =>
+    (await api.get(`/connectors/${name}/status`)).tasks[0].trace;
+
+  describe(title, () => {
+    it('fails its task if the topic refuses such records', async () => {
+      await start('refused', settings);
+      await expectFits(() => hasFailed('refused'));
+      expect(await traceOf('refused')).toMatch(/TOO_LARGE/);
+      expect(program.output).not.toMatch(CRASH);
+    });
+
+    it('writes every row, or fails for lack of memory, if the topic takes such records', async () => {
+      const configEntries = [{ name: 'max.message.bytes', value: '40000000' }];
+      await admin.createTopics({ topics: [{ topic: WIDE_TOPIC, configEntries }] });
+      await start('taken', settings);
+      const isComplete = async () => (await endOffset(WIDE_TOPIC)) >= 30;
+      await expectFits(async () => (await isComplete()) || hasFailed('taken'));
+      if (!(await isComplete())) expect(await traceOf('taken')).toContain('out of memory');
+    });
+  });
+}
+
+describe('a PostgreSQL table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
   let server: DatabaseServer;
   beforeAll(async () => {
     server = await startPostgres();
@@ -135,14 +174,11 @@ describe('a table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
   });
   afterAll(() => server?.close());
 
-  const TOPIC = 'shop.public.wide';
-  const CONFIGS = {
-    "Debezium's snapshot": (name: string) => ({
-      ...connectorConfig(server, 'postgres'),
-      name,
-      'slot.name': name,
-    }),
-    'the JDBC source': () => ({
+  describeWideRows("Debezium's snapshot", (name, settings) =>
+    create(name, { ...connectorConfig(server, 'postgres'), name, 'slot.name': name, ...settings }),
+  );
+  describeWideRows('the JDBC source', (name, settings) =>
+    create(name, {
       'connector.class': 'io.confluent.connect.jdbc.JdbcSourceConnector',
       'connection.url': server.jdbcUrl(),
       'connection.user': server.user,
@@ -150,30 +186,32 @@ describe('a table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
       mode: 'incrementing',
       'incrementing.column.name': 'id',
       'topic.prefix': 'shop.public.',
+      ...settings,
     }),
+  );
+});
+
+describe('a MySQL table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
+  let server: DatabaseServer;
+  beforeAll(async () => {
+    server = await startBinlogServer('mysql');
+    await server.sql(`set sql_log_bin = 0; create table wide (id int primary key, text longtext);
+      insert into wide with recursive ids (n) as (select 1 union all select n + 1 from ids where n < 30)
+      select n, repeat('x', 30000000) from ids`);
+  }, TIMEOUT_MS);
+  afterAll(() => server?.close());
+  const capture = async (name: string, table: string, settings: object) => {
+    const bootstrapServers = (await program.serving()).join();
+    const config = mysqlConfig({ flavor: 'mysql', server, bootstrapServers });
+    await create(name, { ...config, name, 'table.include.list': `test.${table}`, ...settings });
   };
-  const JSON_VALUES = { 'value.converter': 'JsonConverter' };
 
-  const hasFailed = async (name: string) =>
-    (await api.send('GET', `/connectors/${name}/status`)).text.includes('"FAILED"');
-  const traceOf = async (name: string) =>
-    (await api.get(`/connectors/${name}/status`)).tasks[0].trace;
-
-  describe.each(Object.entries(CONFIGS))('%s', (_, configOf) => {
-    it('fails its task if the topic refuses such records', async () => {
-      await create('refused', { ...configOf('refused'), ...JSON_VALUES });
-      await expectFits(() => hasFailed('refused'));
-      expect(await traceOf('refused')).toMatch(/TOO_LARGE/);
-      expect(program.output).not.toMatch(CRASH);
-    });
-
-    it('writes every row, or fails for lack of memory, if the topic takes such records', async () => {
-      const configEntries = [{ name: 'max.message.bytes', value: '40000000' }];
-      await admin.createTopics({ topics: [{ topic: TOPIC, configEntries }] });
-      await create('taken', { ...configOf('taken'), ...JSON_VALUES });
-      const isComplete = async () => (await endOffset(TOPIC)) >= 30;
-      await expectFits(async () => (await isComplete()) || hasFailed('taken'));
-      if (!(await isComplete())) expect(await traceOf('taken')).toContain('out of memory');
-    });
+  describeWideRows("Debezium's snapshot", (name, settings) => capture(name, 'wide', settings));
+  describeWideRows("Debezium's stream", async (name, settings) => {
+    const table = `wide_${name}`;
+    await capture(name, table, settings);
+    // The snapshot's schema change events come after it has chosen its position in the binlog.
+    await expectFits(async () => (await admin.listTopics()).includes('db'));
+    await server.sql(`create table ${table} like wide; insert into ${table} select * from wide`);
   });
 });

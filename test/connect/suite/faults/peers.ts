@@ -117,8 +117,12 @@ export function pipeReader(path: string): Peer & { text(): string } {
   };
 }
 
-/** Disturbs the Produce requests to a topic. A silent broker appends the records and does not respond. */
-export function kafkaPeer(kafka: TestBroker, topic: string): Peer {
+/** Disturbs the requests of one API for a topic. A silent broker handles a request and does not respond. */
+export function kafkaPeer(
+  kafka: TestBroker,
+  topic: string,
+  api: 'Produce' | 'Fetch' = 'Produce',
+): Peer {
   const EFFECTS = {
     down: { connection: 'close' },
     slow: { delayMs: 10 * DELAY_MS },
@@ -127,7 +131,7 @@ export function kafkaPeer(kafka: TestBroker, topic: string): Peer {
   let fault: ReturnType<TestBroker['faults']['add']> | null = null;
   return {
     disturb(outage) {
-      fault = kafka.faults.add({ api: 'Produce', topic, ...EFFECTS[outage] });
+      fault = kafka.faults.add({ api, topic, ...EFFECTS[outage] });
     },
     isFelt: () => fault!.hits > 0,
     restore: () => void fault?.remove(),

@@ -4,6 +4,7 @@ import { DEBEZIUM_SUBJECTS } from './debezium.ts';
 import { FILE_SUBJECTS } from './files.ts';
 import { HTTP_SUBJECTS } from './http.ts';
 import { JDBC_SUBJECTS, SQLITE_SUBJECTS } from './jdbc.ts';
+import { MIRROR_SUBJECT } from './mirror.ts';
 
 export const SUBJECTS: readonly Subject[] = [
   ...FILE_SUBJECTS,
@@ -11,4 +12,5 @@ export const SUBJECTS: readonly Subject[] = [
   ...JDBC_SUBJECTS,
   ...SQLITE_SUBJECTS,
   ...DEBEZIUM_SUBJECTS,
+  MIRROR_SUBJECT,
 ];
