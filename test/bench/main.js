@@ -42,6 +42,7 @@ const WITHOUT_DATA = [
   'stalls',
   'console',
   'connect',
+  'connect-mysql',
   'streams',
   'groups-large',
   'checksums',

@@ -43,6 +43,7 @@ export const PLAN = {
   sql: { seconds: [10, 14] },
   console: { seconds: [5, 15] },
   connect: { seconds: [5, 45] },
+  'connect-mysql': { seconds: [15, 55] },
   stalls: { seconds: [0, 60] },
   'groups-large': { seconds: [0, 12] },
   embedded: { seconds: [60, 30] },
