@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SchemaCopier } from '../../src/cli/mirror/schema-copier.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import { registryOf } from '../../src/cli/schemas/registry-client.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
@@ -62,8 +63,11 @@ it('copies the committed records since a time, with the partitions and configs o
     'JoinGroup',
     'InitProducerId',
   ] as const;
+  const progress = vi.spyOn(Progress.prototype, 'update');
+  onTestFinished(() => progress.mockRestore());
   const faults = writes.map((api) => source.kafka.faults.add({ api, delayMs: 1 }));
   expect(await copy(source, target, 'orders', '--since', '1h')).toBe('copied 1 record of orders\n');
+  expect(progress.mock.lastCall![0]()).toBe(`orders [${'#'.repeat(30)}] 100%, 1 records`);
   expect(writes.filter((_, index) => faults[index]!.hits > 0)).toEqual([]);
   expect(await target.kafka.records('orders')).toMatchObject([{ partition: 1, value: 'new' }]);
   expect((await target.client.getTopic('orders', false)).partitions).toHaveLength(3);
