@@ -96,7 +96,8 @@ function newSchemaCopier(options: CopyOptions): SchemaCopier | null {
   const target = registryOf(options);
   if (source.url !== target.url) return new SchemaCopier(source, target);
   throw new UserError(
-    `${source.url} is both --from-registry and your registry: name yours with --registry, or omit --from-registry if the clusters share it`,
+    `${source.url} is both --from-registry and your registry: ` +
+      'name yours with --registry, or omit --from-registry if the clusters share it',
   );
 }
 

@@ -109,7 +109,8 @@ export class SubjectCopier {
       if (!(error instanceof RegistryResponseError) || error.status !== INCOMPATIBLE) throw error;
       if (!isNew)
         throw new UserError(
-          `your subject ${subject} refuses a schema of the source: delete the subject, or set its compatibility to NONE. ${error.message}`,
+          `your subject ${subject} refuses a schema of the source: ` +
+            `delete the subject, or set its compatibility to NONE. ${error.message}`,
         );
       const path = `/config/${encodeURIComponent(subject)}`;
       await this.target.request('PUT', path, { compatibility: 'NONE' });

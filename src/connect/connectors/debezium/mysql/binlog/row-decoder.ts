@@ -64,7 +64,8 @@ const WITH_SIZE: readonly number[] = [
   TypeCode.TIMESTAMP,
 ];
 const HIDDEN_COLUMNS =
-  "It was altered with sql_log_bin=0, or it has MariaDB's hidden columns for system versioning or a unique key on long text, which are not supported";
+  "It was altered with sql_log_bin=0, or it has MariaDB's hidden columns " +
+  'for system versioning or a unique key on long text, which are not supported';
 
 export class RowDecoder {
   readonly table: Table;
