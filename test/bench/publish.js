@@ -43,6 +43,7 @@ function sectionsOf(reports) {
       /^(text search from the beginning|CSV export): (time|peak)/,
     ),
     connect: excerpt(reports, 'connect'),
+    'connect-mysql': excerpt(reports, 'connect-mysql'),
   };
 }
 
