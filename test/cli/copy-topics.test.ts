@@ -63,11 +63,14 @@ it('copies the committed records since a time, with the partitions and configs o
     'JoinGroup',
     'InitProducerId',
   ] as const;
-  const progress = vi.spyOn(Progress.prototype, 'update');
+  let bar = '';
+  const progress = vi.spyOn(Progress.prototype, 'update').mockImplementation((textOf) => {
+    bar = textOf();
+  });
   onTestFinished(() => progress.mockRestore());
   const faults = writes.map((api) => source.kafka.faults.add({ api, delayMs: 1 }));
   expect(await copy(source, target, 'orders', '--since', '1h')).toBe('copied 1 record of orders\n');
-  expect(progress.mock.lastCall![0]()).toBe(`orders [${'#'.repeat(30)}] 100%, 1 records`);
+  expect(bar).toBe(`orders [${'#'.repeat(30)}] 100%, 1 records`);
   expect(writes.filter((_, index) => faults[index]!.hits > 0)).toEqual([]);
   expect(await target.kafka.records('orders')).toMatchObject([{ partition: 1, value: 'new' }]);
   expect((await target.client.getTopic('orders', false)).partitions).toHaveLength(3);
