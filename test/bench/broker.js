@@ -228,7 +228,7 @@ function readTickTimes(directory) {
 /**
  * Starts a broker, and resolves when it has responded to an ApiVersions request. `readyMs` is the time from exec until
  * then. `configs` and `hasTls` apply to a new directory only. `nodeOptions`, `launcher` and `startArguments` apply to
- * Odradek only.
+ * Odradek only, as does `executable`, a single executable's `path` and `cache` directory.
  */
 export async function startBroker(
   kind,
@@ -239,6 +239,7 @@ export async function startBroker(
     nodeOptions = [],
     launcher = usualLauncher,
     startArguments = [],
+    executable = undefined,
   } = {},
 ) {
   const file = await prepareDirectory(kind, directory, configs, hasTls);
@@ -249,10 +250,10 @@ export async function startBroker(
     kind === 'kafka'
       ? ['java', [...KAFKA_JVM_OPTIONS, ...javaArguments('kafka.Kafka', [file])]]
       : [
-          process.execPath,
+          executable?.path ?? process.execPath,
           [
-            ...nodeOptions,
-            ...[launcher, 'start', '--config', file, '--log-level', 'debug'],
+            ...(executable === undefined ? [...nodeOptions, launcher] : []),
+            ...['start', '--config', file, '--log-level', 'debug'],
             ...startArguments,
           ],
         ];
@@ -261,7 +262,7 @@ export async function startBroker(
   const child = spawn(command, args, {
     stdio: ['ignore', log, log],
     cwd: directory,
-    env: ENVIRONMENT,
+    env: { ...ENVIRONMENT, ODRADEK_CACHE: executable?.cache },
   });
   const broker = new BrokerProcess(kind, directory, port, tlsPort, child);
   const answers = async () => {

@@ -10,7 +10,7 @@ export const CORE = ['startup', 'produce', 'consume', 'groups', 'suite', 'latenc
  * - `megabytes`: a reduced data size that is sufficient when time is short.
  */
 export const PLAN = {
-  startup: { seconds: [5, 19] },
+  startup: { seconds: [10, 19] },
   produce: { seconds: [45, 30] },
   consume: { seconds: [45, 16] },
   replicated: { seconds: [70, 18] },

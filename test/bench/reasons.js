@@ -21,10 +21,19 @@ const ONE_THREAD =
 const REASONS = [
   {
     bench: 'startup',
+    row: /^executable/,
+    reason:
+      "More than half of the CPU time passes before any JavaScript runs: Node copies and deserializes the executable's V8 snapshot, " +
+      "which is over three times the size of Node's own, and nearly half of that is page faults. The rest is the broker's first run in " +
+      'the interpreter, because a snapshot keeps bytecode but neither machine code nor inline caches.',
+  },
+  {
+    bench: 'startup',
     row: /ApiVersions|node -e 0/,
     reason:
-      "Starting Node itself (a bare `node -e 0`) takes a third of the startup time. Most of the rest goes to loading Odradek's compiled " +
-      "code and Node's modules. The broker's own work (files, quorum and registration) takes a sixth.",
+      "The profile has no hot spot. Node's own startup takes a quarter of the CPU time. Reading the broker's code, deserializing its code " +
+      "cache and running its top-level code take another quarter, and loading Node's modules a sixth. The rest is the first run of the " +
+      'code for options, storage, quorum and registration. The npm package cannot use a V8 snapshot, which belongs to one Node binary.',
   },
   {
     bench: 'restart',
