@@ -22,11 +22,17 @@ const BODY_PREFIX = 'export default ';
 /** The diagnostics channel of src/platform/process/stop-channel.ts. */
 const BROKER_STOPPED = 'odradek:broker:stopped';
 
-/**
- * Runs the bundled CLI. `isStart` is true for `odradek start`. Other commands also use the cache that `start` saved,
- * but `start` does not use theirs, because they run few of the broker's functions.
- */
+/** Runs the bundled CLI. `isStart` is true for `odradek start`. */
 function runCommand(dist, isStart) {
+  openBundle(dist, isStart).run('main.cjs');
+}
+
+/**
+ * Returns the loader of the CLI's scripts, and arranges for their caches to be saved. Other commands also use the cache that
+ * `start` saved, but `start` does not use theirs, because they run few of the broker's functions. `moduleByName` has the
+ * scripts that are already loaded, as in the executable's startup snapshot.
+ */
+function openBundle(dist, isStart, moduleByName = new Map()) {
   const bundle = join(dist, 'bundle');
   const cacheDirectories = makeCacheDirectories(
     join(dist, 'compiled'),
@@ -34,12 +40,10 @@ function runCommand(dist, isStart) {
   );
   // Node's cache (22.8 and later) covers the packages that commands load lazily, and everything if ours is unavailable.
   if (!isStart || cacheDirectories.length === 0) Module.enableCompileCache?.();
-  if (cacheDirectories.length === 0) {
-    require(join(bundle, 'main.cjs'));
-    return;
+  if (cacheDirectories.length === 0 && moduleByName.size === 0) {
+    return { run: (name) => require(join(bundle, name)) };
   }
-  const scripts = new Scripts(bundle, cacheDirectories);
-  scripts.run('main.cjs');
+  const scripts = new Scripts(bundle, cacheDirectories, moduleByName);
   if (isStart) {
     const timer = setInterval(() => {
       // The process is not listening yet if it waits for another broker to exit, and never listens as the parent of a
@@ -54,6 +58,7 @@ function runCommand(dist, isStart) {
       if (exitCode === 0) scripts.saveCache();
     });
   }
+  return scripts;
 }
 
 /**
@@ -157,10 +162,10 @@ function readWrapped(filename) {
 /** Loads the scripts of one directory, which require each other. */
 class Scripts {
   /** Caches are looked up in each of `cacheDirectories` in turn. New ones are written to the first. */
-  constructor(directory, cacheDirectories) {
+  constructor(directory, cacheDirectories, moduleByName) {
     this.directory = directory;
     this.cacheDirectories = cacheDirectories;
-    this.moduleByName = new Map();
+    this.moduleByName = moduleByName;
     /** The scripts that had no valid cache in this run. */
     this.compiledNow = [];
     this.requireOthers = Module.createRequire(join(directory, 'main.cjs'));
@@ -182,7 +187,7 @@ class Scripts {
 
   compile(name, filename) {
     const seconds = secondsOf(filename);
-    const isCacheable = HAS_HASH.test(name);
+    const isCacheable = HAS_HASH.test(name) && this.cacheDirectories.length > 0;
     const cachedData = isCacheable ? this.readCache(name, seconds) : undefined;
     const script = new vm.Script(readWrapped(filename), { filename, cachedData });
     const isCacheHit = cachedData !== undefined && !script.cachedDataRejected;
@@ -218,4 +223,4 @@ class Scripts {
   }
 }
 
-module.exports = { loadChunkBody, runCommand };
+module.exports = { loadChunkBody, openBundle, runCommand };

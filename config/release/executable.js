@@ -2,6 +2,8 @@
 // Injecting into Node for macOS would break its code signature, and Node does not support injection on Intel Macs.
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { build } from 'rolldown';
+import { buildSnapshot } from './build-snapshot.js';
 import { below, indexOf, root, run, textEntry, version } from './files.js';
 import { nodeBuild } from './node-build.js';
 import { hostPlatform } from './platforms.js';
@@ -11,6 +13,8 @@ import { hostPlatform } from './platforms.js';
 
 /** The marker in Node's executable that postject flips to announce an injected application. */
 const SEA_FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+/** A V8 snapshot must be built by the target's own Node, so it is limited to the platform that builds and tests releases. */
+const SNAPSHOT_PLATFORM = 'linux-x64';
 
 /**
  * Resolves to the name of the file that it has written to `out`.
@@ -19,9 +23,9 @@ const SEA_FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
  * @param {string} work
  */
 export function buildExecutable(runtime, out, work) {
-  const build = runtime.platform.os === 'darwin' ? buildArchive : buildSingleFile;
+  const buildForm = runtime.platform.os === 'darwin' ? buildArchive : buildSingleFile;
   const name = `odradek-${version}-${runtime.platform.name}`;
-  return build(runtime, name, out, mkdtempSync(join(work, 'executable-')));
+  return buildForm(runtime, name, out, mkdtempSync(join(work, 'executable-')));
 }
 
 /**
@@ -33,17 +37,34 @@ export function buildExecutable(runtime, out, work) {
 async function buildSingleFile({ platform, node, app, licenses }, name, out, work) {
   const assets = [indexOf([...app, licenses]), ...app, licenses];
   writeTree(work, assets);
-  // Relative paths keep the directories of the build machine out of the executable.
   const config = {
-    main: 'config/release/launcher.cjs',
     output: join(work, 'blob'),
     disableExperimentalSEAWarning: true,
     assets: Object.fromEntries(assets.map(({ path }) => [path, join(work, path)])),
   };
-  writeFileSync(join(work, 'sea.json'), JSON.stringify(config));
-  // The blob is portable between platforms, but not between Node versions.
+  // A blob without a snapshot is portable between platforms, but not between Node versions.
   const hostNode = await nodeBuild(hostPlatform());
-  await run(hostNode.path, ['--experimental-sea-config', join(work, 'sea.json')], root);
+  const hasSnapshot = platform.name === SNAPSHOT_PLATFORM && platform === hostPlatform();
+  // Relative paths keep the directories of the build machine out of the executable.
+  const main = 'launcher.cjs';
+  await build({
+    cwd: root,
+    platform: 'node',
+    input: `config/release/launcher/${hasSnapshot ? 'snapshot' : 'plain'}.js`,
+    output: { file: join(work, main), format: 'cjs' },
+  });
+  writeFileSync(
+    join(work, 'sea.json'),
+    JSON.stringify({ ...config, main, useSnapshot: hasSnapshot }),
+  );
+  const seaArgs = ['--experimental-sea-config', 'sea.json'];
+  if (hasSnapshot) {
+    // A snapshot contains the path of the Node that built it, which must not name the user's home directory.
+    writeTree(work, [node]);
+    await buildSnapshot(join(work, node.path), seaArgs, work, config.output);
+  } else {
+    await run(hostNode.path, seaArgs, work);
+  }
   const isWindows = platform.os === 'win32';
   const file = isWindows ? `${name}.exe` : name;
   const content = isWindows ? withoutSignature(node.content) : node.content;

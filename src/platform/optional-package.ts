@@ -20,7 +20,7 @@ export const TESTED_VERSIONS: ReadonlyMap<string, string> = new Map([
   ['pg', '8.23.1'],
 ]);
 
-/** Returns where `odradek install` puts a library. The cache is that of the executable (config/release/launcher.cjs). */
+/** Returns where `odradek install` puts a library. The cache is that of the executable (config/release/launcher/unpack.js). */
 export function libraryDirectory(name: string, environment: NodeJS.ProcessEnv): string {
   const base = environment[process.platform === 'win32' ? 'LOCALAPPDATA' : 'XDG_CACHE_HOME'];
   const cache =

@@ -23,8 +23,8 @@ const REASONS = [
     bench: 'startup',
     row: /^executable/,
     reason:
-      "More than half of the CPU time passes before any JavaScript runs: Node copies and deserializes the executable's V8 snapshot, " +
-      "which is over three times the size of Node's own, and nearly half of that is page faults. The rest is the broker's first run in " +
+      "About half of the CPU time passes before any JavaScript runs: Node copies and deserializes the executable's V8 snapshot, " +
+      "which is over three times the size of Node's own, and nearly half of that is page faults. The rest is loading `node:net`, which the snapshot cannot contain, and the broker's first run in " +
       'the interpreter, because a snapshot keeps bytecode but neither machine code nor inline caches.',
   },
   {

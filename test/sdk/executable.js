@@ -5,6 +5,8 @@ import { once } from 'node:events';
 import {
   readdirSync,
   readFileSync,
+  readlinkSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   truncateSync,
@@ -14,6 +16,9 @@ import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
 import { checkRun } from './workspace.js';
+
+const PROBE = join(import.meta.dirname, 'snapshot-probe.cjs');
+const FILE_LIMIT = 200;
 
 export const executableCases = {
   async 'the PATH of these tests has no Node'(workspace) {
@@ -50,11 +55,13 @@ export const executableCases = {
 
   async 'a damaged cache is repaired'(workspace) {
     const env = { ODRADEK_CACHE: temporaryDirectory('cache') };
-    const first = await workspace.run(workspace.executable, ['--version'], { env });
+    // This command needs files, because the startup snapshot does not contain it.
+    const args = ['completion', 'bash'];
+    const first = await workspace.run(workspace.executable, args, { env });
     const app = join(env.ODRADEK_CACHE, readdirSync(env.ODRADEK_CACHE)[0], 'app');
     rmSync(join(app, 'bin'), { recursive: true });
     truncateSync(join(app, 'dist/bundle/main.cjs'), 10);
-    assert.equal(await workspace.run(workspace.executable, ['--version'], { env }), first);
+    assert.equal(await workspace.run(workspace.executable, args, { env }), first);
   },
 
   async 'an unusable cache directory is reported with the variable that moves it'(workspace) {
@@ -62,6 +69,64 @@ export const executableCases = {
     writeFileSync(env.ODRADEK_CACHE, '');
     const output = await workspace.run(workspace.executable, ['--version'], { env, exitCode: 1 });
     assert.match(output, /^odradek: cannot unpack .*ENOTDIR.*\nSet ODRADEK_CACHE/);
+  },
+
+  async "Node's modules keep no state from the build of the startup snapshot"(workspace) {
+    const cwd = realpathSync(temporaryDirectory('project'));
+    const probe = async (env) => {
+      const NODE_OPTIONS = `--max-old-space-size=300 --require ${JSON.stringify(PROBE)}`;
+      const startMs = Date.now();
+      const output = await workspace.run(workspace.executable, [], {
+        cwd,
+        env: { ...env, NODE_OPTIONS },
+      });
+      const { random, clocksMs, ...state } = JSON.parse(output);
+      for (const ms of clocksMs) assert.ok(ms >= startMs && ms <= Date.now() + 1, output);
+      return { random, state };
+    };
+    const first = await probe({ TZ: 'Asia/Tokyo', PROBED: 'first' });
+    const second = await probe({ TZ: 'America/Lima', PROBED: 'second' });
+    assert.equal(new Set([...first.random, ...second.random]).size, 2 * first.random.length);
+    const executable = realpathSync(workspace.executable);
+    const common = {
+      directory: cwd,
+      executable,
+      signals: [],
+      timerQueuePosition: 1,
+      hasWorkerLoaded: true,
+    };
+    assert.deepEqual(first.state, { ...common, hourAtEpoch: 9, variable: 'first' });
+    assert.deepEqual(second.state, { ...common, hourAtEpoch: 19, variable: 'second' });
+  },
+
+  async 'two brokers have different ids, and their own environment and limits'(workspace) {
+    const ids = [];
+    for (const partitions of [1, 150]) {
+      const data = temporaryDirectory('data');
+      const limited = {
+        ...workspace,
+        executable: 'sh',
+        prefix: ['-c', `ulimit -n ${FILE_LIMIT} && exec "$0" "$@"`, workspace.executable],
+        storage: `--data-dir=${data}`,
+        env: { ...workspace.env, KAFKA_NUM_PARTITIONS: String(partitions) },
+      };
+      await withBroker(limited, [], /serving on (\S+)/, async (servers, pid) => {
+        await workspace.run(workspace.executable, ['produce', 'first', 'value', '-b', servers]);
+        if (process.platform !== 'linux') return;
+        const files = readdirSync(`/proc/${pid}/fd`).map((fd) => findLink(`/proc/${pid}/fd/${fd}`));
+        const openCount = files.filter((path) => path.includes('/first-')).length;
+        assert.ok(openCount > 0 && openCount <= FILE_LIMIT / 2, `${openCount} log files are open`);
+      });
+      assert.equal(
+        readdirSync(data).filter((name) => name.startsWith('first-')).length,
+        partitions,
+      );
+      const texts = ['meta.properties', 'first-0/partition.metadata'].map((name) =>
+        readFileSync(join(data, name), 'utf8'),
+      );
+      ids.push(...texts.join('\n').match(/(?<=^(cluster\.id=|directory\.id=|topic_id: )).+/gm));
+    }
+    assert.equal(new Set(ids).size, 6, ids.join());
   },
 
   'a cluster of child processes serves each codec'(workspace) {
@@ -121,10 +186,23 @@ export const executableCases = {
   },
 };
 
-/** Starts the executable, calls `use` with the address that `pattern` finds in its output, and shuts it down. */
-async function withBroker({ executable, directory, env }, options, pattern, use) {
-  const args = ['start', '--port=0', '--memory', '--with-parent', '--log-level=error', ...options];
-  const child = spawn(executable, args, {
+/** Returns the target of a link, or an empty string if the link has gone. */
+function findLink(path) {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Starts the executable, calls `use` with the address that `pattern` finds in its output and with its process id, and
+ * shuts it down. `prefix` has the arguments before `start`.
+ */
+async function withBroker(setting, options, pattern, use) {
+  const { executable, directory, env, prefix = [], storage = '--memory' } = setting;
+  const args = ['start', '--port=0', storage, '--with-parent', '--log-level=error', ...options];
+  const child = spawn(executable, [...prefix, ...args], {
     cwd: directory,
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -138,7 +216,7 @@ async function withBroker({ executable, directory, env }, options, pattern, use)
       if (pattern.test(output)) break;
     }
     assert.match(output, pattern);
-    await use(pattern.exec(output)[1]);
+    await use(pattern.exec(output)[1], child.pid);
   } finally {
     child.kill();
   }

@@ -98,7 +98,7 @@ final class BundledRuntime {
         return (IS_WINDOWS ? "windows" : OS.startsWith("mac") ? "macos" : OS) + "-" + cpu;
     }
 
-    /** Returns the same directory as the single executable uses (config/release/launcher.cjs). */
+    /** Returns the same directory as the single executable uses (config/release/launcher/unpack.js). */
     private static Path cacheDirectory() {
         String own = variable("ODRADEK_CACHE");
         if (own != null) {
