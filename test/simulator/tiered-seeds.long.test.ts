@@ -1,13 +1,12 @@
 import { describe, it } from 'vitest';
+import { seedsOf } from '../support/seeds.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 3);
-const FIRST = Number(process.env['SEED'] ?? 1);
-
-describe(`${SEEDS} seeds of a tiered cluster with crashes and a failing object store`, () => {
-  for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-    it(`seed ${seed} has no lost records, no duplicates and no hung clients`, () => {
+describe('a tiered cluster with crashes and a failing object store', () => {
+  it.each(seedsOf(1, 3))(
+    'has no lost records, no duplicates and no hung clients, seed %i',
+    (seed) => {
       new ClusterSimulation(seed, true).run();
-    });
-  }
+    },
+  );
 });

@@ -9,32 +9,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { root, run, temporaryDirectory } from '../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
-
-/** Each row has a name, a test file, the title of its seeded test, and the number of seeds in a batch. */
-const SIMULATORS = [
-  ['cluster', 'simulator/cluster-seeds', 'no lost records', 10],
-  ['broker', 'simulator/simulation', 'upholds its guarantees', 100],
-  ['quorum', 'simulator/quorum', 'is safe', 20],
-  ['transactions', 'simulator/transaction-simulation', 'show no anomaly', 50],
-  ['share delivery', 'simulator/share-simulation', 'completes every record', 5],
-  ['classic groups', 'broker/core/group/group-simulation', 'seeded simulation', 200],
-  ['consumer groups', 'broker/core/group/consumer-simulation', 'seeded simulation', 200],
-  ['share groups', 'broker/core/group/share-simulation', 'seeded simulation', 30],
-  ['streams groups', 'broker/core/group/streams-simulation', 'seeded simulation', 40],
-  ['mixed groups', 'broker/core/group/mixed-simulation', 'seeded simulation', 60],
-  ['log crashes', 'broker/log/crash', 'random crash histories', 150],
-  ['log model', 'broker/log/model', 'random histories satisfy', 60],
-  ['compaction', 'broker/log/compaction', 'compaction keeps the newest', 60],
-  ['random requests', 'broker/server/hostile-requests', 'end in responses', 12],
-  ['Connect', 'connect/core/connect-simulation', 'runs every task exactly once', 200],
-  ['Streams', 'streams/simulation', 'keeps its processing guarantee', 2],
-].map(([name, file, title, count]) => ({
-  name,
-  file: `test/${file}.test.ts`,
-  title,
-  count,
-  batches: [],
-}));
+import { SIMULATORS, vitestArguments } from './simulators.js';
 
 const options = parseOptions({
   minutes: { type: 'string', default: '10' },
@@ -42,16 +17,11 @@ const options = parseOptions({
 });
 const [minutes, jobs] = [options.minutes, options.jobs].map(Number);
 if (!(minutes > 0 && jobs >= 1)) throw new Error('--minutes and --jobs take positive numbers');
-const simulators = selectByPattern(SIMULATORS, options);
+const simulators = selectByPattern(SIMULATORS, options).map((it) => ({ ...it, batches: [] }));
 
 async function runBatch({ file, title, count, batches }, firstSeed) {
   const report = join(temporaryDirectory('soak'), 'report.json');
-  const vitest = [
-    'node_modules/vitest/vitest.mjs',
-    'run',
-    '--config=config/build/vitest.config.ts',
-  ];
-  const args = [...vitest, '--reporter=json', `--outputFile=${report}`, file, '-t', title];
+  const args = [...vitestArguments([{ file, title }]), '--reporter=json', `--outputFile=${report}`];
   const env = { SEED: String(firstSeed), SEEDS: String(count) };
   const error = await run(process.execPath, args, { cwd: root, env }).then(
     () => null,

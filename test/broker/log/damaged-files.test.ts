@@ -16,7 +16,7 @@ import {
   batchSizeBytes,
   lastOffset,
 } from '../../../src/protocol/records/record-batch.ts';
-import { byTier } from '../../support/tier.ts';
+import { seedsOf } from '../../support/seeds.ts';
 import {
   batchOf,
   newManager,
@@ -30,7 +30,7 @@ import {
 } from './store.ts';
 
 const config = smallConfig({ segmentBytes: 1200, indexIntervalBytes: 100, retentionMs: -1 });
-const SEEDS = byTier(40, 300);
+const SEEDS = seedsOf(40, 300);
 /** Position of the last offset delta in a batch header. */
 const LAST_OFFSET_DELTA = 23;
 const MARKER_FILE = `${ROOT}/.kafka_cleanshutdown`;
@@ -250,12 +250,12 @@ describe('a damaged file', () => {
     }
   });
 
-  it(`the log survives any kind of damaged file, for ${SEEDS} seeds`, () => {
-    for (let seed = 0; seed < SEEDS; seed++) {
+  it(`the log survives any kind of damaged file, for ${SEEDS.length} seeds`, () => {
+    for (const seed of SEEDS) {
       const prng = new Prng(seed);
       const path = paths[prng.below(paths.length)]!;
       const isClean = prng.chance(0.5);
-      const about = `seed ${seed}, ${path}, ${isClean ? 'clean' : 'unclean'}`;
+      const about = `SEED=${seed}, ${path}, ${isClean ? 'clean' : 'unclean'}`;
       try {
         const content = damaged(files.get(path)!, prng);
         const { disk, end } = live(new Map(files).set(path, content), isClean, prng);
@@ -268,8 +268,8 @@ describe('a damaged file', () => {
     }
   });
 
-  it(`the log survives several damaged and leftover files at once, for ${SEEDS} seeds`, () => {
-    for (let seed = 0; seed < SEEDS; seed++) {
+  it(`the log survives several damaged and leftover files at once, for ${SEEDS.length} seeds`, () => {
+    for (const seed of SEEDS) {
       const prng = new Prng(seed);
       const all = new Map(files);
       const any = (): string => paths[prng.below(paths.length)]!;
@@ -286,7 +286,7 @@ describe('a damaged file', () => {
       try {
         live(all, prng.chance(0.5), prng);
       } catch (error) {
-        throw new Error(`seed ${seed}`, { cause: error });
+        throw new Error(`SEED=${seed}`, { cause: error });
       }
     }
   });

@@ -169,9 +169,10 @@ export class ControllerHarness {
     }
     if (this.checksEachStep) this.checkShadow();
     this.records = out.records;
-    this.config = this.config.withDynamic(
+    this.config = this.config.withUsableDynamic(
       new Map(configsOf(this.image, ConfigResourceType.BROKER, '')),
       new Map(configsOf(this.image, ConfigResourceType.BROKER, String(this.config.nodeId))),
+      () => {},
     );
     return out.replies[0]?.response ?? {};
   }

@@ -10,10 +10,11 @@ import { countGroups, newGroupCounts } from '../../../../src/broker/core/group/g
 import { findModernGroup } from '../../../../src/broker/core/group/group-kinds.ts';
 import type { GroupConfig } from '../../../../src/broker/core/group/group-state.ts';
 import { groupIdsOf, groupStatus } from '../../../../src/broker/core/group/group-status.ts';
+import { Choices } from '../../../simulator/choices.ts';
 import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { FakeCluster, topicIdOf } from './fake-cluster.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { GROUP_IDS, pick, RandomRequest, REQUEST_KINDS, TOPICS } from './random-requests.ts';
+import { GROUP_IDS, RandomRequest, REQUEST_KINDS, TOPICS } from './random-requests.ts';
 
 const STEPS = 500;
 /** Longer than every session timeout, and than the time for which a new member may wait to join. */
@@ -29,13 +30,14 @@ const MIXES = [
 ];
 
 function randomConfig(prng: Prng): GroupConfig {
+  const choices = new Choices(prng);
   const { consumer, share, streams } = defaultGroupConfig;
-  const modern = { maxSize: pick(prng, [3, 200]), assignmentIntervalMs: pick(prng, [0, 1000]) };
-  const initialRebalanceDelayMs = pick(prng, [0, 3000]);
+  const modern = { maxSize: choices.pick([3, 200]), assignmentIntervalMs: choices.pick([0, 1000]) };
+  const initialRebalanceDelayMs = choices.pick([0, 3000]);
   return {
     ...defaultGroupConfig,
     initialRebalanceDelayMs,
-    groupMaxSize: pick(prng, [2, 200, 200]),
+    groupMaxSize: choices.pick([2, 200, 200]),
     offsetsRetentionMs: 120_000,
     offsetsRetentionCheckIntervalMs: 60_000,
     evictOnDisconnect: prng.chance(0.5),
@@ -52,8 +54,7 @@ function randomConfig(prng: Prng): GroupConfig {
   };
 }
 
-class Simulation {
-  private readonly prng: Prng;
+class Simulation extends Choices {
   private readonly cluster = new FakeCluster();
   private readonly harness: GroupHarness;
   private readonly damagesLog: boolean;
@@ -62,7 +63,7 @@ class Simulation {
   private nextTicket = 1;
 
   constructor(seed: number, { damagesLog }: { damagesLog: boolean }) {
-    this.prng = new Prng(seed);
+    super(new Prng(seed));
     this.damagesLog = damagesLog;
     const partitionCount = 1 + this.prng.below(4);
     for (const name of TOPICS) this.cluster.setTopic(name, partitionCount);
@@ -98,12 +99,12 @@ class Simulation {
 
   private request(): void {
     const { prng, harness, mixByGroup } = this;
-    const groupId = pick(prng, GROUP_IDS);
-    if (!mixByGroup.has(groupId) || prng.chance(0.01)) mixByGroup.set(groupId, pick(prng, MIXES));
-    const area = pick(prng, prng.chance(0.75) ? mixByGroup.get(groupId)! : ['offsets', 'admin']);
+    const groupId = this.pick(GROUP_IDS);
+    if (!mixByGroup.has(groupId) || prng.chance(0.01)) mixByGroup.set(groupId, this.pick(MIXES));
+    const area = this.pick(prng.chance(0.75) ? mixByGroup.get(groupId)! : ['offsets', 'admin']);
     const ticket = this.nextTicket++;
     this.waiting.add(ticket);
-    const kind = pick(prng, REQUEST_KINDS[area]!);
+    const kind = this.pick(REQUEST_KINDS[area]!);
     harness.run(new RandomRequest(prng, harness, groupId).build(kind, ticket));
   }
 
@@ -112,7 +113,7 @@ class Simulation {
     const roll = prng.below(100);
     if (roll < 50) harness.advanceTo(harness.nowMs + prng.below(6000));
     else if (roll < 58) harness.advanceTo(harness.nowMs + prng.below(100_000));
-    else if (roll < 68) this.changeTopic(pick(prng, TOPICS));
+    else if (roll < 68) this.changeTopic(this.pick(TOPICS));
     else if (roll < 76) harness.endTransaction(prng.below(2), prng.chance(0.5));
     else if (roll < 80) harness.run({ kind: 'connectionClosed', connectionId: prng.below(4) });
     else if (roll < 82) harness.run({ kind: 'clockSet' });

@@ -19,6 +19,7 @@ import {
   writeConsumerProtocolSubscription,
 } from '../../../../src/protocol/generated/consumer-protocol.ts';
 import type { WireWriter } from '../../../../src/protocol/wire-writer.ts';
+import { Choices, ODD } from '../../../simulator/choices.ts';
 import { topicIdOf } from './fake-cluster.ts';
 import type { GroupHarness } from './group-harness.ts';
 import { EMPTY_HEARTBEAT, topologyOf } from './streams-transcript-requests.ts';
@@ -47,15 +48,7 @@ type MemberFields = {
   readonly memberEpoch?: number;
 };
 
-/** How often a field gets an unusual value. */
-const ODD = 0.04;
-
-export function pick<Item>(prng: Prng, items: readonly Item[]): Item {
-  return items[prng.below(items.length)]!;
-}
-
-export class RandomRequest {
-  private readonly prng: Prng;
+export class RandomRequest extends Choices {
   private readonly harness: GroupHarness;
   private readonly groupId: string;
   private readonly memberId: string;
@@ -64,21 +57,21 @@ export class RandomRequest {
   private readonly epoch: number;
 
   constructor(prng: Prng, harness: GroupHarness, groupId: string) {
-    this.prng = prng;
+    super(prng);
     this.harness = harness;
     this.groupId = groupId;
     const classic = harness.soft.groupById.get(groupId);
     const group = classic ?? findModernGroup(harness.hard, groupId);
     const ids = [...(group?.memberById.keys() ?? []), ...(classic?.pendingMemberById.keys() ?? [])];
-    this.memberId = ids.length > 0 && prng.chance(0.8) ? pick(prng, ids) : '';
+    this.memberId = ids.length > 0 && prng.chance(0.8) ? this.pick(ids) : '';
     const member: MemberFields | undefined = group?.memberById.get(this.memberId);
     const instanceIds = [null, null, null, 'i1', 'i2'];
     this.instanceId =
       this.memberId === ''
-        ? pick(prng, instanceIds)
+        ? this.pick(instanceIds)
         : this.usually(member?.groupInstanceId ?? member?.instanceId ?? null, instanceIds);
     const epoch = classic?.generationId ?? member?.memberEpoch ?? 0;
-    this.epoch = prng.chance(0.85) ? epoch : pick(prng, [epoch - 1, epoch + 1, 0, -1, -1, -2, -3]);
+    this.epoch = prng.chance(0.85) ? epoch : this.pick([epoch - 1, epoch + 1, 0, -1, -1, -2, -3]);
   }
 
   /** Returns a request with the common fields, and those of the method that is named after its kind, if there is one. */
@@ -87,7 +80,7 @@ export class RandomRequest {
     return {
       kind,
       ticket,
-      apiVersion: pick(this.prng, [0, 2, 5, 9, 9, 9]),
+      apiVersion: this.pick([0, 2, 5, 9, 9, 9]),
       principal: 'User:ANONYMOUS',
       clientId: this.usually('c', ['d']),
       clientHost: '/h',
@@ -172,12 +165,12 @@ export class RandomRequest {
       const of = (held = NOTHING_HELD) =>
         wireTasks(role === 'active' ? taskIdsOf(held.active) : held[role]);
       const tasks = [...of(member?.assigned), ...this.some(of(member?.pendingRevocation))];
-      const unknown = [{ subtopologyId: pick(this.prng, ['0', 'x']), partitions: [0, 99] }];
+      const unknown = [{ subtopologyId: this.pick(['0', 'x']), partitions: [0, 99] }];
       return this.usually(tasks, [null, [], unknown], ODD / 2);
     };
     const reports = isJoining || this.prng.chance(0.8);
     const topology = this.usually(group?.topology, [undefined], 0.15) ?? this.topology();
-    const tag = { key: 'zone', value: pick(this.prng, ['x', 'y']) };
+    const tag = { key: 'zone', value: this.pick(['x', 'y']) };
     return {
       ...EMPTY_HEARTBEAT,
       ...heartbeat,
@@ -292,7 +285,7 @@ export class RandomRequest {
       const repartitionSourceTopics = [...last.repartitionSourceTopics.keys()];
       last.copartitionGroups = [{ sourceTopics, sourceTopicRegex: [], repartitionSourceTopics }];
     }
-    for (const topic of last.repartitionSourceTopics) topic.partitions = pick(prng, [0, 0, 2]);
+    for (const topic of last.repartitionSourceTopics) topic.partitions = this.pick([0, 0, 2]);
     for (const topic of last.stateChangelogTopics) topic.partitions = this.usually(0, [2]);
     last.repartitionSinkTopics = this.usually(last.repartitionSinkTopics, [['via']]);
     last.subtopologyId = this.usually(last.subtopologyId, ['0']);
@@ -318,19 +311,7 @@ export class RandomRequest {
     message: Message,
     write: (writer: WireWriter, message: Message, version: number) => void,
   ): Buffer {
-    const bytes = encodeEmbedded(message, pick(this.prng, [0, 1, 3]), write);
+    const bytes = encodeEmbedded(message, this.pick([0, 1, 3]), write);
     return this.usually(bytes, [bytes.subarray(0, 3), Buffer.alloc(0), Buffer.from([255, 255])]);
-  }
-
-  private usually<Value, Other>(
-    value: Value,
-    others: readonly Other[],
-    probability = ODD,
-  ): Value | Other {
-    return this.prng.chance(probability) ? pick(this.prng, others) : value;
-  }
-
-  private some<Item>(items: readonly Item[], probability = 0.5): Item[] {
-    return items.filter(() => this.prng.chance(probability));
   }
 }

@@ -14,9 +14,8 @@ import type { VoterEndpoint } from '../../../../src/broker/core/raft/voters/vote
 import { Violation } from '../../../simulator/quorum-checker.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
 import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
-import { byTier } from '../../../support/tier.ts';
+import { seedsOf } from '../../../support/seeds.ts';
 
-const SEEDS = byTier(10, 60);
 const NUMBERS = [-2147483648, -2, -1, 0, 1, 2, 3, 4, 5, 6, 10, 100, 2147483647];
 
 class Liar {
@@ -197,7 +196,7 @@ function ignoringViolations(run: () => void): void {
 }
 
 describe('hostile messages', () => {
-  const seeds = Array.from({ length: SEEDS }, (_, i) => i);
+  const seeds = seedsOf(10, 60);
 
   it.each(seeds)('the quorum survives hostile requests, seed %i', (seed) => {
     const { simulation, liar, prng } = quorum(seed);

@@ -15,6 +15,7 @@ import {
 } from '../../../../src/broker/core/share-partition/share-partition.ts';
 import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { seedsOf } from '../../../support/seeds.ts';
 import { SharePartitionSimulation } from './share-partition-simulation.ts';
 
 const CONFIG: SharePartitionConfig = {
@@ -195,8 +196,7 @@ describe('a share partition', () => {
     expect(deliveryCompleteCountOf(partition)).toBe(2 + 1 + 4 + 1);
   });
 
-  it.each(Array.from({ length: 40 }, (_, seed) => seed))(
-    'loses no record and never locks one for two members: seed %i',
-    (seed) => new SharePartitionSimulation(seed).run(),
+  it.each(seedsOf(20, 40))('loses no record and never locks one for two members, seed %i', (seed) =>
+    new SharePartitionSimulation(seed).run(),
   );
 });

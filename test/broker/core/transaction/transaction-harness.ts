@@ -14,6 +14,7 @@ import {
   decide,
   newTransactionSoft,
   nextDeadlineMs,
+  revertSoftState,
 } from '../../../../src/broker/core/transaction/transaction-coordinator.ts';
 import {
   newTransactionHard,
@@ -31,6 +32,7 @@ import type {
   TransactionOutbox,
   TransactionSoft,
 } from '../../../../src/broker/core/transaction/transaction-state.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 
 export const defaultTransactionConfig: TransactionConfig = {
   transactionMaxTimeoutMs: 900_000,
@@ -54,6 +56,8 @@ export class TransactionHarness {
   log: EncodedRecord[] = [];
   /** While true, nothing is committed, and replies and continuations are held back. */
   isHeld = false;
+  /** While true, appends are refused, as they are below `min.insync.replicas`. */
+  refusesWrites = false;
   readonly config: TransactionConfig;
   readonly replies: Reply[] = [];
   readonly records: TransactionRecord[] = [];
@@ -113,6 +117,12 @@ export class TransactionHarness {
   }
 
   private apply(out: TransactionOutbox): void {
+    if (this.refusesWrites && out.records.length > 0) {
+      revertSoftState(this.soft, out.records, this.nowMs);
+      const response = { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+      for (const { ticket } of out.replies) this.replies.push({ ticket, response });
+      return;
+    }
     for (const record of out.records) {
       replay(this.hard, record);
       this.records.push(record);
