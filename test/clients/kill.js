@@ -25,7 +25,7 @@ async function killCase(context, python, mode, hasSendfile) {
       BOOTSTRAP: server.bootstrap,
       SUITE: context.suite,
       MODE: mode,
-      VALUE_BYTES: '100',
+      VALUE_BYTES: '500',
     },
   });
   let acked = 0;

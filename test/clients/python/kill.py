@@ -18,7 +18,8 @@ MODE = os.environ["MODE"]
 TOPIC = f"{SUITE}-{MODE}"
 # The pause after every thousand records, for suites that need a steady rate instead of full speed.
 PAUSE_SECONDS = float(os.environ.get("PAUSE_SECONDS", "0"))
-# Values are padded with spaces to this size, for suites that need enough data for zero-copy fetches.
+# The first values are padded with spaces to this size, for suites that need enough data for zero-copy fetches.
+PADDED_COUNT = 40_000
 VALUE_BYTES = int(os.environ.get("VALUE_BYTES", "0"))
 acked = [[] for _ in range(PARTITIONS)]
 failed = []
@@ -44,7 +45,7 @@ def produce_until(stopped):
     sent = 0
     while not stopped.is_set():
         try:
-            value = (b"%d" % sent).ljust(VALUE_BYTES)
+            value = (b"%d" % sent).ljust(VALUE_BYTES if sent < PADDED_COUNT else 0)
             producer.produce(TOPIC, value, None, sent % PARTITIONS, on_delivery=delivered)
             sent += 1
         except BufferError:
