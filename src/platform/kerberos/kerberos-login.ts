@@ -168,7 +168,10 @@ export class KerberosLogin {
       if (realm === hostRealm) hostRealm = undefined;
       const service: Principal =
         hostRealm === undefined ? { components, realm } : ticketGrantingService(hostRealm, realm);
-      ticket = await this.kdcs.run(realm, requestTicket(ticket, service, AMBIENT));
+      ticket = await this.kdcs.run(
+        realm,
+        requestTicket(ticket, service, this.krb5.sessionKeyTypes, AMBIENT),
+      );
     }
     throw new KerberosError(`the KDCs refer to each other in a loop for ${components.join('/')}`);
   }

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { findJavaProperty } from '../config/java-options.ts';
 import { listUserDirectory, readUserText } from '../files/user-file.ts';
+import { ENCRYPTION_TYPES, encryptionTypesNamed } from './protocol/encryption.ts';
 import { KerberosError } from './protocol/kerberos-error.ts';
 
 const DEFAULT_PATH = '/etc/krb5.conf';
@@ -41,6 +42,20 @@ export class Krb5Config {
     if (match === null) throw new KerberosError(`krb5.conf: invalid clockskew "${text}"`);
     const [, hours = 0, minutes = 0, seconds = 0] = match;
     return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+  }
+
+  /** The encryption types to request for a service ticket's session key. A list without an AES type is ignored. */
+  get sessionKeyTypes(): readonly number[] {
+    const list =
+      this.libraryDefault('default_tgs_enctypes') ?? this.libraryDefault('permitted_enctypes');
+    const types = new Set<number>();
+    for (const word of (list ?? '').toLowerCase().split(/[\s,]+/)) {
+      for (const type of encryptionTypesNamed(word.replace(/^[+-]/, ''))) {
+        if (word.startsWith('-')) types.delete(type);
+        else types.add(type);
+      }
+    }
+    return types.size > 0 ? [...types] : ENCRYPTION_TYPES;
   }
 
   libraryDefault(name: string): string | undefined {

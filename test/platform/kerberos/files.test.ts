@@ -111,3 +111,14 @@ it('accepts only a file as the credential cache', () => {
   expect(['FILE:/a', '/a', 'C:\\a'].map(find)).toEqual(['/a', '/a', 'C:\\a']);
   expect(() => find('KEYRING:persistent:1000')).toThrow('is not a file: set KRB5CCNAME=FILE:PATH');
 });
+
+it.each([
+  ['default_tgs_enctypes = aes128-cts-hmac-sha1-96', [17]],
+  ['permitted_enctypes = rc4-hmac, AES128-SHA2 aes256-cts', [19, 18]],
+  ['default_tgs_enctypes = DEFAULT -aes128-cts\npermitted_enctypes = aes128-cts', [18, 20, 19]],
+  ['default_tgs_enctypes = rc4-hmac', [18, 17, 20, 19]],
+  ['', [18, 17, 20, 19]],
+])('the session key types follow "%s"', (settings, types) => {
+  const krb5 = new Krb5Config([fileWriter()('krb5.conf', `[libdefaults]\n${settings}`)]);
+  expect(krb5.sessionKeyTypes).toEqual(types);
+});

@@ -40,6 +40,16 @@ const PROFILES: ReadonlyMap<number, Profile> = new Map([
   [20, profile('aes256-cts-hmac-sha384-192', 32, 'sha384', 24, 20)],
   [19, profile('aes128-cts-hmac-sha256-128', 16, 'sha256', 16, 19)],
 ]);
+const TYPES_BY_ALIAS: ReadonlyMap<string, readonly number[]> = new Map([
+  ['default', [18, 17, 20, 19]],
+  ['aes', [18, 17, 20, 19]],
+  ['aes256-cts', [18]],
+  ['aes256-sha1', [18]],
+  ['aes128-cts', [17]],
+  ['aes128-sha1', [17]],
+  ['aes256-sha2', [20]],
+  ['aes128-sha2', [19]],
+]);
 const UNSUPPORTED_NAMES: ReadonlyMap<number, string> = new Map([
   [1, 'des-cbc-crc'],
   [2, 'des-cbc-md4'],
@@ -53,6 +63,12 @@ const UNSUPPORTED_NAMES: ReadonlyMap<number, string> = new Map([
 
 /** The supported encryption types, in the order in which a client requests them. */
 export const ENCRYPTION_TYPES: readonly number[] = [...PROFILES.keys()];
+
+/** Returns the supported types that a name in `krb5.conf` stands for: one type, a family, or none. */
+export function encryptionTypesNamed(name: string): readonly number[] {
+  const exact = ENCRYPTION_TYPES.filter((type) => PROFILES.get(type)!.name === name);
+  return TYPES_BY_ALIAS.get(name) ?? exact;
+}
 
 const BLOCK_BYTES = 16;
 const ZERO_IV = Buffer.alloc(BLOCK_BYTES);

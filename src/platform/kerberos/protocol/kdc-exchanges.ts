@@ -39,6 +39,7 @@ const PreauthType = { TGS_REQUEST: 1, TIMESTAMP: 2, KEY_INFO: 19, COOKIE: 133 } 
 /** Lets the KDC refer the client to another realm (RFC 6806). */
 const CANONICALIZE = asn1.flag(15);
 const RENEW = asn1.flag(30);
+const BAD_OPTION = 13;
 const PREAUTH_REQUIRED = 25;
 const SERVICE_UNAVAILABLE = 29;
 const CLIENT_NOT_YET_VALID = 21;
@@ -49,7 +50,7 @@ const ERROR_TEXTS: ReadonlyMap<number, string> = new Map([
   [6, 'the client is not in the Kerberos database'],
   [7, 'the service is not in the Kerberos database'],
   [12, "the KDC's policy forbids the request"],
-  [13, 'the KDC does not allow a requested option'],
+  [BAD_OPTION, 'the KDC does not allow a requested option'],
   [14, 'the KDC has no AES key in common with the client'],
   [18, 'the client is disabled or locked out'],
   [CLIENT_NOT_YET_VALID, 'the client is not valid yet'],
@@ -60,6 +61,7 @@ const ERROR_TEXTS: ReadonlyMap<number, string> = new Map([
   [31, 'the KDC cannot decrypt the request'],
   [32, 'the ticket has expired'],
   [37, 'the clock skew is too great'],
+  [41, 'the checksum of the request is wrong'],
   [68, 'the KDC does not serve this realm'],
 ]);
 
@@ -84,8 +86,13 @@ export function* logIn(client: Principal, keys: readonly Key[], ambient: Ambient
 }
 
 /** Gets a ticket for a service in the TGT's realm. The KDC may instead return a TGT for a realm closer to the service. */
-export function* requestTicket(tgt: Credential, service: Principal, ambient: Ambient): KdcExchange {
-  const credential = yield* askWithTgt(CANONICALIZE, tgt, service, ambient);
+export function* requestTicket(
+  tgt: Credential,
+  service: Principal,
+  types: readonly number[],
+  ambient: Ambient,
+): KdcExchange {
+  const credential = yield* askWithTgt(CANONICALIZE, tgt, service, types, ambient);
   const isReferral = grantedRealmOf(credential.service) !== null;
   if (isReferral || isSamePrincipal(credential.service, service)) return credential;
   throw unexpectedTicket(credential, service);
@@ -93,18 +100,19 @@ export function* requestTicket(tgt: Credential, service: Principal, ambient: Amb
 
 /** Extends the lifetime of a renewable TGT that has not expired. */
 export function* renew(tgt: Credential, ambient: Ambient): KdcExchange {
-  return yield* askWithTgt(RENEW | RENEWABLE, tgt, tgt.service, ambient);
+  return yield* askWithTgt(RENEW | RENEWABLE, tgt, tgt.service, [tgt.sessionKey.type], ambient);
 }
 
 function* askWithTgt(
   options: number,
   tgt: Credential,
   service: Principal,
+  types: readonly number[],
   { wallMs, randomBytes }: Ambient,
 ): KdcExchange {
   const { client, sessionKey } = tgt;
   const nonce = randomNumber(randomBytes);
-  const body = encodeBody(options, null, service, nonce, ENCRYPTION_TYPES);
+  const body = encodeBody(options, null, service, nonce, types);
   const timeMs = wallMs();
   const request = {
     options: 0,
@@ -118,6 +126,9 @@ function* askWithTgt(
   };
   const proof = preauthData(PreauthType.TGS_REQUEST, encodeApRequest(tgt, request, randomBytes));
   const reply = yield encodeRequest(MessageType.TGS_REQUEST, [proof], body);
+  // A KDC that predates referrals, such as ApacheDS, rejects the option. Java's client repeats the request too.
+  if (options === CANONICALIZE && readError(reply)?.integer(6) === BAD_OPTION)
+    return yield* askWithTgt(0, tgt, service, types, { wallMs, randomBytes });
   return readReply(reply, MessageType.TGS_REPLY, { client, service, nonce, keys: [sessionKey] });
 }
 
