@@ -33,13 +33,13 @@ const STAGES = [
   suite('sdk', 'test/sdk/main.js', { needsRelease: true }),
   suite('connect', 'test/connect/suite/main.js'),
   suite('install', 'test/install/main.js', { needsRelease: true }),
+  suite('kafka', 'test/kafka/main.js'),
   suite('streams', 'test/streams/suite/main.js'),
   suite('image', 'test/image/main.js', { needsRelease: true }),
   suite('deploy', 'test/deploy/main.js'),
   suite('console', 'test/console/main.js'),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
   { name: 'site', run: buildSite },
-  { ...suite('kafka', 'test/kafka/main.js'), isLong: true },
 ];
 
 async function check(totals) {

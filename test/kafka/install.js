@@ -9,7 +9,7 @@ const here = import.meta.dirname;
 const clientsCache = process.env['CLIENTS_CACHE'] ?? join(homedir(), '.cache', 'odradek-clients');
 /** The jars whose tests run. The other test jars contain their helpers. */
 const TEST_JARS =
-  /^kafka(_2\.13|-clients-integration-tests|-server|-tools|-storage)-[\d.]+-test\.jar$/;
+  /^(kafka(_2\.13|-(clients|streams)-integration-tests|-server|-tools|-storage)|connect-(runtime|mirror))-[\d.]+-test\.jar$/;
 const sources = readdirSync(join(here, 'java')).map((name) => join(here, 'java', name));
 
 function cacheDirectory(name, files) {

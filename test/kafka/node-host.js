@@ -1,6 +1,6 @@
 // Runs the Odradek nodes of one test worker. They share this process, which saves a startup and a JIT warm-up for each node.
 // NodeHost.java sends one JSON command in each line of stdin. Each line of stdout is `ID ready`,
-// `ID crashed REASON` or `ID stopped REASON`.
+// `ID rolled`, `ID crashed REASON` or `ID stopped REASON`.
 import { closeSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -66,11 +66,22 @@ async function runNode({ id, configFile, logFile, kafkaOpts }) {
   setTimeout(() => closeSync(fd), LOG_CLOSE_DELAY_MS);
 }
 
+/** Stands in for `UnifiedLog.roll`, which no request can trigger. */
+function roll({ id, topic, partition }) {
+  const { broker, loop } = nodes.get(id);
+  for (const log of broker.logs.logs()) {
+    if (log.topic === topic && log.partition === partition) log.roll(Date.now());
+  }
+  loop.wake();
+  console.log(`${id} rolled`);
+}
+
 guardConnections();
 for await (const line of createInterface({ input: process.stdin })) {
   const command = JSON.parse(line);
   if (command.kind === 'allow') allowedPorts.add(command.port);
   else if (command.kind === 'start') void runNode(command);
+  else if (command.kind === 'roll') roll(command);
   // `runNode` reports a failed shutdown.
   else
     nodes

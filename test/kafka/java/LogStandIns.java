@@ -3,18 +3,31 @@ package odradek.kafka;
 import static odradek.kafka.StandIn.NONE;
 
 import java.io.File;
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kafka.cluster.Partition;
 import kafka.log.LogManager;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.server.HostedPartition;
+import org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile;
+import org.apache.kafka.storage.internals.log.LogCleaner;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
+import org.apache.kafka.storage.internals.log.ProducerStateEntry;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
@@ -27,6 +40,10 @@ final class LogStandIns {
     static ReplicaManager replicaManager(OdradekNode node) {
         return StandIn.of(ReplicaManager.class, (method, args) -> switch (method) {
             case "onlinePartition" -> Option.apply(partition(node, (TopicPartition) args[0]));
+            case "getPartition" -> {
+                Partition partition = partition(node, (TopicPartition) args[0]);
+                yield partition == null ? new HostedPartition.None<>() : new HostedPartition.Online<>(partition);
+            }
             case "getPartitionOrException" -> require(partition(node, (TopicPartition) args[0]));
             case "localLog", "getLog" -> Option.apply(log(node, (TopicPartition) args[0]));
             case "localLogOrException" -> require(log(node, (TopicPartition) args[0]));
@@ -42,9 +59,18 @@ final class LogStandIns {
             case "getLog" -> Option.apply(
                 (boolean) args[1] ? futureLog(node, (TopicPartition) args[0]) : log(node, (TopicPartition) args[0]));
             case "getLog$default$2" -> false;
+            case "cleaner" -> StandIn.of(LogCleaner.class, (name, cleaned) ->
+                name.equals("awaitCleaned") ? awaitCleaned(node, (TopicPartition) cleaned[0], (long) cleaned[1]) : NONE);
             case "liveLogDirs" -> CollectionConverters.asScala(logDirs(node).toList()).toSeq();
             default -> NONE;
         });
+    }
+
+    private static boolean awaitCleaned(OdradekNode node, TopicPartition id, long offset) throws Exception {
+        File file = new File(directory(node, id).getParent(), "cleaner-offset-checkpoint");
+        Threads.until(id + " is cleaned", () ->
+            file.exists() && new OffsetCheckpointFile(file, null).read().getOrDefault(id, -1L) >= offset);
+        return true;
     }
 
     /** Returns null unless the broker is running and has a replica. */
@@ -79,8 +105,16 @@ final class LogStandIns {
         return StandIn.of(UnifiedLog.class, (method, args) -> switch (method) {
             case "logEndOffset", "logStartOffset", "highWatermark", "lastStableOffset" ->
                 node.inspectLog(id).path(method).asLong(-1);
+            case "localLogStartOffset" -> Arrays.stream(directory(node, id).list()).filter(it -> it.endsWith(".log"))
+                .mapToLong(LogFileUtils::offsetFromFileName).min().orElse(-1);
+            case "producerStateManager" -> StandIn.of(ProducerStateManager.class, (name, none) ->
+                name.equals("activeProducers") ? activeProducers(node, id) : NONE);
             case "size" -> node.inspectLog(id).path("sizeBytes").asLong();
             case "numberOfSegments" -> node.inspectLog(id).path("segments").asInt();
+            case "roll" -> {
+                node.roll(id);
+                yield null;
+            }
             case "dir" -> directory(node, id);
             case "parentDir" -> directory(node, id).getParent();
             case "topicPartition" -> id;
@@ -89,6 +123,17 @@ final class LogStandIns {
                 LogConfig.fromProps(node.config().extractLogConfigMap(), node.mirror.cache().topicConfig(id.topic()));
             default -> NONE;
         });
+    }
+
+    private static Map<Long, ProducerStateEntry> activeProducers(OdradekNode node, TopicPartition id)
+        throws IOException {
+        var request = new DescribeProducersRequest.Builder(new DescribeProducersRequestData());
+        request.addTopic(id.topic()).partitionIndexes().add(id.partition());
+        var response = (DescribeProducersResponse) node.request(request.build());
+        return response.data().topics().get(0).partitions().get(0).activeProducers().stream()
+            .map(it -> new ProducerStateEntry(it.producerId(), (short) it.producerEpoch(), it.coordinatorEpoch(),
+                it.lastTimestamp(), LongStream.of(it.currentTxnStartOffset()).filter(start -> start >= 0).findAny()))
+            .collect(Collectors.toMap(ProducerStateEntry::producerId, it -> it));
     }
 
     private static UnifiedLog futureLog(OdradekNode node, TopicPartition id) {

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.TopicPartition;
 
 /** The client of node-host.js, the Node process that runs this worker's Odradek nodes. */
 final class NodeHost {
@@ -26,6 +28,12 @@ final class NodeHost {
         final CompletableFuture<Boolean> ready = new CompletableFuture<>();
         /** Completes with the error that stopped the node, or with an empty string. */
         final CompletableFuture<String> stopped = new CompletableFuture<>();
+        private final Semaphore rolled = new Semaphore(0);
+
+        void roll(TopicPartition partition) throws InterruptedException {
+            send(Map.of("kind", "roll", "id", id, "topic", partition.topic(), "partition", partition.partition()));
+            rolled.acquire();
+        }
 
         void stop() {
             send(Map.of("kind", "stop", "id", id));
@@ -65,6 +73,8 @@ final class NodeHost {
         int id = Integer.parseInt(words[0]);
         if (words[1].equals("ready")) {
             RUNS.get(id).ready.complete(true);
+        } else if (words[1].equals("rolled")) {
+            RUNS.get(id).rolled.release();
         } else if (words[1].equals("crashed")) {
             Worker.noteCrash(words[2]);
         } else {

@@ -1,5 +1,8 @@
 package odradek.kafka;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 final class NodeProperties {
     /** Captures a listener's name, host and port. */
     static final Pattern LISTENER = Pattern.compile("([^,:\\s]+)://([^,]*):(-?\\d+)");
+    private static final String AIVEN = "io.aiven.kafka.tieredstorage.";
 
     private NodeProperties() {
     }
@@ -21,18 +25,21 @@ final class NodeProperties {
     static Properties of(OdradekNode node) throws Exception {
         Properties properties = new Properties();
         node.config().originals().forEach((key, value) -> {
-            if (value != null && !key.startsWith("unstable.")) {
-                properties.put(key, textOf(value));
+            if (value != null) {
+                properties.put(key, key.startsWith("unstable.") ? "false" : textOf(value));
             }
         });
         properties.put("odradek.strict", "true");
-        // On a busy machine, the tests' timeout of 1.5 s makes a broker send a forwarded request twice.
+        // On a busy machine, the tests' timeouts of 1.5 s make a broker send a forwarded request twice, and keep a
+        // follower from completing its handshakes.
         properties.put("controller.socket.timeout.ms", "30000");
+        properties.put("replica.socket.timeout.ms", "30000");
         if (!properties.containsKey("log.dir")) {
             properties.putIfAbsent("log.dirs", node.config().metadataLogDir());
         }
         setAddresses(properties, node);
         replacePlugins(properties);
+        replaceRemoteStorage(properties);
         return properties;
     }
 
@@ -69,6 +76,23 @@ final class NodeProperties {
             properties.put("authorizer.class.name", StandardAuthorizer.class.getName());
             properties.put("super.users", "User:ANONYMOUS");
         }
+    }
+
+    /** The tests' remote tiers do nothing or write local files. Aiven's layout in a directory takes their place. */
+    private static void replaceRemoteStorage(Properties properties) throws IOException {
+        String key = "remote.log.storage.manager.class.name";
+        if (!properties.getProperty(key, "").matches(".*\\.(NoOpRemoteStorageManager|LocalTieredStorage)")) {
+            return;
+        }
+        String prefix = properties.getProperty("remote.log.storage.manager.impl.prefix", "rsm.config.");
+        Path root = Files.createDirectories(Worker.logDirectory().resolve("remote-tier"));
+        properties.put(key, AIVEN + "RemoteStorageManager");
+        properties.put(prefix + "storage.backend.class", AIVEN + "storage.filesystem.FileSystemStorage");
+        properties.put(prefix + "storage.root", root.toString());
+        properties.remove("remote.log.metadata.manager.class.name");
+        String metadataPrefix = properties.getProperty("remote.log.metadata.manager.impl.prefix", "rlmm.config.");
+        properties.putIfAbsent(metadataPrefix + "remote.log.metadata.topic.replication.factor", "1");
+        properties.putIfAbsent(metadataPrefix + "remote.log.metadata.topic.num.partitions", "1");
     }
 
     private static String textOf(Object value) {

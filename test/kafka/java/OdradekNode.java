@@ -36,6 +36,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
+import org.apache.kafka.metadata.properties.MetaProperties;
+import org.apache.kafka.metadata.properties.PropertiesUtils;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
 /** The Odradek node that takes the place of one SharedServer: a broker, a controller, or both. */
@@ -103,8 +105,11 @@ final class OdradekNode {
     void startController(ControllerServer controller) throws Exception {
         choosePorts();
         controller.socketServerFirstBoundPortFuture().complete(port(config().controllerListenerNames().get(0)));
-        // Apache Kafka's harness passes the first metadata records in memory.
-        new BootstrapDirectory(config().metadataLogDir()).writeBinaryFile(controller.bootstrapMetadata());
+        // Apache Kafka's harness passes the first metadata records and the directory id in memory.
+        String directory = config().metadataLogDir();
+        MetaProperties identity = shared.metaPropsEnsemble().logDirProps().get(directory);
+        PropertiesUtils.writePropertiesFile(identity.toProperties(), directory + "/meta.properties", false);
+        new BootstrapDirectory(directory).writeBinaryFile(controller.bootstrapMetadata());
         launch();
         if (!hasRole("broker")) {
             awaitReady();
@@ -203,6 +208,10 @@ final class OdradekNode {
         }
     }
 
+    void roll(TopicPartition partition) throws InterruptedException {
+        run.roll(partition);
+    }
+
     LeaderAndEpoch quorumLeader() throws IOException {
         File file = new File(config().metadataLogDir(), "__cluster_metadata-0/quorum-state");
         JsonNode state = file.exists() ? Worker.JSON.readTree(file) : Worker.JSON.missingNode();
@@ -215,7 +224,7 @@ final class OdradekNode {
         return config().getList("process.roles").contains(role);
     }
 
-    private boolean isRunning() {
+    boolean isRunning() {
         return run != null && !run.stopped.isDone();
     }
 
@@ -241,9 +250,8 @@ final class OdradekNode {
         }
         closeRelay();
         Properties properties = NodeProperties.of(this);
-        String builder = properties.getProperty("principal.builder.class", "DefaultKafkaPrincipalBuilder");
         boolean isPlaintext = ports.keySet().stream().allMatch(it -> protocolOf(it) == SecurityProtocol.PLAINTEXT);
-        if (isPlaintext && !builder.endsWith("DefaultKafkaPrincipalBuilder")) {
+        if (isPlaintext && PrincipalRelay.isNeeded(properties)) {
             relay = new PrincipalRelay(config(), ports, properties);
         }
         adminPort = Ports.next();

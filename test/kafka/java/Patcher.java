@@ -3,6 +3,7 @@ package odradek.kafka;
 import java.util.List;
 import javassist.ClassPool;
 import javassist.CtClass;
+import javassist.CtField;
 import javassist.CtMethod;
 import javassist.Modifier;
 import javassist.NotFoundException;
@@ -32,6 +33,19 @@ public final class Patcher {
             type.getDeclaredMethod("openServerSocket").insertBefore("$2 = odradek.kafka.Ports.addressFor($2);"));
         patch(out, "kafka.security.minikdc.MiniKdc", type ->
             type.getDeclaredMethod("start").insertBefore("port = odradek.kafka.Ports.next();"));
+        patch(out, "kafka.api.FixedPortTestUtils$", type ->
+            type.getDeclaredMethod("choosePorts").setBody("return odradek.kafka.Ports.next($1);"));
+        patch(out, "org.eclipse.jetty.server.ServerConnector", type -> type.getDeclaredMethod("open", new CtClass[0])
+            .insertBefore("setHost(\"localhost\"); setPort(odradek.kafka.Ports.portFor(getPort()));"));
+        patch(out, "org.junit.jupiter.params.ParameterizedTestExtension", type ->
+            type.getDeclaredMethod("provideTestTemplateInvocationContexts")
+                .insertAfter("$_ = odradek.kafka.Worker.limitStreamsParameters($1, $_);"));
+        patch(out, "org.apache.kafka.test.TestSslUtils", type ->
+            type.getDeclaredMethod("generateKeyPair").setBody("return odradek.kafka.KeyPairs.next($1);"));
+        patch(out, "org.apache.kafka.streams.integration.utils.EmbeddedKafkaCluster", Patcher::makeRestartable);
+        // Scanning the class path for plug-ins takes longer than most of Connect's tests.
+        patch(out, "org.apache.kafka.connect.runtime.WorkerConfig", type -> type.getDeclaredMethod("pluginDiscovery")
+            .setBody("return org.apache.kafka.connect.runtime.isolation.PluginDiscoveryMode.SERVICE_LOAD;"));
         // Apache Kafka tests its unreleased API and metadata versions too. Odradek implements the released ones.
         patch(out, "org.apache.kafka.server.common.MetadataVersion", type ->
             type.getDeclaredMethod("latestTesting").setBody("return LATEST_PRODUCTION;"));
@@ -54,12 +68,28 @@ public final class Patcher {
         });
     }
 
+    /** A Streams test class starts its static cluster once, but the suite runs the class once for each method. */
+    private static void makeRestartable(CtClass type) throws Exception {
+        type.getDeclaredField("cluster").setModifiers(Modifier.PRIVATE);
+        type.addField(CtField.make("private Object[] arguments;", type));
+        type.addField(CtField.make("private boolean isUsed;", type));
+        type.getConstructor("(ILjava/util/Properties;Ljava/util/Map;JJ)V").insertAfter("arguments = $args;");
+        type.getDeclaredMethod("start").insertBefore("if (isUsed) cluster = new " + type.getName()
+            + "(((Integer) arguments[0]).intValue(), (java.util.Properties) arguments[1], (java.util.Map) arguments[2])"
+            + ".cluster; isUsed = true;");
+    }
+
     private static void patchServers(String out) throws Exception {
         patch(out, "org.apache.kafka.common.test.KafkaClusterTestKit", type -> {
             CtMethod close = type.getDeclaredMethod("close");
             close.insertBefore("odradek.kafka.Worker.setClosing(true);");
             close.insertAfter("odradek.kafka.Worker.setClosing(false);", true);
         });
+        // These tests end with a look at the JVM's metrics, after all that a client can see.
+        patch(out, "kafka.api.EndToEndAuthorizationTest", type ->
+            type.getDeclaredMethod("confirmReauthenticationMetrics").setBody("{}"));
+        patch(out, "org.apache.kafka.clients.consumer.ShareConsumerTest", type ->
+            type.getDeclaredMethod("verifyYammerMetricCount").setBody("{}"));
         // A stand-in is a subclass.
         patch(out, "org.apache.kafka.raft.KafkaRaftClient", type -> type.setModifiers(Modifier.PUBLIC));
         for (String name : List.of("BrokerServer", "ControllerServer", "SharedServer")) {

@@ -7,6 +7,9 @@ import java.net.ServerSocket;
 import java.security.Permission;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Hands out free loopback ports from this worker's range, and refuses connections to every other address. */
 public final class Ports {
@@ -31,13 +34,20 @@ public final class Ports {
         throw new IllegalStateException("no free port from " + FIRST);
     }
 
+    public static Seq<Integer> next(int count) {
+        return CollectionConverters.asScala(Stream.generate(Ports::next).limit(count).toList()).toSeq();
+    }
+
     /** Returns the address that a server binds in place of the one that it asked for. */
     public static InetSocketAddress addressFor(InetSocketAddress wanted) {
-        int port = wanted.getPort();
-        if (port != 0 && !HANDED_OUT.contains(port)) {
-            throw new SecurityException("the harness refuses to listen on the fixed port " + port);
+        return new InetSocketAddress("127.0.0.1", portFor(wanted.getPort()));
+    }
+
+    public static int portFor(int wanted) {
+        if (wanted != 0 && !HANDED_OUT.contains(wanted)) {
+            throw new SecurityException("the harness refuses to listen on the fixed port " + wanted);
         }
-        return new InetSocketAddress("127.0.0.1", port == 0 ? next() : port);
+        return wanted == 0 ? next() : wanted;
     }
 
     private static boolean isFree(int port) {

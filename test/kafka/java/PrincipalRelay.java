@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
@@ -35,19 +37,24 @@ import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
  * plaintext listener, and authenticates to the node by SASL as the principal that the builder returns.
  */
 final class PrincipalRelay {
+    private static final String BUILDER_KEY = "principal.builder.class";
     private static final String PASSWORD = "relay";
-    /** The principals of other nodes, which may have a builder of their own. */
-    private static final Set<String> COMMON_USERS = Set.of("ANONYMOUS", "Unauthorized");
+    /** The principals of other nodes, which may have a builder of their own, and those that a test switches to. */
+    private static final Set<String> COMMON_USERS =
+        Set.of("ANONYMOUS", "Unauthorized", "ThrottledPrincipal", "UnboundedPrincipal");
 
     private final List<ServerSocket> servers = new ArrayList<>();
-    private final KafkaPrincipalBuilder builder;
+    private final Map<String, KafkaPrincipalBuilder> builderByListener = new ConcurrentHashMap<>();
+
+    /** Whether the test configures a builder of its own, for all listeners or for one. */
+    static boolean isNeeded(Properties properties) {
+        return properties.stringPropertyNames().stream().anyMatch(key ->
+            key.endsWith(BUILDER_KEY) && !properties.getProperty(key).endsWith("DefaultKafkaPrincipalBuilder"));
+    }
 
     /** Starts relaying, and rewrites the node's properties for SASL on ports of its own. */
     PrincipalRelay(KafkaConfig config, Map<String, Integer> ports, Properties properties) throws Exception {
-        Constructor<?> constructor =
-            Class.forName((String) properties.remove("principal.builder.class")).getDeclaredConstructor();
-        constructor.setAccessible(true);
-        builder = (KafkaPrincipalBuilder) constructor.newInstance();
+        Object commonBuilder = properties.remove(BUILDER_KEY);
         Map<String, String> protocols = new LinkedHashMap<>();
         config.effectiveListenerSecurityProtocolMap().forEach((name, it) -> protocols.put(name.value(), it.name));
         List<String> listeners = new ArrayList<>();
@@ -57,6 +64,8 @@ final class PrincipalRelay {
             listeners.add(name + "://localhost:" + nodePort);
             protocols.put(name, "SASL_PLAINTEXT");
             String prefix = "listener.name." + name.toLowerCase(Locale.ROOT);
+            Object builder = Objects.requireNonNullElse(properties.remove(prefix + "." + BUILDER_KEY), commonBuilder);
+            builderByListener.put(name, newBuilder((String) builder));
             properties.put(prefix + ".plain.sasl.jaas.config", jaasConfig(name));
             listen(listener.getValue(), nodePort, name);
         }
@@ -80,8 +89,15 @@ final class PrincipalRelay {
         }
     }
 
+    private static KafkaPrincipalBuilder newBuilder(String className) throws ReflectiveOperationException {
+        Constructor<?> constructor = Class.forName(className).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return (KafkaPrincipalBuilder) constructor.newInstance();
+    }
+
     private String userOf(String listener) {
-        return builder.build(new PlaintextAuthenticationContext(InetAddress.getLoopbackAddress(), listener)).getName();
+        var context = new PlaintextAuthenticationContext(InetAddress.getLoopbackAddress(), listener);
+        return builderByListener.get(listener).build(context).getName();
     }
 
     private String jaasConfig(String listener) {

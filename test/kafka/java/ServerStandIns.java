@@ -67,7 +67,8 @@ public final class ServerStandIns {
 
     private static Object callShared(SharedServer shared, String method) {
         return switch (method) {
-            case "loader" -> StandIn.of(MetadataLoader.class, (name, args) ->
+            // A stopped server has no loader.
+            case "loader" -> !OdradekNode.of(shared).isRunning() ? null : StandIn.of(MetadataLoader.class, (name, args) ->
                 name.equals("lastAppliedOffset") ? OdradekNode.of(shared).mirror.lastOffset() : NONE);
             case "raftManager" -> raftManager(OdradekNode.of(shared));
             case "stopForBroker", "stopForController" -> null;
@@ -126,6 +127,7 @@ public final class ServerStandIns {
         return StandIn.of(KafkaApis.class, (method, args) -> switch (method) {
             case "metadataCache" -> metadataCache(node);
             case "brokerId" -> node.id();
+            case "clusterId" -> node.shared.clusterId();
             case "authorizerPlugin" -> SecurityStandIns.authorizer(node);
             case "isConsumerGroupProtocolEnabled" ->
                 node.image().features().finalizedVersions().getOrDefault("group.version", (short) 0) > 0

@@ -1,5 +1,6 @@
 package odradek.kafka;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -7,6 +8,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import kafka.server.QuorumTestHarness;
@@ -62,7 +64,16 @@ public final class TestFinder {
         // KRaftClusterTest and its relatives build a KafkaClusterTestKit themselves.
         return QuorumTestHarness.class.isAssignableFrom(type)
             || type.getSimpleName().matches("KRaftClusterTest|ReconfigurableQuorumIntegrationTest")
+            || embedsCluster(type)
             || Arrays.stream(method.getAnnotations())
                 .anyMatch(it -> it.annotationType().getSimpleName().matches("Cluster(Tests?|Template)"));
+    }
+
+    /** The tests of Streams and Connect keep their cluster in a field, or return it from a helper method. */
+    private static boolean embedsCluster(Class<?> type) {
+        return type != null && (embedsCluster(type.getSuperclass())
+            || Stream.concat(Arrays.stream(type.getDeclaredFields()).map(Field::getGenericType),
+                    Arrays.stream(type.getDeclaredMethods()).map(Method::getReturnType))
+                .anyMatch(it -> it.getTypeName().matches(".*\\.Embedded(KafkaCluster|Connect).*")));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherConfig;
@@ -63,6 +64,15 @@ public final class Worker {
         return (isolated.isEmpty() ? all : isolated).stream();
     }
 
+    /** Most parameters of a Streams test choose a store or a cache, so only the first and the last set run. */
+    public static Stream<TestTemplateInvocationContext> limitStreamsParameters(
+        ExtensionContext test, Stream<TestTemplateInvocationContext> contexts
+    ) {
+        var all = contexts.toList();
+        boolean isStreams = test.getRequiredTestClass().getName().startsWith("org.apache.kafka.streams.");
+        return isStreams && all.size() > 2 ? Stream.of(all.get(0), all.get(all.size() - 1)) : all.stream();
+    }
+
     public static void setClosing(boolean value) {
         isClosing = value;
     }
@@ -89,6 +99,7 @@ public final class Worker {
     private static Map<String, Object> run(String name) throws Exception {
         UNSUPPORTED.clear();
         CRASHES.clear();
+        KeyPairs.startTest();
         TestExecutionSummary summary = execute(name.split("#")[0], name.split("#")[1]);
         OdradekNode.killAll();
         try (PrintStream file = new PrintStream(logDirectory.resolve("failures.txt").toFile())) {
