@@ -4,18 +4,24 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { beforeAll, expect, it } from 'vitest';
+import { SAFE_BUILTINS } from '../../config/release/launcher/safe-builtins.ts';
 import { buildProgram } from './program-process.ts';
 
 const bundle = join(import.meta.dirname, '../../dist/bundle');
 /** The chunks that `odradek start` loads, which in turn require the others of the snapshot. */
 const ROOTS = /^(broker|main-parts)-[\w-]{8}\.cjs$/;
 /** Properties that are equal in all processes of one executable. */
-const CONSTANTS = ['process.platform'];
+const CONSTANTS = ['process.platform', 'process.arch', 'process.versions'];
+/** The modules that the snapshot's build replaces. */
+const REPLACED_BUILTINS = ['net', 'timers'];
 /** Calls that depend only on their arguments. The snapshot's loader replaces the path that `createRequire` receives. */
 const PURE_CALLS =
   /^(Math\.(?!random)|Date\.UTC|node:(path|util|buffer|events)\.|url\.pathToFileURL|node:module\.createRequire|node:diagnostics_channel\.channel)/;
 
-/** Runs the chunks, and returns the calls that they made to Node and the properties of `process` that they read. */
+/**
+ * Runs the chunks, and returns the calls that they made to Node, the properties of `process` that they read, and the
+ * modules that they loaded although a snapshot cannot contain them.
+ */
 function observe(names: readonly string[], read: (name: string) => string): string[] {
   const uses = new Set<string>();
   const spy = (value: unknown, path: string): unknown => {
@@ -44,7 +50,11 @@ function observe(names: readonly string[], read: (name: string) => string): stri
   };
   const moduleByName = new Map<string, { exports: object }>();
   const load = (id: string): unknown => {
-    if (!id.startsWith('./')) return spy(process.getBuiltinModule(id), id);
+    if (!id.startsWith('./')) {
+      const name = id.replace('node:', '');
+      if (!SAFE_BUILTINS.has(name) && !REPLACED_BUILTINS.includes(name)) uses.add(id);
+      return spy(process.getBuiltinModule(id), id);
+    }
     if (!moduleByName.has(id)) {
       const module = { exports: {} };
       moduleByName.set(id, module);
@@ -73,6 +83,7 @@ it("the top-level code of a broker's chunks reads nothing from its process or ma
 
 it.each([
   ['process.env.HOME', 'process.env'],
+  ['require("node:crypto")', 'node:crypto'],
   ['Date.now()', 'Date.now'],
   ['new Date()', 'Date'],
   ['Math.random()', 'Math.random'],

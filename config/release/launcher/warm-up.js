@@ -5,21 +5,13 @@ import timers from 'node:timers';
 import { Chunks, loadBuiltinLazily } from './chunks.js';
 import { fakeNetwork, HOST } from './fake-network.js';
 import { setFlagsFromString } from './node-internals.js';
+import { SAFE_BUILTINS } from './safe-builtins.ts';
 
 /**
  * Every process deserializes the whole snapshot, so it has only what a plain broker needs. With the chunks of `--testing`,
  * a plain broker would gain nothing. Logging would load pino.
  */
 const ARGS = ['start', `--host=${HOST}`, '--port=0', '--data-dir=data', '--log-level=silent'];
-
-/**
- * The modules that a snapshot may contain. Check a module for state before you add it: `node:crypto` buffers random
- * numbers, and `node:http` reads the proxy variables when it is loaded. Node cannot serialize `node:tls` at all.
- */
-const SAFE_BUILTINS = new Set([
-  ...['child_process', 'diagnostics_channel', 'events', 'fs', 'fs/promises', 'module', 'os'],
-  ...['path', 'path/posix', 'perf_hooks', 'process', 'url'],
-]);
 
 /** @param {(name: string) => import('./chunks.js').ChunkFunction} compile */
 export async function warmUp(compile) {
