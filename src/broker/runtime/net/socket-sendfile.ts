@@ -5,15 +5,19 @@
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { nowMs } from '../../../platform/real-time.ts';
 import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
 import type { Sendfile } from '../../log/sendfile.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
+import { ReadLatencyTracker } from '../disk/read-latency-tracker.ts';
 import { type LinuxCalls, loadLinuxCalls } from './linux-calls.ts';
 import { descriptorOf, type RangeSender } from './range-queue.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 /** The native package is loaded after this many bytes were copied, so that a broker with little data never loads it. */
 const LOAD_AFTER_BYTES = 4 * 1024 * 1024;
+/** The size of the reads whose durations `ReadLatencyTracker` expects. */
+const TIMED_BYTES = 1024 * 1024;
 /** The errors of a socket that is full or broken. The write that follows waits, or reports the error. */
 const SOCKET_ERRORS = [
   'EAGAIN',
@@ -37,6 +41,8 @@ export class SocketSendfile implements Sendfile, RangeSender {
   private readonly logger: BrokerLogger;
   private readonly load: () => LinuxCalls;
   private readonly queuedCountByFile: Map<RangeFile, number> = new Map();
+  /** The durations of the system call, which waits for the disk if the bytes are not in the page cache. */
+  private readonly latency: ReadLatencyTracker = new ReadLatencyTracker();
   private calls: LinuxCalls | null = null;
   private hasFailed = false;
   private copiedBytes = 0;
@@ -71,8 +77,12 @@ export class SocketSendfile implements Sendfile, RangeSender {
     return !this.hasFailed;
   }
 
+  /** If the kernel cannot tell, slow transfers show that the page cache is cold. */
   isCached({ handle }: RangeFile, positionBytes: number, sizeBytes: number): boolean | null {
-    return this.calls!.isCached(handle, positionBytes, sizeBytes);
+    const isCached = this.calls!.isCached(handle, positionBytes, sizeBytes);
+    if (isCached !== null || this.latency.isFast) return isCached;
+    this.latency.onReadInPool();
+    return false;
   }
 
   send(connectionId: number, chunks: readonly Chunk[]): void {
@@ -93,8 +103,10 @@ export class SocketSendfile implements Sendfile, RangeSender {
   }
 
   transfer(socket: number, file: RangeFile, positionBytes: number, sizeBytes: number): number {
+    const startMs = nowMs();
     const result = this.calls!.sendfile(socket, file.handle, positionBytes, sizeBytes);
     if (result >= 0) {
+      this.latency.onReadInLoop((nowMs() - startMs) / Math.max(1, result / TIMED_BYTES));
       this.sentBytes += result;
       return result;
     }

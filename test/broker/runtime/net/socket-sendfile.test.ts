@@ -151,6 +151,31 @@ describe('without the native package', () => {
   });
 });
 
+describe('a disk that makes sendfile wait', () => {
+  /** Returns what the port reports about the page cache before a slow transfer, and for the reads after it. */
+  function reportsAround(isCached: boolean | null): (boolean | null)[] {
+    const file = { handle: 0 };
+    const waitForDisk = () => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+      return MIB;
+    };
+    const calls = { sendfile: waitForDisk, isCached: () => isCached };
+    const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls);
+    sendfile.prepare(CONTENT.length);
+    const before = sendfile.isCached(file, 0, MIB);
+    sendfile.transfer(0, file, 0, MIB);
+    return [before, ...Array.from({ length: 17 }, () => sendfile.isCached(file, 0, MIB))];
+  }
+
+  it('without cachestat, the next reads are copied before sendfile is tried again', () => {
+    expect(reportsAround(null)).toEqual([null, ...new Array(16).fill(false), null]);
+  });
+
+  it('with cachestat, the kernel alone decides', () => {
+    expect(reportsAround(true)).not.toContain(false);
+  });
+});
+
 if (HAS_LINUX_CALLS) {
   describe('sendfile on a socket', () => {
     it('buffers and ranges reach a slow reader in order, before the connection closes', async () => {
