@@ -3,7 +3,6 @@
  * reason other than the peer, the broker logs that once and copies records from then on.
  */
 import { constants } from 'node:os';
-import { getSystemErrorName } from 'node:util';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
@@ -111,7 +110,8 @@ export class SocketSendfile implements Sendfile, RangeSender {
       return result;
     }
     if (!SOCKET_ERRORS.some((name) => constants.errno[name] === -result)) {
-      this.onFailure(getSystemErrorName(result));
+      const known = Object.entries(constants.errno).find(([, code]) => code === -result);
+      this.onFailure(known?.[0] ?? `errno ${-result}`);
     }
     return 0;
   }
