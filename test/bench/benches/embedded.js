@@ -3,6 +3,7 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { Workspace } from '../../sdk/workspace.js';
+import { releaseDirectory } from '../../support/release.js';
 
 const SOURCES = join(import.meta.dirname, '..', 'embedded');
 /** The test classes in FirstRecord.java are named after the style and the kind. */
@@ -10,9 +11,8 @@ const STYLES = { Plain: 'JUnit with kafka-clients', Spring: 'Spring Boot with @K
 const KINDS = { odradek: 'Odradek', kafka: 'Kafka' };
 const GOAL = { goal: { ratioMax: 0.25 } };
 
-/** Builds the jar and compiles the tests. Resolves to their class path. */
+/** Compiles the tests. Resolves to their class path. */
 async function compile(workspace) {
-  await workspace.build('--only', 'jars');
   const cwd = workspace.newDirectory('project');
   for (const name of ['pom.xml', 'logback-test.xml'])
     copyFileSync(join(SOURCES, name), join(cwd, name));
@@ -44,30 +44,26 @@ async function measure(workspace, classPath, testClass) {
 
 export async function run(bench) {
   const report = bench.report('embedded', "a Java test, beside Spring's @EmbeddedKafka");
-  const workspace = new Workspace();
-  try {
-    bench.progress('building the jar');
-    const classPath = await compile(workspace);
-    const { firstRecordMs } = await measure(workspace, classPath, 'PlainOdradek');
-    for (let round = 0; round < bench.rounds(5); round++) {
-      bench.progress(`round ${round + 1}`);
-      for (const [style, title] of Object.entries(STYLES)) {
-        for (const kind of bench.kinds) {
-          const times = await measure(workspace, classPath, `${style}${KINDS[kind]}`);
-          report.add(kind, `${title}: set-up to the first record`, 'ms', times.firstRecordMs, GOAL);
-          report.add(kind, `${title}: set-up alone`, 'ms', times.setUpMs);
-        }
+  bench.progress('building the jar');
+  const workspace = new Workspace(await releaseDirectory(undefined, '--only', 'jars'));
+  const classPath = await compile(workspace);
+  const { firstRecordMs } = await measure(workspace, classPath, 'PlainOdradek');
+  for (let round = 0; round < bench.rounds(5); round++) {
+    bench.progress(`round ${round + 1}`);
+    for (const [style, title] of Object.entries(STYLES)) {
+      for (const kind of bench.kinds) {
+        const times = await measure(workspace, classPath, `${style}${KINDS[kind]}`);
+        report.add(kind, `${title}: set-up to the first record`, 'ms', times.firstRecordMs, GOAL);
+        report.add(kind, `${title}: set-up alone`, 'ms', times.setUpMs);
       }
     }
-    report.add(
-      'odradek',
-      `${STYLES.Plain}: the first run, which unpacks the jar`,
-      'ms',
-      firstRecordMs,
-    );
-  } finally {
-    workspace.remove();
   }
+  report.add(
+    'odradek',
+    `${STYLES.Plain}: the first run, which unpacks the jar`,
+    'ms',
+    firstRecordMs,
+  );
   report.note(
     "Apache Kafka runs in the test's JVM through Spring Boot 4.2's @EmbeddedKafka, with its defaults.",
   );
