@@ -54,14 +54,13 @@ export class Program {
 
   /** Resolves to the broker addresses once the process has announced them. */
   async serving(): Promise<string[]> {
-    const isEnded = this.ended.then((how) => {
-      throw new Error(`ended with ${how}: ${this.output}`);
-    });
     for (;;) {
       const [, addresses] = /^odradek: serving on (\S+) /m.exec(this.output) ?? [];
       if (addresses !== undefined) return addresses.split(',');
       await Promise.race([
-        isEnded,
+        this.ended.then((how) => {
+          throw new Error(`ended with ${how}: ${this.output}`);
+        }),
         new Promise((resolve) => this.child.stdout!.once('data', resolve)),
       ]);
     }
