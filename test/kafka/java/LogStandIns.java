@@ -59,8 +59,8 @@ final class LogStandIns {
             case "getLog" -> Option.apply(
                 (boolean) args[1] ? futureLog(node, (TopicPartition) args[0]) : log(node, (TopicPartition) args[0]));
             case "getLog$default$2" -> false;
-            case "cleaner" -> StandIn.of(LogCleaner.class, (name, cleaned) ->
-                name.equals("awaitCleaned") ? awaitCleaned(node, (TopicPartition) cleaned[0], (long) cleaned[1]) : NONE);
+            case "cleaner" -> StandIn.of(LogCleaner.class, (name, until) ->
+                name.equals("awaitCleaned") ? awaitCleaned(node, (TopicPartition) until[0], (long) until[1]) : NONE);
             case "liveLogDirs" -> CollectionConverters.asScala(logDirs(node).toList()).toSeq();
             default -> NONE;
         });

@@ -68,8 +68,7 @@ public final class ServerStandIns {
     private static Object callShared(SharedServer shared, String method) {
         return switch (method) {
             // A stopped server has no loader.
-            case "loader" -> !OdradekNode.of(shared).isRunning() ? null : StandIn.of(MetadataLoader.class, (name, args) ->
-                name.equals("lastAppliedOffset") ? OdradekNode.of(shared).mirror.lastOffset() : NONE);
+            case "loader" -> OdradekNode.of(shared).isRunning() ? loader(OdradekNode.of(shared)) : null;
             case "raftManager" -> raftManager(OdradekNode.of(shared));
             case "stopForBroker", "stopForController" -> null;
             case "metrics" -> requireCallerIsNoTest("metrics");
@@ -113,6 +112,11 @@ public final class ServerStandIns {
 
     static KRaftMetadataCache metadataCache(OdradekNode node) {
         return StandIn.forwarding(KRaftMetadataCache.class, node.mirror::cache);
+    }
+
+    private static MetadataLoader loader(OdradekNode node) {
+        return StandIn.of(MetadataLoader.class, (method, args) ->
+            method.equals("lastAppliedOffset") ? node.mirror.lastOffset() : NONE);
     }
 
     private static SocketServer socketServer(OdradekNode node) {
