@@ -148,7 +148,7 @@ describe('no open request has an unknown place', () => {
   }
 
   it('every open request has a known place in a transaction simulation', () => {
-    const kinds = run(() => new TransactionSimulation(3).run());
+    const kinds = run(() => [2, 3, 4].map((seed) => new TransactionSimulation(seed).run()));
     for (const kind of ['transactionShard', 'parkedFetch']) expect(kinds).toContain(kind);
   });
 });
