@@ -52,13 +52,13 @@ jobs:
             sdk,
             connect,
             install,
+            kafka,
             streams,
             image,
             deploy,
             console,
             windows,
             site,
-            kafka,
           ]
     env:
       STAGE: ${{ matrix.stage }}
