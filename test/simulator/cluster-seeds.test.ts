@@ -8,8 +8,11 @@ describe('a cluster with faults and all kinds of clients', () => {
     (seed) => {
       const simulation = new ClusterSimulation(seed);
       simulation.run();
+      // The fixed seeds must cover these paths, but a fresh seed may miss them.
+      if (IS_SEED_GIVEN) return;
+      expect(simulation.followerReads).toBeGreaterThan(0);
       const ports = simulation.cluster.nodes.flatMap(({ sim }) => sim.sendfile ?? []);
-      if (IS_SEED_GIVEN || ports.length === 0) return;
+      if (ports.length === 0) return;
       expect(ports.some(({ sentBytes }) => sentBytes > 0)).toBe(true);
     },
   );

@@ -140,8 +140,11 @@ export class ClusterSimulation {
     cluster.runUntil(() => this.areTransactionsOver(), 'the end of all transactions');
     cluster.runUntil(() => this.areLogsEqual(), 'three equal logs');
     this.check();
-    const nearReads = this.consumers.reduce((sum, consumer) => sum + consumer.nearReads, 0);
-    if (nearReads === 0) throw new Error('nobody has read from a follower');
+  }
+
+  /** The number of fetches that a follower in the consumer's rack has served. */
+  get followerReads(): number {
+    return this.consumers.reduce((sum, consumer) => sum + consumer.nearReads, 0);
   }
 
   // --- faults ---
