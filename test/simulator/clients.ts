@@ -222,6 +222,11 @@ export class SimFetcher extends SimClient {
     this.isWaiting = false;
     this.sessionId = 0;
     this.sessionEpoch = 0;
+    // With `flush.messages=1`, a restarted broker serves the checkpointed high watermark until its first fsync ends.
+    for (const { topic, index, name } of this.model.livePartitions) {
+      const log = this.sim.broker.partitions.find(topic.name, index)?.log;
+      if (log?.config.flushMessages === 1) this.highWatermarks.forget(name);
+    }
   }
 
   protected override act(connection: SimConnection): void {

@@ -18,6 +18,10 @@ export class HighWatermarks {
     this.byPartition.set(partition, highWatermark);
   }
 
+  forget(partition: string): void {
+    this.byPartition.delete(partition);
+  }
+
   clear(): void {
     this.byPartition.clear();
   }
