@@ -9,6 +9,7 @@
  * The flushes are asynchronous and run one at a time, oldest segment first. A power loss between two of them must not
  * leave a newer segment without the end of an older one.
  */
+import type { Uuid } from '../../base/uuid.ts';
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
@@ -33,6 +34,8 @@ export class LogFlush {
   private wantedOffset: number;
   private targetOffset: number;
   private targetStableOffset: number;
+  /** The topic id that the running flush makes durable. */
+  private targetTopicId: Uuid | null;
   private isListed: boolean;
   private readonly steps: Step[];
   /** The fsync in flight, or null. Its file is pinned, so that the file pool keeps it open. */
@@ -45,6 +48,7 @@ export class LogFlush {
     this.wantedOffset = 0;
     this.targetOffset = 0;
     this.targetStableOffset = 0;
+    this.targetTopicId = null;
     this.isListed = false;
     this.steps = [];
     this.current = null;
@@ -154,7 +158,7 @@ export class LogFlush {
       this.steps.push({ file: null, directory: log.directory });
     }
     if (log.identityIsDirty) {
-      log.identityIsDirty = false;
+      this.targetTopicId = log.topicId;
       this.steps.push({ file: null, directory: log.logDirectory.path });
     }
   }
@@ -173,7 +177,20 @@ export class LogFlush {
 
   private finish(): void {
     if (this.log.isOffline) return;
+    if (this.targetTopicId === this.log.topicId) this.log.identityIsDirty = false;
     this.log.onFlushed(this.targetOffset, this.targetStableOffset);
     if (this.wantedOffset > this.log.recoveryPoint) this.request(this.wantedOffset);
+  }
+}
+
+/** Fsyncs a file if it exists. */
+export function flushFileSync(store: LogStore, path: string): void {
+  const { disk } = store;
+  if (!disk.exists(path)) return;
+  const handle = disk.open(path, false);
+  try {
+    disk.flushSync(handle);
+  } finally {
+    disk.close(handle);
   }
 }

@@ -8,9 +8,15 @@
  * power loss has restored.
  */
 import { formatOffsets, type TopicPartitionOffset } from '../checkpoints.ts';
-import { HIGH_WATERMARK_FILE, LOG_START_OFFSET_FILE, RECOVERY_POINT_FILE } from '../file-names.ts';
+import {
+  HIGH_WATERMARK_FILE,
+  LOG_START_OFFSET_FILE,
+  PARTITION_METADATA_FILE,
+  RECOVERY_POINT_FILE,
+} from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
+import { flushFileSync } from '../log-flush.ts';
 import type { LogStore } from '../log-store.ts';
 
 type Logs = ReadonlyMap<string, Log>;
@@ -84,7 +90,25 @@ export class Checkpointer {
 
   /** Writes the log start offsets, always with an fsync, so that a power loss cannot restore deleted records. */
   writeLogStartOffsets(logs: Logs): void {
+    for (const log of logs.values()) {
+      if (log.logStartOffset > 0 && log.identityIsDirty && !log.isMetadataLog)
+        this.flushTopicId(log);
+    }
     this.write(LOG_START_OFFSET_FILE, logs, true, (log) => log.logStartOffset || -1);
+  }
+
+  /**
+   * Fsyncs `partition.metadata` of a log that was never flushed. The checkpoint identifies a log only by name, so a
+   * later topic with that name would inherit the log start offset of a directory that has lost its topic id.
+   */
+  private flushTopicId(log: Log): void {
+    const { store } = this;
+    store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
+      flushFileSync(store, `${log.directory}/${PARTITION_METADATA_FILE}`);
+      store.disk.flushDirectorySync(log.directory);
+      store.disk.flushDirectorySync(log.logDirectory.path);
+      log.identityIsDirty = false;
+    });
   }
 
   /**

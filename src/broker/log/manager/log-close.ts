@@ -8,6 +8,7 @@ import { formatCleanShutdown } from '../checkpoints.ts';
 import { CLEAN_SHUTDOWN_FILE, LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
+import { flushFileSync } from '../log-flush.ts';
 import { firstUnflushed } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
 import type { Checkpointer } from './checkpointer.ts';
@@ -52,9 +53,9 @@ function closeLog(store: LogStore, log: Log): void {
 }
 
 function flushDirtyFiles(store: LogStore, log: Log): void {
-  if (log.identityIsDirty) flushFile(store, `${log.directory}/${PARTITION_METADATA_FILE}`);
+  if (log.identityIsDirty) flushFileSync(store, `${log.directory}/${PARTITION_METADATA_FILE}`);
   log.identityIsDirty = false;
-  if (log.epochsAreDirty) flushFile(store, `${log.directory}/${LEADER_EPOCH_FILE}`);
+  if (log.epochsAreDirty) flushFileSync(store, `${log.directory}/${LEADER_EPOCH_FILE}`);
   log.epochsAreDirty = false;
   if (log.directoryIsDirty) store.disk.flushDirectorySync(log.directory);
   log.directoryIsDirty = false;
@@ -67,7 +68,8 @@ function completeFiles(store: LogStore, log: Log): void {
   const isUnflushed = log.recoveryPoint < log.logEndOffset || log.wasTruncated;
   // Fsync the producer snapshots that were written at segment rolls and that no completed flush has covered yet.
   for (const offset of log.snapshots.offsets) {
-    if (isUnflushed && offset >= log.recoveryPoint) flushFile(store, log.snapshots.pathOf(offset));
+    if (isUnflushed && offset >= log.recoveryPoint)
+      flushFileSync(store, log.snapshots.pathOf(offset));
   }
   // Write a durable producer snapshot: after a clean shutdown, startup skips recovery and loads producer state from it.
   log.snapshots.take(log.producers, true);
@@ -79,15 +81,4 @@ function completeFiles(store: LogStore, log: Log): void {
     if (isUnflushed) disk.flushSync(handle);
   }
   if (isUnflushed) log.directoryIsDirty = true;
-}
-
-function flushFile(store: LogStore, path: string): void {
-  const { disk } = store;
-  if (!disk.exists(path)) return;
-  const handle = disk.open(path, false);
-  try {
-    disk.flushSync(handle);
-  } finally {
-    disk.close(handle);
-  }
 }

@@ -135,7 +135,7 @@ function newLog(
   { directory, key, topic, partition }: FoundLog,
   config: LogConfig,
   parts: LogParts,
-  { cleanedOffsets, highWatermarks }: Checkpoints,
+  { cleanedOffsets, highWatermarks, logStartOffsets }: Checkpoints,
   isClean: boolean,
 ): Log {
   const topicId = readTopicId(store, directory);
@@ -151,6 +151,8 @@ function newLog(
     log.directoryIsDirty = false;
     log.identityIsDirty = false;
   }
+  // The topic id is fsynced before a log start offset is checkpointed.
+  if (logStartOffsets.has(key)) log.identityIsDirty = false;
   if (log.epochs.isDirtyBefore(log.logEndOffset)) log.saveEpochs();
   return log;
 }
