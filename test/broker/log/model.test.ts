@@ -131,4 +131,46 @@ describe('random histories against a naive model', () => {
     }
     if (!IS_SEED_GIVEN) expect(steps).toBeGreaterThan(byTier(600, 5000));
   });
+
+  it('an aborted transaction keeps its first offset when compaction removes its first batch', () => {
+    const disk = new RecordingDisk(new Map([['/data', null]]), { writesLater: false });
+    const run = new Run(disk, { ...compactConfig, segmentBytes: 2000 }, null);
+    const names = [
+      'appendIdempotent',
+      'appendTransactional',
+      'appendTransactional',
+      'abort',
+      'roll',
+      'flush',
+      'compact',
+    ] as const;
+    for (const name of names) run.run(name);
+    const found = examineLog(disk, run.log!);
+    expect(found.batches.map(({ firstOffset }) => firstOffset)).toEqual([0, 4, 6]);
+    expect(run.log!.segments.first.txnIndex.entryAt(0)).toMatchObject({
+      firstOffset: 2,
+      lastOffset: 6,
+    });
+    expect(found.problems).toEqual([]);
+  });
+
+  it.each<{ names: OperationName[] }>([
+    { names: ['truncateFully'] },
+    { names: ['append', 'append', 'deleteRecords', 'checkpoint'] },
+  ])('a recreated topic starts at offset 0 after $names and a power loss', ({ names }) => {
+    const disk = new RecordingDisk(new Map([['/data', null]]), { writesLater: false });
+    const before = new Run(disk, deleteConfig, null);
+    for (const name of names) before.run(name);
+    expect(before.log!.logStartOffset).toBeGreaterThan(0);
+    before.run('deleteTopic');
+    const states = new CrashStates(disk);
+    const offsets = new Set<string>();
+    for (const state of states.statesAt(disk.operations.length, true)) {
+      const restored = new RecordingDisk(states.imageOf(state).make(), { writesLater: false });
+      const run = new Run(restored, deleteConfig, before);
+      run.run('recreateTopic');
+      offsets.add(`${run.log!.logStartOffset} to ${run.log!.logEndOffset}`);
+    }
+    expect([...offsets]).toEqual(['0 to 0']);
+  });
 });

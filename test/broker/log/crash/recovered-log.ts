@@ -221,7 +221,8 @@ class Examination {
     }
     for (const { producerId: id, firstOffset, lastOffset: last } of aborts) {
       const name = `${id} to ${last}`;
-      if (!this.isBegin(found.get(name) ?? Infinity, firstOffset)) {
+      const known = found.get(name) ?? Infinity;
+      if (!this.isBegin(known, firstOffset) && !this.isCompactedBegin(id, known, firstOffset)) {
         this.wrong(`aborted transaction ${name} from ${firstOffset}: ${found.get(name)}`);
       }
       found.delete(name);
@@ -236,6 +237,18 @@ class Examination {
   /** Whether a transaction's recorded first offset is valid. It may lie before the first remaining record. */
   private isBegin(known: number, found: number): boolean {
     return known === found || known < this.shownFrom;
+  }
+
+  /**
+   * Whether compaction can have removed an aborted transaction's batches from `known` up to `found`. As in Kafka, the
+   * cleaner copies the index entry unchanged. The entry must not cover an earlier batch of the same producer, because
+   * consumers would drop its records, and it must not begin in a batch of another producer.
+   */
+  private isCompactedBegin(id: number, known: number, found: number): boolean {
+    if (!this.log.config.cleanupCompact || known > found) return false;
+    return this.batches
+      .filter((batch) => batch.lastOffset >= known && batch.firstOffset < found)
+      .every((batch) => batch.firstOffset > known && producerId(batch.bytes, 0) !== id);
   }
 
   private get shownFrom(): number {
