@@ -57,7 +57,7 @@ export function truncateLog(log: WritableLog, offset: number, wallMs: number): v
     log.logEndOffset = offset;
     log.writtenEndOffset = Math.min(log.writtenEndOffset, offset);
     moveBackRecoveryPoint(log, offset);
-    log.logStartOffset = Math.min(log.logStartOffset, offset);
+    moveBackLogStart(log, offset);
     log.highWatermark = Math.min(log.highWatermark, offset);
     log.epochs.truncateFromEnd(offset);
     log.saveEpochs();
@@ -118,6 +118,7 @@ export function truncateFully(log: WritableLog, offset: number, wallMs: number):
     log.saveEpochs();
     log.snapshots.removeOutside(Number.MAX_SAFE_INTEGER, -1);
     log.producers.reset(offset);
+    moveBackLogStart(log, offset);
     log.logStartOffset = offset;
     log.logEndOffset = offset;
     log.writtenEndOffset = offset;
@@ -180,6 +181,13 @@ function deleteAll(log: WritableLog, offset: number): void {
   for (const segment of [...segments.all]) {
     deleteSegment(log, segment, log.config.fileDeleteDelayMs);
   }
+}
+
+/** Checkpoints a lower log start offset at once. After a crash, the old one would hide the records appended since. */
+function moveBackLogStart(log: WritableLog, offset: number): void {
+  if (offset >= log.logStartOffset) return;
+  log.logStartOffset = offset;
+  log.store.saveLogStarts();
 }
 
 /** Deletes a segment and makes the deletion durable before the next change. Callers delete the newest segment first. */

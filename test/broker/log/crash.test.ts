@@ -277,3 +277,30 @@ describe('random histories', () => {
     }
   });
 });
+
+it.each([
+  ['in its first segment', 100_000],
+  ['before its first segment', 100],
+])(
+  'a log that is truncated below its start, %s, keeps later records through a crash',
+  (_, segmentBytes) => {
+    const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 0 });
+    const config = smallConfig({ segmentBytes });
+    const { manager } = newManager(disk, {}, config);
+    const log = openLog(manager, config);
+    const append = (value: string, epoch: number): void => {
+      log.appendAsLeader(batchOf([value]), epoch, WALL_MS);
+      settle(disk, manager);
+    };
+    for (const value of ['a', 'b', 'c', 'd']) append(value, 0);
+    log.updateHighWatermark(4);
+    expect(log.deleteRecordsBefore(3)).toBe(0);
+    manager.cleanUp(WALL_MS);
+    log.store.saveLogStarts();
+    log.truncateTo(1, WALL_MS);
+    append('new', 1);
+    disk.crash('process');
+    const { manager: restarted } = newManager(disk, {}, config);
+    expect([...readValues(disk, restarted, openLog(restarted, config))]).toEqual([[1, 'new']]);
+  },
+);
