@@ -23,6 +23,7 @@ const failureLines = [];
 /** The background installation of each suite, by stage name. */
 const installations = new Map();
 let release;
+let networkTurn = Promise.resolve();
 
 /** Two stages run at a time, and the longest start first. The vitest stage uses every core by itself. */
 const STAGES = [
@@ -32,12 +33,12 @@ const STAGES = [
   { name: 'release', run: buildReleaseOnce },
   suite('sdk', 'test/sdk/main.js', { needsRelease: true }),
   suite('connect', 'test/connect/suite/main.js'),
+  inTurn(suite('image', 'test/image/main.js', { needsRelease: true })),
   suite('install', 'test/install/main.js', { needsRelease: true }),
   suite('kafka', 'test/kafka/main.js'),
   suite('streams', 'test/streams/suite/main.js'),
-  suite('image', 'test/image/main.js', { needsRelease: true }),
   suite('deploy', 'test/deploy/main.js'),
-  suite('console', 'test/console/main.js'),
+  inTurn(suite('console', 'test/console/main.js')),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
   { name: 'site', run: buildSite },
 ];
@@ -70,6 +71,16 @@ function suite(name, main, { needsRelease = false } = {}) {
     await show(name, totals, process.execPath, [main, ...tier, ...given]);
   };
   return { name, main, run: runStage };
+}
+
+/** Runs such stages in turn. Docker adds and removes network interfaces, and Chromium then aborts its requests. */
+function inTurn(stage) {
+  const runStage = (totals) => {
+    const done = networkTurn.then(() => stage.run(totals));
+    networkTurn = done.catch(() => {});
+    return done;
+  };
+  return { ...stage, run: runStage };
 }
 
 /** Builds the release files for this machine and for Windows, which all stages share. */
