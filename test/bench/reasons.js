@@ -126,6 +126,18 @@ const REASONS = [
     reason:
       "The increase includes 4 MB for Node's optimizing compiler if the idle broker has not loaded it yet.",
   },
+  {
+    bench: 'disk',
+    row: /^cold catch-up: throughput/,
+    reason:
+      'The cause has not been profiled. The broker copies records that are not in the page cache, instead of using `sendfile`.',
+  },
+  {
+    bench: 'connect-mysql',
+    row: /first record$/,
+    reason:
+      "The worker starts as in `connect`, where Node's startup and compiling Connect take most of the time.",
+  },
   { bench: 'tls', row: /^catch-up: CPU/, reason: TLS_COPIES },
   {
     bench: 'tls',
