@@ -7,6 +7,7 @@ import { Prng } from '../../src/base/prng.ts';
 import { RecordFile } from '../../src/cli/sql/record-file.ts';
 import { ShapeMatcher } from '../../src/cli/sql/shape-matcher.ts';
 import { topicViewSql } from '../../src/cli/sql/topic-view.ts';
+import type { ValueShape } from '../../src/cli/sql/value-shape.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
 import { ANY, type ValueType } from '../../src/schema/core/data/value-type.ts';
 import { byTier, IS_FULL_TIER } from '../support/tier.ts';
@@ -39,6 +40,24 @@ async function query(records: readonly Partial<FetchedRecord>[], sql: string) {
 
 it('writes a file without records that DuckDB reads', async () => {
   expect(await query([], 'select count(*) from t')).toEqual([['0']]);
+});
+
+it('bounds the inferred types of maps of maps, and keeps the other columns', () => {
+  const mapOf = (value: unknown, count: number) =>
+    Object.fromEntries(Array.from({ length: count }, (_, n) => [`k${n}`, value]));
+  const countShapes = ({ fields }: ValueShape): number =>
+    [...fields.values()].reduce((sum, it) => sum + countShapes(it), 1);
+  // The inner maps exist before the limit is reached, and grow afterwards.
+  const values = [1, 500].map((count) => ({
+    id: 1,
+    maps: mapOf(mapOf(1, count), 100),
+    [`after${count}`]: 1,
+  }));
+  const { shape } = write(values.map((it) => ({ value: Buffer.from(JSON.stringify(it)) }))).file;
+  expect(countShapes(shape)).toBeLessThanOrEqual(21_000);
+  expect([...shape.fields.keys()].sort()).toEqual(['after1', 'after500', 'id', 'maps']);
+  expect(shape.fields.get('id')!.sqlType).toBe('BIGINT');
+  expect(shape.fields.get('maps')!.fields.get('k99')!.sqlType).toBe('JSON');
 });
 
 it('keeps the values and NULLs of each row together across row groups', async () => {

@@ -9,7 +9,10 @@ import { type Scalar, ScalarShape } from './scalar-shape.ts';
 
 /** An object with more keys than this is probably a map. It stays JSON, which also bounds the memory of the inference. */
 const FIELDS_MAX = 1000;
-/** The most fields of all levels together that get a type of their own. */
+/**
+ * The most fields of all levels together that get a type of their own. After that, a new column is JSON, and so is a nested
+ * object that gets a new field.
+ */
 const SHAPES_MAX = 20_000;
 /** The deepest level that gets a type of its own. */
 export const DEPTH_MAX = 16;
@@ -80,7 +83,7 @@ export class ValueShape {
     for (const name in object) {
       let shape = this.fields.get(name);
       if (shape === undefined) {
-        if (this.fields.size === FIELDS_MAX) {
+        if (this.fields.size === FIELDS_MAX || (this.depth > 0 && this.budget.shapes <= 0)) {
           this.type = 'JSON';
           return;
         }
