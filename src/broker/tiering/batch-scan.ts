@@ -1,6 +1,7 @@
 /**
  * Finds the batches of a remote segment that a read returns. A consumer verifies the checksums of the batches that it
- * gets, so the scan verifies them only where the broker relies on their content.
+ * gets, so the scan verifies them only where the broker relies on their content. No checksum covers a base offset, so the
+ * scan also checks that batches do not overlap.
  */
 import {
   baseOffset,
@@ -33,9 +34,10 @@ export function scanBatches(
   if (position instanceof Unavailable) return position;
   const range = { ...request, offset, endOffset };
   const scan = scanFrom(objects, position, range, request.isParsed);
-  if (scan instanceof Unavailable || scan.hasOffset || request.isParsed) return scan;
+  if (scan instanceof Unavailable || scan.hasOffset) return scan;
   // Compaction leaves gaps, but so does a damaged header, and no consumer would see the batch that was skipped.
-  return scanFrom(objects, position, range, true);
+  const earlier = objects.positionBefore(offset - 1);
+  return earlier instanceof Unavailable ? earlier : scanFrom(objects, earlier, range, true);
 }
 
 function scanFrom(
@@ -52,14 +54,24 @@ function scanFrom(
     hasOffset: false,
   };
   let unavailable: Unavailable | null = null;
+  let baseOffsetMin = objects.segment.startOffset;
+  /** The scan without its last batch, if that follows a gap. Only the next header shows that its offsets are right. */
+  let beforeGap: Scan | null = null;
   while (scan.position < objects.sizeBytes) {
     unavailable = objects.seek(scan.position);
     if (unavailable !== null) break;
     const { buffer, at } = objects;
+    const first = baseOffset(buffer, at);
     const last = lastOffset(buffer, at);
     const sizeBytes = batchSizeBytes(buffer, at);
     const isTaken = last >= offset || scan.sizeBytes > 0;
-    scan.hasOffset ||= isTaken && baseOffset(buffer, at) <= offset;
+    if (first < baseOffsetMin && (isTaken || verifies)) {
+      unavailable = objects.corrupt(scan.position);
+      break;
+    }
+    baseOffsetMin = last + 1;
+    beforeGap = isTaken && first > scan.nextOffset ? { ...scan } : null;
+    scan.hasOffset ||= isTaken && first <= offset;
     const fits = scan.sizeBytes + sizeBytes <= sizeBytesMax || (atLeastOne && scan.sizeBytes === 0);
     if (isTaken && (last >= endOffset || !fits)) break;
     if (verifies) unavailable = objects.verify(scan.position, sizeBytes);
@@ -71,5 +83,7 @@ function scanFrom(
     scan.nextOffset = last + 1;
     scan.hasTransactions ||= isTransactional(buffer, at);
   }
-  return unavailable !== null && scan.sizeBytes === 0 ? unavailable : scan;
+  if (unavailable === null) return scan;
+  const confirmed = beforeGap ?? scan;
+  return confirmed.sizeBytes === 0 ? unavailable : confirmed;
 }

@@ -52,6 +52,7 @@ export function openSegment(
 }
 
 export class SegmentObjects {
+  readonly segment: RemoteSegment;
   readonly sizeBytes: number;
   /** The bytes that contain the batch that `seek` has found, and the batch's position in them. */
   buffer: Buffer = Buffer.alloc(0);
@@ -59,7 +60,6 @@ export class SegmentObjects {
   private bufferPosition = 0;
   private readonly access: SegmentAccess;
   private readonly remote: RemoteLog;
-  private readonly segment: RemoteSegment;
   private readonly manifest: Manifest;
   private readonly blockBytes: number;
 
@@ -238,7 +238,8 @@ export class SegmentObjects {
     return { key, range, decode: (bytes) => decompressChunk(bytes, size) };
   }
 
-  private corrupt(position: number): Unavailable {
+  /** Reports the batch at this file position as damaged. */
+  corrupt(position: number): Unavailable {
     const { segment, access } = this;
     const message = `${objectKeyOf(segment, access.keyScheme, 'log')} has no valid batch at byte ${position}`;
     return access.cache.reject(this.remote, `${segment.id}@${position}`, message);

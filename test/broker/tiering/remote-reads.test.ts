@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { batchSizeBytes, setBaseOffset } from '../../../src/protocol/records/record-batch.ts';
 import { batchOf, FETCH_BY_NAME, fetch, produce, valuesOf } from '../../simulator/topics.ts';
 import {
   endTransaction,
@@ -189,6 +190,19 @@ describe('a damaged segment', () => {
     objects.set(key, Buffer.from(objects.get(key)!).fill(0, 35, 43));
     expect(bench.offsetOf(timeOf(0))).toBe('UNKNOWN_SERVER_ERROR');
     expect(shareFetch(bench, 'earliest').errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
+  });
+
+  it.each([
+    ['raised', 2],
+    ['lowered', 0],
+  ])('is an error if the base offset of a batch is %s, which no checksum covers', (_, offset) => {
+    const bench = new TieredBench({ 'index.interval.bytes': '1' })
+      .fill([[...'abcd']])
+      .untilTiered();
+    const bytes = bench.store.objects.get(bench.store.keysWith('.log')[0]!)!;
+    setBaseOffset(bytes, batchSizeBytes(bytes, 0), offset);
+    expect(valuesOf(bench.fetch(0))).toEqual(['a']);
+    expect(bench.fetch(1).errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
   });
 
   it('is an error if its offset index points past the offset', () => {
