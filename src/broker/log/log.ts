@@ -313,9 +313,20 @@ export class Log extends LogState {
     rollAt(this, this.logEndOffset, wallMs);
   }
 
+  /**
+   * Assigns a topic id to a log that has none. Apache Kafka marks such a log as stray, but it fsyncs the id before the
+   * first append. Here the id is fsynced with the first flush, so acknowledged records can outlive it in a power loss.
+   */
   setTopicId(topicId: Uuid): void {
     if (topicId === this.topicId || topicId === ZERO_UUID) return;
     assert(this.topicId === ZERO_UUID, `${this.directory} has topic id ${this.topicId}`);
+    if (this.sizeBytes > 0) {
+      this.store.logger.warn(
+        `${this.directory} has records but no topic id; assigning ${topicId}. ` +
+          `If ${this.topic} was deleted and created again while this broker was down, ` +
+          'the records belong to the deleted topic: stop the broker and move the directory away.',
+      );
+    }
     this.ensureDirectory();
     this.topicId = topicId;
     const path = `${this.directory}/${PARTITION_METADATA_FILE}`;

@@ -399,6 +399,23 @@ describe('the manager', () => {
     expect(newManager(disk).manager.findLog('empty', 0)!.logEndOffset).toBe(log.logEndOffset);
   });
 
+  it('the log manager keeps the records of a log that has lost its topic id, and warns once', () => {
+    const disk = new MemoryDisk();
+    const topicId = randomUuid(new Prng(1));
+    const restart = () => {
+      const { manager, logger } = newManager(disk);
+      const log = manager.openLog('t', 0, topicId, defaultLogConfig, WALL_MS);
+      return { manager, log, warnings: logger.lines.filter((it) => it.includes('no topic id')) };
+    };
+    const first = restart();
+    fill(first.log, first.manager, 2);
+    disk.remove(`${ROOT}/t-0/partition.metadata`);
+    const { log, warnings } = restart();
+    expect([log.topicId, log.logEndOffset]).toEqual([topicId, first.log.logEndOffset]);
+    expect(warnings).toEqual([expect.stringMatching(/^warn .*t-0 has records but no topic id/)]);
+    expect(restart().warnings).toEqual([]);
+  });
+
   it('the log manager reloads the start offset of a fully truncated log', () => {
     const { disk, log } = newLog(defaultLogConfig);
     for (const offset of [7, 9]) {
