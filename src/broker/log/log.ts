@@ -37,6 +37,7 @@ import {
 import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
+import { hasOverlapAround } from './reading/offset-order.ts';
 import { type RangeRead, readRange } from './reading/range-read.ts';
 import {
   type FoundOffset,
@@ -252,6 +253,16 @@ export class Log extends LogState {
     });
     if (!isWhole) return null;
     return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
+  }
+
+  /** Returns CORRUPT_MESSAGE if a damaged base offset, and not compaction, has caused the gap that starts at `offset`. */
+  checkGap(offset: number): ErrorCode {
+    let isDamaged = false;
+    const isRead = this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
+      isDamaged = hasOverlapAround(this, offset);
+    });
+    if (!isRead) return ErrorCode.KAFKA_STORAGE_ERROR;
+    return isDamaged ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.NONE;
   }
 
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {

@@ -197,8 +197,9 @@ function acquireRecords(
 ): ReadSharePartition['data'] {
   const { sharePartitions, nowMs, counters } = broker;
   const batches = [...batchesOf(chunks)];
-  if (!haveAscendingOffsets(batches))
-    return refusedPartition(entry.partition.partitionIndex, ErrorCode.CORRUPT_MESSAGE);
+  const errorCode = checkOffsets(entry.partition.log!, offset, batches);
+  if (errorCode !== ErrorCode.NONE)
+    return refusedPartition(entry.partition.partitionIndex, errorCode);
   const acquired = acquire(
     entry.state!,
     sharePartitions.settingsOf(groupId),
@@ -244,11 +245,26 @@ function* batchesOf(chunks: readonly Buffer[]): Generator<Batch> {
   }
 }
 
-/** Returns false if the disk has damaged a base offset, which the batch's checksum does not cover. */
-function haveAscendingOffsets(batches: readonly Batch[]): boolean {
-  return batches.every(
-    (batch, i) => isValidBatch(batch) && batch.firstOffset > (batches[i - 1]?.lastOffset ?? -1),
-  );
+/**
+ * Returns CORRUPT_MESSAGE if the disk has damaged a base offset, which the batch's checksum does not cover. `acquire`
+ * would archive the resulting gap, and the group would never get the records in it.
+ */
+function checkOffsets(log: Log, fetchOffset: number, batches: readonly Batch[]): ErrorCode {
+  const gapOffsets: number[] = [];
+  let previousOffset = -1;
+  for (const batch of batches) {
+    if (!isValidBatch(batch) || batch.firstOffset <= previousOffset)
+      return ErrorCode.CORRUPT_MESSAGE;
+    // The remote tier checks its own gaps.
+    const expectedOffset = Math.max(previousOffset + 1, fetchOffset, log.localLogStartOffset);
+    if (batch.firstOffset > expectedOffset) gapOffsets.push(expectedOffset);
+    previousOffset = batch.lastOffset;
+  }
+  if (gapOffsets.length === 0) return ErrorCode.NONE;
+  // Only the batches around the first and the last gap can have neighbors that were not read.
+  const errorCode = log.checkGap(gapOffsets[0]!);
+  if (errorCode !== ErrorCode.NONE || gapOffsets.length === 1) return errorCode;
+  return log.checkGap(gapOffsets.at(-1)!);
 }
 
 /** Returns the batches from the first to the last that contains an acquired record. */

@@ -5,6 +5,7 @@ import type {
   ShareFetchResponse,
   ShareFetchResponsePartitionData,
 } from '../../../../src/protocol/generated/share-fetch.ts';
+import { setBaseOffset } from '../../../../src/protocol/records/record-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
@@ -130,22 +131,6 @@ describe('a share fetch', () => {
     expect(a.acknowledge([3, 3, 1])).toBe(INVALID_RECORD_STATE);
     expect(b.acknowledge([3, 3, 1])).toBe(NONE);
     expect(a.take([[5, 5, 1]])).toBe(`error ${INVALID_RECORD_STATE}`);
-  });
-
-  it('a ShareFetch returns CORRUPT_MESSAGE if the disk has damaged the base offset of a batch', () => {
-    const bench = new Bench();
-    for (const value of ['1', '2', '3']) bench.produce(value);
-    const { sim } = bench;
-    const path = `${sim.broker.partitions.find('t', 0)!.log!.directory}/${'0'.repeat(20)}.log`;
-    const positionBytes = batchOfLog(bench, 0).length;
-    sim.stop();
-    const file = sim.disk.open(path, false);
-    sim.disk.writeSync(file, positionBytes, Buffer.alloc(8));
-    sim.disk.close(file);
-    sim.restart('process');
-    sim.runFor(1000);
-    const [data] = new Member(bench, 'a').fetch().responses[0]!.partitions;
-    expect(data).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE, acquiredRecords: [] });
   });
 
   it('a ShareFetch waits for new records, and for records that others release or whose lock expires', () => {
@@ -387,6 +372,75 @@ describe('a member above its quota', () => {
     expect(throttleTimeMs).toBe(0);
     expect(responses[0]!.partitions[0]!.acquiredRecords.at(-1)!.lastOffset).toBe(3);
   });
+});
+
+describe('a gap in the offsets of a log', () => {
+  /**
+   * Stores batches of three records under these base offsets, and fetches `batchCount` of them at a time. Returns the
+   * acquired ranges, and the error that ends them.
+   */
+  function takeAll(segments: readonly (readonly number[])[], batchCount: number): string[] {
+    const bench = new Bench();
+    const { sim } = bench;
+    const log = sim.broker.partitions.find('t', 0)!.log!;
+    const paths = segments.map((baseOffsets) => {
+      for (const _ of baseOffsets) bench.produce('a', 'b', 'c');
+      const { path } = log.segments.active.file;
+      log.roll(sim.clock.wallMs);
+      return path;
+    });
+    // Startup reads only the active segment.
+    bench.produce('end');
+    const batchBytes = batchOfLog(bench, 0).length;
+    sim.stop();
+    for (const [i, path] of paths.entries()) {
+      const bytes = Buffer.from(sim.disk.readFile(path)!);
+      for (const [n, offset] of segments[i]!.entries())
+        setBaseOffset(bytes, n * batchBytes, offset);
+      const kept = segments[i]!.flatMap((offset, n) =>
+        offset === COMPACTED ? [] : [bytes.subarray(n * batchBytes, (n + 1) * batchBytes)],
+      );
+      sim.disk.writeFileAtomic(path, Buffer.concat(kept), true);
+    }
+    sim.restart('process');
+    sim.runFor(1000);
+    const member = new Member(bench, 'a');
+    const fields = { maxBytes: batchCount * batchBytes, maxRecords: 100, batchSize: 1 };
+    const taken: string[] = [];
+    for (;;) {
+      const data = member.fetch([], fields).responses[0]?.partitions[0];
+      if (data === undefined) return taken;
+      if (data.errorCode === ErrorCode.CORRUPT_MESSAGE) return [...taken, 'corrupt'];
+      taken.push(...data.acquiredRecords.map((it) => `${it.firstOffset}-${it.lastOffset}`));
+    }
+  }
+
+  const COMPACTED = 999;
+
+  it.each([
+    ['raised in the first batch of the log', [[4, 3, 6]], 1, []],
+    ['raised in the only batch of a read', [[0, 5, 6]], 1, ['0-2']],
+    ['raised in the last batch of a read', [[0, 5, 6]], 2, []],
+    ['raised in the last batch of a segment', [[0, 5], [6]], 1, ['0-2']],
+    ['lowered below the fetch offset', [[0, 0, 6]], 1, ['0-2']],
+    ['lowered in the middle of a read', [[0, 0, 6]], 3, []],
+    ['lowered in the last batch of a segment', [[0, 0], [6]], 1, ['0-2']],
+    ['lowered in the first batch of a segment', [[0], [0, 6]], 1, ['0-2']],
+  ])('a ShareFetch returns CORRUPT_MESSAGE if a base offset is %s', (_, segments, count, taken) => {
+    expect(takeAll(segments, count)).toEqual([...taken, 'corrupt']);
+  });
+
+  it.each([1, 2])(
+    'a ShareFetch of %i batches passes the gaps that compaction has left',
+    (count) => {
+      const segments = [
+        [COMPACTED, 3, COMPACTED, 9, COMPACTED],
+        [COMPACTED, 18],
+      ];
+      const starts = takeAll(segments, count).map((it) => Number.parseInt(it, 10));
+      expect(starts).toEqual([3, 9, 18, 21]);
+    },
+  );
 });
 
 function batchOfLog({ sim }: Bench, offset: number): Buffer {
