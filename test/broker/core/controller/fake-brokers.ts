@@ -30,6 +30,8 @@ type Replica = {
   ledEpoch: number;
   epochStartOffset: number;
   readonly followers: Map<number, Follower>;
+  /** An ISR that the controller has applied while it replaced this leader, until the leader reads the metadata. */
+  pendingIsr: readonly number[];
 };
 
 type FakeBroker = {
@@ -196,6 +198,7 @@ export class FakeCluster {
         continue;
       }
       const replica = replicaOf(broker, index);
+      replica.pendingIsr = [];
       if (partition.leader !== brokerId) {
         replica.ledEpoch = -1;
       } else if (replica.ledEpoch !== partition.leaderEpoch) {
@@ -238,7 +241,7 @@ export class FakeCluster {
     const replica = this.findLed(brokerId, index)!;
     const { isr, replicas } = this.getBroker(brokerId).view.get(index)!;
     if (isr.length < Math.min(MIN_ISR, replicas.length)) return;
-    const ends = isr.map((id) =>
+    const ends = [...isr, ...replica.pendingIsr].map((id) =>
       id === brokerId ? replica.log.length : (replica.followers.get(id)?.endOffset ?? 0),
     );
     replica.highWatermark = Math.max(replica.highWatermark, Math.min(...ends));
@@ -280,6 +283,7 @@ export class FakeCluster {
     this.check();
     if (reply.errorCode !== ErrorCode.NONE) return;
     const [answer] = reply.topics[0]!.partitions;
+    if (answer!.errorCode === ErrorCode.NEW_LEADER_ELECTED) replica.pendingIsr = isr;
     if (answer!.errorCode !== ErrorCode.NONE) return;
     broker.view.set(index, {
       ...seen,
@@ -384,6 +388,7 @@ function replicaOf(broker: FakeBroker, index: number): Replica {
       ledEpoch: -1,
       epochStartOffset: 0,
       followers: new Map(),
+      pendingIsr: [],
     };
     broker.replicas.set(index, replica);
   }
