@@ -34,7 +34,7 @@ describe('simulated transactions', () => {
 function expectVariety(total: Partial<TransactionCounts>, seeds: number): void {
   expect(total.committed).toBeGreaterThan(seeds * 5);
   expect(total.aborted).toBeGreaterThan(seeds * 2);
-  expect(total.kills).toBeGreaterThan(seeds);
+  expect(total.kills).toBeGreaterThan(seeds * 2);
   expect(total.reloads).toBeGreaterThan(seeds);
   expect(total.repeats).toBeGreaterThan(seeds * 10);
   expect(total.polled).toBeGreaterThan(seeds * 10);

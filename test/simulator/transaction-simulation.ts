@@ -37,7 +37,7 @@ import {
 } from './transactions.ts';
 
 const STEPS = 350;
-const KILLS_PER_MILLE = 8;
+const KILLS_PER_MILLE = 12;
 const SENT_KEPT = 30;
 /** Longer than the transaction timeout plus the interval of the check for timed-out transactions. */
 const JUMP_MS_MAX = 35_000;
