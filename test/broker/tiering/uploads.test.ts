@@ -92,6 +92,12 @@ describe('an upload', () => {
     expect(bench.values()).toEqual([...VALUES, 'f', 'g']);
   });
 
+  it('refuses remote.log.copy.disable with a shorter local retention', () => {
+    expect(() => tiered().configure({ 'remote.log.copy.disable': 'true' })).toThrow(
+      '`local.retention.bytes` and `retention.bytes` must be set to the identical value',
+    );
+  });
+
   it('continues when the default cleanup policy becomes compact, which keeps the remote records', () => {
     const bench = tiered();
     for (const policy of ['compact', 'delete']) {
