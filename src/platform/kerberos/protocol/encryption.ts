@@ -40,9 +40,11 @@ const PROFILES: ReadonlyMap<number, Profile> = new Map([
   [20, profile('aes256-cts-hmac-sha384-192', 32, 'sha384', 24, 20)],
   [19, profile('aes128-cts-hmac-sha256-128', 16, 'sha256', 16, 19)],
 ]);
+/** The supported encryption types, in the order in which a client requests them. */
+export const ENCRYPTION_TYPES: readonly number[] = [...PROFILES.keys()];
 const TYPES_BY_ALIAS: ReadonlyMap<string, readonly number[]> = new Map([
-  ['default', [18, 17, 20, 19]],
-  ['aes', [18, 17, 20, 19]],
+  ['default', ENCRYPTION_TYPES],
+  ['aes', ENCRYPTION_TYPES],
   ['aes256-cts', [18]],
   ['aes256-sha1', [18]],
   ['aes128-cts', [17]],
@@ -60,9 +62,6 @@ const UNSUPPORTED_NAMES: ReadonlyMap<number, string> = new Map([
   [25, 'camellia128-cts-cmac'],
   [26, 'camellia256-cts-cmac'],
 ]);
-
-/** The supported encryption types, in the order in which a client requests them. */
-export const ENCRYPTION_TYPES: readonly number[] = [...PROFILES.keys()];
 
 /** Returns the supported types that a name in `krb5.conf` stands for: one type, a family, or none. */
 export function encryptionTypesNamed(name: string): readonly number[] {
