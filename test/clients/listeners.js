@@ -104,11 +104,16 @@ export async function runListenersSuite(context, javaProgram) {
       await fixed.expectMetadata('first', /Connection refused/, 1);
     });
     await runCase(context, 'a listener with an unusable key store stays closed', async () => {
-      await fixed.alter({
+      const changes = {
         ...fixed.adding('SASL_SSL', 'first'),
         'listener.name.added.ssl.keystore.location': join(context.directory, 'missing.p12'),
         'listener.name.added.ssl.keystore.password': 'secret',
-      });
+      };
+      // Apache Kafka accepts the change, and only logs the error.
+      await fixed.alter(
+        changes,
+        context.target === 'kafka' ? undefined : /missing\.p12 cannot be read/,
+      );
       await fixed.expectMetadata('first', /Connection refused/, 1);
     });
     if (context.target === 'kafka') return;

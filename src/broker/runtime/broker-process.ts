@@ -272,7 +272,11 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.broker = this.newBroker();
       this.loop = new TickLoop(this, (error) => this.fail(error), this.unref);
       this.fileDisk?.keepSpareFiles();
-      this.relay = new SocketEventRelay(this.broker);
+      this.relay = new SocketEventRelay(
+        this.broker,
+        this.dynamicListeners.prepareRequest,
+        this.loop.wake,
+      );
       this.client.start(this.relay, this.loop.wake);
       await this.server.serveControllers(this.relay, this.loop.wake);
       this.loop.wake();

@@ -5,12 +5,14 @@
 import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
+import { ApiKey, HEADER_PREFIX_BYTES } from '../../protocol/api-keys.ts';
 import { hostAndPortText, type Listener } from '../../protocol/config/endpoints.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
-import { isSameListener } from '../core/config/listener-change.ts';
+import { isSameListener, LISTENERS_KEY } from '../core/config/listener-change.ts';
 import { checkListener } from '../security/authentication/check-access-config.ts';
 import { readConnectionLimits } from './net/connection-limits.ts';
 import { listenAddressOf, protectedListenerOf } from './net/node-sockets.ts';
+import type { PrepareRequest } from './net/socket-event-relay.ts';
 import type { TcpServer } from './net/tcp-server.ts';
 import type { ThreadSaslWorker } from './sasl-worker.ts';
 import type { NodeTls } from './tls/node-tls.ts';
@@ -33,11 +35,29 @@ export class DynamicListeners {
   /** The config from which the connection limits were read. */
   private limitsConfig: KafkaConfig | null = null;
   private limitsApplied: Promise<void> = Promise.resolve();
+  private hasValidators = false;
 
   constructor(config: KafkaConfig, ports: Ports) {
     this.ports = ports;
     this.open = new Set(config.listeners);
     this.config = config;
+  }
+
+  /**
+   * Loads the TLS and Kerberos modules before the first request that may add a listener. The broker validates the
+   * listener's key stores and keytab within a tick, which cannot wait for an import.
+   */
+  readonly prepareRequest: PrepareRequest = (frame) =>
+    this.hasValidators || !mayChangeListeners(frame) ? null : this.loadValidators();
+
+  private async loadValidators(): Promise<void> {
+    const { tls, saslWorker, logger } = this.ports;
+    try {
+      await Promise.all([tls.loadListenerClass(), saslWorker.loadKerberos()]);
+    } catch (error) {
+      logger.error(`cannot validate the key stores of new listeners: ${messageOf(error)}`);
+    }
+    this.hasValidators = true;
   }
 
   /** Resolves when every change so far has been applied or has failed. */
@@ -102,4 +122,12 @@ export class DynamicListeners {
     if (!this.open.has(listener)) return;
     logger.info(`Opened the listener ${name}://${hostAndPortText(host, server.boundPort(name))}`);
   }
+}
+
+/** Searches the undecoded request, so a topic with such a name matches too. That only loads the modules needlessly. */
+function mayChangeListeners(frame: Buffer): boolean {
+  if (frame.length < HEADER_PREFIX_BYTES) return false;
+  const apiKey = frame.readInt16BE(0);
+  const altersConfigs = apiKey === ApiKey.IncrementalAlterConfigs || apiKey === ApiKey.AlterConfigs;
+  return altersConfigs && frame.includes(LISTENERS_KEY);
 }

@@ -111,7 +111,8 @@ export class ThreadSaslWorker implements SaslWorker {
       worker.checkLogin(listener, kerberos);
   }
 
-  private async loadKerberos(): Promise<KerberosWorker> {
+  /** Until this has resolved, `findProblem` checks no keytab. */
+  async loadKerberos(): Promise<KerberosWorker> {
     const { KerberosWorker } = await import('./kerberos-worker.ts');
     this.kerberos ??= new KerberosWorker(this.logger);
     return this.kerberos;

@@ -148,7 +148,7 @@ it('an added SASL listener takes its users from the JAAS file', async () => {
   expect(errorCode).toBe(ErrorCode.NONE);
 });
 
-it('an added GSSAPI listener stays closed until its keytab is usable, and reads it only when it opens', async () => {
+it('refuses to add a GSSAPI listener with an unusable keytab, and reads the keytab only when the listener opens', async () => {
   const write = fileWriter();
   vi.stubEnv('KRB5_CONFIG', write('krb5.conf', ''));
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -158,10 +158,9 @@ it('an added GSSAPI listener stays closed until its keytab is usable, and reads 
     ...adding(port, 'SASL_PLAINTEXT'),
     'listener.name.added.gssapi.sasl.jaas.config': `${KERBEROS_MODULE} required useKeyTab=true keyTab=${keytab} principal="kafka/localhost@ODRADEK.TEST";`,
   };
-  await apply(added, 'cannot set up the listener ADDED');
-  await expect(open(port)).rejects.toThrow('ECONNREFUSED');
+  expect(await alter(added)).toMatch('keytab');
   write('keytab', keytabBytes(keytabEntry()));
-  await apply({ 'log.retention.ms': '1000' }, 'Opened');
+  await apply(added, 'Opened');
   write('keytab', 'x');
   const other = {
     listeners: `${added['listeners']},OTHER://127.0.0.1:${await freePort()}`,
@@ -172,16 +171,24 @@ it('an added GSSAPI listener stays closed until its keytab is usable, and reads 
   expect(await alter(added)).toMatch('keytab');
 });
 
-it('an added TLS listener stays closed until its key store is usable', async () => {
+it("refuses to add a broker's first TLS listener with an unusable key store", async () => {
   const [port, { alter, apply }] = [await freePort(), await start()];
   const store = (password: string): Changes => ({
     'listener.name.added.ssl.keystore.location': fileURLToPath(new URL('broker.p12', stores)),
     'listener.name.added.ssl.keystore.password': password,
   });
-  await apply({ ...adding(port, 'SSL'), ...store('wrong') }, 'cannot set up the listener ADDED');
-  await expect(open(port)).rejects.toThrow('ECONNREFUSED');
-  expect(await alter(store('still wrong'))).toMatch('SSLFactory failed');
-  await apply(store('store-secret'), 'Opened');
+  // The requests share a connection, so the later ones must wait behind the first while the TLS modules load.
+  const refusals = await Promise.all([
+    alter({ ...adding(port, 'SSL'), ...store('wrong') }),
+    alter({ 'log.retention.ms': 'soon' }),
+    alter(adding(port, 'SSL')),
+  ]);
+  expect(refusals).toEqual([
+    expect.stringContaining('the password is incorrect'),
+    expect.stringContaining('log.retention.ms'),
+    expect.stringContaining('no key store is set'),
+  ]);
+  await apply({ ...adding(port, 'SSL'), ...store('store-secret') }, 'Opened');
   const socket = connect({ host: '127.0.0.1', port, ca: readFileSync(new URL('ca.pem', stores)) });
   onTestFinished(() => void socket.destroy());
   await expectAdvertised(await TcpClient.over(socket, 'secureConnect'), port);

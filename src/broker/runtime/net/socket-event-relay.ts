@@ -2,11 +2,20 @@
 import type { Broker } from '../../broker.ts';
 import type { ConnectionInfo, TransportEvents } from '../../connections/transport.ts';
 
+/** Returns a promise that never rejects if the broker cannot handle the request until then, and otherwise null. */
+export type PrepareRequest = (frame: Buffer) => Promise<void> | null;
+
 export class SocketEventRelay implements TransportEvents {
   broker: Broker;
+  private readonly prepare: PrepareRequest;
+  private readonly wake: () => void;
+  /** For each connection whose request is being prepared: that request and the later events, in their order. */
+  private readonly held: Map<number, (() => void)[]> = new Map();
 
-  constructor(broker: Broker) {
+  constructor(broker: Broker, prepare: PrepareRequest, wake: () => void) {
     this.broker = broker;
+    this.prepare = prepare;
+    this.wake = wake;
   }
 
   onConnected(connection: ConnectionInfo): void {
@@ -14,11 +23,15 @@ export class SocketEventRelay implements TransportEvents {
   }
 
   onFrame(connectionId: number, frame: Buffer): void {
-    this.broker.onFrame(connectionId, frame);
+    const held = this.held.get(connectionId) ?? this.holdIfUnprepared(connectionId, frame);
+    if (held === null) this.broker.onFrame(connectionId, frame);
+    else held.push(() => this.broker.onFrame(connectionId, frame));
   }
 
   onClosed(connectionId: number, problem?: string | null): void {
-    this.broker.onClosed(connectionId, problem);
+    const held = this.held.get(connectionId);
+    if (held === undefined) this.broker.onClosed(connectionId, problem);
+    else held.push(() => this.broker.onClosed(connectionId, problem));
   }
 
   onTurnedAway(host: string, listenerName: string, reason: string): void {
@@ -27,5 +40,19 @@ export class SocketEventRelay implements TransportEvents {
 
   onDrained(connectionId: number): boolean {
     return this.broker.onDrained(connectionId);
+  }
+
+  private holdIfUnprepared(connectionId: number, frame: Buffer): (() => void)[] | null {
+    // The frames of an outbound connection are responses.
+    const prepared = connectionId < 0 ? null : this.prepare(frame);
+    if (prepared === null) return null;
+    const events: (() => void)[] = [];
+    this.held.set(connectionId, events);
+    void prepared.then(() => {
+      this.held.delete(connectionId);
+      for (const deliver of events) deliver();
+      this.wake();
+    });
+    return events;
   }
 }

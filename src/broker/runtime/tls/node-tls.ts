@@ -59,8 +59,14 @@ export class NodeTls {
 
   /** Loads the stores of a listener that is added at run time. Throws a `ConfigError` if they cannot be used. */
   async load(config: KafkaConfig, listenerName: string): Promise<ListenerTls> {
+    const listenerClass = await this.loadListenerClass();
+    return new listenerClass(config, listenerName);
+  }
+
+  /** Until this has resolved, `findProblem` checks no store of a node's first TLS listener. */
+  async loadListenerClass(): Promise<typeof ListenerTls> {
     this.listenerClass = (await import('./listener-tls.ts')).ListenerTls;
-    return new this.listenerClass(config, listenerName);
+    return this.listenerClass;
   }
 
   addListener(tls: ListenerTls): void {
