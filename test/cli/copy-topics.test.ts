@@ -82,6 +82,21 @@ it('copies the committed records since a time, with the partitions and configs o
   expect(await new Admin(source.client).topics.names()).not.toContain('missing');
 });
 
+it('selects topics by regular expression, and explains a selection that is wrong', async () => {
+  const [source, target] = [await startCluster(), await startCluster()];
+  for (const topic of ['eu.orders', 'eu.users', 'orders'])
+    await source.kafka.produce(topic, { value: 'a' });
+  await expect(copy(source, target, 'orders', 'us.*')).rejects.toThrow(
+    'no topic of the source cluster matches us.*',
+  );
+  await expect(copy(source, target, 'ordrs')).rejects.toThrow('Did you mean orders?');
+  await expect(runCommand(['mirror', 'orders'])).rejects.toThrow('mirror orders --from HOST:PORT');
+  expect(await new Admin(target.client).topics.names()).toEqual([]);
+  expect(await copy(source, target, 'eu.users', 'eu[.].*')).toBe(
+    'copied 1 record of eu.users\ncopied 1 record of eu.orders\n',
+  );
+});
+
 it('continues after a lost connection, and never mistakes the source or an unreadable topic for its target', async () => {
   const [source, target] = [await startCluster(), await startCluster()];
   await source.kafka.produce('orders', [{ value: 'a' }]);

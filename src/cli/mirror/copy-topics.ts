@@ -16,10 +16,12 @@ import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import type { ConnectionOptions } from '../client-options.ts';
+import { addNameSuggestion } from '../help/name-suggestions.ts';
 import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { type RegistryOptions, registryOf } from '../schemas/registry-client.ts';
 import { parseSince } from '../times.ts';
+import { parseTopics, selectTopics } from '../topics/topic-selection.ts';
 import { useClient } from '../use-client.ts';
 import { SchemaCopier } from './schema-copier.ts';
 
@@ -51,7 +53,7 @@ const COPY_CONFIG = MIRROR_CONFIG.parse({
 });
 const BAR_WIDTH = 30;
 
-export function copyTopics(names: readonly string[], options: CopyOptions): Promise<void> {
+export function copyTopics(words: readonly string[], options: CopyOptions): Promise<void> {
   if (options.clusters !== undefined)
     throw new UserError('--clusters applies to a properties file, not to --from');
   if (options.registry !== undefined && options.fromRegistry === undefined) {
@@ -67,7 +69,7 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
   };
   return useClient(from, (source) =>
     useClient(options, async (target) => {
-      const topics = await new Admin(source).topics.allWithLeaders([...new Set(names)]);
+      const topics = await findTopics(source, words);
       for (const topic of topics) await checkTarget(target, topic);
       const policy = new ReplicationPolicy(COPY_CONFIG);
       const remoteTopics = new RemoteTopics(COPY_CONFIG, policy, source, target);
@@ -87,6 +89,24 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
       for (const warning of schemas.warnings) printNote(`warning: ${warning}`);
     }),
   );
+}
+
+/** Returns the source's topics that `words` select. Throws if a name or a regular expression selects none. */
+async function findTopics(
+  source: Client,
+  words: readonly string[],
+): Promise<MetadataResponseTopic[]> {
+  const names = new Set<string>();
+  for (const word of words) {
+    const selected = await selectTopics(source, parseTopics([word]));
+    if (selected.length === 0)
+      throw new UserError(`no topic of the source cluster matches ${word}`);
+    for (const name of selected) names.add(name);
+  }
+  return new Admin(source).topics.allWithLeaders([...names]).catch(async (error: unknown) => {
+    await addNameSuggestion(source, error);
+    throw error;
+  });
 }
 
 function newSchemaCopier(options: CopyOptions): SchemaCopier | null {

@@ -10,7 +10,7 @@ export function addMirror(program: Command): void {
     .description('Copy topics from another cluster, or run MirrorMaker 2 with a properties file.')
     .argument(
       '<topics-or-file...>',
-      'with --from, the topics to copy; otherwise a file such as mm2.properties',
+      'with --from, the topics to copy, as names or regular expressions; otherwise a file such as mm2.properties',
     );
   connectionOptions(command)
     .addOption(commandConfigOption())

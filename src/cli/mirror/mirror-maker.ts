@@ -1,4 +1,5 @@
 /** `odradek mirror FILE`: runs a Connect worker for each flow of a MirrorMaker 2 properties file. */
+import { existsSync } from 'node:fs';
 import { parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { type ConnectServer, startConnectServer } from '../../connect/start/connect-server.ts';
@@ -26,7 +27,13 @@ export async function runMirrorMaker(
       'to copy topics, name their cluster with --from; a properties file takes only --clusters and --log-level',
     );
   }
-  const text = readUserText(paths[0]!);
+  const path = paths[0]!;
+  if (!existsSync(path) && !path.endsWith('.properties')) {
+    throw new UserError(
+      `the file ${path} does not exist: to copy a topic, name its cluster with odradek mirror ${path} --from HOST:PORT`,
+    );
+  }
+  const text = readUserText(path);
   const file = new Map([...parseProperties(text)].map(([name, value]) => [name, value.trim()]));
   // A worker's own variables would apply to every flow, and make them share their topics.
   const variables = Object.fromEntries(
