@@ -25,48 +25,36 @@ export function checkStateInvariants(broker: Broker): void {
     if (activeCore !== null) checkGroupInvariants(activeCore['hard'], activeCore['soft']);
 }
 
+/** This runs for every log after every tick, so it builds no array or message unless a check fails. */
 function checkOffsets(log: Log): void {
-  const { logStartOffset, lastStableOffset, highWatermark, logEndOffset } = log;
-  assertOrdered('the start, stable, committed and end offsets', [
-    logStartOffset,
-    lastStableOffset,
-    highWatermark,
-    logEndOffset,
-  ]);
-  assertOrdered('the flushed, written and end offsets', [
-    log.recoveryPoint,
-    log.writtenEndOffset,
-    logEndOffset,
-  ]);
-  const baseOffsets = log.segments.all.map(({ baseOffset }) => baseOffset);
-  assertOrdered('the base offsets and the end offset', [...baseOffsets, logEndOffset + 1], 1);
+  const { lastStableOffset, highWatermark, writtenEndOffset, logEndOffset } = log;
+  assertAtMost('the start and stable offsets', log.logStartOffset, lastStableOffset);
+  assertAtMost('the stable and committed offsets', lastStableOffset, highWatermark);
+  assertAtMost('the committed and end offsets', highWatermark, logEndOffset);
+  assertAtMost('the flushed and written offsets', log.recoveryPoint, writtenEndOffset);
+  assertAtMost('the written and end offsets', writtenEndOffset, logEndOffset);
+  assertAscending('the base offsets', log.segments.all, (it) => it.baseOffset, logEndOffset);
   const epochs = log.epochs.list();
-  assertOrdered(
-    'the leader epochs',
-    epochs.map(({ leaderEpoch }) => leaderEpoch),
-    1,
-  );
-  assertOrdered(
-    "the epochs' start offsets and the end offset",
-    [...epochs.map(({ startOffset }) => startOffset), logEndOffset + 1],
-    1,
-  );
+  assertAscending('the leader epochs', epochs, (it) => it.leaderEpoch, Infinity);
+  assertAscending("the epochs' start offsets", epochs, (it) => it.startOffset, logEndOffset);
 }
 
 function checkProducers({ producers, logEndOffset }: Log): void {
   let oldestOpenOffset = -1;
   for (const { currentTxnFirstOffset: offset } of producers.activeProducers()) {
-    assert(offset < logEndOffset, `a transaction starts at ${offset}, beyond the end of the log`);
+    assertAtMost("a transaction's first offset and the last offset", offset, logEndOffset - 1);
     if (offset >= 0 && (oldestOpenOffset < 0 || offset < oldestOpenOffset))
       oldestOpenOffset = offset;
   }
   const { firstUndecidedOffset, firstUnstableOffset } = producers;
-  assert(
-    firstUndecidedOffset === oldestOpenOffset,
-    `the oldest open transaction starts at ${oldestOpenOffset}, not at ${firstUndecidedOffset}`,
-  );
-  if (oldestOpenOffset >= 0)
-    assertOrdered('the unstable and open offsets', [0, firstUnstableOffset, oldestOpenOffset]);
+  if (firstUndecidedOffset !== oldestOpenOffset) {
+    throw new Error(
+      `the oldest open transaction starts at ${oldestOpenOffset}, not at ${firstUndecidedOffset}`,
+    );
+  }
+  if (oldestOpenOffset < 0) return;
+  assertAtMost('0 and the unstable offset', 0, firstUnstableOffset);
+  assertAtMost('the unstable and open offsets', firstUnstableOffset, oldestOpenOffset);
 }
 
 function checkDeliveries({ startOffset, nextOffset, runs }: SharePartitionState): void {
@@ -97,9 +85,21 @@ function checkDeliveries({ startOffset, nextOffset, runs }: SharePartitionState)
   );
 }
 
-function assertOrdered(what: string, values: readonly number[], stepMin = 0): void {
-  const isOrdered = values.every(
-    (value, index) => index === 0 || value - values[index - 1]! >= stepMin,
-  );
-  if (!isOrdered) throw new Error(`${what} are out of order: ${values.join(', ')}`);
+function assertAtMost(what: string, value: number, limit: number): void {
+  if (!(value <= limit)) throw new Error(`${what} are out of order: ${value}, ${limit}`);
+}
+
+function assertAscending<Item>(
+  what: string,
+  items: readonly Item[],
+  numberOf: (item: Item) => number,
+  limit: number,
+): void {
+  let previous = -Infinity;
+  for (const item of items) {
+    const value = numberOf(item);
+    if (!(previous < value && value <= limit))
+      throw new Error(`${what} do not ascend up to ${limit}: ${items.map(numberOf).join(', ')}`);
+    previous = value;
+  }
 }
