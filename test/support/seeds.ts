@@ -7,9 +7,12 @@ import { byTier } from './tier.ts';
 /** Whether the caller chose the seeds. Nothing is known then about which events they cover. */
 export const IS_SEED_GIVEN: boolean = process.env['SEED'] !== undefined;
 
-/** Returns the seeds to run. By default they are 1 to `short` in the short tier, and 1 to `full` in the full tier. */
-export function seedsOf(short: number, full: number): number[] {
-  const first = Number(process.env['SEED'] ?? 1);
+/**
+ * Returns the seeds to run. By default they are `short` seeds from `shortFirst` in the short tier, and 1 to `full` in the
+ * full tier.
+ */
+export function seedsOf(short: number, full: number, shortFirst = 1): number[] {
+  const first = Number(process.env['SEED'] ?? byTier(shortFirst, 1));
   const length = Number(process.env['SEEDS'] ?? (IS_SEED_GIVEN ? 1 : byTier(short, full)));
   return Array.from({ length }, (_, index) => first + index);
 }
