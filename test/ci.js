@@ -35,11 +35,12 @@ const STAGES = [
   suite('connect', 'test/connect/suite/main.js'),
   inTurn(suite('image', 'test/image/main.js', { needsRelease: true })),
   suite('install', 'test/install/main.js', { needsRelease: true }),
-  suite('kafka', 'test/kafka/main.js'),
   suite('streams', 'test/streams/suite/main.js'),
   suite('deploy', 'test/deploy/main.js'),
   inTurn(suite('console', 'test/console/main.js')),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
+  // In full, these tests use every core, and their own timeouts would expire beside another stage.
+  { ...suite('kafka', 'test/kafka/main.js'), isExclusive: options.all },
   { name: 'site', run: buildSite },
 ];
 

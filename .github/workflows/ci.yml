@@ -53,11 +53,11 @@ jobs:
             connect,
             image,
             install,
-            kafka,
             streams,
             deploy,
             console,
             windows,
+            kafka,
             site,
           ]
     env:
