@@ -7,6 +7,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import type { LogRead } from '../../../src/broker/log/reading/log-read.ts';
+import { OFFSET_ENTRY_BYTES } from '../../../src/broker/log/segments/offset-index.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts';
@@ -248,6 +249,34 @@ describe('a damaged file', () => {
         expect(baseOffset(read.chunks[0]!, 0)).toBeLessThanOrEqual(offset);
       }
     }
+  });
+
+  /** Changes the offset (field 0) or the position (field 4) of the active segment's index entry for offset 90. */
+  function startWithWrongEntry(field: number, change: number) {
+    const path = `${ROOT}/topic-0/00000000000000000082.index`;
+    const content = Buffer.from(files.get(path)!);
+    const at = 2 * OFFSET_ENTRY_BYTES + field;
+    content.writeInt32BE(content.readInt32BE(at) + change, at);
+    const { disk, manager } = startOn(new Map(files).set(path, content), true);
+    return { disk, manager, log: openLog(manager, config) };
+  }
+
+  it.each([
+    { damage: 'a position inside a batch', field: 4, change: -64, offset: 90 },
+    { damage: 'an offset that is too low', field: 0, change: -2, offset: 88 },
+  ])('an index entry with $damage does not change a read', ({ field, change, offset }) => {
+    const { disk, manager, log } = startWithWrongEntry(field, change);
+    const [batch] = readData(disk, manager, log, offset, 1).chunks;
+    expect(lastOffset(batch!, 0)).toBeGreaterThanOrEqual(offset);
+    expect(baseOffset(batch!, 0)).toBeLessThanOrEqual(offset);
+  });
+
+  it('an index entry with a position inside a batch does not make a truncation lose records', () => {
+    const { disk, manager, log } = startWithWrongEntry(4, -64);
+    log.truncateTo(91, WALL_MS);
+    settle(disk, manager);
+    manager.closeCleanly(4);
+    expect(openLog(newManager(disk, {}, config).manager, config).logEndOffset).toBe(91);
   });
 
   it(`the log survives any kind of damaged file, for ${SEEDS.length} seeds`, () => {

@@ -121,6 +121,16 @@ describe('a read as a file range', () => {
     expect(log.isOffline).toBe(false);
   });
 
+  it('an index entry whose offset is too low gives no range that skips a record or passes the end offset', () => {
+    const config = smallConfig({ segmentBytes: 40_000, indexIntervalBytes: 2500 });
+    const { log } = coldLog(equalBatches(12), config);
+    const index = log.segments.active.offsetIndex;
+    expect(index.offsetAt(0)).toBe(3);
+    index.entries.buffer.writeInt32BE(1, 0);
+    expect(rangeAt(log, 1)).toBeUndefined();
+    expect(log.readRange(0, ALL, 2, true)).toBeNull();
+  });
+
   it('the file of a deleted log stays open until its range has been sent', () => {
     const { manager, log, sendfile, bytesOf } = coldLog(equalBatches(3), smallConfig());
     const range = rangeAt(log, 0)!;

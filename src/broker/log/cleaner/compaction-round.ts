@@ -127,7 +127,7 @@ export class CompactionRound {
     const start = this.work.firstDirtyOffset;
     reader.start(segment);
     const cursor = new RecordCursor();
-    let position = run(() => segment.offsetIndex.lookUp(start));
+    let position = run(() => segment.findStartSync(start));
     while (position < segment.sizeBytes) {
       pacer.movedBytes += yield* reader.load(position);
       const { buffer, at } = reader;

@@ -174,8 +174,7 @@ export class ColdReads {
     this.adjustWindow(segment, askedOffset, sizeBytes);
     const read = newRead(log, segment, positionBytes, sizeBytes, askedOffset, 0, true);
     read.buffer = buffer;
-    measure(read, readBytes);
-    this.keep(read);
+    this.accept(read, readBytes);
     return true;
   }
 
@@ -234,8 +233,7 @@ export class ColdReads {
     if (read === undefined) return null;
     this.finish(read);
     if (!isFailed && !read.isStale) {
-      measure(read, sizeBytes);
-      this.keep(read);
+      this.accept(read, sizeBytes);
       const keptBytesMax = Math.max(this.sizeBytesMax, this.window.sizeBytes);
       while (this.keptBytes > keptBytesMax && this.kept.length > 1) this.drop(this.firstServed());
     }
@@ -278,7 +276,13 @@ export class ColdReads {
     return Math.max(index, 0);
   }
 
-  private keep(read: ColdRead): void {
+  /** Caches a read, unless it started at a damaged index entry. The caller's retry then starts at an earlier one. */
+  private accept(read: ColdRead, sizeBytes: number): void {
+    if (!read.segment.confirmIndexEntry(read.positionBytes, read.buffer.subarray(0, sizeBytes))) {
+      this.buffers.drop(read.buffer);
+      return;
+    }
+    measure(read, sizeBytes);
     this.kept.push(read);
     const memoryBytes = read.buffer.buffer.byteLength;
     this.keptBytes += memoryBytes;

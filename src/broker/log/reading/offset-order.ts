@@ -27,7 +27,7 @@ export function hasOverlapAround({ segments }: LogState, gapOffset: number): boo
     if (segment.baseOffset < nextOffset) return true;
     if (isAfterGap) return false;
     nextOffset = segment.baseOffset;
-    let at = segment.offsetIndex.lookUp(gapOffset - 1);
+    let at = segment.findStartSync(gapOffset - 1);
     while (segment.readHeaderSync(at, header)) {
       if (baseOffset(header, 0) < nextOffset) return true;
       if (isAfterGap || --headersLeft === 0) return false;

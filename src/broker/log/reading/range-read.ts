@@ -89,6 +89,8 @@ class RangeSearch {
     if (expectedBytes < sendfile.rangeBytesMin || !sendfile.prepare(expectedBytes)) return null;
 
     let first = this.batchAt(indexedBytes);
+    // A damaged index entry may point past the offset.
+    if (first !== null && first.baseOffset > offset) return null;
     while (first !== null && first.lastOffset < offset) first = this.batchAt(first.endBytes);
     if (first === null || first.lastOffset >= endOffset) return null;
     const { startBytes } = first;
@@ -100,7 +102,8 @@ class RangeSearch {
     let nextOffset = first.lastOffset + 1;
     while (endBytes < limitBytes) {
       const batch = this.batchAt(endBytes);
-      if (batch === null || batch.baseOffset < nextOffset) return null;
+      if (batch === null || batch.baseOffset < nextOffset || batch.baseOffset > endOffset)
+        return null;
       const fits = batch.endBytes <= limitBytes && batch.lastOffset < endOffset;
       nextOffset = fits ? batch.lastOffset + 1 : Math.min(batch.baseOffset, endOffset);
       if (!fits) break;

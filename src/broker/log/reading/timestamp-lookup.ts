@@ -128,7 +128,7 @@ class BatchScan {
     this.windowBytes = 0;
     if (this.readTail()) return;
     attempt(log, segment, () => {
-      this.positionBytes = segment.offsetIndex.lookUp(offset);
+      this.positionBytes = segment.findStartSync(offset);
     });
   }
 

@@ -51,6 +51,13 @@ export class IndexEntries {
     return positionBytes;
   }
 
+  remove(entry: number): void {
+    const { entrySizeBytes, sizeBytes, count } = this;
+    this.truncate(entry);
+    this.buffer.copyWithin(entry * entrySizeBytes, (entry + 1) * entrySizeBytes, sizeBytes);
+    this.count = count - 1;
+  }
+
   truncate(count: number): void {
     assert(count <= this.count);
     this.count = count;

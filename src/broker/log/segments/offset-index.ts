@@ -1,8 +1,11 @@
 /**
  * Maps offsets to file positions (Kafka's OffsetIndex). Each 8-byte entry holds the last offset of a batch, relative to
  * the segment's base offset, and the position of that batch. All batches before that position have lower offsets.
+ *
+ * The file has no checksum, so a reader passes the header that it finds at an entry's position to `confirm`.
  */
 import { partitionPoint } from '../../../base/collections/binary-search.ts';
+import { baseOffset, HEADER_SIZE_BYTES, magic } from '../../../protocol/records/record-batch.ts';
 import { IndexEntries } from './index-entries.ts';
 
 export const OFFSET_ENTRY_BYTES = 8;
@@ -52,6 +55,20 @@ export class OffsetIndex {
   lookUp(offset: number): number {
     const entry = this.floorEntry(offset);
     return entry < 0 ? 0 : this.positionAt(entry);
+  }
+
+  /**
+   * Checks the entry with this position, if there is one, against the bytes of the log there. If they are not a batch at
+   * or before the entry's offset, removes the entry and returns false.
+   */
+  confirm(positionBytes: number, bytes: Buffer): boolean {
+    const entry = partitionPoint(0, this.count, (i) => this.positionAt(i) < positionBytes);
+    if (entry === this.count || this.positionAt(entry) !== positionBytes) return true;
+    const isBatch = bytes.length >= HEADER_SIZE_BYTES && magic(bytes, 0) === 2;
+    const offset = isBatch ? baseOffset(bytes, 0) : -1;
+    if (offset >= this.baseOffset && offset <= this.offsetAt(entry)) return true;
+    this.entries.remove(entry);
+    return false;
   }
 
   /** Returns the position of the last entry that is below both `offset` and `positionBytes`, or 0 if there is none. */

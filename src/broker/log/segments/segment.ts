@@ -12,6 +12,7 @@ import {
   lastOffset,
   maxTimestamp,
 } from '../../../protocol/records/record-batch.ts';
+import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { Disk } from '../disk.ts';
 import {
   INDEX_SUFFIX,
@@ -294,6 +295,22 @@ export class Segment {
     return sizeBytes >= HEADER_SIZE_BYTES && positionBytes + sizeBytes <= this.writtenBytes;
   }
 
+  /** Returns the position from which to scan for `offset`, past any damaged index entry. Throws on an I/O error. */
+  findStartSync(offset: number): number {
+    const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+    for (;;) {
+      const at = this.offsetIndex.lookUp(offset);
+      if (at === 0 || at >= this.writtenBytes) return at;
+      const bytes = this.readHeaderSync(at, header) ? header : EMPTY_BYTES;
+      if (this.offsetIndex.confirm(at, bytes)) return at;
+    }
+  }
+
+  /** Like `OffsetIndex.confirm`, but without I/O: an index that is not loaded is not checked. */
+  confirmIndexEntry(positionBytes: number, bytes: Buffer): boolean {
+    return this.offsets?.confirm(positionBytes, bytes) ?? true;
+  }
+
   /** Writes the index entries that are not yet in the files. Throws on an I/O error. */
   persistIndexesSync(flush: boolean): void {
     this.persistSync(this.offsets?.entries, INDEX_SUFFIX, flush);
@@ -453,7 +470,7 @@ export function findPositionSync(
   onPassed: ((lastOffset: number, maxTimestamp: number) => void) | null,
 ): number {
   const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
-  let at = segment.offsetIndex.lookUp(offset);
+  let at = segment.findStartSync(offset);
   while (segment.readHeaderSync(at, header)) {
     const last = lastOffset(header, 0);
     if (last >= offset) return at;
