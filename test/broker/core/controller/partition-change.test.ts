@@ -99,6 +99,16 @@ function imageOf(test: Case): { image: MetadataImage; topic: TopicImage } {
 }
 
 describe('a partition change', () => {
+  it.each([
+    { replicas: [1, 2], leader: 2 },
+    { replicas: [1, 4], leader: undefined },
+  ])('elects the last known leader only if it is in $replicas', ({ replicas, leader }) => {
+    const lists = { isr: [], adding: [], removing: [], elr: [], lastKnownElr: [2] };
+    const before = { ...lists, replicas, leader: -1, recovery: 0 };
+    const { image, topic } = imageOf({ mv: 25, elr: true, minIsr: 1, before } as unknown as Case);
+    expect(decidePartitionChange(image, CONFIG, topic, 0, {})?.leader).toBe(leader);
+  });
+
   it("a partition change matches Apache Kafka's PartitionChangeBuilder in 1,500 random cases", () => {
     const cases = kafkaCases();
     expect(cases).toHaveLength(1500);

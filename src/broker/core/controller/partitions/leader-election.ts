@@ -45,7 +45,9 @@ export function electLeader(
   if (inSync !== undefined) return clean(inSync);
   const [lastKnown] = before.lastKnownElr;
   const isLastResort = isr.length === 0 && elr.length === 0 && before.lastKnownElr.length === 1;
-  if (rules.hasElr && isLastResort && rules.isAcceptable(lastKnown!)) {
+  // Unlike Apache Kafka, this does not elect a last known leader whose replica a reassignment has removed.
+  const canLead = isLastResort && replicas.includes(lastKnown!) && rules.isAcceptable(lastKnown!);
+  if (rules.hasElr && canLead) {
     return { leader: lastKnown!, isUnclean: true };
   }
   if (election === 'unclean') {
