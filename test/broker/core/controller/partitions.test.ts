@@ -318,3 +318,41 @@ describe('reassignments', () => {
     },
   );
 });
+
+describe('a second change of a partition in one decision', () => {
+  it('does not elect a replica that an assignment to a directory has removed', () => {
+    const controller = new ControllerHarness({ 'unclean.leader.election.enable': 'true' });
+    for (const brokerId of [1, 2, 4]) controller.addBroker(brokerId);
+    controller.createTopics([assigned('t', [[0, [4, 2]]])]);
+    fence(controller, 2);
+    reassign(controller, [4, 1]);
+    fence(controller, 4);
+    controller.heartbeat(2);
+    expect(controller.partition('t')).toMatchObject({ replicas: [4, 1, 2], leader: 1, isr: [1] });
+
+    controller.assignReplicas(1, 'AAAAC9HR0dHR0dHR0dHR0Q', 't', [0]);
+    expect(controller.partition('t')).toMatchObject({ replicas: [4, 1], leader: -1, isr: [] });
+  });
+
+  it('starts a reassignment from the replicas that the first one left', () => {
+    const controller = cluster(4);
+    const partitions = [[1], [1, 2, 3, 4]].map((replicas) => ({ partitionIndex: 0, replicas }));
+    const topics = [{ name: 't', partitions }];
+    const request = { timeoutMs: 1000, allowReplicationFactorChange: true, topics };
+    controller.run({ kind: 'alterPartitionReassignments', ticket: 1, request });
+    expect(controller.partition('t')).toMatchObject({ isr: [1], addingReplicas: [2, 3, 4] });
+  });
+
+  it('rejects an AlterPartition with the partition epoch that the first one ended', () => {
+    const controller = cluster(3);
+    const { topicId } = controller.image.topicsByName.get('t')!;
+    const { brokerEpoch } = controller.image.brokers.get(1)!;
+    const epochs = { leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 };
+    const partitions = [2, 3].map((id) => ({ partitionIndex: 0, newIsr: [1, id], ...epochs }));
+    const request = { brokerId: 1, brokerEpoch, topics: [{ topicId, partitions }] };
+    const reply = controller.run({ kind: 'alterPartition', ticket: 1, request, apiVersion: 2 });
+    const errorCodes = reply.topics[0].partitions.map((it) => it.errorCode);
+    expect(errorCodes).toEqual([ErrorCode.NONE, ErrorCode.INVALID_UPDATE_VERSION]);
+    expect(controller.partition('t').isr).toEqual([1, 2]);
+  });
+});

@@ -14,7 +14,8 @@ import {
   type PartitionImage,
 } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import { decidePartitionChange } from '../partitions/partition-change.ts';
+import { decidePartitionChange, type PartitionTarget } from '../partitions/partition-change.ts';
+import { PendingPartitions } from '../partitions/pending-partitions.ts';
 import { isElrEnabled, mayElectUncleanly } from '../topics/topic-rules.ts';
 import {
   FENCE,
@@ -46,7 +47,7 @@ type Event = {
 function pushUpdates(
   { image, config }: Decision,
   event: Event,
-  concerns: (partition: PartitionImage) => boolean,
+  concerns: (partition: PartitionImage, original: PartitionImage) => boolean,
   records: MetadataRecord[],
 ): void {
   const { brokerToRemove = NO_BROKER_ID, brokerToAdd = NO_BROKER_ID, uncleanBroker } = event;
@@ -54,16 +55,19 @@ function pushUpdates(
     brokerId === brokerToRemove || brokerId === uncleanBroker;
   const isAcceptableLeader = (brokerId: number): boolean =>
     !isGone(brokerId) && (brokerId === brokerToAdd || isActive(image, brokerId));
+  const pending = new PendingPartitions(image, records);
   for (const topic of image.topicsById.values()) {
     for (let index = 0; index < topic.partitions.length; index++) {
-      const partition = topic.partitions[index]!;
-      if (!concerns(partition)) continue;
-      const record = decidePartitionChange(image, config, topic, index, {
+      const original = topic.partitions[index]!;
+      const partition = pending.latest(original);
+      if (!concerns(partition, original)) continue;
+      const target: PartitionTarget = {
         isr: partition.isr.filter((brokerId) => !isGone(brokerId)),
         isAcceptableLeader,
         election: mayElectUncleanly(image, config, topic.name) ? 'unclean' : 'online',
         ...(uncleanBroker === undefined ? {} : { uncleanReplica: uncleanBroker }),
-      });
+      };
+      const record = decidePartitionChange(image, config, topic, index, target, partition);
       if (record !== null) records.push(record);
     }
   }
@@ -178,7 +182,7 @@ export function pushPartitionsOffline(
   records: MetadataRecord[],
 ): void {
   const event = { brokerToRemove: brokerId };
-  pushUpdates(decision, event, (partition) => partitions.has(partition), records);
+  pushUpdates(decision, event, (_, original) => partitions.has(original), records);
 }
 
 function isInSyncOrEligible({ isr, elr }: PartitionImage, brokerId: number): boolean {

@@ -23,7 +23,8 @@ import { changedPartition } from '../../metadata/replay-partition.ts';
 import { brokerEpochError } from '../brokers/broker-state.ts';
 import type { ControllerContext } from '../controller-context.ts';
 import { mayElectUncleanly } from '../topics/topic-rules.ts';
-import { decidePartitionChange } from './partition-change.ts';
+import { decidePartitionChange, type PartitionTarget } from './partition-change.ts';
+import { PendingPartitions } from './pending-partitions.ts';
 
 /** The first AlterPartition version that lists each ISR member with its broker epoch (KIP-903). */
 const FIRST_VERSION_WITH_BROKER_EPOCHS = 3;
@@ -37,6 +38,7 @@ export function decideAlterPartition(
   const { image } = context;
   const error = brokerEpochError(image, request.brokerId, request.brokerEpoch);
   if (error !== null) return { throttleTimeMs: 0, errorCode: error.errorCode, topics: [] };
+  const pending = new PendingPartitions(image, records);
   const topics = request.topics.map(({ topicId, partitions }) => {
     const topic = image.topicsById.get(topicId);
     return {
@@ -44,7 +46,7 @@ export function decideAlterPartition(
       partitions: partitions.map((wanted) =>
         topic === undefined
           ? failed(wanted.partitionIndex, ErrorCode.UNKNOWN_TOPIC_ID)
-          : alterOne(context, request.brokerId, topic, wanted, apiVersion, records),
+          : alterOne(context, request.brokerId, topic, wanted, apiVersion, pending, records),
       ),
     };
   });
@@ -57,22 +59,25 @@ function alterOne(
   topic: TopicView,
   wanted: AlterPartitionRequestPartitionData,
   apiVersion: number,
+  pending: PendingPartitions,
   records: MetadataRecord[],
 ): AlterPartitionResponsePartitionData {
   const { partitionIndex } = wanted;
-  const before = topic.partitions[partitionIndex];
+  const original = topic.partitions[partitionIndex];
   const isr =
     apiVersion >= FIRST_VERSION_WITH_BROKER_EPOCHS
       ? wanted.newIsrWithEpochs
       : wanted.newIsr.map((id) => ({ brokerId: id, brokerEpoch: -1 }));
-  if (before === undefined) return failed(partitionIndex, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  if (original === undefined) return failed(partitionIndex, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  const before = pending.latest(original);
   const errorCode = requestError(image, brokerId, before, wanted, isr);
   if (errorCode !== ErrorCode.NONE) return failed(partitionIndex, errorCode);
-  const record = decidePartitionChange(image, config, topic, partitionIndex, {
+  const target: PartitionTarget = {
     isr: isr.map((it) => it.brokerId),
     leaderRecoveryState: wanted.leaderRecoveryState,
     election: mayElectUncleanly(image, config, topic.name) ? 'unclean' : 'online',
-  });
+  };
+  const record = decidePartitionChange(image, config, topic, partitionIndex, target, before);
   let after = before;
   if (record !== null) {
     records.push(record);

@@ -59,15 +59,18 @@ type Draft = {
   removingReplicas: readonly number[];
 };
 
-/** Returns the PartitionChangeRecord that reaches `target`, or null if nothing would change. */
+/**
+ * Returns the PartitionChangeRecord that reaches `target`, or null if nothing would change. A decision that may change a
+ * partition twice takes `before` from `PendingPartitions`.
+ */
 export function decidePartitionChange(
   image: MetadataImageView,
   config: KafkaConfig,
   topic: TopicView,
   partitionIndex: number,
   target: PartitionTarget,
+  before: PartitionImage = topic.partitions[partitionIndex]!,
 ): ChangeRecord | null {
-  const before = topic.partitions[partitionIndex]!;
   const hasElr = isElrEnabled(image);
   const draft: Draft = {
     isr: target.isr ?? before.isr,

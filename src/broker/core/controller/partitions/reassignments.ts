@@ -20,6 +20,7 @@ import { RECORDS_MAX, recordsError, TOO_MANY_RECORDS } from '../record-limits.ts
 import { replicaListError } from '../topics/manual-assignment.ts';
 import { mayElectUncleanly } from '../topics/topic-rules.ts';
 import { decidePartitionChange, type PartitionTarget } from './partition-change.ts';
+import { PendingPartitions } from './pending-partitions.ts';
 import {
   isReassigning,
   reassignmentReplicas,
@@ -33,6 +34,7 @@ export function decideAlterPartitionReassignments(
 ): AlterPartitionReassignmentsResponse {
   const { allowReplicationFactorChange } = request;
   const newRecords: MetadataRecord[] = [];
+  const pending = new PendingPartitions(context.image, newRecords);
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex, replicas }) => ({
@@ -43,6 +45,7 @@ export function decideAlterPartitionReassignments(
         partitionIndex,
         replicas,
         allowReplicationFactorChange,
+        pending,
         newRecords,
       ),
     })),
@@ -65,6 +68,7 @@ function alterOne(
   partitionIndex: number,
   replicas: readonly number[] | null,
   mayChangeFactor: boolean,
+  pending: PendingPartitions,
   records: MetadataRecord[],
 ): ApiError {
   const { image, config } = context;
@@ -74,17 +78,18 @@ function alterOne(
     const message = `Unable to find a topic named ${name}.`;
     return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
-  const partition = topic.partitions[partitionIndex];
-  if (partition === undefined) {
+  const original = topic.partitions[partitionIndex];
+  if (original === undefined) {
     const message = `Unable to find partition ${name}:${partitionIndex}.`;
     return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
+  const partition = pending.latest(original);
   const target =
     replicas === null
       ? cancelTarget(context, topic, partitionIndex, partition)
       : changeTarget(image, partition, replicas, mayChangeFactor);
   if ('errorCode' in target) return target;
-  const record = decidePartitionChange(image, config, topic, partitionIndex, target);
+  const record = decidePartitionChange(image, config, topic, partitionIndex, target, partition);
   if (record !== null) records.push(record);
   return NO_ERROR;
 }
