@@ -11,7 +11,8 @@ const FETCH_OVERHEAD =
 
 const TLS_COPIES =
   'With TLS, the broker cannot use `sendfile`. In a `perf` profile, copying takes about twice as long as encrypting: the broker reads ' +
-  "the records into memory, Node joins a response's buffers and copies the encrypted bytes once more, and the kernel copies them to the socket.";
+  "the records into memory, Node joins a response's buffers and copies the encrypted bytes once more, and the kernel copies them to the socket. " +
+  'Writing the buffers one by one avoids the join, but saves nothing measurable.';
 
 const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
@@ -45,7 +46,7 @@ const REASONS = [
     bench: 'produce',
     row: /^100 B.*throughput$/,
     reason:
-      'The producer is the bottleneck: with small records, it needs more CPU time than the broker. Reading the records takes 5 % of ' +
+      'The producer is the bottleneck: with small records, it needs more CPU time than the broker. Reading the records takes 10 % of ' +
       "the broker's time.",
   },
   {
@@ -64,7 +65,14 @@ const REASONS = [
   },
   {
     bench: 'produce',
-    row: /lz4|snappy/,
+    row: /snappy/,
+    reason:
+      'The `snappy` package cannot decompress into reused memory, so each batch gets a new buffer. In a `perf` profile, the garbage ' +
+      "collections that these buffers cause take about a third of the broker's time, and decompressing takes a tenth.",
+  },
+  {
+    bench: 'produce',
+    row: /lz4/,
     reason:
       'The producer compresses on one of the two cores, and needs about as much CPU time as the broker. Like Apache Kafka, the ' +
       'broker decompresses each batch to validate it.',
@@ -96,7 +104,8 @@ const REASONS = [
     row: /throughput$|CPU$/,
     reason:
       'Three brokers and the client share two cores. In a `perf` profile, the kernel takes 40 % of the time, mostly to copy each ' +
-      'byte through sockets and into files, as it does for Apache Kafka. No JavaScript function has more than 2 %.',
+      'byte through sockets and into files, as it does for Apache Kafka. No JavaScript function has more than 2 %. ' +
+      "V8's optimizing compiler takes a tenth, but neither less inlining nor earlier optimization lowers the total.",
   },
   {
     bench: 'cluster',
