@@ -347,11 +347,18 @@ describe('a second change of a partition in one decision', () => {
     const controller = cluster(3);
     const { topicId } = controller.image.topicsByName.get('t')!;
     const { brokerEpoch } = controller.image.brokers.get(1)!;
-    const epochs = { leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 };
-    const partitions = [2, 3].map((id) => ({ partitionIndex: 0, newIsr: [1, id], ...epochs }));
+    const rest = {
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      leaderRecoveryState: 0,
+      newIsrWithEpochs: [],
+    };
+    const partitions = [2, 3].map((id) => ({ partitionIndex: 0, newIsr: [1, id], ...rest }));
     const request = { brokerId: 1, brokerEpoch, topics: [{ topicId, partitions }] };
     const reply = controller.run({ kind: 'alterPartition', ticket: 1, request, apiVersion: 2 });
-    const errorCodes = reply.topics[0].partitions.map((it) => it.errorCode);
+    const errorCodes = (reply as AlterPartitionResponse).topics[0]!.partitions.map(
+      (it) => it.errorCode,
+    );
     expect(errorCodes).toEqual([ErrorCode.NONE, ErrorCode.INVALID_UPDATE_VERSION]);
     expect(controller.partition('t').isr).toEqual([1, 2]);
   });
