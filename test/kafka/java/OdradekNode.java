@@ -107,12 +107,26 @@ final class OdradekNode {
         controller.socketServerFirstBoundPortFuture().complete(port(config().controllerListenerNames().get(0)));
         // Apache Kafka's harness passes the first metadata records and the directory id in memory.
         String directory = config().metadataLogDir();
-        MetaProperties identity = shared.metaPropsEnsemble().logDirProps().get(directory);
-        PropertiesUtils.writePropertiesFile(identity.toProperties(), directory + "/meta.properties", false);
+        writeIdentity(directory);
         new BootstrapDirectory(directory).writeBinaryFile(controller.bootstrapMetadata());
         launch();
         if (!hasRole("broker")) {
             awaitReady();
+        }
+    }
+
+    private void writeIdentity(String directory) throws IOException {
+        MetaProperties identity = shared.metaPropsEnsemble().logDirProps().get(directory);
+        PropertiesUtils.writePropertiesFile(identity.toProperties(), directory + "/meta.properties", false);
+    }
+
+    /** A test may start a second cluster on the same directories, and pass the new cluster id only in memory. */
+    private void replaceOtherClustersIdentities() throws IOException {
+        for (Map.Entry<String, MetaProperties> entry : shared.metaPropsEnsemble().logDirProps().entrySet()) {
+            Path file = Path.of(entry.getKey(), "meta.properties");
+            if (Files.isRegularFile(file) && !Files.readString(file).contains(shared.clusterId())) {
+                writeIdentity(entry.getKey());
+            }
         }
     }
 
@@ -123,6 +137,7 @@ final class OdradekNode {
         if (hasRole("controller")) {
             Threads.until("the controller starts", () -> run != null);
         }
+        replaceOtherClustersIdentities();
         choosePorts();
         launch();
         awaitReady();
