@@ -101,12 +101,18 @@ export class LeaderEpochs {
   }
 
   /**
-   * Updates the leader epoch cache from a batch that log recovery has read. Entries that give the batch's offset a
-   * higher epoch are dropped. Such entries were written after a truncation that was then lost in a crash.
+   * Corrects the cache from a batch that log recovery has read. After a power loss the checkpoint can describe other
+   * batches than those that survived, and so give this offset a higher or a lower epoch.
    */
   onRecoveredBatch(leaderEpoch: number, startOffset: number): void {
     while (this.epochForOffset(startOffset) > leaderEpoch) this.drop();
-    if (leaderEpoch > this.latestEpoch) this.assign(leaderEpoch, startOffset);
+    const known = this.epochForOffset(startOffset);
+    const isBeforeFirstEntry = known === UNDEFINED_EPOCH && leaderEpoch <= this.latestEpoch;
+    if (known === leaderEpoch || isBeforeFirstEntry) return;
+    // Later epochs stay, because their batches may be in segments that are not recovered.
+    const later = this.entries.filter((entry) => entry.leaderEpoch > leaderEpoch);
+    this.assign(leaderEpoch, startOffset);
+    for (const entry of later) this.assign(entry.leaderEpoch, entry.startOffset);
   }
 
   /** Removes the leader epochs that start at or after `endOffset`, the log end offset after a truncation. */

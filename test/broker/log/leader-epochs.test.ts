@@ -99,6 +99,14 @@ describe('checkpoints', () => {
     expect(parseOffsets(Buffer.from(`0\n1\nt ${'9'.repeat(20)} 0\n`))).toBeNull();
   });
 
+  it('recovery corrects a checkpoint in which an epoch starts later than its first batch', () => {
+    const entry = (leaderEpoch: number, startOffset: number) => ({ leaderEpoch, startOffset });
+    const epochs = new LeaderEpochs([entry(3, 7), entry(4, 22), entry(6, 40)]);
+    epochs.onRecoveredBatch(2, 5);
+    epochs.onRecoveredBatch(4, 19);
+    expect(epochs.list()).toEqual([entry(3, 7), entry(4, 19), entry(6, 40)]);
+  });
+
   it('checkpoints need not be written for an epoch without records', () => {
     const epochs = new LeaderEpochs([{ leaderEpoch: 3, startOffset: 5 }]);
     expect(epochs.isDirty).toBe(false);
