@@ -38,7 +38,8 @@ class History {
   /** Lowest offset of a truncation that is queued behind a write. A process crash may undo it. */
   private cutBehindWriteFrom: number;
   private nowMs: number;
-  private epochsFrom: number;
+  /** The highest log start offset so far. A crash may restore an older one, but not the state that was dropped. */
+  private deletedBelow: number;
   readonly trace: string[];
 
   constructor(seed: number) {
@@ -61,7 +62,7 @@ class History {
     this.cuts = [];
     this.cutBehindWriteFrom = Infinity;
     this.nowMs = 0;
-    this.epochsFrom = 0;
+    this.deletedBelow = 0;
     this.trace = [];
   }
 
@@ -129,7 +130,7 @@ class History {
     const last = this.batches.filter((batch) => batch.producerId === producerId).slice(-5);
     const sent = last[this.prng.below(last.length)];
     // A producer whose records were all deleted may be forgotten.
-    if (sent === undefined || sent.firstOffset < this.logStartOffset) return;
+    if (sent === undefined || sent.firstOffset < this.deletedBelow) return;
     const { baseSequence, values, firstOffset } = sent;
     this.trace.push(`retry producer ${producerId} of ${firstOffset}`);
     const batch = batchOf(values, { producerId, producerEpoch: 0, baseSequence });
@@ -169,7 +170,7 @@ class History {
     this.trace.push(`delete records before ${batch.firstOffset}`);
     expect(this.log.deleteRecordsBefore(batch.firstOffset)).toBe(0);
     this.logStartOffset = Math.max(this.logStartOffset, batch.firstOffset);
-    this.epochsFrom = Math.max(this.epochsFrom, this.logStartOffset);
+    this.deletedBelow = Math.max(this.deletedBelow, this.logStartOffset);
     if (this.prng.chance(0.5)) this.manager.cleanUp(WALL_MS);
   }
 
@@ -196,12 +197,15 @@ class History {
     this.trace.push(`crash ${kind}, safe end ${safeEndOffset}, log end ${this.endOffset}`);
     this.dropFlushedCuts();
     this.disk.crash(kind);
-    this.reopen();
+    const gap = /offsets (\d+) to \d+ are missing/.exec(this.reopen().join('\n'));
     const { logEndOffset } = this.log;
     this.trace.push(`found [${this.log.logStartOffset}, ${logEndOffset})`);
     expect(logEndOffset).toBeGreaterThanOrEqual(Math.max(safeEndOffset, this.log.logStartOffset));
+    // Recovery only reports the case that crash-states.ts excludes: a segment that lost whole batches at its end.
+    const gapFrom = gap === null ? Infinity : Number(gap[1]);
+    expect(gapFrom).toBeGreaterThanOrEqual(kind === 'power' ? safeEndOffset : Infinity);
     const cuts = kind === 'power' ? this.cuts : [this.cutBehindWriteFrom];
-    const uncertainFrom = this.batchStart(Math.min(Infinity, ...cuts));
+    const uncertainFrom = this.batchStart(Math.min(gapFrom, ...cuts));
     if (uncertainFrom < Infinity) {
       // Truncated records may have reappeared, fully or in part. A follower would truncate them again by leader epoch.
       const end = Math.min(uncertainFrom, logEndOffset);
@@ -233,7 +237,8 @@ class History {
     if (this.batches.length > 0) expect(this.endOffset).toBe(endOffset);
   }
 
-  private reopen(): void {
+  /** Returns what the loader logged. */
+  private reopen(): readonly string[] {
     const { manager, logger } = newManager(this.disk, this.options(), this.config);
     for (const line of logger.lines) this.trace.push(line);
     this.manager = manager;
@@ -241,6 +246,7 @@ class History {
     this.nowMs = 0;
     this.leaderEpoch++;
     this.log.onLeaderEpoch(this.leaderEpoch);
+    return logger.lines;
   }
 
   private compare(): void {
@@ -251,7 +257,7 @@ class History {
         if (firstOffset + i >= log.logStartOffset) expected.set(firstOffset + i, value);
       });
       // Epochs below the log start offset are dropped, even if a crash later restores an older start offset.
-      if (firstOffset >= this.epochsFrom) {
+      if (firstOffset >= this.deletedBelow) {
         expect(log.epochForOffset(firstOffset), `epoch at ${firstOffset}`).toBe(leaderEpoch);
       }
     }
@@ -304,3 +310,18 @@ it.each([
     expect([...readValues(disk, restarted, openLog(restarted, config))]).toEqual([[1, 'new']]);
   },
 );
+
+it('recovery reports the offsets that an unflushed segment has lost at its end', () => {
+  const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 0 });
+  const config = smallConfig({ segmentBytes: 100 });
+  const { manager } = newManager(disk, {}, config);
+  const log = openLog(manager, config);
+  for (const value of ['a', 'b', 'c']) {
+    log.appendAsLeader(batchOf([value]), 0, WALL_MS);
+    settle(disk, manager);
+  }
+  disk.truncate(disk.open(log.segments.at(1)!.file.path, false), 0);
+  disk.crash('process');
+  const { logger } = newManager(disk, {}, config);
+  expect(logger.lines.join('\n')).toContain('offsets 1 to 1 are missing');
+});

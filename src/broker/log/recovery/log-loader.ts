@@ -358,6 +358,7 @@ class LogLoader {
     for (let i = 0; i < unflushed.length; i++) {
       const segment = unflushed[i]!;
       const { config } = request;
+      if (i > 0) this.warnOfGap(endOffset, segment.baseOffset);
       const beforeCut = (): void => {
         // Flush older segments first, because a later segment must not become durable before them.
         for (const older of unflushed.slice(0, i)) {
@@ -381,6 +382,12 @@ class LogLoader {
       break;
     }
     return { producers, endOffset };
+  }
+
+  /** Later segments are kept, as in Kafka, because a topic that was once compacted has the same gaps. */
+  private warnOfGap(from: number, to: number): void {
+    if (from >= to || this.request.config.cleanupCompact) return;
+    this.warn(`offsets ${from} to ${to - 1} are missing; a power loss may have removed them`);
   }
 
   /**
