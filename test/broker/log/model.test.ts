@@ -101,7 +101,7 @@ class RandomHistory {
     const { log } = run;
     if (log === null) return;
     run.finish();
-    const found = examineLog(disk, log);
+    const found = examineLog(disk, log, run.deletedBelow);
     expect(found.problems.join('\n')).toBe('');
     expect(violation(found, run.promised, 'process') ?? '').toBe('');
     const shown = found.batches.filter((batch) => batch.lastOffset >= log.logStartOffset);

@@ -135,8 +135,10 @@ function cameBack(
   { compactedEndOffset }: Expectation,
 ): string | null {
   const kept = new Set(recordsOf(compacted).map(({ text }) => text));
+  // After a power loss, the log can end below the range of an earlier compaction.
+  const endOffset = Math.min(compactedEndOffset, (compacted.at(-1)?.lastOffset ?? -1) + 1);
   for (const text of there) {
-    if (Number.parseInt(text, 10) >= compactedEndOffset || kept.has(text)) continue;
+    if (Number.parseInt(text, 10) >= endOffset || kept.has(text)) continue;
     return `record ${text} is back after its compaction`;
   }
   return null;

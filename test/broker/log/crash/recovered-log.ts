@@ -52,8 +52,9 @@ type FoldedProducer = {
 
 type Abort = { readonly producerId: number; readonly firstOffset: number; lastOffset: number };
 
-export function examineLog(disk: Disk, log: Log): RecoveredLog {
-  const examination = new Examination(disk, log);
+/** The log may forget the producers and transactions of records below `deletedBelow`, even if a crash has restored them. */
+export function examineLog(disk: Disk, log: Log, deletedBelow = 0): RecoveredLog {
+  const examination = new Examination(disk, log, Math.max(deletedBelow, log.logStartOffset));
   examination.run();
   return examination.result();
 }
@@ -61,14 +62,16 @@ export function examineLog(disk: Disk, log: Log): RecoveredLog {
 class Examination {
   private readonly disk: Disk;
   private readonly log: Log;
+  private readonly deletedBelow: number;
   private readonly problems: string[];
   private readonly batches: FoundBatch[];
   private readonly producers: Map<number, FoldedProducer>;
   private nextOffset: number;
 
-  constructor(disk: Disk, log: Log) {
+  constructor(disk: Disk, log: Log, deletedBelow: number) {
     this.disk = disk;
     this.log = log;
+    this.deletedBelow = deletedBelow;
     this.problems = [];
     this.batches = [];
     this.producers = new Map();
@@ -152,8 +155,7 @@ class Examination {
     const identity = `${first}-${last}/${partitionLeaderEpoch(bytes, 0)}/${crc(bytes, 0)}`;
     this.batches.push(sharedBatch(identity, first, last, bytes));
     this.nextOffset = last + 1;
-    const isShown = last >= this.log.logStartOffset;
-    if (hasProducerId(bytes, 0) && isShown) this.fold(bytes, first, last, aborts);
+    if (hasProducerId(bytes, 0) && last >= this.deletedBelow) this.fold(bytes, first, last, aborts);
   }
 
   private fold(bytes: Buffer, first: number, last: number, aborts: Abort[]): void {
@@ -213,11 +215,10 @@ class Examination {
   private examineTransactions(segment: Segment, aborts: readonly Abort[]): void {
     const { txnIndex } = segment;
     // Transactions below the log start offset are never looked up.
-    const { logStartOffset } = this.log;
     const found = new Map<string, number>();
     for (let i = 0; i < txnIndex.count; i++) {
       const { producerId: id, firstOffset, lastOffset: last } = txnIndex.entryAt(i);
-      if (last >= logStartOffset) found.set(`${id} to ${last}`, firstOffset);
+      if (last >= this.deletedBelow) found.set(`${id} to ${last}`, firstOffset);
     }
     for (const { producerId: id, firstOffset, lastOffset: last } of aborts) {
       const name = `${id} to ${last}`;
@@ -251,8 +252,15 @@ class Examination {
       .every((batch) => batch.firstOffset > known && producerId(batch.bytes, 0) !== id);
   }
 
+  /** The cleaner removes a producer's batch once a later one exists, and a power loss can then remove the later one. */
+  private isCompactedAway(offset: number): boolean {
+    const { config, segments } = this.log;
+    if (!config.cleanupCompact || offset >= segments.active.baseOffset) return false;
+    return !this.batches.some((batch) => batch.firstOffset <= offset && offset <= batch.lastOffset);
+  }
+
   private get shownFrom(): number {
-    return Math.max(this.log.logStartOffset, this.batches[0]?.firstOffset ?? 0);
+    return Math.max(this.deletedBelow, this.batches[0]?.firstOffset ?? 0);
   }
 
   private examineEpochs(): void {
@@ -273,7 +281,7 @@ class Examination {
   private examineProducers(): void {
     const { log } = this;
     for (const [id, wanted] of this.producers) {
-      if (wanted.lastOffset < log.logStartOffset) continue;
+      if (wanted.lastOffset < this.deletedBelow) continue;
       const entry = log.producers.find(id);
       const found = {
         producerEpoch: entry?.producerEpoch ?? -1,
@@ -288,7 +296,10 @@ class Examination {
     }
     for (const entry of log.producers.activeProducers()) {
       if (this.producers.has(entry.producerId)) continue;
-      if (entry.lastDataOffset >= log.logStartOffset) {
+      if (
+        entry.lastDataOffset >= this.deletedBelow &&
+        !this.isCompactedAway(entry.lastDataOffset)
+      ) {
         this.wrong(`producer ${entry.producerId} has no batch at ${entry.lastDataOffset}`);
       }
     }

@@ -135,6 +135,8 @@ export class Run {
   log: Log | null;
   /** The disk as the current process sees it. */
   mounted: Disk;
+  /** The highest log start offset that the topic has had. */
+  deletedBelow: number;
   private readonly mount: () => Disk;
   private readonly disk: RecordingDisk;
   private readonly config: LogConfig;
@@ -165,6 +167,7 @@ export class Run {
     this.nowMs = 0;
     this.isCompacting = false;
     this.cleanedBelow = before?.cleanedBelow ?? 0;
+    this.deletedBelow = before?.deletedBelow ?? 0;
     this.isTransactionOpen = before?.isTransactionOpen ?? false;
     this.nextSequences = new Map(before?.nextSequences ?? []);
     this.expected = before?.expected ?? { ...NEW_LOG, topicId: topicIdOf(0), goneTopicIds: [] };
@@ -183,7 +186,7 @@ export class Run {
   /** Ends the workload by completing all pending I/O and any cleaning in progress. */
   finish(): void {
     this.disk.isHeld = false;
-    for (let i = 0; i < 100; i++) {
+    for (let i = 0; i < 1000; i++) {
       this.tick();
       if (this.manager.pendingIoCount === 0 && this.manager.nextDeadlineMs() > this.nowMs) return;
     }
@@ -371,6 +374,7 @@ export class Run {
     this.nextSequences = new Map();
     this.isTransactionOpen = false;
     this.cleanedBelow = 0;
+    this.deletedBelow = 0;
     this.expect({ ...NEW_LOG, topicId: topicIdOf(this.topicIndex) });
     this.openLog();
   }
@@ -540,7 +544,8 @@ export class Run {
     if (log === null) return;
     for (const id of [IDEMPOTENT_ID, TRANSACTIONAL_ID]) {
       const entry = log.producers.find(id);
-      this.nextSequences.set(id, (entry?.lastSequence ?? -1) + 1);
+      // A forgotten producer continues its sequence, which a batch that a crash restores must not repeat.
+      if (entry !== undefined) this.nextSequences.set(id, entry.lastSequence + 1);
     }
     this.isTransactionOpen = log.producers.hasOngoingTransaction(TRANSACTIONAL_ID, 0);
   }
@@ -555,6 +560,7 @@ export class Run {
     const { log, expected } = this;
     if (log === null || log.topicId !== expected.topicId) return;
     const { recoveryPoint, writtenEndOffset, logStartOffset } = log;
+    this.deletedBelow = Math.max(this.deletedBelow, logStartOffset);
     const flushed = recoveryPoint > logStartOffset ? recoveryPoint : 0;
     const written = writtenEndOffset > logStartOffset ? writtenEndOffset : 0;
     this.expect({
