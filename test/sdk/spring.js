@@ -8,7 +8,7 @@ import { installJar, maven, passedTests, platformJar, QUICK_JVM, springJar } fro
 
 /** The version of docs/examples/spring-boot, whose downloads the short form shares. */
 const BOOT = '3.5.16';
-const OTHER_BOOTS = ['3.0.0', '3.1.12', '3.2.12', '3.3.13', '3.4.13', '4.0.11', '4.1.4', '4.2.1'];
+const OTHER_BOOTS = ['3.0.0', '3.1.12', '3.2.12', '3.3.13', '3.4.13', '4.0.10', '4.1.3', '4.2.0'];
 const IS_ODRADEK = /^\s*odradek: the embedded Kafka broker at \S+ is Odradek/gm;
 /** The brokers of BillingTest and WithoutContextTest, and the global one. */
 const UNCHANGED_BROKERS = 3;
