@@ -39,10 +39,22 @@ const FORMAT = (id) =>
   `echo 'kafka-storage format --ignore-formatted -t ${id} -c /etc/kafka/kafka.properties' >> /etc/confluent/docker/configure`;
 const advertise = (port, inner) =>
   `export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:${port},BROKER://$(hostname -i):${inner}`;
+const redpandaConfig = (port) => `redpanda:
+  admin: { address: 0.0.0.0, port: 9644 }
+  kafka_api:
+    - { address: 0.0.0.0, name: external, port: 9092, authentication_method: none }
+    - { address: 0.0.0.0, name: internal, port: 9093, authentication_method: none }
+  advertised_kafka_api:
+    - { address: localhost, name: external, port: ${port} }
+    - { address: 127.0.0.1, name: internal, port: 9093 }
+schema_registry:
+  schema_registry_api: [{ address: "0.0.0.0", name: main, port: 8081 }]
+`;
 
 /**
  * The behavior of each module. `entrypoint` replaces the image's entry point. `script(port)` returns the start script
- * for the published port. `config(port)` returns a config file that is copied in before the script.
+ * for the published port. `config(port)` returns a config file that is copied in before the script, and
+ * `lateConfig(port)` one that is copied in while the script already runs.
  */
 const modules = {
   'Java, KafkaContainer': {
@@ -129,18 +141,17 @@ ${advertise(port, 9092)}
     otherPorts: [9644, 8081, 8082],
     user: 'root:root',
     path: '/entrypoint-tc.sh',
-    config: (port) => `redpanda:
-  admin: { address: 0.0.0.0, port: 9644 }
-  kafka_api:
-    - { address: 0.0.0.0, name: external, port: 9092, authentication_method: none }
-    - { address: 0.0.0.0, name: internal, port: 9093, authentication_method: none }
-  advertised_kafka_api:
-    - { address: localhost, name: external, port: ${port} }
-    - { address: 127.0.0.1, name: internal, port: 9093 }
-schema_registry:
-  schema_registry_api: [{ address: "0.0.0.0", name: main, port: 8081 }]
-`,
+    config: redpandaConfig,
     script: () => 'exec /entrypoint.sh redpanda start --mode=dev-container --smp=1 --memory=1G',
+    log: /Successfully started Redpanda!/,
+  },
+  'Node.js, redpanda': {
+    port: 9092,
+    entrypoint: 'sh',
+    user: 'root:root',
+    path: '/testcontainers_start.sh',
+    lateConfig: redpandaConfig,
+    script: () => 'rpk redpanda start --mode dev-container --smp=1 --memory=1G',
     log: /Successfully started Redpanda!/,
   },
   'Python and .NET, redpanda': {
@@ -169,6 +180,10 @@ async function play({ port, otherPorts = [], entrypoint, environment, user, ...s
       await container.copyIn('/etc/redpanda/redpanda.yaml', script.config(published));
     }
     await container.copyIn(path, `#!/bin/bash\n${script.script(published)}`);
+    if (script.lateConfig) {
+      await container.logged(/waiting .* for \/etc\/redpanda\/redpanda\.yaml/);
+      await container.copyIn('/etc/redpanda/redpanda.yaml', script.lateConfig(published));
+    }
     await container.logged(script.log);
     await checkClient(`127.0.0.1:${published}`);
     // Some modules also wait until every exposed port is open.
