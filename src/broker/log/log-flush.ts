@@ -69,6 +69,11 @@ export class LogFlush {
     return this.current === null && this.steps.length === 0 && !this.isListed;
   }
 
+  /** The recovery point once the running flush, if there is one, has finished. */
+  get nextRecoveryPoint(): number {
+    return Math.max(this.log.recoveryPoint, this.targetOffset);
+  }
+
   /** Lowers the flush targets after a truncation, so that new records at or past `offset` do not count as flushed. */
   truncateTo(offset: number): void {
     this.wantedOffset = Math.min(this.wantedOffset, offset);

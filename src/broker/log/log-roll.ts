@@ -13,9 +13,8 @@ export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number):
   const rolled = log.store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
     const { active } = log.segments;
     active.onBecomeInactive();
-    // If the old segment is below the recovery point, recovery will not rebuild its indexes, so fsync them before
-    // rolling.
-    if (log.recoveryPoint >= newBaseOffset) {
+    // Recovery will not rebuild the indexes of a segment below the recovery point, so fsync them before rolling.
+    if (log.flush.nextRecoveryPoint >= newBaseOffset) {
       active.persistIndexesSync(true);
       log.store.disk.flushDirectorySync(log.directory);
     }

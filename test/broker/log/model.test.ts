@@ -154,6 +154,18 @@ describe('random histories against a naive model', () => {
     expect(found.problems).toEqual([]);
   });
 
+  it('a segment that rolls while it is being flushed keeps its indexes through a crash', () => {
+    const disk = new RecordingDisk(new Map([['/data', null]]), { writesLater: false });
+    const run = new Run(disk, { ...deleteConfig, segmentBytes: 2000 }, null);
+    for (const name of ['append', 'stop', 'abort'] as const) run.run(name);
+    disk.isHeld = true;
+    for (const name of ['flush', 'roll'] as const) run.run(name);
+    run.finish();
+    for (const name of ['checkpoint', 'kill'] as const) run.run(name);
+    expect(run.log!.recoveryPoint).toBe(run.log!.segments.active.baseOffset);
+    expect(examineLog(disk, run.log!).problems).toEqual([]);
+  });
+
   it.each<{ names: OperationName[] }>([
     { names: ['truncateFully'] },
     { names: ['append', 'append', 'deleteRecords', 'checkpoint'] },
