@@ -28,6 +28,8 @@ export type Expectation = {
   readonly compacted: History | null;
   /** A truncation into cleaned segments: what the cleaner removed because of the cut records stays removed. */
   readonly cleanedCut: { readonly offset: number; readonly history: History } | null;
+  /** Histories whose end a crash removed. The cleaner may have acted on transaction markers in that end. */
+  readonly shortened: readonly History[];
   /** Ids of the topics whose directories are durably deleted. */
   readonly goneTopicIds: readonly string[];
 };
@@ -109,11 +111,18 @@ function compactedMismatch(
   const removable = new Set([
     ...removableOf(records, expected),
     ...removableOf(beforeCut, expected),
+    ...expected.shortened.flatMap((lost) => removableOf(withOutcomesOf(lost, records), expected)),
   ]);
   for (const { text } of records) {
     if (!removable.has(text) && !there.has(text)) return `record ${text} is missing`;
   }
   return expected.compacted === null ? null : cameBack(there, expected.compacted, expected);
+}
+
+/** Returns the records with the transaction outcomes that they had in another history. */
+function withOutcomesOf(history: History, records: readonly ModelRecord[]): ModelRecord[] {
+  const byText = new Map(recordsOf(history).map((record) => [record.text, record]));
+  return records.map((record) => byText.get(record.text) ?? record);
 }
 
 /** Returns the records that the cleaner may have removed. */

@@ -67,6 +67,8 @@ export function managerOptions(): LogManagerOptions {
   };
 }
 
+type NextBatch = { readonly producerEpoch: number; readonly baseSequence: number };
+
 export type Step = { readonly at: number; readonly expected: Expectation };
 
 export const OPERATION_NAMES = [
@@ -127,6 +129,7 @@ const NEW_LOG: Omit<Expectation, 'topicId' | 'goneTopicIds'> = {
   compactedEndOffset: 0,
   compacted: null,
   cleanedCut: null,
+  shortened: [],
 };
 
 export class Run {
@@ -148,7 +151,7 @@ export class Run {
   private isTransactionOpen: boolean;
   private isCompacting: boolean;
   private cleanedBelow: number;
-  private nextSequences: Map<number, number>;
+  private producers: Map<number, NextBatch>;
 
   constructor(
     disk: RecordingDisk,
@@ -169,7 +172,7 @@ export class Run {
     this.cleanedBelow = before?.cleanedBelow ?? 0;
     this.deletedBelow = before?.deletedBelow ?? 0;
     this.isTransactionOpen = before?.isTransactionOpen ?? false;
-    this.nextSequences = new Map(before?.nextSequences ?? []);
+    this.producers = new Map(before?.producers ?? []);
     this.expected = before?.expected ?? { ...NEW_LOG, topicId: topicIdOf(0), goneTopicIds: [] };
     this.note();
     this.manager = new LogManager(disk, managerOptions());
@@ -209,8 +212,7 @@ export class Run {
   appendIdempotent(): void {
     this.appendData({
       producerId: IDEMPOTENT_ID,
-      producerEpoch: 0,
-      baseSequence: this.nextSequences.get(IDEMPOTENT_ID) ?? 0,
+      ...this.nextBatchOf(IDEMPOTENT_ID),
     });
   }
 
@@ -218,8 +220,7 @@ export class Run {
     this.isTransactionOpen = true;
     this.appendData({
       producerId: TRANSACTIONAL_ID,
-      producerEpoch: 0,
-      baseSequence: this.nextSequences.get(TRANSACTIONAL_ID) ?? 0,
+      ...this.nextBatchOf(TRANSACTIONAL_ID),
       isTransactional: true,
     });
   }
@@ -227,7 +228,14 @@ export class Run {
   endTransaction(committed: boolean): void {
     if (!this.isTransactionOpen) this.appendTransactional();
     this.isTransactionOpen = false;
-    const marker = buildEndTxnMarkerBatch(committed, 0, TRANSACTIONAL_ID, 0, this.timestamp());
+    const { producerEpoch } = this.nextBatchOf(TRANSACTIONAL_ID);
+    const marker = buildEndTxnMarkerBatch(
+      committed,
+      0,
+      TRANSACTIONAL_ID,
+      producerEpoch,
+      this.timestamp(),
+    );
     this.appendBatch(marker, 'coordinator');
   }
 
@@ -371,7 +379,7 @@ export class Run {
     this.deleteTopic();
     this.topicIndex++;
     this.leaderEpoch = 1;
-    this.nextSequences = new Map();
+    this.producers = new Map();
     this.isTransactionOpen = false;
     this.cleanedBelow = 0;
     this.deletedBelow = 0;
@@ -429,6 +437,9 @@ export class Run {
         return violation(found, { ...expected, histories: [histories] }, 'process') === null;
       }) ?? this.current;
     const kept = history.filter((batch) => batch.firstOffset < log.logEndOffset);
+    if (kept.length < history.length && expected.compactedEndOffset > 0) {
+      this.expect({ shortened: [history, ...expected.shortened] });
+    }
     if (kept.length < this.current.length || history !== this.current) {
       this.expect({ histories: [kept, ...expected.histories] });
     }
@@ -511,8 +522,13 @@ export class Run {
       builder.append(this.timestamp(), key, Buffer.from(`value-${this.nextValue++}`.padEnd(20)));
     }
     this.appendBatch(builder.build(), 'client');
-    const { producerId, baseSequence } = options;
-    if (producerId !== undefined) this.nextSequences.set(producerId, baseSequence! + 2);
+    const { producerId, producerEpoch = 0, baseSequence = 0 } = options;
+    if (producerId === undefined) return;
+    this.producers.set(producerId, { producerEpoch, baseSequence: baseSequence + 2 });
+  }
+
+  private nextBatchOf(producerId: number): NextBatch {
+    return this.producers.get(producerId) ?? { producerEpoch: 0, baseSequence: 0 };
   }
 
   private appendBatch(bytes: Buffer, origin: 'client' | 'coordinator'): void {
@@ -544,10 +560,13 @@ export class Run {
     if (log === null) return;
     for (const id of [IDEMPOTENT_ID, TRANSACTIONAL_ID]) {
       const entry = log.producers.find(id);
-      // A forgotten producer continues its sequence, which a batch that a crash restores must not repeat.
-      if (entry !== undefined) this.nextSequences.set(id, entry.lastSequence + 1);
+      // A producer never reuses a sequence number within an epoch, because a crash may restore the older batch.
+      if (entry === undefined) continue;
+      const producerEpoch = entry.producerEpoch + (entry.lastSequence < 0 ? 1 : 0);
+      this.producers.set(id, { producerEpoch, baseSequence: entry.lastSequence + 1 });
     }
-    this.isTransactionOpen = log.producers.hasOngoingTransaction(TRANSACTIONAL_ID, 0);
+    const { producerEpoch } = this.nextBatchOf(TRANSACTIONAL_ID);
+    this.isTransactionOpen = log.producers.hasOngoingTransaction(TRANSACTIONAL_ID, producerEpoch);
   }
 
   private expect(changes: Partial<Expectation>): void {
