@@ -13,7 +13,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { byTier, IS_FULL_TIER } from '../../support/tier.ts';
 import { Explorer, MODES, type Mode, SETUP_NAMES, type SetupName } from './crash/explorer.ts';
 import { MUTATIONS } from './crash/mutations.ts';
-import { OPERATION_NAMES, type OperationName } from './crash/workload.ts';
+import { OPERATION_NAMES, type OperationName } from './crash/operations.ts';
 
 const operationsMax = Number(process.env['CRASH_OPERATIONS'] ?? byTier(1, 2));
 const seed = Number(process.env['SEED'] ?? 1);

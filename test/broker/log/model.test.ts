@@ -14,15 +14,10 @@ import { IS_SEED_GIVEN, seedsOf } from '../../support/seeds.ts';
 import { byTier } from '../../support/tier.ts';
 import { type CrashState, CrashStates } from './crash/crash-states.ts';
 import { violation } from './crash/expectation.ts';
+import { OPERATION_NAMES, type OperationName } from './crash/operations.ts';
 import { type Image, RecordingDisk } from './crash/recording-disk.ts';
 import { examineLog } from './crash/recovered-log.ts';
-import {
-  compactConfig,
-  deleteConfig,
-  OPERATION_NAMES,
-  type OperationName,
-  Run,
-} from './crash/workload.ts';
+import { compactConfig, deleteConfig, Run } from './crash/workload.ts';
 import { readData } from './store.ts';
 
 /** The common operations, which are drawn more often. */

@@ -14,16 +14,10 @@ import { type DiskRules, mountDisk } from '../../../simulator/restricted-disk.ts
 import { ROOT, WALL_MS } from '../store.ts';
 import { type CrashImage, type CrashState, CrashStates } from './crash-states.ts';
 import { type Expectation, violation } from './expectation.ts';
+import type { OperationName } from './operations.ts';
 import { type Image, RecordingDisk, type RecordingDiskOptions } from './recording-disk.ts';
 import { examineLog, type RecoveredLog } from './recovered-log.ts';
-import {
-  compactConfig,
-  deleteConfig,
-  managerOptions,
-  type OperationName,
-  Run,
-  TOPIC,
-} from './workload.ts';
+import { compactConfig, deleteConfig, managerOptions, Run, TOPIC } from './workload.ts';
 
 export type NewDisk = (image: Image, options: RecordingDiskOptions) => RecordingDisk;
 

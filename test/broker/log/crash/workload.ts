@@ -23,6 +23,7 @@ import {
 import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
 import { CapturingLogger, ROOT, settle, smallConfig, WALL_MS } from '../store.ts';
 import { type Expectation, type History, violation } from './expectation.ts';
+import { OPERATIONS, type OperationName } from './operations.ts';
 import type { RecordingDisk } from './recording-disk.ts';
 import { examineLog, type FoundBatch } from './recovered-log.ts';
 
@@ -70,55 +71,6 @@ export function managerOptions(): LogManagerOptions {
 type NextBatch = { readonly producerEpoch: number; readonly baseSequence: number };
 
 export type Step = { readonly at: number; readonly expected: Expectation };
-
-export const OPERATION_NAMES = [
-  'append',
-  'appendIdempotent',
-  'appendTransactional',
-  'abort',
-  'commit',
-  'leaderEpoch',
-  'roll',
-  'flush',
-  'checkpoint',
-  'retention',
-  'retentionOfAll',
-  'deleteRecords',
-  'removeDeleted',
-  'truncate',
-  'truncateSegment',
-  'truncateFully',
-  'compact',
-  'deleteTopic',
-  'recreateTopic',
-  'stop',
-  'kill',
-] as const;
-export type OperationName = (typeof OPERATION_NAMES)[number];
-
-const OPERATIONS: Record<OperationName, (run: Run) => void> = {
-  append: (run) => run.append(),
-  appendIdempotent: (run) => run.appendIdempotent(),
-  appendTransactional: (run) => run.appendTransactional(),
-  abort: (run) => run.endTransaction(false),
-  commit: (run) => run.endTransaction(true),
-  leaderEpoch: (run) => run.newLeaderEpoch(),
-  roll: (run) => run.roll(),
-  flush: (run) => run.flush(),
-  checkpoint: (run) => run.checkpoint(),
-  retention: (run) => run.retention(),
-  retentionOfAll: (run) => run.retentionOfAll(),
-  deleteRecords: (run) => run.deleteRecords(),
-  removeDeleted: (run) => run.removeDeleted(),
-  truncate: (run) => run.truncate(1),
-  truncateSegment: (run) => run.truncate(4),
-  truncateFully: (run) => run.truncateFully(),
-  compact: (run) => run.compact(),
-  deleteTopic: (run) => run.deleteTopic(),
-  recreateTopic: (run) => run.recreateTopic(),
-  stop: (run) => run.stop(),
-  kill: (run) => run.kill(),
-};
 
 const NEW_LOG: Omit<Expectation, 'topicId' | 'goneTopicIds'> = {
   histories: [[]],

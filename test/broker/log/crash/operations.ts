@@ -1,0 +1,51 @@
+/** The operations that a workload consists of, by name. */
+import type { Run } from './workload.ts';
+
+export const OPERATION_NAMES = [
+  'append',
+  'appendIdempotent',
+  'appendTransactional',
+  'abort',
+  'commit',
+  'leaderEpoch',
+  'roll',
+  'flush',
+  'checkpoint',
+  'retention',
+  'retentionOfAll',
+  'deleteRecords',
+  'removeDeleted',
+  'truncate',
+  'truncateSegment',
+  'truncateFully',
+  'compact',
+  'deleteTopic',
+  'recreateTopic',
+  'stop',
+  'kill',
+] as const;
+export type OperationName = (typeof OPERATION_NAMES)[number];
+
+export const OPERATIONS: Record<OperationName, (run: Run) => void> = {
+  append: (run) => run.append(),
+  appendIdempotent: (run) => run.appendIdempotent(),
+  appendTransactional: (run) => run.appendTransactional(),
+  abort: (run) => run.endTransaction(false),
+  commit: (run) => run.endTransaction(true),
+  leaderEpoch: (run) => run.newLeaderEpoch(),
+  roll: (run) => run.roll(),
+  flush: (run) => run.flush(),
+  checkpoint: (run) => run.checkpoint(),
+  retention: (run) => run.retention(),
+  retentionOfAll: (run) => run.retentionOfAll(),
+  deleteRecords: (run) => run.deleteRecords(),
+  removeDeleted: (run) => run.removeDeleted(),
+  truncate: (run) => run.truncate(1),
+  truncateSegment: (run) => run.truncate(4),
+  truncateFully: (run) => run.truncateFully(),
+  compact: (run) => run.compact(),
+  deleteTopic: (run) => run.deleteTopic(),
+  recreateTopic: (run) => run.recreateTopic(),
+  stop: (run) => run.stop(),
+  kill: (run) => run.kill(),
+};
