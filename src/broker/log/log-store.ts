@@ -86,7 +86,7 @@ export class LogStore {
   recallBytesLeft: number;
   /** Reusable read buffer for `duplicate-search.ts`. Allocating one each time would cost more than the read. */
   recallWindow: Buffer | null;
-  /** Whether a log was truncated below its recovery point. The checkpoint must be rewritten before new writes. */
+  /** Whether a log's recovery point is below its checkpoint, which must then be rewritten before the next write. */
   recoveryPointMovedBack: boolean;
   /** Whether a log was truncated below its cleaned offset, so the cleaner checkpoint must be rewritten. */
   cleanedOffsetMovedBack: boolean;
@@ -109,6 +109,8 @@ export class LogStore {
   checkpointsAreStale: boolean;
   /** Writes and fsyncs `log-start-offset-checkpoint` in each log directory, synchronously. `LogManager` sets it. */
   saveLogStarts: () => void;
+  /** Writes and fsyncs the recovery point checkpoints, and clears `recoveryPointMovedBack`. `LogManager` sets it. */
+  saveMovedBack: () => void;
   private lastId: number;
 
   constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
@@ -148,6 +150,7 @@ export class LogStore {
     this.recoveryWindow = null;
     this.checkpointsAreStale = false;
     this.saveLogStarts = () => {};
+    this.saveMovedBack = () => {};
     this.lastId = 0;
   }
 

@@ -325,3 +325,28 @@ it('recovery reports the offsets that an unflushed segment has lost at its end',
   const { logger } = newManager(disk, {}, config);
   expect(logger.lines.join('\n')).toContain('offsets 1 to 1 are missing');
 });
+
+it('a checkpoint that recovery has not trusted does not count later records as flushed', () => {
+  const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 0 });
+  const config = smallConfig({});
+  const start = () => {
+    const { manager } = newManager(disk, {}, config);
+    const log = openLog(manager, config);
+    const append = (values: string[], epoch: number): void => {
+      for (const value of values) log.appendAsLeader(batchOf([value]), epoch, WALL_MS);
+      settle(disk, manager);
+    };
+    return { manager, log, append };
+  };
+  const first = start();
+  first.append(['a', 'b', 'c'], 0);
+  first.manager.closeCleanly(7);
+  start();
+  disk.writeFileAtomic(`${first.log.directory}/leader-epoch-checkpoint`, Buffer.alloc(0), true);
+  disk.crash('power');
+  const second = start();
+  second.log.truncateTo(1, WALL_MS);
+  second.append(['d', 'e'], 1);
+  disk.crash('process');
+  expect(start().log.flushedEndOffset).toBeLessThanOrEqual(1);
+});

@@ -70,11 +70,14 @@ export class Checkpointer {
   }
 
   /**
-   * Writes and fsyncs the recovery point checkpoints after a truncation has lowered a recovery point. With the old
-   * checkpoint, recovery after a crash would treat the records appended since the truncation as already flushed.
-   * Truncation is rare, so the synchronous fsync is acceptable.
+   * Writes and fsyncs the recovery point checkpoints after a truncation or recovery has lowered a recovery point. With
+   * the old checkpoint, recovery after a crash would treat the records appended since then as already flushed. Both
+   * are rare, so the synchronous fsync is acceptable.
    */
   writeMovedBack(logs: Logs): void {
+    this.store.recoveryPointMovedBack = false;
+    // A periodic checkpoint may have written the same offsets, but without an fsync.
+    this.writtenByPath.clear();
     this.writeRecoveryPoints(logs, true);
   }
 

@@ -96,6 +96,7 @@ export class LogManager {
       options.highWatermarkCheckpointIntervalMs ?? 5000,
     );
     this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
+    this.store.saveMovedBack = () => this.checkpointer.writeMovedBack(this.logsAndFutures());
     this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
     this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
     this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
@@ -303,10 +304,6 @@ export class LogManager {
   /** Starts one write per modified file, then the requested flushes and cold reads. Called once per tick. */
   writeQueued(): void {
     const { store } = this;
-    if (store.recoveryPointMovedBack) {
-      store.recoveryPointMovedBack = false;
-      this.checkpointer.writeMovedBack(this.logsAndFutures());
-    }
     if (store.cleanedOffsetMovedBack) {
       store.cleanedOffsetMovedBack = false;
       this.cleaner.writeCheckpoints(this.directories);

@@ -135,11 +135,12 @@ function newLog(
   { directory, key, topic, partition }: FoundLog,
   config: LogConfig,
   parts: LogParts,
-  { cleanedOffsets, highWatermarks, logStartOffsets }: Checkpoints,
+  { cleanedOffsets, highWatermarks, logStartOffsets, recoveryPoints }: Checkpoints,
   isClean: boolean,
 ): Log {
   const topicId = readTopicId(store, directory);
   const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, parts);
+  if (log.recoveryPoint < (recoveryPoints.get(key) ?? 0)) store.recoveryPointMovedBack = true;
   log.cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
   log.updateHighWatermark(highWatermarks.get(key) ?? log.logStartOffset);
   // After an unclean shutdown, the log may have a truncation that was never fsynced. Mark the log as truncated, so that
