@@ -84,6 +84,13 @@ class SimFile {
     this.changes = [];
   }
 
+  /** Makes `content`, the state after operation `at`, durable, unless a later flush has already covered it. */
+  flushUpTo(at: number, content: Buffer): void {
+    if (!this.changes.some((change) => change.at <= at)) return;
+    this.durable = content;
+    this.changes = this.changes.filter((change) => change.at > at);
+  }
+
   /** Returns what a power loss leaves of a file that was replaced. */
   oldContent(): Buffer {
     return this.changes.length === 0 ? this.durable : (this.previous?.oldContent() ?? this.durable);
@@ -287,12 +294,9 @@ export class SimDisk implements Disk {
     const error = this.takeFailure('flush');
     this.counters.flushes++;
     const content = Buffer.from(file.bytes());
-    const changeCount = file.changes.length;
+    const startedAt = this.operationCount;
     this.later(null, null, () => {
-      if (error === null && changeCount <= file.changes.length) {
-        file.durable = content;
-        file.changes = file.changes.slice(changeCount);
-      }
+      if (error === null) file.flushUpTo(startedAt, content);
       return { kind: 'flushed', flushId, error };
     });
   }
