@@ -90,6 +90,10 @@ export class SimQuorumLog implements RaftLogView {
     this.batches.push(batch);
   }
 
+  splitsBatch(offset: number): boolean {
+    return this.batches.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
+  }
+
   truncate(endOffset: number): void {
     let count = this.batches.length;
     while (count > 0 && this.batches[count - 1]!.baseOffset >= endOffset) count--;

@@ -87,6 +87,9 @@ class HastyView implements RaftLogView {
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {
     return this.node.log.endOffsetForEpoch(leaderEpoch);
   }
+  splitsBatch(offset: number): boolean {
+    return this.node.log.splitsBatch(offset);
+  }
   snapshotSizeBytes(snapshotId: SnapshotId): number {
     return this.node.log.snapshotSizeBytes(snapshotId);
   }

@@ -28,6 +28,8 @@ export type CommittedBatch = {
   readonly records: readonly MetadataRecord[];
 };
 
+type UndecidedBatch = CommittedBatch & { readonly baseOffset: number };
+
 /** The payload of a batch that was fetched from another replica. */
 export type FetchedBatch = { readonly bytes: Buffer; readonly batch: MetadataBatch };
 
@@ -35,7 +37,7 @@ export class MetadataLogTail {
   /** The `metadata.version` that determines the record versions that a leader writes. */
   metadataVersion: number;
   private readonly log: Log;
-  private readonly undecided: CommittedBatch[];
+  private readonly undecided: UndecidedBatch[];
 
   constructor(log: Log) {
     this.metadataVersion = MetadataVersion.MINIMUM;
@@ -54,7 +56,7 @@ export class MetadataLogTail {
     }
     const controls: OffsetControlRecord[] = [];
     for (const batch of readMetadataLogSync(this.log, startOffset)) {
-      this.undecided.push(committedBatchOf(batch));
+      this.undecided.push(undecidedBatchOf(batch));
       for (const control of batch.controlRecords) controls.push(control);
     }
     return controls;
@@ -73,7 +75,14 @@ export class MetadataLogTail {
     const sizeBytes = batch.length;
     const { lastOffset } = info;
     const quorumEpoch = leaderEpoch;
-    this.undecided.push({ lastOffset, quorumEpoch, timestampMs: wallMs, sizeBytes, records });
+    this.undecided.push({
+      baseOffset,
+      lastOffset,
+      quorumEpoch,
+      timestampMs: wallMs,
+      sizeBytes,
+      records,
+    });
   }
 
   private encode(record: MetadataRecord): { key: null; value: Buffer } {
@@ -87,7 +96,7 @@ export class MetadataLogTail {
     const fetched = batches.map(({ payload }) => payload as FetchedBatch);
     const bytes = Buffer.concat(fetched.map((it) => it.bytes));
     this.checkAppended(this.log.appendAsFollower(bytes, wallMs).errorCode);
-    for (const { batch } of fetched) this.undecided.push(committedBatchOf(batch));
+    for (const { batch } of fetched) this.undecided.push(undecidedBatchOf(batch));
   }
 
   private checkAppended(errorCode: ErrorCode): void {
@@ -98,6 +107,10 @@ export class MetadataLogTail {
       `the metadata log rejected an append with error ${errorCode}`,
     );
     this.log.requestFlush();
+  }
+
+  splitsBatch(offset: number): boolean {
+    return this.undecided.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }
 
   truncate(endOffset: number, wallMs: number): void {
@@ -127,8 +140,9 @@ export class MetadataLogTail {
   }
 }
 
-function committedBatchOf(batch: MetadataBatch): CommittedBatch {
+function undecidedBatchOf(batch: MetadataBatch): UndecidedBatch {
   return {
+    baseOffset: batch.baseOffset,
     lastOffset: batch.lastOffset,
     quorumEpoch: batch.leaderEpoch,
     timestampMs: batch.maxTimestampMs,

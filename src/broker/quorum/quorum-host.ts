@@ -134,7 +134,7 @@ export class QuorumHost {
     this.installedSnapshot = this.loadSnapshot();
     this.committedEndOffset = this.installedSnapshot?.endOffset ?? log.logStartOffset;
     const controls = this.tail.loadFrom(this.committedEndOffset, disk);
-    this.view = new QuorumLogView(log, this.snapshots);
+    this.view = new QuorumLogView(log, this.tail, this.snapshots);
     this.reportedFlushedEndOffset = this.view.flushedEndOffset;
     const start = {
       election: readQuorumState(disk, log.directory),

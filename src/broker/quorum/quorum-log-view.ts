@@ -2,17 +2,20 @@
 import type { RaftLogView } from '../core/raft/raft-command.ts';
 import type { EpochEndOffset, SnapshotId } from '../core/raft/raft-message.ts';
 import type { Log } from '../log/log.ts';
+import type { MetadataLogTail } from './metadata-log-tail.ts';
 import type { MetadataSnapshots, SnapshotFile } from './metadata-snapshots.ts';
 
 export class QuorumLogView implements RaftLogView {
   /** The offset up to which the log was fsynced at startup, regardless of the recovery point. */
   private flushedAtStart: number;
   private readonly log: Log;
+  private readonly tail: MetadataLogTail;
   private readonly snapshots: MetadataSnapshots;
 
-  constructor(log: Log, snapshots: MetadataSnapshots) {
+  constructor(log: Log, tail: MetadataLogTail, snapshots: MetadataSnapshots) {
     this.flushedAtStart = log.logEndOffset;
     this.log = log;
+    this.tail = tail;
     this.snapshots = snapshots;
   }
 
@@ -32,6 +35,10 @@ export class QuorumLogView implements RaftLogView {
   /** Handles a truncation: records that are appended from `endOffset` on are not durable yet. */
   onTruncated(endOffset: number): void {
     this.flushedAtStart = Math.min(this.flushedAtStart, endOffset);
+  }
+
+  splitsBatch(offset: number): boolean {
+    return this.tail.splitsBatch(offset);
   }
 
   get lastEpoch(): number {

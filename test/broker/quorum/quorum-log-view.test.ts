@@ -6,6 +6,7 @@ import { checkPosition } from '../../../src/broker/core/raft/log-position.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { metadataLogConfig, openMetadataLog } from '../../../src/broker/quorum/metadata-log.ts';
+import { MetadataLogTail } from '../../../src/broker/quorum/metadata-log-tail.ts';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
 import { QuorumLogView } from '../../../src/broker/quorum/quorum-log-view.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
@@ -36,11 +37,34 @@ it('a replica with a record from a divergent epoch must truncate it, also after 
   // An older snapshot was deleted, so the log starts at the end offset of the next one.
   log.moveLogStartOffset(3);
   const check = (of: Log): object =>
-    checkPosition(new QuorumLogView(of, new MetadataSnapshots(disk, DIRECTORY)), 3, 2);
+    checkPosition(
+      new QuorumLogView(of, new MetadataLogTail(of), new MetadataSnapshots(disk, DIRECTORY)),
+      3,
+      2,
+    );
   const cutOff = { kind: 'diverging', divergingEpoch: { epoch: 1, endOffset: 3 } };
   expect(check(log)).toEqual({ kind: 'snapshot', snapshotId: { epoch: 4, endOffset: 5 } });
   logs.closeCleanly();
   const { log: again } = open(disk);
   expect(again.logStartOffset).toBe(0);
   expect(check(again)).toEqual(cutOff);
+});
+
+it('an offset inside an uncommitted batch splits it, also after a restart', () => {
+  const disk = new MemoryDisk();
+  disk.makeDirectory(DIRECTORY);
+  const { logs, log } = open(disk);
+  const tail = new MetadataLogTail(log);
+  const payload = Array(3).fill({ kind: 'NoOpRecord' });
+  for (const baseOffset of [0, 3]) {
+    const batch = { baseOffset, leaderEpoch: 1, recordCount: 3, controls: null, payload };
+    tail.appendAsLeader({ kind: 'appendAsLeader', ...batch }, 0);
+  }
+  const splitting = (of: MetadataLogTail) =>
+    [0, 1, 2, 3, 4, 5, 6].filter((at) => of.splitsBatch(at));
+  expect(splitting(tail)).toEqual([1, 2, 4, 5]);
+  logs.closeCleanly();
+  const loaded = new MetadataLogTail(open(disk).log);
+  loaded.loadFrom(0, disk);
+  expect(splitting(loaded)).toEqual([1, 2, 4, 5]);
 });

@@ -210,10 +210,15 @@ function truncate(raft: Raft, diverging: EpochEndOffset, out: RaftEffect[]): boo
   // The latest snapshot also proves that records are committed, even before a high watermark is known.
   const snapshotEndOffset = log.latestSnapshotId?.endOffset ?? 0;
   const committedEndOffset = Math.max(highWatermark, log.startOffset, snapshotEndOffset);
+  const message = `cannot truncate the log to offset ${endOffset} for epoch ${epoch}`;
   if (endOffset < committedEndOffset || endOffset >= log.endOffset) {
     // Never truncate committed records, whatever the leader says.
-    const message = `cannot truncate the log to offset ${endOffset} for epoch ${epoch}`;
     out.push({ kind: 'note', message: `${message}: committed up to ${committedEndOffset}` });
+    return false;
+  }
+  if (log.splitsBatch(endOffset)) {
+    // An epoch ends between batches, so only a faulty leader asks for this. The log would lose the start of the batch.
+    out.push({ kind: 'note', message: `${message}: it is inside a batch` });
     return false;
   }
   raft.hasLogChanged = true;

@@ -75,6 +75,8 @@ export interface RaftLogView {
    * it, returns those of the snapshot at the log start, or epoch 0 and offset 0 (KafkaRaftLog.endOffsetForEpoch).
    */
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset;
+  /** Returns whether an uncommitted batch has records both before `offset` and at it. */
+  splitsBatch(offset: number): boolean;
   readonly latestSnapshotId: SnapshotId | null;
   readonly earliestSnapshotId: SnapshotId | null;
   /** Returns the size of the snapshot, or -1 if it does not exist. */

@@ -323,6 +323,30 @@ describe('records from a deposed leader', () => {
 });
 
 describe('a diverging epoch', () => {
+  it('a diverging epoch that ends inside a batch truncates nothing', () => {
+    const { follower, leader } = quorum();
+    const { endOffset: baseOffset, lastBatch } = follower.log;
+    const { correlationId, request } = follower.raft!.peers.get(leader.nodeId)!;
+    follower.log.append({ ...lastBatch!, baseOffset, lastOffset: baseOffset + 1 });
+    Object.assign(request!, { fetchOffset: baseOffset + 2 });
+    const response = {
+      ...{ kind: 'Fetch', errorCode: ErrorCode.NONE, nodeEndpoints: [], snapshotId: null },
+      ...{ leaderId: leader.nodeId, leaderEpoch: 1, highWatermark: 0, logStartOffset: 0 },
+      divergingEpoch: { epoch: 1, endOffset: baseOffset + 1 },
+    } as RaftResponse;
+    const out: RaftEffect[] = [];
+    const command = {
+      kind: 'response',
+      correlationId,
+      response,
+      batches: [],
+      chunk: null,
+    } as const;
+    decide(follower.raft!, command, 0, out);
+    expect(out).toContainEqual({ kind: 'note', message: expect.stringMatching(/inside a batch/) });
+    expect(out.map(({ kind }) => kind)).not.toContain('truncate');
+  });
+
   it.each([
     ['the log before the snapshot is deleted', 3],
     ['the log still has those records', 0],
