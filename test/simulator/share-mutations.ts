@@ -38,7 +38,12 @@ export const SHARE_MUTATIONS: readonly Mutation[] = [
             if (state !== null) {
               state.runs = state.runs.map((run) =>
                 run.state === DeliveryState.ACQUIRED
-                  ? { ...run, state: DeliveryState.AVAILABLE, lockedUntilMs: Infinity }
+                  ? {
+                      ...run,
+                      state: DeliveryState.AVAILABLE,
+                      memberId: '',
+                      lockedUntilMs: Infinity,
+                    }
                   : run,
               );
             }

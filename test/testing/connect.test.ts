@@ -53,7 +53,7 @@ describe('Connect in a test broker', () => {
         file: import.meta.dirname,
       });
       await expect(broken.ready()).rejects.toThrow(
-        /task 0 has failed: .*Couldn't find or create file/,
+        /task 0 has failed: .*Couldn't find or create file/s,
       );
       await broken.delete();
       expect(await broken.status()).toBeNull();

@@ -51,7 +51,7 @@ const FILES = {
 const BEFORE: { readonly [command: string]: string } = {
   status: `address=$(odradek start --detach --port 0 --record run.odr | grep -o '127.0.0.1:[0-9]*')
     odradek produce orders hello -b "\${address:?}"`,
-  mirror: 'odradek topics create audit-log',
+  mirror: 'odradek topics create audit-log -b "$PROD"',
   'topics delete': 'odradek topics create old-orders',
   'groups list': `for group in billing old-billing; do
     odradek groups reset-offsets $group --topic orders --to-earliest --execute; done`,
@@ -111,6 +111,7 @@ beforeAll(async () => {
   );
   secureServers = secure['bootstrapServers']!;
   Object.assign(env, {
+    PROD: (await startBroker('--testing'))['bootstrapServers'],
     ODRADEK_BOOTSTRAP_SERVERS: main['bootstrapServers'],
     ODRADEK_ADMIN: main['adminUrl'],
     SCHEMA_REGISTRY_URL: main['schemaRegistryUrl'],
@@ -134,7 +135,8 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
     if (command in BEFORE) await shell(BEFORE[command]!);
     for (const example of examples) {
       const line = example
-        .replace(/(?:localhost|prod):9092/, env['ODRADEK_BOOTSTRAP_SERVERS']!)
+        .replace('localhost:9092', env['ODRADEK_BOOTSTRAP_SERVERS']!)
+        .replace('prod:9092', env['PROD']!)
         .replace('localhost:8081', new URL(env['SCHEMA_REGISTRY_URL']!).host)
         .replace('--user alice', `--user alice -b ${secureServers}`);
       if (/^odradek (?:start|console|schema-registry|rest|connect(?! check)) /.test(line)) {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { causesRootFirst } from '../../../../src/base/text/stack-trace.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
 import { OTHER_CONFIG_RECORDS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
 import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
@@ -211,7 +212,8 @@ function comparableRecord({ topic, partition, key, value, headers = [] }: Json):
 
 /** Removes what differs between runs or implementations: times, stack traces, documentation and additional plug-ins. */
 function comparableBody(path: string, json: Json): Json {
-  const isApache = (name: string) => name.startsWith('org.apache.kafka.');
+  // The recorded worker had none of MirrorMaker's plug-ins.
+  const isApache = (name: string) => /^org\.apache\.kafka\.(?!connect\.mirror\.)/.test(name);
   if (/^\/connector-plugins\/?(\?|$)/.test(path))
     return json.filter((plugin: Json) => isApache(plugin.class));
   if (path === '/admin/loggers/')
@@ -233,11 +235,11 @@ function comparableBody(path: string, json: Json): Json {
   ]);
 }
 
-/** Replaces the named members by their type, and a trace by its first line. */
+/** Replaces the named members by their type, and a trace by the first line of its outermost exception. */
 function mask(json: Json, names: string[]): Json {
   if (json === undefined) return json;
   return JSON.parse(JSON.stringify(json), (name, value) => {
-    if (name === 'trace' && value !== null) return value.split('\n')[0];
+    if (name === 'trace' && value !== null) return causesRootFirst(value).at(-1)!.split('\n')[0];
     return names.includes(name) ? typeof value : value;
   });
 }
