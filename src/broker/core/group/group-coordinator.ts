@@ -54,7 +54,7 @@ import type {
   MemberTimer,
 } from './group-state.ts';
 import { groupTimeouts } from './modern/group-timeouts.ts';
-import { scheduleMember, updateRebalanceTimeout } from './modern/member-timers.ts';
+import { scheduleMember } from './modern/member-timers.ts';
 import { MemberState } from './modern/modern-hard.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets, onTopicsDeleted } from './offsets.ts';
 import { decideShare } from './share/share-coordinator.ts';
@@ -309,7 +309,11 @@ function activateConsumerGroups(d: Decision): void {
       scheduleMember(d, groupId, memberId, 'consumerSession', timeoutMs);
       const isRevoking =
         member.state === MemberState.UNREVOKED_PARTITIONS && member.classic === null;
-      updateRebalanceTimeout(d, groupId, member, 'consumerRebalance', isRevoking);
+      if (!isRevoking) continue;
+      // Fencing can convert the group, and if that write fails, the shard is reloaded. Without a minimum delay, a
+      // rebalance timeout of 0 would repeat this without a pause.
+      const delayMs = Math.max(member.rebalanceTimeoutMs, TIMER_BACKOFF_MS);
+      scheduleMember(d, groupId, memberId, 'consumerRebalance', delayMs, member.memberEpoch);
     }
   }
 }

@@ -208,3 +208,16 @@ it('rejects a new member when the group is full', () => {
   expect(bench.beat('m2').errorCode).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED);
   expect(bench.beat('m1', { memberEpoch: 2 }).errorCode).toBe(ErrorCode.NONE);
 });
+
+it('pauses between attempts to fence a member whose removal converts the group', () => {
+  const bench = new Bench();
+  bench.beat('m1', { rebalanceTimeoutMs: 0 });
+  const { memberId } = bench.joinClassic();
+  bench.beat('m1', { memberEpoch: 2 });
+  bench.harness.refusesWrites = true;
+  bench.harness.advanceTo(2000);
+  expect(bench.memberIds()).toEqual(['m1', memberId]);
+  bench.harness.refusesWrites = false;
+  bench.harness.advanceTo(3000);
+  expect([...bench.harness.soft.groupById.get('g')!.memberById.keys()]).toEqual([memberId]);
+});
