@@ -155,7 +155,8 @@ function outbox(name: string, settings: Scenario['config'], payloads: readonly s
 
 const PAYLOADS = [
   `'{"a": 1, "big": 9007199254740993, "f": 1.5, "s": "x", "n": null, "o": {"t": true}, "e": [], "l": [1, 2]}'`,
-  `'{"rows": [{"a": 1}, {"b": "x", "a": null}]}'`,
+  // Debezium merges the elements' schemas in an order that varies between runs. Here, either order gives a, then b.
+  `'{"rows": [{"a": 1}, {"a": 2, "b": "x", "c": null}]}'`,
   `'{"nulls": [null], "empty": {}, "some": [null, 1]}'`,
   `'{"m": [[1], [2]]}'`,
   `'{"mixed": [1, "x"]}'`,
