@@ -162,7 +162,7 @@ export class LogState {
     this.uploadedEndOffset = -1;
     if (offset < this.cleanedEndOffset) {
       this.cleanedEndOffset = offset;
-      this.store.cleanedOffsetMovedBack = true;
+      this.store.checkpointsAreAhead = true;
     }
     this.flushedStableOffset = Math.min(this.flushedStableOffset, offset);
   }

@@ -86,10 +86,11 @@ export class LogStore {
   recallBytesLeft: number;
   /** Reusable read buffer for `duplicate-search.ts`. Allocating one each time would cost more than the read. */
   recallWindow: Buffer | null;
-  /** Whether a log's recovery point is below its checkpoint, which must then be rewritten before the next write. */
-  recoveryPointMovedBack: boolean;
-  /** Whether a log was truncated below its cleaned offset, so the cleaner checkpoint must be rewritten. */
-  cleanedOffsetMovedBack: boolean;
+  /**
+   * Whether a log's recovery point or cleaned offset is below its checkpoint, which must then be rewritten before the
+   * next write. After a crash, the old checkpoint would count new records as flushed or compacted.
+   */
+  checkpointsAreAhead: boolean;
   /** Whether retention is waiting for a flush before it can delete a segment, and should run again soon. */
   retentionWaits: boolean;
   /**
@@ -109,7 +110,7 @@ export class LogStore {
   checkpointsAreStale: boolean;
   /** Writes and fsyncs `log-start-offset-checkpoint` in each log directory, synchronously. `LogManager` sets it. */
   saveLogStarts: () => void;
-  /** Writes and fsyncs the recovery point checkpoints, and clears `recoveryPointMovedBack`. `LogManager` sets it. */
+  /** Writes and fsyncs the checkpoints that may be ahead, and clears `checkpointsAreAhead`. `LogManager` sets it. */
   saveMovedBack: () => void;
   private lastId: number;
 
@@ -140,8 +141,7 @@ export class LogStore {
     this.wallMs = 0;
     this.recallBytesLeft = RECALL_BYTES_PER_TICK;
     this.recallWindow = null;
-    this.recoveryPointMovedBack = false;
-    this.cleanedOffsetMovedBack = false;
+    this.checkpointsAreAhead = false;
     this.retentionWaits = false;
     this.snapshotPeriods = [];
     this.isClosing = false;

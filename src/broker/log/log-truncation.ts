@@ -200,5 +200,5 @@ function moveBackRecoveryPoint(log: WritableLog, offset: number): void {
   log.wasTruncated = true;
   if (log.recoveryPoint <= offset) return;
   log.recoveryPoint = offset;
-  log.store.recoveryPointMovedBack = true;
+  log.store.checkpointsAreAhead = true;
 }

@@ -122,7 +122,7 @@ export class WriteQueue {
     while (this.inFlight === null && this.operations.length > 0) {
       const needsSlot = this.operations[0]!.kind === 'write' && !this.log.isOffline;
       if (needsSlot && !this.slots.admit(this, hasTurn)) return;
-      if (needsSlot && this.store.recoveryPointMovedBack) this.store.saveMovedBack();
+      if (needsSlot && this.store.checkpointsAreAhead) this.store.saveMovedBack();
       const operation = this.operations.shift()!;
       if (this.log.logDirectory.error !== null) {
         if (operation.kind === 'write') this.release(operation);

@@ -1,11 +1,13 @@
 /** A log's entry in `cleaner-offset-checkpoint` must be valid for that log, even after a crash. */
 import { expect, it } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
 import { defaultCleanerOptions } from '../../../src/broker/log/cleaner/log-cleaner.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
-import { newManager, openLog, settle, smallConfig, WALL_MS } from './store.ts';
+import { SimDisk } from '../../simulator/sim-disk.ts';
+import { batchOf, newManager, openLog, settle, smallConfig, WALL_MS } from './store.ts';
 
 const config = smallConfig({ segmentBytes: 400, cleanupCompact: true, minCleanableDirtyRatio: 0 });
 const options = { cleaner: { ...defaultCleanerOptions, dedupeBufferBytes: 24_000 } };
@@ -24,8 +26,7 @@ function append({ disk, manager, log }: Store, count: number): void {
   settle(disk, manager);
 }
 
-function cleanedLog(): Store {
-  const disk = new MemoryDisk();
+function cleanedLog(disk = new MemoryDisk()): Store {
   const { manager } = newManager(disk, options, config);
   const store = { disk, manager, log: openLog(manager, config) };
   append(store, 30);
@@ -67,4 +68,31 @@ it('the cleaner moves the cleaned offset back to a truncation point', () => {
   store.log.truncateTo(5, WALL_MS);
   append(store, 30);
   expect(reopen(store).cleanedEndOffset).toBe(5);
+});
+
+it('the cleaned offset is durable before a completed write starts the write after a truncation', () => {
+  const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 0 });
+  const { manager, log } = cleanedLog(disk);
+  log.appendAsLeader(batchOf(['in flight']), 0, WALL_MS);
+  manager.writeQueued();
+  log.truncateTo(5, WALL_MS);
+  log.appendAsLeader(batchOf(['next']), 1, WALL_MS);
+  manager.onCompletions(disk.takeCompletions());
+  disk.crash('power');
+  for (const file of ['cleaner-offset-checkpoint', 'recovery-point-offset-checkpoint'])
+    expect(String(disk.readFile(`/data/${file}`))).toContain('topic 0 5\n');
+});
+
+it('the cleaner forgets a cleaned offset beyond the end of a recovered log, before the log grows past it', () => {
+  const store = cleanedLog();
+  store.disk.writeFileAtomic(
+    '/data/cleaner-offset-checkpoint',
+    Buffer.from('0\n1\ntopic 0 40\n'),
+    true,
+  );
+  store.disk.handOver(() => {});
+  const { manager } = newManager(store.disk, options, config);
+  const again = { ...store, manager, log: openLog(manager, config) };
+  append(again, 30);
+  expect(reopen(again).cleanedEndOffset).toBe(-1);
 });

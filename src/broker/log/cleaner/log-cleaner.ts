@@ -193,7 +193,7 @@ export class LogCleaner {
     // Advance the cleaner checkpoint, unless the round was aborted or a truncation has moved the checkpoint back.
     if (endOffset >= 0 && !cleaning.isStale) {
       log.cleanedEndOffset = endOffset;
-      this.writeCheckpoint(log.logDirectory);
+      this.writeCheckpoint(log.logDirectory, false);
       this.store.logger.info(
         `Cleaned ${log.directory} up to offset ${endOffset}: ${stats.segmentsBefore} segment(s), ` +
           `${stats.bytesBefore} bytes before, ${stats.bytesAfter} bytes now.`,
@@ -225,14 +225,14 @@ export class LogCleaner {
   }
 
   /**
-   * Rewrites `cleaner-offset-checkpoint` in each log directory. Call it after a log was truncated below its
+   * Writes and fsyncs `cleaner-offset-checkpoint` in each log directory. Call it after a log was truncated below its
    * checkpointed offset, or before a new log takes the name of a removed one.
    */
-  writeCheckpoints(directories: readonly LogDirectory[]): void {
-    for (const directory of directories) this.writeCheckpoint(directory);
+  flushCheckpoints(directories: readonly LogDirectory[]): void {
+    for (const directory of directories) this.writeCheckpoint(directory, true);
   }
 
-  private writeCheckpoint(directory: LogDirectory): void {
+  private writeCheckpoint(directory: LogDirectory, isDurable: boolean): void {
     const entries: TopicPartitionOffset[] = [];
     for (const log of this.logs.values()) {
       if (log.logDirectory !== directory || log.cleanedEndOffset < 0) continue;
@@ -244,7 +244,7 @@ export class LogCleaner {
     }
     const path = `${directory.path}/${CLEANER_OFFSET_FILE}`;
     this.store.attempt(directory, `writing ${path}`, () => {
-      this.store.disk.writeFileAtomic(path, formatOffsets(entries), false);
+      this.store.disk.writeFileAtomic(path, formatOffsets(entries), isDurable);
     });
   }
 }

@@ -69,15 +69,11 @@ export class Checkpointer {
     }
   }
 
-  /**
-   * Writes and fsyncs the recovery point checkpoints after a truncation or recovery has lowered a recovery point. With
-   * the old checkpoint, recovery after a crash would treat the records appended since then as already flushed. Both
-   * are rare, so the synchronous fsync is acceptable.
-   */
-  writeMovedBack(logs: Logs): void {
-    this.store.recoveryPointMovedBack = false;
+  /** Writes and fsyncs the recovery point checkpoints. */
+  flushRecoveryPoints(logs: Logs): void {
     // A periodic checkpoint may have written the same offsets, but without an fsync.
-    this.writtenByPath.clear();
+    for (const { path } of this.directories)
+      this.writtenByPath.delete(`${path}/${RECOVERY_POINT_FILE}`);
     this.writeRecoveryPoints(logs, true);
   }
 

@@ -96,7 +96,7 @@ export class LogManager {
       options.highWatermarkCheckpointIntervalMs ?? 5000,
     );
     this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
-    this.store.saveMovedBack = () => this.checkpointer.writeMovedBack(this.logsAndFutures());
+    this.store.saveMovedBack = () => this.saveMovedBack();
     this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
     this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
     this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
@@ -304,10 +304,6 @@ export class LogManager {
   /** Starts one write per modified file, then the requested flushes and cold reads. Called once per tick. */
   writeQueued(): void {
     const { store } = this;
-    if (store.cleanedOffsetMovedBack) {
-      store.cleanedOffsetMovedBack = false;
-      this.cleaner.writeCheckpoints(this.directories);
-    }
     store.startWrites();
     if (this.moves.moves.size > 0) {
       this.moves.run();
@@ -495,10 +491,17 @@ export class LogManager {
     }
   }
 
+  /** A truncation or recovery rarely moves an offset back, so the synchronous fsyncs are acceptable. */
+  private saveMovedBack(): void {
+    this.store.checkpointsAreAhead = false;
+    this.checkpointer.flushRecoveryPoints(this.logsAndFutures());
+    this.cleaner.flushCheckpoints(this.directories);
+  }
+
   private replaceCheckpoints(): void {
     this.store.checkpointsAreStale = false;
     this.checkpointer.writeAll(this.logsAndFutures());
-    this.cleaner.writeCheckpoints(this.directories);
+    this.cleaner.flushCheckpoints(this.directories);
   }
 
   /** Returns all current and future logs. Callers must use only the values, because future logs are keyed by path. */

@@ -140,8 +140,10 @@ function newLog(
 ): Log {
   const topicId = readTopicId(store, directory);
   const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, parts);
-  if (log.recoveryPoint < (recoveryPoints.get(key) ?? 0)) store.recoveryPointMovedBack = true;
-  log.cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
+  if (log.recoveryPoint < (recoveryPoints.get(key) ?? 0)) store.checkpointsAreAhead = true;
+  const cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
+  if (cleanedEndOffset <= log.logEndOffset) log.cleanedEndOffset = cleanedEndOffset;
+  else store.checkpointsAreAhead = true;
   log.updateHighWatermark(highWatermarks.get(key) ?? log.logStartOffset);
   // After an unclean shutdown, the log may have a truncation that was never fsynced. Mark the log as truncated, so that
   // the next clean shutdown fsyncs it.
