@@ -15,7 +15,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { buildProgram } from './program-process.ts';
 
 const runner = fileURLToPath(new URL('../../bin/compiled.cjs', import.meta.url));
@@ -85,17 +84,15 @@ it('runs scripts that require each other, and reuses their code cache', () => {
   expect(isKeptAnew()).toBe(false);
 });
 
-if (IS_FULL_TIER) {
-  it('shares the cache of start with other commands, but not the reverse', () => {
-    expect(run(START)).toBe(SAID);
-    expect(keptFiles()).toHaveLength(1);
-    expect(isKeptAnew()).toBe(false);
-    rmSync(keptFiles()[0]!);
-    run();
-    run(START);
-    expect(keptFiles()).toHaveLength(2);
-  });
-}
+it('shares the cache of start with other commands, but not the reverse', () => {
+  expect(run(START)).toBe(SAID);
+  expect(keptFiles()).toHaveLength(1);
+  expect(isKeptAnew()).toBe(false);
+  rmSync(keptFiles()[0]!);
+  run();
+  run(START);
+  expect(keptFiles()).toHaveLength(2);
+});
 
 it('recompiles a changed source, even if its length is the same', () => {
   run();
@@ -125,15 +122,13 @@ it('replaces a cache that Node created with other flags', () => {
   expect(isKeptAnew()).toBe(false);
 });
 
-if (IS_FULL_TIER) {
-  it('writes one complete cache file when several processes run concurrently', async () => {
-    const args = ['-e', RUN, runner, dist];
-    const runs = Array.from({ length: 4 }, () => promisify(execFile)(process.execPath, args));
-    for (const { stdout } of await Promise.all(runs)) expect(stdout).toBe(SAID);
-    expect(keptFiles()).toHaveLength(1);
-    expect(isKeptAnew()).toBe(false);
-  });
-}
+it('writes one complete cache file when several processes run concurrently', async () => {
+  const args = ['-e', RUN, runner, dist];
+  const runs = Array.from({ length: 4 }, () => promisify(execFile)(process.execPath, args));
+  for (const { stdout } of await Promise.all(runs)) expect(stdout).toBe(SAID);
+  expect(keptFiles()).toHaveLength(1);
+  expect(isKeptAnew()).toBe(false);
+});
 
 it('leaves no temporary file when it cannot save the cache', () => {
   run();

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
 
 /** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
@@ -71,7 +70,7 @@ const CRASHES = [
   ['buffers', /more than the 341 MB/, STANDALONE],
 ] as const;
 
-it.each(CRASHES.slice(0, IS_FULL_TIER ? undefined : 1))(
+it.each(CRASHES)(
   'a connector that keeps crashing Connect (%s) is FAILED until it is restarted, and the others continue',
   async (fault, cause, workerSetting) => {
     const { program, api, put } = await start(workerSetting);
@@ -107,16 +106,14 @@ it('ends when the broker is killed, even while a plug-in blocks its event loop',
   await expect.poll(isAlive, POLL_OPTIONS).toBe(false);
 });
 
-if (IS_FULL_TIER) {
-  it('is restarted after a plug-in has blocked its event loop for a minute', async () => {
-    const { program, api, put } = await start();
-    await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
-    write('armed');
-    await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
-    rmSync(join(cwd, 'armed'));
-    await expect
-      .poll(() => program.output, { timeout: 180_000 })
-      .toContain('its event loop was blocked');
-    await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
-  }, 300_000);
-}
+it('is restarted after a plug-in has blocked its event loop for a minute', async () => {
+  const { program, api, put } = await start();
+  await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
+  write('armed');
+  await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
+  rmSync(join(cwd, 'armed'));
+  await expect
+    .poll(() => program.output, { timeout: 180_000 })
+    .toContain('its event loop was blocked');
+  await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
+}, 300_000);

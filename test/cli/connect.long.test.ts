@@ -12,7 +12,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const POLL = { timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000), interval: 20 };
@@ -50,25 +49,23 @@ async function find(program: Program, pattern: RegExp): Promise<string> {
 const urlOf = (program: Program) => find(program, /^odradek: Connect on (http[^\s,]+)/m);
 
 describe('odradek connect', () => {
-  if (IS_FULL_TIER) {
-    it('copies a file through a cluster that requires a password, and resumes after a restart', async () => {
-      await using kafka = await startTestBroker({ users: { alice: 'secret' } });
-      write({ 'in.txt': 'a\n', 'source.properties': SOURCE, 'sink.json': SINK });
-      const line = `connect -b ${kafka.bootstrapServers} --user alice:secret -p 0 source.properties sink.json`;
-      const first = run(line);
-      const url = await urlOf(first);
-      await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
-      const authorization = `Basic ${btoa('alice:secret')}`;
-      expect((await fetch(`${url}/connectors`)).status).toBe(401);
-      expect(
-        await (await fetch(`${url}/connectors`, { headers: { authorization } })).json(),
-      ).toEqual(expect.arrayContaining(['sink', 'source']));
-      expect(await first.stop()).toBe(0);
-      write({ 'in.txt': 'a\nb\n' });
-      run(line);
-      await expect.poll(() => read('out.txt'), POLL).toBe('a\nb\n');
-    });
-  }
+  it('copies a file through a cluster that requires a password, and resumes after a restart', async () => {
+    await using kafka = await startTestBroker({ users: { alice: 'secret' } });
+    write({ 'in.txt': 'a\n', 'source.properties': SOURCE, 'sink.json': SINK });
+    const line = `connect -b ${kafka.bootstrapServers} --user alice:secret -p 0 source.properties sink.json`;
+    const first = run(line);
+    const url = await urlOf(first);
+    await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
+    const authorization = `Basic ${btoa('alice:secret')}`;
+    expect((await fetch(`${url}/connectors`)).status).toBe(401);
+    expect(await (await fetch(`${url}/connectors`, { headers: { authorization } })).json()).toEqual(
+      expect.arrayContaining(['sink', 'source']),
+    );
+    expect(await first.stop()).toBe(0);
+    write({ 'in.txt': 'a\nb\n' });
+    run(line);
+    await expect.poll(() => read('out.txt'), POLL).toBe('a\nb\n');
+  });
 
   it('connects standard input to standard output as connect-standalone.sh, and exits while input is open', async () => {
     await using kafka = await startTestBroker();
@@ -87,29 +84,27 @@ describe('odradek connect', () => {
     expect(await program.stop()).toBe(0);
   });
 
-  if (IS_FULL_TIER) {
-    it('checks files without a cluster, and fails startup with the same reasons', async () => {
-      await using kafka = await startTestBroker();
-      write({
-        'good.properties': SOURCE,
-        'bad.json': '{"name":"bad","connector.class":"FileStreamSource","batch.size":"x"}',
-        'empty.mjs': 'export default [{}];',
-      });
-      const [code, output] = await outputOf(run('connect check good.properties bad.json'));
-      expect(code).toBe(1);
-      expect(output).toMatch(
-        /^good.properties: connector source is valid\nbad.json: connector bad has \d errors\n {2}topic: Missing/,
-      );
-      expect(await outputOf(run(`connect -b ${kafka.bootstrapServers} -p 0 bad.json`))).toEqual([
-        1,
-        expect.stringMatching(/^odradek: connector bad: .*\n.*"topic"/),
-      ]);
-      expect(await outputOf(run('connect check --plugin empty.mjs good.properties'))).toEqual([
-        1,
-        expect.stringContaining('must be a list of plug-ins'),
-      ]);
+  it('checks files without a cluster, and fails startup with the same reasons', async () => {
+    await using kafka = await startTestBroker();
+    write({
+      'good.properties': SOURCE,
+      'bad.json': '{"name":"bad","connector.class":"FileStreamSource","batch.size":"x"}',
+      'empty.mjs': 'export default [{}];',
     });
-  }
+    const [code, output] = await outputOf(run('connect check good.properties bad.json'));
+    expect(code).toBe(1);
+    expect(output).toMatch(
+      /^good.properties: connector source is valid\nbad.json: connector bad has \d errors\n {2}topic: Missing/,
+    );
+    expect(await outputOf(run(`connect -b ${kafka.bootstrapServers} -p 0 bad.json`))).toEqual([
+      1,
+      expect.stringMatching(/^odradek: connector bad: .*\n.*"topic"/),
+    ]);
+    expect(await outputOf(run('connect check --plugin empty.mjs good.properties'))).toEqual([
+      1,
+      expect.stringContaining('must be a list of plug-ins'),
+    ]);
+  });
 
   it('warns about misspelled and unused settings, in check and in the log', async () => {
     await using kafka = await startTestBroker({ timeoutMs });
@@ -174,40 +169,36 @@ describe('odradek connect', () => {
 });
 
 describe('odradek start --connect', () => {
-  if (IS_FULL_TIER) {
-    it('restarts Connect without a request after a plug-in has crashed it, and serves the testing API', async () => {
-      write({
-        'crash.mjs': `import { existsSync, writeFileSync } from 'node:fs';
+  it('restarts Connect without a request after a plug-in has crashed it, and serves the testing API', async () => {
+    write({
+      'crash.mjs': `import { existsSync, writeFileSync } from 'node:fs';
         export default ({ defineTransform }) => defineTransform({ className: 'Crash', create: () => (record) => {
           if (existsSync('crashed')) return record;
           writeFileSync('crashed', '');
           process.exit(7);
         } });`,
-        // Only the removal of the crashed worker from its group lets the new one start in time.
-        'worker.properties':
-          'session.timeout.ms=1800000\nrebalance.timeout.ms=1800000\nconsumer.session.timeout.ms=1800000\n',
-        'source.properties': `${SOURCE}transforms=c\ntransforms.c.type=Crash\n`,
-        'sink.json': SINK,
-      });
-      const connect =
-        '--connect source.properties sink.json --connect-port 0 --connect-plugin crash.mjs --connect-worker worker.properties';
-      const program = run(`start --memory -p 0 --testing --json ${connect}`);
-      const { adminUrl, connectUrl } = JSON.parse(
-        await find(program, /^(\{"bootstrapServers".*)$/m),
-      );
-      await fetch(`${adminUrl}/testing/connectors/sink?ready=true&timeoutMs=60000`);
-      write({ 'in.txt': 'a\n' });
-      await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
-      expect(program.output).toContain(
-        'the connect service failed and restarts now: its thread exited with code 7',
-      );
-      const ready = await fetch(`${adminUrl}/testing/connectors/sink?ready=true&timeoutMs=60000`);
-      expect(await ready.json()).toMatchObject({ name: 'sink', tasks: [{ state: 'RUNNING' }] });
-      expect((await fetch(`${adminUrl}/testing/connectors/absent`)).status).toBe(404);
-      expect((await fetch(`${connectUrl}/connectors/source`)).status).toBe(200);
-      expect(await program.stop()).toBe(0);
+      // Only the removal of the crashed worker from its group lets the new one start in time.
+      'worker.properties':
+        'session.timeout.ms=1800000\nrebalance.timeout.ms=1800000\nconsumer.session.timeout.ms=1800000\n',
+      'source.properties': `${SOURCE}transforms=c\ntransforms.c.type=Crash\n`,
+      'sink.json': SINK,
     });
-  }
+    const connect =
+      '--connect source.properties sink.json --connect-port 0 --connect-plugin crash.mjs --connect-worker worker.properties';
+    const program = run(`start --memory -p 0 --testing --json ${connect}`);
+    const { adminUrl, connectUrl } = JSON.parse(await find(program, /^(\{"bootstrapServers".*)$/m));
+    await fetch(`${adminUrl}/testing/connectors/sink?ready=true&timeoutMs=60000`);
+    write({ 'in.txt': 'a\n' });
+    await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
+    expect(program.output).toContain(
+      'the connect service failed and restarts now: its thread exited with code 7',
+    );
+    const ready = await fetch(`${adminUrl}/testing/connectors/sink?ready=true&timeoutMs=60000`);
+    expect(await ready.json()).toMatchObject({ name: 'sink', tasks: [{ state: 'RUNNING' }] });
+    expect((await fetch(`${adminUrl}/testing/connectors/absent`)).status).toBe(404);
+    expect((await fetch(`${connectUrl}/connectors/source`)).status).toBe(200);
+    expect(await program.stop()).toBe(0);
+  });
 
   it('rejects an unreadable connector file before it creates a data directory', async () => {
     expect(await outputOf(run('start -p 0 --connect-port 0 --connect absent.json'))).toEqual([

@@ -13,7 +13,6 @@ import { Producer } from '../../src/client/producer/producer.ts';
 import { readTopicConfig } from '../../src/client/topic-setup.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { runCommand } from './run-command.ts';
 
 async function startCluster(schemaRegistry = false) {
@@ -234,49 +233,43 @@ describe('the versions of a copied subject', () => {
     expect(copier.warnings).toEqual([expect.stringContaining('t-value is now NONE')]);
   });
 
-  if (IS_FULL_TIER) {
-    it("must pass the compatibility check of the target's own subject", async () => {
-      const { from, to, idAfterCopy } = await startRegistries();
-      await to.register('t-value', typed('int'));
-      await expect(idAfterCopy(await from.register('t-value', typed('string')))).rejects.toThrow(
-        'your subject t-value refuses a schema of the source',
-      );
-    });
-
-    it.each([false, true])(
-      'keep their metadata, rules and GUID, or else cause a warning (renumbered reference: %s)',
-      async (isRenumbered) => {
-        const { from, to, copier } = await startRegistries();
-        const unit = (...symbols: string[]) => ({
-          schema: JSON.stringify({ type: 'enum', name: 'Unit', symbols }),
-        });
-        if (isRenumbered) await to.register('unit', unit('kg', 'g'));
-        for (const it of [unit('kg'), unit('kg', 'g')]) await from.register('unit', it);
-        const contract = {
-          metadata: { properties: { owner: 'billing' } },
-          ruleSet: { domainRules: [{ name: 'r', kind: 'CONDITION', mode: 'WRITE', type: 'CEL' }] },
-        };
-        const { guid } = await from.request<{ guid: string }>(
-          'POST',
-          '/subjects/t-value/versions',
-          {
-            schema: '{"type":"record","name":"Order","fields":[{"name":"unit","type":"Unit"}]}',
-            references: [{ name: 'Unit', subject: 'unit', version: 2 }],
-            ...contract,
-          },
-        );
-        const header = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex');
-        const headers = [{ key: '__value_schema_id', value: header }];
-        await copier.translate('t', { key: null, value: Buffer.of(0), headers }, 'value');
-        expect(await to.versionOf('t-value', 1)).toMatchObject(
-          isRenumbered ? contract : { ...contract, guid },
-        );
-        expect(copier.warnings).toEqual(
-          isRenumbered ? [expect.stringContaining(`GUID ${guid}`)] : [],
-        );
-      },
+  it("must pass the compatibility check of the target's own subject", async () => {
+    const { from, to, idAfterCopy } = await startRegistries();
+    await to.register('t-value', typed('int'));
+    await expect(idAfterCopy(await from.register('t-value', typed('string')))).rejects.toThrow(
+      'your subject t-value refuses a schema of the source',
     );
-  }
+  });
+
+  it.each([false, true])(
+    'keep their metadata, rules and GUID, or else cause a warning (renumbered reference: %s)',
+    async (isRenumbered) => {
+      const { from, to, copier } = await startRegistries();
+      const unit = (...symbols: string[]) => ({
+        schema: JSON.stringify({ type: 'enum', name: 'Unit', symbols }),
+      });
+      if (isRenumbered) await to.register('unit', unit('kg', 'g'));
+      for (const it of [unit('kg'), unit('kg', 'g')]) await from.register('unit', it);
+      const contract = {
+        metadata: { properties: { owner: 'billing' } },
+        ruleSet: { domainRules: [{ name: 'r', kind: 'CONDITION', mode: 'WRITE', type: 'CEL' }] },
+      };
+      const { guid } = await from.request<{ guid: string }>('POST', '/subjects/t-value/versions', {
+        schema: '{"type":"record","name":"Order","fields":[{"name":"unit","type":"Unit"}]}',
+        references: [{ name: 'Unit', subject: 'unit', version: 2 }],
+        ...contract,
+      });
+      const header = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex');
+      const headers = [{ key: '__value_schema_id', value: header }];
+      await copier.translate('t', { key: null, value: Buffer.of(0), headers }, 'value');
+      expect(await to.versionOf('t-value', 1)).toMatchObject(
+        isRenumbered ? contract : { ...contract, guid },
+      );
+      expect(copier.warnings).toEqual(
+        isRenumbered ? [expect.stringContaining(`GUID ${guid}`)] : [],
+      );
+    },
+  );
 
   it("are never written to the source's own registry", async () => {
     const { clusters, from } = await startRegistries();

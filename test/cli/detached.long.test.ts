@@ -14,7 +14,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, Program } from './program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));
@@ -112,56 +111,54 @@ it('status points to the log of a killed broker, and stop prints it before remov
   expect(controlFiles()).toEqual([]);
 });
 
-if (IS_FULL_TIER) {
-  it('stop leaves the brokers of other directories alone, unless it gets a port or --all', async () => {
-    const other = join(directory, 'other');
-    mkdirSync(other);
-    const cluster = await detach(['--memory', '--brokers', '3'], other);
-    const single = await detach(['--memory'], other);
-    const { code, stderr } = await odradek(['stop']);
-    expect([code, stderr]).toEqual([1, expect.stringContaining(single.bootstrapServers)]);
-    const addresses = cluster.bootstrapServers.split(',');
-    const port = addresses[1]!.split(':')[1]!;
-    expect((await odradek(['status', port])).stdout.trim().split('\n')).toHaveLength(2);
-    expect(await odradek(['stop', port])).toMatchObject({ code: 0 });
-    const all = [...addresses, single.bootstrapServers];
-    expect(await Promise.all(all.map(accepts))).toEqual([false, false, false, true]);
-    expect(await odradek(['stop', port])).toMatchObject({ code: 1 });
-    expect(await odradek(['stop', '--all'])).toMatchObject({ code: 0 });
-    expect(await accepts(single.bootstrapServers)).toBe(false);
-  });
+it('stop leaves the brokers of other directories alone, unless it gets a port or --all', async () => {
+  const other = join(directory, 'other');
+  mkdirSync(other);
+  const cluster = await detach(['--memory', '--brokers', '3'], other);
+  const single = await detach(['--memory'], other);
+  const { code, stderr } = await odradek(['stop']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining(single.bootstrapServers)]);
+  const addresses = cluster.bootstrapServers.split(',');
+  const port = addresses[1]!.split(':')[1]!;
+  expect((await odradek(['status', port])).stdout.trim().split('\n')).toHaveLength(2);
+  expect(await odradek(['stop', port])).toMatchObject({ code: 0 });
+  const all = [...addresses, single.bootstrapServers];
+  expect(await Promise.all(all.map(accepts))).toEqual([false, false, false, true]);
+  expect(await odradek(['stop', port])).toMatchObject({ code: 1 });
+  expect(await odradek(['stop', '--all'])).toMatchObject({ code: 0 });
+  expect(await accepts(single.bootstrapServers)).toBe(false);
+});
 
-  it('a broker shuts down if --detach is killed while it waits for the startup', async () => {
-    const [adminPort, ...ports] = await findFreePorts('127.0.0.1', 4);
-    // The node waits for a second voter, which never starts.
-    const config = [
-      `listeners=PLAINTEXT://127.0.0.1:${ports[0]},CONTROLLER://127.0.0.1:${ports[1]}`,
-      `controller.quorum.voters=1@127.0.0.1:${ports[1]},2@127.0.0.1:${ports[2]}`,
-      'odradek.cluster.id=MkU3OEVBNTcwNTJENDM2Qg',
-    ].flatMap((it) => ['-o', it]);
-    const words = ['start', '--detach', '--memory', `--admin-port=${adminPort}`, ...config];
-    const waiting = new Program(words, { cwd: directory, env: environment() });
-    const isRunning = () => accepts(`127.0.0.1:${adminPort}`);
-    await expect.poll(isRunning, PATIENT).toBe(true);
-    await waiting.stop('SIGKILL');
-    await expect.poll(isRunning, PATIENT).toBe(false);
-    expect(controlFiles()).toEqual([]);
-  });
+it('a broker shuts down if --detach is killed while it waits for the startup', async () => {
+  const [adminPort, ...ports] = await findFreePorts('127.0.0.1', 4);
+  // The node waits for a second voter, which never starts.
+  const config = [
+    `listeners=PLAINTEXT://127.0.0.1:${ports[0]},CONTROLLER://127.0.0.1:${ports[1]}`,
+    `controller.quorum.voters=1@127.0.0.1:${ports[1]},2@127.0.0.1:${ports[2]}`,
+    'odradek.cluster.id=MkU3OEVBNTcwNTJENDM2Qg',
+  ].flatMap((it) => ['-o', it]);
+  const words = ['start', '--detach', '--memory', `--admin-port=${adminPort}`, ...config];
+  const waiting = new Program(words, { cwd: directory, env: environment() });
+  const isRunning = () => accepts(`127.0.0.1:${adminPort}`);
+  await expect.poll(isRunning, PATIENT).toBe(true);
+  await waiting.stop('SIGKILL');
+  await expect.poll(isRunning, PATIENT).toBe(false);
+  expect(controlFiles()).toEqual([]);
+});
 
-  it.runIf(process.platform !== 'win32')(
-    'a suspended broker and a shared directory are reported',
-    async () => {
-      const { pid } = await detach(['--memory']);
-      const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
-      process.kill(pid, 'SIGSTOP');
-      const suspended = await odradek(['stop']).finally(() => process.kill(pid, 'SIGCONT'));
-      expect(suspended).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining('does not respond'),
-      });
-      expect(await odradek(['stop'])).toMatchObject({ code: 0 });
-      chmodSync(dirname(logFile), 0o777);
-      expect((await odradek(['status'])).stderr).toContain('other users have access to it');
-    },
-  );
-}
+it.runIf(process.platform !== 'win32')(
+  'a suspended broker and a shared directory are reported',
+  async () => {
+    const { pid } = await detach(['--memory']);
+    const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
+    process.kill(pid, 'SIGSTOP');
+    const suspended = await odradek(['stop']).finally(() => process.kill(pid, 'SIGCONT'));
+    expect(suspended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('does not respond'),
+    });
+    expect(await odradek(['stop'])).toMatchObject({ code: 0 });
+    chmodSync(dirname(logFile), 0o777);
+    expect((await odradek(['status'])).stderr).toContain('other users have access to it');
+  },
+);

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
 const KAFKAJS = JSON.stringify(
@@ -86,7 +85,7 @@ it('exits with the code of a failed command, and says what the broker has refuse
 });
 
 it('no broker outlives odradek run after SIGKILL', async () => {
-  const run = Run.script(WAITS, IS_FULL_TIER ? ['--brokers', '3'] : []);
+  const run = Run.script(WAITS, ['--brokers', '3']);
   const addresses = (await run.firstLine()).split(',');
   const findAccepting = () => Promise.all(addresses.map(accepts));
   expect(await findAccepting()).not.toContain(false);
@@ -106,33 +105,29 @@ describe.runIf(process.platform !== 'win32')('with POSIX signals', () => {
     expect(await accepts(address)).toBe(false);
   });
 
-  if (IS_FULL_TIER) {
-    it('exits with 128 plus the number of a signal that reports a crash', async () => {
-      expect(await new Run(['--', 'sh', '-c', 'ulimit -c 0; kill -ABRT $$']).closed).toBe(134);
-    });
+  it('exits with 128 plus the number of a signal that reports a crash', async () => {
+    expect(await new Run(['--', 'sh', '-c', 'ulimit -c 0; kill -ABRT $$']).closed).toBe(134);
+  });
 
-    it('reports a broker that dies before the command ends', async () => {
-      const killBroker = 'for p in $(pgrep -P $PPID); do [ $p = $$ ] || kill -9 $p; done';
-      const untilReaped = 'while [ "$(pgrep -P $PPID)" != $$ ]; do :; done';
-      const run = new Run(['--', 'sh', '-c', `${killBroker}; ${untilReaped}`]);
-      expect(await run.closed).toBe(0);
-      expect(run.output).toContain('the broker exited before the command (signal SIGKILL)');
-    });
-  }
+  it('reports a broker that dies before the command ends', async () => {
+    const killBroker = 'for p in $(pgrep -P $PPID); do [ $p = $$ ] || kill -9 $p; done';
+    const untilReaped = 'while [ "$(pgrep -P $PPID)" != $$ ]; do :; done';
+    const run = new Run(['--', 'sh', '-c', `${killBroker}; ${untilReaped}`]);
+    expect(await run.closed).toBe(0);
+    expect(run.output).toContain('the broker exited before the command (signal SIGKILL)');
+  });
 });
 
-if (IS_FULL_TIER) {
-  it('gives the services free ports, and names them in variables', async () => {
-    const code = `
+it('gives the services free ports, and names them in variables', async () => {
+  const code = `
       const { SCHEMA_REGISTRY_URL: a, KAFKA_REST_URL: b, KAFKA_CONNECT_URL: c, ODRADEK_ADMIN: d } = process.env;
       const urls = [a + '/subjects', b + '/topics', c + '/connectors', d + '/health/ready'];
       Promise.all(urls.map((url) => fetch(url))).then((all) => console.log(all.map((it) => it.status).join(), ...urls));`;
-    const run = Run.script(code, ['--schema-registry', '--rest', '--connect', '--console']);
-    expect(await run.closed).toBe(0);
-    expect(run.output).toContain('200,200,200,200 ');
-    expect(run.output).not.toMatch(/:(?:808\d|9644)\//);
-  });
-}
+  const run = Run.script(code, ['--schema-registry', '--rest', '--connect', '--console']);
+  expect(await run.closed).toBe(0);
+  expect(run.output).toContain('200,200,200,200 ');
+  expect(run.output).not.toMatch(/:(?:808\d|9644)\//);
+});
 
 it('without --, the options after the name of the command belong to the command', async () => {
   const words = ['--version', '-V', '--help', '-n', '2', '--', '--strict'];

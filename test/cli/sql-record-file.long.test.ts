@@ -10,7 +10,6 @@ import { topicViewSql } from '../../src/cli/sql/topic-view.ts';
 import type { ValueShape } from '../../src/cli/sql/value-shape.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
 import { ANY, type ValueType } from '../../src/schema/core/data/value-type.ts';
-import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 
 const EMPTY = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: null, value: null };
 
@@ -127,14 +126,12 @@ it('infers the same type in either order if a time has more than nine decimals',
   }
 });
 
-if (IS_FULL_TIER) {
-  it('keeps the digits of a field beside a string with ten million escapes', async () => {
-    const records = valuesOf(`{"text":"${'\\n'.repeat(1e7)}","a":12345678901234567.89}`);
-    expect(await query(records, 'select length(text), a::varchar from t')).toEqual([
-      ['10000000', '12345678901234567.89'],
-    ]);
-  });
-}
+it('keeps the digits of a field beside a string with ten million escapes', async () => {
+  const records = valuesOf(`{"text":"${'\\n'.repeat(1e7)}","a":12345678901234567.89}`);
+  expect(await query(records, 'select length(text), a::varchar from t')).toEqual([
+    ['10000000', '12345678901234567.89'],
+  ]);
+});
 
 it.each([
   '{"id":1234567890123456789,"total":-12.50,"ok":true,"none":null,"ratio":0.30000000000000004}',
@@ -192,7 +189,7 @@ function randomValues(random: Prng): Buffer[] {
 }
 
 it('writes the same file and view whether values are matched or parsed', () => {
-  for (let seed = 0; seed < byTier(1000, 20_000); seed++) {
+  for (let seed = 0; seed < 20_000; seed++) {
     const records = randomValues(new Prng(seed)).map((value) => ({ value }));
     // A value with a declared type is always parsed, and ANY declares nothing about it.
     const [matched, parsed] = [undefined, ANY].map((type) => {

@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -37,7 +36,7 @@ it('a local broker logs its startup only if --log-level is set', async () => {
   expect(verbose!.join()).toContain('Registered broker 1');
 });
 
-it.each([[[]], ...(IS_FULL_TIER ? [[['--testing']]] : [])])(
+it.each([[[]], [['--testing']]])(
   'a cluster with %j takes --topic, --user and --tls, and prints its address first',
   async (more) => {
     const program = new Program([
@@ -77,46 +76,38 @@ it.each([[[]], ...(IS_FULL_TIER ? [[['--testing']]] : [])])(
   },
 );
 
-if (IS_FULL_TIER) {
-  it.each([[[]], [['--user', 'alice:secret']]])(
-    'a cluster of processes with %j runs a schema registry, a REST proxy and Connect',
-    async (more) => {
-      const services = ['--schema-registry=0', '--rest=0', '--connect-port=0'];
-      const program = new Program([
-        ...START,
-        '--brokers',
-        '3',
-        '--strict',
-        '--topic',
-        'a',
-        ...services,
-        ...more,
-      ]);
-      const [server] = await program.serving();
-      const call = async (service: string, path: string, body?: object) => {
-        const url = new RegExp(`odradek: ${service} on (\\S+)`).exec(program.output)![1];
-        const headers = {
-          authorization: `Basic ${btoa('alice:secret')}`,
-          'content-type': 'application/json',
-        };
-        const post = body && { method: 'POST', body: JSON.stringify(body) };
-        return (await fetch(`${url}${path}`, { headers, ...post })).json();
+it.each([[[]], [['--user', 'alice:secret']]])(
+  'a cluster of processes with %j runs a schema registry, a REST proxy and Connect',
+  async (more) => {
+    const services = ['--schema-registry=0', '--rest=0', '--connect-port=0'];
+    const program = new Program([
+      ...START,
+      '--brokers',
+      '3',
+      '--strict',
+      '--topic',
+      'a',
+      ...services,
+      ...more,
+    ]);
+    const [server] = await program.serving();
+    const call = async (service: string, path: string, body?: object) => {
+      const url = new RegExp(`odradek: ${service} on (\\S+)`).exec(program.output)![1];
+      const headers = {
+        authorization: `Basic ${btoa('alice:secret')}`,
+        'content-type': 'application/json',
       };
-      const registered = await call('schema registry', '/subjects/a-value/versions', {
-        schema: '"long"',
-      });
-      expect(registered).toMatchObject({ id: 1 });
-      expect(await call('REST proxy', '/topics')).toContain('a');
-      expect(await call('Connect', '/connectors')).toEqual([]);
-      const { stdout } = await runCommand([
-        'topics',
-        'list',
-        '-b',
-        `PLAINTEXT://${server}`,
-        ...more,
-      ]);
-      expect(stdout.toString()).toContain('connect-configs');
-      expect(await program.stop()).toBe(0);
-    },
-  );
-}
+      const post = body && { method: 'POST', body: JSON.stringify(body) };
+      return (await fetch(`${url}${path}`, { headers, ...post })).json();
+    };
+    const registered = await call('schema registry', '/subjects/a-value/versions', {
+      schema: '"long"',
+    });
+    expect(registered).toMatchObject({ id: 1 });
+    expect(await call('REST proxy', '/topics')).toContain('a');
+    expect(await call('Connect', '/connectors')).toEqual([]);
+    const { stdout } = await runCommand(['topics', 'list', '-b', `PLAINTEXT://${server}`, ...more]);
+    expect(stdout.toString()).toContain('connect-configs');
+    expect(await program.stop()).toBe(0);
+  },
+);

@@ -8,7 +8,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isForegroundScript } from '../../src/cli/start/parent-exit.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -79,19 +78,17 @@ describe('npm start', () => {
   });
 });
 
-if (IS_FULL_TIER) {
-  it('--with-parent stops the broker when the process that ran npx is killed', () => {
-    const npx = [
-      NPM,
-      'exec',
-      '--offline',
-      '-c',
-      `node bin/odradek.js start --with-parent ${IN_MEMORY.join(' ')}`,
-    ];
-    const test = `require('child_process').spawn(process.execPath, JSON.parse(process.argv[1]), { stdio: 'inherit' })`;
-    return expectNoSurvivor(['-e', test, JSON.stringify(npx)], 'SIGKILL');
-  });
-}
+it('--with-parent stops the broker when the process that ran npx is killed', () => {
+  const npx = [
+    NPM,
+    'exec',
+    '--offline',
+    '-c',
+    `node bin/odradek.js start --with-parent ${IN_MEMORY.join(' ')}`,
+  ];
+  const test = `require('child_process').spawn(process.execPath, JSON.parse(process.argv[1]), { stdio: 'inherit' })`;
+  return expectNoSurvivor(['-e', test, JSON.stringify(npx)], 'SIGKILL');
+});
 
 describe('a port in use', () => {
   async function takePort(): Promise<string> {

@@ -53,18 +53,20 @@ function portOf(address: string): number {
 }
 
 describe('a broker keeps running', () => {
-  it.each([
-    ['one broker', []],
-    ['a cluster', ['--brokers', '3']],
-  ])('a broker keeps running when its output pipes are closed: %s', async (_, more) => {
-    const program = new Program([...ONE, '--memory', ...more]);
-    const addresses = await program.serving();
-    program.child.stdout!.destroy();
-    program.child.stderr!.destroy();
-    await expectToServeOn(addresses);
-    expect(await program.stop()).toBe(0);
-    for (const address of addresses) expect(await accepts(address)).toBe(false);
-  });
+  if (IS_FULL_TIER) {
+    it.each([
+      ['one broker', []],
+      ['a cluster', ['--brokers', '3']],
+    ])('a broker keeps running when its output pipes are closed: %s', async (_, more) => {
+      const program = new Program([...ONE, '--memory', ...more]);
+      const addresses = await program.serving();
+      program.child.stdout!.destroy();
+      program.child.stderr!.destroy();
+      await expectToServeOn(addresses);
+      expect(await program.stop()).toBe(0);
+      for (const address of addresses) expect(await accepts(address)).toBe(false);
+    });
+  }
 
   // Windows terminates the processes of a closed console, so the broker shuts down there.
   it.runIf(process.platform !== 'win32')(

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { sendRequest } from '../schema-registry/registry-client.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';
@@ -41,20 +40,18 @@ it('keeps its schemas with the data of the broker', async () => {
   expect(await after.stop()).toBe(0);
 });
 
-if (IS_FULL_TIER) {
-  it('works in a container that cannot reach the advertised address of its broker', async () => {
-    const env = {
-      ...process.env,
-      SCHEMA_REGISTRY_LISTENERS: 'http://0.0.0.0:0',
-      KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:0',
-      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://127.0.0.1:1',
-      KAFKA_LOG_DIRS: directory,
-    };
-    const program = new Program(['start', '--container'], { env });
-    const registered = await sendRequest(await registryOf(program), 'POST /subjects/a/versions', {
-      schema: '"int"',
-    });
-    expect(registered).toMatchObject({ body: { id: 1 } });
-    expect(await program.stop()).toBe(0);
+it('works in a container that cannot reach the advertised address of its broker', async () => {
+  const env = {
+    ...process.env,
+    SCHEMA_REGISTRY_LISTENERS: 'http://0.0.0.0:0',
+    KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:0',
+    KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://127.0.0.1:1',
+    KAFKA_LOG_DIRS: directory,
+  };
+  const program = new Program(['start', '--container'], { env });
+  const registered = await sendRequest(await registryOf(program), 'POST /subjects/a/versions', {
+    schema: '"int"',
   });
-}
+  expect(registered).toMatchObject({ body: { id: 1 } });
+  expect(await program.stop()).toBe(0);
+});

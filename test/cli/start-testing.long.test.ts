@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -112,13 +111,11 @@ it('prints all addresses as one line of JSON, and shuts down when stdin closes',
   expect(await accepts(bootstrapServers)).toBe(true);
 });
 
-if (IS_FULL_TIER) {
-  it('supports --json and --with-stdin with one process per broker', async () => {
-    await using started = await startJson('--memory', '--brokers', '2');
-    expect(started).toMatchObject({ adminUrl: null, brokers: [{ nodeId: 1 }, { nodeId: 2 }] });
-    expect(await accepts(started.brokers[1]!.bootstrapServers)).toBe(true);
-  });
-}
+it('supports --json and --with-stdin with one process per broker', async () => {
+  await using started = await startJson('--memory', '--brokers', '2');
+  expect(started).toMatchObject({ adminUrl: null, brokers: [{ nodeId: 1 }, { nodeId: 2 }] });
+  expect(await accepts(started.brokers[1]!.bootstrapServers)).toBe(true);
+});
 
 it('creates the topics of --topic unless they exist', async () => {
   const dataDir = ['--data-dir', join(scratch, 'topics')];
@@ -149,29 +146,27 @@ it('starts a broker from a saved snapshot, also without --testing', async () => 
   expect((await runCommand(words)).stdout.toString()).toContain('saved');
 });
 
-if (IS_FULL_TIER) {
-  it('saves a cluster, starts from it, and serves its registry while broker 1 is killed', async () => {
-    const directory = join(scratch, 'cluster');
-    {
-      await using first = await startJson(
-        '--memory',
-        '--testing',
-        '--brokers=3',
-        '--schema-registry=0',
-      );
-      const topic = { name: 'saved', valueSchema: { schema: '"long"' }, records: [{ value: 7 }] };
-      expect(await post(`${first.adminUrl}/testing/topics?timeoutMs=60000`, topic)).toBe(201);
-      await runCommand(['snapshot', directory, '--admin', first.adminUrl]);
-    }
-    await using copy = await startJson('--testing', '--from', directory, '--schema-registry=0');
-    expect(copy.brokers).toHaveLength(3);
-    expect(await valuesOf(copy, 'saved')).toEqual([{ base64: 'AAAAAAEO' }]);
-    expect(await post(`${copy.adminUrl}/testing/brokers/1/kill`)).toBe(204);
-    expect(await accepts(copy.brokers[0]!.bootstrapServers)).toBe(false);
-    const subjects = async () => (await fetch(`${copy.schemaRegistryUrl}/subjects`)).json();
-    await expect.poll(subjects, { timeout: 60_000 }).toEqual(['saved-value']);
-  });
-}
+it('saves a cluster, starts from it, and serves its registry while broker 1 is killed', async () => {
+  const directory = join(scratch, 'cluster');
+  {
+    await using first = await startJson(
+      '--memory',
+      '--testing',
+      '--brokers=3',
+      '--schema-registry=0',
+    );
+    const topic = { name: 'saved', valueSchema: { schema: '"long"' }, records: [{ value: 7 }] };
+    expect(await post(`${first.adminUrl}/testing/topics?timeoutMs=60000`, topic)).toBe(201);
+    await runCommand(['snapshot', directory, '--admin', first.adminUrl]);
+  }
+  await using copy = await startJson('--testing', '--from', directory, '--schema-registry=0');
+  expect(copy.brokers).toHaveLength(3);
+  expect(await valuesOf(copy, 'saved')).toEqual([{ base64: 'AAAAAAEO' }]);
+  expect(await post(`${copy.adminUrl}/testing/brokers/1/kill`)).toBe(204);
+  expect(await accepts(copy.brokers[0]!.bootstrapServers)).toBe(false);
+  const subjects = async () => (await fetch(`${copy.schemaRegistryUrl}/subjects`)).json();
+  await expect.poll(subjects, { timeout: 60_000 }).toEqual(['saved-value']);
+});
 
 it.each([
   [['--from', 'missing'], '--from: missing is not a data directory'],

@@ -17,7 +17,7 @@ import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
 import { callApi, tokenOf } from '../console/api-client.ts';
 import { silentLogger } from '../schema-registry/registry-client.ts';
-import { byTier } from '../support/tier.ts';
+import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 import { type AllServices, type Sent, send, startAllServices } from './all-services.ts';
 import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';
 
@@ -304,20 +304,22 @@ it('the route access table has a row for every route', async () => {
   }
 });
 
-it('warns at startup when ACLs do not apply to the registry', async () => {
-  const config = { ...ACLS, 'odradek.schema.registry.acls': 'false' };
-  await using services = await startAllServices(config, ['root:root-secret', 'bob:bob-secret']);
-  expect(services.log).toContainEqual(
-    expect.stringContaining('set odradek.schema.registry.acls=true'),
-  );
-  const registered = await send(
-    services.urls.registry,
-    'POST /subjects/a/versions',
-    basic('bob'),
-    SCHEMA,
-  );
-  expect(registered.status).toBe(200);
-});
+if (IS_FULL_TIER) {
+  it('warns at startup when ACLs do not apply to the registry', async () => {
+    const config = { ...ACLS, 'odradek.schema.registry.acls': 'false' };
+    await using services = await startAllServices(config, ['root:root-secret', 'bob:bob-secret']);
+    expect(services.log).toContainEqual(
+      expect.stringContaining('set odradek.schema.registry.acls=true'),
+    );
+    const registered = await send(
+      services.urls.registry,
+      'POST /subjects/a/versions',
+      basic('bob'),
+      SCHEMA,
+    );
+    expect(registered.status).toBe(200);
+  });
+}
 
 const MUTUAL_TLS = {
   ...KEYSTORE,

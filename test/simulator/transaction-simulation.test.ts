@@ -12,7 +12,7 @@ const MANY_KILLS_PER_MILLE = 30;
 /** Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it. */
 const MUTATION_SEEDS_MAX = 2000;
 
-const seeds = seedsOf(10, 200);
+const seeds = seedsOf(5, 200);
 const firstIndexes = [...seeds.keys()].filter((index) => index % SEEDS_PER_TEST === 0);
 
 describe('simulated transactions', () => {

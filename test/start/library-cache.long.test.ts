@@ -15,7 +15,6 @@ import { promisify } from 'node:util';
 import { build } from 'rolldown';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { buildProgram } from '../cli/program-process.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 
 const root = join(import.meta.dirname, '../..');
 const PROGRAM = `
@@ -68,15 +67,13 @@ it('the library gives import and require the same copy', async () => {
   expect(await run('-e', code)).toBe('true\n');
 });
 
-if (IS_FULL_TIER) {
-  it('the library can be bundled into a program', async () => {
-    const output = { dir: join(directory, 'out') };
-    await build({ cwd: directory, input: './program.js', platform: 'node', output });
-    // The broker requires these files at run time, which no bundler follows.
-    cpSync(join(directory, 'dist/bundle/packages'), join(output.dir, 'packages'), {
-      recursive: true,
-    });
-    for (const path of ['dist', 'bin']) rmSync(join(directory, path), { recursive: true });
-    expect(await run('out/program.js')).toBe('first\n');
+it('the library can be bundled into a program', async () => {
+  const output = { dir: join(directory, 'out') };
+  await build({ cwd: directory, input: './program.js', platform: 'node', output });
+  // The broker requires these files at run time, which no bundler follows.
+  cpSync(join(directory, 'dist/bundle/packages'), join(output.dir, 'packages'), {
+    recursive: true,
   });
-}
+  for (const path of ['dist', 'bin']) rmSync(join(directory, path), { recursive: true });
+  expect(await run('out/program.js')).toBe('first\n');
+});

@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { testConnector } from '../../src/testing/connect/test-connector.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/shared-broker.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 
 const timeoutMs = 120_000;
 const generator = (iterations: number) => ({
@@ -19,46 +18,44 @@ const keysOf = (records: readonly { key: unknown }[]) => records.map(({ key }) =
 const worker = { 'key.converter': 'StringConverter', 'session.timeout.ms': 600_000 };
 
 describe('Connect in a test broker', () => {
-  if (IS_FULL_TIER) {
-    it('runs connectors with TLS and users, reports failures, and rewinds with a snapshot', async () => {
-      await using kafka = await startTestBroker({
-        timeoutMs,
-        tls: true,
-        users: { alice: 'secret' },
-        connect: { worker, connectors: [{ name: 'orders', config: generator(2) }] },
-      });
-      expect(kafka.connectUrl).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/);
-      const orders = kafka.connector('orders');
-      expect(await orders.ready()).toMatchObject({ tasks: [{ id: 0, state: 'RUNNING' }] });
-      await kafka.records('orders', { count: 2 });
-      const before = await kafka.snapshot();
-      await orders.apply(generator(3));
-      await kafka.records('orders', { count: 3 });
-      await kafka.restore(before);
-      await orders.ready();
-      expect(keysOf(await kafka.records('orders'))).toEqual(['0', '1']);
-      await orders.apply(generator(4));
-      expect(keysOf(await kafka.records('orders', { count: 4 }))).toEqual(['0', '1', '2', '3']);
-
-      const broken = kafka.connector('broken');
-      await expect(broken.ready({ timeoutMs: 0 })).rejects.toThrow(
-        'waited 0 ms for connector broken to run',
-      );
-      await expect(broken.apply({ 'connector.class': 'FileStreamSource' })).rejects.toThrow(
-        '"topic"',
-      );
-      await broken.apply({
-        'connector.class': 'FileStreamSink',
-        topics: 'orders',
-        file: import.meta.dirname,
-      });
-      await expect(broken.ready()).rejects.toThrow(
-        /task 0 has failed: .*Couldn't find or create file/s,
-      );
-      await broken.delete();
-      expect(await broken.status()).toBeNull();
+  it('runs connectors with TLS and users, reports failures, and rewinds with a snapshot', async () => {
+    await using kafka = await startTestBroker({
+      timeoutMs,
+      tls: true,
+      users: { alice: 'secret' },
+      connect: { worker, connectors: [{ name: 'orders', config: generator(2) }] },
     });
-  }
+    expect(kafka.connectUrl).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/);
+    const orders = kafka.connector('orders');
+    expect(await orders.ready()).toMatchObject({ tasks: [{ id: 0, state: 'RUNNING' }] });
+    await kafka.records('orders', { count: 2 });
+    const before = await kafka.snapshot();
+    await orders.apply(generator(3));
+    await kafka.records('orders', { count: 3 });
+    await kafka.restore(before);
+    await orders.ready();
+    expect(keysOf(await kafka.records('orders'))).toEqual(['0', '1']);
+    await orders.apply(generator(4));
+    expect(keysOf(await kafka.records('orders', { count: 4 }))).toEqual(['0', '1', '2', '3']);
+
+    const broken = kafka.connector('broken');
+    await expect(broken.ready({ timeoutMs: 0 })).rejects.toThrow(
+      'waited 0 ms for connector broken to run',
+    );
+    await expect(broken.apply({ 'connector.class': 'FileStreamSource' })).rejects.toThrow(
+      '"topic"',
+    );
+    await broken.apply({
+      'connector.class': 'FileStreamSink',
+      topics: 'orders',
+      file: import.meta.dirname,
+    });
+    await expect(broken.ready()).rejects.toThrow(
+      /task 0 has failed: .*Couldn't find or create file/s,
+    );
+    await broken.delete();
+    expect(await broken.status()).toBeNull();
+  });
 
   it('fails startup for an invalid connector or option, and is absent by default', async () => {
     await expect(
@@ -84,19 +81,17 @@ describe('Connect in a test broker', () => {
     expect(await (await fetch(`${kafka.connectUrl}/connectors`)).json()).toEqual(['kept']);
   });
 
-  if (IS_FULL_TIER) {
-    it('keeps running in a cluster after its first broker has stopped', async () => {
-      await using kafka = await startTestCluster({
-        timeoutMs,
-        topics: { orders: {} },
-        connect: { worker: { ...worker, 'offset.storage.partitions': 1 } },
-      });
-      await kafka.brokers[0]!.stop();
-      await kafka.connector('orders').apply(generator(2));
-      await kafka.connector('orders').ready();
-      expect(await kafka.records('orders', { count: 2 })).toHaveLength(2);
+  it('keeps running in a cluster after its first broker has stopped', async () => {
+    await using kafka = await startTestCluster({
+      timeoutMs,
+      topics: { orders: {} },
+      connect: { worker: { ...worker, 'offset.storage.partitions': 1 } },
     });
-  }
+    await kafka.brokers[0]!.stop();
+    await kafka.connector('orders').apply(generator(2));
+    await kafka.connector('orders').ready();
+    expect(await kafka.records('orders', { count: 2 })).toHaveLength(2);
+  });
 });
 
 it('times out requests to a Connect worker that does not respond', async () => {

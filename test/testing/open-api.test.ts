@@ -221,23 +221,23 @@ describe('a broker', () => {
   });
 });
 
-describe('a broker with Connect', () => {
-  it('waits for a connector', async () => {
-    expect(await refusal('GET connectors/a')).toMatch(/^400 this route requires Connect/);
-    const connectors = [
-      { name: 'a', 'connector.class': 'Datagen', quickstart: 'users', 'kafka.topic': 'a' },
-    ];
-    await using connected = await startSharedBroker({ connect: { connectors } });
-    adminUrl = connected.adminUrl!;
-    expect(await ok(`GET connectors/a?ready=true&${WAIT}`)).toMatchObject({
-      tasks: [{ state: 'RUNNING' }],
-    });
-    expect(await refusal('GET connectors/b')).toBe('404 there is no connector b');
-    expect(await refusal('GET connectors/b?ready=true&timeoutMs=0')).toMatch(/^408 /);
-  });
-});
-
 if (IS_FULL_TIER) {
+  describe('a broker with Connect', () => {
+    it('waits for a connector', async () => {
+      expect(await refusal('GET connectors/a')).toMatch(/^400 this route requires Connect/);
+      const connectors = [
+        { name: 'a', 'connector.class': 'Datagen', quickstart: 'users', 'kafka.topic': 'a' },
+      ];
+      await using connected = await startSharedBroker({ connect: { connectors } });
+      adminUrl = connected.adminUrl!;
+      expect(await ok(`GET connectors/a?ready=true&${WAIT}`)).toMatchObject({
+        tasks: [{ state: 'RUNNING' }],
+      });
+      expect(await refusal('GET connectors/b')).toBe('404 there is no connector b');
+      expect(await refusal('GET connectors/b?ready=true&timeoutMs=0')).toMatch(/^408 /);
+    });
+  });
+
   describe('a cluster', () => {
     let cluster: TestingCluster;
     beforeEach(async () => {

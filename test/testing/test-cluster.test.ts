@@ -49,29 +49,29 @@ it('moves a leader to the requested broker', async () => {
   await expect(kafka.moveLeader('orders', 0, 1, slip)).rejects.toThrow('has no option timeout');
 });
 
-it('fails over when the leader is isolated, and returns it to the ISR after heal()', async () => {
-  await kafka.moveLeader('orders', 0, 3);
-  expect(() => kafka.partition([1], [1, 2])).toThrow('broker 1 is listed more than once');
-  expect(() => kafka.partition([4])).toThrow('there is no broker 4');
-  kafka.partition([3], [1, 2]);
-  // This client connects to the majority side of the network partition.
-  const [first] = kafka.brokers;
-  const majority = new Client(first!);
-  const leader = async (): Promise<number> => {
-    return (await majority.getTopic('orders', false)).partitions[0]!.leaderId;
-  };
-  await expect.poll(leader, { timeout: 60_000, interval: 100 }).not.toBe(3);
-  kafka.heal();
-  const inSync = async (): Promise<number> => {
-    return (await majority.getTopic('orders', false)).partitions[0]!.isrNodes.length;
-  };
-  await expect.poll(inSync, { timeout: 60_000, interval: 100 }).toBe(3);
-  await majority.close();
-  await kafka.produce('orders', { value: 'b' });
-  expect(await values(2)).toEqual(['a', 'b']);
-});
-
 if (IS_FULL_TIER) {
+  it('fails over when the leader is isolated, and returns it to the ISR after heal()', async () => {
+    await kafka.moveLeader('orders', 0, 3);
+    expect(() => kafka.partition([1], [1, 2])).toThrow('broker 1 is listed more than once');
+    expect(() => kafka.partition([4])).toThrow('there is no broker 4');
+    kafka.partition([3], [1, 2]);
+    // This client connects to the majority side of the network partition.
+    const [first] = kafka.brokers;
+    const majority = new Client(first!);
+    const leader = async (): Promise<number> => {
+      return (await majority.getTopic('orders', false)).partitions[0]!.leaderId;
+    };
+    await expect.poll(leader, { timeout: 60_000, interval: 100 }).not.toBe(3);
+    kafka.heal();
+    const inSync = async (): Promise<number> => {
+      return (await majority.getTopic('orders', false)).partitions[0]!.isrNodes.length;
+    };
+    await expect.poll(inSync, { timeout: 60_000, interval: 100 }).toBe(3);
+    await majority.close();
+    await kafka.produce('orders', { value: 'b' });
+    expect(await values(2)).toEqual(['a', 'b']);
+  });
+
   it('produces to the new leader when the first bootstrap broker is isolated', async () => {
     await kafka.moveLeader('orders', 0, 1);
     expect(() => kafka.partition(1 as never, 2 as never)).toThrow('partition([1], [2, 3]), not 1');
@@ -138,20 +138,18 @@ if (IS_FULL_TIER) {
       'expected a snapshot of a test cluster',
     );
   });
-}
 
-it('waits for a restarting broker before it restores a snapshot', async () => {
-  await kafka.produce('early', { value: 'a' });
-  const before = await kafka.snapshot();
-  await kafka.produce('early', { value: 'b' });
-  const [first] = kafka.brokers;
-  await first!.kill();
-  await Promise.all([first!.restart(), kafka.restore(before)]);
-  expect(kafka.brokers.every(({ isRunning }) => isRunning)).toBe(true);
-  expect((await kafka.records('early')).map(({ value }) => value)).toEqual(['a']);
-});
+  it('waits for a restarting broker before it restores a snapshot', async () => {
+    await kafka.produce('early', { value: 'a' });
+    const before = await kafka.snapshot();
+    await kafka.produce('early', { value: 'b' });
+    const [first] = kafka.brokers;
+    await first!.kill();
+    await Promise.all([first!.restart(), kafka.restore(before)]);
+    expect(kafka.brokers.every(({ isRunning }) => isRunning)).toBe(true);
+    expect((await kafka.records('early')).map(({ value }) => value)).toEqual(['a']);
+  });
 
-if (IS_FULL_TIER) {
   it('starts copies from a snapshot, in memory or saved', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
     const saved = join(directory, 'saved');
@@ -172,9 +170,7 @@ if (IS_FULL_TIER) {
     );
     rmSync(directory, { recursive: true });
   });
-}
 
-if (IS_FULL_TIER) {
   it('a copy that is restored while a broker is down does not advertise the broker of the original', async () => {
     // The cluster has no partitions, so that the restore has no replicas to wait for.
     await using original = await startTestCluster();
@@ -187,22 +183,20 @@ if (IS_FULL_TIER) {
     const nodeIds = await asking.fetchNodeIds().finally(() => asking.close());
     expect(nodeIds.sort()).toEqual([2, 3]);
   });
-}
 
-it('shares one clock among all brokers', async () => {
-  await kafka.produce('week', { value: 'old' });
-  await kafka.time.advance('8d');
-  await kafka.produce('week', { value: 'new' });
-  expect((await kafka.records('week')).map(({ value }) => value)).toEqual(['new']);
-  expect(kafka.time.now().getTime()).toBeGreaterThan(Date.now() + 7 * 86_400_000);
-  const before = await kafka.snapshot();
-  await kafka.time.advance('8d');
-  await kafka.restore(before);
-  await kafka.time.advance('1h');
-  expect((await kafka.records('week')).map(({ value }) => value)).toEqual(['new']);
-});
+  it('shares one clock among all brokers', async () => {
+    await kafka.produce('week', { value: 'old' });
+    await kafka.time.advance('8d');
+    await kafka.produce('week', { value: 'new' });
+    expect((await kafka.records('week')).map(({ value }) => value)).toEqual(['new']);
+    expect(kafka.time.now().getTime()).toBeGreaterThan(Date.now() + 7 * 86_400_000);
+    const before = await kafka.snapshot();
+    await kafka.time.advance('8d');
+    await kafka.restore(before);
+    await kafka.time.advance('1h');
+    expect((await kafka.records('week')).map(({ value }) => value)).toEqual(['new']);
+  });
 
-if (IS_FULL_TIER) {
   it('releases its data at shutdown even if the test keeps a reference', async () => {
     const heldBytes = (): number => {
       collectGarbage();

@@ -76,25 +76,25 @@ describe('crash explorer', () => {
     expect(explorer.distinct.size).toBeGreaterThan(byTier(500, 50_000));
   });
 
-  it('the crash explorer finds no violation under Windows file restrictions, with few descriptors', () => {
-    const rules = {
-      windowsRenames: true,
-      scanProbability: 0.3,
-      ignoresCase: true,
-      openFilesMax: 8,
-    };
-    const explorer = new Explorer({ restricted: { rules, seed } });
-    const prng = new Prng(seed);
-    const draw = <Item>(items: readonly Item[]): Item => items[prng.below(items.length)]!;
-    for (let count = 0; count < restrictedWorkloads; count++) {
-      const last = OPERATION_NAMES[count % OPERATION_NAMES.length]!;
-      explorer.explore(draw(SETUP_NAMES), draw(MODES), [draw(OPERATION_NAMES), last]);
-    }
-    expect(explorer.violations, `SEED=${seed}`).toEqual([]);
-    expect(explorer.distinct.size).toBeGreaterThan(byTier(300, 1000));
-  });
-
   if (IS_FULL_TIER) {
+    it('the crash explorer finds no violation under Windows file restrictions, with few descriptors', () => {
+      const rules = {
+        windowsRenames: true,
+        scanProbability: 0.3,
+        ignoresCase: true,
+        openFilesMax: 8,
+      };
+      const explorer = new Explorer({ restricted: { rules, seed } });
+      const prng = new Prng(seed);
+      const draw = <Item>(items: readonly Item[]): Item => items[prng.below(items.length)]!;
+      for (let count = 0; count < restrictedWorkloads; count++) {
+        const last = OPERATION_NAMES[count % OPERATION_NAMES.length]!;
+        explorer.explore(draw(SETUP_NAMES), draw(MODES), [draw(OPERATION_NAMES), last]);
+      }
+      expect(explorer.violations, `SEED=${seed}`).toEqual([]);
+      expect(explorer.distinct.size).toBeGreaterThan(byTier(300, 1000));
+    });
+
     it('no truncated record reappears while a cleaned segment is swapped in', () => {
       const explorer = new Explorer();
       exploreTruncations(explorer);

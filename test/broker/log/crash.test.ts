@@ -272,7 +272,7 @@ class History {
 
 describe('random histories', () => {
   it('random crash histories preserve written and flushed records', () => {
-    for (const seed of seedsOf(20, 150)) {
+    for (const seed of seedsOf(10, 150)) {
       const history = new History(seed);
       try {
         history.run(250);

@@ -106,24 +106,26 @@ describe('a replay matches the recording', () => {
     expect(recording.requests({ api: 'ListGroups' })).toMatchObject([{ errors: [] }]);
   });
 
-  it('a replay matches a recording of a broker that halts', async () => {
-    const record = join(directory, 'full');
-    const kafka = await startTestBroker({ record, topics });
-    const fault = kafka.faults.add({ disk: 'full' });
-    const client = await TcpClient.open(kafka.listeners[0]!.port);
-    const request = produceRequest('orders', 0, batchOf(['c']));
-    // Keep the thread pool busy, so that the last events are written late.
-    const others = Array.from({ length: 8 }, () => hashPassword('a', 'b', 300_000, 32, 'sha512'));
-    await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
-    await fault.hit();
-    await kafka.stop();
-    const recording = openRecording(record);
-    expect(recording.run()?.kind).toBe('failed');
-    expect(recording.report()).toContain(
-      'Produce v12 from conf, returned KAFKA_STORAGE_ERROR: orders(0), 1 record',
-    );
-    await Promise.all(others);
-  });
+  if (IS_FULL_TIER) {
+    it('a replay matches a recording of a broker that halts', async () => {
+      const record = join(directory, 'full');
+      const kafka = await startTestBroker({ record, topics });
+      const fault = kafka.faults.add({ disk: 'full' });
+      const client = await TcpClient.open(kafka.listeners[0]!.port);
+      const request = produceRequest('orders', 0, batchOf(['c']));
+      // Keep the thread pool busy, so that the last events are written late.
+      const others = Array.from({ length: 8 }, () => hashPassword('a', 'b', 300_000, 32, 'sha512'));
+      await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
+      await fault.hit();
+      await kafka.stop();
+      const recording = openRecording(record);
+      expect(recording.run()?.kind).toBe('failed');
+      expect(recording.report()).toContain(
+        'Produce v12 from conf, returned KAFKA_STORAGE_ERROR: orders(0), 1 record',
+      );
+      await Promise.all(others);
+    });
+  }
 
   it('a replay matches a recording of existing data in several log directories', async () => {
     const logDirs = ['one', 'two'].map((name) => join(directory, name)).join(',');

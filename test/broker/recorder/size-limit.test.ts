@@ -91,24 +91,26 @@ it('a connection that a fault has silenced stays silent when a new part begins',
   expect((await answers).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
 
-it('old segments and deleted topics are removed, however quickly parts follow each other', async () => {
-  const record = join(directory, 'retention');
-  const dataDir = join(directory, 'retention-data');
-  const config = { 'segment.bytes': 1024 * 1024, 'retention.bytes': 1 };
-  const topics = { orders: { config }, gone: {} };
-  const kafka = await startTestBroker({ record, recordMegabytes: 1, dataDir, topics });
-  const client = await TcpClient.open(kafka.listeners[0]!.port);
-  await client.request('DeleteTopics', 5, { topicNames: ['gone'], timeoutMs: 10_000 });
-  await client.close();
-  const value = 'x'.repeat(40_000);
-  for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value }]);
-  const [oldest] = await kafka.records('orders');
-  expect(oldest!.offset).toBeGreaterThan(0);
-  await vi.waitFor(() => {
-    expect(readdirSync(dataDir).filter((name) => name.startsWith('gone-'))).toEqual([]);
+if (IS_FULL_TIER) {
+  it('old segments and deleted topics are removed, however quickly parts follow each other', async () => {
+    const record = join(directory, 'retention');
+    const dataDir = join(directory, 'retention-data');
+    const config = { 'segment.bytes': 1024 * 1024, 'retention.bytes': 1 };
+    const topics = { orders: { config }, gone: {} };
+    const kafka = await startTestBroker({ record, recordMegabytes: 1, dataDir, topics });
+    const client = await TcpClient.open(kafka.listeners[0]!.port);
+    await client.request('DeleteTopics', 5, { topicNames: ['gone'], timeoutMs: 10_000 });
+    await client.close();
+    const value = 'x'.repeat(40_000);
+    for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value }]);
+    const [oldest] = await kafka.records('orders');
+    expect(oldest!.offset).toBeGreaterThan(0);
+    await vi.waitFor(() => {
+      expect(readdirSync(dataDir).filter((name) => name.startsWith('gone-'))).toEqual([]);
+    });
+    await kafka.stop();
   });
-  await kafka.stop();
-});
+}
 
 it("the broker keeps running when the recording's disk is full, and warns once", async () => {
   // Every write to this device fails with ENOSPC.

@@ -9,12 +9,11 @@ import { schemaRegistry } from '../../../src/streams/index.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { callApi, tokenOf } from '../../console/api-client.ts';
-import { byTier } from '../../support/tier.ts';
 import { comparable, fromJsonText, randomCase, toJavaScript, toJsonText } from './random-values.js';
 
 const SEEDS = process.env.SEED
   ? [Number(process.env.SEED)]
-  : Array.from({ length: byTier(1, 15) }, (_, at) => at + 1);
+  : Array.from({ length: 15 }, (_, at) => at + 1);
 const VALUE_COUNT = 4;
 const REST_FORMATS = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'jsonschema' };
 const CONVERTERS = {

@@ -6,7 +6,6 @@ import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { callApi, tokenOf } from '../../console/api-client.ts';
-import { IS_FULL_TIER } from '../../support/tier.ts';
 import { send, startAllServices } from '../all-services.ts';
 
 const V2_JSON = { 'content-type': 'application/vnd.kafka.json.v2+json' };
@@ -68,71 +67,63 @@ it('returns 503 when a thread ends during a request; Kafka clients see no error,
   expect(workers).toHaveLength(3);
 });
 
-if (IS_FULL_TIER) {
-  it('survives a service that runs out of memory', async () => {
-    await using services = await startAllServices({ 'odradek.service.heap.megabytes': '32' });
-    const { admin } = services.urls;
-    const records = Array.from({ length: 400_000 }, (_, i) => ({ value: `${i}` }));
-    await send(admin, 'POST /testing/topics', {}, { name: 'orders' });
-    const refused = await send(admin, 'POST /testing/records/orders?timeoutMs=60000', {}, records);
-    expect(refused).toEqual({ status: 503, text: expect.stringContaining('out of memory') });
-    expect((await send(admin, 'POST /testing/records/orders', {}, { value: 'a' })).status).toBe(
-      201,
-    );
-  });
-}
+it('survives a service that runs out of memory', async () => {
+  await using services = await startAllServices({ 'odradek.service.heap.megabytes': '32' });
+  const { admin } = services.urls;
+  const records = Array.from({ length: 400_000 }, (_, i) => ({ value: `${i}` }));
+  await send(admin, 'POST /testing/topics', {}, { name: 'orders' });
+  const refused = await send(admin, 'POST /testing/records/orders?timeoutMs=60000', {}, records);
+  expect(refused).toEqual({ status: 503, text: expect.stringContaining('out of memory') });
+  expect((await send(admin, 'POST /testing/records/orders', {}, { value: 'a' })).status).toBe(201);
+});
 
-if (IS_FULL_TIER) {
-  it("keeps the console's token and sessions, and the registry's schemas, across a restart", async () => {
-    await using services = await startAllServices({}, ['alice:secret']);
-    const { broker, urls } = services;
-    const token = { 'x-odradek-token': await tokenOf(broker) };
-    const login = { user: 'alice', password: 'secret' };
-    const { body } = await callApi<{ session: string }>(broker, 'POST', 'login', token, login);
-    const alice = { authorization: `Basic ${btoa('alice:secret')}` };
-    const useBoth = async (subject: string, schema: string): Promise<unknown> => [
-      (await callApi(broker, 'GET', 'topics', { ...token, 'x-odradek-session': body.session }))
-        .status,
-      (await send(urls.registry, `POST /subjects/${subject}/versions`, alice, { schema })).text,
-    ];
-    expect(await useBoth('a', '"int"')).toEqual([200, expect.stringContaining('"id":1')]);
-    await Promise.all(workers.map((worker) => worker.terminate()));
-    expect(await useBoth('b', '"long"')).toEqual([200, expect.stringContaining('"id":2')]);
-  });
-}
+it("keeps the console's token and sessions, and the registry's schemas, across a restart", async () => {
+  await using services = await startAllServices({}, ['alice:secret']);
+  const { broker, urls } = services;
+  const token = { 'x-odradek-token': await tokenOf(broker) };
+  const login = { user: 'alice', password: 'secret' };
+  const { body } = await callApi<{ session: string }>(broker, 'POST', 'login', token, login);
+  const alice = { authorization: `Basic ${btoa('alice:secret')}` };
+  const useBoth = async (subject: string, schema: string): Promise<unknown> => [
+    (await callApi(broker, 'GET', 'topics', { ...token, 'x-odradek-session': body.session }))
+      .status,
+    (await send(urls.registry, `POST /subjects/${subject}/versions`, alice, { schema })).text,
+  ];
+  expect(await useBoth('a', '"int"')).toEqual([200, expect.stringContaining('"id":1')]);
+  await Promise.all(workers.map((worker) => worker.terminate()));
+  expect(await useBoth('b', '"long"')).toEqual([200, expect.stringContaining('"id":2')]);
+});
 
-if (IS_FULL_TIER) {
-  it('a service worker relays large bodies, early responses and a duplex stream', async () => {
-    await using services = await startAllServices();
-    const { rest } = services.urls;
-    const values = Array.from({ length: 8 }, (_, i) => `${i}é`.repeat(200_000));
-    const records = values.map((value) => ({ value }));
-    expect((await send(rest, 'POST /topics/large', V2_JSON, { records })).status).toBe(200);
-    const read = await send(
-      services.urls.admin,
-      'GET /testing/records/large?count=8&timeoutMs=60000',
-    );
-    const items: { value: string }[] = JSON.parse(read.text).items;
-    expect(items.map(({ value }, i) => JSON.parse(value) === values[i])).toEqual(
-      values.map(() => true),
-    );
-    // The service refuses this one before it has read the body, and the connection is used again.
-    const plain = { 'content-type': 'text/plain' };
-    expect((await send(rest, 'POST /topics/large', plain, { records })).status).toBe(415);
+it('a service worker relays large bodies, early responses and a duplex stream', async () => {
+  await using services = await startAllServices();
+  const { rest } = services.urls;
+  const values = Array.from({ length: 8 }, (_, i) => `${i}é`.repeat(200_000));
+  const records = values.map((value) => ({ value }));
+  expect((await send(rest, 'POST /topics/large', V2_JSON, { records })).status).toBe(200);
+  const read = await send(
+    services.urls.admin,
+    'GET /testing/records/large?count=8&timeoutMs=60000',
+  );
+  const items: { value: string }[] = JSON.parse(read.text).items;
+  expect(items.map(({ value }, i) => JSON.parse(value) === values[i])).toEqual(
+    values.map(() => true),
+  );
+  // The service refuses this one before it has read the body, and the connection is used again.
+  const plain = { 'content-type': 'text/plain' };
+  expect((await send(rest, 'POST /topics/large', plain, { records })).status).toBe(415);
 
-    const [{ cluster_id: id }] = JSON.parse((await send(rest, 'GET /v3/clusters')).text).data;
-    const stream = request(`${rest}/v3/clusters/${id}/topics/large/records`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-    });
-    stream.write('{"value":{"type":"JSON","data":1}}');
-    const [response] = (await once(stream, 'response')) as [IncomingMessage];
-    expect(JSON.parse((await once(response, 'data'))[0])).toMatchObject({ offset: 8 });
-    response.pause();
-    stream.end('no JSON');
-    expect(JSON.parse(String(await response.toArray()))).toMatchObject({ error_code: 400 });
+  const [{ cluster_id: id }] = JSON.parse((await send(rest, 'GET /v3/clusters')).text).data;
+  const stream = request(`${rest}/v3/clusters/${id}/topics/large/records`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
   });
-}
+  stream.write('{"value":{"type":"JSON","data":1}}');
+  const [response] = (await once(stream, 'response')) as [IncomingMessage];
+  expect(JSON.parse((await once(response, 'data'))[0])).toMatchObject({ offset: 8 });
+  response.pause();
+  stream.end('no JSON');
+  expect(JSON.parse(String(await response.toArray()))).toMatchObject({ error_code: 400 });
+});
 
 it('a service worker follows the virtual time of a test broker', async () => {
   await using services = await startAllServices();

@@ -305,5 +305,5 @@ function addOnce(owned: Set<string>, partition: string): void {
 }
 
 it('consumer groups keep their invariants in a seeded simulation', () => {
-  runSeeds(seedsOf(20, 200), (seed) => new Simulation(seed).run());
+  runSeeds(seedsOf(10, 200), (seed) => new Simulation(seed).run());
 });

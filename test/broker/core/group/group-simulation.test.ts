@@ -329,7 +329,7 @@ class Simulation {
 }
 
 it('classic groups keep their invariants in a seeded simulation', () => {
-  runSeeds(seedsOf(20, 200), (seed) => {
+  runSeeds(seedsOf(10, 200), (seed) => {
     const simulation = new Simulation(seed);
     for (let i = 0; i < 200; i++) simulation.step();
     simulation.settle();

@@ -3,6 +3,7 @@ import { Admin } from '../../../../src/client/admin/admin.ts';
 import { Client } from '../../../../src/client/client.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { DataError, RetriableError } from '../../../../src/connect/index.ts';
+import { IS_FULL_TIER } from '../../../support/tier.ts';
 import {
   broker,
   connectorOf,
@@ -221,14 +222,16 @@ describe('a sink task', () => {
     expect(host.log).toEqual([expect.stringContaining('offset 1 of in-0 is not in the log')]);
   });
 
-  it('gives up a silent connection to the broker after request.timeout.ms', async () => {
-    const kafka = await withRecords(['a']);
-    kafka.faults.add({ api: 'OffsetCommit', connection: 'silent', times: 1 });
-    const host = await worker(kafka, [listSink().plugin]);
-    host.start({ ...SINK, 'consumer.override.request.timeout.ms': '1000' });
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
-    expect(host.log.join()).toContain('not responded for 1 s');
-  });
+  if (IS_FULL_TIER) {
+    it('gives up a silent connection to the broker after request.timeout.ms', async () => {
+      const kafka = await withRecords(['a']);
+      kafka.faults.add({ api: 'OffsetCommit', connection: 'silent', times: 1 });
+      const host = await worker(kafka, [listSink().plugin]);
+      host.start({ ...SINK, 'consumer.override.request.timeout.ms': '1000' });
+      await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+      expect(host.log.join()).toContain('not responded for 1 s');
+    });
+  }
 
   it('keeps running while the broker drops its connections', async () => {
     const kafka = await withRecords(['a']);

@@ -218,10 +218,12 @@ describe('limits', () => {
     expect(() => parse(base64Of({ messageType: [nest(500)] }))).toThrow(invalid('recursion'));
   });
 
-  it('accepts more statements than a function call can take arguments', () => {
-    const text = `message M { reserved ${many(150_000, (index) => `${index + 1}`, ',')}; }`;
-    expect(parse(text).normalizedText).toContain('reserved 150000;');
-  });
+  if (IS_FULL_TIER) {
+    it('accepts more statements than a function call can take arguments', () => {
+      const text = `message M { reserved ${many(150_000, (index) => `${index + 1}`, ',')}; }`;
+      expect(parse(text).normalizedText).toContain('reserved 150000;');
+    });
+  }
 
   it('links each reference once, however many files import it', () => {
     const file = (index: number): string =>
