@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { defaultCleanerOptions } from '../../../src/broker/log/cleaner/log-cleaner.ts';
+import type { Disk } from '../../../src/broker/log/disk.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
@@ -12,9 +13,9 @@ import { batchOf, newManager, openLog, settle, smallConfig, WALL_MS } from './st
 const config = smallConfig({ segmentBytes: 400, cleanupCompact: true, minCleanableDirtyRatio: 0 });
 const options = { cleaner: { ...defaultCleanerOptions, dedupeBufferBytes: 24_000 } };
 
-type Store = { disk: MemoryDisk; manager: LogManager; log: Log };
+type Store<AnyDisk extends Disk = MemoryDisk> = { disk: AnyDisk; manager: LogManager; log: Log };
 
-function append({ disk, manager, log }: Store, count: number): void {
+function append({ disk, manager, log }: Store<Disk>, count: number): void {
   for (let i = 0; i < count; i++) {
     const builder = new RecordBatchBuilder({});
     builder.append(WALL_MS, Buffer.from(`key ${i % 3}`), Buffer.from('x'.repeat(60)));
@@ -26,7 +27,7 @@ function append({ disk, manager, log }: Store, count: number): void {
   settle(disk, manager);
 }
 
-function cleanedLog(disk = new MemoryDisk()): Store {
+function cleanedLog<AnyDisk extends Disk>(disk: AnyDisk): Store<AnyDisk> {
   const { manager } = newManager(disk, options, config);
   const store = { disk, manager, log: openLog(manager, config) };
   append(store, 30);
@@ -45,7 +46,7 @@ function reopen({ disk }: Store): Log {
 }
 
 it('the cleaner does not inherit the cleaned offset of a deleted log with the same name', () => {
-  const store = cleanedLog();
+  const store = cleanedLog(new MemoryDisk());
   store.manager.deleteLog(store.log);
   const again = { ...store, log: openLog(store.manager, config) };
   append(again, 30);
@@ -53,7 +54,7 @@ it('the cleaner does not inherit the cleaned offset of a deleted log with the sa
 });
 
 it('the cleaner does not inherit the cleaned offset of a log that was lost in a crash', () => {
-  const store = cleanedLog();
+  const store = cleanedLog(new MemoryDisk());
   for (const { name } of store.disk.list('/data/topic-0'))
     store.disk.remove(`/data/topic-0/${name}`);
   store.disk.removeDirectory('/data/topic-0');
@@ -64,7 +65,7 @@ it('the cleaner does not inherit the cleaned offset of a log that was lost in a 
 });
 
 it('the cleaner moves the cleaned offset back to a truncation point', () => {
-  const store = cleanedLog();
+  const store = cleanedLog(new MemoryDisk());
   store.log.truncateTo(5, WALL_MS);
   append(store, 30);
   expect(reopen(store).cleanedEndOffset).toBe(5);
@@ -84,7 +85,7 @@ it('the cleaned offset is durable before a completed write starts the write afte
 });
 
 it('the cleaner forgets a cleaned offset beyond the end of a recovered log, before the log grows past it', () => {
-  const store = cleanedLog();
+  const store = cleanedLog(new MemoryDisk());
   store.disk.writeFileAtomic(
     '/data/cleaner-offset-checkpoint',
     Buffer.from('0\n1\ntopic 0 40\n'),
