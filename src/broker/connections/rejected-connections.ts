@@ -19,13 +19,25 @@ const KEPT_MAX = 200;
 export class RejectedConnections {
   private readonly recent: RecentItems<RejectedClient> = new RecentItems(KEPT_MAX);
 
-  note({ clientId, host, listenerName }: ClientIdentity, reason: string, nowMs: number): void {
-    const key = JSON.stringify([clientId, host, listenerName, reason]);
+  note(client: ClientIdentity, reason: string, nowMs: number): void {
+    const { clientId, host, listenerName } = client;
+    const key = keyOf(client, reason);
     const count = (this.recent.find(key)?.count ?? 0) + 1;
     this.recent.put(key, { clientId, host, listenerName, reason, count, lastAtMs: nowMs });
+  }
+
+  /** Forgets the rejections of a client that has authenticated since, for example with another SASL mechanism. */
+  forget(client: ClientIdentity): void {
+    for (const { clientId, reason } of this.recent.values()) {
+      if (clientId === client.clientId) this.recent.delete(keyOf(client, reason));
+    }
   }
 
   values(): IterableIterator<RejectedClient> {
     return this.recent.values();
   }
+}
+
+function keyOf({ clientId, host, listenerName }: ClientIdentity, reason: string): string {
+  return JSON.stringify([clientId, host, listenerName, reason]);
 }

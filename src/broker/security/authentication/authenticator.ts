@@ -186,6 +186,7 @@ export class Authenticator {
       requester.principal = `User:${session.identity.name}`;
       requester.isByToken = session.identity.isByToken;
       this.transport.onLoggedIn(requester.connectionId);
+      this.connections.turnedAway.forget(requester);
     }
     const { ticket, isRaw } = asked;
     const { response, failure, isSilent = false } = answer;
