@@ -12,6 +12,8 @@ export type RejectedClient = ClientIdentity & {
   readonly reason: string;
   readonly count: number;
   readonly lastAtMs: number;
+  /** Whether the client failed to authenticate, so that a later authentication resolves the rejection. */
+  readonly isAuthentication: boolean;
 };
 
 const KEPT_MAX = 200;
@@ -19,17 +21,26 @@ const KEPT_MAX = 200;
 export class RejectedConnections {
   private readonly recent: RecentItems<RejectedClient> = new RecentItems(KEPT_MAX);
 
-  note(client: ClientIdentity, reason: string, nowMs: number): void {
+  note(client: ClientIdentity, reason: string, nowMs: number, isAuthentication = false): void {
     const { clientId, host, listenerName } = client;
     const key = keyOf(client, reason);
     const count = (this.recent.find(key)?.count ?? 0) + 1;
-    this.recent.put(key, { clientId, host, listenerName, reason, count, lastAtMs: nowMs });
+    this.recent.put(key, {
+      clientId,
+      host,
+      listenerName,
+      reason,
+      count,
+      lastAtMs: nowMs,
+      isAuthentication,
+    });
   }
 
-  /** Forgets the rejections of a client that has authenticated since, for example with another SASL mechanism. */
-  forget(client: ClientIdentity): void {
-    for (const { clientId, reason } of this.recent.values()) {
-      if (clientId === client.clientId) this.recent.delete(keyOf(client, reason));
+  /** Forgets the failed authentications of a client that has succeeded since, for example with another mechanism. */
+  onAuthenticated(client: ClientIdentity): void {
+    for (const { clientId, reason, isAuthentication } of this.recent.values()) {
+      if (isAuthentication && clientId === client.clientId)
+        this.recent.delete(keyOf(client, reason));
     }
   }
 

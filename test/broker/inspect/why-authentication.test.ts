@@ -1,5 +1,6 @@
 /** What `odradek why` reports about a client that finds the listener's SASL mechanism by trying several. */
 import { expect, it } from 'vitest';
+import { RejectedConnections } from '../../../src/broker/connections/rejected-connections.ts';
 import { startBroker } from '../../../src/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 
@@ -27,4 +28,15 @@ it('forgets a rejection once the client has authenticated, also after it has dis
   await list('alice:secret');
   // An open connection hides the rejections, so the test waits until the broker has seen the disconnect.
   await expect.poll(why, { timeout: 30_000 }).toMatch(/has no .*odradek-cli/);
+});
+
+it('keeps the rejections that an authentication does not resolve', () => {
+  const rejected = new RejectedConnections();
+  const client = { clientId: 'app', host: '127.0.0.1', listenerName: 'SASL_PLAINTEXT' };
+  rejected.note(client, 'wrong password', 1, true);
+  rejected.note(client, 'malformed request', 2);
+  rejected.note({ ...client, host: '127.0.0.2' }, 'unsupported mechanism', 3, true);
+  rejected.onAuthenticated(client);
+  const reasons = [...rejected.values()].map(({ reason }) => reason);
+  expect(reasons).toEqual(['malformed request', 'unsupported mechanism']);
 });

@@ -3,6 +3,7 @@
  * failed authentication, the response and the close of the connection are delayed to slow down password guessing
  * (`connection.failed.authentication.delay.ms`).
  */
+
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { Listener, SecurityProtocolName } from '../../../protocol/config/endpoints.ts';
@@ -16,6 +17,7 @@ import {
 } from '../../../protocol/sasl/scram-mechanism.ts';
 import type { Connection } from '../../connections/connection.ts';
 import type { Connections } from '../../connections/connections.ts';
+import { ANONYMOUS_PRINCIPAL } from '../../connections/request-context.ts';
 import type { Transport } from '../../connections/transport.ts';
 import type { BearerRules } from '../../core/authentication/bearer-config.ts';
 import { GssapiExchange } from '../../core/authentication/gssapi-exchange.ts';
@@ -186,7 +188,7 @@ export class Authenticator {
       requester.principal = `User:${session.identity.name}`;
       requester.isByToken = session.identity.isByToken;
       this.transport.onLoggedIn(requester.connectionId);
-      this.connections.turnedAway.forget(requester);
+      this.connections.turnedAway.onAuthenticated(requester);
     }
     const { ticket, isRaw } = asked;
     const { response, failure, isSilent = false } = answer;
@@ -243,7 +245,8 @@ export class Authenticator {
   }
 
   logRejection({ requester }: Connection, reason: string): void {
-    this.connections.turnedAway.note(requester, reason, this.node.nowMs);
+    const isAuthentication = requester.principal === ANONYMOUS_PRINCIPAL;
+    this.connections.turnedAway.note(requester, reason, this.node.nowMs, isAuthentication);
     this.refusals.warn(this.node.nowMs, `closing connection: ${reason}`, {
       client: `${requester.remoteAddress}:${requester.remotePort}`,
       listener: requester.listenerName,
