@@ -71,18 +71,29 @@ it('the cleaner moves the cleaned offset back to a truncation point', () => {
   expect(reopen(store).cleanedEndOffset).toBe(5);
 });
 
-it('the cleaned offset is durable before a completed write starts the write after a truncation', () => {
-  const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 0 });
-  const { manager, log } = cleanedLog(disk);
-  log.appendAsLeader(batchOf(['in flight']), 0, WALL_MS);
-  manager.writeQueued();
-  log.truncateTo(5, WALL_MS);
-  log.appendAsLeader(batchOf(['next']), 1, WALL_MS);
-  manager.onCompletions(disk.takeCompletions());
-  disk.crash('power');
-  for (const file of ['cleaner-offset-checkpoint', 'recovery-point-offset-checkpoint'])
-    expect(String(disk.readFile(`/data/${file}`))).toContain('topic 0 5\n');
+it('a clean shutdown saves a cleaned offset that has moved back', () => {
+  const store = cleanedLog(new MemoryDisk());
+  store.log.truncateTo(5, WALL_MS);
+  store.manager.closeCleanly();
+  expect(String(store.disk.readFile('/data/cleaner-offset-checkpoint'))).toContain('topic 0 5\n');
 });
+
+it.each([1, 2, 3, 4, 5])(
+  'the cleaned offset is durable before the first write after a truncation, seed %i',
+  (seed) => {
+    const disk = new SimDisk(new Prng(seed), { writeLaterProbability: 1, delayMax: 0 });
+    const { manager, log } = cleanedLog(disk);
+    log.appendAsLeader(batchOf(['in flight']), 0, WALL_MS);
+    manager.writeQueued();
+    log.truncateTo(5, WALL_MS);
+    log.appendAsLeader(batchOf(['next']), 1, WALL_MS);
+    // The completed write starts the next one, outside the tick.
+    manager.onCompletions(disk.takeCompletions());
+    disk.crash('power');
+    for (const file of ['cleaner-offset-checkpoint', 'recovery-point-offset-checkpoint'])
+      expect(String(disk.readFile(`/data/${file}`))).toContain('topic 0 5\n');
+  },
+);
 
 it('the cleaner forgets a cleaned offset beyond the end of a recovered log, before the log grows past it', () => {
   const store = cleanedLog(new MemoryDisk());

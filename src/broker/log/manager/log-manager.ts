@@ -469,8 +469,7 @@ export class LogManager {
    */
   closeCleanly(brokerEpoch = -1): void {
     this.cleaner.close();
-    const logs = this.logsAndFutures();
-    closeLogs(this.store, this.directories, logs, this.checkpointer, brokerEpoch);
+    this.saveCleanly(brokerEpoch);
     this.store.tail.close();
   }
 
@@ -479,6 +478,7 @@ export class LogManager {
    * clean-shutdown marker is valid only for that copy.
    */
   saveCleanly(brokerEpoch: number): void {
+    if (this.store.checkpointsAreAhead) this.saveMovedBack();
     const logs = this.logsAndFutures();
     closeLogs(this.store, this.directories, logs, this.checkpointer, brokerEpoch);
   }
