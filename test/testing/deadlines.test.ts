@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { startTestCluster, type TestCluster, WaitError } from '../../src/testing/index.ts';
 import { waitFor } from '../../src/testing/wait.ts';
-import { byTier, IS_FULL_TIER } from '../support/tier.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 let kafka: TestCluster;
 
@@ -21,17 +21,14 @@ it('times out a wait whose poll never returns, and reports the last state that i
 });
 
 if (IS_FULL_TIER) {
-  it.each(byTier([1], [1, 2, 3]))(
-    'moves a leader right after broker %i is killed',
-    async (nodeId) => {
-      // One of the three is the active controller.
-      const next = (nodeId % 3) + 1;
-      await kafka.moveLeader('orders', 0, nodeId);
-      await kafka.brokers[nodeId - 1]!.kill();
-      await kafka.moveLeader('orders', 0, next);
-      await kafka.brokers[nodeId - 1]!.restart();
-    },
-  );
+  it.each([1, 2, 3])('moves a leader right after broker %i is killed', async (nodeId) => {
+    // One of the three is the active controller.
+    const next = (nodeId % 3) + 1;
+    await kafka.moveLeader('orders', 0, nodeId);
+    await kafka.brokers[nodeId - 1]!.kill();
+    await kafka.moveLeader('orders', 0, next);
+    await kafka.brokers[nodeId - 1]!.restart();
+  });
 
   it('times out without a majority, and does not write the records later', async () => {
     await kafka.moveLeader('orders', 0, 1);

@@ -17,7 +17,7 @@ import { OPERATION_NAMES, type OperationName } from './crash/operations.ts';
 
 const operationsMax = Number(process.env['CRASH_OPERATIONS'] ?? byTier(1, 2));
 const seed = Number(process.env['SEED'] ?? 1);
-const restrictedWorkloads = Number(process.env['CRASH_RESTRICTED_WORKLOADS'] ?? byTier(14, 42));
+const restrictedWorkloads = Number(process.env['CRASH_RESTRICTED_WORKLOADS'] ?? 42);
 
 function* sequences(length: number): Generator<readonly OperationName[]> {
   if (length === 0) {
@@ -92,7 +92,7 @@ describe('crash explorer', () => {
         explorer.explore(draw(SETUP_NAMES), draw(MODES), [draw(OPERATION_NAMES), last]);
       }
       expect(explorer.violations, `SEED=${seed}`).toEqual([]);
-      expect(explorer.distinct.size).toBeGreaterThan(byTier(300, 1000));
+      expect(explorer.distinct.size).toBeGreaterThan(1000);
     });
 
     it('no truncated record reappears while a cleaned segment is swapped in', () => {
