@@ -176,7 +176,7 @@ export function mysqlError(cause: unknown, subject: string = 'MySQL'): ConnectEr
   if (cause instanceof RetriableError) return cause;
   const { code = '', errno = 0, sqlState = '', message } = cause as mysql.QueryError;
   const text = `${subject}: ${message || code}`;
-  if (RETRIABLE.has(errno) || CONNECTION_LOST.test(code) || /closed state/.test(message)) {
+  if (RETRIABLE.has(errno) || isConnectionLost(cause as NodeJS.ErrnoException)) {
     return new RetriableError(text, { cause });
   }
   if (CONFLICTS.has(errno) || sqlState.startsWith('45')) return new ConflictError(text, { cause });
@@ -184,6 +184,13 @@ export function mysqlError(cause: unknown, subject: string = 'MySQL'): ConnectEr
     text,
     { cause },
   );
+}
+
+function isConnectionLost({ code = '', message, syscall }: NodeJS.ErrnoException): boolean {
+  // The driver replaces the code of every error in the TLS handshake, including those of the socket.
+  if (code === 'HANDSHAKE_SSL_ERROR')
+    return syscall !== undefined || /socket disconnected/.test(message);
+  return CONNECTION_LOST.test(code) || /closed state/.test(message);
 }
 
 /** Returns the server's error number of an error that `MysqlConnection` threw. */
