@@ -37,10 +37,11 @@ export class RejectedConnections {
   }
 
   /** Forgets the failed authentications of a client that has succeeded since, for example with another mechanism. */
-  onAuthenticated(client: ClientIdentity): void {
-    for (const { clientId, reason, isAuthentication } of this.recent.values()) {
-      if (isAuthentication && clientId === client.clientId)
-        this.recent.delete(keyOf(client, reason));
+  onAuthenticated({ clientId, host, listenerName }: ClientIdentity): void {
+    for (const it of this.recent.values()) {
+      const isOwn =
+        it.clientId === clientId && it.host === host && it.listenerName === listenerName;
+      if (isOwn && it.isAuthentication) this.recent.delete(keyOf(it, it.reason));
     }
   }
 

@@ -35,8 +35,8 @@ it('keeps the rejections that an authentication does not resolve', () => {
   const client = { clientId: 'app', host: '127.0.0.1', listenerName: 'SASL_PLAINTEXT' };
   rejected.note(client, 'wrong password', 1, true);
   rejected.note(client, 'malformed request', 2);
-  rejected.note({ ...client, host: '127.0.0.2' }, 'unsupported mechanism', 3, true);
+  rejected.note({ ...client, host: '127.0.0.2' }, 'malformed request', 3, true);
   rejected.onAuthenticated(client);
-  const reasons = [...rejected.values()].map(({ reason }) => reason);
-  expect(reasons).toEqual(['malformed request', 'unsupported mechanism']);
+  const kept = [...rejected.values()].map(({ host, reason }) => `${host} ${reason}`);
+  expect(kept).toEqual(['127.0.0.1 malformed request', '127.0.0.2 malformed request']);
 });

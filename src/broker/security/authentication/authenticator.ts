@@ -3,7 +3,6 @@
  * failed authentication, the response and the close of the connection are delayed to slow down password guessing
  * (`connection.failed.authentication.delay.ms`).
  */
-
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { Listener, SecurityProtocolName } from '../../../protocol/config/endpoints.ts';

@@ -2,6 +2,9 @@
 import { sleep, waitAtMost } from '../../../platform/timers.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
 
+/** The codes of socket and DNS errors, such as ECONNREFUSED. TLS and file errors are permanent. */
+export const NETWORK_CODE: RegExp = /^E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR)/;
+
 /** The database refuses a row because of other rows, as with a foreign key or a trigger. It may accept the row later. */
 export class ConflictError extends DataError {}
 

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type mysql from 'mysql2';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
-import { awaitResponse, ConflictError } from './failures.ts';
+import { awaitResponse, ConflictError, NETWORK_CODE } from './failures.ts';
 import { type MysqlTls, tlsOptions, verifyIdentity } from './mysql-tls.ts';
 import { RowQueue } from './row-queue.ts';
 
@@ -33,8 +33,6 @@ const RETRIABLE = new Set([1040, 1053, 1205, 1213, 1290, 1317, 1836, 1927, 4031]
 const CAUSED_BY_DATA = new Set([1054, 1118, 1146, 1265, 1364, 1366, 1369, 1526, 3105, 3819]);
 /** Error numbers: duplicate key, foreign key violations, and a trigger's SIGNAL. */
 const CONFLICTS = new Set([1062, 1216, 1217, 1451, 1452, 1644]);
-const CONNECTION_LOST =
-  /^(PROTOCOL_CONNECTION_LOST|E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR))/;
 const CONNECT_TIMEOUT_MS = 30_000;
 
 export function loadMysqlDriver(): typeof mysql {
@@ -190,7 +188,9 @@ function isConnectionLost({ code = '', message, syscall }: NodeJS.ErrnoException
   // The driver replaces the code of every error in the TLS handshake, including those of the socket.
   if (code === 'HANDSHAKE_SSL_ERROR')
     return syscall !== undefined || /socket disconnected/.test(message);
-  return CONNECTION_LOST.test(code) || /closed state/.test(message);
+  return (
+    code === 'PROTOCOL_CONNECTION_LOST' || NETWORK_CODE.test(code) || /closed state/.test(message)
+  );
 }
 
 /** Returns the server's error number of an error that `MysqlConnection` threw. */

@@ -3,7 +3,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type pg from 'pg';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
-import { awaitResponse, ConflictError } from './failures.ts';
+import { awaitResponse, ConflictError, NETWORK_CODE } from './failures.ts';
 import { type PostgresTls, tlsAttempts } from './postgres-tls.ts';
 import { RowQueue } from './row-queue.ts';
 
@@ -40,8 +40,6 @@ const CONFLICT_STATE = /^(23(001|503|505|P01)|P0)/;
 const DATA_STATE = /^(21|22|23|44|54000|42703|428C9|42P01|42804)/;
 /** The server's routines that refuse a row under any SQLSTATE: a trigger's RAISE, and row-level security. */
 const REFUSING_ROUTINE = /^(exec_stmt_raise|ExecWithCheckOptions)$/;
-/** The codes of socket and DNS errors, such as ECONNREFUSED. TLS and file errors are permanent. */
-const NETWORK_CODE = /^E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR)/;
 const CONNECTION_LOST = /^(Connection terminated|timeout expired|Client .* not queryable)/;
 
 export function loadPostgresDriver(): typeof pg {
