@@ -29,19 +29,19 @@ let networkTurn = Promise.resolve();
 const STAGES = [
   { name: 'check', run: check },
   { name: 'test', run: test, isExclusive: true },
+  suite('connect', 'test/connect/suite/main.js'),
   suite('clients', 'test/clients/main.js'),
   { name: 'release', run: buildReleaseOnce },
   suite('sdk', 'test/sdk/main.js', { needsRelease: true }),
-  suite('connect', 'test/connect/suite/main.js'),
   inTurn(suite('image', 'test/image/main.js', { needsRelease: true })),
   suite('install', 'test/install/main.js', { needsRelease: true }),
   suite('streams', 'test/streams/suite/main.js'),
   suite('deploy', 'test/deploy/main.js'),
   inTurn(suite('console', 'test/console/main.js')),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
+  { name: 'site', run: buildSite },
   // In full, these tests use every core, and their own timeouts would expire beside another stage.
   { ...suite('kafka', 'test/kafka/main.js'), isExclusive: options.all },
-  { name: 'site', run: buildSite },
 ];
 
 async function check(totals) {
