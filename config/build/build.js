@@ -1,12 +1,12 @@
 // Builds dist/ if it is older than the sources. Package managers run this as `prepare`: after an install in a clone,
 // and when a project depends on this repository by its Git URL, where there is no other opportunity to build.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isBuildCurrent, markBuildCurrent } from './build-state.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const builtMark = join(root, 'dist', '.built');
 const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 
 // An interrupted pack leaves package.json in its published form, without the `prepare` script. Restore it.
@@ -14,10 +14,7 @@ if (readFileSync(join(root, 'package.json'), 'utf8').includes('"prepare-clone":'
   run('config/build/packed-scripts.js', '--undo');
 }
 
-const sourcesMs = Math.max(
-  ...['src', 'config', 'package.json', 'tsconfig.json'].map((name) => newestMs(join(root, name))),
-);
-if (!existsSync(builtMark) || statSync(builtMark).mtimeMs < sourcesMs) {
+if (!isBuildCurrent()) {
   if (existsSync(compiler)) {
     build();
   } else {
@@ -32,16 +29,10 @@ function build() {
   run(compiler, '-p', 'config/build/tsconfig.build.json');
   run('config/build/bundle.js');
   run('config/build/declarations.js');
-  writeFileSync(builtMark, '');
+  markBuildCurrent();
 }
 
 function run(...args) {
   const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: ['ignore', 2, 2] });
   if (status !== 0) process.exit(status ?? 1);
-}
-
-function newestMs(path) {
-  const stat = statSync(path);
-  if (!stat.isDirectory()) return stat.mtimeMs;
-  return Math.max(stat.mtimeMs, ...readdirSync(path).map((name) => newestMs(join(path, name))));
 }

@@ -19,6 +19,7 @@ const FILES = [
   'package.json',
   'tsconfig.json',
   'config/build/build.js',
+  'config/build/build-state.js',
   'config/build/packed-scripts.js',
 ];
 

@@ -1,0 +1,25 @@
+// Tells whether dist/ was built from the current sources.
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const builtMark = join(root, 'dist', '.built');
+const INPUTS = ['src', 'config/build', 'package.json', 'tsconfig.json'];
+
+export function isBuildCurrent() {
+  if (!existsSync(builtMark)) return false;
+  const builtMs = statSync(builtMark).mtimeMs;
+  return INPUTS.every((name) => newestMs(join(root, name)) <= builtMs);
+}
+
+export function markBuildCurrent() {
+  writeFileSync(builtMark, '');
+}
+
+/** @type {(path: string) => number} */
+function newestMs(path) {
+  const stat = statSync(path);
+  if (!stat.isDirectory()) return stat.mtimeMs;
+  return Math.max(stat.mtimeMs, ...readdirSync(path).map((name) => newestMs(join(path, name))));
+}
