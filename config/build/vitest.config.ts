@@ -7,6 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node';
 import { IS_FULL_TIER } from '../../test/support/tier.ts';
+import { isBuildCurrent } from './build-state.js';
+import { compiledModules } from './compiled-modules.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -28,13 +30,23 @@ function filesBelow(folder: string): string[] {
   return paths.map((path) => `${folder}/${path.replaceAll('\\', '/')}`);
 }
 
-/**
- * The files that need their own process: those that replace or reload modules, and those that measure memory, which the
- * garbage of other files would distort.
- */
-export const ALONE: string[] = FILES.filter((path) =>
-  /\b(vi\.(mock|doMock|resetModules)|memoryUsage)\(/.test(readFileSync(join(root, path), 'utf8')),
-);
+function filesMatching(pattern: RegExp): string[] {
+  return FILES.filter((path) => pattern.test(readFileSync(join(root, path), 'utf8')));
+}
+
+/** These files replace or reload modules, which works only for modules that vitest has transformed. */
+const MOCKING = filesMatching(/\bvi\.(mock|doMock|resetModules)\(/);
+/** These files measure memory, which the garbage of other files would distort. */
+const MEASURING = filesMatching(/\bmemoryUsage\(/);
+/** The files that need their own process. */
+export const ALONE: string[] = [...MOCKING, ...MEASURING];
+
+/** Coverage needs vitest's transform. Watch mode needs the sources, and so does a run without a current build. */
+const needsSources =
+  process.argv.some((word) => /^(--coverage|--watch$|-w$)/.test(word)) ||
+  !process.argv.includes('run') ||
+  !isBuildCurrent();
+const plugins = needsSources ? [] : [compiledModules()];
 
 class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -65,9 +77,13 @@ const config: ViteUserConfig = defineConfig({
     // There are more workers than CPUs, because many tests wait for timers and child processes.
     maxWorkers: availableParallelism() + 2,
     projects: [
-      { test: { ...COMMON, name: 'alone', include: ALONE } },
+      { test: { ...COMMON, name: 'mocking', include: MOCKING } },
+      { plugins, test: { ...COMMON, name: 'memory', include: MEASURING, exclude: MOCKING } },
       // These files share a process per worker, because most of them run faster than a new process loads the broker.
-      { test: { ...COMMON, name: 'shared', include: FILES, exclude: ALONE, isolate: false } },
+      {
+        plugins,
+        test: { ...COMMON, name: 'shared', include: FILES, exclude: ALONE, isolate: false },
+      },
     ],
   },
 });

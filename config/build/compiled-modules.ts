@@ -1,0 +1,27 @@
+/**
+ * Makes tests import the compiler's output in dist/ where they name a module of src/. Node loads those files itself.
+ * Vitest would transform each of two thousand modules, and turn every use of an import into a call of a getter.
+ * Failures still point to the sources, through the compiler's source maps.
+ */
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'vitest/config';
+
+/** Vite's module ids have forward slashes on Windows too. */
+const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/');
+/** The console's page is bundled from its sources, so dist/ has no modules for it. */
+const COMPILED_SOURCE = /^src\/(?!console\/page\/)(.+)\.ts$/;
+const IN_DIST = new RegExp(`^${root.replace(/\W/g, '\\$&')}dist/`, 'i');
+
+export function compiledModules(): Plugin {
+  return {
+    name: 'compiled-modules',
+    enforce: 'pre',
+    config: () => ({ test: { server: { deps: { external: [IN_DIST] } } } }),
+    async resolveId(source, importer, options) {
+      const resolved = await this.resolve(source, importer, options);
+      const name = resolved && COMPILED_SOURCE.exec(posix.relative(root, resolved.id))?.[1];
+      return name ? `${root}dist/${name}.js` : resolved;
+    },
+  };
+}
