@@ -1,2 +1,2 @@
 export function isBuildCurrent(): boolean;
-export function markBuildCurrent(): void;
+export function markBuilt(startedAt: Date): void;

@@ -1,5 +1,5 @@
 // Tells whether dist/ was built from the current sources.
-import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,8 +13,13 @@ export function isBuildCurrent() {
   return INPUTS.every((name) => newestMs(join(root, name)) <= builtMs);
 }
 
-export function markBuildCurrent() {
+/**
+ * Records when the build started, because it may have missed a file that was saved while it ran.
+ * @param {Date} startedAt
+ */
+export function markBuilt(startedAt) {
   writeFileSync(builtMark, '');
+  utimesSync(builtMark, startedAt, startedAt);
 }
 
 /** @type {(path: string) => number} */

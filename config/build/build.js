@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isBuildCurrent, markBuildCurrent } from './build-state.js';
+import { isBuildCurrent, markBuilt } from './build-state.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -25,11 +25,12 @@ if (!isBuildCurrent()) {
 
 function build() {
   console.error('odradek: building');
+  const startedAt = new Date();
   rmSync(join(root, 'dist'), { recursive: true, force: true });
   run(compiler, '-p', 'config/build/tsconfig.build.json');
   run('config/build/bundle.js');
   run('config/build/declarations.js');
-  markBuildCurrent();
+  markBuilt(startedAt);
 }
 
 function run(...args) {

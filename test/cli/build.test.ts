@@ -1,5 +1,5 @@
 // Tests config/build/build.js, which runs after an install in a clone.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -46,4 +46,29 @@ it('restores package.json after a pack that was interrupted', () => {
   run('config/build/build.js');
   expect(readFileSync(path, 'utf8')).toBe(text);
   expect(statSync(path).mtimeMs).toBeCloseTo(mtimeMs, 0);
+});
+
+/** Builds with a compiler that runs this script. Returns false if the build was already current. */
+function buildsWith(script: string): boolean {
+  mkdirSync(join(clone, 'node_modules/typescript/bin'), { recursive: true });
+  writeFileSync(
+    join(clone, 'node_modules/typescript/bin/tsc'),
+    `const fs = process.getBuiltinModule('node:fs'); fs.mkdirSync('dist'); ${script}`,
+  );
+  const { status, stderr } = spawnSync(process.execPath, ['config/build/build.js'], {
+    cwd: clone,
+    encoding: 'utf8',
+  });
+  expect(status, stderr).toBe(0);
+  return stderr.includes('building');
+}
+
+it('builds again if a source was saved during the last build, but not for other files', () => {
+  rmSync(join(clone, 'dist'), { recursive: true });
+  for (const step of ['bundle', 'declarations'])
+    writeFileSync(join(clone, `config/build/${step}.js`), '');
+  expect(buildsWith("fs.writeFileSync('src/saved.ts', '')")).toBe(true);
+  expect(buildsWith('')).toBe(true);
+  mkdirSync(join(clone, 'config/site'));
+  expect(buildsWith('')).toBe(false);
 });
