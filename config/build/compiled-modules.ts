@@ -15,9 +15,12 @@ const IN_DIST = new RegExp(`^${root.replace(/\W/g, '\\$&')}dist/`, 'i');
 
 export function compiledModules(): Plugin {
   return {
-    name: 'compiled-modules',
+    // Vitest's module cache is keyed by a plugin's name, and not by its code.
+    name: `compiled-modules ${COMPILED_SOURCE}`,
     enforce: 'pre',
-    config: () => ({ test: { server: { deps: { external: [IN_DIST] } } } }),
+    config: () => ({
+      test: { env: { TEST_MODULES: 'compiled' }, server: { deps: { external: [IN_DIST] } } },
+    }),
     async resolveId(source, importer, options) {
       const resolved = await this.resolve(source, importer, options);
       const name = resolved && COMPILED_SOURCE.exec(posix.relative(root, resolved.id))?.[1];

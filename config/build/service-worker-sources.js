@@ -1,4 +1,4 @@
-// The entry file of a service's thread or process when the broker runs from its sources, as under vitest. Vitest transforms only
+// The entry file of a service's thread or process when the broker runs from its sources, as in some tests. Vitest transforms only
 // the modules of its own threads, and Node 20 cannot load TypeScript. So the worker's sources are bundled once per change.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

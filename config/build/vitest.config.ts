@@ -41,9 +41,9 @@ const MEASURING = filesMatching(/\bmemoryUsage\(/);
 /** The files that need their own process. */
 export const ALONE: string[] = [...MOCKING, ...MEASURING];
 
-/** Coverage needs vitest's transform. Watch mode needs the sources, and so does a run without a current build. */
+/** Coverage, `--changed` and watch mode need vitest's module graph of the sources. An outdated build is never tested. */
 const needsSources =
-  process.argv.some((word) => /^(--coverage|--watch$|-w$)/.test(word)) ||
+  process.argv.some((word) => /^(--coverage|--changed|--watch$|-w$)/.test(word)) ||
   !process.argv.includes('run') ||
   !isBuildCurrent();
 const plugins = needsSources ? [] : [compiledModules()];

@@ -19,6 +19,8 @@ export const IN_512_MEGABYTES: NodeJS.ProcessEnv = {
  * Builds dist/ if it is out of date. It does not install dependencies, because other tests have already loaded them.
  */
 export function buildProgram(): void {
+  // The build was current when this run started, and another build would delete modules that other tests are loading.
+  if (process.env['TEST_MODULES'] === 'compiled') return;
   const { status } = spawnSync(process.execPath, ['config/build/build.js'], {
     cwd: root,
     stdio: 'inherit',
