@@ -51,17 +51,17 @@ jobs:
           [
             check,
             test,
+            connect,
             clients,
             sdk,
-            connect,
             image,
             install,
             streams,
             deploy,
             console,
             windows,
-            kafka,
             site,
+            kafka,
           ]
     env:
       STAGE: ${{ matrix.stage }}

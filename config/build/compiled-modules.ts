@@ -4,22 +4,21 @@
  * Failures still point to the sources, through the compiler's source maps.
  */
 import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'vitest/config';
 
-/** Vite's module ids have forward slashes on Windows too. */
-const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/');
 /** The console's page is bundled from its sources, so dist/ has no modules for it. */
 const COMPILED_SOURCE = /^src\/(?!console\/page\/)(.+)\.ts$/;
-const IN_DIST = new RegExp(`^${root.replace(/\W/g, '\\$&')}dist/`, 'i');
 
-export function compiledModules(): Plugin {
+export function compiledModules(checkout: string): Plugin {
+  // Vite's module ids have forward slashes on Windows too.
+  const root = posix.join(checkout.replaceAll('\\', '/'), '/');
+  const inDist = new RegExp(`^${root.replace(/\W/g, '\\$&')}dist/`, 'i');
   return {
     // Vitest's module cache is keyed by a plugin's name, and not by its code.
     name: `compiled-modules ${COMPILED_SOURCE}`,
     enforce: 'pre',
     config: () => ({
-      test: { env: { TEST_MODULES: 'compiled' }, server: { deps: { external: [IN_DIST] } } },
+      test: { env: { TEST_MODULES: 'compiled' }, server: { deps: { external: [inDist] } } },
     }),
     async resolveId(source, importer, options) {
       const resolved = await this.resolve(source, importer, options);

@@ -30,8 +30,10 @@ function filesBelow(folder: string): string[] {
   return paths.map((path) => `${folder}/${path.replaceAll('\\', '/')}`);
 }
 
+const TEXTS = FILES.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
+
 function filesMatching(pattern: RegExp): string[] {
-  return FILES.filter((path) => pattern.test(readFileSync(join(root, path), 'utf8')));
+  return TEXTS.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
 }
 
 /** These files replace or reload modules, which works only for modules that vitest has transformed. */
@@ -46,7 +48,7 @@ const needsSources =
   process.argv.some((word) => /^(--coverage|--changed|--watch$|-w$)/.test(word)) ||
   !process.argv.includes('run') ||
   !isBuildCurrent();
-const plugins = needsSources ? [] : [compiledModules()];
+const plugins = needsSources ? [] : [compiledModules(root)];
 
 class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -82,5 +82,5 @@ it('the GitHub workflow has a job for each stage of .ci/run', () => {
   const { lines } = runNode(fileURLToPath(new URL('../ci.js', import.meta.url)), '--list');
   const names = lines.map((line) => line.replace(' (with --all)', ''));
   // A job builds the release itself if its stage needs one.
-  expect(stage.sort()).toEqual(names.filter((name) => name !== 'release').sort());
+  expect(stage).toEqual(names.filter((name) => name !== 'release'));
 });
