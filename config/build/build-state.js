@@ -5,7 +5,8 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const builtMark = join(root, 'dist', '.built');
-const INPUTS = ['src', 'config/build', 'package.json', 'tsconfig.json'];
+/** The lock file is an input because the bundle embeds packages. A user may have deleted it. */
+const INPUTS = ['src', 'config/build', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
 export function isBuildCurrent() {
   if (!existsSync(builtMark)) return false;
@@ -24,7 +25,8 @@ export function markBuilt(startedAt) {
 
 /** @type {(path: string) => number} */
 function newestMs(path) {
-  const stat = statSync(path);
+  const stat = statSync(path, { throwIfNoEntry: false });
+  if (stat === undefined) return 0;
   if (!stat.isDirectory()) return stat.mtimeMs;
   return Math.max(stat.mtimeMs, ...readdirSync(path).map((name) => newestMs(join(path, name))));
 }

@@ -63,12 +63,15 @@ function buildsWith(script: string): boolean {
   return stderr.includes('building');
 }
 
-it('builds again if a source was saved during the last build, but not for other files', () => {
-  rmSync(join(clone, 'dist'), { recursive: true });
-  for (const step of ['bundle', 'declarations'])
-    writeFileSync(join(clone, `config/build/${step}.js`), '');
-  expect(buildsWith("fs.writeFileSync('src/saved.ts', '')")).toBe(true);
-  expect(buildsWith('')).toBe(true);
-  mkdirSync(join(clone, 'config/site'));
-  expect(buildsWith('')).toBe(false);
-});
+it.each(['src/saved.ts', 'package-lock.json'])(
+  'builds again if %s was saved during the last build, but not for other files',
+  (input) => {
+    rmSync(join(clone, 'dist'), { recursive: true });
+    for (const step of ['bundle', 'declarations'])
+      writeFileSync(join(clone, `config/build/${step}.js`), '');
+    expect(buildsWith(`fs.writeFileSync('${input}', '')`)).toBe(true);
+    expect(buildsWith('')).toBe(true);
+    mkdirSync(join(clone, 'config/site'));
+    expect(buildsWith('')).toBe(false);
+  },
+);
