@@ -1,5 +1,6 @@
 /** Converts between instants and local times, with the time zone database of `Intl`. */
 import { floorMod } from '../../base/text/java-date/calendar.ts';
+import { zoneOffsets } from '../../base/zone-offsets.ts';
 import { DAY_MS } from '../data/schemas.ts';
 import {
   DAY_SECONDS,
@@ -14,15 +15,14 @@ const WHOLE_MINUTES_SINCE_SECONDS = 94_694_400;
 
 export class TimeZone {
   /** Null for a fixed offset. */
-  private readonly format: Intl.DateTimeFormat | null = null;
+  private readonly offsetMsAt: ((epochMs: number) => number) | null = null;
   /** The last lookup, which is kept because `Intl` takes microseconds. */
   private last = { seconds: Number.NaN, offsetSeconds: 0 };
 
   /** Takes an IANA name, or a fixed offset such as `GMT+8` or `+05:30`. Throws `RangeError` for an unknown zone. */
   constructor(id: string) {
     if (FIXED_OFFSET.test(id)) this.last.offsetSeconds = parseOffset(id);
-    else
-      this.format = new Intl.DateTimeFormat('en-US', { timeZone: id, timeZoneName: 'longOffset' });
+    else this.offsetMsAt = zoneOffsets(id);
   }
 
   /** Returns the zone's wall-clock time at an instant, as milliseconds since 1970-01-01 on that clock. */
@@ -56,9 +56,8 @@ export class TimeZone {
   private offsetAt(epochSeconds: number): number {
     const seconds =
       epochSeconds - (epochSeconds < WHOLE_MINUTES_SINCE_SECONDS ? 0 : epochSeconds % 60);
-    if (this.format !== null && seconds !== this.last.seconds) {
-      const text = this.format.format(seconds * 1000);
-      this.last = { seconds, offsetSeconds: parseOffset(text.slice(text.lastIndexOf(' '))) };
+    if (this.offsetMsAt !== null && seconds !== this.last.seconds) {
+      this.last = { seconds, offsetSeconds: this.offsetMsAt(seconds * 1000) / 1000 };
     }
     return this.last.offsetSeconds;
   }
