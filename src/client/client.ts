@@ -268,6 +268,7 @@ export class Client {
     return this.awaitTopic(name, true, errorCodeOf);
   }
 
+  /** Differs from `retry`: a missing topic fails at once unless it is being created, and so does a failed request. */
   private async awaitTopic(
     name: string,
     allowAutoTopicCreation: boolean,

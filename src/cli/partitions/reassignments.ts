@@ -1,4 +1,6 @@
 /** `odradek partitions status` and `cancel`: show, follow and cancel the reassignments in progress. */
+
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { byteSizeText } from '../../base/text/byte-size.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
@@ -18,8 +20,7 @@ import {
 } from './cluster-state.ts';
 import { clearBrokerThrottles, clearTopicThrottles, findThrottled } from './throttles.ts';
 
-const POLL_MS_MIN = 50;
-const POLL_MS_MAX = 1000;
+const POLL_BACKOFF: Backoff = { initialMs: 50, maxMs: 1000 };
 /** How long the wait tolerates a cluster that does not answer, as during a controller failover. */
 const OUTAGE_MS_MAX = 60_000;
 /** How often the progress is printed as a line of its own if standard error is not a terminal. */
@@ -90,7 +91,7 @@ export async function awaitReassignments(
   const progress = new Progress(false);
   let answeredAtMs = Date.now();
   let loggedAtMs = answeredAtMs;
-  for (let pollMs = POLL_MS_MIN; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+  for (let polls = 1; ; polls++) {
     try {
       const left = await measure(admin, await inProgressOf(admin, partitions));
       if (left.length === 0) break;
@@ -106,7 +107,7 @@ export async function awaitReassignments(
       if (!(error instanceof UnavailableError) || Date.now() - answeredAtMs > OUTAGE_MS_MAX)
         throw error;
     }
-    await sleep(pollMs);
+    await sleep(backoffMs(POLL_BACKOFF, polls));
   }
   progress.clear();
 }

@@ -1,7 +1,7 @@
 /** Sends an interactive query to the instances that run the store's tasks, and merges their rows. */
 import { partitionOfKey } from '../../client/producer/partitioner.ts';
+import { retryWhile } from '../../client/retries.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import { sleep } from '../../platform/timers.ts';
 import type { StoreQueries } from '../api/running-application.ts';
 import { fromByteString } from '../core/byte-string.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
@@ -101,21 +101,20 @@ export class QueryRouter {
   }
 
   private async retrying(request: QueryRequest, deadlineMs: number): Promise<Row[]> {
-    for (;;) {
-      const { phase } = this.instance;
-      if (phase === 'closed' || phase === 'failed')
-        throw new StreamsError(`the instance has ${phase}`);
-      try {
-        return await this.find(request, deadlineMs);
-      } catch (cause) {
-        if (!(cause instanceof PartitionUnavailableError)) throw cause;
-        if (nowMs() + RETRY_MS >= deadlineMs) {
-          throw new StreamsError(`store "${request.store}" is not available: ${cause.message}`, {
-            cause,
-          });
-        }
-      }
-      await sleep(RETRY_MS);
+    const shouldRetry = (error: unknown): boolean =>
+      error instanceof PartitionUnavailableError && nowMs() + RETRY_MS < deadlineMs;
+    try {
+      return await retryWhile(shouldRetry, RETRY_MS, () => {
+        const { phase } = this.instance;
+        if (phase === 'closed' || phase === 'failed')
+          throw new StreamsError(`the instance has ${phase}`);
+        return this.find(request, deadlineMs);
+      });
+    } catch (cause) {
+      if (!(cause instanceof PartitionUnavailableError)) throw cause;
+      throw new StreamsError(`store "${request.store}" is not available: ${cause.message}`, {
+        cause,
+      });
     }
   }
 

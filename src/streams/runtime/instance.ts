@@ -434,7 +434,10 @@ export class Instance {
     await sleep(RECOVERY_BACKOFF_MS);
   }
 
-  /** Waits for a schema that a codec needs. The registry may be down, so the load is retried until the instance stops. */
+  /**
+   * Waits for a schema that a codec needs. The registry may be down, so the load is retried until the instance stops.
+   * A stop is not an error, whereas `retryWhile` would throw the last failure.
+   */
   private async loadSchema({ load }: CodecNotReadyError): Promise<void> {
     while (!this.isClosing && this.failure === null) {
       try {

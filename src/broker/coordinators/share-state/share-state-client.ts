@@ -3,6 +3,8 @@
  * (DefaultStatePersister). Retriable errors are retried for as long as a coordinator failover takes, because
  * acknowledgements that are not persisted are lost.
  */
+
+import { type Backoff, backoffMs } from '../../../base/backoff.ts';
 import { DeadlineHeap, newDeadline } from '../../../base/collections/deadline-heap.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { deleteShareGroupState } from '../../../protocol/generated/delete-share-group-state.ts';
@@ -58,8 +60,7 @@ const APIS: { readonly [Kind in ShareStateCall['kind']]: PeerApi } = {
 const RETRY_TIMEOUT_MS = 30_000;
 /** The minimum number of attempts, even if an unresponsive coordinator has used up the retry timeout. */
 const ATTEMPTS_MIN = 6;
-const RETRY_MS = 50;
-const RETRY_MS_MAX = 1000;
+const RETRY_BACKOFF: Backoff = { initialMs: 100, maxMs: 1000 };
 
 export class ShareStateClient {
   private readonly node: NodeView;
@@ -184,7 +185,7 @@ export class ShareStateClient {
       this.fail(asked);
       return;
     }
-    const atMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** attempts);
+    const atMs = nowMs + backoffMs(RETRY_BACKOFF, attempts);
     this.retries.schedule(newDeadline({ ...asked, attempts }), atMs);
   }
 

@@ -3,6 +3,7 @@
  * negative, so the id tells whether a frame is a response or a request.
  */
 import { connect, type Socket } from 'node:net';
+import { backoffMs } from '../../../base/backoff.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { FrameSplitter, FrameTooLargeError } from '../../../platform/net/frame-splitter.ts';
@@ -114,7 +115,8 @@ export class TcpClient {
 
   private setupTimeoutMs(failures: number): number {
     const { setupTimeoutMs, setupTimeoutMaxMs } = this.options;
-    return Math.min(setupTimeoutMs * 2 ** failures, Math.max(setupTimeoutMs, setupTimeoutMaxMs));
+    const maxMs = Math.max(setupTimeoutMs, setupTimeoutMaxMs);
+    return backoffMs({ initialMs: setupTimeoutMs, maxMs }, failures + 1);
   }
 
   send(connectionId: number, chunks: readonly Uint8Array[]): void {

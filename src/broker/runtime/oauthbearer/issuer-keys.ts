@@ -5,6 +5,7 @@
  */
 import type { KeyObject } from 'node:crypto';
 import type { JWSHeaderParameters } from 'jose';
+import { backoffMs } from '../../../base/backoff.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { clearInterval, nowMs, setInterval, setTimeout } from '../../../platform/real-time.ts';
 import type { SignedTokenRules } from '../../core/authentication/bearer-config.ts';
@@ -61,7 +62,7 @@ export class IssuerKeys {
   private async loadWithRetries(): Promise<void> {
     const { retryBackoffMs, retryBackoffMaxMs, jwksUrlKey } = this.rules;
     const endMs = nowMs() + retryBackoffMaxMs;
-    for (let waitMs = retryBackoffMs; ; waitMs *= 2) {
+    for (let attempts = 1; ; attempts++) {
       try {
         this.keys = parseKeySet(await this.source.read());
         return;
@@ -69,8 +70,9 @@ export class IssuerKeys {
         const leftMs = endMs - nowMs();
         const isFile = this.rules.jwksUrl.protocol === 'file:';
         if (!isFile && leftMs > 0) {
+          const waitMs = backoffMs({ initialMs: retryBackoffMs, maxMs: leftMs }, attempts);
           await new Promise<void>((resolve) => {
-            setTimeout(resolve, Math.min(waitMs, leftMs)).unref();
+            setTimeout(resolve, waitMs).unref();
           });
           continue;
         }
