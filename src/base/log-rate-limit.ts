@@ -6,13 +6,13 @@ export class LogRateLimit {
   private readonly linesPerMinute: number;
   private minuteEndMs: number;
   private linesInMinute: number;
-  private untold: number;
+  private suppressedCount: number;
 
   constructor(linesPerMinute: number) {
     this.linesPerMinute = linesPerMinute;
     this.minuteEndMs = -Infinity;
     this.linesInMinute = 0;
-    this.untold = 0;
+    this.suppressedCount = 0;
   }
 
   /**
@@ -24,7 +24,7 @@ export class LogRateLimit {
       this.linesInMinute = 0;
     }
     if (this.linesInMinute === this.linesPerMinute) {
-      this.untold++;
+      this.suppressedCount++;
       return false;
     }
     this.linesInMinute++;
@@ -33,8 +33,8 @@ export class LogRateLimit {
 
   /** Returns the number of lines suppressed since the last call, to be reported in the next line. */
   takeSuppressedCount(): number {
-    const { untold } = this;
-    this.untold = 0;
-    return untold;
+    const { suppressedCount } = this;
+    this.suppressedCount = 0;
+    return suppressedCount;
   }
 }

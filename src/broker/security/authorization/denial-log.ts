@@ -83,9 +83,9 @@ export class DenialLog {
     });
     if (this.loggedKeys.has(key)) return;
     if (!this.limit.take(nowMs)) return;
-    const untold = this.limit.takeSuppressedCount();
-    if (untold > 0)
-      this.logger.info(`${untold} further denials were not logged: rate limit exceeded`);
+    const suppressedCount = this.limit.takeSuppressedCount();
+    if (suppressedCount > 0)
+      this.logger.info(`${suppressedCount} further denials were not logged: rate limit exceeded`);
     if (this.loggedKeys.size === REMEMBERED_MAX) this.loggedKeys.clear();
     this.loggedKeys.add(key);
     // The resource name comes from the client, so it is logged as an escaped field to prevent log injection.

@@ -66,8 +66,8 @@ describe('an auto-created topic', () => {
     const properties = { 'num.partitions': '6', 'default.replication.factor': '2' };
     const told = autoTopic('t', new ControllerHarness(properties).config, 3);
     expect(told).toMatchObject({ numPartitions: 6, replicationFactor: 2 });
-    const untold = autoTopic('t', new ControllerHarness().config, 3);
-    expect(untold).toMatchObject({ numPartitions: -1, replicationFactor: -1 });
+    const withDefaults = autoTopic('t', new ControllerHarness().config, 3);
+    expect(withDefaults).toMatchObject({ numPartitions: -1, replicationFactor: -1 });
   });
 });
 

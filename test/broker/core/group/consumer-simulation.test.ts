@@ -29,7 +29,7 @@ type Client = {
   owned: Map<string, Set<number>>;
   names: string[];
   regex: string;
-  mustTellAll: boolean;
+  needsFullHeartbeat: boolean;
   /** The ticket of the client's request in flight, whose response may be lost. */
   ticket: number;
 };
@@ -112,7 +112,7 @@ class Simulation {
       owned: new Map(),
       names: usesRegex ? [] : this.someTopics(),
       regex: usesRegex ? '[a-c]' : '',
-      mustTellAll: true,
+      needsFullHeartbeat: true,
       ticket: 0,
     };
   }
@@ -125,7 +125,7 @@ class Simulation {
   private change(client: Client): void {
     client.regex = this.prng.chance(0.3) ? '[a-b]' : '';
     client.names = client.regex === '' ? this.someTopics() : [];
-    client.mustTellAll = true;
+    client.needsFullHeartbeat = true;
     this.beat(client);
   }
 
@@ -155,7 +155,7 @@ class Simulation {
     this.harness.reload(log);
     // Clients with a request in flight retry with a full heartbeat.
     for (const client of this.clients) {
-      if (client.ticket !== 0) client.mustTellAll = true;
+      if (client.ticket !== 0) client.needsFullHeartbeat = true;
       client.ticket = 0;
     }
   }
@@ -163,7 +163,7 @@ class Simulation {
   private beat(client: Client): void {
     if (client.ticket !== 0) return;
     const { epoch: memberEpoch } = client;
-    const isFull = client.mustTellAll || memberEpoch === 0;
+    const isFull = client.needsFullHeartbeat || memberEpoch === 0;
     client.ticket = this.send(client, {
       memberEpoch,
       rebalanceTimeoutMs: isFull ? 30_000 : -1,
@@ -174,7 +174,7 @@ class Simulation {
         partitions: [...partitions],
       })),
     });
-    client.mustTellAll = false;
+    client.needsFullHeartbeat = false;
   }
 
   private send(client: Client, changes: Partial<ConsumerHeartbeatCommand>): number {
@@ -207,7 +207,7 @@ class Simulation {
       if (client === undefined) continue;
       client.ticket = 0;
       // Some responses are lost.
-      if (this.prng.chance(0.05)) client.mustTellAll = true;
+      if (this.prng.chance(0.05)) client.needsFullHeartbeat = true;
       else this.hear(client, response as ConsumerGroupHeartbeatResponse);
     }
   }
@@ -222,7 +222,7 @@ class Simulation {
       expect(isFenced || isUnreleased, `error ${response.errorCode}`).toBe(true);
       client.epoch = 0;
       client.owned.clear();
-      client.mustTellAll = true;
+      client.needsFullHeartbeat = true;
       return;
     }
     client.epoch = response.memberEpoch;
@@ -254,7 +254,7 @@ class Simulation {
     for (let round = 0; round < 30; round++) {
       this.harness.advanceTo(this.harness.nowMs + ROUND_MS);
       for (const client of [...this.clients]) {
-        client.mustTellAll = client.mustTellAll || client.epoch === 0;
+        client.needsFullHeartbeat = client.needsFullHeartbeat || client.epoch === 0;
         this.beat(client);
         for (const { ticket, response } of this.harness.replies.splice(0)) {
           const heard = this.clients.find((candidate) => candidate.ticket === ticket);

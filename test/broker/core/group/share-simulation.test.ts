@@ -31,7 +31,7 @@ type Client = {
   epoch: number;
   names: string[];
   owned: Set<string>;
-  mustTellAll: boolean;
+  needsFullHeartbeat: boolean;
   /** The ticket of the client's request in flight. */
   ticket: number;
 };
@@ -98,7 +98,7 @@ class Simulation {
   private add(): void {
     const memberId = `m${this.nextMember++}`;
     const names = this.someTopics();
-    const fresh = { epoch: 0, owned: new Set<string>(), mustTellAll: true, ticket: 0 };
+    const fresh = { epoch: 0, owned: new Set<string>(), needsFullHeartbeat: true, ticket: 0 };
     this.clients.push({ memberId, names, ...fresh });
     this.beat(this.clients.at(-1)!);
   }
@@ -110,7 +110,7 @@ class Simulation {
 
   private change(client: Client): void {
     client.names = this.someTopics();
-    client.mustTellAll = true;
+    client.needsFullHeartbeat = true;
     this.beat(client);
   }
 
@@ -128,16 +128,16 @@ class Simulation {
     const { log } = this.harness;
     this.harness.reload(this.prng.chance(0.5) ? compacted(log, this.prng) : log);
     for (const client of this.clients) {
-      client.mustTellAll ||= client.ticket !== 0;
+      client.needsFullHeartbeat ||= client.ticket !== 0;
       client.ticket = 0;
     }
   }
 
   private beat(client: Client): void {
     if (client.ticket !== 0) return;
-    const isFull = client.mustTellAll || client.epoch === 0;
+    const isFull = client.needsFullHeartbeat || client.epoch === 0;
     client.ticket = this.send(client, client.epoch, isFull ? client.names : null);
-    client.mustTellAll = false;
+    client.needsFullHeartbeat = false;
   }
 
   private send(client: Client, memberEpoch: number, names: readonly string[] | null): number {
@@ -165,7 +165,7 @@ class Simulation {
       if (client === undefined) continue;
       client.ticket = 0;
       // Some responses are lost.
-      if (this.prng.chance(0.05)) client.mustTellAll = true;
+      if (this.prng.chance(0.05)) client.needsFullHeartbeat = true;
       else hear(client, reply.response);
     }
   }
