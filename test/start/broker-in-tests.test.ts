@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Broker, startBroker, startCluster } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
+import { createTopicOverTcp } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 
 /** A date that is older than the retention of any topic. */
@@ -15,8 +16,7 @@ afterEach(() => {
 
 async function produceAndFetch({ listeners }: Broker): Promise<void> {
   const client = await TcpClient.open(listeners[0]!.port);
-  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await createTopicOverTcp(client, 'orders');
   await client.request('Produce', 9, produceRequest('orders', 0, batchOf(['first'])));
   const fetched = await client.request('Fetch', 12, fetchRequest('orders', 0, 0));
   const [batch] = batchesOf(fetched.responses[0]!.partitions[0]!);

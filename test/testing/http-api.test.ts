@@ -15,6 +15,7 @@ import { newTestingProcess } from '../../src/testing/http/testing-process.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { createTopicOverTcp } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
@@ -35,8 +36,7 @@ beforeAll(async () => {
   broker = newTestingProcess({ config, logger });
   await broker.start();
   client = await TcpClient.open(broker.listeners[0]!.port);
-  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await createTopicOverTcp(client, 'orders');
 });
 
 afterAll(async () => {

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Explanation } from '../../../src/broker/inspect/why.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
+import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 let broker: Broker;
@@ -11,8 +12,7 @@ let client: TcpClient;
 beforeAll(async () => {
   broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
   client = await TcpClient.open(broker.listeners[0]!.port);
-  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await createTopicOverTcp(client, 'orders');
 });
 afterAll(async () => {
   await client.close();

@@ -15,6 +15,7 @@ import { startAdmin } from '../../../src/start/admin.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { openRecording, startTestBroker } from '../../../src/testing/index.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
 
@@ -156,8 +157,7 @@ it('a broker that cannot begin a part halts, and stops ticking the instance that
   const broker = new StartsOnce({ config, logger, startAdmin, record, recordMegabytes: 1 });
   await broker.start();
   const client = await TcpClient.open(broker.listeners[0]!.port);
-  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await createTopicOverTcp(client, 'orders');
   expect(broker.isTicking).toBe(true);
   const records = batchOf(['x'.repeat(600_000)]);
   const produced = client.request('Produce', PRODUCE_BY_NAME, produceRequest('orders', 0, records));
