@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const builtMark = join(root, 'dist', '.built');
-/** The lock file is an input because the bundle embeds packages. A user may have deleted it. */
+/** The lock file is an input because the bundle embeds packages. */
 const INPUTS = ['src', 'config/build', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
 export function isBuildCurrent() {
@@ -25,6 +25,7 @@ export function markBuilt(startedAt) {
 
 /** @type {(path: string) => number} */
 function newestMs(path) {
+  // The lock file may have been deleted, and Emacs marks an unsaved file with a dangling link.
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return 0;
   if (!stat.isDirectory()) return stat.mtimeMs;

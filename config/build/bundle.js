@@ -85,6 +85,8 @@ const own = await build({
 // build.
 const scripts = await build({
   ...common,
+  // `codeSplitting` deliberately puts some lazily imported modules into the chunk of their importer.
+  checks: { ineffectiveDynamicImport: false },
   input: {
     main: 'dist/cli/main.js',
     ...entries,

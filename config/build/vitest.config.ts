@@ -18,11 +18,17 @@ const SLOWEST =
 
 const runsLongFiles = IS_FULL_TIER || process.argv.some((word) => word.includes('.long'));
 
-/** Every test file of this tier. The suites in test/clients and test/install have their own runners. */
+/** The suites in these folders have their own runners. */
+const SUITES = ['clients', 'install'];
+
+/** Every test file of this tier. Names that start with a dot are editors' lock files. */
 const FILES = readdirSync(join(root, 'test'))
-  .filter((name) => name !== 'clients' && name !== 'install')
+  .filter((name) => !SUITES.includes(name))
   .flatMap((name) => (name.includes('.') ? [name] : filesBelow(name)))
-  .filter((path) => /\.test\.[jt]s$/.test(path) && (runsLongFiles || !path.includes('.long.')))
+  .filter(
+    (path) =>
+      /(^|\/)[^./][^/]*\.test\.[jt]s$/.test(path) && (runsLongFiles || !path.includes('.long.')),
+  )
   .map((path) => `test/${path}`);
 
 function filesBelow(folder: string): string[] {
@@ -84,7 +90,14 @@ const config: ViteUserConfig = defineConfig({
       // These files share a process per worker, because most of them run faster than a new process loads the broker.
       {
         plugins,
-        test: { ...COMMON, name: 'shared', include: FILES, exclude: ALONE, isolate: false },
+        test: {
+          ...COMMON,
+          name: 'shared',
+          // Vitest prints these when a filter matches nothing, and `FILES` would bury its message.
+          include: ['test/**/*.test.{js,ts}'],
+          exclude: [...ALONE, `test/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])],
+          isolate: false,
+        },
       },
     ],
   },
