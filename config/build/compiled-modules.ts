@@ -1,7 +1,7 @@
 /**
  * Makes tests import the compiler's output in dist/ where they name a module of src/. Node loads those files itself.
  * Vitest would transform each of two thousand modules, and turn every use of an import into a call of a getter.
- * Failures still point to the sources, through the compiler's source maps.
+ * Failures still point to the sources, through the compiler's source maps. Uncaught exceptions point to dist/.
  */
 import { posix } from 'node:path';
 import type { Plugin } from 'vitest/config';
