@@ -22,11 +22,8 @@ const INHERITED_OPTION =
   /^--(?:(?:max[-_]old[-_]space[-_]size|dns-result-order|tls-cipher-list)=|use-\w+-ca$|tls-m(?:in|ax)-|no-warnings$)/;
 /** Leaves room for other work when writes to a stalled file system or pipe occupy threads. Node's default is 4. */
 const THREAD_POOL_SIZE = '16';
-/** The shares of a container's memory that the service's heap, and its whole process with all buffers, may take. */
+/** The share of a container's memory that the service's heap may take. */
 const HEAP_SHARE = 1 / 2;
-const RESIDENT_SHARE = 2 / 3;
-/** Resident memory includes Node's executable, which the processes share, so a smaller limit would end an idle service. */
-const RESIDENT_MEGABYTES_MIN = 192;
 const STDERR_TAIL_BYTES = 16 * 1024;
 /** How long the pipes of an ended process are read. A process that a plug-in has started can keep them open. */
 const DRAIN_TIMEOUT_MS = 1000;
@@ -100,12 +97,12 @@ function exitText(code: number | null, signal: NodeJS.Signals | null): string {
  */
 function memoryLimits(
   heapMegabytes: number | undefined,
-): Pick<ProcessOptions, 'heapMegabytes' | 'residentMegabytesMax'> {
+): Pick<ProcessOptions, 'heapMegabytes' | 'containerMegabytes'> {
   const containerBytes = process.constrainedMemory?.() || Infinity;
   if (heapMegabytes === undefined || containerBytes >= totalmem()) return { heapMegabytes };
   const megabytes = containerBytes / 2 ** 20;
   return {
     heapMegabytes: Math.min(heapMegabytes, Math.floor(megabytes * HEAP_SHARE)),
-    residentMegabytesMax: Math.max(RESIDENT_MEGABYTES_MIN, Math.floor(megabytes * RESIDENT_SHARE)),
+    containerMegabytes: megabytes,
   };
 }

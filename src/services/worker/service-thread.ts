@@ -13,8 +13,8 @@ export type RunnerOptions = WorkerData & {
 
 /** The first message to a service's child process. */
 export type ProcessOptions = RunnerOptions & {
-  /** The process fails when its resident memory exceeds this. */
-  readonly residentMegabytesMax?: number;
+  /** The memory limit of the container that the process shares with a broker. */
+  readonly containerMegabytes?: number;
 };
 
 export type RunnerEvents = {

@@ -7,11 +7,11 @@ import { setInterval } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import type { FromSupervisor, RunnerFailure, ToWorker } from './messages.ts';
 import { type ProcessOptions, startServiceThread } from './service-thread.ts';
+import { watchMemory } from './watch-memory.ts';
 
 const PING_INTERVAL_MS = 5000;
 /** Counted, not timed, so that a machine that was suspended does not look like a stalled service. */
 const MISSED_PINGS_MAX = 12;
-const MEMORY_CHECK_INTERVAL_MS = 50;
 const FLUSH_TIMEOUT_MS = 1000;
 /** The most text of log lines that waits for a parent that is not reading. */
 const UNSENT_LOG_LENGTH_MAX = 16 * 1024 * 1024;
@@ -53,16 +53,8 @@ function supervise(options: ProcessOptions): void {
       cause: `its event loop was blocked for ${(MISSED_PINGS_MAX * PING_INTERVAL_MS) / 1000} s`,
     });
   }, PING_INTERVAL_MS);
-  if (options.residentMegabytesMax !== undefined)
-    watchMemory(options.residentMegabytesMax, onFailure);
-}
-
-/** Buffers count towards no heap limit. */
-function watchMemory(megabytesMax: number, onFailure: (failure: RunnerFailure) => void): void {
-  const cause = `out of memory: it needs more than the ${megabytesMax} MB that the container's limit allows it`;
-  setInterval(() => {
-    if (process.memoryUsage.rss() > megabytesMax * 2 ** 20) onFailure({ cause });
-  }, MEMORY_CHECK_INTERVAL_MS);
+  if (options.containerMegabytes !== undefined)
+    watchMemory(options.containerMegabytes, (cause) => onFailure({ cause }));
 }
 
 /** Returns a function that sends a log line. Like the broker's own log, it drops lines instead of growing without limit. */

@@ -1,6 +1,6 @@
 /**
  * The inputs that could exhaust a container with 512 MB. The broker must keep responding through each of them, and its
- * peak memory and that of its Connect worker must together stay below that limit. The suite reads Linux's `/proc`.
+ * memory and that of its Connect worker must together always stay below that limit. The suite reads Linux's `/proc`.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -20,6 +20,8 @@ const LIMIT_MEGABYTES = 512;
 const TIMEOUT_MS = 600_000;
 const POLL_MS = 250;
 const SAMPLE_MS = 20;
+/** The command of `/proc/PID/clear_refs` that resets `VmHWM`. */
+const RESET_PEAK = '5';
 const CRASH = /service failed/;
 
 let directory: string;
@@ -67,10 +69,11 @@ async function endOffset(topic: string): Promise<number> {
   return Number((await admin.fetchTopicOffsets(topic))[0]!.high);
 }
 
-/** Returns the most memory that a process has held, without the mapped files that the kernel can reclaim. */
-function peakMegabytes(pid: number): number {
+/** Returns the most memory that a process has held since the last call, without the mapped files that the kernel can reclaim. */
+function takePeakMegabytes(pid: number): number {
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    writeFileSync(`/proc/${pid}/clear_refs`, RESET_PEAK);
     const kilobytes = (name: string) => Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)![1]);
     return Math.round((kilobytes('VmHWM') - kilobytes('RssFile')) / 1024);
   } catch {
@@ -82,18 +85,20 @@ function peakMegabytes(pid: number): number {
 /** Waits for a condition, during which the broker must keep responding, and checks the peak memory. */
 async function expectFits(condition: () => boolean | Promise<boolean>): Promise<void> {
   const broker = program.child.pid!;
-  let workerPeak = 0;
+  let peak = { broker: 0, worker: 0 };
   const sample = () => {
     const worker = Number(readFileSync(`/proc/${broker}/task/${broker}/children`, 'utf8'));
-    workerPeak = Math.max(workerPeak, peakMegabytes(worker));
+    const now = { broker: takePeakMegabytes(broker), worker: takePeakMegabytes(worker) };
+    if (now.broker + now.worker > peak.broker + peak.worker) peak = now;
   };
   const sampler = setInterval(sample, SAMPLE_MS);
   const holds = () => admin.describeCluster().then(condition);
   await until('the connector', TIMEOUT_MS, holds, POLL_MS).finally(() => clearInterval(sampler));
   sample();
-  const peaks = `peak memory: broker ${peakMegabytes(broker)} MB, Connect ${workerPeak} MB`;
+  const peaks = `peak memory: broker ${peak.broker} MB, Connect ${peak.worker} MB`;
   console.log(peaks);
-  expect(peakMegabytes(broker) + workerPeak, peaks).toBeLessThan(LIMIT_MEGABYTES);
+  expect(peak.broker, peaks).toBeGreaterThan(0);
+  expect(peak.broker + peak.worker, peaks).toBeLessThan(LIMIT_MEGABYTES);
 }
 
 describe('a FileStream sink', { timeout: TIMEOUT_MS }, () => {

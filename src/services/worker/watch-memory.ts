@@ -1,0 +1,40 @@
+/** Watches the resident memory of a service's process in a container, because buffers count towards no heap limit. */
+import { readFileSync } from 'node:fs';
+import { setTimeout } from '../../platform/real-time.ts';
+
+/** The share of the container's memory that the process may take. */
+const RESIDENT_SHARE = 2 / 3;
+/** Resident memory includes Node's executable, which the processes share, so a smaller limit would end an idle service. */
+const RESIDENT_MEGABYTES_MIN = 192;
+const CHECK_INTERVAL_MS = 50;
+/** A process can fill a megabyte per millisecond, so it is checked more often when it is near its limit. */
+const NEAR_LIMIT_INTERVAL_MS = 5;
+const NEAR_LIMIT_MEGABYTES = 96;
+
+/** Calls `onExceeded` once, when the process takes more than its share or more than the broker leaves. */
+export function watchMemory(containerMegabytes: number, onExceeded: (cause: string) => void): void {
+  const allowed = Math.min(
+    containerMegabytes * RESIDENT_SHARE,
+    containerMegabytes - brokerMegabytes(),
+  );
+  const limit = Math.max(RESIDENT_MEGABYTES_MIN, Math.floor(allowed));
+  const left = limit - process.memoryUsage.rss() / 2 ** 20;
+  if (left < 0) {
+    onExceeded(
+      `out of memory: it needs more than the ${limit} MB that the container's limit allows it`,
+    );
+    return;
+  }
+  const delayMs = left < NEAR_LIMIT_MEGABYTES ? NEAR_LIMIT_INTERVAL_MS : CHECK_INTERVAL_MS;
+  setTimeout(() => watchMemory(containerMegabytes, onExceeded), delayMs);
+}
+
+/** Returns the parent's memory that the kernel cannot reclaim, or 0 on a system without Linux's `/proc`. */
+function brokerMegabytes(): number {
+  try {
+    const status = readFileSync(`/proc/${process.ppid}/status`, 'utf8');
+    return Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1] ?? 0) / 1024;
+  } catch {
+    return 0;
+  }
+}
