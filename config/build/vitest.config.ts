@@ -95,7 +95,12 @@ const config: ViteUserConfig = defineConfig({
           name: 'shared',
           // Vitest prints these when a filter matches nothing, and `FILES` would bury its message.
           include: ['test/**/*.test.{js,ts}'],
-          exclude: [...ALONE, `test/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])],
+          exclude: [
+            ...ALONE,
+            '**/.*',
+            `test/{${SUITES}}/**`,
+            ...(runsLongFiles ? [] : ['**/*.long.*']),
+          ],
           isolate: false,
         },
       },

@@ -13,15 +13,15 @@ const NEAR_LIMIT_MEGABYTES = 96;
 
 /** Calls `onExceeded` once, when the process takes more than its share or more than the broker leaves. */
 export function watchMemory(containerMegabytes: number, onExceeded: (cause: string) => void): void {
-  const allowed = Math.min(
-    containerMegabytes * RESIDENT_SHARE,
-    containerMegabytes - brokerMegabytes(),
-  );
+  const broker = brokerMegabytes();
+  const allowed = Math.min(containerMegabytes * RESIDENT_SHARE, containerMegabytes - broker);
   const limit = Math.max(RESIDENT_MEGABYTES_MIN, Math.floor(allowed));
+  // The resident size includes about 45 MB of the executable, which the kernel can reclaim. That is the margin for late checks.
   const left = limit - process.memoryUsage.rss() / 2 ** 20;
   if (left < 0) {
+    const beside = broker > 0 ? ` while the broker holds ${Math.round(broker)} MB` : '';
     onExceeded(
-      `out of memory: it needs more than the ${limit} MB that the container's limit allows it`,
+      `out of memory: it needs more than the ${limit} MB that the container's limit allows it${beside}`,
     );
     return;
   }

@@ -71,15 +71,16 @@ async function endOffset(topic: string): Promise<number> {
 
 /** Returns the most memory that a process has held since the last call, without the mapped files that the kernel can reclaim. */
 function takePeakMegabytes(pid: number): number {
+  let megabytes = 0;
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-    writeFileSync(`/proc/${pid}/clear_refs`, RESET_PEAK);
     const kilobytes = (name: string) => Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)![1]);
-    return Math.round((kilobytes('VmHWM') - kilobytes('RssFile')) / 1024);
+    megabytes = Math.round((kilobytes('VmHWM') - kilobytes('RssFile')) / 1024);
+    writeFileSync(`/proc/${pid}/clear_refs`, RESET_PEAK);
   } catch {
     // The worker has just ended.
-    return 0;
   }
+  return megabytes;
 }
 
 /** Waits for a condition, during which the broker must keep responding, and checks the peak memory. */
@@ -97,7 +98,7 @@ async function expectFits(condition: () => boolean | Promise<boolean>): Promise<
   sample();
   const peaks = `peak memory: broker ${peak.broker} MB, Connect ${peak.worker} MB`;
   console.log(peaks);
-  expect(peak.broker, peaks).toBeGreaterThan(0);
+  expect(Math.min(peak.broker, peak.worker), peaks).toBeGreaterThan(0);
   expect(peak.broker + peak.worker, peaks).toBeLessThan(LIMIT_MEGABYTES);
 }
 

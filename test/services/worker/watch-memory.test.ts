@@ -24,3 +24,15 @@ it.each([
     expect(megabytes).toBe(limit + 1);
   },
 );
+
+it('ends a service of constant size when the broker grows, and names the broker', async () => {
+  let broker = 100;
+  vi.mocked(readFileSync).mockImplementation(() => {
+    broker += 50;
+    return `RssAnon:\t${broker * 1024} kB\n`;
+  });
+  vi.spyOn(process.memoryUsage, 'rss').mockReturnValue(270 * 2 ** 20);
+  const cause = await new Promise((resolve) => watchMemory(512, resolve));
+  expect(cause).toMatch(/more than the 262 MB .* while the broker holds 250 MB/);
+  expect(readFileSync).toHaveBeenLastCalledWith(`/proc/${process.ppid}/status`, 'utf8');
+});

@@ -64,8 +64,8 @@ describe('missing replicas', () => {
 describe('an auto-created topic', () => {
   it('uses the defaults set on the broker, and leaves the others to the controller', () => {
     const properties = { 'num.partitions': '6', 'default.replication.factor': '2' };
-    const told = autoTopic('t', new ControllerHarness(properties).config, 3);
-    expect(told).toMatchObject({ numPartitions: 6, replicationFactor: 2 });
+    const configured = autoTopic('t', new ControllerHarness(properties).config, 3);
+    expect(configured).toMatchObject({ numPartitions: 6, replicationFactor: 2 });
     const withDefaults = autoTopic('t', new ControllerHarness().config, 3);
     expect(withDefaults).toMatchObject({ numPartitions: -1, replicationFactor: -1 });
   });
