@@ -13,7 +13,7 @@ export async function describeProcess(id: number): Promise<ProcessInfo | null> {
   try {
     if (process.platform === 'linux') {
       const commandLine = readFileSync(`/proc/${id}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
-      return { parentId: readLinuxParentId(id), commandLine };
+      return { parentId: readLinuxStatus(id, 'PPid'), commandLine };
     }
     const [, parentId, commandLine] = /^(\d+) +(.*)$/s.exec((await queryProcess(id)).trim()) ?? [];
     return commandLine === undefined ? null : { parentId: Number(parentId), commandLine };
@@ -30,15 +30,26 @@ export function isChildOf(id: number, parentId: number): boolean {
   // parent exits, but Windows keeps the old id.
   if (id === process.pid) return process.ppid === parentId && isRunning(parentId);
   try {
-    if (process.platform === 'linux') return readLinuxParentId(id) === parentId;
+    if (process.platform === 'linux') return readLinuxStatus(id, 'PPid') === parentId;
   } catch {
     // `/proc` could not be read (the process has exited, or no descriptor is free), so use the check below.
   }
   return isRunning(id) && isRunning(parentId);
 }
 
-function readLinuxParentId(id: number): number {
-  return Number(/^PPid:\s*(\d+)$/m.exec(readFileSync(`/proc/${id}/status`, 'latin1'))![1]);
+/** Returns a process's resident memory that no file backs, or null if Linux's `/proc` does not report it. */
+export function anonymousMemoryBytes(id: number): number | null {
+  try {
+    return readLinuxStatus(id, 'RssAnon') * 1024;
+  } catch {
+    return null;
+  }
+}
+
+/** Returns a numeric field of a process's status. Throws if the process or the field does not exist. */
+function readLinuxStatus(id: number, field: 'PPid' | 'RssAnon'): number {
+  const status = readFileSync(`/proc/${id}/status`, 'latin1');
+  return Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(status)![1]);
 }
 
 async function queryProcess(id: number): Promise<string> {

@@ -1,5 +1,5 @@
 /** Watches the resident memory of a service's process in a container, because buffers count towards no heap limit. */
-import { readFileSync } from 'node:fs';
+import { anonymousMemoryBytes } from '../../platform/process/process-table.ts';
 import { setTimeout } from '../../platform/real-time.ts';
 
 /** The share of the container's memory that the process may take. */
@@ -13,7 +13,8 @@ const NEAR_LIMIT_MEGABYTES = 96;
 
 /** Calls `onExceeded` once, when the process takes more than its share or more than the broker leaves. */
 export function watchMemory(containerMegabytes: number, onExceeded: (cause: string) => void): void {
-  const broker = brokerMegabytes();
+  // While the broker's memory is unknown, only the share limits the process.
+  const broker = (anonymousMemoryBytes(process.ppid) ?? 0) / 2 ** 20;
   const allowed = Math.min(containerMegabytes * RESIDENT_SHARE, containerMegabytes - broker);
   const limit = Math.max(RESIDENT_MEGABYTES_MIN, Math.floor(allowed));
   // The resident size includes about 45 MB of the executable, which the kernel can reclaim. That is the margin for late checks.
@@ -27,14 +28,4 @@ export function watchMemory(containerMegabytes: number, onExceeded: (cause: stri
   }
   const delayMs = left < NEAR_LIMIT_MEGABYTES ? NEAR_LIMIT_INTERVAL_MS : CHECK_INTERVAL_MS;
   setTimeout(() => watchMemory(containerMegabytes, onExceeded), delayMs);
-}
-
-/** Returns the parent's memory that the kernel cannot reclaim, or 0 on a system without Linux's `/proc`. */
-function brokerMegabytes(): number {
-  try {
-    const status = readFileSync(`/proc/${process.ppid}/status`, 'utf8');
-    return Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1] ?? 0) / 1024;
-  } catch {
-    return 0;
-  }
 }

@@ -34,5 +34,5 @@ it('ends a service of constant size when the broker grows, and names the broker'
   vi.spyOn(process.memoryUsage, 'rss').mockReturnValue(270 * 2 ** 20);
   const cause = await new Promise((resolve) => watchMemory(512, resolve));
   expect(cause).toMatch(/more than the 262 MB .* while the broker holds 250 MB/);
-  expect(readFileSync).toHaveBeenLastCalledWith(`/proc/${process.ppid}/status`, 'utf8');
+  expect(readFileSync).toHaveBeenLastCalledWith(`/proc/${process.ppid}/status`, 'latin1');
 });
