@@ -106,10 +106,13 @@ async function setUp(stages) {
 
 /** Runs a command, and prints its output behind the stage's name. A suite's last line is added to `totals` instead. */
 function show(stage, totals, command, args) {
+  let isCauseNext = false;
   const onLine = (line) => {
     if (totals !== null && addTotalsLine(totals, line)) return;
     console.log(`[${stage}] ${line}`);
-    if (/^\s*FAIL(ED)? /.test(line)) failureLines.push(`[${stage}] ${line}`);
+    if (isCauseNext || /^\s*FAIL(ED)? /.test(line)) failureLines.push(`[${stage}] ${line}`);
+    // Vitest prints the error on the line after the test's name.
+    isCauseNext = /^\s*FAIL /.test(line);
   };
   return run(command, args, {
     cwd: root,
