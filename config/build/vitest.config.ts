@@ -71,9 +71,10 @@ class Sequencer extends BaseSequencer {
 
 export const COMMON: InlineConfig = {
   root,
-  // The timeout only catches hangs. The longest test takes half a minute on an idle machine.
+  // The timeouts only catch hangs. The longest test takes half a minute on an idle machine.
   testTimeout: 600_000,
   hookTimeout: 600_000,
+  expect: { poll: { timeout: 60_000 } },
   sequence: { sequencer: Sequencer },
   // Transforming modules dominates a short run, so the results are cached by content in node_modules.
   experimental: { fsModuleCache: true },

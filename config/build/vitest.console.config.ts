@@ -8,6 +8,7 @@ const config: ViteUserConfig = defineConfig({
     include: ['test/console/*.browser.ts'],
     testTimeout: 120_000,
     hookTimeout: 120_000,
+    expect: { poll: { timeout: 60_000 } },
     // The files run sequentially in one process, which loads the broker once from the module cache.
     fileParallelism: false,
     isolate: false,

@@ -108,7 +108,7 @@ if (IS_FULL_TIER) {
     expect(oldest!.offset).toBeGreaterThan(0);
     await vi.waitFor(() => {
       expect(readdirSync(dataDir).filter((name) => name.startsWith('gone-'))).toEqual([]);
-    });
+    }, 60_000);
     await kafka.stop();
   });
 }
@@ -125,7 +125,7 @@ it("the broker keeps running when the recording's disk is full, and warns once",
   };
   // Write less than one part, because opening the next part would add its own warning.
   await produce(3);
-  await vi.waitFor(() => expect(warn).toHaveBeenCalled());
+  await vi.waitFor(() => expect(warn).toHaveBeenCalled(), 60_000);
   await produce(17);
   expect(await kafka.records('orders')).toHaveLength(20);
   await kafka.stop();

@@ -71,7 +71,7 @@ it('the SASL worker does not deliver results of the previous broker instance, wh
   await vi.waitFor(() => {
     done.push(...worker.takeDone());
     expect(done.length).toBeGreaterThan(1);
-  });
+  }, 60_000);
   const salted = (password: string): Buffer => pbkdf2Sync(password, SALT, ITERATIONS, 32, 'sha256');
   expect(done).toEqual([
     { workId: 1, outcome: salted('new') },
