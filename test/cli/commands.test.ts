@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { runCommand } from './run-command.ts';
 
 let dataDir: string;
@@ -14,7 +15,7 @@ beforeEach(async () => {
   broker = await startBroker({
     port: 0,
     dataDir,
-    config: { 'offsets.topic.num.partitions': '2' },
+    config: { ...POSTPONED_RETENTION, 'offsets.topic.num.partitions': '2' },
   });
 });
 

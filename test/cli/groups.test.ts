@@ -14,6 +14,7 @@ import {
   type ConsumerGroupHeartbeatResponse,
   consumerGroupHeartbeat,
 } from '../../src/protocol/generated/consumer-group-heartbeat.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 
 let directory: string;
 let broker: Broker;
@@ -24,8 +25,8 @@ beforeEach(async () => {
   const config = {
     'offsets.topic.num.partitions': '3',
     'group.min.session.timeout.ms': '1',
-    // Old records and silent members must not expire, however slow the machine is.
-    'log.retention.ms': '-1',
+    ...POSTPONED_RETENTION,
+    // Silent members must not expire, however slow the machine is.
     'group.consumer.max.session.timeout.ms': '600000',
     'group.consumer.session.timeout.ms': '600000',
   };

@@ -2,13 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { runCommand } from './run-command.ts';
 
 let broker: Broker;
 let topicCount = 0;
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, memory: true });
+  broker = await startBroker({ port: 0, memory: true, config: POSTPONED_RETENTION });
 });
 afterAll(() => broker.stop());
 

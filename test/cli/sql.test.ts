@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { runCommand } from './run-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
@@ -18,7 +19,7 @@ async function odradek(...words: string[]) {
 const sql = async (...words: string[]) => (await odradek('sql', ...words)).out;
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ schemaRegistry: true });
+  kafka = await startTestBroker({ schemaRegistry: true, config: POSTPONED_RETENTION });
   const orders = [
     '{"id":9007199254740993,"city":"Oslo","total":10,"items":[{"sku":"a","n":2}],"by":{"name":"Ann"}}',
     '{"id":2,"city":"Oslo","total":2.5,"items":[]}',

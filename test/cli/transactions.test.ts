@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { batchOf, produceRequest } from '../simulator/topics.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { type Message, TcpClient } from '../support/tcp-client.ts';
 
 const TRIES_MAX = 200;
@@ -23,6 +24,7 @@ beforeEach(async () => {
     port: 0,
     memory: true,
     config: {
+      ...POSTPONED_RETENTION,
       'transaction.state.log.num.partitions': '2',
       'transaction.partition.verification.enable': 'false',
     },

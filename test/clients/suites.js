@@ -482,7 +482,13 @@ const all = [
   shareSuite('java', 'java', () => javaProgram('ShareClient')),
   shareSuite('confluent', 'python', () => [python(), ['python/share.py']]),
   shareSuite('franz-go', 'go', () => [go('franz-go'), ['share']]),
-  { name: 'java-group-tools', needs: ['java'], program: () => javaProgram('GroupTools') },
+  {
+    name: 'java-group-tools',
+    needs: ['java'],
+    // The records' timestamps are in 1970.
+    configs: { 'log.retention.ms': '-1' },
+    program: () => javaProgram('GroupTools'),
+  },
   {
     name: 'kafkajs',
     needs: ['node'],

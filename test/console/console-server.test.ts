@@ -18,6 +18,7 @@ import { displayBytes } from '../../src/console/records/display-bytes.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { type ApiResponse, callApi, tokenOf } from './api-client.ts';
 
 const GZIPPED_BYTES_MAX = 150 * 1024;
@@ -26,7 +27,7 @@ let broker: Broker;
 let token: string;
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, adminPort: 0, console: true });
+  broker = await startBroker({ port: 0, adminPort: 0, console: true, config: POSTPONED_RETENTION });
   token = await tokenOf(broker);
 });
 afterAll(() => broker.stop());

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Download, RecordRequest, ScanProgress } from '../../src/console/api-types.ts';
 import { openDecoder } from '../../src/console/records/decoders.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 import { callApi, tokenOf } from './api-client.ts';
 import { fillTopic } from './fill-topic.ts';
@@ -19,7 +20,7 @@ const RECORDS = Array.from({ length: 6000 }, (_, i) => {
 const HITS = RECORDS.map(({ value }) => value).filter((it) => it.startsWith('hit'));
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, adminPort: 0, console: true });
+  broker = await startBroker({ port: 0, adminPort: 0, console: true, config: POSTPONED_RETENTION });
   own = { 'x-odradek-token': await tokenOf(broker) };
   await fillTopic(broker, 'skewed', 13, RECORDS);
 });

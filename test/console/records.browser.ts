@@ -1,6 +1,7 @@
 /** Tests searching, paging, exporting, decoding and producing records in a browser. */
 import { afterAll, beforeAll, expect, it, onTestFailed, vi } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { ConsolePage } from './console-page.ts';
 import { fillTopic, withClient } from './fill-topic.ts';
 
@@ -10,7 +11,13 @@ let broker: Broker;
 const ui = new ConsolePage(() => broker.adminUrl!);
 
 beforeAll(async () => {
-  broker = await startBroker({ port: 0, adminPort: 0, console: true, schemaRegistry: true });
+  broker = await startBroker({
+    port: 0,
+    adminPort: 0,
+    console: true,
+    schemaRegistry: true,
+    config: POSTPONED_RETENTION,
+  });
   const records = Array.from({ length: HAYSTACK }, (_, id) => {
     const status = id === 3 ? 'refunded' : id === HAYSTACK - 1 ? 'refunded twice' : 'paid';
     const note = 'Leave the parcel at the door. '.repeat(5);

@@ -1,6 +1,7 @@
 /** Tests each route of the REST Proxy API v3 with the example from Confluent's API reference. */
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { RestProxy, type RestResponse, V2 } from './rest-proxy.ts';
 
 let proxy: RestProxy;
@@ -8,6 +9,7 @@ let root = '';
 
 beforeAll(async () => {
   proxy = await RestProxy.start({
+    ...POSTPONED_RETENTION,
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
   });

@@ -15,6 +15,7 @@ import {
 import type { DecodedBatch } from '../../src/protocol/records/decode-batch.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
 import { createTopicOverTcp } from '../support/create-topic.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 import { until } from '../support/until.js';
@@ -31,7 +32,10 @@ afterEach(async () => {
 });
 
 async function start(options: StartClusterOptions = {}): Promise<Cluster> {
-  const cluster = await startCluster(options);
+  const cluster = await startCluster({
+    ...options,
+    config: { ...POSTPONED_RETENTION, ...options.config },
+  });
   clusters.push(cluster);
   return cluster;
 }

@@ -11,6 +11,7 @@ import {
   topic,
 } from '../../src/streams/index.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 
 export const input: Topic<string, string> = topic('input', { key: text, value: text });
 export const output: Topic<string, string> = topic('output', { key: text, value: text });
@@ -20,6 +21,7 @@ export async function startKafka(
   topics: Record<string, { partitions?: number; config?: Record<string, string> }> = {},
 ): Promise<TestBroker> {
   const kafka = await startTestBroker({
+    config: POSTPONED_RETENTION,
     timeoutMs: WAIT_OPTIONS.timeout,
     topics: { input: { partitions: 4 }, output: { partitions: 2 }, ...topics },
   });

@@ -16,6 +16,7 @@ import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { createTopicOverTcp } from '../support/create-topic.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
@@ -29,7 +30,10 @@ beforeAll(async () => {
   outside = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(outside, 'listening');
   const { port } = outside.address() as AddressInfo;
-  const overrides = new Map([['advertised.listeners', `PLAINTEXT://127.0.0.1:${port}`]]);
+  const overrides = new Map<string, string>(Object.entries(POSTPONED_RETENTION)).set(
+    'advertised.listeners',
+    `PLAINTEXT://127.0.0.1:${port}`,
+  );
   const properties = nodeProperties({ port: 0, adminPort: 0, memory: true, overrides });
   const config = new KafkaConfig(properties);
   const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });

@@ -11,6 +11,7 @@ import { ShareConsumer } from '../../src/client/share/share-consumer.ts';
 import { AcknowledgeType } from '../../src/protocol/acknowledge-type.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
 /** The timeout of waits that are expected to succeed. It is generous because the machine may be overloaded. */
@@ -20,7 +21,7 @@ let kafka: TestBroker;
 let client: Client;
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ timeoutMs });
+  kafka = await startTestBroker({ timeoutMs, config: POSTPONED_RETENTION });
   client = new Client(kafka);
 });
 

@@ -33,7 +33,7 @@ func TestRecords(t *testing.T) {
 
 	t.Run("keeps bytes, headers and timestamps", func(t *testing.T) {
 		kafka := shared.For(t)
-		at := time.UnixMilli(1_700_000_000_000)
+		at := time.UnixMilli(time.Now().Add(-time.Hour).UnixMilli())
 		headers := odradektest.Headers{"one": {"a"}, "many": {"\xff\x00", ""}}
 		full := odradektest.Record{Key: "\xff", Value: []byte{0, 1}, Headers: headers, Timestamp: at}
 		kafka.Produce("a.b", full.InPartition(1), odradektest.Record{Key: []byte{}}.InPartition(1))

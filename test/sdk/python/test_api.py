@@ -43,9 +43,10 @@ def test_numbers_keep_every_digit(shared):
 
 def test_bytes_headers_and_timestamps_are_written_unchanged(shared):
     headers = {"trace": [b"\xff", "é"], "none": None}
-    shared.produce("bytes", b"\x00\xff", key=b"\xfe", headers=headers, partition=0, timestamp=1_700_000_000_000)
+    hour_ago = int((datetime.now(timezone.utc) - timedelta(hours=1)).timestamp() * 1000)
+    shared.produce("bytes", b"\x00\xff", key=b"\xfe", headers=headers, partition=0, timestamp=hour_ago)
     message = first_message(shared, "bytes")
-    assert (message.key(), message.value(), message.timestamp()[1]) == (b"\xfe", b"\x00\xff", 1_700_000_000_000)
+    assert (message.key(), message.value(), message.timestamp()[1]) == (b"\xfe", b"\x00\xff", hour_ago)
     assert message.headers() == [("trace", b"\xff"), ("trace", "é".encode()), ("none", None)]
     [record] = shared.records("bytes")
     assert (record.key, record.value, record.headers) == (b"\xfe", b"\x00\xff", headers)

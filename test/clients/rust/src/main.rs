@@ -1,10 +1,11 @@
 //! rskafka: topics, every codec, offsets, deletion of records. It has no consumer groups. The records are those that
 //! test/clients/main.js describes.
-use chrono::{DateTime, Duration as TimeSpan, Utc};
+use chrono::{DateTime, Duration as TimeSpan, SubsecRound, Utc};
 use rskafka::client::partition::{Compression, OffsetAt, PartitionClient, UnknownTopicHandling};
 use rskafka::client::{Client, ClientBuilder};
 use rskafka::record::Record;
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 const PARTITIONS: i32 = 3;
@@ -23,8 +24,10 @@ fn topic_of(case: &str) -> String {
     format!("{}-{case}", variable("SUITE", "rskafka"))
 }
 
+/// Returns the first record's timestamp. It is recent, so that retention does not delete the records during a case.
 fn timestamp() -> DateTime<Utc> {
-    DateTime::from_timestamp_millis(1_700_000_000_000).expect("a valid time")
+    static FIRST: OnceLock<DateTime<Utc>> = OnceLock::new();
+    *FIRST.get_or_init(|| Utc::now().trunc_subsecs(3) - TimeSpan::hours(1))
 }
 
 fn record(i: i64) -> Record {

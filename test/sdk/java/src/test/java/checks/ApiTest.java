@@ -65,7 +65,7 @@ class ApiTest {
     @Test
     void bytesHeadersAndTimestampsAreWrittenUnchanged() {
         byte[] binary = {0, -1};
-        Instant time = Instant.ofEpochMilli(1_700_000_000_000L);
+        Instant time = Instant.ofEpochMilli(System.currentTimeMillis()).minus(Duration.ofHours(1));
         kafka.produce(
             "bytes",
             NewRecord.of(binary).key(binary).header("trace", binary).header("trace", "é").partition(0).timestamp(time));
