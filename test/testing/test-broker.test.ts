@@ -116,6 +116,17 @@ describe('records', () => {
     );
   });
 
+  it('reports that retention has deleted records when a wait times out', async () => {
+    const records = [{ value: 'a', timestamp: new Date('2019-01-01') }];
+    const topics = { old: { records }, kept: { records, config: { 'retention.ms': -1 } } };
+    await using broker = await startTestBroker({ topics, timeoutMs });
+    await broker.time.advance('10m');
+    const wait = (topic: string) => () =>
+      broker.records(topic, { count: 2, timeoutMs: 50 }).catch(String);
+    await expect.poll(wait('old')).toContain('there are none\nold-0 starts at offset 1: retention');
+    await expect.poll(wait('kept')).toMatch(/there is 1 record\n.*'a' }(?!\nkept-0)/);
+  });
+
   it('retries on a leader change or too few replicas, until the timeout', async () => {
     const topics = { orders: { records: [{ value: 'a' }] } };
     await using broker = await startTestBroker({ topics, timeoutMs: 200 });

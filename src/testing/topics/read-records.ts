@@ -51,7 +51,8 @@ export async function readRecords(
     }
     if (isEnough) return { found: { records: await decode(records.slice(0, count)) } };
     const first = await decode(records.slice(0, SHOWN_RECORDS_MAX));
-    return { instead: describe(await decodeRecords(first, options.decode), records.length) };
+    const existing = describe(await decodeRecords(first, options.decode), records.length);
+    return { instead: existing + deletionHint(topic, reader.startByPartition) };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
   return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
@@ -77,6 +78,13 @@ function describe(first: readonly TestRecord[], count: number): string {
   return `there ${count === 1 ? 'is' : 'are'} ${countOf(count)}\n  ${shown.join('\n  ')}`;
 }
 
+/** Names the first partition that has lost records, because retention soon deletes records with old timestamps. */
+function deletionHint(topic: string, startByPartition: ReadonlyMap<number, number>): string {
+  const [partition, start] = [...startByPartition].find(([, offset]) => offset > 0) ?? [];
+  if (partition === undefined) return '';
+  return `\n${topic}-${partition} starts at offset ${start}: retention or DeleteRecords has deleted the earlier records`;
+}
+
 /**
  * Identifies the log that was read. After a change of topic id or leader epoch, the same offsets may hold other
  * records.
@@ -85,6 +93,8 @@ type TopicIncarnation = Pick<MetadataResponseTopic, 'topicId'> & { readonly lead
 
 class TopicReader {
   readonly recordsByPartition: Map<number, FetchedRecord[]> = new Map();
+  /** The log start offsets at which reading began. */
+  readonly startByPartition: Map<number, number> = new Map();
   recordCount = 0;
   exists = false;
   private readonly client: Client;
@@ -175,6 +185,7 @@ class TopicReader {
     this.consumer.assign(assignment.filter((it) => it.partition !== partition));
     const records = this.recordsByPartition.get(partition) ?? [];
     this.recordsByPartition.delete(partition);
+    this.startByPartition.delete(partition);
     this.recordCount -= records.length;
     for (const record of records) this.sizeBytes -= sizeOfBytes(record);
   }
@@ -188,6 +199,7 @@ class TopicReader {
     );
     if (added.length === 0) return;
     const starts = await fetchOffsets(this.client, topic, added, EARLIEST_TIMESTAMP, false);
+    for (const [partition, start] of starts) this.startByPartition.set(partition, start);
     const positions = [...starts].map(([partition, nextOffset]) => ({
       topic: this.name,
       partition,
