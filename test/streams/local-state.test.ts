@@ -18,6 +18,7 @@ import { startBroker } from '../../src/index.ts';
 import { streams, text, topic, tumbling } from '../../src/streams/index.ts';
 import { measureMemory, memoryWarning } from '../../src/streams/runtime/health/memory-warning.ts';
 import { archivedFiles } from '../broker/log/golden.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import {
   input,
   latest,
@@ -96,7 +97,7 @@ describe('the state of a release that used LMDB', () => {
       writeFileSync(join(directory, name), content);
     }
     const config = {
-      'log.initial.task.delay.ms': '86400000',
+      ...POSTPONED_RETENTION,
       'group.initial.rebalance.delay.ms': '0',
     };
     const broker = await startBroker({ port: 0, dataDir: join(directory, 'data'), config });
