@@ -28,6 +28,7 @@ import type { Sendfile } from './log/sendfile.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
 import { IneffectiveConfigs } from './node/ineffective-configs.ts';
 import { InternalTickets } from './node/internal-tickets.ts';
+import { NodeFindings } from './node/node-findings.ts';
 import type { NodeView } from './node/node-view.ts';
 import { ResponseQueue } from './node/response-queue.ts';
 import { type FrameMemory, openNode } from './open-node.ts';
@@ -98,6 +99,7 @@ export type PeerTag =
 
 export class NodeParts implements NodeView {
   readonly logger: BrokerLogger;
+  readonly findings: NodeFindings;
   config: KafkaConfig;
   /**
    * Whether dynamic broker configs were applied. It is set even if no value changed, because a file that a config
@@ -151,6 +153,7 @@ export class NodeParts implements NodeView {
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     const { config, disk, transport, prng, logger } = options;
     this.logger = logger;
+    this.findings = new NodeFindings(logger);
     this.config = config;
     this.nowMs = nowMs;
     this.dueAtMs = nowMs;

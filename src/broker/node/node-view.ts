@@ -5,6 +5,7 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { MetadataImageView } from '../core/metadata/image.ts';
+import type { NodeFindings } from './node-findings.ts';
 
 export interface NodeView {
   readonly nodeId: number;
@@ -20,6 +21,7 @@ export interface NodeView {
   /** The committed metadata. The object is replaced when the quorum leader sends a snapshot. */
   readonly image: MetadataImageView;
   readonly logger: BrokerLogger;
+  readonly findings: NodeFindings;
   /** Whether shutdown has begun. Parked requests then complete without further waiting. */
   readonly isStopping: boolean;
 }

@@ -32,7 +32,13 @@ export type Cause =
   /** Causes that concern a broker. */
   | 'noController'
   | 'brokerDown'
-  | 'brokerUnreachable';
+  | 'brokerUnreachable'
+  /** Causes that concern durability. */
+  | 'recordsSetAside'
+  | 'recordsMissing'
+  | 'notVoter'
+  | 'voterMissing'
+  | 'tierNotOwned';
 
 export type Reason = {
   readonly cause: Cause;

@@ -1,6 +1,7 @@
 /** What one broker reports about itself. `ClusterView` combines the reports of all brokers. */
 import type { DiagnosticsRequest } from '../../../protocol/describe-diagnostics.ts';
 import type { GroupStatus } from '../group/group-status.ts';
+import type { Cause } from './explanation.ts';
 import type { ClientFacts, DeliveryFacts, PartitionFacts, TransactionFacts } from './why-view.ts';
 
 export type TopicFacts = {
@@ -13,6 +14,14 @@ export type TopicFacts = {
 export type GroupFacts = GroupStatus & {
   /** Set if topics were removed from the status, because the caller may not describe them. */
   readonly hasHiddenTopics?: true;
+};
+
+/** A durability problem that a node has detected. The sentence names the node, the problem and the remedy. */
+export type NodeFinding = {
+  readonly cause: Cause;
+  readonly sentence: string;
+  /** The topic that the sentence names. Only callers that may describe it see the finding. */
+  readonly topic?: string;
 };
 
 export type NodeFacts = {
