@@ -21,6 +21,9 @@ import type { ProducerState } from './producers/producer-state.ts';
 import { LogTail } from './reading/log-tail.ts';
 import type { Segments } from './segments/segments.ts';
 
+/** Offsets that a log has lost although it has later ones. `endOffset` is exclusive. */
+export type OffsetGap = { readonly startOffset: number; readonly endOffset: number };
+
 /** The initial state of a log, either loaded from disk or empty. */
 export type LogParts = {
   readonly segments: Segments;
@@ -30,6 +33,7 @@ export type LogParts = {
   readonly logStartOffset: number;
   readonly recoveryPoint: number;
   readonly logEndOffset: number;
+  readonly gaps?: readonly OffsetGap[];
 };
 
 export class LogState {
@@ -80,6 +84,8 @@ export class LogState {
   epochsAreDirty: boolean;
   /** Whether the creation of the partition directory, or its `partition.metadata` file, still needs an fsync. */
   identityIsDirty: boolean;
+  /** The unresolved gaps that a power loss has left, in offset order. */
+  gaps: readonly OffsetGap[];
 
   constructor(
     store: LogStore,
@@ -122,6 +128,7 @@ export class LogState {
     this.directoryIsDirty = true;
     this.epochsAreDirty = true;
     this.identityIsDirty = true;
+    this.gaps = parts.gaps ?? [];
     if (config.flushMs < NEVER) store.hasTimedFlush = true;
   }
 
@@ -137,6 +144,11 @@ export class LogState {
   get localLogStartOffset(): number {
     // A disk failure in the middle of a truncation can leave a log without segments.
     return Math.max(this.logStartOffset, this.segments.at(0)?.baseOffset ?? 0);
+  }
+
+  /** The first missing offset of a gap that a power loss has left and that is not resolved yet, or -1. */
+  get gapStartOffset(): number {
+    return this.gaps[0]?.startOffset ?? -1;
   }
 
   get hasRemoteRecords(): boolean {
