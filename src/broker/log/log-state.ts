@@ -59,6 +59,8 @@ export class LogState {
   highWatermark: number;
   /** The offset before which the remote tier has all records, or -1. Local retention deletes nothing beyond it. */
   uploadedEndOffset: number;
+  /** Local retention keeps uploaded records from this offset on, because another cluster may have deleted their objects. */
+  doubtedUploadOffset: number = Infinity;
   /** Bytes appended since startup, including bytes that were later truncated. */
   appendedBytes: number;
   /** Wall time of the last flush or load, for `flush.ms`. */

@@ -38,7 +38,12 @@ export function truncateLog(log: WritableLog, offset: number, wallMs: number): v
     return;
   }
   if (offset < log.segments.first.baseOffset) {
-    truncateFully(log, offset, wallMs);
+    // A tiered log must keep its start offset: as a leader, it would delete the remote segments below a higher one.
+    truncateFully(
+      log,
+      log.hasRemoteRecords ? Math.min(offset, log.logStartOffset) : offset,
+      wallMs,
+    );
     return;
   }
   log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {

@@ -111,6 +111,7 @@ function addWhile(
         if (next === undefined) log.roll(log.store.wallMs);
         break;
       }
+      if (endOffset > log.doubtedUploadOffset) break;
       if (due.length >= UPLOADED_PER_RUN_MAX) {
         log.store.retentionWaits = true;
         break;

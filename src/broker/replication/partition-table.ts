@@ -48,7 +48,8 @@ export class PartitionTable {
     // An offline replica is a storage error even after leadership has moved (Kafka's HostedPartition.Offline).
     const hasLog = partition.log !== null && !partition.log.isOffline;
     if (partition.hasReplicaHere && !hasLog) return ErrorCode.KAFKA_STORAGE_ERROR;
-    if (partition.leaderId !== this.nodeId) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (partition.leaderId !== this.nodeId || partition.awaitsTier)
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     return ErrorCode.NONE;
   }
 

@@ -55,6 +55,8 @@ export class Partition {
   /** The local log. Null if this broker has no replica or its log directory is offline. */
   log: Log | null;
   isDeleted = false;
+  /** Whether this leader serves nothing yet, because its log may end before the remote tier does. */
+  awaitsTier = false;
   private countedLog: Log | null = null;
   private countedBytes = 0;
   /** Whether the partition is in the table's list of partitions whose end offset may have moved. */

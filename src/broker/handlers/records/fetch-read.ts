@@ -250,7 +250,7 @@ function checkReadable(
   const epochError = broker.partitions.checkLeaderEpoch(partition, item.currentLeaderEpoch);
   if (epochError !== ErrorCode.NONE) return epochError;
   const leaderError = broker.partitions.checkLeader(partition);
-  if (plan.replicaId < 0) {
+  if (plan.replicaId < 0 && !partition.awaitsTier) {
     const isFollower = leaderError === ErrorCode.NOT_LEADER_OR_FOLLOWER && partition.log !== null;
     return isFollower && plan.readsFollowers ? ErrorCode.NONE : leaderError;
   }
