@@ -28,7 +28,7 @@ export type OpenNode = {
   /** Partition 0 of `__cluster_metadata`. */
   readonly metadataLog: Log;
   readonly quorumOptions: QuorumOptions;
-  /** The broker epoch of the last clean shutdown, or -1 if the shutdown was not clean in every directory. */
+  /** The broker epoch of the last clean shutdown, or -1 if it was not clean or records may have been lost since. */
   readonly previousBrokerEpoch: number;
 };
 
@@ -67,8 +67,9 @@ export function openNode(
   const logs = openLogs(disk, config, storage, prng.split(), logger, memory);
   // The clean shutdown markers must be read first, because loading the logs removes them.
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
-  const previousBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
-  logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
+  const cleanBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
+  const losses = logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
+  const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, losses, logger);
   const metadataDirectory = logs.directories.find(({ path }) => path === storage.metadataLogDir);
   if (metadataDirectory !== undefined && metadataDirectory.error !== null) {
     throw new StorageError(
@@ -215,6 +216,15 @@ export function controllerEndpointOf(config: KafkaConfig): VoterEndpoint | null 
 
 function endpointOf({ name, host, port }: Listener): VoterEndpoint {
   return { name, host, port };
+}
+
+/** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
+function epochToClaim(cleanEpoch: number, losses: readonly string[], logger: BrokerLogger): number {
+  if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
+  for (const loss of losses) {
+    logger.warn(`The broker registers as after an unclean shutdown, because ${loss}.`);
+  }
+  return -1;
 }
 
 /**

@@ -43,8 +43,8 @@ class SimFile {
   /** The content that is guaranteed to survive a power loss. */
   durable: Buffer;
   changes: Change[];
-  /** The disk-wide operation number at which the file was created. A power loss cuts the history at such a number. */
-  createdAt: number;
+  /** True from the file's creation until its directory is flushed. */
+  isNew: boolean;
   /** True if the file was written atomically. Without a flush, a power loss may leave it intact or empty. */
   isWholeFile: boolean;
   /** The file that had this name before it was replaced. */
@@ -55,7 +55,7 @@ class SimFile {
     this.sizeBytes = 0;
     this.durable = Buffer.alloc(0);
     this.changes = [];
-    this.createdAt = 0;
+    this.isNew = false;
     this.isWholeFile = false;
     this.previous = null;
   }
@@ -304,7 +304,9 @@ export class SimDisk implements Disk {
   requestFlushDirectory(path: string, flushId: number): void {
     this.spendChange();
     const flushed = new Set(this.directoryChanges.filter(({ directory }) => directory === path));
+    const created = this.newFilesIn(path);
     this.later(null, null, () => {
+      for (const file of created) file.isNew = false;
       this.directoryChanges = this.directoryChanges.filter((change) => !flushed.has(change));
       return { kind: 'flushed', flushId, error: null };
     });
@@ -317,6 +319,7 @@ export class SimDisk implements Disk {
 
   flushDirectorySync(path: string): void {
     this.spendChange();
+    for (const file of this.newFilesIn(path)) file.isNew = false;
     this.directoryChanges = this.directoryChanges.filter(({ directory }) => directory !== path);
   }
 
@@ -457,22 +460,25 @@ export class SimDisk implements Disk {
     this.inFlight.push({ delay, file, write, finish });
   }
 
-  /**
-   * Loses the unflushed changes from a random point onward. (A real disk may also keep a later write and lose an
-   * earlier one to another file, but no log store could tell the difference.)
-   */
+  /** Each file loses its unflushed changes from a random point onward, independently of the other files. */
   private losePower(): void {
     if (this.options.losesDirectoryChanges === true) this.loseDirectoryChanges();
-    let firstAt = this.operationCount;
-    for (const file of this.files.values()) {
-      const at = file.changes[0]?.at ?? firstAt;
-      if (at < firstAt) firstAt = at;
-    }
-    const lastAt = firstAt + this.prng.below(this.operationCount - firstAt + 1);
     for (const [path, file] of this.files) {
-      if (file.createdAt > lastAt && file.durable.length === 0) this.files.delete(path);
-      else this.loseChanges(file, lastAt);
+      const keptCount = this.prng.below(file.changes.length + 1);
+      const isBlank = keptCount === 0 && file.durable.length === 0;
+      if (isBlank && file.isNew && this.prng.chance(0.5)) this.files.delete(path);
+      else this.loseChanges(file, file.changes[keptCount - 1]?.at ?? -1);
+      file.isNew = false;
     }
+  }
+
+  /** Returns the files in this directory whose names a power loss may still remove. */
+  private newFilesIn(directory: string): SimFile[] {
+    const found: SimFile[] = [];
+    for (const [path, file] of this.files) {
+      if (file.isNew && path.slice(0, path.lastIndexOf('/')) === directory) found.push(file);
+    }
+    return found;
   }
 
   private loseChanges(file: SimFile, lastAt: number): void {
@@ -543,7 +549,7 @@ export class SimDisk implements Disk {
   private create(path: string): SimFile {
     this.spendChange();
     const file = new SimFile();
-    file.createdAt = ++this.operationCount;
+    file.isNew = true;
     this.files.set(path, file);
     return file;
   }

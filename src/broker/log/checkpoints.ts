@@ -18,14 +18,14 @@ export type TopicPartitionOffset = {
 export type EpochEntry = { readonly leaderEpoch: number; readonly startOffset: number };
 
 /** Parses a checkpoint file: version 0, the entry count, then one line per entry. Returns null if malformed. */
-function parseLines(content: Buffer): string[] | null {
+export function parseLines(content: Buffer): string[] | null {
   const lines = content.toString('utf8').split('\n');
   if (lines.at(-1) === '') lines.pop();
   if (lines[0] !== '0' || !/^\d+$/.test(lines[1] ?? '')) return null;
   return lines.length - 2 === Number(lines[1]) ? lines.slice(2) : null;
 }
 
-function formatLines(lines: readonly string[]): Buffer {
+export function formatLines(lines: readonly string[]): Buffer {
   return Buffer.from(`0\n${lines.length}\n${lines.map((line) => `${line}\n`).join('')}`);
 }
 

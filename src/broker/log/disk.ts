@@ -35,6 +35,11 @@ export type FileInfo = {
 export interface Disk {
   /** Maximum number of open files: about half of the process's descriptor limit, leaving the rest for sockets. */
   readonly openFilesMax: number;
+  /**
+   * True while a recording is replayed whose release had no topic id and offset gap checkpoints. The log then omits the
+   * calls that the recording lacks.
+   */
+  readonly replaysEarlierRelease?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;
   /** Opens for reading and writing; creates the file when it is missing and `create` is set. */

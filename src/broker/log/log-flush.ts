@@ -32,6 +32,8 @@ export class LogFlush {
   private readonly log: LogState;
   private readonly writes: WriteQueue;
   private wantedOffset: number;
+  /** A last stable offset whose transactions all have their markers below `wantedOffset`. */
+  private wantedStableOffset: number;
   private targetOffset: number;
   private targetStableOffset: number;
   /** The topic id that the running flush makes durable. */
@@ -46,6 +48,7 @@ export class LogFlush {
     this.log = log;
     this.writes = writes;
     this.wantedOffset = 0;
+    this.wantedStableOffset = 0;
     this.targetOffset = 0;
     this.targetStableOffset = 0;
     this.targetTopicId = null;
@@ -57,6 +60,8 @@ export class LogFlush {
   /** Requests a flush that advances the recovery point to `offset`. It starts once those records are written. */
   request(offset: number): void {
     if (offset > this.wantedOffset) this.wantedOffset = offset;
+    // Under constant writes the high watermark has passed `offset` when the flush starts, so take the value now.
+    this.noteStableOffset();
     if (this.isListed || this.current !== null) return;
     this.isListed = true;
     const { wantFlush, files } = this.store;
@@ -78,7 +83,15 @@ export class LogFlush {
   truncateTo(offset: number): void {
     this.wantedOffset = Math.min(this.wantedOffset, offset);
     this.targetOffset = Math.min(this.targetOffset, offset);
-    this.targetStableOffset = Math.min(this.targetStableOffset, offset);
+    // The truncation may remove the marker of a transaction that began anywhere before it.
+    this.wantedStableOffset = 0;
+    this.targetStableOffset = 0;
+  }
+
+  /** The last stable offset rests on markers up to the high watermark, so it counts only if the flush reaches that far. */
+  private noteStableOffset(): void {
+    const { log } = this;
+    if (this.wantedOffset >= log.highWatermark) this.wantedStableOffset = log.lastStableOffset;
   }
 
   /**
@@ -94,7 +107,8 @@ export class LogFlush {
     if (log.writtenEndOffset < this.wantedOffset && !this.writes.isIdle) return false;
     this.isListed = false;
     this.targetOffset = Math.min(log.writtenEndOffset, this.wantedOffset);
-    this.targetStableOffset = log.lastStableOffset;
+    this.noteStableOffset();
+    this.targetStableOffset = this.wantedStableOffset;
     this.attempt(() => this.listSteps());
     this.next();
     return true;

@@ -2,6 +2,7 @@
 import type { LogConfig } from './log-config.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { LogState } from './log-state.ts';
+import { expectGaps } from './offset-gaps.ts';
 import { Segment } from './segments/segment.ts';
 import type { WriteQueue } from './write-queue.ts';
 
@@ -18,11 +19,25 @@ export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number):
       active.persistIndexesSync(true);
       log.store.disk.flushDirectorySync(log.directory);
     }
+    flushFirstSegmentName(log);
+    // A follower copies the gaps that compaction has left in its leader's log.
+    if (newBaseOffset > log.logEndOffset) expectGaps(log, log.logEndOffset, newBaseOffset);
     log.producers.mapEndOffset = newBaseOffset;
     log.snapshots.take(log.producers);
     addSegment(log, newBaseOffset, wallMs);
   });
   if (rolled) log.flush.request(newBaseOffset);
+}
+
+/**
+ * Makes the file name of a log's only segment durable before a second segment exists. Recovery detects a missing segment
+ * between two others, but a missing first segment looks like the work of retention.
+ */
+function flushFirstSegmentName({ segments, store, recoveryPoint, directory }: WritableLog): void {
+  if (segments.count > 1 || recoveryPoint > segments.first.baseOffset) return;
+  if (store.disk.replaysEarlierRelease) return;
+  store.files.use(segments.first.file);
+  store.disk.flushDirectorySync(directory);
 }
 
 export function addSegment(log: WritableLog, newBaseOffset: number, wallMs: number): void {

@@ -21,7 +21,7 @@ import type { ProducerState } from './producers/producer-state.ts';
 import { LogTail } from './reading/log-tail.ts';
 import type { Segments } from './segments/segments.ts';
 
-/** Offsets that a log has lost although it has later ones. `endOffset` is exclusive. */
+/** A range of offsets that a log lacks, or may lack. `endOffset` is exclusive. */
 export type OffsetGap = { readonly startOffset: number; readonly endOffset: number };
 
 /** The initial state of a log, either loaded from disk or empty. */
@@ -34,6 +34,7 @@ export type LogParts = {
   readonly recoveryPoint: number;
   readonly logEndOffset: number;
   readonly gaps?: readonly OffsetGap[];
+  readonly expectedGaps?: readonly OffsetGap[];
 };
 
 export class LogState {
@@ -86,6 +87,10 @@ export class LogState {
   epochsAreDirty: boolean;
   /** Whether the creation of the partition directory, or its `partition.metadata` file, still needs an fsync. */
   identityIsDirty: boolean;
+  /** Whether `topic-id-checkpoint` covers this log, which must be the case for a write while `identityIsDirty`. */
+  isTopicIdCheckpointed: boolean;
+  /** The ranges in which a gap between segments is not a loss (`offset-gaps.ts`). */
+  expectedGaps: readonly OffsetGap[];
   /** The unresolved gaps that a power loss has left, in offset order. */
   gaps: readonly OffsetGap[];
 
@@ -130,12 +135,19 @@ export class LogState {
     this.directoryIsDirty = true;
     this.epochsAreDirty = true;
     this.identityIsDirty = true;
+    this.isTopicIdCheckpointed = false;
+    this.expectedGaps = parts.expectedGaps ?? [];
     this.gaps = parts.gaps ?? [];
     if (config.flushMs < NEVER) store.hasTimedFlush = true;
   }
 
   get isMetadataLog(): boolean {
     return this.topic === CLUSTER_METADATA_TOPIC_NAME;
+  }
+
+  /** Whether the log has been used but has no topic id, so that it may belong to a deleted topic of the same name. */
+  get isUnidentified(): boolean {
+    return this.topicId === ZERO_UUID && this.logEndOffset > 0 && !this.isMetadataLog;
   }
 
   get isOffline(): boolean {
@@ -178,7 +190,8 @@ export class LogState {
       this.cleanedEndOffset = offset;
       this.store.checkpointsAreAhead = true;
     }
-    this.flushedStableOffset = Math.min(this.flushedStableOffset, offset);
+    // The truncation may remove the marker of a transaction that began anywhere before it.
+    this.flushedStableOffset = 0;
   }
 
   /** Creates the directory of a new log if it does not exist yet. Must be called before anything is written to it. */
@@ -192,6 +205,14 @@ export class LogState {
       const path = `${directory}/${PARTITION_METADATA_FILE}`;
       store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), false);
     });
+  }
+
+  /** Makes the topic id durable. Must be called before records are written. */
+  ensureDurableTopicId(): void {
+    if (!this.identityIsDirty || this.isTopicIdCheckpointed) return;
+    if (this.topicId === ZERO_UUID || this.isMetadataLog) return;
+    this.isTopicIdCheckpointed = true;
+    this.store.saveTopicIds(this.logDirectory);
   }
 
   saveEpochs(): void {

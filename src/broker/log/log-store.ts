@@ -112,6 +112,10 @@ export class LogStore {
   saveLogStarts: () => void;
   /** Writes and fsyncs the checkpoints that may be ahead, and clears `checkpointsAreAhead`. `LogManager` sets it. */
   saveMovedBack: () => void;
+  /** Writes and fsyncs `topic-id-checkpoint` in a log directory. `LogManager` sets it. */
+  saveTopicIds: (directory: LogDirectory) => void;
+  /** The log directories in which the previous process may have renamed a partition directory without an fsync. */
+  readonly unflushedRenames: Set<LogDirectory>;
   private lastId: number;
 
   constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
@@ -151,6 +155,8 @@ export class LogStore {
     this.checkpointsAreStale = false;
     this.saveLogStarts = () => {};
     this.saveMovedBack = () => {};
+    this.saveTopicIds = () => {};
+    this.unflushedRenames = new Set();
     this.lastId = 0;
   }
 

@@ -34,6 +34,7 @@ import {
   truncateFully,
   truncateLog,
 } from './log-truncation.ts';
+import { forgetGapsFrom } from './offset-gaps.ts';
 import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
@@ -301,16 +302,19 @@ export class Log extends LogState {
   /** Truncates the log: removes all records at or after `offset`. */
   truncateTo(offset: number, wallMs: number): void {
     truncateLog(this, offset, wallMs);
+    forgetGapsFrom(this, offset);
   }
 
   /** Deletes all records and restarts the empty log at `offset`. */
   truncateFullyAndStartAt(offset: number, wallMs: number): void {
     truncateFully(this, offset, wallMs);
+    forgetGapsFrom(this, 0);
   }
 
   /** Deletes all local records, and continues the log after the records that the remote tier has. */
   restartAfterRemote(state: RemoteLogState, wallMs: number): void {
     restartAfterRemote(this, state, wallMs);
+    forgetGapsFrom(this, 0);
   }
 
   /** Requests a flush of everything appended so far. `flushedEndOffset` advances when it completes. */
@@ -324,20 +328,10 @@ export class Log extends LogState {
     rollAt(this, this.logEndOffset, wallMs);
   }
 
-  /**
-   * Assigns a topic id to a log that has none. Apache Kafka marks such a log as stray, but it fsyncs the id before the
-   * first append. Here the id is fsynced with the first flush, so acknowledged records can outlive it in a power loss.
-   */
+  /** Assigns a topic id to a log that has none. The caller must know that its records belong to that topic. */
   setTopicId(topicId: Uuid): void {
     if (topicId === this.topicId || topicId === ZERO_UUID) return;
     assert(this.topicId === ZERO_UUID, `${this.directory} has topic id ${this.topicId}`);
-    if (this.sizeBytes > 0) {
-      this.store.logger.warn(
-        `${this.directory} has records but no topic id; assigning ${topicId}. ` +
-          `If ${this.topic} was deleted and created again while this broker was down, ` +
-          'the records belong to the deleted topic: stop the broker and move the directory away.',
-      );
-    }
     this.ensureDirectory();
     this.topicId = topicId;
     const path = `${this.directory}/${PARTITION_METADATA_FILE}`;

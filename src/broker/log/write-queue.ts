@@ -123,6 +123,7 @@ export class WriteQueue {
       const needsSlot = this.operations[0]!.kind === 'write' && !this.log.isOffline;
       if (needsSlot && !this.slots.admit(this, hasTurn)) return;
       if (needsSlot && this.store.checkpointsAreAhead) this.store.saveMovedBack();
+      if (needsSlot) this.log.ensureDurableTopicId();
       const operation = this.operations.shift()!;
       if (this.log.logDirectory.error !== null) {
         if (operation.kind === 'write') this.release(operation);

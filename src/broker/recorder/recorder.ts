@@ -194,6 +194,7 @@ export class Recorder {
       controllerEndPoints,
       absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
       openFilesMax: disk.openFilesMax,
+      hasRecoveryCheckpoints: true,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),
       ),

@@ -42,12 +42,15 @@ export type DiskTraits = {
   readonly openFilesMax: number;
   /** The case-insensitive log directories. Missing in recordings of releases that did not detect them. */
   readonly caseInsensitiveDirs?: readonly string[];
+  /** Missing in recordings of releases that had no topic id and offset gap checkpoints. */
+  readonly hasRecoveryCheckpoints?: boolean;
 };
 
 const NO_COMPLETIONS: readonly DiskCompletion[] = [];
 
 export class TapedDisk implements Disk {
   readonly openFilesMax: number;
+  readonly replaysEarlierRelease: boolean;
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
@@ -66,6 +69,7 @@ export class TapedDisk implements Disk {
   ) {
     this.openFilesMax = traits.openFilesMax;
     this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
+    this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
     this.tape = tape;
     this.disk = disk;
     this.own = own;

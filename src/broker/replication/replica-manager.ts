@@ -31,6 +31,7 @@ import type { SwappedLog } from '../log/manager/log-moves.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
+import { GapResolver } from './gap-resolver.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
@@ -49,6 +50,7 @@ export class ReplicaManager {
   private readonly waiting: ProduceFetchPurgatory;
   private readonly replication: Replication;
   private readonly follower: FollowerFetcher;
+  private readonly gaps: GapResolver;
   /** The replicas whose log directory differs from the one in the metadata. */
   private readonly misplaced: ReplicaDirectory[];
   /** Replicas that have no log because their directory name differs from another one only in case. */
@@ -68,6 +70,7 @@ export class ReplicaManager {
     this.waiting = waiting;
     this.replication = replication;
     this.follower = follower;
+    this.gaps = new GapResolver(node);
     this.misplaced = [];
     this.colliding = new Map();
   }
@@ -80,6 +83,7 @@ export class ReplicaManager {
   advance(): boolean {
     const { partitions } = this;
     const { nodeId } = this.node;
+    this.gaps.clearOutdated();
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;
@@ -262,6 +266,7 @@ export class ReplicaManager {
     }
     if (partition.log === null) this.openLog(partition, image, isNew);
     this.noteDirectory(partition, image);
+    this.gaps.resolve(partition);
     const { log } = partition;
     if (partition.leaderId === this.node.nodeId) {
       log?.onLeaderEpoch(partition.leaderEpoch);

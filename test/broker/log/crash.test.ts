@@ -33,10 +33,8 @@ class History {
   private logStartOffset: number;
   private leaderEpoch: number;
   private nextValue: number;
-  /** Truncation offsets that the recovery point has not passed yet. A power loss may undo these truncations. */
-  private cuts: number[];
-  /** Lowest offset of a truncation that is queued behind a write. A process crash may undo it. */
-  private cutBehindWriteFrom: number;
+  /** The histories before the truncations that are queued behind a write. A crash may restore one of them. */
+  private untruncated: ModelBatch[][];
   private nowMs: number;
   /** The highest log start offset so far. A crash may restore an older one, but not the state that was dropped. */
   private deletedBelow: number;
@@ -59,8 +57,7 @@ class History {
     this.logStartOffset = 0;
     this.leaderEpoch = 1;
     this.nextValue = 0;
-    this.cuts = [];
-    this.cutBehindWriteFrom = Infinity;
+    this.untruncated = [];
     this.nowMs = 0;
     this.deletedBelow = 0;
     this.trace = [];
@@ -144,8 +141,7 @@ class History {
     this.manager.writeQueued();
     this.log.updateHighWatermark(this.log.writtenEndOffset);
     this.manager.advance(this.nowMs, WALL_MS);
-    if (!this.log.hasWriteInFlight) this.cutBehindWriteFrom = Infinity;
-    this.dropFlushedCuts();
+    if (!this.log.hasWriteInFlight) this.untruncated = [];
   }
 
   private truncate(): void {
@@ -153,13 +149,9 @@ class History {
     const cut = this.batches[Math.max(0, kept)];
     if (cut === undefined || cut.firstOffset < this.logStartOffset) return;
     this.trace.push(`truncate to ${cut.firstOffset}`);
-    this.dropFlushedCuts();
     this.log.truncateTo(cut.firstOffset, WALL_MS);
-    if (this.log.hasWriteInFlight) {
-      this.cutBehindWriteFrom = Math.min(this.cutBehindWriteFrom, cut.firstOffset);
-    }
+    if (this.log.hasWriteInFlight) this.untruncated.push(this.batches);
     this.batches = this.batches.filter((batch) => batch.firstOffset < cut.firstOffset);
-    this.cuts.push(cut.firstOffset);
     this.leaderEpoch++;
     expect(this.log.logEndOffset).toBe(this.endOffset);
   }
@@ -179,7 +171,7 @@ class History {
     settle(this.disk, this.manager);
     this.manager.closeCleanly(7);
     expect(this.disk.openCount).toBe(0);
-    this.cuts = [];
+    this.untruncated = [];
     if (this.prng.chance(0.5)) {
       this.trace.push('power off');
       this.disk.crash('power');
@@ -195,39 +187,57 @@ class History {
     const { writtenEndOffset, flushedEndOffset } = this.log;
     const safeEndOffset = kind === 'process' ? writtenEndOffset : flushedEndOffset;
     this.trace.push(`crash ${kind}, safe end ${safeEndOffset}, log end ${this.endOffset}`);
-    this.dropFlushedCuts();
     this.disk.crash(kind);
-    const gap = /offsets (\d+) to \d+ are missing/.exec(this.reopen().join('\n'));
+    this.reopen();
     const { logEndOffset } = this.log;
     this.trace.push(`found [${this.log.logStartOffset}, ${logEndOffset})`);
     expect(logEndOffset).toBeGreaterThanOrEqual(Math.max(safeEndOffset, this.log.logStartOffset));
-    // Recovery only reports the case that crash-states.ts excludes: a segment that lost whole batches at its end.
-    const gapFrom = gap === null ? Infinity : Number(gap[1]);
-    expect(gapFrom).toBeGreaterThanOrEqual(kind === 'power' ? safeEndOffset : Infinity);
-    const cuts = kind === 'power' ? this.cuts : [this.cutBehindWriteFrom];
-    const uncertainFrom = this.batchStart(Math.min(gapFrom, ...cuts));
-    if (uncertainFrom < Infinity) {
-      // Truncated records may have reappeared, fully or in part. A follower would truncate them again by leader epoch.
-      const end = Math.min(uncertainFrom, logEndOffset);
-      this.log.truncateTo(end, WALL_MS);
-      this.cuts.push(end);
+    const { gapStartOffset } = this.log;
+    this.batches = this.findSurvivingHistory();
+    this.untruncated = [];
+    this.keepOnly(logEndOffset);
+    if (gapStartOffset >= 0) {
+      expect(kind).toBe('power');
+      expect(gapStartOffset).toBeGreaterThanOrEqual(safeEndOffset);
+      this.repairGap();
     }
-    this.cutBehindWriteFrom = Infinity;
-    this.keepOnly(this.log.logEndOffset);
     this.compare();
   }
 
-  /** Returns the start of the batch that contains `offset`. An old truncation offset may fall inside a later batch. */
-  private batchStart(offset: number): number {
-    const batch = this.batches.find(({ firstOffset, values }) => {
-      return firstOffset < offset && offset < firstOffset + values.length;
-    });
-    return batch?.firstOffset ?? offset;
+  /** The log must hold exactly the records of one history, except in the gaps that it reports. */
+  private findSurvivingHistory(): ModelBatch[] {
+    const { log } = this;
+    const found = [...readValues(this.disk, this.manager, log)];
+    const isHeld = (offset: number): boolean =>
+      offset >= log.logStartOffset &&
+      offset < log.logEndOffset &&
+      !log.gaps.some((gap) => gap.startOffset <= offset && offset < gap.endOffset);
+    const heldOf = (batches: readonly ModelBatch[]) =>
+      batches
+        .flatMap(({ firstOffset, values }) => values.map((it, i) => [firstOffset + i, it] as const))
+        .filter(([offset]) => isHeld(offset));
+    const histories = [this.batches, ...this.untruncated];
+    const history = histories.find((it) => heldOf(it).join() === found.join()) ?? this.batches;
+    expect(found).toEqual(heldOf(history));
+    return history;
   }
 
-  /** Forgets the truncations that a later flush has made durable. */
-  private dropFlushedCuts(): void {
-    this.cuts = this.cuts.filter((offset) => offset >= this.log.flushedEndOffset);
+  /** Checks that the gap is still known after another restart, and then copies the records as a follower does. */
+  private repairGap(): void {
+    const { gaps, gapStartOffset } = this.log;
+    if (this.prng.chance(0.5)) this.manager.closeCleanly(7);
+    this.disk.crash('power');
+    this.reopen();
+    expect(this.log.gaps).toEqual(gaps);
+    this.log.truncateTo(gapStartOffset, WALL_MS);
+    for (const { firstOffset, values, leaderEpoch, producerId, baseSequence } of this.batches) {
+      if (firstOffset < gapStartOffset) continue;
+      const producer = producerId < 0 ? {} : { producerId, producerEpoch: 0, baseSequence };
+      const options = { baseOffset: firstOffset, partitionLeaderEpoch: leaderEpoch, ...producer };
+      expect(this.log.appendAsFollower(batchOf(values, options), WALL_MS).errorCode).toBe(0);
+    }
+    settle(this.disk, this.manager);
+    expect(this.log.gaps).toEqual([]);
   }
 
   private keepOnly(endOffset: number): void {
@@ -237,8 +247,7 @@ class History {
     if (this.batches.length > 0) expect(this.endOffset).toBe(endOffset);
   }
 
-  /** Returns what the loader logged. */
-  private reopen(): readonly string[] {
+  private reopen(): void {
     const { manager, logger } = newManager(this.disk, this.options(), this.config);
     for (const line of logger.lines) this.trace.push(line);
     this.manager = manager;
@@ -246,7 +255,6 @@ class History {
     this.nowMs = 0;
     this.leaderEpoch++;
     this.log.onLeaderEpoch(this.leaderEpoch);
-    return logger.lines;
   }
 
   private compare(): void {
@@ -262,7 +270,6 @@ class History {
       }
     }
     const found = readValues(this.disk, this.manager, log);
-    for (const offset of found.keys()) if (offset >= this.endOffset) found.delete(offset);
     for (const offset of expected.keys()) {
       if (offset >= log.writtenEndOffset) expected.delete(offset);
     }

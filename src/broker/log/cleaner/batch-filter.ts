@@ -48,6 +48,10 @@ export type FilterOptions = {
   readonly map: OffsetMap;
   readonly transactions: CleanedTransactions;
   readonly producers: ProducerState;
+  /** Batches below this offset are fsynced and committed. A power loss or a truncation may remove later ones. */
+  readonly durableEndOffset: number;
+  /** The last offset of each producer's last data batch in the range of the offset map, by producer id. */
+  readonly lastMappedOffsets: ReadonlyMap<number, number>;
   /** End offset (exclusive) of the range that this compaction round may clean. */
   readonly endOffset: number;
   readonly wallMs: number;
@@ -120,9 +124,11 @@ export class BatchFilter {
     if (!hasProducerId(buffer, at)) return false;
     const producer = this.options.producers.find(producerId(buffer, at));
     if (producer === undefined) return false;
-    return producer.isEmpty
-      ? isControl && producerEpoch(buffer, at) === producer.producerEpoch
-      : last === producer.lastDataOffset;
+    if (producer.isEmpty) return isControl && producerEpoch(buffer, at) === producer.producerEpoch;
+    const { durableEndOffset, lastMappedOffsets } = this.options;
+    if (producer.lastDataOffset < durableEndOffset) return last === producer.lastDataOffset;
+    // The producer's newest batch may still be lost, which can make this batch its last one again.
+    return !isControl && last >= (lastMappedOffsets.get(producer.producerId) ?? -1);
   }
 
   private *choose(

@@ -11,13 +11,16 @@
  */
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import {
+  hasProducerId,
   isControlBatch,
   lastOffset,
   maxTimestamp,
+  producerId,
 } from '../../../protocol/records/record-batch.ts';
 import { decompressedBytesMaxFor, RecordCursor } from '../../../protocol/records/record-cursor.ts';
 import type { Log } from '../log.ts';
 import type { LogStore } from '../log-store.ts';
+import { expectGaps } from '../offset-gaps.ts';
 import type { Segment } from '../segments/segment.ts';
 import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
@@ -50,6 +53,9 @@ export class CompactionRound {
   private readonly decompressedBytesMax: number;
   private readonly output: Buffer;
   private outputBytes: number;
+  /** The offset after the last batch that the round has kept. */
+  private keptEndOffset: number;
+  private readonly lastMappedOffsets: Map<number, number>;
 
   constructor(
     store: LogStore,
@@ -75,6 +81,8 @@ export class CompactionRound {
     this.decompressedBytesMax = decompressedBytesMaxFor(work.log.config.maxMessageBytes);
     this.output = Buffer.allocUnsafeSlow(ioBufferBytes);
     this.outputBytes = 0;
+    this.keptEndOffset = 0;
+    this.lastMappedOffsets = new Map();
   }
 
   /** Whether the round must be aborted because the log was truncated or deleted, or is no longer compacted. */
@@ -131,6 +139,7 @@ export class CompactionRound {
     while (position < segment.sizeBytes) {
       pacer.movedBytes += yield* reader.load(position);
       const { buffer, at } = reader;
+      this.noteProducer(buffer, at);
       if (isControlBatch(buffer, at)) {
         transactions.onControlBatch(buffer, at);
       } else if (!transactions.onBatch(buffer, at) && lastOffset(buffer, at) >= start) {
@@ -148,6 +157,12 @@ export class CompactionRound {
       position += reader.batchBytes;
     }
     return true;
+  }
+
+  private noteProducer(buffer: Buffer, at: number): void {
+    if (!hasProducerId(buffer, at) || isControlBatch(buffer, at)) return;
+    const id = producerId(buffer, at);
+    if (this.log.producers.find(id)) this.lastMappedOffsets.set(id, lastOffset(buffer, at));
   }
 
   /**
@@ -170,6 +185,9 @@ export class CompactionRound {
       yield* this.writeOutput(cleaned);
       yield* flushCleaned(log, cleaned, io);
       const endOffset = nextBaseOffset(log, group.at(-1)!);
+      if (this.keptEndOffset < endOffset) {
+        run(() => expectGaps(log, 0, this.work.firstUncleanableOffset));
+      }
       const isStale = (): boolean => this.isStale;
       isIn = yield* swapIn(log, cleaned, group, endOffset, io, pacer, isStale, () => {
         isIn = true;
@@ -208,6 +226,8 @@ export class CompactionRound {
         map,
         transactions,
         producers: log.producers,
+        durableEndOffset: Math.min(log.recoveryPoint, log.highWatermark),
+        lastMappedOffsets: this.lastMappedOffsets,
         endOffset: this.work.firstUncleanableOffset,
         wallMs: this.wallMs,
         deleteRetentionMs: log.config.deleteRetentionMs,
@@ -234,6 +254,7 @@ export class CompactionRound {
     const last = lastOffset(batch, 0);
     cleaned.indexBatch(config, last, maxTimestamp(batch, 0), position, batch.length);
     cleaned.sizeBytes += batch.length;
+    this.keptEndOffset = last + 1;
     if (batch.length > this.output.length) {
       yield* this.io.write(cleaned.file, position, batch);
       cleaned.writtenBytes += batch.length;

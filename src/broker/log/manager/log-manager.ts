@@ -19,7 +19,9 @@ import type { LogDirectory } from '../log-directory.ts';
 import { LogStore } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
 import type { FrameRetention } from '../reading/tail.ts';
-import { loadDirectory } from '../recovery/log-directory-loader.ts';
+import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-loader.ts';
+import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
+import { writeTopicIds } from '../recovery/topic-id-checkpoint.ts';
 import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
@@ -28,7 +30,7 @@ import { closeLogs } from './log-close.ts';
 import { makeEmptyLog } from './log-creation.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
-import { markedPath, removeLogDirectory } from './log-removal.ts';
+import { removeLogDirectory, setUnloadableAside, whyStray } from './log-removal.ts';
 
 export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
 
@@ -97,6 +99,7 @@ export class LogManager {
     );
     this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
     this.store.saveMovedBack = () => this.saveMovedBack();
+    this.store.saveTopicIds = (directory) => writeTopicIds(this.store, directory, this.logs());
     this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
     this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
     this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
@@ -106,12 +109,13 @@ export class LogManager {
     this.logCounts = null;
   }
 
-  /** Loads every partition directory of every log directory. Runs synchronously at startup. */
+  /** Loads all logs, synchronously at startup. Returns what contradicts a clean shutdown (`findSuspectedLosses`). */
   loadAll(
     nowMs: number,
     wallMs: number,
     configOf: (topic: string) => LogConfig = () => defaultLogConfig,
-  ): void {
+  ): string[] {
+    const loaded: LoadedDirectory[] = [];
     this.store.nowMs = nowMs;
     this.store.wallMs = wallMs;
     for (const directory of this.directories) {
@@ -119,9 +123,10 @@ export class LogManager {
         this.store.logger.error(`Log directory ${directory.path} is offline: ${directory.error}.`);
       }
       this.store.attempt(directory, 'loading', () => {
-        const { logs, futures } = loadDirectory(this.store, directory, configOf, wallMs);
-        for (const log of logs) this.addLoaded(log);
-        for (const future of futures) this.moves.addFound(future);
+        const found = loadDirectory(this.store, directory, configOf, wallMs);
+        loaded.push(found);
+        for (const log of found.logs) this.addLoaded(log);
+        for (const future of found.futures) this.moves.addFound(future);
       });
     }
     for (const name of this.store.unloadable.keys()) this.caseVariants.add(name);
@@ -131,6 +136,7 @@ export class LogManager {
     this.producerDeadlineMs = Math.min(firstMs, nowMs + this.producerCheckIntervalMs);
     this.checkpointer.start(nowMs, firstMs);
     this.cleaner.start(nowMs);
+    return findSuspectedLosses(loaded);
   }
 
   /** Usage of the resources that all logs share, for metrics. */
@@ -159,8 +165,9 @@ export class LogManager {
     if (log === undefined) {
       return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
     }
-    if (log.topicId !== ZERO_UUID && topicId !== ZERO_UUID && log.topicId !== topicId) {
-      this.store.logger.warn(`${log.directory} belongs to a deleted topic; marking it as stray.`);
+    const strayWarning = whyStray(log, topicId);
+    if (strayWarning !== null) {
+      this.store.logger.warn(strayWarning);
       this.removeLog(log, 'stray');
       return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
     }
@@ -181,7 +188,7 @@ export class LogManager {
     const name = `${topic}-${partition}`;
     const path = directoryPath ?? this.moves.takePreferred(name);
     const logDirectory = this.chooseDirectory(path);
-    this.setUnloadableAside(topic, partition);
+    setUnloadableAside(this.store, topic, partition);
     if (this.store.checkpointsAreStale) this.replaceCheckpoints();
     const directory = `${logDirectory.path}/${name}`;
     const log = makeEmptyLog(
@@ -546,22 +553,6 @@ export class LogManager {
     }
     this.logCounts = counts;
     return counts;
-  }
-
-  /**
-   * Renames the partition's directory to `-stray` if it failed to load at startup. A new log is about to take that
-   * name, so the directory belongs to an earlier topic.
-   */
-  private setUnloadableAside(topic: string, partition: number): void {
-    const { store } = this;
-    const name = `${topic}-${partition}`;
-    const logDirectory = store.unloadable.get(name);
-    if (logDirectory === undefined) return;
-    store.unloadable.delete(name);
-    const target = markedPath(store, logDirectory, topic, partition, 'stray');
-    store.attempt(logDirectory, `marking ${name} as stray`, () => {
-      store.disk.rename(`${logDirectory.path}/${name}`, target);
-    });
   }
 
   private removeLog(log: Log, kind: 'delete' | 'stray'): void {

@@ -1,4 +1,5 @@
 /** Removes a log's directory: it is renamed immediately and deleted after a delay. */
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type DirectoryKind, markedDirectoryName } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -14,6 +15,33 @@ export function markedPath(
 ): string {
   const uniqueHex = store.prng.bytes(16).toString('hex');
   return `${path}/${markedDirectoryName(topic, partition, uniqueHex, kind)}`;
+}
+
+/** Returns a warning if the log must not be served as a partition of the topic with this id, and otherwise null. */
+export function whyStray(log: Log, topicId: Uuid): string | null {
+  if (topicId === ZERO_UUID || log.topicId === topicId) return null;
+  if (log.topicId !== ZERO_UUID)
+    return `${log.directory} belongs to a deleted topic; marking it as stray.`;
+  if (!log.isUnidentified) return null;
+  return (
+    `${log.directory} has records but no topic id in partition.metadata, so they may belong to a deleted topic; ` +
+    `marking it as stray. The id of ${log.topic} is ${topicId}.`
+  );
+}
+
+/**
+ * Renames the partition's directory to `-stray` if it failed to load at startup. A new log is about to take that name,
+ * so the directory belongs to an earlier topic.
+ */
+export function setUnloadableAside(store: LogStore, topic: string, partition: number): void {
+  const name = `${topic}-${partition}`;
+  const logDirectory = store.unloadable.get(name);
+  if (logDirectory === undefined) return;
+  store.unloadable.delete(name);
+  const target = markedPath(store, logDirectory, topic, partition, 'stray');
+  store.attempt(logDirectory, `marking ${name} as stray`, () => {
+    store.disk.rename(`${logDirectory.path}/${name}`, target);
+  });
 }
 
 export function removeLogDirectory(store: LogStore, log: Log, kind: 'delete' | 'stray'): void {

@@ -2,6 +2,7 @@
  * Loads all partitions of one log directory at startup. The clean-shutdown marker is removed before any file is
  * changed, so that a crash from then on counts as an unclean shutdown.
  */
+import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { readOffsets } from '../checkpoints.ts';
 import {
   CLEAN_SHUTDOWN_FILE,
@@ -19,11 +20,13 @@ import type { LogStore } from '../log-store.ts';
 import { OldFormatError } from './legacy-message-format.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
 import { ParallelRecovery } from './parallel-recovery.ts';
+import { readTopicIds } from './topic-id-checkpoint.ts';
 
 export type LoadedDirectory = {
   readonly logs: Log[];
   /** Future logs: incomplete copies of logs that were being moved to this directory. */
   readonly futures: Log[];
+  readonly checkpoints: Checkpoints;
 };
 
 /** The checkpointed offsets of a log directory, by `topic-partition`. */
@@ -61,6 +64,8 @@ export function loadDirectory(
         isClean,
         recoveryPoint: checkpoints.recoveryPoints.get(key) ?? 0,
         logStartOffset: checkpoints.logStartOffsets.get(key) ?? 0,
+        cleanedEndOffset: checkpoints.cleanedOffsets.get(key) ?? -1,
+        endsAtGap: topic === CLUSTER_METADATA_TOPIC_NAME,
         wallMs,
         checked: isClean ? null : help.take(directory),
       });
@@ -77,7 +82,23 @@ export function loadDirectory(
   for (const offsets of Object.values(checkpoints)) {
     for (const key of offsets.keys()) if (!keys.has(key)) store.checkpointsAreStale = true;
   }
-  return { logs, futures };
+  if (!isClean) restoreTopicIds(store, root, logs);
+  return { logs, futures, checkpoints };
+}
+
+/** Rewrites each `partition.metadata` that a power loss removed before its first fsync. */
+function restoreTopicIds({ disk, logger }: LogStore, root: string, logs: readonly Log[]): void {
+  const unidentified = logs.filter((log) => log.isUnidentified);
+  if (unidentified.length === 0) return;
+  const topicIds = readTopicIds(disk, root);
+  for (const log of unidentified) {
+    const topicId = topicIds.get(`${log.topic}-${log.partition}`);
+    if (topicId === undefined) continue;
+    logger.warn(
+      `${log.directory} has records but no topic id; restoring ${topicId} from the checkpoint.`,
+    );
+    log.setTopicId(topicId);
+  }
 }
 
 /** Removes the clean-shutdown marker durably and returns whether it existed. */
@@ -117,6 +138,7 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     if (parsed === null) continue;
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
+    if (kind === 'delete' || kind === 'stray') store.unflushedRenames.add(logDirectory);
     if (kind === 'delete') {
       store.deleteLater(logDirectory, directory, true, store.options.fileDeleteDelayMs);
     } else if (kind === 'stray') {
@@ -144,7 +166,11 @@ function newLog(
   const cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
   if (cleanedEndOffset <= log.logEndOffset) log.cleanedEndOffset = cleanedEndOffset;
   else store.checkpointsAreAhead = true;
-  log.updateHighWatermark(highWatermarks.get(key) ?? log.logStartOffset);
+  // Consumers, retention and the cleaner stop at the high watermark, and must not pass an unresolved gap.
+  const completeEndOffset = log.gapStartOffset < 0 ? Infinity : log.gapStartOffset;
+  log.updateHighWatermark(
+    Math.min(highWatermarks.get(key) ?? log.logStartOffset, completeEndOffset),
+  );
   // After an unclean shutdown, the log may have a truncation that was never fsynced. Mark the log as truncated, so that
   // the next clean shutdown fsyncs it.
   log.wasTruncated = !isClean;

@@ -1,7 +1,7 @@
 /**
  * Loads one partition directory at startup (Kafka's LogLoader). After a clean shutdown, only the end of the active
- * `.log` file is read. After an unclean shutdown, every segment from the recovery point on is recovered, and all
- * segments after a truncated one are deleted.
+ * `.log` file is read. After an unclean shutdown, every segment from the recovery point on is recovered. Unlike Kafka,
+ * the loader keeps the segments after one that has lost its end, and records the gap (`offset-gaps.ts`).
  *
  * Leftover `.deleted` and `.cleaned` files are removed, as are `.swap` files of an incomplete split (KAFKA-6264). Other
  * `.swap` files replace the segments that they were built from.
@@ -37,6 +37,7 @@ import type { LogConfig } from '../log-config.ts';
 import { jitterMs } from '../log-roll.ts';
 import type { LogParts } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
+import { describeGaps } from '../offset-gaps.ts';
 import { producersAt, rebuildProducers } from '../producers/producer-rebuild.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
@@ -46,6 +47,7 @@ import { Segments } from '../segments/segments.ts';
 import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
 import type { CheckedBatches } from './batch-checks.ts';
+import { GapFinder } from './gap-finder.ts';
 import {
   LEGACY_HEADER_BYTES,
   legacyMessageBytes,
@@ -59,6 +61,10 @@ export type LoadRequest = {
   readonly isClean: boolean;
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
+  /** The cleaner's checkpoint, or -1. */
+  readonly cleanedEndOffset: number;
+  /** Whether the log must end at its first gap. The metadata log commits nothing that follows an unflushed record. */
+  readonly endsAtGap: boolean;
   readonly wallMs: number;
   /** Batches that worker threads have already validated, or null. */
   readonly checked: CheckedBatches | null;
@@ -91,6 +97,7 @@ class LogLoader {
   private readonly store: LogStore;
   private readonly request: LoadRequest;
   private readonly segments: Segments;
+  private readonly gaps: GapFinder;
   private epochs: LeaderEpochs;
   private snapshots: ProducerSnapshots;
   private recoveryPoint: number;
@@ -100,6 +107,10 @@ class LogLoader {
     this.store = store;
     this.request = request;
     this.segments = new Segments();
+    const { recoveryPoint, logStartOffset, cleanedEndOffset } = request;
+    // The cleaner's checkpoint explains the gaps in logs that Apache Kafka or an earlier release has compacted.
+    const trustedEndOffset = Math.max(recoveryPoint, logStartOffset, cleanedEndOffset);
+    this.gaps = new GapFinder(store, request.directory, trustedEndOffset);
     this.epochs = new LeaderEpochs([]);
     this.snapshots = new ProducerSnapshots(store.disk, request.directory, []);
     this.recoveryPoint = request.recoveryPoint;
@@ -110,6 +121,7 @@ class LogLoader {
     const { request, segments, store } = this;
     const files = this.cleanUp(this.list());
     this.loadEpochs(files);
+    this.gaps.load(files);
     const snapshotOffsets = files
       .filter((file) => file.name.endsWith(SNAPSHOT_SUFFIX))
       .map((file) => offsetOfName(file.name))
@@ -143,7 +155,21 @@ class LogLoader {
     const recoveryPoint = request.isClean
       ? logEndOffset
       : Math.min(this.recoveryPoint, logEndOffset);
-    return { segments, epochs, producers, snapshots, logStartOffset, recoveryPoint, logEndOffset };
+    const { lost: gaps, expected } = this.gaps.save(segments, localStartOffset, logEndOffset);
+    if (gaps.length > 0) {
+      this.warn(`${describeGaps(gaps)} are missing; a power loss may have removed them`);
+    }
+    return {
+      segments,
+      epochs,
+      producers,
+      snapshots,
+      logStartOffset,
+      recoveryPoint,
+      logEndOffset,
+      gaps,
+      expectedGaps: expected,
+    };
   }
 
   /** Lists the partition directory. Only segment and index files need their sizes. */
@@ -292,7 +318,7 @@ class LogLoader {
       if (!this.request.isClean && isUnflushed) continue;
       segment.isFlushedWhole = !isActive;
       const isSane = this.hasSaneIndexes(segment, byName, isActive);
-      if (!isSane || (isActive && !this.leadsToBatch(segment))) this.rebuildIndexes(segment);
+      if (!isSane || (isActive && !this.leadsToBatch(segment))) this.rebuildIndexes(segment, next);
     }
   }
 
@@ -336,7 +362,7 @@ class LogLoader {
     return isInside && magic(header, 0) === MAGIC_V2 && lastOffset(header, 0) <= entryOffset;
   }
 
-  private rebuildIndexes(segment: Segment): void {
+  private rebuildIndexes(segment: Segment, next: FileInfo | undefined): void {
     if (segment.sizeBytes > 0) {
       this.warn(
         `the indexes of segment ${segment.baseOffset} are missing or corrupt; rebuilding them`,
@@ -344,7 +370,10 @@ class LogLoader {
     }
     const producers = this.producersAt(segment.baseOffset);
     const { config } = this.request;
-    recoverSegment(this.store, segment, config, this.epochs, producers, () => {});
+    recoverSegment(this.store, segment, config, this.epochs, producers, (nextOffset) => {
+      if (next === undefined || this.request.endsAtGap) return;
+      this.gaps.check(nextOffset, offsetOfName(next.name), true);
+    });
     segment.replaceIndexFiles();
   }
 
@@ -354,40 +383,52 @@ class LogLoader {
     const unflushed = segments.count === 0 ? [] : segments.between(this.recoveryPoint, Infinity);
     if (unflushed.length === 0) return null;
     const producers = this.producersAt(unflushed[0]!.baseOffset);
+    const { config, endsAtGap } = request;
     let endOffset = -1;
-    for (let i = 0; i < unflushed.length; i++) {
-      const segment = unflushed[i]!;
-      const { config } = request;
-      if (i > 0) this.warnOfGap(endOffset, segment.baseOffset);
-      const beforeCut = (): void => {
+    for (const [i, segment] of unflushed.entries()) {
+      const next = unflushed[i + 1];
+      const beforeCut = (nextOffset: number): void => {
         // Flush older segments first, because a later segment must not become durable before them.
         for (const older of unflushed.slice(0, i)) {
           store.disk.flushSync(store.files.use(older.file));
         }
-        this.dropDurably(unflushed.slice(i + 1));
+        // A damaged base offset can make this segment overlap the next one.
+        if (next && (endsAtGap || nextOffset > next.baseOffset)) this.dropAfter(segment);
       };
       const checked = this.checked?.get(offsetName(segment.baseOffset) + LOG_SUFFIX);
       const { epochs } = this;
       const result = recoverSegment(store, segment, config, epochs, producers, beforeCut, checked);
       endOffset = result.nextOffset;
+      const wasCut = result.truncatedBytes > 0;
+      if (wasCut) {
+        this.warn(
+          `segment ${segment.baseOffset} was truncated at byte ${segment.sizeBytes}, offset ` +
+            `${endOffset}: invalid batch (${result.reason}); ${result.truncatedBytes} bytes are dropped`,
+        );
+      }
+      if (next === undefined || segment === segments.active) break;
+      // After a loss, replace the next segment's snapshot, which describes batches that no longer exist.
+      if (this.gaps.check(endOffset, next.baseOffset, wasCut))
+        producers.mapEndOffset = next.baseOffset;
       // Write a producer snapshot after each recovered segment except the active one. The producer state at the log end
       // stays in memory, and the next recovery reads the active segment in full again.
-      if (i + 1 < unflushed.length) this.snapshots.take(producers);
-      if (result.truncatedBytes === 0) continue;
-      this.warn(
-        `segment ${segment.baseOffset} was truncated at byte ${segment.sizeBytes}, offset ` +
-          `${result.nextOffset}: invalid batch (${result.reason}); ` +
-          `${result.truncatedBytes} bytes and ${unflushed.length - i - 1} later segment(s) are dropped`,
-      );
-      break;
+      this.snapshots.take(producers);
     }
-    return { producers, endOffset };
+    return { producers, endOffset: this.endAtGap(endOffset) };
   }
 
-  /** Later segments are kept, as in Kafka, because a topic that was once compacted has the same gaps. */
-  private warnOfGap(from: number, to: number): void {
-    if (from >= to || this.request.config.cleanupCompact) return;
-    this.warn(`offsets ${from} to ${to - 1} are missing; a power loss may have removed them`);
+  /**
+   * Ends the log at a gap that no record follows, because a follower or consumer could never reach an end offset beyond
+   * it. Returns the new log end offset.
+   */
+  private endAtGap(endOffset: number): number {
+    const { segments, request } = this;
+    const gap = this.gaps.newGaps.find((it) => request.endsAtGap || it.endOffset === endOffset);
+    if (gap === undefined) return endOffset;
+    this.warn(`the records from offset ${gap.startOffset} on are lost, probably in a power loss`);
+    this.dropAfter(segments.at(segments.floorIndex(gap.startOffset))!);
+    segments.active.isFlushedWhole = false;
+    return gap.startOffset;
   }
 
   /**
@@ -455,12 +496,11 @@ class LogLoader {
     this.snapshots.removeOutside(Infinity, -1);
   }
 
-  /**
-   * Deletes the segments after a truncation point durably, newest first and before truncating, so that no crash leaves
-   * a gap.
-   */
-  private dropDurably(segments: readonly Segment[]): void {
-    for (const segment of [...segments].reverse()) {
+  /** Deletes the segments after `last` durably and newest first, so that no crash leaves another gap. */
+  private dropAfter(last: Segment): void {
+    const later = this.segments.all.filter(({ baseOffset }) => baseOffset > last.baseOffset);
+    this.warn(`${later.length} segment(s) after segment ${last.baseOffset} are dropped`);
+    for (const segment of later.reverse()) {
       this.dropSegment(segment);
       this.store.disk.flushDirectorySync(this.request.directory);
     }

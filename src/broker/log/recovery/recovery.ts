@@ -46,7 +46,7 @@ export function recoverSegment(
   config: LogConfig,
   epochs: LeaderEpochs,
   producers: ProducerState,
-  beforeCut: () => void,
+  beforeCut: (nextOffset: number) => void,
   checked: Buffer = EMPTY_BYTES,
 ): RecoveredSegment {
   segment.resetIndexes();
@@ -75,7 +75,7 @@ export function recoverSegment(
   store.recoveredBytes += position;
   const truncatedBytes = segment.sizeBytes - position;
   if (truncatedBytes > 0) {
-    beforeCut();
+    beforeCut(nextOffset);
     const handle = store.files.use(segment.file);
     store.disk.truncate(handle, position);
     // Without this fsync, the truncated bytes could reappear after newly appended ones.

@@ -2,9 +2,6 @@
  * Enumerates the disk states that a crash can leave after any operation of a recorded run. Flushed operations always
  * survive. Of the others, the survivors are all, none, any prefix, all but one, or only one. The last surviving write
  * may be torn: cut short, or with whole blocks zeroed.
- *
- * One case is excluded, because Apache Kafka's file formats cannot detect it: the unflushed end of a segment is lost
- * exactly at a batch boundary, while the name or the unflushed bytes of a later segment survive.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -19,7 +16,6 @@ import {
 
 /** The block size is small, so that a test batch spans several blocks. */
 const BLOCK_BYTES = 64;
-const JOURNAL_LINE_START = '['.charCodeAt(0);
 const EMPTY = Buffer.alloc(0);
 
 const NAMING: ReadonlySet<DiskOperation['kind']> = new Set(['link', 'rename', 'unlink']);
@@ -68,8 +64,6 @@ export class CrashStates {
   private readonly disk: RecordingDisk;
   private readonly operations: readonly DiskOperation[];
   private readonly operationsOf: Map<Inode, number[]>;
-  /** The base offset of each `.log` file, from the name that it was created with. */
-  private readonly logBases: Map<Inode, number>;
   /** The operations that change names. */
   private readonly naming: number[];
   private readonly layouts: Map<string, Layout>;
@@ -80,7 +74,6 @@ export class CrashStates {
     this.disk = disk;
     this.operations = disk.operations;
     this.operationsOf = new Map();
-    this.logBases = new Map();
     this.naming = [];
     this.layouts = new Map();
     this.contents = new Map();
@@ -90,12 +83,7 @@ export class CrashStates {
       if (list === undefined) this.operationsOf.set(operation.target, [i]);
       else list.push(i);
       if (NAMING.has(operation.kind)) this.naming.push(i);
-      if (operation.kind === 'link') this.noteName(operation.name, operation.inode);
-      if (operation.kind === 'write') this.noteSpareName(operation.bytes, i);
     });
-    for (const names of disk.firstDirectories.values()) {
-      for (const [name, inode] of names) this.noteName(name, inode);
-    }
   }
 
   /**
@@ -120,7 +108,6 @@ export class CrashStates {
     }
     for (const { without, torn } of sets) {
       const kept = this.keep(at, pending, without);
-      if (kept === null) continue;
       yield { at, kept, torn: null };
       if (torn < 0 || this.operations[torn]!.kind !== 'write') continue;
       for (const tear of TEARS) yield { at, kept, torn: { operation: torn, tear } };
@@ -182,53 +169,10 @@ export class CrashStates {
     }
   }
 
-  private keep(
-    at: number,
-    pending: readonly number[],
-    without: (i: number) => boolean,
-  ): boolean[] | null {
+  private keep(at: number, pending: readonly number[], without: (i: number) => boolean): boolean[] {
     const kept = new Array<boolean>(at).fill(true);
     for (const i of pending) if (without(i)) kept[i] = false;
-    return this.hidesALoss(pending, kept) ? null : kept;
-  }
-
-  /**
-   * Whether this is the excluded case in the file header: an older segment's end is lost but part of a newer one
-   * survives.
-   */
-  private hidesALoss(pending: readonly number[], kept: readonly boolean[]): boolean {
-    let newestKept = -1;
-    for (let i = kept.length - 1; i >= 0; i--) {
-      const operation = this.operations[i]!;
-      const isName = operation.kind === 'link';
-      const isPending = pending.includes(i);
-      if (!isName && !(isPending && operation.kind === 'write')) continue;
-      const inode = isName ? operation.inode : operation.target;
-      const base = this.logBases.get(inode);
-      if (base === undefined) continue;
-      if (kept[i]) newestKept = Math.max(newestKept, base);
-      else if (newestKept > base && (isName || !this.hasLaterKept(inode, i, kept))) return true;
-    }
-    return false;
-  }
-
-  private hasLaterKept(inode: Inode, after: number, kept: readonly boolean[]): boolean {
-    const list = this.operationsOf.get(inode) ?? [];
-    return list.some((i) => i > after && kept[i] === true && this.operations[i]!.kind === 'write');
-  }
-
-  private noteName(name: string, inode: Inode): void {
-    if (/^\d{20}\.log$/.test(name)) this.logBases.set(inode, Number(name.slice(0, 20)));
-  }
-
-  /** A segment that is created under a spare name gets its own name from the journal of pending changes. */
-  private noteSpareName(bytes: Buffer, at: number): void {
-    if (bytes[0] !== JOURNAL_LINE_START) return;
-    const [, spare, name = ''] = /\/(\d+\.pending)","name":"([^"]+)"/.exec(String(bytes)) ?? [];
-    const link = this.operations.findLast(
-      (it, i) => i < at && it.kind === 'link' && it.name === spare,
-    );
-    if (link?.kind === 'link') this.noteName(name, link.inode);
+    return kept;
   }
 
   private directoriesOf(kept: readonly boolean[]): Map<Inode, Map<string, Inode>> {

@@ -3,7 +3,7 @@
  *
  * A history is the sequence of all batches that a log has held. A truncation starts a new history. Until the truncation
  * is flushed, a crash may restore the old history, but never a mixture of both. Retention and DeleteRecords only move
- * the start offset.
+ * the start offset. A power loss may remove unflushed batches before others, but the log must then report the gap.
  */
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import type { FoundBatch, RecoveredLog } from './recovered-log.ts';
@@ -26,10 +26,8 @@ export type Expectation = {
   readonly compactedEndOffset: number;
   /** The log's content after a completed compaction, or null. Records that it removed must not reappear. */
   readonly compacted: History | null;
-  /** A truncation into cleaned segments: what the cleaner removed because of the cut records stays removed. */
+  /** An unclean election's truncation into cleaned segments: what the cleaner removed for the cut records stays removed. */
   readonly cleanedCut: { readonly offset: number; readonly history: History } | null;
-  /** Histories whose end a crash removed. The cleaner may have acted on transaction markers in that end. */
-  readonly shortened: readonly History[];
   /** Ids of the topics whose directories are durably deleted. */
   readonly goneTopicIds: readonly string[];
 };
@@ -42,10 +40,14 @@ export function violation(
 ): string | null {
   const { startOffset, endOffset } = found;
   const promised = kind === 'power' ? expected.flushedEndOffset : expected.writtenEndOffset;
-  // The cleaner may have removed the last batches before such a cut.
-  const endsInGap = promised <= (expected.cleanedCut?.offset ?? 0);
-  if (endOffset < promised && !endsInGap)
+  // The cleaner may have removed the last batches before such a cut. `compactedMismatch` checks each of their records.
+  const mayEndEarly = promised <= (expected.cleanedCut?.offset ?? 0);
+  if (endOffset < promised && !mayEndEarly)
     return `it ends at ${endOffset}, ${promised} was promised`;
+  const [gap] = found.gaps;
+  if (gap !== undefined && gap.startOffset < promised) {
+    return `it reports a gap at ${gap.startOffset}, ${promised} was promised`;
+  }
   if (startOffset < expected.startOffsetMin) {
     return `it starts at ${startOffset}, up to ${expected.startOffsetMin} all was deleted`;
   }
@@ -53,15 +55,22 @@ export function violation(
     return `it starts at ${startOffset}, nothing past ${expected.startOffsetMax} was deleted`;
   }
   const reasons: string[] = [];
-  for (const history of expected.histories) {
+  for (const whole of expected.histories) {
+    const history = withoutGaps(whole, found);
     const reason =
       expected.compactedEndOffset > 0
-        ? compactedMismatch(found, history, expected)
+        ? compactedMismatch(found, history, expected, promised)
         : mismatch(found, history, expected);
     if (reason === null) return null;
     reasons.push(reason);
   }
   return reasons.join('; ');
+}
+
+export function withoutGaps(history: History, { gaps }: RecoveredLog): History {
+  return history.filter(({ firstOffset }) => {
+    return !gaps.some((gap) => gap.startOffset <= firstOffset && firstOffset < gap.endOffset);
+  });
 }
 
 function mismatch(found: RecoveredLog, history: History, expected: Expectation): string | null {
@@ -91,15 +100,18 @@ function compactedMismatch(
   found: RecoveredLog,
   history: History,
   expected: Expectation,
+  promised: number,
 ): string | null {
   const { startOffset, endOffset } = found;
   const historyEnd = (history.at(-1)?.lastOffset ?? -1) + 1;
   if (endOffset > Math.max(historyEnd, expected.startOffsetMax)) {
     return `it ends at ${endOffset}, the history at ${historyEnd}`;
   }
-  const records = recordsOf(history).filter(({ offset }) => {
-    return offset >= startOffset && offset < endOffset;
-  });
+  // Only markers that have survived decide a transaction's outcome.
+  const surviving = history.filter(
+    ({ firstOffset }) => firstOffset < Math.max(endOffset, promised),
+  );
+  const records = recordsOf(surviving).filter(({ offset }) => offset >= startOffset);
   const there = new Set<string>();
   const known = new Set(records.map(({ text }) => text));
   for (const { text, offset } of recordsOf(found.batches)) {
@@ -111,7 +123,6 @@ function compactedMismatch(
   const removable = new Set([
     ...removableOf(records, expected),
     ...removableOf(beforeCut, expected),
-    ...expected.shortened.flatMap((lost) => removableOf(withOutcomesOf(lost, records), expected)),
   ]);
   for (const { text } of records) {
     if (!removable.has(text) && !there.has(text)) return `record ${text} is missing`;
@@ -119,17 +130,11 @@ function compactedMismatch(
   return expected.compacted === null ? null : cameBack(there, expected.compacted, expected);
 }
 
-/** Returns the records with the transaction outcomes that they had in another history. */
-function withOutcomesOf(history: History, records: readonly ModelRecord[]): ModelRecord[] {
-  const byText = new Map(recordsOf(history).map((record) => [record.text, record]));
-  return records.map((record) => byText.get(record.text) ?? record);
-}
-
 /** Returns the records that the cleaner may have removed. */
 function removableOf(records: readonly ModelRecord[], expected: Expectation): string[] {
   const newest = new Map<string, number>();
   for (const { key, offset, outcome } of records) {
-    if (outcome === 'committed') newest.set(key, offset);
+    if (outcome === 'committed' && offset < expected.compactedEndOffset) newest.set(key, offset);
   }
   const isNeeded = ({ key, offset, outcome }: ModelRecord): boolean =>
     offset >= expected.compactedEndOffset ||

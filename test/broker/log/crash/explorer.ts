@@ -10,6 +10,7 @@ import type { LogConfig } from '../../../../src/broker/log/log-config.ts';
 import { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import { withPendingChanges } from '../../../../src/broker/runtime/disk/deferring-disk.ts';
 import { JOURNAL_FILE } from '../../../../src/broker/runtime/disk/pending-changes.ts';
+import { producerId } from '../../../../src/protocol/records/record-batch.ts';
 import { type DiskRules, mountDisk } from '../../../simulator/restricted-disk.ts';
 import { ROOT, WALL_MS } from '../store.ts';
 import { type CrashImage, type CrashState, CrashStates } from './crash-states.ts';
@@ -186,7 +187,7 @@ export class Explorer {
     const outcome = isCleanedCut
       ? this.singleOutcomeOf(crashImage, expected.topicId, config)
       : this.outcomeOf(crashImage, expected.topicId, config);
-    const reasons = outcome.problems.filter((it) => !(isCleanedCut && it.startsWith('producer ')));
+    const reasons = outcome.problems.filter((it) => !isOfCutProducer(it, expected));
     if (outcome.log !== null && expected.topicId !== null) {
       const reason = violation(outcome.log, expected, kind);
       if (reason !== null) reasons.push(reason);
@@ -277,6 +278,15 @@ export class Explorer {
     }
     return setup;
   }
+}
+
+/** Whether the problem concerns a producer that lost a batch when an unclean election cut into cleaned segments. */
+function isOfCutProducer(problem: string, { cleanedCut }: Expectation): boolean {
+  if (cleanedCut === null) return false;
+  const id = Number(/^producer (\d+)/.exec(problem)?.[1]);
+  return cleanedCut.history.some(({ firstOffset, bytes }) => {
+    return firstOffset >= cleanedCut.offset && producerId(bytes, 0) === id;
+  });
 }
 
 function keyOf({ identity }: CrashImage, topicId: Uuid | null, config: LogConfig): string {

@@ -6,6 +6,7 @@
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import type { Disk } from '../../../../src/broker/log/disk.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
+import type { OffsetGap } from '../../../../src/broker/log/log-state.ts';
 import { readEndTxnMarker } from '../../../../src/broker/log/producers/end-txn-marker.ts';
 import type { Segment } from '../../../../src/broker/log/segments/segment.ts';
 import {
@@ -37,6 +38,8 @@ export type RecoveredLog = {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly batches: readonly FoundBatch[];
+  /** The offsets that the log reports as lost. */
+  readonly gaps: readonly OffsetGap[];
   readonly problems: readonly string[];
   /** Equal for logs that clients cannot distinguish. */
   readonly identity: string;
@@ -109,11 +112,12 @@ class Examination {
     const identity = [
       `${log.topicId} [${startOffset}, ${endOffset})`,
       shown.map((batch) => batch.identity).join(' '),
+      `gaps ${JSON.stringify(log.gaps)}`,
       `producers ${producers.sort().join(' ')}`,
       // Compaction may have removed the first batch of an epoch.
       log.config.cleanupCompact ? '' : `epochs ${epochs.join(' ')}`,
     ].join('\n');
-    return { startOffset, endOffset, batches, problems, identity };
+    return { startOffset, endOffset, batches, gaps: log.gaps, problems, identity };
   }
 
   private wrong(problem: string): void {
@@ -150,8 +154,6 @@ class Examination {
   private addBatch(bytes: Buffer, aborts: Abort[]): void {
     const first = baseOffset(bytes, 0);
     const last = lastOffset(bytes, 0);
-    // A gap can occur below the log start offset, among deleted segments that a crash has restored.
-    if (first > this.nextOffset && !this.log.config.cleanupCompact) this.producers.clear();
     const identity = `${first}-${last}/${partitionLeaderEpoch(bytes, 0)}/${crc(bytes, 0)}`;
     this.batches.push(sharedBatch(identity, first, last, bytes));
     this.nextOffset = last + 1;
@@ -252,13 +254,6 @@ class Examination {
       .every((batch) => batch.firstOffset > known && producerId(batch.bytes, 0) !== id);
   }
 
-  /** The cleaner removes a producer's batch once a later one exists, and a power loss can then remove the later one. */
-  private isCompactedAway(offset: number): boolean {
-    const { config, segments } = this.log;
-    if (!config.cleanupCompact || offset >= segments.active.baseOffset) return false;
-    return !this.batches.some((batch) => batch.firstOffset <= offset && offset <= batch.lastOffset);
-  }
-
   private get shownFrom(): number {
     return Math.max(this.deletedBelow, this.batches[0]?.firstOffset ?? 0);
   }
@@ -296,10 +291,7 @@ class Examination {
     }
     for (const entry of log.producers.activeProducers()) {
       if (this.producers.has(entry.producerId)) continue;
-      if (
-        entry.lastDataOffset >= this.deletedBelow &&
-        !this.isCompactedAway(entry.lastDataOffset)
-      ) {
+      if (entry.lastDataOffset >= this.deletedBelow) {
         this.wrong(`producer ${entry.producerId} has no batch at ${entry.lastDataOffset}`);
       }
     }

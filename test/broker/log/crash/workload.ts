@@ -12,6 +12,7 @@ import type { Log, LogAppendInfo } from '../../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../../src/broker/log/log-config.ts';
 import { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
+import { acceptGaps } from '../../../../src/broker/log/offset-gaps.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
   baseOffset,
@@ -22,7 +23,7 @@ import {
 } from '../../../../src/protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
 import { CapturingLogger, ROOT, settle, smallConfig, WALL_MS } from '../store.ts';
-import { type Expectation, type History, violation } from './expectation.ts';
+import { type Expectation, type History, violation, withoutGaps } from './expectation.ts';
 import { OPERATIONS, type OperationName } from './operations.ts';
 import type { RecordingDisk } from './recording-disk.ts';
 import { examineLog, type FoundBatch } from './recovered-log.ts';
@@ -81,7 +82,6 @@ const NEW_LOG: Omit<Expectation, 'topicId' | 'goneTopicIds'> = {
   compactedEndOffset: 0,
   compacted: null,
   cleanedCut: null,
-  shortened: [],
 };
 
 export class Run {
@@ -384,18 +384,33 @@ export class Run {
     const { log, expected } = this;
     if (log === null) return;
     const found = examineLog(this.mounted, log);
-    const history =
-      expected.histories.find((histories) => {
-        return violation(found, { ...expected, histories: [histories] }, 'process') === null;
-      }) ?? this.current;
-    const kept = history.filter((batch) => batch.firstOffset < log.logEndOffset);
-    if (kept.length < history.length && expected.compactedEndOffset > 0) {
-      this.expect({ shortened: [history, ...expected.shortened] });
-    }
+    const history = expected.histories.find((one) => {
+      return violation(found, { ...expected, histories: [one] }, 'process') === null;
+    });
+    if (history === undefined) throw new Error(violation(found, expected, 'process')!);
+    const kept = withoutGaps(history, found).filter(
+      (batch) => batch.firstOffset < log.logEndOffset,
+    );
     if (kept.length < this.current.length || history !== this.current) {
       this.expect({ histories: [kept, ...expected.histories] });
     }
+    if (log.gapStartOffset >= 0) this.resolveGap(log);
     this.forgetProducers();
+  }
+
+  /** Acts as a leader, which keeps the records after a gap, or as a follower, which truncates them. */
+  private resolveGap(log: Log): void {
+    const offset = log.gapStartOffset;
+    if (this.nextValue % 4 === 0) {
+      acceptGaps(log);
+    } else {
+      this.expectCut(
+        this.current.filter((batch) => batch.firstOffset < offset),
+        offset,
+      );
+      log.truncateTo(offset, WALL_MS);
+    }
+    this.newLeaderEpoch();
   }
 
   private get current(): History {
@@ -533,7 +548,8 @@ export class Run {
     const { recoveryPoint, writtenEndOffset, logStartOffset } = log;
     this.deletedBelow = Math.max(this.deletedBelow, logStartOffset);
     const flushed = recoveryPoint > logStartOffset ? recoveryPoint : 0;
-    const written = writtenEndOffset > logStartOffset ? writtenEndOffset : 0;
+    const written =
+      writtenEndOffset > logStartOffset && log.gapStartOffset < 0 ? writtenEndOffset : 0;
     this.expect({
       flushedEndOffset: Math.max(expected.flushedEndOffset, flushed),
       writtenEndOffset: Math.max(expected.writtenEndOffset, written),
