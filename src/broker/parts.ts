@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { VoterWatch } from './controller/voter-watch.ts';
 import { GroupHost } from './coordinators/groups/group-host.ts';
 import { StreamsTopics } from './coordinators/groups/streams-topics.ts';
 import type { Coordinator } from './coordinators/shards/coordinator.ts';
@@ -68,6 +69,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly coordinators: readonly Coordinator[];
   readonly clientInstances: ClientInstances;
   readonly clientMetrics: ClientMetrics;
+  readonly voterWatch: VoterWatch = new VoterWatch(this, this.quorum);
 
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     super(options, nowMs, wallMs);

@@ -57,6 +57,7 @@ export function tickBroker(broker: Parts, nowMs: number, wallMs: number): number
   settle(broker, repliedBytesMax);
   expireWaiting(broker, repliedBytesMax);
   broker.follower.onDeadlines(nowMs);
+  broker.voterWatch.advance(nowMs);
   broker.connections.sendReady(nowMs);
   broker.peers.sendQueued();
   broker.dueAtMs = nextDeadlineMs(broker);

@@ -5,9 +5,12 @@ import { UserError } from '../base/user-error.ts';
 import {
   type ClusterFacts,
   type FactsPage,
+  type FactsScope,
+  FINDINGS_PAGE,
   FIRST_PAGE,
   type MissingBroker,
   type NodeFacts,
+  type QuorumFacts,
 } from '../broker/core/why/node-facts.ts';
 import type { ReachableProcess } from '../broker/inspect/process-view.ts';
 import { otherBrokers } from '../broker/inspect/why.ts';
@@ -17,6 +20,7 @@ import {
   asCaller,
   authorizedTopics,
   type CallerAccess,
+  callerClient,
   type Login,
 } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
@@ -33,36 +37,60 @@ import {
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { adminCallerAccess, isMoreExposed } from './admin-service.ts';
 import { hasAuthorizer } from './client-listener.ts';
+import { controllerCallerAccess } from './controller-access.ts';
 
 /** The time limit for each response. It is short, because a frozen broker must not delay the findings of the others. */
 const RESPONSE_TIMEOUT_MS = 5000;
+/** The time limit for connecting and one small request. It keeps a health check below the usual limit of 5 s. */
+const CHECK_TIMEOUT_MS = 3000;
 /** Keeps each Metadata request short, because the broker serves it on the thread that serves its clients. */
 const TOPICS_PER_REQUEST = 500;
 
 export const NOT_ODRADEK = 'it has no diagnostics API, which only Odradek brokers have';
 
 /** Returns the result of `work`. Rejects with an `UnavailableError` if it takes longer than a healthy broker would. */
-export async function inTime<Result>(work: Promise<Result>): Promise<Result> {
-  if (await waitAtMost(work, RESPONSE_TIMEOUT_MS)) return work;
-  throw new UnavailableError(`no response within ${RESPONSE_TIMEOUT_MS / 1000} s`);
+export async function inTime<Result>(
+  work: Promise<Result>,
+  timeoutMs: number = RESPONSE_TIMEOUT_MS,
+): Promise<Result> {
+  if (await waitAtMost(work, timeoutMs)) return work;
+  throw new UnavailableError(`no response within ${timeoutMs / 1000} s`);
 }
 
 /** Asks `brokers` for their facts. The client id of `client` must be `DIAGNOSTICS_CLIENT_ID`. */
 export async function gatherFacts(
   client: Client,
   brokers: readonly RegisteredBroker[],
+  scope: FactsScope = 'all',
 ): Promise<ClusterFacts> {
   const results = await Promise.all(
     brokers.map(async ({ nodeId, host, port, isFenced }): Promise<NodeFacts[] | MissingBroker> => {
       const address = hostAndPortText(host, port);
       if (isFenced) return { nodeId, address, state: 'down', error: '' };
-      return pagesOf(client, nodeId).catch((error) => ({ nodeId, address, ...failureOf(error) }));
+      const pages = pagesOf(client, nodeId, scope);
+      const bounded = scope === 'all' ? pages : inTime(pages, CHECK_TIMEOUT_MS);
+      return bounded.catch((error) => ({ nodeId, address, ...failureOf(error) }));
     }),
   );
   return {
     nodes: results.flatMap((it) => (Array.isArray(it) ? it : [])),
     missing: results.flatMap((it) => (Array.isArray(it) ? [] : [it])),
   };
+}
+
+/**
+ * Returns the state of the quorum, or undefined if it is unavailable, and closes `client`. It needs a client of its own,
+ * because DescribeQuorum blocks its connection for as long as there is no controller.
+ */
+export async function readQuorum(client: Client): Promise<QuorumFacts | undefined> {
+  try {
+    return (await inTime(new Admin(client).quorum.describe(), CHECK_TIMEOUT_MS)).partition;
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return undefined;
+  } finally {
+    await client.close();
+  }
 }
 
 /**
@@ -73,21 +101,38 @@ export async function askOtherBrokers(
   view: ReachableProcess,
   adminHost: string,
   login: Login | null,
+  scope: FactsScope,
 ): Promise<ClusterFacts> {
   const broker = view.broker!;
   try {
     const access = await accessOfCaller(view, adminHost, login);
-    return await asCaller(access, login, async (client) => {
-      const brokers = await inTime(new Admin(client).cluster.registeredBrokers());
-      return gatherFacts(
-        client,
-        brokers.filter(({ nodeId }) => nodeId !== broker.nodeId),
-      );
-    });
+    const askBrokers = async (client: Client): Promise<ClusterFacts> => {
+      const brokers = view.config.isBroker
+        ? await inTime(new Admin(client).cluster.registeredBrokers(), CHECK_TIMEOUT_MS)
+        : brokersInImage(view, access);
+      const others = brokers.filter(({ nodeId }) => nodeId !== broker.nodeId);
+      return gatherFacts(client, others, scope);
+    };
+    const [facts, quorum] = await Promise.all([
+      asCaller(access, login, askBrokers),
+      broker.quorum.hasLiveLeader ? readQuorum(callerClient(access, login)) : undefined,
+    ]);
+    return { ...facts, quorum };
   } catch (error) {
     // The failure is on this side, so it says nothing about the health of the other brokers.
     return { nodes: [], missing: otherBrokers(broker, { ...failureOf(error), state: 'refused' }) };
   }
+}
+
+/** Lists the brokers without a request, which could go to a broker that does not respond. */
+function brokersInImage(
+  { broker }: ReachableProcess,
+  { client }: CallerAccess,
+): RegisteredBroker[] {
+  return Array.from(broker!.image.brokers.values(), ({ brokerId, endPoints, rack, fenced }) => {
+    const { host = '', port = 0 } = client.addressById?.get(brokerId) ?? endPoints[0] ?? {};
+    return { nodeId: brokerId, host, port, rack, isFenced: fenced };
+  });
 }
 
 /**
@@ -124,10 +169,13 @@ async function accessOfCaller(
   adminHost: string,
   login: Login | null,
 ): Promise<CallerAccess> {
-  if (isMoreExposed(view, adminHost)) {
+  const { isBroker } = view.config;
+  if (isBroker && isMoreExposed(view, adminHost)) {
     throw new UserError('this admin server is reachable from other machines, but no listener is');
   }
-  const access = await adminCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID)();
+  const access = isBroker
+    ? await adminCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID)()
+    : controllerCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID);
   if (access.authenticates && login === null) {
     throw new UserError(
       'it requires authentication: pass --user, or use HTTP Basic authentication',
@@ -136,17 +184,19 @@ async function accessOfCaller(
   return access;
 }
 
-async function pagesOf(client: Client, nodeId: number): Promise<NodeFacts[]> {
+async function pagesOf(client: Client, nodeId: number, scope: FactsScope): Promise<NodeFacts[]> {
   const connection = await inTime(client.connectionTo(nodeId));
   if (!connection.supportsApi(describeDiagnostics)) throw new UserError(NOT_ODRADEK);
   const pages: FactsPage[] = [];
-  for (let next: DiagnosticsRequest | null = FIRST_PAGE; next !== null; next = pages.at(-1)!.next) {
+  let next: DiagnosticsRequest | null = scope === 'all' ? FIRST_PAGE : FINDINGS_PAGE;
+  while (next !== null) {
     const { errorCode, page } = await inTime(connection.request(describeDiagnostics, next));
     if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
       throw new UserError('that requires the Describe permission on the cluster');
     }
     checkResponse('its diagnostics', errorCode);
     pages.push(JSON.parse(page.toString()));
+    next = scope === 'all' ? pages.at(-1)!.next : null;
   }
   return pages;
 }

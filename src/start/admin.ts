@@ -15,7 +15,7 @@ export const startAdmin: StartAdmin = async (view, host, port) => {
 export function otherBrokersOf(view: ReachableProcess, host: string): OtherBrokers {
   const load = () => import('../services/cluster-facts.ts');
   return {
-    facts: async (login) => (await load()).askOtherBrokers(view, host, login),
+    facts: async (login, scope) => (await load()).askOtherBrokers(view, host, login, scope),
     describableTopics: async (login, topics) =>
       (await load()).findDescribableTopics(view, host, login, topics),
   };

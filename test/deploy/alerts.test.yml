@@ -172,3 +172,15 @@ tests:
           - exp_labels: { instance: a, job: odradek, severity: warning }
             exp_annotations:
               summary: "a omits the lag of topics that the scraper may not describe"
+  - interval: 1m
+    input_series:
+      - series: 'odradek_durability_findings{job="odradek",instance="a"}'
+        values: 0 1x6
+    alert_rule_test:
+      - { alertname: OdradekDurabilityFinding, eval_time: 5m }
+      - alertname: OdradekDurabilityFinding
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { instance: a, job: odradek, severity: critical }
+            exp_annotations:
+              summary: "a has detected a threat to stored records; see its /health/cluster"

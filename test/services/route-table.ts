@@ -121,6 +121,7 @@ const MONITORING: readonly Row[] = [
   ['GET /health/live', 'open'],
   ['GET /health/ready', 'open'],
   ['GET /health/in-sync', 'open'],
+  ['GET /health/cluster', 'open'],
   ['GET /metrics', 'open'],
   ['GET /inspect/tickets', 'open'],
   ['GET /inspect/tickets/:ticket', 'open', MISSING],

@@ -37,6 +37,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: A replica outside the ISR became leader, so records may be lost
+      - alert: OdradekDurabilityFinding
+        expr: odradek_durability_findings > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has detected a threat to stored records; see its /health/cluster"
       - alert: OdradekLogDirectoryOffline
         expr: kafka_log_logmanager_logdirectoryoffline == 1
         labels: { severity: critical }

@@ -6,9 +6,11 @@
 import type { FastifyInstance } from 'fastify';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
+import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { guardRequest } from '../../http/request-guard.ts';
 import { adminPolicy } from './admin-policy.ts';
+import { clusterHealth } from './cluster-health.ts';
 import { health } from './health.ts';
 import { inspectConnections } from './inspect-connections.ts';
 import { inspectPartitions } from './inspect-partitions.ts';
@@ -23,6 +25,7 @@ const PATHS: readonly string[] = [
   '/health/live',
   '/health/ready',
   '/health/in-sync',
+  '/health/cluster',
   '/metrics',
   '/metrics?partitions=true',
   '/metrics?topics=true',
@@ -76,6 +79,10 @@ export async function newAdminApp(
   const guard = {
     onRequest: async ({ headers }: Pick<Request, 'headers'>) => guardRequest(headers, policy),
   };
+  app.get<Url>('/health/cluster', guard, async ({ headers }, reply) => {
+    const report = await clusterHealth(view, others, parseCredentials(headers.authorization));
+    return reply.code(report.status === 'unhealthy' ? 503 : 200).send(report);
+  });
   app.get<Url>('/metrics', guard, (request, reply) => metricsReply(view, others, request, reply));
   const inspections: readonly (readonly [string, Inspect])[] = [
     ['/inspect/tickets', inspectTickets],

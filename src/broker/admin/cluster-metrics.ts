@@ -22,6 +22,11 @@ export function writeClusterMetrics(text: MetricsText, broker: Parts, view: Proc
   const states =
     'Broker state: 0 not running, 1 starting, 2 fenced, 3 running, 6 pending controlled shutdown, 7 shutting down.';
   text.gauge('kafka_server_kafkaserver_brokerstate', states, state);
+  text.gauge(
+    'odradek_durability_findings',
+    'Durability problems that this node has detected. /health/cluster describes them.',
+    [...broker.findings.values()].length,
+  );
   if (broker.config.isController) {
     const unclean =
       'Leaders that this controller elected from outside the ISR and the ELR, which may lose records.';

@@ -5,6 +5,7 @@ import {
   currentFindings,
   type Explanation,
   explanationsAbout,
+  hasOtherNodes,
   localFacts,
   type NodeFacts,
   relatedSubjects,
@@ -51,7 +52,7 @@ export async function inspectWhy(
     );
   }
   const facts = await gatherFacts(view, broker, () =>
-    others.facts(parseCredentials(request.headers.authorization)),
+    others.facts(parseCredentials(request.headers.authorization), 'all'),
   );
   const unasked = facts.missing.map(unaskedBroker);
   const all = whySubjects(facts);
@@ -80,7 +81,7 @@ async function gatherFacts(
   broker: Parts,
   askOthers: () => Promise<ClusterFacts>,
 ): Promise<ClusterFacts> {
-  const isAlone = [...broker.image.brokers.keys()].every((it) => it === broker.nodeId);
+  const isAlone = !hasOtherNodes(broker);
   const readOwn = async (): Promise<NodeFacts[]> => {
     const pages: NodeFacts[] = [];
     for (const page of localFacts(broker, view)) {
@@ -91,7 +92,11 @@ async function gatherFacts(
   };
   // The brokers are asked at the same time, so that offsets and durations from different brokers are comparable.
   const [own, others] = await Promise.all([readOwn(), isAlone ? null : askOthers()]);
-  return { nodes: [...own, ...(others?.nodes ?? [])], missing: others?.missing ?? [] };
+  return {
+    nodes: [...own, ...(others?.nodes ?? [])],
+    missing: others?.missing ?? [],
+    quorum: others?.quorum,
+  };
 }
 
 async function explainAround(

@@ -1,4 +1,4 @@
-import type { ClusterFacts } from '../../broker/inspect/why.ts';
+import type { ClusterFacts, FactsScope } from '../../broker/inspect/why.ts';
 import type { Credentials } from '../../http/basic-authentication.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { Credentials } from '../../http/basic-authentication.ts';
  * authentication of its own, so it must reveal no more of them than the caller could read as a Kafka client.
  */
 export type OtherBrokers = {
-  facts(login: Credentials | null): Promise<ClusterFacts>;
+  facts(login: Credentials | null, scope: FactsScope): Promise<ClusterFacts>;
   /** Returns those of `topics` that the caller may describe. */
   describableTopics(login: Credentials | null, topics: readonly string[]): Promise<Set<string>>;
 };

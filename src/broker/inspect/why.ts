@@ -2,14 +2,19 @@
 
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { DiagnosticsRequest } from '../../protocol/describe-diagnostics.ts';
-import { type FactsPage, FIRST_PAGE, type MissingBroker } from '../core/why/node-facts.ts';
+import {
+  type FactsPage,
+  FINDINGS_PAGE,
+  FIRST_PAGE,
+  type MissingBroker,
+} from '../core/why/node-facts.ts';
 import type { Parts } from '../parts.ts';
 import { factsPage } from '../server/diagnostics/node-facts.ts';
 import type { ProcessView } from './process-view.ts';
 
 export type { Explanation } from '../core/why/explanation.ts';
 export { currentFindings } from '../core/why/findings.ts';
-export type { ClusterFacts, MissingBroker, NodeFacts } from '../core/why/node-facts.ts';
+export type { ClusterFacts, FactsScope, MissingBroker, NodeFacts } from '../core/why/node-facts.ts';
 export {
   explainAll,
   explanationsAbout,
@@ -29,6 +34,25 @@ export function* localFacts(
     next = page.next;
     yield page;
   }
+}
+
+/** Returns the first page of this node's own problems. */
+export function localFindings(
+  broker: Parts,
+  clock: Pick<ProcessView, 'nowMs' | 'wallMs'>,
+): FactsPage {
+  return factsPage(broker, FINDINGS_PAGE, clock.nowMs(), clock.wallMs());
+}
+
+export function hasOtherNodes({ image, quorum, nodeId }: Parts): boolean {
+  return [...image.brokers.keys(), ...quorum.voterIds].some((it) => it !== nodeId);
+}
+
+/** Lists this broker as down if the controller has fenced it. */
+export function ownAbsence({ image, nodeId }: Parts): MissingBroker[] {
+  return image.brokers.get(nodeId)?.fenced
+    ? [{ nodeId, address: '', state: 'down', error: '' }]
+    : [];
 }
 
 /** Lists all other registered brokers as missing: the fenced ones as down, and the others with `failure`. */

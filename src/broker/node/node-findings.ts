@@ -29,6 +29,15 @@ export class NodeFindings {
     this.byKey.delete(`${cause} ${subject}`);
   }
 
+  /** Returns a key for each finding, which is stable while the finding lasts. */
+  keys(): IterableIterator<string> {
+    return this.byKey.keys();
+  }
+
+  get(key: string): NodeFinding {
+    return this.byKey.get(key)!;
+  }
+
   values(): IterableIterator<NodeFinding> {
     return this.byKey.values();
   }

@@ -7,7 +7,7 @@ import { type UnaskedBroker, unaskedBroker } from '../../broker/core/why/why-bro
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { DIAGNOSTICS_CLIENT_ID } from '../../protocol/describe-diagnostics.ts';
-import { gatherFacts, NOT_ODRADEK } from '../../services/cluster-facts.ts';
+import { gatherFacts, NOT_ODRADEK, readQuorum } from '../../services/cluster-facts.ts';
 import { parseUser } from '../access/user-argument.ts';
 import { AdminUnreachableError, adminErrorOf, fetchFromAdmin } from '../admin-http.ts';
 import { type ConnectionOptions, clientOptions } from '../client-options.ts';
@@ -38,12 +38,14 @@ export async function askBrokers(
   name: string | undefined,
   options: ConnectionOptions,
 ): Promise<WhyAnswer> {
-  const client = new Client({
-    ...clientOptions(options, process.env),
-    clientId: DIAGNOSTICS_CLIENT_ID,
-  });
+  const settings = { ...clientOptions(options, process.env), clientId: DIAGNOSTICS_CLIENT_ID };
+  const client = new Client(settings);
   try {
-    const facts = await gatherFacts(client, await new Admin(client).cluster.registeredBrokers());
+    const brokers = await new Admin(client).cluster.registeredBrokers();
+    const [facts, quorum] = await Promise.all([
+      gatherFacts(client, brokers),
+      readQuorum(new Client(settings)),
+    ]);
     const unasked = facts.missing.map((it) => unaskedBroker(it).sentence);
     if (facts.nodes.length === 0) {
       const isForeign = facts.missing.some(({ error }) => error === NOT_ODRADEK);
@@ -52,7 +54,7 @@ export async function askBrokers(
         : [];
       throw new UserError([...unasked, ...advice].join('\n'));
     }
-    const all = explainAll(facts);
+    const all = explainAll({ ...facts, quorum });
     const found = name === undefined ? currentFindings(all) : explanationsAbout(all, name);
     const explanations = found.slice(0, EXPLANATIONS_MAX);
     return { explanations, omittedCount: found.length - explanations.length, unasked };

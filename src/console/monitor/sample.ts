@@ -71,7 +71,7 @@ export async function takeSample(sources: SampleSources): Promise<Sample> {
     );
     return { groups, atMs: nowMs(), ends: await readEnds(admin, topics) };
   };
-  const [facts, controller, logDirsByBroker, offsets, connectors] = await Promise.all([
+  const [facts, { controller, quorum }, logDirsByBroker, offsets, connectors] = await Promise.all([
     gatherFacts(client, brokers),
     readController(sources.quorumAdmin),
     readLogDirs(admin, brokers, topics),
@@ -81,7 +81,7 @@ export async function takeSample(sources: SampleSources): Promise<Sample> {
   return {
     brokers,
     topics,
-    facts,
+    facts: { ...facts, quorum },
     controller,
     logDirsByBroker,
     connectors: connectors ?? [],
@@ -103,13 +103,15 @@ async function readTopics(admin: Admin): Promise<MetadataResponseTopic[]> {
   return topics;
 }
 
-async function readController(admin: Admin): Promise<Sample['controller']> {
+async function readController(
+  admin: Admin,
+): Promise<Pick<Sample, 'controller'> & Pick<ClusterFacts, 'quorum'>> {
   try {
-    const { leaderId } = (await inTime(admin.quorum.describe())).partition;
-    return leaderId < 0 ? 'none' : leaderId;
+    const quorum = (await inTime(admin.quorum.describe())).partition;
+    return quorum.leaderId < 0 ? { controller: 'none' } : { controller: quorum.leaderId, quorum };
   } catch (error) {
     if (!isExpected(error)) throw error;
-    return error instanceof UnavailableError ? 'none' : 'unknown';
+    return { controller: error instanceof UnavailableError ? 'none' : 'unknown' };
   }
 }
 

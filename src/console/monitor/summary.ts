@@ -1,5 +1,8 @@
 /** Computes the figures of the overview from one sample, and its rates from two. */
+
+import type { Cause } from '../../broker/core/why/explanation.ts';
 import { formatCount, formatList } from '../../broker/core/why/formatting.ts';
+import { nodeProblems } from '../../broker/core/why/why-broker.ts';
 import type { LogDir } from '../../client/admin/cluster.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
@@ -85,7 +88,23 @@ export function problemsOf(sample: Sample): string[] {
     ...counted(failed.length, 'log directory', 'log directories', 'offline'),
     ...counted(offlineCount, 'partition', 'partitions', 'offline'),
     ...counted(underReplicatedCount, 'partition', 'partitions', 'under-replicated'),
+    ...durabilityProblemsOf(sample),
   ];
+}
+
+const DURABILITY_CLAUSES: { readonly [cause in Cause]?: string } = {
+  notVoter: 'a voter does not count',
+  voterMissing: 'a voter does not count',
+  recordsSetAside: 'records were set aside',
+  recordsMissing: 'records are missing',
+  tierNotOwned: 'the remote tier is claimed by another cluster',
+};
+
+function durabilityProblemsOf({ facts }: Sample): Set<string> {
+  // The banner already names the brokers that are down.
+  const down = facts.missing.filter(({ state }) => state !== 'refused').map((it) => it.nodeId);
+  const problems = nodeProblems(facts).filter(({ nodeId }) => !down.includes(nodeId));
+  return new Set(problems.flatMap(({ cause }) => DURABILITY_CLAUSES[cause] ?? []));
 }
 
 export function groupLagsOf({ groups, ends }: Sample): GroupLagSummary[] {

@@ -3,6 +3,7 @@
  * what these members fetch, and a third broker may coordinate the transaction that blocks them.
  */
 import { javaAddress } from '../../../base/text/java-address.ts';
+import type { Reason } from './explanation.ts';
 import { fetchActivityOf, fetchedPartitionKey } from './fetch-activity.ts';
 import { disconnectedClient, mergeClients } from './merge-clients.ts';
 import type { GroupFacts, NodeFacts } from './node-facts.ts';
@@ -26,6 +27,7 @@ export class ClusterView implements WhyView {
   private readonly transactionByProducer: ReadonlyMap<number, TransactionFacts>;
   private readonly deliveriesByGroup: Map<string, DeliveryFacts[]> = new Map();
   private readonly redeliveredByClient: Map<string, TopicPartition[]> = new Map();
+  private readonly findingsByTopic: Map<string, Reason[]> = new Map();
   /** The clients by client id and host, which is what a group knows about its members. */
   private readonly clientsByMember: Map<string, ClientFacts[]> = new Map();
   private readonly readerByMember: Map<string, FetchActivity> = new Map();
@@ -46,6 +48,9 @@ export class ClusterView implements WhyView {
     for (const it of nodes.flatMap(({ deliveries }) => deliveries)) {
       append(this.deliveriesByGroup, it.groupId, it);
     }
+    for (const { topic, cause, sentence } of nodes.flatMap(({ findings = [] }) => findings)) {
+      if (topic !== undefined) append(this.findingsByTopic, topic, { cause, sentence });
+    }
     this.clients = this.withRetryingClients(mergeClients(nodes));
     for (const client of this.clients) {
       append(this.clientsByMember, `${javaAddress(client.host)} ${client.clientId}`, client);
@@ -54,6 +59,11 @@ export class ClusterView implements WhyView {
 
   topicNames(): string[] {
     return [...this.partitionCountByTopic.keys()].sort();
+  }
+
+  /** Returns the durability findings of all brokers that name the topic. */
+  findingsOf(topic: string): readonly Reason[] {
+    return this.findingsByTopic.get(topic) ?? [];
   }
 
   partitionCountOf(topic: string): number | null {

@@ -1,5 +1,6 @@
 /** What one broker reports about itself. `ClusterView` combines the reports of all brokers. */
 import type { DiagnosticsRequest } from '../../../protocol/describe-diagnostics.ts';
+import type { DescribeQuorumResponsePartitionData } from '../../../protocol/generated/describe-quorum.ts';
 import type { GroupStatus } from '../group/group-status.ts';
 import type { Cause } from './explanation.ts';
 import type { ClientFacts, DeliveryFacts, PartitionFacts, TransactionFacts } from './why-view.ts';
@@ -22,6 +23,8 @@ export type NodeFinding = {
   readonly sentence: string;
   /** The topic that the sentence names. Only callers that may describe it see the finding. */
   readonly topic?: string;
+  /** The node that has the problem. Default: the node that reports it. */
+  readonly nodeId?: number;
 };
 
 export type NodeFacts = {
@@ -35,12 +38,24 @@ export type NodeFacts = {
   readonly groups: readonly GroupFacts[];
   readonly transactions: readonly TransactionFacts[];
   readonly topics: readonly TopicFacts[];
+  /** Absent if there are none, and in the pages of earlier releases. */
+  readonly findings?: readonly NodeFinding[];
 };
 
 /** A part of a broker's facts, small enough for one tick. `next` requests the next page, and is null on the last. */
 export type FactsPage = NodeFacts & { readonly next: DiagnosticsRequest | null };
 
-export const FIRST_PAGE: DiagnosticsRequest = { section: 0, from: '' };
+/** The sections of the facts, in the order of the pages. The first is never split. */
+export const Section = { CLIENTS: 0, GROUPS: 1, TRANSACTIONS: 2, TOPICS: 3, FINDINGS: 4 } as const;
+
+export const FIRST_PAGE: DiagnosticsRequest = { section: Section.CLIENTS, from: '' };
+/** Requests only the problems of the node itself. Earlier releases respond with an empty page. */
+export const FINDINGS_PAGE: DiagnosticsRequest = { section: Section.FINDINGS, from: '' };
+
+/** What to read from each broker: all pages, or only `FINDINGS_PAGE`. */
+export type FactsScope = 'all' | 'findings';
+
+export type QuorumFacts = Pick<DescribeQuorumResponsePartitionData, 'currentVoters' | 'observers'>;
 
 /** A broker that has reported nothing. */
 export type MissingBroker = {
@@ -59,4 +74,6 @@ export type ClusterFacts = {
   /** The pages of all brokers that have responded. */
   readonly nodes: readonly NodeFacts[];
   readonly missing: readonly MissingBroker[];
+  /** Absent if the quorum's leader could not be asked. */
+  readonly quorum?: QuorumFacts | undefined;
 };

@@ -3,7 +3,7 @@ import { ClusterView } from './cluster-view.ts';
 import { isObserver } from './console-client.ts';
 import type { Explanation, ExplanationKind } from './explanation.ts';
 import type { ClusterFacts } from './node-facts.ts';
-import { whyBrokers } from './why-broker.ts';
+import { nodeProblems, whyBrokers } from './why-broker.ts';
 import { clientName, whyClient } from './why-client.ts';
 import { whyGroup } from './why-group.ts';
 import { whyTopic } from './why-topic.ts';
@@ -25,7 +25,11 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
   const add = (kind: ExplanationKind, name: string, explain: Subject['explain']): void => {
     subjects.push({ kind, name, explain });
   };
-  for (const broker of whyBrokers(facts)) add('broker', broker.name, () => broker);
+  // A finding about a topic belongs to that topic's explanation, unless the topic has been deleted.
+  const problems = nodeProblems(facts).filter(
+    ({ topic }) => topic === undefined || view.partitionCountOf(topic) === null,
+  );
+  for (const broker of whyBrokers(problems)) add('broker', broker.name, () => broker);
   for (const group of view.groups) add('group', group.groupId, () => whyGroup(view, group));
   for (const client of view.clients) {
     if (!isObserver(client.clientId))
@@ -34,7 +38,8 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
   for (const transaction of view.transactions) {
     add('transaction', transaction.transactionalId, () => whyTransaction(view, transaction));
   }
-  for (const topic of view.topicNames()) add('topic', topic, () => whyTopic(view, topic));
+  for (const topic of view.topicNames())
+    add('topic', topic, () => whyTopic(view, topic, view.findingsOf(topic)));
   return subjects;
 }
 

@@ -1,7 +1,10 @@
-/** Explains the brokers that are down, that could not be asked, or that have lost the controller or a log directory. */
-import { type Explanation, explanation, type Reason } from './explanation.ts';
+/** Explains the nodes that are down, that could not be asked, or that have a problem of their own. */
+import { type Explanation, explanation } from './explanation.ts';
 import { escapeControlCharacters } from './formatting.ts';
-import type { ClusterFacts, MissingBroker } from './node-facts.ts';
+import type { ClusterFacts, MissingBroker, NodeFinding } from './node-facts.ts';
+import { voterFindings } from './voter-findings.ts';
+
+type NodeProblem = NodeFinding & { readonly nodeId: number };
 
 /** A broker whose groups, clients and partitions are absent from the explanations. */
 export type UnaskedBroker = Pick<MissingBroker, 'nodeId' | 'state'> & { readonly sentence: string };
@@ -16,34 +19,50 @@ export function unaskedBroker({ nodeId, address, state, error }: MissingBroker):
   return { nodeId, state, sentence: escapeControlCharacters(sentences[state]) };
 }
 
-/** Returns an explanation for each broker that has a problem. The name of such an explanation is the node id. */
-export function whyBrokers({ nodes, missing }: ClusterFacts): Explanation[] {
-  const of = (nodeId: number, reasons: readonly Reason[]): Explanation[] =>
-    reasons.length === 0 ? [] : [explanation('broker', String(nodeId), reasons, '', [])];
-  const absent = missing.flatMap((it) => {
+/** Returns the problems of all nodes, each once. */
+export function nodeProblems({ nodes, missing, quorum }: ClusterFacts): NodeProblem[] {
+  const absent = missing.flatMap((it): NodeProblem[] => {
     if (it.state === 'refused') return [];
     const cause = it.state === 'down' ? 'brokerDown' : 'brokerUnreachable';
-    return of(it.nodeId, [{ cause, sentence: unaskedBroker(it).sentence }]);
+    return [{ nodeId: it.nodeId, cause, sentence: unaskedBroker(it).sentence }];
   });
-  const damaged = nodes.flatMap(({ nodeId, directoryErrors, isControllerSilent }) =>
-    of(nodeId, [
-      ...(isControllerSilent ? [noController(nodeId)] : []),
-      ...directoryErrors.map(
-        (error): Reason => ({
-          cause: 'logDirectoryFailed',
-          sentence: `a log directory of broker ${nodeId} is offline until the broker is restarted: ${error}`,
-        }),
-      ),
-    ]),
-  );
-  return [...absent, ...damaged];
+  const own = nodes.flatMap(({ nodeId, directoryErrors, isControllerSilent, findings = [] }) => [
+    ...(isControllerSilent ? [noController(nodeId, 'broker')] : []),
+    ...directoryErrors.map(
+      (error): NodeProblem => ({
+        nodeId,
+        cause: 'logDirectoryFailed',
+        sentence: `a log directory of broker ${nodeId} is offline until the broker is restarted: ${error}`,
+      }),
+    ),
+    ...findings.filter((it) => it.nodeId === undefined).map((it) => ({ nodeId, ...it })),
+  ]);
+  // A node knows best why it does not vote, so its own finding replaces the leader's.
+  const explained = new Set(own.filter((it) => it.cause === 'notVoter').map((it) => it.nodeId));
+  const observed = [
+    ...(quorum === undefined ? [] : voterFindings(quorum)),
+    ...nodes.flatMap(({ findings = [] }) => findings),
+  ].filter((it): it is NodeProblem => it.nodeId !== undefined && !explained.has(it.nodeId));
+  const all = [...absent, ...own, ...observed];
+  return [...new Map(all.map((it) => [`${it.nodeId} ${it.sentence}`, it])).values()];
 }
 
-function noController(nodeId: number): Reason {
+/** Returns an explanation for each node that has a problem. The name of such an explanation is the node id. */
+export function whyBrokers(problems: readonly NodeProblem[]): Explanation[] {
+  return [...new Set(problems.map(({ nodeId }) => nodeId))].map((nodeId) => {
+    const own = problems.filter((it) => it.nodeId === nodeId);
+    const reasons = own.map(({ cause, sentence }) => ({ cause, sentence }));
+    const topics = own.flatMap(({ topic }) => topic ?? []);
+    return explanation('broker', String(nodeId), reasons, '', topics);
+  });
+}
+
+export function noController(nodeId: number, role: 'broker' | 'node'): NodeProblem {
   return {
+    nodeId,
     cause: 'noController',
     sentence:
-      `broker ${nodeId} gets no response from a controller: ` +
+      `${role} ${nodeId} gets no response from a controller: ` +
       'until a majority of the voters is reachable, no leader is elected and no topic can be created',
   };
 }

@@ -1,10 +1,10 @@
 /** Explains the problems of a topic's partitions that affect all of its consumers and producers. */
-import { type Explanation, explanation } from './explanation.ts';
+import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { formatCount, formatName } from './formatting.ts';
 import { offlineReason, replicationReason, transactionReason } from './partition-reasons.ts';
 import type { WhyView } from './why-view.ts';
 
-export function whyTopic(view: WhyView, topic: string): Explanation {
+export function whyTopic(view: WhyView, topic: string, findings: readonly Reason[]): Explanation {
   const count = view.partitionCountOf(topic);
   if (count === null)
     return explanation('topic', topic, [], `topic ${formatName(topic)} does not exist`, []);
@@ -13,6 +13,7 @@ export function whyTopic(view: WhyView, topic: string): Explanation {
     if (facts === undefined) return null;
     return offlineReason(facts) ?? replicationReason(facts) ?? transactionReason(view, facts);
   });
+  const offline = reasons.filter((it) => it?.cause === 'noLeader');
   const standing = `${formatName(topic)} is not blocked: ${formatCount(count, 'partition')} with a leader`;
-  return explanation('topic', topic, reasons, standing, []);
+  return explanation('topic', topic, [...offline, ...findings, ...reasons], standing, []);
 }

@@ -11,16 +11,19 @@ import {
   type TransactionMetadata,
   TransactionStatus,
 } from '../../core/transaction/transaction-hard.ts';
-import type { FactsPage, TopicFacts } from '../../core/why/node-facts.ts';
+import {
+  type FactsPage,
+  type NodeFinding,
+  Section,
+  type TopicFacts,
+} from '../../core/why/node-facts.ts';
 import type { DeliveryFacts, TransactionFacts } from '../../core/why/why-view.ts';
 import type { RequestPorts } from '../request-ports.ts';
 import { findClients } from './client-facts.ts';
 import { topicFacts } from './partition-facts.ts';
 import { EVERYTHING, type Visibility, withoutHiddenNames } from './visibility.ts';
 
-/** The sections of the facts, in the order of the pages. The first is never split. */
-const Section = { CLIENTS: 0, GROUPS: 1, TRANSACTIONS: 2, TOPICS: 3 } as const;
-/** The number of members, offsets, transactions and partitions after which a page ends. It bounds the tick's duration. */
+/** The number of members, offsets, transactions, partitions and findings after which a page ends. It bounds the tick's duration. */
 const PAGE_ITEMS_MAX = 1000;
 
 export function factsPage(
@@ -64,19 +67,32 @@ export function factsPage(
     topics.push(topic);
     page.itemCount += topic.partitions.length;
   }
-  const failed = isFirst ? broker.logs.directories.filter(({ error }) => error !== null) : [];
+  const findings = findingsOn(page, broker, visibility);
+  const hasNodeState = isFirst || (start.section === Section.FINDINGS && start.from === '');
+  const failed = hasNodeState ? broker.logs.directories.filter(({ error }) => error !== null) : [];
   const facts = {
     nodeId: broker.nodeId,
     directoryErrors: failed.map(({ path, error }) => `${path}: ${error}`),
-    ...(isFirst && broker.lifecycle?.isControllerSilent && { isControllerSilent: true as const }),
+    ...(hasNodeState &&
+      broker.lifecycle?.isControllerSilent && { isControllerSilent: true as const }),
     clients: isFirst ? findClients(broker, nowMs) : [],
     deliveries: isFirst ? deliveryFacts(broker, nowMs) : [],
     groups,
     transactions,
     topics,
+    ...(findings.length > 0 && { findings }),
     next: page.next,
   };
   return visibility === EVERYTHING ? facts : withoutHiddenNames(facts, visibility);
+}
+
+function findingsOn(page: Page, { findings }: RequestPorts, visibility: Visibility): NodeFinding[] {
+  const isVisible = (key: string): boolean => {
+    const { topic } = findings.get(key);
+    return topic === undefined || visibility.topic(topic);
+  };
+  const keys = page.names(Section.FINDINGS, () => findings.keys(), isVisible);
+  return Array.from(keys, (key) => findings.get(key));
 }
 
 class Page {
