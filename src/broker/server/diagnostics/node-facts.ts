@@ -23,7 +23,7 @@ import { findClients } from './client-facts.ts';
 import { topicFacts } from './partition-facts.ts';
 import { EVERYTHING, type Visibility, withoutHiddenNames } from './visibility.ts';
 
-/** The number of members, offsets, transactions, partitions and findings after which a page ends. It bounds the tick's duration. */
+/** The number of items, such as members, partitions and findings, after which a page ends. It bounds the tick's duration. */
 const PAGE_ITEMS_MAX = 1000;
 
 export function factsPage(
