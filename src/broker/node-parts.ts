@@ -44,6 +44,7 @@ import type { Stopwatch } from './quotas/request-time.ts';
 import type { EndOffsetTag } from './replication/end-offsets.ts';
 import type { FollowerTag } from './replication/follower-requests.ts';
 import type { LeaderEndOffsetsTag } from './replication/leader-end-offsets.ts';
+import type { LogEndProbeTag } from './replication/leaderless/log-end-probe.ts';
 import type { SchemasTag } from './schemas/fetch-schemas.ts';
 import { Authenticator } from './security/authentication/authenticator.ts';
 import type { SaslWorker } from './security/authentication/sasl-worker.ts';
@@ -91,6 +92,7 @@ export type PeerTag =
   | FollowerTag
   | EndOffsetTag
   | LeaderEndOffsetsTag
+  | LogEndProbeTag
   | RaftTag
   | SchemasTag
   | ShareStateTag
@@ -110,14 +112,14 @@ export class NodeParts implements NodeView {
   /** When the next tick is due, as the last tick returned it. */
   dueAtMs: number;
   wallMs: number;
-  isStopping: boolean;
+  isStopping = false;
   /** Whether this broker is registered and unfenced, and its partitions have their logs. */
   isReady: boolean;
   /**
    * Whether the node reads new requests. It is false in the last phase of shutdown, when unread requests are discarded
    * with their connections.
    */
-  takesRequests: boolean;
+  takesRequests = true;
 
   readonly disk: Disk;
   readonly transport: Transport;
@@ -158,9 +160,7 @@ export class NodeParts implements NodeView {
     this.nowMs = nowMs;
     this.dueAtMs = nowMs;
     this.wallMs = wallMs;
-    this.isStopping = false;
     this.isReady = !config.isBroker;
-    this.takesRequests = true;
 
     this.disk = disk;
     this.transport = transport;

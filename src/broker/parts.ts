@@ -26,6 +26,7 @@ import { FetchSessions } from './replication/fetch-session.ts';
 import { FollowerFetcher } from './replication/follower-fetcher.ts';
 import { LastFetches } from './replication/last-fetches.ts';
 import { LeaderEndOffsets } from './replication/leader-end-offsets.ts';
+import { LogEndReporter } from './replication/leaderless/log-end-reporter.ts';
 import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
@@ -52,6 +53,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly follower: FollowerFetcher;
   readonly replicas: ReplicaManager;
   readonly directories: DirectoryAssignment;
+  readonly logEnds: LogEndReporter;
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
@@ -97,6 +99,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.replicas = new ReplicaManager(this, logs, partitions, waiting, replication, follower);
     const { replicas } = this;
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
+    this.logEnds = new LogEndReporter(this, partitions, this.lifecycle, peers);
     this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, answers);
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());

@@ -84,6 +84,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     }
     updateDynamicConfig(broker, image);
     broker.replicas.loadAll(image);
+    broker.logEnds.loadAll();
     broker.idleConfigs.warnAboutResources(image.configs.values());
     if (broker.tier === null && broker.config.boolean('remote.log.storage.system.enable')) {
       const reason = 'remote.log.storage.manager.class.name is not set, so logs stay in log.dirs';
@@ -98,6 +99,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     if (changesConfig(delta, ConfigResourceType.CLIENT_METRICS)) updateSubscriptions(broker, image);
     broker.idleConfigs.warnAboutResources(changedResources(image, delta));
     broker.replicas.applyDelta(image, delta);
+    broker.logEnds.applyDelta(delta);
     for (const it of broker.coordinators) it.onMetadataDelta(image, delta, nowMs, wallMs);
   }
 }

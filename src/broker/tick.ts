@@ -138,6 +138,9 @@ function takeOutcomes(broker: Parts): void {
       case 'leaderEndOffsets':
         broker.leaderEndOffsets.onOutcome(tag, outcome);
         break;
+      case 'logEndProbe':
+        broker.logEnds.onOutcome(tag, outcome);
+        break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);
         break;
@@ -249,6 +252,7 @@ function runDeadlines(broker: Parts, hasCompletions: boolean): void {
   broker.registrar?.onDeadlines(nowMs);
   broker.lifecycle?.onDeadlines(nowMs);
   broker.replication.onDeadlines(nowMs);
+  broker.logEnds.onDeadlines(nowMs);
   broker.shareStateClient.onDeadlines(nowMs);
   if (!broker.isReady) return;
   for (const it of broker.coordinators) it.onDeadlines(nowMs, wallMs);
@@ -337,6 +341,7 @@ function nextDeadlineMs(broker: Parts): number {
     broker.lifecycle?.nextDeadlineMs() ?? Infinity,
     nextDueMs(broker),
     broker.replication.nextDeadlineMs(),
+    broker.logEnds.nextDeadlineMs(),
     broker.shareStateClient.nextDeadlineMs(),
     broker.follower.nextDeadlineMs(),
     broker.quotas.nextDeadlineMs(),

@@ -2,6 +2,8 @@
 // voter. The others join with `controller.quorum.auto.join.enable`, as does a node whose disk was replaced. Leaders are
 // killed while topics are being created.
 
+import { truncateSync } from 'node:fs';
+import { join } from 'node:path';
 import { until } from '../support/until.js';
 import { checkEqualLogs, checkQuorum, killLeader, Load, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
@@ -117,6 +119,20 @@ class CombinedNodes {
     await this.consumeAll();
     return `node ${node.id}`;
   }
+
+  /** Restarts the killed nodes under Odradek's controller, with each partition's records left on a different node. */
+  async recoverFromLastCopies() {
+    for (const [kept, node] of this.nodes.entries()) {
+      for (const partition of [0, 1, 2].filter((it) => it !== kept))
+        truncateSync(join(node.directory, `${TOPIC}-${partition}`, `${'0'.repeat(20)}.log`));
+    }
+    for (const node of this.nodes) if (node.kind === 'odradek') node.start();
+    await this.cluster.leader();
+    for (const node of this.nodes) if (node.kind === 'kafka') node.start();
+    await this.whenAllServe();
+    await this.whenInSync();
+    await this.consumeAll();
+  }
 }
 
 export async function runCombinedSuite(context, javaProgram) {
@@ -136,5 +152,6 @@ export async function runCombinedSuite(context, javaProgram) {
       await cluster.killAll();
       return checkEqualLogs(it.nodes);
     });
+    await runCase(context, 'the last copy leads', () => it.recoverFromLastCopies());
   });
 }

@@ -8,14 +8,13 @@ import { HaltError } from '../../base/halt.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { SecurityProtocol } from '../../protocol/config/endpoints.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import {
-  type BrokerHeartbeatResponse,
-  brokerHeartbeat,
-} from '../../protocol/generated/broker-heartbeat.ts';
+import type { BrokerHeartbeatResponse } from '../../protocol/generated/broker-heartbeat.ts';
 import {
   type BrokerRegistrationResponse,
   brokerRegistration,
 } from '../../protocol/generated/broker-registration.ts';
+import { type LogEndReport, reportingHeartbeat } from '../../protocol/log-end-reports.ts';
+import { LOG_END_REPORTS_FEATURE } from '../core/controller/partitions/log-ends.ts';
 import { CASE_INSENSITIVE_FEATURE } from '../core/controller/topics/case-collisions.ts';
 import { MetadataVersion, SUPPORTED_FEATURES } from '../core/metadata/features.ts';
 import { type EndPoint, metadataVersionOf } from '../core/metadata/image.ts';
@@ -97,6 +96,7 @@ export class BrokerLifecycle {
   private hasHeartbeatLast: boolean;
   private registrationFailure: string;
   private heartbeatFailure: string;
+  private logEnds: readonly LogEndReport[] = [];
 
   constructor(
     node: NodeView,
@@ -169,6 +169,17 @@ export class BrokerLifecycle {
     if (this.phase !== 'running') return;
     this.isHeartbeatUrgent = true;
     if (!this.isInFlight) this.act();
+  }
+
+  /**
+   * Sets the reports on leaderless partitions. They are sent at once, because an election may wait for them, and with
+   * every later heartbeat, because a new controller does not have them.
+   */
+  reportLogEnds(reports: readonly LogEndReport[]): void {
+    this.logEnds = reports;
+    if (reports.length === 0) return;
+    this.isHeartbeatUrgent = true;
+    this.nextActionAtMs = this.node.nowMs;
   }
 
   /** Stops without a controlled shutdown, as when the whole cluster shuts down. */
@@ -334,6 +345,7 @@ export class BrokerLifecycle {
     this.sentEndPoints = this.endPoints;
     const features = [...SUPPORTED_FEATURES];
     if (logs.directories.some((it) => it.ignoresCase)) features.push(CASE_INSENSITIVE_FEATURE);
+    if (!node.config.isStandalone) features.push(LOG_END_REPORTS_FEATURE);
     const request = {
       brokerId: node.nodeId,
       clusterId: identity.clusterId,
@@ -372,10 +384,11 @@ export class BrokerLifecycle {
         this.isRegistrationApplied && metadataVersionOf(image) >= MetadataVersion.CORDONED_LOG_DIRS
           ? cordoned
           : null,
+      logEnds: this.logEnds,
     };
     const timeoutMs = node.config.int('broker.session.timeout.ms');
     const ticket = this.tickets.open(NO_TICKET, { kind: 'brokerHeartbeat' });
-    this.channel.send(ticket, brokerHeartbeat, request, timeoutMs);
+    this.channel.send(ticket, reportingHeartbeat, request, timeoutMs);
   }
 }
 

@@ -12,6 +12,7 @@ import { RingQueue } from '../../base/collections/ring-queue.ts';
 import type { Prng } from '../../base/prng.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import type { LogEndReport } from '../../protocol/log-end-reports.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { StateSeenByClients } from '../core/controller/bump-after-restore.ts';
 import { decide, newControllerSoft } from '../core/controller/controller.ts';
@@ -146,6 +147,11 @@ export class ControllerHost {
       this.heartbeatConnections.set(brokerId, connectionId);
   }
 
+  /** Takes the reports of a heartbeat that has just been submitted, so that an election sees the heartbeat's effects. */
+  onLogEnds(senderId: number, reports: readonly LogEndReport[]): void {
+    if (this.isActive) this.run({ kind: 'logEnds', senderId, reports });
+  }
+
   onConnectionClosed(connectionId: number): void {
     for (const [brokerId, id] of this.heartbeatConnections) {
       if (id !== connectionId) continue;
@@ -218,6 +224,7 @@ export class ControllerHost {
       wallMs,
     };
     decide(context, command, out);
+    for (const warning of out.warnings.splice(0)) this.node.logger.warn(warning);
     if (out.kraftVersion !== null) {
       this.quorum.upgradeKraftVersion(out.kraftVersion);
       out.kraftVersion = null;

@@ -4,21 +4,30 @@ import type { FetchRequest } from '../../protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../protocol/generated/list-offsets.ts';
 
 export const CONSUMER_REPLICA_ID = -1;
+/** A follower serves ListOffsets only for this replica id. */
+export const DEBUGGING_REPLICA_ID = -2;
 /** The session epoch of a full fetch that creates no fetch session. */
 const FINAL_SESSION_EPOCH = -1;
 const FETCH_BYTES_MAX = 1024 * 1024;
 
+type FetchPosition = {
+  readonly partition: number;
+  readonly fetchOffset: number;
+  readonly currentLeaderEpoch?: number;
+  readonly lastFetchedEpoch?: number;
+};
+
 /** Returns a consumer's Fetch, which waits up to `maxWaitMs` for the first committed record. */
 export function consumerFetchRequest(
   topicId: Uuid,
-  positions: readonly { readonly partition: number; readonly fetchOffset: number }[],
+  positions: readonly FetchPosition[],
   maxWaitMs: number,
 ): FetchRequest {
-  const partitions = positions.map(({ partition, fetchOffset }) => ({
-    partition,
-    currentLeaderEpoch: -1,
-    fetchOffset,
-    lastFetchedEpoch: -1,
+  const partitions = positions.map((it) => ({
+    partition: it.partition,
+    currentLeaderEpoch: it.currentLeaderEpoch ?? -1,
+    fetchOffset: it.fetchOffset,
+    lastFetchedEpoch: it.lastFetchedEpoch ?? -1,
     logStartOffset: -1,
     partitionMaxBytes: FETCH_BYTES_MAX,
     replicaDirectoryId: ZERO_UUID,

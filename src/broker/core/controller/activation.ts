@@ -30,6 +30,7 @@ export function decideActivated(
   for (const acl of image.acls.values()) soft.aclKeys.add(aclKey(acl));
   soft.tokenIdBySecret = null;
   soft.heartbeats.restart(image, nowMs, sessionTimeoutMs(context));
+  soft.logEnds.clear();
   restartPeriodicTasks(context);
   if (image.transaction !== null) {
     records.push({ kind: 'AbortTransactionRecord', reason: 'failover' });

@@ -23,6 +23,7 @@ import type { ListPartitionReassignmentsRequest } from '../../../protocol/genera
 import type { RenewDelegationTokenRequest } from '../../../protocol/generated/renew-delegation-token.ts';
 import type { UnregisterBrokerRequest } from '../../../protocol/generated/unregister-broker.ts';
 import type { UpdateFeaturesRequest } from '../../../protocol/generated/update-features.ts';
+import type { LogEndReport } from '../../../protocol/log-end-reports.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { MutationQuota } from '../quota/mutation-quota.ts';
 import type { StateSeenByClients } from './bump-after-restore.ts';
@@ -104,5 +105,11 @@ export type ControllerCommand =
   | { readonly kind: 'deadline' }
   /** A connection between this controller and the broker's process has closed or was refused. */
   | { readonly kind: 'brokerDisconnected'; readonly brokerId: number }
+  /** A broker's heartbeat has reported where the logs of its leaderless partitions end. */
+  | {
+      readonly kind: 'logEnds';
+      readonly senderId: number;
+      readonly reports: readonly LogEndReport[];
+    }
   | (AlterConfigsCommand & { readonly kind: 'alterConfigs'; readonly ticket: number })
   | ControllerRequest;

@@ -10,6 +10,7 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { newOutbox, type Outbox } from '../outbox.ts';
 import type { Disconnects } from './brokers/disconnects.ts';
 import type { Heartbeats } from './brokers/heartbeats.ts';
+import type { LogEnds } from './partitions/log-ends.ts';
 import type { NamesByCase } from './topics/case-collisions.ts';
 
 export type ControllerSoft = {
@@ -27,6 +28,7 @@ export type ControllerSoft = {
   tokenIdBySecret: Map<string, string> | null;
   readonly heartbeats: Heartbeats;
   readonly disconnects: Disconnects;
+  readonly logEnds: LogEnds;
   /** The time of the next check for partitions that are not led by their preferred replica. */
   nextBalanceAtMs: number;
   nextUncleanElectionAtMs: number;
@@ -42,10 +44,12 @@ export type ControllerOutbox = Outbox<MetadataRecord> & {
    * before `records`.
    */
   kraftVersion: number | null;
+  /** Messages for the node's log. */
+  readonly warnings: string[];
 };
 
 export function newControllerOutbox(): ControllerOutbox {
-  return { ...newOutbox(), kraftVersion: null };
+  return { ...newOutbox(), kraftVersion: null, warnings: [] };
 }
 
 export type ControllerContext = {

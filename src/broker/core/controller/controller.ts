@@ -25,10 +25,12 @@ import type { ControllerCommand, ControllerRequest, RequestOf } from './controll
 import type { ControllerContext, ControllerOutbox, ControllerSoft } from './controller-context.ts';
 import { decideAlterPartition } from './partitions/alter-partition.ts';
 import { decideElectLeaders } from './partitions/elect-leaders.ts';
+import { LogEnds } from './partitions/log-ends.ts';
 import {
   decideAlterPartitionReassignments,
   listPartitionReassignments,
 } from './partitions/reassignments.ts';
+import { decideLogEnds } from './partitions/unclean-recovery.ts';
 import { decideDeadline } from './periodic-tasks.ts';
 import { decideAllocateProducerIds } from './producer-ids.ts';
 import { decideCreateAcls, decideDeleteAcls } from './security/acls.ts';
@@ -54,6 +56,7 @@ export function newControllerSoft(prng: Prng): ControllerSoft {
     tokenIdBySecret: null,
     heartbeats: new Heartbeats(),
     disconnects: new Disconnects(),
+    logEnds: new LogEnds(),
     nextBalanceAtMs: Number.POSITIVE_INFINITY,
     nextUncleanElectionAtMs: Number.POSITIVE_INFINITY,
     nextTokenExpiryAtMs: Number.POSITIVE_INFINITY,
@@ -76,6 +79,9 @@ export function decide(
       return;
     case 'brokerDisconnected':
       decideBrokerDisconnected(context, command.brokerId);
+      return;
+    case 'logEnds':
+      decideLogEnds(context, command.senderId, command.reports, out);
       return;
     case 'deadline':
       decideDeadline(context, records);

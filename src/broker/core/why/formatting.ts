@@ -64,6 +64,11 @@ export function formatList(words: readonly string[]): string {
   return shown.length === 0 ? (last ?? '') : `${shown.join(', ')} and ${last}`;
 }
 
+/** Formats broker ids: `broker 1`, `brokers 1 and 2`. */
+export function formatBrokers(ids: readonly number[]): string {
+  return `${ids.length === 1 ? 'broker' : 'brokers'} ${formatList(ids.map(String))}`;
+}
+
 /** Formats an elapsed time: `just now`, `14 s ago`. */
 export function formatAgo(ms: number): string {
   return ms < JUST_NOW_MS ? 'just now' : `${durationText(ms)} ago`;

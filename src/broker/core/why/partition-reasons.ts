@@ -3,12 +3,13 @@ import type { Reason } from './explanation.ts';
 import {
   durationText,
   formatAgo,
+  formatBrokers,
   formatCount,
-  formatList,
   formatName,
   formatPartition,
   numberText,
 } from './formatting.ts';
+import { noLeaderText } from './no-leader.ts';
 import type { PartitionFacts, TopicPartition, WhyView } from './why-view.ts';
 
 /** A consumer's position in a partition. */
@@ -83,7 +84,9 @@ export function offlineReason(facts: PartitionFacts): Reason | null {
     return { cause: 'logDirectoryFailed', sentence };
   }
   if (facts.leaderId >= 0) return null;
-  const replicas = brokers(facts.replicas);
+  if (facts.election !== undefined)
+    return { cause: 'noLeader', sentence: `${name} ${noLeaderText(facts.election)}` };
+  const replicas = formatBrokers(facts.replicas);
   const sentence = `${name} has no leader until a replica with all committed records is online; its replicas are on ${replicas}`;
   return { cause: 'noLeader', sentence };
 }
@@ -97,7 +100,7 @@ export function replicationReason(facts: PartitionFacts): Reason | null {
   if (isr.length < minInsyncReplicas) {
     const missing = replicas.filter((it) => !isr.includes(it));
     const sentence =
-      `${name} rejects writes with acks=all until ${brokers(missing)} ${missing.length === 1 ? 'is' : 'are'} online ` +
+      `${name} rejects writes with acks=all until ${formatBrokers(missing)} ${missing.length === 1 ? 'is' : 'are'} online ` +
       `and ${missing.length === 1 ? 'has' : 'have'} caught up: the ISR has ${formatCount(isr.length, 'replica')}, ` +
       `min.insync.replicas is ${minInsyncReplicas}`;
     return { cause: 'replicasBehind', sentence };
@@ -106,7 +109,7 @@ export function replicationReason(facts: PartitionFacts): Reason | null {
   const slow = led.followers.filter((it) => it.isInSync && it.endOffset < led.endOffset);
   if (slow.length === 0 || led.highWatermark === led.endOffset) return null;
   const lastedMs = Math.max(...slow.map(({ behindMs }) => behindMs));
-  const who = brokers(slow.map(({ brokerId }) => brokerId));
+  const who = formatBrokers(slow.map(({ brokerId }) => brokerId));
   const records = formatCount(led.endOffset - led.highWatermark, 'record');
   const sentence =
     `${name} is waiting for ${who} to replicate ${records}, lagging for ` +
@@ -144,8 +147,4 @@ export function transactionTimesText(openMs: number | null, endsInMs: number | n
   if (openMs === null) return '';
   const limit = endsInMs === null ? '' : `, timing out in ${durationText(endsInMs)}`;
   return `, open for ${durationText(openMs)}${limit}`;
-}
-
-function brokers(ids: readonly number[]): string {
-  return `${ids.length === 1 ? 'broker' : 'brokers'} ${formatList(ids.map(String))}`;
 }

@@ -2,7 +2,9 @@
  * The brokers' state as plain data, from which explanations are derived. Times are durations, so this module needs no
  * clock, and the clocks of the brokers need not agree.
  */
+
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ElectionFacts } from './no-leader.ts';
 
 export type TopicPartition = { readonly topic: string; readonly partition: number };
 
@@ -47,6 +49,8 @@ export type PartitionFacts = TopicPartition & {
   readonly leaderId: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
+  /** Present if the partition has no leader, except in the facts of earlier releases. */
+  readonly election?: ElectionFacts;
   /** The effective `min.insync.replicas`, which is at most the number of replicas. */
   readonly minInsyncReplicas: number;
   readonly maxMessageBytes: number;

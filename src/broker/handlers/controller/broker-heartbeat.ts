@@ -3,22 +3,21 @@
  * the request to the controller (core/controller/brokers/broker-heartbeat).
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type {
-  BrokerHeartbeatRequest,
-  BrokerHeartbeatResponse,
-} from '../../../protocol/generated/broker-heartbeat.ts';
+import type { BrokerHeartbeatResponse } from '../../../protocol/generated/broker-heartbeat.ts';
+import type { ReportingHeartbeatRequest } from '../../../protocol/log-end-reports.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 export function handleBrokerHeartbeat(
   broker: ControllerPorts,
   context: RequestContext,
-  request: BrokerHeartbeatRequest,
+  request: ReportingHeartbeatRequest,
 ): void {
   const { ticket } = context;
   if (broker.controller.isActive) {
     broker.controller.noteHeartbeat(request.brokerId, context.requester.connectionId);
     broker.controller.submit({ kind: 'brokerHeartbeat', ticket, request });
+    broker.controller.onLogEnds(request.brokerId, request.logEnds);
     return;
   }
   const refused: BrokerHeartbeatResponse = {

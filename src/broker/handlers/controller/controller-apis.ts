@@ -9,7 +9,6 @@ import { alterPartitionApi } from '../../../protocol/generated/alter-partition.t
 import { alterPartitionReassignmentsApi } from '../../../protocol/generated/alter-partition-reassignments.ts';
 import { assignReplicasToDirsApi } from '../../../protocol/generated/assign-replicas-to-dirs.ts';
 import { beginQuorumEpochApi } from '../../../protocol/generated/begin-quorum-epoch.ts';
-import { brokerHeartbeatApi } from '../../../protocol/generated/broker-heartbeat.ts';
 import { brokerRegistrationApi } from '../../../protocol/generated/broker-registration.ts';
 import { controllerRegistrationApi } from '../../../protocol/generated/controller-registration.ts';
 import { createPartitionsApi } from '../../../protocol/generated/create-partitions.ts';
@@ -27,6 +26,7 @@ import { unregisterBrokerApi } from '../../../protocol/generated/unregister-brok
 import { updateFeaturesApi } from '../../../protocol/generated/update-features.ts';
 import { updateRaftVoterApi } from '../../../protocol/generated/update-raft-voter.ts';
 import { voteApi } from '../../../protocol/generated/vote.ts';
+import { reportingHeartbeatApi } from '../../../protocol/log-end-reports.ts';
 import { CLUSTER_DENIED } from '../../security/authorization/config-access.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { onlyOn, type ServedApi, serve } from '../served-api.ts';
@@ -89,7 +89,7 @@ export const controllerApis: readonly ServedApi<ControllerPorts>[] = [
     alterClientQuotasError,
   ),
   serve(brokerRegistrationApi, handleBrokerRegistration, onCluster(CLUSTER_ACTION)),
-  serve(brokerHeartbeatApi, handleBrokerHeartbeat, onCluster(CLUSTER_ACTION)),
+  serve(reportingHeartbeatApi, handleBrokerHeartbeat, onCluster(CLUSTER_ACTION)),
   serve(
     controllerRegistrationApi,
     handleControllerRegistration,

@@ -23,6 +23,7 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { TimestampSearchResult } from '../../tiering/remote-tier.ts';
@@ -47,7 +48,6 @@ const FIRST_VERSION_WITH_NOT_AVAILABLE = 5;
  * `DEBUGGING_REPLICA_ID` may also be served by a follower.
  */
 const CONSUMER_ID = -1;
-const DEBUGGING_REPLICA_ID = -2;
 
 type FoundOffset = {
   readonly timestamp: number;

@@ -2,6 +2,7 @@
 import type { TopicFacts } from '../../core/why/node-facts.ts';
 import type { PartitionFacts } from '../../core/why/why-view.ts';
 import type { Log } from '../../log/log.ts';
+import { electionFacts } from '../../replication/leaderless/election-facts.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { RequestPorts } from '../request-ports.ts';
 
@@ -24,6 +25,7 @@ export function topicFacts(broker: RequestPorts, topic: string, nowMs: number): 
       minInsyncReplicas: Math.min(minInsyncReplicas, replicas.length),
       directoryError: isLeader || leader < 0 ? directoryErrorOf(broker, partition) : null,
       led: isLeader ? ledFacts(broker, partition, replicas, nowMs) : null,
+      ...(leader < 0 && { election: electionFacts(broker.image, images[index]!) }),
     };
     return [facts];
   });

@@ -1,11 +1,13 @@
 /**
  * One controller with simulated brokers that register, send heartbeats, replicate, crash and lose unflushed records,
  * shut down cleanly, and restart. Each acts on the metadata that it last read, so stale leaders keep working after a
- * leader change. Records acknowledged with acks=all must be in the current leader's log, unless every replica crashed.
+ * leader change. Records acknowledged with acks=all must be in the current leader's log, as long as any replica holds them.
  */
 import { expect } from 'vitest';
 import { assert } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
+import { LOG_END_REPORTS_FEATURE } from '../../../../src/broker/core/controller/partitions/log-ends.ts';
+import { SUPPORTED_FEATURES } from '../../../../src/broker/core/metadata/features.ts';
 import {
   LeaderRecoveryState,
   type PartitionImage,
@@ -55,6 +57,7 @@ export class FakeCluster {
   promises = 0;
   private readonly brokers: Map<number, FakeBroker>;
   private lastRecord = 0;
+  private readonly epochByRecord: Map<number, number> = new Map();
   private before: readonly PartitionImage[] = [];
 
   constructor(seed: number) {
@@ -149,6 +152,7 @@ export class FakeCluster {
     const reply = this.controller.tryRegister(brokerId, {
       incarnationId: incarnationOf(brokerId, broker.starts),
       previousBrokerEpoch: broker.cleanEpoch,
+      features: [...SUPPORTED_FEATURES, LOG_END_REPORTS_FEATURE],
     });
     assert(reply.errorCode === ErrorCode.NONE, `broker ${brokerId} is refused`);
     assert(reply.brokerEpoch > broker.brokerEpoch, 'broker epochs grow');
@@ -171,9 +175,37 @@ export class FakeCluster {
     });
     assert(reply.errorCode === ErrorCode.NONE, `a heartbeat of broker ${brokerId} is refused`);
     this.check();
+    this.reportLogEnds(broker);
     if (!reply.shouldShutDown) return;
     broker.isUp = false;
     broker.cleanEpoch = brokerEpoch;
+  }
+
+  private reportLogEnds(broker: FakeBroker): void {
+    const { brokerId, brokerEpoch } = broker;
+    const reports = [...broker.view].flatMap(
+      ([partitionIndex, { leader, leaderEpoch, replicas }]) => {
+        if (leader !== -1 || !replicas.includes(brokerId)) return [];
+        const { log, highWatermark } = replicaOf(broker, partitionIndex);
+        const epochs = log.map((record) => this.epochByRecord.get(record)!);
+        return {
+          topicId: this.controller.image.topicsByName.get(TOPIC)!.topicId,
+          partitionIndex,
+          leaderEpoch,
+          brokerId,
+          brokerEpoch,
+          endOffset: log.length,
+          lastEpoch: epochs.at(-1) ?? -1,
+          logEndOffset: log.length,
+          highWatermark,
+          recentEpochs: [...new Set(epochs.slice(Math.max(0, highWatermark - 1)))].map((it) => {
+            return { leaderEpoch: it, startOffset: epochs.indexOf(it) };
+          }),
+        };
+      },
+    );
+    this.controller.run({ kind: 'logEnds', senderId: brokerId, reports });
+    this.check();
   }
 
   /** Crashes a broker, which loses a random number of unflushed records, even acknowledged ones. */
@@ -214,6 +246,7 @@ export class FakeCluster {
     if (replica === null) return;
     this.lastRecord++;
     replica.log.push(this.lastRecord);
+    this.epochByRecord.set(this.lastRecord, replica.ledEpoch);
     this.advance(brokerId, index);
   }
 
@@ -352,7 +385,17 @@ export class FakeCluster {
       const isNeeded = before.elr.every((id) => brokers.get(id)?.fenced === true);
       assert(before.isr.length === 0 && isNeeded, `needlessly unclean: ${text}`);
       this.uncleanElections++;
-      if (kept >= 0) promised.splice(kept);
+      if (kept < 0) return;
+      const holder = before.replicas.find((id) => {
+        return replicaOf(this.getBroker(id), index).log[kept] === promised[kept];
+      });
+      // A leader that has crashed since its report serves no client, and the next election compares the logs again.
+      if (!this.getBroker(leader).isUp) return;
+      assert(
+        holder === undefined,
+        `only broker ${holder} has what was promised at ${kept}: ${text}`,
+      );
+      promised.splice(kept);
     } else if (this.getBroker(leader).isUp) {
       // Skip a leader that is down but not yet fenced. It serves no client, and returns as a new incarnation.
       assert(kept < 0, `leader ${leader} lacks what was promised at ${kept}: ${text}`);

@@ -16,7 +16,7 @@ import {
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { decidePartitionChange, type PartitionTarget } from '../partitions/partition-change.ts';
 import { PendingPartitions } from '../partitions/pending-partitions.ts';
-import { isElrEnabled, mayElectUncleanly } from '../topics/topic-rules.ts';
+import { mayElectUncleanly } from '../topics/topic-rules.ts';
 import {
   FENCE,
   IN_CONTROLLED_SHUTDOWN,
@@ -122,8 +122,7 @@ export function pushControlledShutdown(
 
 /**
  * Adds the records that remove a broker from ISRs and from leadership when it registers again after a restart. After an
- * unclean shutdown the broker may have lost unflushed records, so it also leaves the eligible leader replicas (ELR), if
- * that feature is enabled.
+ * unclean shutdown the broker may have lost unflushed records, so it also leaves the eligible leader replicas (ELR).
  */
 export function pushBrokerRestarted(
   decision: Decision,
@@ -131,7 +130,7 @@ export function pushBrokerRestarted(
   isClean: boolean,
   records: MetadataRecord[],
 ): void {
-  if (isElrEnabled(decision.image) && !isClean) {
+  if (!isClean) {
     const event = { uncleanBroker: brokerId };
     pushUpdates(decision, event, (it) => isInSyncOrEligible(it, brokerId), records);
     return;

@@ -2,16 +2,25 @@
  * Queries about a broker in the metadata image: whether it may lead or host replicas, and whether its epoch is current.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
-import type { MetadataImageView } from '../../metadata/image.ts';
+import type { MetadataImageView, PartitionImage } from '../../metadata/image.ts';
 import type { MetadataRecordOf } from '../../metadata/metadata-record.ts';
 import { type ApiError, apiError } from '../api-error.ts';
 import type { UsableBroker } from '../topics/replica-placement.ts';
-import { hasUsableDirectory } from './directories.ts';
+import { hasUsableDirectory, isOnlineDirectory } from './directories.ts';
 
 /** Returns whether the broker may be in an ISR: it is registered, unfenced and not in controlled shutdown. */
 export function isActive(image: MetadataImageView, brokerId: number): boolean {
   const broker = image.brokers.get(brokerId);
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
+}
+
+/** Returns whether the broker is active, and its replica of the partition is in an online log directory. */
+export function canLead(
+  image: MetadataImageView,
+  partition: PartitionImage,
+  brokerId: number,
+): boolean {
+  return isActive(image, brokerId) && isOnlineDirectory(image, partition, brokerId);
 }
 
 /**

@@ -15,7 +15,8 @@ import { type ApiError, apiError, NO_ERROR } from '../api-error.ts';
 import type { ControllerContext } from '../controller-context.ts';
 import { recordsError } from '../record-limits.ts';
 import { mayElectUncleanly } from '../topics/topic-rules.ts';
-import { decidePartitionChange } from './partition-change.ts';
+import { decidePartitionChange, type PartitionTarget } from './partition-change.ts';
+import { uncleanCandidates } from './unclean-recovery.ts';
 
 /** The election types of an ElectLeaders request (org.apache.kafka.common.ElectionType). */
 const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
@@ -118,13 +119,19 @@ function electOne(
 }
 
 function pushElection(
-  { image, config }: ControllerContext,
+  context: ControllerContext,
   topic: TopicView,
   partitionIndex: number,
   election: 'preferred' | 'unclean',
   records: MetadataRecord[],
 ): boolean {
-  const record = decidePartitionChange(image, config, topic, partitionIndex, { election });
+  const { image, config } = context;
+  let target: PartitionTarget = { election };
+  if (election === 'unclean') {
+    const candidates = uncleanCandidates(context, topic, partitionIndex);
+    target = { election, isAcceptableLeader: (brokerId) => candidates.includes(brokerId) };
+  }
+  const record = decidePartitionChange(image, config, topic, partitionIndex, target);
   if (record !== null) records.push(record);
   return record !== null;
 }

@@ -1,7 +1,7 @@
 /**
  * Chooses a partition's next leader (PartitionChangeBuilder.electLeader): an ISR member; if the ISR is empty, an ELR
- * member (KIP-966); if the ELR is empty too, the last known leader. Only an unclean election considers other replicas,
- * and it may lose committed records.
+ * member (KIP-966); if the ELR is empty too, the last known leader, unless `unclean-recovery.ts` can compare the logs.
+ * Only an unclean election considers other replicas, and it may lose committed records.
  */
 import { NO_LEADER, type PartitionImage } from '../../metadata/image.ts';
 
@@ -24,7 +24,7 @@ type Candidates = {
 };
 
 type Rules = {
-  readonly hasElr: boolean;
+  readonly trustsLastKnownLeader: boolean;
   readonly isAcceptable: (brokerId: number) => boolean;
 };
 
@@ -47,7 +47,7 @@ export function electLeader(
   const isLastResort = isr.length === 0 && elr.length === 0 && before.lastKnownElr.length === 1;
   // Unlike Apache Kafka, this does not elect a last known leader whose replica a reassignment has removed.
   const canLead = isLastResort && replicas.includes(lastKnown!) && rules.isAcceptable(lastKnown!);
-  if (rules.hasElr && canLead) {
+  if (rules.trustsLastKnownLeader && canLead) {
     return { leader: lastKnown!, isUnclean: true };
   }
   if (election === 'unclean') {

@@ -4,8 +4,8 @@
  *
  * With eligible leader replicas (ELR, KIP-966), a replica that leaves the ISR stays eligible if the ISR falls below
  * `min.insync.replicas`, because nothing can be committed without it. The ISR may then become empty, and `lastKnownElr`
- * stores the last leader, which is elected uncleanly if the ELR is empty too. Without ELR, the last member stays in the
- * ISR.
+ * stores the last leader. Without ELR, the last member stays in the ISR, unless it may have lost records. A partition
+ * with neither an ISR nor an ELR is left to `unclean-recovery.ts`.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
@@ -29,6 +29,7 @@ import { isActive } from '../brokers/broker-state.ts';
 import { defaultDirectory, hasOnlineDirectory, isOnlineDirectory } from '../brokers/directories.ts';
 import { effectiveMinIsr, isElrEnabled } from '../topics/topic-rules.ts';
 import { type Election, electLeader } from './leader-election.ts';
+import { reportsLogEnds } from './log-ends.ts';
 import { completedReassignment } from './reassignment-replicas.ts';
 
 type ChangeRecord = MetadataRecordOf<'PartitionChangeRecord'>;
@@ -44,6 +45,8 @@ export type PartitionTarget = {
   readonly directory?: { readonly brokerId: number; readonly directoryId: Uuid };
   /** A replica that restarted after an unclean shutdown and may have lost data. It leaves both the ISR and the ELR. */
   readonly uncleanReplica?: number;
+  /** Whether `uncleanReplica` has lost its log directory. It then ceases to be the last known leader too. */
+  readonly isRecreated?: boolean;
   /** The type of election. The default is `online`. */
   readonly election?: Election;
   /** Returns whether a broker may be elected. By default, any active broker may. */
@@ -86,18 +89,27 @@ export function decidePartitionChange(
     const minIsr = effectiveMinIsr(image, config, topic);
     draft.elr = nextElr(before, draft, minIsr, target.uncleanReplica);
   }
-  elect(image, before, draft, target, hasElr, record);
+  const comparesLogs =
+    draft.isr.length === 0 && target.election !== 'unclean' && canCompareLogs(image, draft);
+  elect(image, before, draft, target, hasElr && !comparesLogs, record);
   bumpForReplicaRemoval(before, draft, record);
   setElr(before, draft, hasElr, record);
-  if (record.isr === null && (draft.isr.length > 0 || hasElr)) {
+  const mayEmptyIsr =
+    hasElr || target.isRecreated === true || (comparesLogs && target.uncleanReplica !== undefined);
+  if (record.isr === null && (draft.isr.length > 0 || mayEmptyIsr)) {
     if (!isSame(draft.isr, before.isr)) record.isr = [...draft.isr];
   }
   bumpForIsrShrink(image, before, record);
-  if (hasElr) setLastKnownLeader(before, record);
+  if (hasElr) setLastKnownLeader(before, target, record);
   setAssignment(image, before, draft, target, record);
   const recoveryState = target.leaderRecoveryState ?? before.leaderRecoveryState;
   if (recoveryState !== before.leaderRecoveryState) record.leaderRecoveryState = recoveryState;
   return changesNothing(record) ? null : record;
+}
+
+/** One replica whose broker sends reports is enough, because that broker asks the others. */
+function canCompareLogs(image: MetadataImageView, { replicas }: Draft): boolean {
+  return replicas.length > 1 && replicas.some((brokerId) => reportsLogEnds(image, brokerId));
 }
 
 /**
@@ -125,12 +137,12 @@ function elect(
   before: PartitionImage,
   draft: Draft,
   target: PartitionTarget,
-  hasElr: boolean,
+  trustsLastKnownLeader: boolean,
   record: ChangeRecord,
 ): void {
   const isAcceptable = target.isAcceptableLeader ?? ((brokerId) => isActive(image, brokerId));
   const { leader, isUnclean } = electLeader(before, draft, target.election ?? 'online', {
-    hasElr,
+    trustsLastKnownLeader,
     isAcceptable: (brokerId) =>
       isAcceptable(brokerId) &&
       (isOnlineDirectory(image, before, brokerId) ||
@@ -189,10 +201,16 @@ function setElr(before: PartitionImage, draft: Draft, hasElr: boolean, record: C
  * Stores the last known leader when the partition loses its leader, and clears it when a new one is elected. Departure
  * from Apache Kafka: `NO_LEADER` is never stored as the last known leader.
  */
-function setLastKnownLeader(before: PartitionImage, record: ChangeRecord): void {
+function setLastKnownLeader(
+  before: PartitionImage,
+  target: PartitionTarget,
+  record: ChangeRecord,
+): void {
   if (record.leader === NO_LEADER && before.leader !== NO_LEADER) {
     if (before.lastKnownElr.length === 0) record.lastKnownElr = [before.leader];
   } else if (record.leader >= 0 && before.lastKnownElr.length > 0) {
+    record.lastKnownElr = [];
+  } else if (target.isRecreated === true && before.lastKnownElr[0] === target.uncleanReplica) {
     record.lastKnownElr = [];
   }
 }

@@ -1,0 +1,95 @@
+/**
+ * Elects a leader for a partition whose ISR and ELR are empty, so that no replica is known to be complete (unclean
+ * recovery, KIP-966). Any replica may then hold the last copy of an acknowledged record, even one that left the ISR long
+ * ago. The controller therefore waits for a report on every replica, and elects the most complete log.
+ *
+ * Departure from Apache Kafka 4.3.1, which elects the last known leader, whatever its disk still holds.
+ */
+import { assert } from '../../../../base/assert.ts';
+import type { LogEndReport } from '../../../../protocol/log-end-reports.ts';
+import { NO_LEADER, type TopicView } from '../../metadata/image.ts';
+import { canLead } from '../brokers/broker-state.ts';
+import type { ControllerContext, ControllerOutbox } from '../controller-context.ts';
+import { mostComplete } from './log-ends.ts';
+import { decidePartitionChange } from './partition-change.ts';
+
+/** Stores the reports of a broker's heartbeat, and elects a leader for each partition whose reports are complete. */
+export function decideLogEnds(
+  context: ControllerContext,
+  senderId: number,
+  reports: readonly LogEndReport[],
+  out: ControllerOutbox,
+): void {
+  const { image, soft } = context;
+  if (!image.brokers.has(senderId)) return;
+  soft.logEnds.replace(senderId, reports);
+  const seen = new Set<object>();
+  for (const { topicId, partitionIndex } of reports) {
+    const topic = image.topicsById.get(topicId);
+    const partition = topic?.partitions[partitionIndex];
+    if (topic === undefined || partition === undefined || seen.has(partition)) continue;
+    seen.add(partition);
+    const { leader, isr, elr } = partition;
+    if (leader === NO_LEADER && isr.length + elr.length === 0)
+      recover(context, topic, partitionIndex, out);
+  }
+}
+
+function recover(
+  { image, config, soft }: ControllerContext,
+  topic: TopicView,
+  index: number,
+  out: ControllerOutbox,
+): void {
+  const partition = topic.partitions[index]!;
+  const reports = soft.logEnds.current(image, topic, index);
+  if (reports.length < partition.replicas.length) return;
+  const complete = mostComplete(reports, partition.lastKnownElr[0]);
+  const best = complete.find(({ brokerId }) => canLead(image, partition, brokerId));
+  // A sole replica gets here after its disk was replaced. Only the operator knows whether the old disk will return.
+  if (best === undefined || (reports.length === 1 && best.logEndOffset === 0)) return;
+  const record = decidePartitionChange(image, config, topic, index, {
+    election: 'unclean',
+    isAcceptableLeader: (brokerId) => brokerId === best.brokerId,
+  });
+  assert(record?.leader === best.brokerId, 'unclean recovery must elect the most complete replica');
+  out.records.push(record);
+  if (complete.length < reports.length) {
+    out.warnings.push(
+      `elected broker ${best.brokerId} as the leader of ${topic.name}-${index}, ` +
+        `because its log is the most complete (${describe(reports)})`,
+    );
+  }
+}
+
+/**
+ * Returns the replicas among which an unclean election chooses: the most complete ones that are online. A replica
+ * without a report is better than one that is known to be empty.
+ */
+export function uncleanCandidates(
+  { image, soft }: ControllerContext,
+  topic: TopicView,
+  index: number,
+): readonly number[] {
+  const partition = topic.partitions[index]!;
+  const online = partition.replicas.filter((brokerId) => canLead(image, partition, brokerId));
+  const eligible = online.filter((id) => partition.isr.includes(id) || partition.elr.includes(id));
+  if (eligible.length > 0) return eligible;
+  const reports = soft.logEnds
+    .current(image, topic, index)
+    .filter((it) => online.includes(it.brokerId));
+  const best = mostComplete(reports, partition.lastKnownElr[0]).filter(
+    ({ logEndOffset }) => logEndOffset > 0,
+  );
+  if (best.length > 0) return best.map(({ brokerId }) => brokerId);
+  const unreported = online.filter((id) => !reports.some(({ brokerId }) => brokerId === id));
+  return unreported.length > 0 ? unreported : online;
+}
+
+function describe(reports: readonly LogEndReport[]): string {
+  const texts = reports.map(({ brokerId, endOffset, lastEpoch }) => {
+    const epoch = lastEpoch < 0 ? '' : ` in leader epoch ${lastEpoch}`;
+    return `broker ${brokerId} ends at offset ${endOffset}${epoch}`;
+  });
+  return texts.join(', ');
+}

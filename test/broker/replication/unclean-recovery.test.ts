@@ -1,0 +1,235 @@
+/** Tests which replica leads after every replica of a partition has lost its claim to be complete. */
+import { describe, expect, it } from 'vitest';
+import { SUPPORTED_FEATURES } from '../../../src/broker/core/metadata/features.ts';
+import { offlineReason } from '../../../src/broker/core/why/partition-reasons.ts';
+import { topicFacts } from '../../../src/broker/server/diagnostics/partition-facts.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { requestNode } from '../../simulator/request-node.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import {
+  batchOf,
+  FETCH_BY_NAME,
+  fetchRequest,
+  PRODUCE_BY_NAME,
+  produceRequest,
+  valuesOf,
+} from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
+import { POSTPONED_RETENTION } from '../../support/retention.ts';
+
+const VALUES = ['a', 'b', 'c'];
+const SEGMENT = '/data/t-0/00000000000000000000.log';
+const UNCLEAN_ELECTION = 1;
+
+function clusterWithRecords(replicas = [1, 2, 3], configs = {}, properties = {}) {
+  const cluster = new SimCluster({
+    properties: {
+      'broker.session.timeout.ms': '2000',
+      'broker.heartbeat.interval.ms': '500',
+      ...POSTPONED_RETENTION,
+      ...properties,
+    },
+  }).start();
+  createSimClusterTopic(cluster, 1, 't', {
+    replicas: [replicas],
+    configs: { 'min.insync.replicas': '2', ...configs },
+  });
+  for (const value of VALUES) produce(cluster, 1, value);
+  return cluster;
+}
+
+function produce(cluster: SimCluster, nodeId: number, value: string, acks = -1) {
+  const { partitions } = cluster.node(nodeId).sim.broker;
+  cluster.runUntil(() => partitions.find('t', 0)?.leaderId === nodeId, 'the leadership');
+  const request = produceRequest('t', 0, batchOf([value]), acks);
+  const { responses } = requestNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
+  expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE);
+}
+
+/** Node 2 runs whenever a test looks at the partition. */
+function partitionOf(cluster: SimCluster) {
+  return cluster.node(2).sim.broker.image.topicsByName.get('t')!.partitions[0]!;
+}
+
+function whyOffline(cluster: SimCluster) {
+  const { partitions } = topicFacts(cluster.node(2).sim.broker, 't', cluster.clock.nowMs);
+  return offlineReason(partitions[0]!)?.sentence;
+}
+
+/** Waits until the ISR has `isrCount` members, and returns what a consumer reads. */
+function consume(cluster: SimCluster, isrCount = 3) {
+  cluster.runUntil(() => {
+    const { leader, isr } = partitionOf(cluster);
+    if (leader < 0 || isr.length < isrCount) return false;
+    const { leaderId, log } = cluster.node(leader).sim.broker.partitions.find('t', 0)!;
+    return leaderId === leader && log!.highWatermark === log!.logEndOffset;
+  }, 'a leader and its ISR');
+  const { leader } = partitionOf(cluster);
+  const response = requestNode(cluster, leader, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0));
+  return valuesOf(response.responses[0]!.partitions[0]!);
+}
+
+function killAll(cluster: SimCluster) {
+  for (const { nodeId, isUp } of cluster.nodes) if (isUp) cluster.kill(nodeId);
+}
+
+function start(cluster: SimCluster, ...nodeIds: number[]) {
+  for (const nodeId of nodeIds) cluster.restart(nodeId);
+  cluster.start();
+}
+
+/** Starts a broker that, like Apache Kafka, neither announces nor sends log end reports. */
+function startWithoutReports(cluster: SimCluster, nodeId: number) {
+  cluster.restart(nodeId);
+  const { channel } = cluster.node(nodeId).sim.broker;
+  const send = channel.send.bind(channel);
+  channel.send = (ticket, api, request, timeoutMs) =>
+    send(ticket, api, { ...request, features: SUPPORTED_FEATURES, logEnds: [] }, timeoutMs);
+  cluster.start();
+}
+
+function keepRecords(cluster: SimCluster, nodeId: number, count: number) {
+  const { disk } = cluster.node(nodeId).sim;
+  const kept = disk.readFile(SEGMENT)!.subarray(0, count * batchOf(['a']).length);
+  disk.writeFileAtomic(SEGMENT, kept, true);
+}
+
+function electUncleanly(cluster: SimCluster) {
+  const { replicaElectionResults } = requestNode(cluster, 2, 'ElectLeaders', 2, {
+    electionType: UNCLEAN_ELECTION,
+    topicPartitions: [{ topic: 't', partitions: [0] }],
+    timeoutMs: 5000,
+  });
+  expect(replicaElectionResults[0]!.partitionResult[0]!.errorCode).toBe(ErrorCode.NONE);
+}
+
+function awaitWarning(cluster: SimCluster, text: string) {
+  const { sim } = cluster.node(1);
+  cluster.runUntil(() => sim.linesWith(text).some(({ level }) => level === 'warn'), text);
+}
+
+describe('after all nodes are killed', () => {
+  it.each([1, 0])('a last leader with an empty disk does not lead, with ELR at level %i', (elr) => {
+    const cluster = clusterWithRecords();
+    const feature = 'eligible.leader.replicas.version';
+    const featureUpdates = [{ feature, maxVersionLevel: elr, upgradeType: 2 }];
+    const { errorCode } = requestNode(cluster, 2, 'UpdateFeatures', 2, { featureUpdates });
+    expect(errorCode).toBe(ErrorCode.NONE);
+    killAll(cluster);
+    cluster.node(1).sim.disk.rename('/data', '/replaced');
+    start(cluster, 2, 3);
+    start(cluster, 1);
+    cluster.runFor(1000);
+    start(cluster, 1);
+    expect(consume(cluster)).toEqual(VALUES);
+  });
+
+  it('the replica that lost the fewest records leads', () => {
+    const cluster = clusterWithRecords();
+    killAll(cluster);
+    keepRecords(cluster, 1, 1);
+    keepRecords(cluster, 2, 2);
+    start(cluster, 2, 3);
+    start(cluster, 1);
+    expect(consume(cluster)).toEqual(VALUES);
+    expect(partitionOf(cluster).leader).toBe(3);
+  });
+
+  it.each([
+    ['reports its log', start],
+    ['has to be probed', startWithoutReports],
+  ])(
+    'a newer leader epoch wins over a longer log of uncommitted records, if its broker %s',
+    (_, startWinner) => {
+      const cluster = clusterWithRecords();
+      cluster.partition([1]);
+      for (const value of ['x', 'y', 'z']) produce(cluster, 1, value, 1);
+      cluster.kill(1);
+      cluster.heal();
+      produce(cluster, 2, 'd');
+      killAll(cluster);
+      keepRecords(cluster, 2, 1);
+      cluster.restart(1);
+      startWinner(cluster, 3);
+      start(cluster, 2);
+      expect(consume(cluster)).toEqual([...VALUES, 'd']);
+    },
+  );
+
+  /** Broker 3 has left the ISR, but only its disk still holds all records. */
+  function withoutTheCompleteReplica(configs = {}) {
+    const cluster = clusterWithRecords([1, 2, 3], configs);
+    cluster.stopCleanly(3);
+    killAll(cluster);
+    keepRecords(cluster, 1, 1);
+    keepRecords(cluster, 2, 2);
+    start(cluster, 1, 2);
+    return cluster;
+  }
+
+  it('the partition waits for a replica that is down, and says so', () => {
+    const cluster = withoutTheCompleteReplica();
+    awaitWarning(cluster, 'the controller waits for broker 3');
+    expect(whyOffline(cluster)).toMatch(/waits for broker 3.*partitions elect --unclean/);
+    start(cluster, 3);
+    expect(consume(cluster)).toEqual(VALUES);
+  });
+
+  it('an unclean election picks the most complete replica that is up', () => {
+    const cluster = withoutTheCompleteReplica();
+    awaitWarning(cluster, 'the controller waits for broker 3');
+    electUncleanly(cluster);
+    expect(consume(cluster, 2)).toEqual(['a', 'b']);
+  });
+
+  it('a topic that allows unclean elections does not wait for a replica that is down', () => {
+    const cluster = withoutTheCompleteReplica({ 'unclean.leader.election.enable': 'true' });
+    expect(consume(cluster, 2)).toContain('a');
+  });
+});
+
+describe('a replica whose log directory is gone', () => {
+  it('stays offline across restarts if it was the only one, until an unclean election', () => {
+    const cluster = clusterWithRecords([1]);
+    cluster.kill(1);
+    cluster.node(1).sim.disk.rename('/data', '/replaced');
+    start(cluster, 1);
+    awaitWarning(cluster, 'its only replica, on broker 1, is empty');
+    start(cluster, 1);
+    cluster.runFor(1000);
+    expect(partitionOf(cluster).leader).toBe(-1);
+    electUncleanly(cluster);
+    expect(consume(cluster, 1)).toEqual([]);
+  });
+
+  /** Stops broker 1 cleanly, and returns the log directory that holds the partition and the one that does not. */
+  function stopWithTwoDirectories(cluster: SimCluster) {
+    const { path } = cluster.node(1).sim.broker.partitions.find('t', 0)!.log!.logDirectory;
+    cluster.stopCleanly(1);
+    return { used: path, other: path === '/a' ? '/b' : '/a' };
+  }
+  const TWO_DIRECTORIES = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/metadata' };
+
+  it('is not an eligible leader, although its broker shut down cleanly', () => {
+    const cluster = clusterWithRecords([1, 3], { 'min.insync.replicas': '1' }, TWO_DIRECTORIES);
+    cluster.stopCleanly(3);
+    const { other } = stopWithTwoDirectories(cluster);
+    start(cluster, 3);
+    expect(partitionOf(cluster).elr).toEqual([1]);
+    cluster.restart(1, { 'log.dirs': other });
+    cluster.start().runFor(1000);
+    cluster.stopCleanly(1);
+    start(cluster, 1);
+    expect(consume(cluster, 2)).toEqual(VALUES);
+  });
+
+  it('leads again if the operator has moved its files to another log directory', () => {
+    const cluster = clusterWithRecords([1], {}, TWO_DIRECTORIES);
+    const { used, other } = stopWithTwoDirectories(cluster);
+    cluster.node(1).sim.disk.rename(`${used}/t-0`, `${other}/t-0`);
+    cluster.restart(1, { 'log.dirs': other });
+    cluster.start().runFor(1000);
+    expect(partitionOf(cluster).leader).toBe(1);
+    expect(consume(cluster, 1)).toEqual(VALUES);
+  });
+});
