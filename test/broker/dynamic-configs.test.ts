@@ -50,8 +50,8 @@ const ownRows = [...configDefinitions('odradek').values()]
 const NEED_REAL_TLS = ['ssl.engine.factory.class'];
 
 /** Only a broker that is working on a remote tier reads these configs. test/broker/tiering changes the quotas. */
-const NEED_TIER = pageRows
-  .filter(({ name, isApplied }) => isApplied && /^remote\.|\.tiered\./.test(name))
+const NEED_TIER = [...pageRows, ...ownRows]
+  .filter(({ name, isApplied }) => isApplied && /^remote\.|\.tier(ed)?\./.test(name))
   .map(({ name }) => name);
 
 function rowsWith(...entries: string[]): Row[] {
