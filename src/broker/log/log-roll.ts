@@ -3,7 +3,7 @@ import type { LogConfig } from './log-config.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { LogState } from './log-state.ts';
 import { expectGaps } from './offset-gaps.ts';
-import { Segment } from './segments/segment.ts';
+import { findPositionSync, Segment } from './segments/segment.ts';
 import type { WriteQueue } from './write-queue.ts';
 
 /** A log's state together with its write queue and its flusher. */
@@ -21,12 +21,25 @@ export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number):
     }
     flushFirstSegmentName(log);
     // A follower copies the gaps that compaction has left in its leader's log.
-    if (newBaseOffset > log.logEndOffset) expectGaps(log, log.logEndOffset, newBaseOffset);
+    const batchEndOffset = findBatchEndOffset(log);
+    if (newBaseOffset > batchEndOffset) expectGaps(log, batchEndOffset, newBaseOffset);
     log.producers.mapEndOffset = newBaseOffset;
     log.snapshots.take(log.producers);
     addSegment(log, newBaseOffset, wallMs);
   });
   if (rolled) log.flush.request(newBaseOffset);
+}
+
+/** Returns the offset after the last batch. A truncation into a gap leaves it below the log end offset. */
+function findBatchEndOffset(log: WritableLog): number {
+  const { active } = log.segments;
+  const mayEndInGap = log.layoutVersion > 0 && log.writes.isIdle;
+  if (!mayEndInGap || log.store.disk.replaysEarlierRelease) return log.logEndOffset;
+  let endOffset = active.baseOffset;
+  findPositionSync(active, log.logEndOffset, (lastOffset) => {
+    endOffset = lastOffset + 1;
+  });
+  return endOffset;
 }
 
 /**

@@ -1,0 +1,232 @@
+/** What a replica does when it starts without part of a segment, its topic id or its whole directory. */
+import { expect, it } from 'vitest';
+import type { Disk } from '../../../src/broker/log/disk.ts';
+import { offsetName } from '../../../src/broker/log/file-names.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { decodeBatches } from '../../../src/protocol/records/decode-batch.ts';
+import { requestNode } from '../../simulator/request-node.ts';
+import { SimBroker } from '../../simulator/sim-broker.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import {
+  batchOf,
+  fetch,
+  PRODUCE_BY_NAME,
+  produce,
+  produceRequest,
+  valuesOf,
+} from '../../simulator/topics.ts';
+import { createSimClusterTopic, createSimTopic } from '../../support/create-topic.ts';
+
+const TOPIC_ID = '/data/t-0/partition.metadata';
+const UNCLEAN = 'registers as after an unclean shutdown';
+const VALUES = ['a', 'b', 'c'];
+
+const logOf = (sim: SimBroker) => sim.broker.logs.findLog('t', 0)!;
+const causesOf = (sim: SimBroker) => [...sim.broker.findings.values()].map(({ cause }) => cause);
+
+function cutSegment(disk: Disk, baseOffset: number, sizeBytes = 0): void {
+  const file = disk.open(`/data/t-0/${offsetName(baseOffset)}.log`, false);
+  disk.truncate(file, sizeBytes);
+  disk.close(file);
+}
+
+function storedValues(sim: SimBroker): string[] {
+  return logOf(sim)
+    .segments.all.flatMap(({ file }) => decodeBatches(sim.disk.readFile(file.path) ?? Buffer.of()))
+    .flatMap(({ records }) => records.map(({ value }) => String(value)));
+}
+
+/** Returns a broker with one segment for each value. */
+function soleReplica(): SimBroker {
+  const sim = new SimBroker();
+  const connection = sim.connect();
+  createSimTopic(sim, connection, 't');
+  for (const value of VALUES) {
+    logOf(sim).roll(sim.clock.wallMs);
+    produce(sim, connection, 't', 0, batchOf([value]));
+  }
+  return sim;
+}
+
+/** Creates the topic and writes one segment for each value. */
+function fill(cluster: SimCluster, replicas: number[], values: string[], policy = 'delete'): void {
+  const configs = { 'cleanup.policy': policy, 'min.insync.replicas': '2' };
+  createSimClusterTopic(cluster, 1, 't', { replicas: [replicas], configs });
+  cluster.runFor(500);
+  for (const value of values) {
+    for (const { isUp, sim } of cluster.nodes) if (isUp) logOf(sim)?.roll(cluster.clock.wallMs);
+    const request = produceRequest('t', 0, batchOf([{ key: value, value }]));
+    const { responses } = requestNode(cluster, 1, 'Produce', PRODUCE_BY_NAME, request);
+    expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE);
+  }
+}
+
+function waitForIsr(cluster: SimCluster, count: number, nodeId = 2): void {
+  const { sim } = cluster.node(nodeId);
+  cluster.runUntil(() => sim.broker.partitions.find('t', 0)?.isrCount === count, 'the ISR');
+}
+
+it.each([
+  { policy: 'delete', emptied: [1] },
+  { policy: 'delete', emptied: [1, 2] },
+  { policy: 'compact', emptied: [1] },
+])(
+  'a follower copies the lost segments $emptied before it rejoins the ISR ($policy)',
+  ({ policy, emptied }) => {
+    const cluster = new SimCluster().start();
+    fill(cluster, [1, 2, 3], VALUES, policy);
+    const { sim } = cluster.node(2);
+    cluster.kill(2);
+    for (const baseOffset of emptied) cutSegment(sim.disk, baseOffset);
+    cluster.restart(2);
+    waitForIsr(cluster, 3);
+    expect(storedValues(sim)).toEqual(VALUES);
+    expect(logOf(sim).gapStartOffset).toBe(-1);
+    expect(causesOf(sim)).not.toContain('recordsMissing');
+  },
+);
+
+it('a replica keeps its gap unresolved, also through a clean restart, until there is a leader', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  const { sim } = cluster.node(2);
+  cluster.kill(2);
+  waitForIsr(cluster, 1, 1);
+  cluster.stopCleanly(1);
+  cutSegment(sim.disk, 1);
+  cluster.restart(2);
+  cluster.start().stopCleanly(2);
+  cluster.restart(2);
+  cluster.start();
+  expect(storedValues(sim)).toEqual(['a', 'c']);
+  expect(logOf(sim).gapStartOffset).toBe(1);
+  expect(sim.linesWith(`${UNCLEAN}, because t-0 lacks offsets 1 to 1`)).toHaveLength(1);
+  cluster.restart(1);
+  waitForIsr(cluster, 2);
+  expect(storedValues(sim)).toEqual(VALUES);
+});
+
+it.each([0, 30])(
+  'a sole replica serves the segments after one that was cut to %i bytes',
+  (sizeBytes) => {
+    const sim = soleReplica();
+    cutSegment(sim.disk, 1, sizeBytes);
+    sim.restart('process');
+    expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 1))).toEqual(['c']);
+    expect(causesOf(sim)).toEqual(['recordsMissing']);
+    sim.restart('process');
+    expect(storedValues(sim)).toEqual(['a', 'c']);
+    expect(sim.linesWith('leads t-0 without offsets 1 to 1')).toHaveLength(1);
+  },
+);
+
+it('the finding of missing records ends after a day', () => {
+  const sim = soleReplica();
+  cutSegment(sim.disk, 1);
+  sim.restart('process');
+  expect(causesOf(sim)).toContain('recordsMissing');
+  sim.clock.nowMs += 86_400_000;
+  sim.runFor(100);
+  expect(causesOf(sim)).not.toContain('recordsMissing');
+});
+
+it('the metadata log ends at its first gap', () => {
+  const cluster = new SimCluster().start();
+  const nodeId = (cluster.findController()!.nodeId % 3) + 1;
+  const { sim } = cluster.node(nodeId);
+  const log = sim.broker.logs.findLog('__cluster_metadata', 0)!;
+  for (const topic of ['first', 'second']) {
+    log.roll(cluster.clock.wallMs);
+    createSimClusterTopic(cluster, nodeId, topic);
+    cluster.runFor(500);
+  }
+  cluster.kill(nodeId);
+  sim.disk.truncate(sim.disk.open(log.segments.at(1)!.file.path, false), 0);
+  cluster.restart(nodeId);
+  cluster.start();
+  expect([...sim.broker.image.topicsByName.keys()]).toEqual(['first', 'second']);
+});
+
+it.each<[string, (disk: Disk) => void]>([
+  ['missing', (disk) => disk.remove(TOPIC_ID)],
+  ['empty', (disk) => disk.writeFileAtomic(TOPIC_ID, Buffer.of(), true)],
+  [
+    'missing, in a directory of an earlier release',
+    (disk) => {
+      for (const path of [TOPIC_ID, '/data/topic-id-checkpoint'])
+        if (disk.exists(path)) disk.remove(path);
+    },
+  ],
+])(
+  "a recreated topic has none of the deleted topic's records if partition.metadata is %s",
+  (_, damage) => {
+    const cluster = new SimCluster().start();
+    fill(cluster, [1, 2, 3], ['old']);
+    const { sim } = cluster.node(2);
+    cluster.kill(2);
+    waitForIsr(cluster, 2, 1);
+    requestNode(cluster, 1, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+    fill(cluster, [1, 2, 3], VALUES);
+    damage(sim.disk);
+    cluster.restart(2);
+    waitForIsr(cluster, 3);
+    expect(storedValues(sim)).toEqual(VALUES);
+    expect(sim.disk.list('/data').filter(({ name }) => name.endsWith('-stray'))).toHaveLength(1);
+  },
+);
+
+it('a sole replica keeps its records if a power loss removes partition.metadata', () => {
+  const sim = soleReplica();
+  sim.disk.remove(TOPIC_ID);
+  sim.restart('process');
+  expect(storedValues(sim)).toEqual(VALUES);
+});
+
+it.each<[string, (disk: Disk) => void]>([
+  ['the log of t-0 is missing', (disk) => disk.rename('/data/t-0', '/data/elsewhere')],
+  ['t-0 ends at offset 2 instead of 3', (disk) => cutSegment(disk, 2)],
+  ['t-0 has records but no topic id', (disk) => disk.remove(TOPIC_ID)],
+])('the last leader is not trusted after a clean shutdown if %s', (reason, damage) => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  const { sim } = cluster.node(1);
+  cluster.stopCleanly(2);
+  cluster.stopCleanly(1);
+  damage(sim.disk);
+  cluster.restart(1);
+  cluster.start().restart(2);
+  waitForIsr(cluster, 2);
+  expect(storedValues(sim)).toEqual(VALUES);
+  expect(sim.linesWith(`${UNCLEAN}, because ${reason}`)).toHaveLength(1);
+});
+
+it('the steps of the manual restore a stray directory that had no topic id', () => {
+  const sim = soleReplica();
+  const { disk } = sim;
+  sim.stop();
+  disk.remove(TOPIC_ID);
+  sim.revive();
+  expect(storedValues(sim)).toEqual([]);
+  sim.stop();
+  const stray = `/data/${disk.list('/data').find(({ name }) => name.endsWith('-stray'))!.name}`;
+  disk.writeFileAtomic(`${stray}/partition.metadata`, disk.readFile(TOPIC_ID)!, true);
+  disk.rename('/data/t-0', '/elsewhere');
+  disk.rename(stray, '/data/t-0');
+  sim.revive();
+  expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 2))).toEqual(['c']);
+  expect(storedValues(sim)).toEqual(VALUES);
+});
+
+it('a deleted topic does not make a shutdown unclean, even if Apache Kafka has left its high watermark', () => {
+  const sim = soleReplica();
+  sim.restart('clean');
+  sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+  sim.stop();
+  sim.disk.writeFileAtomic(
+    '/data/replication-offset-checkpoint',
+    Buffer.from('0\n1\nt 0 3\n'),
+    true,
+  );
+  sim.revive();
+  expect(sim.linesWith(UNCLEAN)).toEqual([]);
+});
