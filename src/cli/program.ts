@@ -269,7 +269,17 @@ function addDumpLog(program: Command): void {
         .default('auto'),
     )
     .option('--json', 'print JSON, one object per line')
+    .addOption(
+      new Option(
+        '--export',
+        'print records as input for produce --json-input --encoding base64',
+      ).conflicts(['records', 'decoder']),
+    )
     .action(async (files, options) => {
+      if (options.export === true) {
+        const { exportRecords } = await import('./storage/export-records.ts');
+        return exportRecords(files);
+      }
       const { dumpLogs } = await import('./storage/dump-log.ts');
       dumpLogs(files, options);
     });

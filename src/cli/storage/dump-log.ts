@@ -2,15 +2,7 @@
  * `odradek dump-log`: prints the files of an Odradek or Apache Kafka data directory without a broker. Segments are read
  * one batch at a time. Corrupt data is reported as `damaged` and sets the exit code to 1.
  */
-import {
-  closeSync,
-  fstatSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  statSync,
-} from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 import { UserError } from '../../base/user-error.ts';
@@ -38,11 +30,7 @@ import {
   decodeBatch,
 } from '../../protocol/records/decode-batch.ts';
 import { readInt64 } from '../../protocol/records/int64.ts';
-import {
-  CRC_START,
-  HEADER_SIZE_BYTES,
-  LOG_OVERHEAD_BYTES,
-} from '../../protocol/records/record-batch.ts';
+import { CRC_START } from '../../protocol/records/record-batch.ts';
 import { printLine } from '../output.ts';
 import { Progress } from '../progress.ts';
 import {
@@ -52,6 +40,7 @@ import {
   decodePayload,
   decoderOfDirectory,
 } from './dump-decoders.ts';
+import { segmentBatches } from './segment-batches.ts';
 
 export type DumpOptions = {
   readonly records?: boolean | undefined;
@@ -134,31 +123,9 @@ function decoderFor(path: string, options: DumpOptions): Decoder {
 }
 
 function dumpSegment(path: string, decoder: Decoder, options: DumpOptions, emit: Emit): void {
-  const file = openSync(path, 'r');
-  try {
-    const { size } = fstatSync(file);
-    const prefix = Buffer.alloc(LOG_OVERHEAD_BYTES);
-    let position = 0;
-    while (position < size) {
-      const sizeBytes =
-        readSync(file, prefix, 0, LOG_OVERHEAD_BYTES, position) < LOG_OVERHEAD_BYTES
-          ? 0
-          : prefix.readInt32BE(8) + LOG_OVERHEAD_BYTES;
-      if (sizeBytes < HEADER_SIZE_BYTES || position + sizeBytes > size) {
-        emit({
-          kind: 'damaged',
-          position,
-          reason: `${size - position} bytes do not form a complete batch`,
-        });
-        return;
-      }
-      const batch = Buffer.alloc(sizeBytes);
-      readSync(file, batch, 0, sizeBytes, position);
-      dumpBatch(batch, position, decoder, options, emit);
-      position += sizeBytes;
-    }
-  } finally {
-    closeSync(file);
+  for (const piece of segmentBatches(path)) {
+    if ('reason' in piece) emit({ kind: 'damaged', ...piece });
+    else dumpBatch(piece.bytes, piece.position, decoder, options, emit);
   }
 }
 
