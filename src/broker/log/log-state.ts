@@ -67,6 +67,8 @@ export class LogState {
   /** Wall time of the last flush or load, for `flush.ms`. */
   lastFlushAtMs: number;
   isDeleted: boolean;
+  /** Whether the partition has another leader, or none. Retention then only follows the leader's log start offset. */
+  isFollower: boolean;
   /** Whether the log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
   wasTruncated: boolean;
   /** Offset below which the log is compacted, or -1 if it was never cleaned. */
@@ -126,6 +128,7 @@ export class LogState {
     this.appendedBytes = 0;
     this.lastFlushAtMs = 0;
     this.isDeleted = false;
+    this.isFollower = false;
     this.wasTruncated = false;
     this.cleanedEndOffset = -1;
     this.layoutVersion = 0;

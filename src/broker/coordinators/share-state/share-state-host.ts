@@ -14,6 +14,7 @@ import type {
   ShareStateRequest,
 } from '../../core/share-state/share-state-coordinator.ts';
 import { type ShareStateRecord, shareKey } from '../../core/share-state/share-state-hard.ts';
+import type { Log } from '../../log/log.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
@@ -26,11 +27,15 @@ import { ShareStateCore, unavailable } from './share-state-shard.ts';
 
 type ShareStateShards = ShardTable<ShareStateCommand, ShareStateRecord, never, ShareStateCore>;
 
+const FLUSH_CHECK_MS = 100;
+
 export class ShareStateHost implements Coordinator {
   readonly topic: InternalTopic;
   private readonly node: NodeView;
   private readonly answers: ResponseQueue;
   private readonly shards: ShareStateShards;
+  /** The logs to prune up to `offset` once they are fsynced up to `endOffset`. */
+  private readonly prunings: Map<Log, { offset: number; endOffset: number }> = new Map();
   /** When the logs are next pruned. `Infinity` while this broker has no shard. */
   private nextPruneAtMs: number;
 
@@ -130,15 +135,26 @@ export class ShareStateHost implements Coordinator {
     return this.node.config.int('share.coordinator.state.topic.prune.interval.ms');
   }
 
+  /** Deletes superseded records once the snapshots that supersede them are fsynced, or a power loss could leave neither. */
   private prune(nowMs: number): void {
-    this.nextPruneAtMs = nowMs + this.pruneIntervalMs;
+    if (this.prunings.size === 0) this.planPrunings();
+    for (const [log, { offset, endOffset }] of this.prunings) {
+      const isValid = !log.isOffline && !log.isFollower && log.highWatermark >= endOffset;
+      if (isValid && log.flushedEndOffset < endOffset) continue;
+      if (isValid) log.deleteRecordsBefore(offset);
+      this.prunings.delete(log);
+    }
+    this.nextPruneAtMs = nowMs + (this.prunings.size > 0 ? FLUSH_CHECK_MS : this.pruneIntervalMs);
+  }
+
+  private planPrunings(): void {
     for (const { activeCore, partition } of this.shards.all()) {
       const { log } = partition;
       if (log === null || activeCore === null) continue;
       const offset = activeCore.redundantBefore(log.highWatermark);
-      if (offset > log.logStartOffset) {
-        log.deleteRecordsBefore(offset);
-      }
+      if (offset <= log.logStartOffset) continue;
+      this.prunings.set(log, { offset, endOffset: log.highWatermark });
+      log.requestFlush();
     }
   }
 

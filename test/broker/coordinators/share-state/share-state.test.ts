@@ -168,6 +168,8 @@ describe('the state of a share group', () => {
       it.ask('write', { startOffset, stateBatches: [] });
     }
     it.sim.runFor(61_000);
+    // The snapshot that justifies the pruning must survive a power loss.
+    expect(it.log.flushedEndOffset).toBeGreaterThan(it.log.logStartOffset);
     // A snapshot and at most ten updates.
     expect(it.log.logEndOffset - it.log.logStartOffset).toBeLessThanOrEqual(11);
     expect(it.ask('read', { leaderEpoch: -1 })).toMatchObject({ ...DONE, startOffset: 100 });
