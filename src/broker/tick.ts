@@ -245,6 +245,7 @@ function runDeadlines(broker: Parts, hasCompletions: boolean): void {
   }
   broker.peers.onDeadlines(nowMs);
   takeOutcomes(broker);
+  broker.follower.advanceTruncations(nowMs);
   if (!hasCompletions && nowMs < broker.dueAtMs && !broker.isStopping) return;
   broker.channel.onDeadlines(nowMs);
   broker.controller.runDeadlines();

@@ -123,7 +123,7 @@ function hasTraffic({ producedPartitions, fetchedPartitions, fetchedBytes }: Tra
   return producedPartitions + fetchedPartitions + fetchedBytes > 0;
 }
 
-function writeReplication(text: MetricsText, { counters }: Parts): void {
+function writeReplication(text: MetricsText, { counters, follower }: Parts): void {
   const { replicatedInBytes, replicatedOutBytes } = counters;
   text.counter(
     `${TOPICS}_replicationbytesin_total`,
@@ -134,6 +134,17 @@ function writeReplication(text: MetricsText, { counters }: Parts): void {
     `${TOPICS}_replicationbytesout_total`,
     'Bytes sent to followers.',
     replicatedOutBytes,
+  );
+  const { committedCount, setAside } = follower.truncations;
+  text.counter(
+    'odradek_committed_truncations_total',
+    'Truncations that removed committed records from a follower.',
+    committedCount,
+  );
+  text.gauge(
+    'odradek_set_aside_bytes',
+    'Size of the truncated records that are set aside.',
+    setAside.sizeBytes,
   );
 }
 

@@ -16,6 +16,7 @@ import { ColdReads } from './reading/cold-reads.ts';
 import { LentFiles } from './reading/lent-files.ts';
 import { Tail } from './reading/tail.ts';
 import type { Sendfile } from './sendfile.ts';
+import type { SetAsideFile } from './set-aside/set-aside-file.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
@@ -71,6 +72,8 @@ export class LogStore {
    * Partitions that exist on disk but cannot be loaded, with their log directory. An empty log must not replace them.
    */
   readonly unloadable: Map<string, LogDirectory>;
+  /** The files of truncated records that startup has found, until the broker takes them. */
+  readonly foundSetAside: SetAsideFile[];
   readonly deletions: Deletions;
   readonly writesInFlight: Map<number, QueuedWrites>;
   readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;
@@ -136,6 +139,7 @@ export class LogStore {
     this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
     this.failedDirectories = [];
     this.unloadable = new Map();
+    this.foundSetAside = [];
     this.deletions = new Deletions(this, disk);
     this.writesInFlight = new Map();
     const slotCount = Math.max(1, Math.floor(this.files.inFlightMax / options.directories.length));

@@ -30,7 +30,15 @@ export type RemoteLogState = {
   readonly producerSnapshot: Buffer;
 };
 
-export function truncateLog(log: WritableLog, offset: number, wallMs: number): void {
+/** Runs before a truncation deletes a whole segment, and may move the segment's `.log` file out of the log. */
+type KeepSegment = (segment: Segment) => void;
+
+export function truncateLog(
+  log: WritableLog,
+  offset: number,
+  wallMs: number,
+  keep?: KeepSegment,
+): void {
   if (log.isOffline) return;
   if (offset >= log.logEndOffset) {
     log.epochs.truncateFromEnd(offset);
@@ -43,6 +51,7 @@ export function truncateLog(log: WritableLog, offset: number, wallMs: number): v
       log,
       log.hasRemoteRecords ? Math.min(offset, log.logStartOffset) : offset,
       wallMs,
+      keep,
     );
     return;
   }
@@ -55,7 +64,7 @@ export function truncateLog(log: WritableLog, offset: number, wallMs: number): v
     log.onTruncated(offset);
     for (const segment of [...log.segments.all].reverse()) {
       if (segment.baseOffset <= offset || log.segments.count === 1) break;
-      deleteDurably(log, segment);
+      deleteDurably(log, segment, keep);
     }
     truncateActive(log, offset);
     log.tail.truncateTo(offset);
@@ -107,7 +116,12 @@ function truncateActive(log: WritableLog, offset: number): void {
   log.writes.truncate(segment, position, offset);
 }
 
-export function truncateFully(log: WritableLog, offset: number, wallMs: number): void {
+export function truncateFully(
+  log: WritableLog,
+  offset: number,
+  wallMs: number,
+  keep?: KeepSegment,
+): void {
   log.ensureDirectory();
   if (log.isOffline) return;
   log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
@@ -115,7 +129,7 @@ export function truncateFully(log: WritableLog, offset: number, wallMs: number):
     log.store.coldReads.forget(log);
     log.flush.truncateTo(0);
     log.onTruncated(0);
-    deleteAll(log, offset);
+    deleteAll(log, offset, keep);
     addSegment(log, offset, wallMs);
     log.store.files.use(log.segments.active.file);
     log.tail.clear();
@@ -174,10 +188,10 @@ export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wall
  * Deletes all segments of a log that restarts at `offset`. The steps are ordered so that a crash cannot leave an old
  * segment in the log beside the new one, which would create an offset gap.
  */
-function deleteAll(log: WritableLog, offset: number): void {
+function deleteAll(log: WritableLog, offset: number, keep?: KeepSegment): void {
   const { segments, store } = log;
   if (offset < log.logEndOffset) {
-    for (const segment of [...segments.all].reverse()) deleteDurably(log, segment);
+    for (const segment of [...segments.all].reverse()) deleteDurably(log, segment, keep);
     return;
   }
   // Once this log start offset is durable, the loader drops any old segment that a crash restores.
@@ -196,7 +210,8 @@ function moveBackLogStart(log: WritableLog, offset: number): void {
 }
 
 /** Deletes a segment and makes the deletion durable before the next change. Callers delete the newest segment first. */
-function deleteDurably(log: WritableLog, segment: Segment): void {
+function deleteDurably(log: WritableLog, segment: Segment, keep?: KeepSegment): void {
+  keep?.(segment);
   deleteSegment(log, segment, log.config.fileDeleteDelayMs);
   log.store.disk.flushDirectorySync(log.directory);
 }

@@ -4,6 +4,9 @@
  * contains `delete`. Records at or above the high watermark are never deleted. The data after a segment must be flushed
  * before it is deleted, or a power loss could make the log restart at offset 0.
  *
+ * Only the leader applies the two limits. A follower's clock, config or segment sizes may differ from the leader's, so it
+ * deletes only what is below the log start offset that the leader has sent, or what the remote tier has.
+ *
  * While a log is uploaded to the remote tier, the limits are those of `local.retention.*`. A segment is then deleted only
  * after its upload is committed, and the log start offset stays.
  *
@@ -65,7 +68,7 @@ function limitOf(log: Log, total: number, local: number): number {
 
 function findDue(log: Log, wallMs: number): readonly Segment[] {
   const due: Segment[] = [];
-  if (log.config.cleanupDelete || isUploading(log)) {
+  if ((log.config.cleanupDelete && !log.isFollower) || isUploading(log)) {
     const prefix = isUploading(log) ? 'local.' : '';
     addWhile(log, due, `${prefix}retention.ms`, (segment) => isTooOld(log, segment, wallMs));
     const retentionBytes = limitOf(log, log.config.retentionBytes, log.config.localRetentionBytes);
@@ -78,7 +81,8 @@ function findDue(log: Log, wallMs: number): readonly Segment[] {
     });
   }
   addWhile(log, due, 'log start offset', (_segment, nextBaseOffset) => {
-    return nextBaseOffset >= 0 && nextBaseOffset <= log.logStartOffset;
+    if (nextBaseOffset >= 0) return nextBaseOffset <= log.logStartOffset;
+    return log.isFollower && log.logEndOffset <= log.logStartOffset;
   });
   return due;
 }

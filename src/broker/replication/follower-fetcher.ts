@@ -36,6 +36,7 @@ import {
   type FollowerTag,
   type OffsetRangeRequest,
 } from './follower-requests.ts';
+import { FollowerTruncations } from './follower-truncations.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
@@ -50,6 +51,8 @@ type Source = {
    * next fetch.
    */
   readonly unsafe: Set<FollowedPartition>;
+  /** The partitions that are left out of the session until their truncation or fsync has ended. */
+  readonly paused: Set<FollowedPartition>;
   readonly delays: DeadlineHeap<Partition>;
   isInFlight: boolean;
   /** The end of the backoff after a failure. No request goes to this leader before it. */
@@ -64,6 +67,7 @@ type Source = {
 };
 
 export class FollowerFetcher {
+  readonly truncations: FollowerTruncations;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly logs: LogManager;
@@ -91,6 +95,7 @@ export class FollowerFetcher {
     this.logs = logs;
     this.waiting = waiting;
     this.requests = new FollowerRequests(node, peers);
+    this.truncations = new FollowerTruncations(node, logs.store);
     this.throttle = throttle;
     this.counters = counters;
     this.warnings = new RateLimitedWarnings(node.logger);
@@ -130,18 +135,31 @@ export class FollowerFetcher {
     const source = this.getSource(following.leaderId);
     source.dirty.delete(following);
     source.unsafe.delete(following);
+    source.paused.delete(following);
+    this.truncations.cancel(partition);
     source.delays.cancel(following.delay);
     source.session.forget(partition);
   }
 
   nextDeadlineMs(): number {
-    let deadlineMs = Infinity;
+    let deadlineMs = this.truncations.nextDeadlineMs();
     for (const source of this.sources.values()) {
       if (source.isInFlight || source.waitsForWrites) continue;
       const dueAtMs = source.isIdle ? source.delays.nextDeadlineMs() : 0;
       deadlineMs = Math.min(deadlineMs, Math.max(dueAtMs, source.notBeforeMs));
     }
     return deadlineMs;
+  }
+
+  /** Advances the truncations. It runs before the tick's writes, which start their fsyncs and update future logs. */
+  advanceTruncations(nowMs: number): void {
+    if (this.truncations.nextDeadlineMs() > nowMs) return;
+    for (const partition of this.truncations.advance(nowMs)) {
+      this.fail(
+        this.byPartition.get(partition)!,
+        'the disk is too full to set aside the records to truncate: free some space, or lower odradek.set.aside.bytes',
+      );
+    }
   }
 
   /** Sends the due fetches. It runs at the end of the tick, so that the fetch offsets include this tick's writes. */
@@ -153,6 +171,7 @@ export class FollowerFetcher {
         if (due === undefined) break;
         this.mark(this.byPartition.get(due.event)!);
       }
+      for (const following of source.paused) if (!this.mustPause(following)) this.mark(following);
       if (!source.isIdle) this.fetch(source, nowMs);
     }
   }
@@ -207,7 +226,7 @@ export class FollowerFetcher {
       this.askRange(following, answer.offset);
     } else {
       const range = { startOffset, endOffset: answer.offset };
-      this.step(following, log, onLeaderRange(log, range), null);
+      this.step(following, log, onLeaderRange(log, range, following.leaderEpoch), null);
     }
   }
 
@@ -241,6 +260,7 @@ export class FollowerFetcher {
         session: new FetchSessionClient(),
         dirty: new Set(),
         unsafe: new Set(),
+        paused: new Set(),
         delays: new DeadlineHeap(),
         isInFlight: false,
         notBeforeMs: 0,
@@ -318,10 +338,19 @@ export class FollowerFetcher {
       return;
     }
     source.isInFlight = true;
-    this.requests.fetch(source.leaderId, address, source.session.takeRequest());
+    this.requests.fetch(
+      source.leaderId,
+      address,
+      source.session.takeRequest(),
+      source.paused.size > 0,
+    );
   }
 
-  private update({ session, delays }: Source, following: FollowedPartition, nowMs: number): void {
+  private update(
+    { session, delays, paused }: Source,
+    following: FollowedPartition,
+    nowMs: number,
+  ): void {
     if (this.isThrottled(following)) {
       following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
     }
@@ -330,8 +359,29 @@ export class FollowerFetcher {
     const isDelayed = notBeforeMs > nowMs;
     if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
     else delays.cancel(delay);
-    if (log === null || log.isOffline || isDelayed || isRepositioning) session.forget(partition);
+    const isPaused = this.mustPause(following);
+    if (isPaused) paused.add(following);
+    else paused.delete(following);
+    if (log === null || log.isOffline || isDelayed || isPaused || isRepositioning)
+      session.forget(partition);
     else session.setPartition(partition, fetchRequestFor(log, leaderEpoch));
+  }
+
+  /**
+   * Returns whether the partition waits for its truncation or for an fsync, which this method requests. A replica that a
+   * reassignment adds is fsynced before each fetch that can bring it into the ISR, because that deletes the old replicas.
+   */
+  private mustPause({ partition, leaderHighWatermark }: FollowedPartition): boolean {
+    if (this.truncations.isRunning(partition)) return true;
+    const { log } = partition;
+    if (!partition.isJoining || log === null || log.isOffline) return false;
+    const isBehind = leaderHighWatermark !== Infinity && log.logEndOffset < leaderHighWatermark;
+    if (isBehind || log.flushedEndOffset >= log.logEndOffset) return false;
+    if (log.flush.isIdle) {
+      log.requestFlush();
+      this.logs.startFlushes();
+    }
+    return true;
   }
 
   /**
@@ -386,17 +436,10 @@ export class FollowerFetcher {
         }
         return;
       case 'truncate':
-        node.logger.info('Truncating the log to match the leader', {
-          partition: `${partition.topic}-${partition.partitionIndex}`,
-          from: step.endOffset,
-          to: log.logEndOffset,
-        });
-        // Truncating into the remote part would drop the older leader epochs. An empty log bootstraps them again.
-        if (log.hasRemoteRecords && step.endOffset < log.localLogStartOffset) {
-          log.truncateFullyAndStartAt(log.logStartOffset, node.wallMs);
-        } else {
-          log.truncateTo(step.endOffset, node.wallMs);
-        }
+        if (step.endOffset < log.logEndOffset)
+          this.truncations.begin(following, log, step.endOffset);
+        // No record is removed, only leader epochs without records.
+        else log.truncateTo(step.endOffset, node.wallMs);
         return;
       case 'askRange':
         this.askRange(following, null);

@@ -22,6 +22,8 @@ import type { Partition } from './partition.ts';
 
 /** The first Fetch version with topic ids. It also reports diverging epochs, which were added in version 12. */
 const FETCH_VERSION_MIN = FIRST_FETCH_WITH_TOPIC_IDS;
+/** The longest wait of a fetch that omits a paused partition, which can return only with the next fetch. */
+const PAUSED_WAIT_MS = 5;
 const LANE = 'replica';
 const RANGE_LANE = 'replica-range';
 
@@ -65,13 +67,17 @@ export class FollowerRequests {
     leaderId: number,
     address: PeerAddress,
     { sessionId, sessionEpoch, wanted, forgotten }: SessionRequest<Partition>,
+    hasPaused: boolean,
   ): void {
     const { config, nodeId, brokerEpoch, nowMs } = this.node;
     const request: FetchRequest = {
       clusterId: null,
       replicaId: nodeId,
       replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch },
-      maxWaitMs: config.int('replica.fetch.wait.max.ms'),
+      maxWaitMs: Math.min(
+        config.int('replica.fetch.wait.max.ms'),
+        hasPaused ? PAUSED_WAIT_MS : Infinity,
+      ),
       minBytes: config.int('replica.fetch.min.bytes'),
       maxBytes: config.int('replica.fetch.response.max.bytes'),
       isolationLevel: 0,

@@ -5,6 +5,7 @@
  */
 import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { FollowerTruncations } from './follower-truncations.ts';
 import type { Partition } from './partition.ts';
 
 /** How long a loss is reported. Nothing repairs it, so only time can end the finding. */
@@ -12,10 +13,12 @@ const REPORT_MS = 24 * 3600 * 1000;
 
 export class GapResolver {
   private readonly node: NodeView;
+  private readonly truncations: FollowerTruncations;
   private readonly reportedUntilMs: Map<Partition, number> = new Map();
 
-  constructor(node: NodeView) {
+  constructor(node: NodeView, truncations: FollowerTruncations) {
     this.node = node;
+    this.truncations = truncations;
   }
 
   /** Must run before the replica leads or fetches. */
@@ -27,7 +30,8 @@ export class GapResolver {
     const missing = describeGaps(log.gaps);
     if (leaderId !== node.nodeId) {
       node.logger.warn(`${name} lacks ${missing}; copying them from broker ${leaderId}.`);
-      log.truncateTo(log.gapStartOffset, node.wallMs);
+      // The leader is expected to have the records after the gap, so setting them aside raises no finding.
+      this.truncations.truncateSync(log, log.gapStartOffset, false);
       return;
     }
     const sentence =

@@ -44,6 +44,8 @@ export class Partition {
   replicaCount: number;
   /** Whether this broker is one of the replicas, even if it has no log at the moment. */
   hasReplicaHere: boolean;
+  /** Whether a reassignment adds the replica on this broker, and that replica is not in the ISR yet. */
+  isJoining = false;
   config: TopicConfig;
   validationOptions: ValidationOptions;
   /**

@@ -70,7 +70,7 @@ export class ReplicaManager {
     this.waiting = waiting;
     this.replication = replication;
     this.follower = follower;
-    this.gaps = new GapResolver(node);
+    this.gaps = new GapResolver(node, follower.truncations);
     this.misplaced = [];
     this.colliding = new Map();
   }
@@ -258,8 +258,12 @@ export class ReplicaManager {
     partition.leaderId = image.leader;
     partition.leaderEpoch = image.leaderEpoch;
     partition.isrCount = image.isr.length;
+    // The removed replicas are deleted after `file.delete.delay.ms`, and may be the only ones that have been fsynced.
+    if (image.replicas.length < partition.replicaCount) partition.log?.requestFlush();
     partition.replicaCount = image.replicas.length;
     partition.hasReplicaHere = image.replicas.includes(this.node.nodeId);
+    partition.isJoining =
+      image.addingReplicas.includes(this.node.nodeId) && !image.isr.includes(this.node.nodeId);
     if (!partition.hasReplicaHere) {
       this.removeReplica(partition);
       return;
@@ -268,6 +272,7 @@ export class ReplicaManager {
     this.noteDirectory(partition, image);
     this.gaps.resolve(partition);
     const { log } = partition;
+    if (log !== null) log.isFollower = partition.leaderId !== this.node.nodeId;
     if (partition.leaderId === this.node.nodeId) {
       log?.onLeaderEpoch(partition.leaderEpoch);
       if (log !== null) this.replication.lead(partition, image, log);
@@ -312,6 +317,7 @@ export class ReplicaManager {
   }
 
   private deleteTopic(topicId: Uuid): void {
+    this.follower.truncations.setAside.onTopicDeleted(topicId);
     for (const partition of this.partitions.removeTopic(topicId)) {
       partition.isDeleted = true;
       this.waiting.onPartitionLost(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

@@ -487,8 +487,11 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.scram.for.plain.users","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.sendfile","BOOLEAN","true","","LOW","","acts"],
   ["odradek","odradek.service.heap.megabytes","INT","512","[32,...]","LOW","","acts"],
+  ["odradek","odradek.set.aside.bytes","LONG","10737418240","[-1,...]","LOW","","acts"],
+  ["odradek","odradek.set.aside.ms","LONG","604800000","[-1,...]","LOW","","acts"],
   ["odradek","odradek.strict","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.tail.bytes","LONG","12582912","[1048576,...]","MEDIUM","","acts"],
   ["odradek","odradek.tier","STRING","null","","MEDIUM","","acts"],
+  ["odradek","odradek.tier.takeover","INT","0","[0,...]","LOW","clusterWide","acts"],
   ["odradek","odradek.tier.verify","BOOLEAN","true","","LOW","","acts"],
 ];

@@ -107,7 +107,8 @@ export function onFetchResponse(
       return onLeaderError(answer.errorCode);
   }
   const { divergingEpoch, highWatermark, logStartOffset } = answer;
-  if (divergingEpoch !== null) return { kind: 'truncate', endOffset: truncationEnd(log, answer) };
+  if (divergingEpoch !== null)
+    return { kind: 'truncate', endOffset: truncationEnd(log, asked, answer) };
   return { kind: 'append', highWatermark, logStartOffset };
 }
 
@@ -118,23 +119,43 @@ export function onLeaderError(errorCode: number): FollowerStep {
 
 /**
  * Returns the truncation offset: the smaller of the leader's and this log's end offsets for the diverging epoch
- * (KIP-101, KIP-595). It can be below the high watermark only after an unclean leader election.
+ * (KIP-101, KIP-595). It can be below the high watermark only after an unclean leader election, or if the leader's
+ * disk was rolled back.
  */
-function truncationEnd(log: FollowerLog, { divergingEpoch }: FetchPartitionResponse): number {
+function truncationEnd(
+  log: FollowerLog,
+  { currentLeaderEpoch }: FetchPartitionRequest,
+  { divergingEpoch, highWatermark }: FetchPartitionResponse,
+): number {
   const { leaderEpoch, endOffset } = divergingEpoch!;
   const own = log.endOffsetForEpoch(leaderEpoch);
   let end: number;
   if (own.endOffset < 0) end = Math.min(endOffset, log.logEndOffset);
   else if (own.leaderEpoch !== leaderEpoch) end = Math.min(own.endOffset, log.logEndOffset);
   else end = Math.min(own.endOffset, endOffset, log.logEndOffset);
+  // A leader that has lost records of its current epoch may have reused their offsets, which epochs cannot reveal. Its
+  // high watermark has waited for the ISR, so the logs agree below it.
+  if (own.leaderEpoch === currentLeaderEpoch && highWatermark >= 0) {
+    const epochStartOffset = log.endOffsetForEpoch(currentLeaderEpoch - 1).endOffset;
+    end = Math.min(end, Math.max(highWatermark, epochStartOffset));
+  }
   return Math.max(end, log.logStartOffset);
 }
 
 /** Returns the next step after OFFSET_OUT_OF_RANGE (AbstractFetcherThread.fetchOffsetAndTruncate). */
-export function onLeaderRange(log: FollowerLog, leader: LeaderRange): FollowerStep {
+export function onLeaderRange(
+  log: FollowerLog,
+  leader: LeaderRange,
+  currentLeaderEpoch: number,
+): FollowerStep {
+  // Epochs that the leader has not reached come from a history that the cluster has lost, as does the leader's own here.
+  if (log.latestEpoch > currentLeaderEpoch) {
+    const { endOffset } = log.endOffsetForEpoch(currentLeaderEpoch - 1);
+    return { kind: 'truncate', endOffset: Math.max(endOffset, log.logStartOffset) };
+  }
   // This log is longer than the leader's, which means that there was an unclean leader election.
   if (leader.endOffset < log.logEndOffset) {
-    return { kind: 'truncate', endOffset: Math.max(leader.endOffset, log.logStartOffset) };
+    return { kind: 'truncate', endOffset: leader.endOffset };
   }
   // The follower is so far behind that the leader has already deleted the records it needs next.
   if (leader.startOffset > log.logEndOffset) {

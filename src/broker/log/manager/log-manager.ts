@@ -51,7 +51,7 @@ export class LogManager {
   readonly directories: readonly LogDirectory[];
   readonly moves: LogMoves;
   private readonly caseVariants: CaseVariants;
-  private readonly store: LogStore;
+  readonly store: LogStore;
   private readonly logsByName: Map<string, Log>;
   private readonly checkpointer: Checkpointer;
   private readonly cleaner: LogCleaner;

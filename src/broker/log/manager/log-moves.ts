@@ -154,24 +154,45 @@ export class LogMoves {
 
   /**
    * Registers a future log found at startup. If the partition already has one, which only a disk failure can cause, the
-   * second is deleted; either copy can continue the move.
+   * second is discarded; either copy can continue the move.
    */
   addFound(future: Log): void {
     const name = nameOf(future);
-    if (this.found.has(name)) removeLogDirectory(this.store, future, 'delete');
+    if (this.found.has(name)) this.discard(future);
     else this.found.set(name, future);
   }
 
-  /** Resumes the move of a newly opened log if a restart interrupted one. Deletes a future log that is unusable. */
+  /** Resumes the move of a newly opened log if a restart interrupted one. Discards a future log that is unusable. */
   resume(log: Log): void {
     const name = nameOf(log);
     const future = this.found.get(name);
     if (future === undefined) return;
     this.found.delete(name);
     const isItsCopy = future.topicId === log.topicId && future.logDirectory !== log.logDirectory;
-    const isUsable = !future.isOffline && !this.collides(log, future.logDirectory);
-    if (isItsCopy && isUsable) this.begin(log, future);
-    else removeLogDirectory(this.store, future, 'delete');
+    const isUsable =
+      !future.isOffline && future.gapStartOffset < 0 && !this.collides(log, future.logDirectory);
+    if (!isItsCopy || !isUsable) {
+      this.discard(future);
+    } else if (future.sizeBytes > 0 && future.logEndOffset > log.logEndOffset) {
+      // A power loss has taken records from the log that the copy still has.
+      this.discard(future);
+      this.moveLog(log, future.logDirectory);
+    } else {
+      this.begin(log, future);
+    }
+  }
+
+  /** Gives up a future log found at startup. If it has records, it is kept as stray, because it may be their only copy. */
+  private discard(future: Log): void {
+    const isEmpty = future.sizeBytes === 0;
+    removeLogDirectory(this.store, future, isEmpty ? 'delete' : 'stray');
+    // The next future log in this directory must not inherit the checkpointed recovery point.
+    this.store.checkpointsAreAhead = true;
+    if (isEmpty) return;
+    this.store.logger.warn(
+      `An interrupted move left offsets ${future.logStartOffset} to ${future.logEndOffset - 1} of ${nameOf(future)}, ` +
+        `which no current log is known to have. They are kept in ${future.directory}.`,
+    );
   }
 
   /** Promotes a future log to the current log if the broker stopped after the old log was renamed for deletion. */
@@ -197,11 +218,11 @@ export class LogMoves {
     });
   }
 
-  /** Deletes the future logs whose partition was not opened, because their topics no longer exist. */
+  /** Discards the future logs that have no current log: their topic was deleted, or the source directory was lost. */
   removeUnclaimed(directories: readonly LogDirectory[]): void {
     // Keep the future logs while any log directory is offline, because their current logs may be in that directory.
     if (directories.some((directory) => directory.error !== null)) return;
-    for (const future of this.found.values()) removeLogDirectory(this.store, future, 'delete');
+    for (const future of this.found.values()) this.discard(future);
     this.found.clear();
   }
 
@@ -292,6 +313,7 @@ export class LogMoves {
     const target = markedPath(this.store, log.logDirectory, log.topic, log.partition, 'delete');
     if (!replaceLog(this.store, log, future, target) && !log.isDeleted) return;
     future.updateConfig(log.config);
+    future.isFollower = log.isFollower;
     future.cleanedEndOffset = log.cleanedEndOffset;
     this.logsByName.set(nameOf(log), future);
     this.swapped.push({ log, future });
@@ -302,6 +324,8 @@ export class LogMoves {
     const { log, future, state } = move;
     // Postpone the move while the cleaner is compacting this log, because the cleaner is about to replace segments.
     if (log.isBeingCleaned) return 'more';
+    // A copy would not know that the log's offset gap is unresolved.
+    if (log.gapStartOffset >= 0) return 'waits';
     this.align(move);
     if (future.logEndOffset < log.writtenEndOffset) return this.copy(move);
     future.updateHighWatermark(log.highWatermark);

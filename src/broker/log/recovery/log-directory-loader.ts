@@ -17,6 +17,7 @@ import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogParts } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
+import { parseSetAsideFile } from '../set-aside/set-aside-file.ts';
 import { OldFormatError } from './legacy-message-format.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
 import { ParallelRecovery } from './parallel-recovery.ts';
@@ -133,7 +134,10 @@ type FoundLog = {
 /** Lists the logs to load. Schedules `-delete` directories for deletion and skips `-stray` ones. */
 function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
   const found: FoundLog[] = [];
-  for (const { name, isDirectory } of store.disk.list(logDirectory.path)) {
+  for (const entry of store.disk.list(logDirectory.path)) {
+    const setAside = parseSetAsideFile(logDirectory, entry);
+    if (setAside !== null) store.foundSetAside.push(setAside);
+    const { name, isDirectory } = entry;
     const parsed = isDirectory ? parseLogDirectoryName(name) : null;
     if (parsed === null) continue;
     const directory = `${logDirectory.path}/${name}`;

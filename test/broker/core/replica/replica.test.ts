@@ -222,12 +222,12 @@ describe('a follower', () => {
   it('a follower truncates, restarts its log or backs off after OFFSET_OUT_OF_RANGE', () => {
     const ranges: [number, number, object][] = [
       [0, 70, { kind: 'truncate', endOffset: 70 }],
-      [0, 5, { kind: 'truncate', endOffset: 10 }],
+      [0, 5, { kind: 'truncate', endOffset: 5 }],
       [150, 200, { kind: 'restart', startOffset: 150 }],
       [0, 200, { kind: 'backOff' }],
     ];
     for (const [startOffset, endOffset, step] of ranges) {
-      expect(onLeaderRange(LOG, { startOffset, endOffset })).toEqual(step);
+      expect(onLeaderRange(LOG, { startOffset, endOffset }, LOG.latestEpoch)).toEqual(step);
     }
   });
 });
