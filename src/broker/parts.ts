@@ -140,12 +140,14 @@ export class Parts extends NodeParts implements RequestPorts {
 function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
   if (!usesTieredStorage(options.config)) return null;
   assert(options.newTier != null, 'a broker with tiered storage needs an object store');
-  const { partitions, waiting, follower, peers, channel, answers } = node;
+  const { partitions, waiting, follower, replication, quorum, peers, channel, answers } = node;
   return options.newTier({
     node,
     partitions,
     waiting,
     follower,
+    replication,
+    quorum,
     peers,
     channel,
     answers,

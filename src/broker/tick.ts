@@ -179,7 +179,7 @@ function noteFailedDirectories(broker: Parts): void {
 }
 
 function servesClients(broker: Parts): boolean {
-  return broker.isReady && broker.takesRequests;
+  return broker.isReady && broker.takesRequests && broker.tier?.holdsRequests !== true;
 }
 
 function takeFrames(broker: Parts): void {

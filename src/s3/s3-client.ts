@@ -76,6 +76,14 @@ export class S3Client {
     return (await this.#expect({ method: 'GET', key, headers }, 'read')).body;
   }
 
+  /** Reads an object that need not exist. */
+  async findObject(key: string): Promise<Buffer | 'missing' | 'denied'> {
+    const request = { method: 'GET', key };
+    const answer = await this.#send(request);
+    if (answer.status === 404) return 'missing';
+    return answer.status === 403 ? 'denied' : this.#check(request, answer, 'read').body;
+  }
+
   /** S3 also reports success for an object that does not exist. */
   async deleteObject(key: string): Promise<void> {
     await this.#expect({ method: 'DELETE', key }, 'delete');
@@ -145,7 +153,10 @@ export class S3Client {
   }
 
   async #expect(request: Request, action: string = 'write'): Promise<BufferedResponse> {
-    const answer = await this.#send(request);
+    return this.#check(request, await this.#send(request), action);
+  }
+
+  #check(request: Request, answer: BufferedResponse, action: string): BufferedResponse {
     if (answer.status < 300) return answer;
     const message = `cannot ${action} ${request.key}: ${describeResponse('S3', answer)}`;
     throw this.#newError(message, TEMPORARY_CODE.test(answer.body.toString()));

@@ -39,8 +39,11 @@ export const TIERED_TOPIC: Readonly<Record<string, string>> = {
 
 export class SimObjectStore {
   readonly objects: Map<string, Buffer> = new Map();
-  /** The requests so far, in the order in which they were started. */
+  /** The claims, which are kept apart from the objects of segments. */
+  readonly claims: Map<string, Buffer> = new Map();
+  /** The gets, puts and deletes so far, in the order in which they were started. */
   readonly requests: ObjectRequest[] = [];
+  connectionCount = 0;
   delayMsMax = 5;
   failureProbability = 0;
   /** While it returns true for a request, that request does not complete. */
@@ -54,10 +57,11 @@ export class SimObjectStore {
   /** Connects one life of a broker. Its requests in flight end with it. */
   connect(config: KafkaConfig, disk: Disk, clock: SimClock): NewRemoteTier {
     const pending = new Map<number, { request: ObjectRequest; dueAtMs: number }>();
+    this.connectionCount++;
     let lastId = 0;
     const store: ObjectStore = {
       start: (request) => {
-        this.requests.push(request);
+        if (request.kind !== 'find' && request.kind !== 'replace') this.requests.push(request);
         if (request.kind === 'put') this.objects.set(request.key, Buffer.from('unfinished'));
         pending.set(++lastId, {
           request,
@@ -91,6 +95,11 @@ export class SimObjectStore {
   private apply(request: ObjectRequest, disk: Disk): ObjectCompletion['result'] {
     const { objects } = this;
     const { key } = request;
+    if (request.kind === 'find') return this.claims.get(key) ?? objects.get(key) ?? Buffer.alloc(0);
+    if (request.kind === 'replace') {
+      this.claims.set(key, request.content);
+      return Buffer.alloc(0);
+    }
     if (request.kind === 'get') {
       const { position = 0, size = Infinity } = request.range ?? {};
       const bytes = objects.get(key)?.subarray(position, position + size);

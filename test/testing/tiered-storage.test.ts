@@ -1,7 +1,7 @@
 /** A test broker with a remote tier in a directory, and the faults of that store. */
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -41,13 +41,34 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
   const down = kafka.faults.add({ tier: 'down' });
   for (const value of 'abc') await kafka.produce('orders', { value });
   await down.hit();
-  expect(readdirSync(tier)).toEqual([]);
+  expect(readdirSync(tier).filter((name) => !name.startsWith('odradek-claim-'))).toEqual([]);
   down.remove();
   await until('a read from the remote tier', 60_000, async () => {
     expect((await kafka.records('orders')).map(({ value }) => value)).toEqual([...'abc']);
     const metrics = await (await fetch(`${kafka.adminUrl}/metrics?topics=true`)).text();
     return /_remotefetchbytes_total\{topic="orders"\} [1-9]/.test(metrics);
   });
+});
+
+it('a test broker keeps its tier when it restores a snapshot', async () => {
+  const tier = newDirectory();
+  const topics = { orders: { config: { 'internal.segment.bytes': 100 } } };
+  await using kafka = await startTestBroker({ config: configOf(tier), topics, timeoutMs: 60_000 });
+  const filesWith = (suffix: string) =>
+    readdirSync(tier, { recursive: true })
+      .map(String)
+      .filter((name) => name.endsWith(suffix));
+  const claim = () => readFileSync(join(tier, filesWith('.json')[0]!), 'utf8');
+  await until('the claim', 60_000, () => filesWith('.json').length === 1);
+  const snapshot = await kafka.snapshot();
+  for (const count of [1, 2]) {
+    const before = claim();
+    for (const value of 'ab') await kafka.produce('orders', { value });
+    await until('an upload', 60_000, () => filesWith('.rsm-manifest').length === count);
+    await until('a new token', 60_000, () => claim() !== before);
+    expect((await kafka.records('orders')).map(({ value }) => value)).toEqual([...'ab']);
+    await kafka.restore(snapshot);
+  }
 });
 
 it('startup fails on a store that cannot be used, and on a recording', async () => {
@@ -76,12 +97,8 @@ it('a key cannot leave the directory of the store', async () => {
   expect(readdirSync(directory).sort()).toEqual(['outside.log', 'tier']);
 });
 
-it('a key cannot leave the bucket of the store, and denied access is reported', async () => {
-  const paths: string[] = [];
-  const server = createServer((request, response) => {
-    paths.push(request.url!);
-    response.writeHead(request.method === 'HEAD' ? 403 : 204, { connection: 'close' }).end();
-  }).listen(0, '127.0.0.1');
+async function s3BackendOf(listener: RequestListener): Promise<S3Backend> {
+  const server = createServer(listener).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   const settings = {
@@ -95,7 +112,32 @@ it('a key cannot leave the bucket of the store, and denied access is reported', 
     provider: 'EnvironmentVariableCredentialsProvider',
     keys: { accessKeyId: 'id', secretAccessKey: 'secret' },
   } as const;
-  const backend = new S3Backend(settings, new AbortController().signal);
+  return new S3Backend(settings, new AbortController().signal);
+}
+
+it('without s3:ListBucket, a missing claim is told from an unreadable one', async () => {
+  const paths = new Set<string>();
+  let mayRead = true;
+  const backend = await s3BackendOf(({ method, url }, response) => {
+    if (method === 'PUT') paths.add(url!);
+    if (method === 'DELETE') paths.delete(url!);
+    const isDenied = method === 'HEAD' || (method === 'GET' && !(mayRead && paths.has(url!)));
+    response.writeHead(isDenied ? 403 : 200, { connection: 'close', etag: '"1"' }).end('body');
+  });
+  expect(await backend.find('claim')).toBeNull();
+  await backend.replace('claim', Buffer.from('body'));
+  expect(String(await backend.find('claim'))).toBe('body');
+  mayRead = false;
+  await expect(backend.find('claim')).rejects.toThrow('HTTP 403');
+  expect([...paths]).toEqual(['/tier/claim']);
+});
+
+it('a key cannot leave the bucket of the store, and denied access is reported', async () => {
+  const paths: string[] = [];
+  const backend = await s3BackendOf((request, response) => {
+    paths.push(request.url!);
+    response.writeHead(request.method === 'HEAD' ? 403 : 204, { connection: 'close' }).end();
+  });
   await backend.delete('a..b/0.log');
   await expect(backend.delete('../other/0.log')).rejects.toThrow('lies outside');
   await expect(backend.get('a/../../other/0.log', null)).rejects.toThrow('lies outside');

@@ -14,9 +14,7 @@ import {
   EARLIEST_PENDING_UPLOAD_TIMESTAMP,
   EARLIEST_TIMESTAMP,
 } from '../../protocol/list-offsets-timestamps.ts';
-import { type EpochEntry, parseEpochs } from '../log/checkpoints.ts';
 import type { Log } from '../log/log.ts';
-import { parseProducerSnapshot } from '../log/producers/producer-snapshot.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import { offsetRequest } from '../peers/log-requests.ts';
 import type { PeerApi } from '../peers/peer-connection.ts';
@@ -25,7 +23,8 @@ import type { FollowedPartition } from '../replication/follower-requests.ts';
 import { PENDING, Unavailable } from './object-cache.ts';
 import type { RemoteLog } from './remote-log.ts';
 import type { TierHost } from './remote-tier.ts';
-import { openSegment, type SegmentAccess } from './segment-objects.ts';
+import type { SegmentAccess } from './segment-objects.ts';
+import { readStateAfter } from './state-after-segment.ts';
 import type { TierCounters } from './tier-metrics.ts';
 
 type Bootstrap = {
@@ -166,22 +165,14 @@ export class FollowerBootstraps {
     log: Log,
   ): Unavailable | null {
     const segment = remote.segments.findByEpoch(nextOffset - 1, leaderEpoch);
-    const objects = segment === undefined ? PENDING : openSegment(this.access, remote, segment);
-    if (objects instanceof Unavailable) return objects;
-    const epochs = objects.index('leaderEpoch', decodeEpochs);
-    const producerSnapshot = objects.index('producerSnapshot', checkSnapshot);
-    if (epochs instanceof Unavailable) return epochs;
-    if (producerSnapshot instanceof Unavailable) return producerSnapshot;
+    const state = segment === undefined ? PENDING : readStateAfter(this.access, remote, segment);
+    if (state instanceof Unavailable) return state;
     const { logger, wallMs } = this.host.node;
-    const { endOffset } = segment!;
-    log.restartAfterRemote(
-      { logStartOffset, nextOffset: endOffset, epochs, producerSnapshot },
-      wallMs,
-    );
+    log.restartAfterRemote({ ...state, logStartOffset }, wallMs);
     logger.info('replicating from the end of a remote segment', {
       partition: remote.name,
       logStartOffset,
-      offset: endOffset,
+      offset: state.nextOffset,
     });
     return null;
   }
@@ -215,15 +206,4 @@ export class FollowerBootstraps {
       error === null ? null : `starting after the remote records: ${error}`,
     );
   }
-}
-
-function decodeEpochs(bytes: Buffer): readonly EpochEntry[] {
-  const epochs = parseEpochs(bytes);
-  if (epochs === null) throw new Error('the leader epoch checkpoint is malformed');
-  return epochs;
-}
-
-function checkSnapshot(bytes: Buffer): Buffer {
-  if (parseProducerSnapshot(bytes) === null) throw new Error('the producer snapshot is corrupt');
-  return bytes;
 }

@@ -27,6 +27,8 @@ const SEGMENTS_PER_CALL_MAX = 5000;
  * to a topic that this broker has not heard of yet.
  */
 const ORPHANED_AFTER_MS = 3_600_000;
+/** The topic must also have been missing for this long on the monotonic clock, because the wall clock can be wrong. */
+const UNWANTED_MS_MIN = 60_000;
 
 export class JobScheduler {
   private readonly host: TierHost;
@@ -73,7 +75,8 @@ export class JobScheduler {
     );
   }
 
-  advance(nowMs: number): void {
+  /** The logs stay queued for a kind of job that is not allowed. */
+  advance(nowMs: number, isAllowed: Readonly<Record<JobKind, boolean>>): void {
     const { jobs, queues } = this;
     const { config } = this.host.node;
     if (nowMs >= this.nextPassAtMs) {
@@ -82,7 +85,7 @@ export class JobScheduler {
     }
     let examinedCount = 0;
     this.hasBacklog = false;
-    for (const remote of queues.deletion) {
+    for (const remote of isAllowed.deletion ? queues.deletion : []) {
       if (jobs.count('deletion') >= config.int('remote.log.manager.expiration.thread.pool.size'))
         break;
       this.hasBacklog = examinedCount > SEGMENTS_PER_CALL_MAX;
@@ -91,7 +94,7 @@ export class JobScheduler {
       queues.deletion.delete(remote);
       if (this.mayStart('deletion', remote)) this.startDeletion(remote);
     }
-    for (const remote of queues.upload) {
+    for (const remote of isAllowed.upload ? queues.upload : []) {
       if (jobs.count('upload') >= config.int('remote.log.manager.copier.thread.pool.size')) break;
       this.throttledUntilMs = nowMs + this.quota.throttleTimeMs(nowMs);
       if (this.throttledUntilMs > nowMs) break;
@@ -102,14 +105,19 @@ export class JobScheduler {
 
   /** Returns the log if this broker leads the partition. */
   ledLog(remote: RemoteLog): Log | null {
-    return remote.partition?.leaderId === this.host.node.nodeId ? remote.log : null;
+    const { partition } = remote;
+    return partition?.leaderId === this.host.node.nodeId && !partition.awaitsTier
+      ? remote.log
+      : null;
   }
 
   private visit(remote: RemoteLog): void {
-    const { nodeId, wallMs } = this.host.node;
+    const { nodeId, nowMs, wallMs } = this.host.node;
     const { log, partition } = remote;
     // The leader of the metadata partition deletes what a purge has left behind, for example because of a crash.
-    if (this.metadata.sourceOf(remote)?.leaderId === nodeId && this.isUnwanted(remote)) {
+    const isOrphan = this.metadata.sourceOf(remote)?.leaderId === nodeId && this.isUnwanted(remote);
+    remote.unwantedSinceMs = isOrphan ? (remote.unwantedSinceMs ?? nowMs) : null;
+    if (nowMs - (remote.unwantedSinceMs ?? nowMs) >= UNWANTED_MS_MIN) {
       remote.purgesUpToMs = Math.max(remote.purgesUpToMs ?? 0, wallMs - ORPHANED_AFTER_MS);
     }
     // A segment counts for a follower only once it has replicated all of its records, which causes no event.
@@ -187,4 +195,6 @@ export class JobScheduler {
 export function updateUploadedEnd(remote: RemoteLog, log: Log): void {
   const end = remote.segments.uploadedEndOffset(log.localLogStartOffset, viewOf(log));
   log.uploadedEndOffset = remote.isPurging || end === log.logStartOffset ? -1 : end;
+  const { unchecked } = remote;
+  log.doubtedUploadOffset = unchecked === null ? 0 : (unchecked[0]?.startOffset ?? Infinity);
 }

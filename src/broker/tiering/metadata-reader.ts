@@ -3,6 +3,7 @@
  * metadata partitions that it is asked to follow: from the local log where this broker is the leader, and otherwise with
  * one long-polling Fetch per leader. It sees only committed events.
  */
+import { takeAll } from '../../base/collections/take-all.ts';
 import { REMOTE_LOG_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -10,11 +11,14 @@ import { ErrorCode, errorName, isRetriable } from '../../protocol/error-codes.ts
 import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../protocol/first-versions.ts';
 import { type FetchResponse, fetch } from '../../protocol/generated/fetch.ts';
 import { type ListOffsetsResponse, listOffsets } from '../../protocol/generated/list-offsets.ts';
-import { EARLIEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { type DecodedRecord, decodeBatches } from '../../protocol/records/decode-batch.ts';
+import { CLAIM_PARTITION } from '../core/tiering/claim.ts';
 import { RemoteSegments } from '../core/tiering/remote-segments.ts';
 import {
+  type ClaimEvent,
+  decodeClaimEvent,
   decodeSegmentEvent,
   metadataPartitionOf,
   type TopicIdPartition,
@@ -24,7 +28,7 @@ import { CONSUMER_REPLICA_ID, consumerFetchRequest, offsetRequest } from '../pee
 import type { PeerOutcome } from '../peers/peers.ts';
 import type { Partition } from '../replication/partition.ts';
 import { RemoteLog } from './remote-log.ts';
-import type { TierHost } from './remote-tier.ts';
+import type { TierHost, TierTag } from './remote-tier.ts';
 
 type Position = {
   readonly source: Partition;
@@ -33,9 +37,18 @@ type Position = {
   isLoaded: boolean;
   isInFlight: boolean;
   notBeforeMs: number;
+  /** The offset of the first record that was read, or -1. */
+  firstOffset: number;
+  /** The end offset that `catchUp` waits for, or null once it is reached. */
+  target: number | 'unknown' | 'asked' | null;
+  askAtMs: number;
 };
 
+type CommittedClaim = { readonly event: ClaimEvent; readonly offset: number };
+
 const LANE = 'tier-events';
+/** ListOffsets requests must not wait behind a long poll. */
+const OFFSETS_LANE = 'tier-offsets';
 const SLICE_BYTES = 256 * 1024;
 const FETCH_WAIT_MS = 500;
 const TIMEOUT_MS = 30_000;
@@ -50,6 +63,7 @@ export class MetadataReader {
   private readonly positions: Map<number, Position> = new Map();
   /** The positions in the Fetch that is in flight to each leader. */
   private readonly fetches: Map<number, Position[]> = new Map();
+  private readonly claims: CommittedClaim[] = [];
   private sources: readonly Partition[] = [];
   /** When a position next needs attention without an event: after a backoff, or to read the next local slice. */
   private dueAtMs = Infinity;
@@ -90,11 +104,41 @@ export class MetadataReader {
     return this.positions.get(metadataPartition)?.isLoaded === true;
   }
 
-  /** Follows the metadata partitions of these logs, and those that this broker leads. */
+  /**
+   * Makes `isCaughtUp` false until every event that is committed by now has been read. `isLoaded` does not show that:
+   * the reader may lag, and a new leader's Fetch response can have an old high watermark.
+   */
+  catchUp({ metadataPartition }: RemoteLog): void {
+    this.positions.get(metadataPartition)!.target = 'unknown';
+  }
+
+  isCaughtUp(remote: RemoteLog): boolean {
+    return this.isLoaded(remote) && this.positions.get(remote.metadataPartition)!.target === null;
+  }
+
+  get claimSource(): Partition | undefined {
+    return this.sources[CLAIM_PARTITION];
+  }
+
+  get hasLoadedClaims(): boolean {
+    return this.positions.get(CLAIM_PARTITION)?.isLoaded === true;
+  }
+
+  get firstClaimOffset(): number {
+    return this.positions.get(CLAIM_PARTITION)?.firstOffset ?? -1;
+  }
+
+  takeClaims(): readonly CommittedClaim[] {
+    return takeAll(this.claims);
+  }
+
+  /** Follows the metadata partitions of these logs and of the claim, and those that this broker leads. */
   follow(logs: Iterable<RemoteLog>): void {
     const sources = this.host.partitions.findTopic(REMOTE_LOG_METADATA_TOPIC_NAME) ?? [];
     if (sources[0] !== this.sources[0]) this.startOver([...sources]);
-    const wanted = this.sources.filter(({ leaderId }) => leaderId === this.host.node.nodeId);
+    const wanted = this.sources.filter(
+      ({ leaderId }, index) => index === CLAIM_PARTITION || leaderId === this.host.node.nodeId,
+    );
     for (const source of [...wanted, ...[...logs].flatMap((it) => this.sourceOf(it) ?? [])]) {
       if (this.positions.has(source.partitionIndex)) continue;
       const position = {
@@ -103,6 +147,9 @@ export class MetadataReader {
         isLoaded: false,
         isInFlight: false,
         notBeforeMs: 0,
+        firstOffset: -1,
+        target: null,
+        askAtMs: 0,
       };
       this.positions.set(source.partitionIndex, position);
     }
@@ -117,6 +164,7 @@ export class MetadataReader {
     let hasRead = false;
     for (const position of this.positions.values()) {
       const { source, isInFlight, notBeforeMs } = position;
+      if (position.target === 'unknown') this.findEnd(position, nowMs);
       if (isInFlight) continue;
       if (notBeforeMs > nowMs) this.dueAtMs = Math.min(this.dueAtMs, notBeforeMs);
       else if (source.leaderId !== this.host.node.nodeId) this.fetchFrom(source.leaderId);
@@ -158,16 +206,45 @@ export class MetadataReader {
     const position = this.positions.get(partitionIndex);
     if (position === undefined) return;
     position.isInFlight = false;
-    const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
-    const answer = response?.topics[0]?.partitions[0];
+    const answer = offsetAnswerOf(outcome);
     if (answer?.errorCode === ErrorCode.NONE) position.fetchOffset = answer.offset;
     else this.backOff(position, answer?.errorCode ?? ErrorCode.NETWORK_EXCEPTION);
+  }
+
+  onEndFound(partitionIndex: number, outcome: PeerOutcome<unknown>): void {
+    const position = this.positions.get(partitionIndex);
+    if (position?.target !== 'asked') return;
+    const answer = offsetAnswerOf(outcome);
+    position.target = answer?.errorCode === ErrorCode.NONE ? answer.offset : 'unknown';
+    if (position.target === 'unknown') position.askAtMs = this.host.node.nowMs + RETRY_MS;
+    this.checkTarget(position);
+  }
+
+  /** A leader returns its latest offset only once that covers what its predecessors have committed (KIP-207). */
+  private findEnd(position: Position, nowMs: number): void {
+    const { source, askAtMs } = position;
+    if (source.leaderId === this.host.node.nodeId) {
+      if (source.log === null || source.log.isOffline) return;
+      position.target = committedEndOf(source);
+      this.checkTarget(position);
+    } else if (askAtMs > nowMs) {
+      this.dueAtMs = Math.min(this.dueAtMs, askAtMs);
+    } else if (this.askForOffset(source, 'findEnd', LATEST_TIMESTAMP)) {
+      position.target = 'asked';
+    }
+  }
+
+  private checkTarget(position: Position): void {
+    if (typeof position.target !== 'number' || position.fetchOffset < position.target) return;
+    position.target = null;
+    if (position.isLoaded) this.markChanged(position);
   }
 
   /** Adopts a new metadata topic. Partitions that are added to it later stay unused, so that no log changes its place. */
   private startOver(sources: readonly Partition[]): void {
     this.sources = sources;
     this.positions.clear();
+    this.claims.length = 0;
     for (const remote of this.logs()) {
       remote.segments = new RemoteSegments();
       this.locate(remote);
@@ -182,14 +259,13 @@ export class MetadataReader {
 
   /** Returns whether there was anything to read. A pending disk read causes a tick of its own when it completes. */
   private readLocally(position: Position): boolean {
-    const { log, leader } = position.source;
+    const { log } = position.source;
     if (log === null || log.isOffline) return false;
-    // A new leader does not know yet how much its predecessor has committed.
-    const endOffset = Math.max(log.highWatermark, leader?.epochStartOffset ?? log.writtenEndOffset);
+    const endOffset = committedEndOf(position.source);
     if (position.fetchOffset > log.logEndOffset) position.fetchOffset = 0;
     position.fetchOffset = Math.max(position.fetchOffset, log.logStartOffset);
     if (position.fetchOffset >= log.highWatermark) {
-      if (!position.isLoaded) this.replay(position, [], endOffset);
+      if (!position.isLoaded || position.target !== null) this.replay(position, [], endOffset);
       return false;
     }
     const read = log.read(position.fetchOffset, SLICE_BYTES, log.highWatermark, true);
@@ -225,18 +301,22 @@ export class MetadataReader {
 
   /** Restarts at the first event, after retention or an unclean election has removed the next one. */
   private findFirstEvent(position: Position): void {
+    position.isInFlight = this.askForOffset(position.source, 'findFirstEvent', EARLIEST_TIMESTAMP);
+  }
+
+  /** Returns whether there is another broker to ask. */
+  private askForOffset(source: Partition, purpose: TierTag['purpose'], timestamp: number): boolean {
     const { node, peers } = this.host;
-    const { source } = position;
     const address = findPeer(node, source.leaderId);
-    if (address === undefined || source.leaderId === node.nodeId) return;
-    position.isInFlight = true;
-    const request = offsetRequest(CONSUMER_REPLICA_ID, source, -1, EARLIEST_TIMESTAMP);
-    const tag = { kind: 'tier', purpose: 'findFirstEvent', id: source.partitionIndex } as const;
+    if (address === undefined || source.leaderId === node.nodeId) return false;
+    const request = offsetRequest(CONSUMER_REPLICA_ID, source, -1, timestamp);
+    const tag = { kind: 'tier', purpose, id: source.partitionIndex } as const;
     const call = { api: listOffsets, request };
     peers.send(
-      { address, role: 'broker', lane: LANE, timeoutMs: TIMEOUT_MS, tag, ...call },
+      { address, role: 'broker', lane: OFFSETS_LANE, timeoutMs: TIMEOUT_MS, tag, ...call },
       node.nowMs,
     );
+    return true;
   }
 
   private replay(position: Position, chunks: readonly Buffer[], endOffset: number): void {
@@ -252,17 +332,27 @@ export class MetadataReader {
       this.warn(position, error.message);
       position.notBeforeMs = this.host.node.nowMs + TIMEOUT_MS;
     }
+    this.checkTarget(position);
     if (position.isLoaded || position.fetchOffset < endOffset) return;
     position.isLoaded = true;
+    this.markChanged(position);
+  }
+
+  private markChanged(position: Position): void {
     for (const remote of this.logs()) {
       if (remote.metadataPartition === position.source.partitionIndex) this.changed.add(remote);
     }
   }
 
   private apply(position: Position, { value, offset }: DecodedRecord): void {
+    if (position.firstOffset < 0) position.firstOffset = offset;
     try {
       const event = decodeSegmentEvent(value ?? Buffer.alloc(0));
-      if (event === null) return;
+      if (event === null) {
+        const claim = position.source === this.claimSource ? decodeClaimEvent(value!) : null;
+        if (claim !== null) this.claims.push({ event: claim, offset });
+        return;
+      }
       const remote = this.open(event.owner);
       remote.segments.apply(event);
       this.changed.add(remote);
@@ -286,6 +376,18 @@ export class MetadataReader {
       error,
     });
   }
+}
+
+/** Returns a bound for the committed records of a local leader, which may not know yet what its predecessor committed. */
+function committedEndOf({ log, leader }: Partition): number {
+  return Math.max(log!.highWatermark, leader?.epochStartOffset ?? log!.writtenEndOffset);
+}
+
+function offsetAnswerOf(
+  outcome: PeerOutcome<unknown>,
+): { readonly errorCode: number; readonly offset: number } | undefined {
+  const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
+  return response?.topics[0]?.partitions[0];
 }
 
 function keyOf({ id, partition }: { readonly id: Uuid; readonly partition: number }): string {

@@ -9,7 +9,12 @@ import {
   produce,
 } from '../../protocol/generated/produce.ts';
 import { RecordBatchBuilder } from '../../protocol/records/record-batch-builder.ts';
-import { encodeSegmentEvent, type SegmentEvent } from '../core/tiering/segment-event.ts';
+import {
+  type ClaimEvent,
+  encodeClaimEvent,
+  encodeSegmentEvent,
+  type SegmentEvent,
+} from '../core/tiering/segment-event.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
 import type { Partition } from '../replication/partition.ts';
@@ -23,13 +28,18 @@ export const PUBLISH_TIMEOUT_MS = 10_000;
 export function publish(
   { node, partitions, peers }: TierHost,
   target: Partition | undefined,
-  events: readonly SegmentEvent[],
+  events: readonly (SegmentEvent | ClaimEvent)[],
   id: number,
 ): string | null {
   if (target === undefined) return errorName(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const builder = new RecordBatchBuilder();
-  for (const event of events)
-    builder.append(node.wallMs, null, encodeSegmentEvent(event, node.nodeId, node.wallMs));
+  for (const event of events) {
+    const value =
+      'token' in event
+        ? encodeClaimEvent(event, node.nodeId, node.wallMs)
+        : encodeSegmentEvent(event, node.nodeId, node.wallMs);
+    builder.append(node.wallMs, null, value);
+  }
   const records = builder.build();
   if (target.leaderId === node.nodeId) {
     const errorCode =

@@ -13,6 +13,10 @@ export type ObjectRequest =
   /** Reads the whole object if `range` is null. The result is shorter than the range if the object ends in it. */
   | { readonly kind: 'get'; readonly key: string; readonly range: ByteRange | null }
   | { readonly kind: 'put'; readonly key: string; readonly source: ObjectSource }
+  /** Reads a small object that need not exist. The result is empty if it does not. */
+  | { readonly kind: 'find'; readonly key: string }
+  /** Writes a small object atomically, without waiting for uploads. */
+  | { readonly kind: 'replace'; readonly key: string; readonly content: Buffer }
   /** A missing object is not an error. */
   | { readonly kind: 'delete'; readonly key: string };
 
@@ -21,7 +25,7 @@ export type StoreFailure = { readonly message: string; readonly isTemporary: boo
 
 export type ObjectCompletion = {
   readonly requestId: number;
-  /** The bytes of a get, which the broker may keep. Empty for other requests. */
+  /** The bytes of a get or find, which the broker may keep. Empty for other requests. */
   readonly result: Buffer | StoreFailure;
 };
 

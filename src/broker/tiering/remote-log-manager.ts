@@ -8,6 +8,7 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { REMOTE_LOG_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { InternalTopic } from '../coordinators/shards/internal-topic.ts';
 import type { MetadataDeltaView } from '../core/metadata/delta.ts';
@@ -19,8 +20,11 @@ import type { NodeView } from '../node/node-view.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
 import type { Partition } from '../replication/partition.ts';
+import { CLAIM_PUBLISH_ID, ClaimKeeper } from './claim-keeper.ts';
 import { FollowerBootstraps } from './follower-bootstrap.ts';
+import { ImageFreshness } from './image-freshness.ts';
 import { JobScheduler, updateUploadedEnd } from './job-scheduler.ts';
+import { LeaderRecovery } from './leader-recovery.ts';
 import { MetadataReader } from './metadata-reader.ts';
 import { ObjectCache, Unavailable } from './object-cache.ts';
 import type { ObjectStore } from './object-store.ts';
@@ -38,6 +42,7 @@ import { StoreVerifier } from './store-verifier.ts';
 import { TierJobs } from './tier-jobs.ts';
 import { TierCounters } from './tier-metrics.ts';
 import { TimestampSearches } from './timestamp-searches.ts';
+import { UploadChecks } from './upload-checks.ts';
 
 const READ_AHEAD_BYTES_MAX = 8 * 1024 * 1024;
 /** A partition shares the memory for reading ahead until this long after its last remote read. */
@@ -56,6 +61,10 @@ export class RemoteLogManager implements RemoteTier {
   private readonly reader: RemoteReader;
   private readonly searches: TimestampSearches;
   private readonly bootstraps: FollowerBootstraps;
+  private readonly recovery: LeaderRecovery;
+  private readonly claim: ClaimKeeper;
+  private readonly checks: UploadChecks;
+  private readonly image: ImageFreshness;
   private readonly jobs: TierJobs;
   private readonly scheduler: JobScheduler;
   private readonly copyQuota: WindowedRate;
@@ -69,7 +78,13 @@ export class RemoteLogManager implements RemoteTier {
   private isDue = false;
   private dueAtMs = Infinity;
 
-  constructor(host: TierHost, settings: TierSettings, store: ObjectStore) {
+  /** `claimTokens` is shared by the broker instances of one process. */
+  constructor(
+    host: TierHost,
+    settings: TierSettings,
+    store: ObjectStore,
+    claimTokens: Set<Uuid> = new Set(),
+  ) {
     const { node } = host;
     const { keyScheme } = settings;
     const { counters } = this;
@@ -88,14 +103,25 @@ export class RemoteLogManager implements RemoteTier {
     this.reader = new RemoteReader({ cache, keyScheme }, metadata);
     this.searches = new TimestampSearches(host, this.reader);
     this.bootstraps = new FollowerBootstraps(host, this.reader.access, counters);
-    this.jobs = new TierJobs({ host, store, metadata, counters, warnings, keyScheme });
+    this.recovery = new LeaderRecovery(host, this.reader.access, metadata);
+    const context = { host, store, metadata, warnings, keyScheme };
+    this.claim = new ClaimKeeper(context, claimTokens);
+    this.checks = new UploadChecks(context, this.claim);
+    this.image = new ImageFreshness(host);
+    this.jobs = new TierJobs({ ...context, counters, claim: this.claim });
     this.copyQuota = newQuota(node, 'copy');
     this.fetchQuota = newQuota(node, 'fetch');
     this.scheduler = new JobScheduler(host, settings, metadata, this.jobs, this.copyQuota);
   }
 
   get isVerifying(): boolean {
-    return this.topic.partitionCount > 0 && this.verifier?.isDone === false;
+    return (
+      this.topic.partitionCount > 0 && (this.verifier?.isDone === false || !this.recovery.isDone)
+    );
+  }
+
+  get holdsRequests(): boolean {
+    return this.recovery.isLoadingAlone;
   }
 
   read(partition: Partition, request: RemoteReadRequest): RemoteRead {
@@ -133,10 +159,15 @@ export class RemoteLogManager implements RemoteTier {
 
   takeCompletions(): boolean {
     const completions = this.store.takeCompletions();
+    const { cache, claim, checks } = this;
+    const wasOwner = claim.isOwner;
     for (const completion of completions) {
-      if (!this.cache.onCompleted(completion)) this.jobs.onCompleted(completion);
+      if (![cache, claim, checks].some((it) => it.onCompleted(completion)))
+        this.jobs.onCompleted(completion);
       this.isDue = true;
     }
+    if (claim.isOwner !== wasOwner)
+      for (const remote of this.replicas.values()) this.onSegmentsChanged(remote);
     return completions.length > 0;
   }
 
@@ -144,6 +175,8 @@ export class RemoteLogManager implements RemoteTier {
     this.isDue = true;
     if (purpose === 'readEvents') this.metadata.onFetched(id, outcome);
     else if (purpose === 'findFirstEvent') this.metadata.onFirstEventFound(id, outcome);
+    else if (purpose === 'findEnd') this.metadata.onEndFound(id, outcome);
+    else if (purpose === 'publish' && id === CLAIM_PUBLISH_ID) this.claim.onPublished(outcome);
     else if (purpose === 'publish') this.jobs.onPublished(id, outcome);
     else if (purpose === 'bootstrap') this.bootstraps.onOutcome(id, outcome);
     else unreachable(purpose);
@@ -154,7 +187,10 @@ export class RemoteLogManager implements RemoteTier {
     this.isDue = true;
   }
 
-  onMetadataDelta(_: MetadataImageView, { deletedTopics }: MetadataDeltaView): void {
+  onMetadataDelta(
+    _: MetadataImageView,
+    { deletedTopics, changedConfigs }: MetadataDeltaView,
+  ): void {
     const { node, partitions } = this.host;
     this.topic.onImage();
     for (const [partition, remote] of this.replicas)
@@ -167,6 +203,9 @@ export class RemoteLogManager implements RemoteTier {
     }
     for (const { name } of deletedTopics) this.counters.forgetTopic(name);
     this.metadata.follow(this.replicas.values());
+    for (const [partition, remote] of this.replicas)
+      this.recovery.onImage(remote, partition, this.verifier === null);
+    if (changedConfigs.length > 0) this.claim.outdate();
     this.copyQuota.limit = node.config.long('remote.log.manager.copy.max.bytes.per.second');
     this.fetchQuota.limit = node.config.long('remote.log.manager.fetch.max.bytes.per.second');
     const unverified = node.config.boolean('odradek.tier.verify') ? this.replicas.values() : [];
@@ -187,6 +226,8 @@ export class RemoteLogManager implements RemoteTier {
     const { metadata, host } = this;
     if (host.node.isStopping) return this.searches.advance();
     metadata.advance(nowMs);
+    this.claim.advance(nowMs);
+    this.image.onTick(nowMs);
     for (const following of host.follower.takeBootstraps()) {
       const remote = this.replicas.get(following.partition);
       if (remote === undefined) host.follower.resume(following, null);
@@ -198,12 +239,14 @@ export class RemoteLogManager implements RemoteTier {
     if (!this.isDue && nowMs < this.dueAtMs && metadata.changed.size + woken.length === 0)
       return false;
     this.isDue = false;
+    this.recovery.advance(nowMs);
     this.runJobs(nowMs);
     this.bootstraps.advance();
     if (this.verifier?.isDone === false) this.verifier.advance();
     const hasResponded = this.searches.advance();
     this.dueAtMs = Math.min(
       this.scheduler.nextDeadlineMs(nowMs),
+      this.recovery.nextDeadlineMs(nowMs),
       this.jobs.nextDeadlineMs(),
       this.bootstraps.nextDeadlineMs(),
       this.searches.nextDeadlineMs(),
@@ -219,6 +262,7 @@ export class RemoteLogManager implements RemoteTier {
       this.dueAtMs,
       createAtMs,
       this.metadata.nextDeadlineMs(),
+      this.claim.nextDeadlineMs(),
       this.cache.nextDeadlineMs(),
     );
   }
@@ -237,7 +281,7 @@ export class RemoteLogManager implements RemoteTier {
   }
 
   private runJobs(nowMs: number): void {
-    const { jobs, metadata, scheduler } = this;
+    const { jobs, metadata, scheduler, claim } = this;
     jobs.advance();
     for (const { kind, remote, isSuccessful } of jobs.takeEnded()) {
       if (isSuccessful) scheduler.enqueue(kind, remote);
@@ -245,7 +289,13 @@ export class RemoteLogManager implements RemoteTier {
     }
     for (const remote of metadata.changed) this.onSegmentsChanged(remote);
     metadata.changed.clear();
-    scheduler.advance(nowMs);
+    this.checks.advance(nowMs);
+    // While the store fails, jobs start only to report that.
+    const isDecided = claim.hasLease || claim.failure !== null;
+    scheduler.advance(nowMs, {
+      upload: isDecided,
+      deletion: isDecided && claim.isOwner && this.image.isFresh,
+    });
   }
 
   private onSegmentsChanged(remote: RemoteLog): void {
@@ -257,6 +307,8 @@ export class RemoteLogManager implements RemoteTier {
       if (!jobs.has('upload', remote) && !jobs.has('deletion', remote)) metadata.release(remote);
       return;
     }
+    if (partition.awaitsTier) return;
+    this.checks.review(remote, log.localLogStartOffset);
     log.moveLogStartOffset(survivingStartOffset(remote.segments, viewOf(log)));
     updateUploadedEnd(remote, log);
     this.host.waiting.wakeConsumers(partition);
@@ -278,6 +330,7 @@ export class RemoteLogManager implements RemoteTier {
     const { isDeleted, config, leaderId } = partition;
     const isUnwanted =
       isDeleted || (!config.remoteStorageEnable && config.remoteLogDeleteOnDisable);
+    this.recovery.forget(remote, partition);
     remote.partition = null;
     const { nodeId, wallMs } = this.host.node;
     remote.purgesUpToMs = isUnwanted && leaderId === nodeId ? wallMs : null;

@@ -2,7 +2,7 @@
 
 import type { TieredLogView } from '../core/tiering/remote-retention.ts';
 import { RemoteSegments } from '../core/tiering/remote-segments.ts';
-import type { TopicIdPartition } from '../core/tiering/segment-event.ts';
+import type { RemoteSegment, TopicIdPartition } from '../core/tiering/segment-event.ts';
 import type { Log } from '../log/log.ts';
 import type { Partition } from '../replication/partition.ts';
 
@@ -18,6 +18,10 @@ export class RemoteLog {
    * or is no longer tiered. A later segment shows that tiering was turned on again.
    */
   purgesUpToMs: number | null = null;
+  /** The monotonic time since which the image has no use for the segments, or null. */
+  unwantedSinceMs: number | null = null;
+  /** The segments whose objects `UploadChecks` has yet to find, oldest first. Null unless the cluster owns the tier. */
+  unchecked: RemoteSegment[] | null = null;
 
   constructor(owner: TopicIdPartition) {
     this.owner = owner;

@@ -11,14 +11,16 @@ import type { AbortedTransaction } from '../log/segments/transaction-index.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
+import type { QuorumHost } from '../quorum/quorum-host.ts';
 import type { FollowerFetcher } from '../replication/follower-fetcher.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { PartitionTable } from '../replication/partition-table.ts';
 import type { ProduceFetchPurgatory } from '../replication/produce-fetch-purgatory.ts';
+import type { Replication } from '../replication/replication.ts';
 
 export type TierTag = {
   readonly kind: 'tier';
-  readonly purpose: 'readEvents' | 'findFirstEvent' | 'publish' | 'bootstrap';
+  readonly purpose: 'readEvents' | 'findFirstEvent' | 'findEnd' | 'publish' | 'bootstrap';
   /** Identifies the request among those with its purpose. */
   readonly id: number;
 };
@@ -29,6 +31,8 @@ export type TierHost = {
   readonly partitions: PartitionTable;
   readonly waiting: ProduceFetchPurgatory;
   readonly follower: FollowerFetcher;
+  readonly replication: Replication;
+  readonly quorum: QuorumHost;
   readonly peers: PeerSender<TierTag>;
   readonly channel: ControllerChannel;
   readonly answers: ResponseQueue;
@@ -76,8 +80,10 @@ export type TierMetric = {
 };
 
 export interface RemoteTier extends Coordinator {
-  /** Whether the broker has yet to find out if its configuration can read the existing remote segments. */
+  /** Whether the broker has yet to find out if it can read the existing remote segments, and if its logs reach them. */
   readonly isVerifying: boolean;
+  /** Whether requests should stay queued for a moment, because tiered partitions would have to reject them. */
+  readonly holdsRequests: boolean;
   /** Handles the object store's completions, and returns whether there were any. */
   takeCompletions(): boolean;
   onOutcome(tag: TierTag, outcome: PeerOutcome<unknown>): void;

@@ -4,21 +4,20 @@
  *
  * An upload that cannot finish turns into the deletion of its own objects. Once it has sent COPY_FINISHED it never does,
  * because a replica may have seen that event and deleted its local copy.
+ *
+ * Invariant: no step is sent without a lease from the claim on the tier.
  */
 
 import { assert } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
-import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
-import type { KeyScheme } from '../core/tiering/object-layout.ts';
 import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
+import type { ClaimContext, ClaimKeeper } from './claim-keeper.ts';
 import { isUnchanged, type JobStep, planDeletion, type Upload } from './job-steps.ts';
-import type { MetadataReader } from './metadata-reader.ts';
 import { PUBLISH_TIMEOUT_MS, publish, publishErrorOf } from './metadata-writer.ts';
-import type { ObjectCompletion, ObjectStore } from './object-store.ts';
+import type { ObjectCompletion } from './object-store.ts';
 import type { RemoteLog } from './remote-log.ts';
-import type { TierHost } from './remote-tier.ts';
 import type { TierCounters } from './tier-metrics.ts';
 
 export type JobKind = 'upload' | 'deletion';
@@ -41,13 +40,9 @@ type Job = {
 
 export type EndedJob = Pick<Job, 'kind' | 'remote' | 'isSuccessful'>;
 
-export type JobContext = {
-  readonly host: TierHost;
-  readonly store: ObjectStore;
-  readonly metadata: MetadataReader;
+export type JobContext = ClaimContext & {
   readonly counters: TierCounters;
-  readonly warnings: RateLimitedWarnings;
-  readonly keyScheme: KeyScheme;
+  readonly claim: ClaimKeeper;
 };
 
 /** With the default backoff, a job is given up after about two minutes. */
@@ -91,7 +86,10 @@ export class TierJobs {
 
   nextDeadlineMs(): number {
     let deadlineMs = Infinity;
-    for (const { dueAtMs } of this.jobs()) deadlineMs = Math.min(deadlineMs, dueAtMs);
+    const { nowMs } = this.context.host.node;
+    // An overdue job waits for the lease, which only a completion can bring.
+    for (const { dueAtMs } of this.jobs())
+      if (dueAtMs > nowMs) deadlineMs = Math.min(deadlineMs, dueAtMs);
     return deadlineMs;
   }
 
@@ -134,7 +132,8 @@ export class TierJobs {
   }
 
   private run(job: Job): void {
-    const { nowMs } = this.context.host.node;
+    const { claim, host } = this.context;
+    const { nowMs } = host.node;
     for (let step = job.steps[0]; step !== undefined; step = job.steps[0]) {
       if (
         step.kind === 'publish' &&
@@ -150,8 +149,12 @@ export class TierJobs {
       } else if (job.failures >= FAILURES_MAX) {
         job.isSuccessful = false;
         break;
-      } else {
+      } else if (claim.hasLease) {
         this.send(job, step);
+      } else if (claim.failure !== null) {
+        this.fail(job, claim.failure.message);
+      } else {
+        return;
       }
     }
     this.running[job.kind].delete(job.remote);
@@ -183,6 +186,7 @@ export class TierJobs {
       this.abandon(job);
       return;
     }
+    this.context.claim.outdate();
     this.context.counters.add('copyBytes', remote, sizeBytes);
     const fields = { partition: remote.name, startOffset, endOffset, sizeBytes };
     this.context.host.node.logger.info('uploaded a segment to the remote tier', fields);

@@ -1,8 +1,10 @@
 /** Followers and leader changes of a tiered partition. */
 import { expect, it } from 'vitest';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../simulator/request-node.ts';
-import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { SimCluster, type SimNode } from '../../simulator/sim-cluster.ts';
 import { SimObjectStore, TIERED_BROKER, TIERED_TOPIC } from '../../simulator/sim-object-store.ts';
 import {
   batchesOf,
@@ -14,6 +16,7 @@ import {
   valuesOf,
 } from '../../simulator/topics.ts';
 import { createSimClusterTopic } from '../../support/create-topic.ts';
+import { removePartition } from './tiered-bench.ts';
 
 class Bench {
   readonly store = new SimObjectStore();
@@ -31,6 +34,11 @@ class Bench {
 
   partition(nodeId: number) {
     return this.cluster.node(nodeId).sim.broker.partitions.find('t', 0);
+  }
+
+  isServing(nodeId: number): boolean {
+    const partition = this.partition(nodeId);
+    return partition?.leaderId === nodeId && !partition.awaitsTier;
   }
 
   log(nodeId: number) {
@@ -176,4 +184,74 @@ it('after an unclean election, no replica serves the remote records of the lost 
   bench.until('the ISR', () => bench.partition(2)!.isrCount === 2);
   expect(bench.values(2)).toEqual([...'abcdef']);
   expect(bench.values(1)).toEqual([...'abcdef']);
+});
+
+it('replicas that have all lost their directories continue after the remote records', () => {
+  const bench = new Bench([1, 2]);
+  const { cluster } = bench;
+  bench.append(1, 'a', 'b', 'lost');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 2);
+  for (const id of [1, 2, 3]) cluster.kill(id);
+  for (const id of [1, 2]) removePartition(cluster.node(id).sim.disk);
+  for (const id of [1, 2, 3]) cluster.restart(id);
+  bench.until('a leader', () => bench.isServing(1) || bench.isServing(2));
+  const leaderId = bench.isServing(1) ? 1 : 2;
+  expect(bench.produce(leaderId, batchOf(['c'])).baseOffset).toBe(2);
+  bench.until('the follower', () => bench.partition(3 - leaderId)?.highWatermark === 3);
+  cluster.runFor(2000);
+  for (const id of [1, 2]) expect(bench.values(id)).toEqual([...'abc']);
+});
+
+it('a leader that is cut off from the controller does not apply a retention that was raised since', () => {
+  const bench = new Bench([1]);
+  const { cluster } = bench;
+  const controllerId = cluster.findController()!.nodeId;
+  const [leaderId, otherId] = [1, 2, 3].filter((id) => id !== controllerId) as [number, number];
+  const setRetention = (ms: number): void => {
+    const configs = [{ name: 'retention.ms', value: String(ms), configOperation: 0 }];
+    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+    requestNode(cluster, controllerId, 'IncrementalAlterConfigs', 1, { resources });
+  };
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [otherId] }));
+  const topics = [{ name: '__remote_log_metadata', partitions }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { timeoutMs: 1000, topics });
+  bench.reassign([leaderId]);
+  bench.until('the leader', () => bench.isServing(leaderId));
+  bench.append(leaderId, 'a', 'b');
+  bench.until('local retention', () => bench.log(leaderId).localLogStartOffset === 1);
+  setRetention(
+    cluster.clock.wallMs - bench.log(leaderId).segments.active.retentionTimestamp + 6000,
+  );
+  cluster.runFor(500);
+  cluster.cuts.add(`${leaderId}:${controllerId}`).add(`${controllerId}:${leaderId}`);
+  setRetention(-1);
+  cluster.runFor(10_000);
+  expect(bench.store.keysWith(`/${'0'.repeat(20)}-`)).toHaveLength(3);
+});
+
+it('a cluster keeps its tier when a node loses its disk, and excludes a snapshot of all nodes', () => {
+  const bench = new Bench([1, 2, 3]);
+  const { cluster, store } = bench;
+  const diskOf = ({ sim }: SimNode) => sim.disk as MemoryDisk;
+  bench.append(1, 'a', 'b');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 1);
+  cluster.stopCleanly(3);
+  diskOf(cluster.node(3)).takeContentOf(new MemoryDisk());
+  cluster.restart(3);
+  bench.reassign([3]);
+  bench.until('the new leader', () => bench.isServing(3));
+  const copy = new SimCluster({ seed: 99, objectStore: store, properties: TIERED_BROKER });
+  for (const node of copy.nodes) {
+    copy.kill(node.nodeId);
+    diskOf(node).takeContentOf(diskOf(cluster.node(node.nodeId)).fork());
+    copy.restart(node.nodeId);
+  }
+  copy.start();
+  for (let i = 0; i < 100; i++) for (const it of [copy, cluster]) it.runFor(50);
+  const countOf = ({ nodes }: SimCluster, text: string) =>
+    nodes.filter(({ sim }) => sim.linesWith(text).length > 0).length;
+  expect([cluster, copy].map((it) => countOf(it, 'neither uploads'))).toEqual([0, 3]);
+  expect(countOf(copy, 'owns the remote tier')).toBe(0);
+  bench.append(3, 'c', 'd');
+  bench.until('local retention', () => bench.log(3).localLogStartOffset === 3);
 });

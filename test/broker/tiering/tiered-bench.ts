@@ -1,6 +1,9 @@
 /** One simulated broker with the tiered topic `t`. */
 
+import type { Cause } from '../../../src/broker/core/why/explanation.ts';
+import type { Disk } from '../../../src/broker/log/disk.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
+import type { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
@@ -19,12 +22,19 @@ import { createSimTopic } from '../../support/create-topic.ts';
 type Configs = Readonly<Record<string, string>>;
 
 export class TieredBench {
-  readonly store: SimObjectStore = new SimObjectStore();
+  readonly store: SimObjectStore;
   readonly sim: SimBroker;
   readonly topicId: string;
 
-  constructor(topic: Configs = {}, broker: Configs = {}, disk?: SimDisk) {
+  constructor(
+    topic: Configs = {},
+    broker: Configs = {},
+    disk?: SimDisk,
+    store: SimObjectStore = new SimObjectStore(),
+  ) {
+    this.store = store;
     this.sim = new SimBroker({
+      seed: store.connectionCount + 1,
       objectStore: this.store,
       properties: { ...TIERED_BROKER, ...broker },
       ...(disk && { disk }),
@@ -37,6 +47,26 @@ export class TieredBench {
 
   get log(): Log {
     return this.sim.broker.partitions.find('t', 0)!.log!;
+  }
+
+  backUp(): MemoryDisk {
+    return (this.sim.disk as MemoryDisk).fork();
+  }
+
+  /** Starts another broker from a backup, with the same store. */
+  startCopy(backup: MemoryDisk, properties: Configs = {}): TieredBench {
+    const copy = new TieredBench({}, properties, undefined, this.store);
+    copy.sim.crash('process');
+    (copy.sim.disk as MemoryDisk).takeContentOf(backup);
+    copy.sim.clock.advance(this.sim.clock.nowMs - copy.sim.clock.nowMs);
+    copy.sim.revive();
+    return copy;
+  }
+
+  findings(cause: Cause): string[] {
+    return [...this.sim.broker.findings.values()]
+      .filter((it) => it.cause === cause)
+      .map((it) => it.sentence);
   }
 
   /** Appends one batch for each value. A record's timestamp is its offset in seconds after the start of time. */
@@ -116,6 +146,11 @@ export class TieredBench {
   metric(name: string): number {
     return this.sim.broker.tier!.metrics().find((it) => it.name === name)!.total;
   }
+}
+
+export function removePartition(disk: Disk): void {
+  for (const { name } of disk.list('/data/t-0')) disk.remove(`/data/t-0/${name}`);
+  disk.removeDirectory('/data/t-0');
 }
 
 export function timeOf(offset: number): number {

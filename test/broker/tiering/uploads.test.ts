@@ -53,7 +53,7 @@ describe('an upload', () => {
   it('that a crash interrupted is deleted once it is old and its records are uploaded', () => {
     const bench = new TieredBench();
     const { store, sim } = bench;
-    store.holds = () => true;
+    store.holds = ({ kind }) => kind === 'put';
     bench.fill([['a']]).sim.runUntil(() => store.requests.length > 0);
     sim.restart('process');
     store.holds = () => false;

@@ -125,9 +125,9 @@ it('loses nothing while the broker is killed and the store is down', async () =>
   await node.expectAllRecords();
   await node.client.request('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 10_000 });
   await until(
-    'an empty bucket',
+    'a bucket with only the claim',
     60_000,
-    async () => (await server.files('chaos').catch(() => null))?.size === 0,
+    async () => (await server.files('chaos').catch(() => null))?.size === 1,
   );
 });
 

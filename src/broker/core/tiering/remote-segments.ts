@@ -23,6 +23,7 @@ export class RemoteSegments {
   private readonly readable: RemoteSegment[] = [];
   /** The most offsets that one segment has had. It bounds the search for the segments that contain an offset. */
   private spanMax = 0;
+  private lostIds: Set<Uuid> | null = null;
 
   /** The number of segments whose deletion has not finished. */
   get count(): number {
@@ -66,6 +67,28 @@ export class RemoteSegments {
       this.readableBytes -= before.sizeBytes;
       this.deletedEndOffset = Math.max(this.deletedEndOffset, before.endOffset);
     }
+  }
+
+  /** Notes that a readable segment has no objects. It then holds no offset, and its records count as not uploaded. */
+  markLost(id: Uuid): void {
+    this.lostIds ??= new Set();
+    this.lostIds.add(id);
+  }
+
+  /**
+   * Returns the last segment of the tier's latest history, if that goes beyond a log with this end offset and last
+   * leader epoch. A log with a later epoch has left that history in an unclean election.
+   */
+  findContinuation(endOffset: number, leaderEpoch: number): RemoteSegment | undefined {
+    let last: RemoteSegment | undefined;
+    let lastEpoch = leaderEpoch;
+    for (const segment of this.readable) {
+      const epoch = segment.epochs.at(-1)!.leaderEpoch;
+      if ((epoch - lastEpoch || segment.endOffset - (last?.endOffset ?? 0)) < 0) continue;
+      last = segment;
+      lastEpoch = epoch;
+    }
+    return last !== undefined && last.endOffset > endOffset ? last : undefined;
   }
 
   /** Returns whether the segment has reached or passed the event's state, so that its writer may continue. */
@@ -121,7 +144,7 @@ export class RemoteSegments {
     for (let i = this.indexAfter(offset) - 1; i >= 0; i--) {
       const segment = this.readable[i]!;
       if (segment.startOffset + this.spanMax <= offset) break;
-      if (segment.endOffset > offset) found.push(segment);
+      if (segment.endOffset > offset && !this.lostIds?.has(segment.id)) found.push(segment);
     }
     return found;
   }

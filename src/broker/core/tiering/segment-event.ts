@@ -7,8 +7,10 @@ import type { Uuid } from '../../../base/uuid.ts';
 import {
   readRemoteLogSegmentMetadataRecord,
   readRemoteLogSegmentMetadataUpdateRecord,
+  readRemotePartitionDeleteMetadataRecord,
   writeRemoteLogSegmentMetadataRecord,
   writeRemoteLogSegmentMetadataUpdateRecord,
+  writeRemotePartitionDeleteMetadataRecord,
 } from '../../../protocol/generated/remote-log-records.ts';
 import { murmur2 } from '../../../protocol/murmur2.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
@@ -58,16 +60,50 @@ export type SegmentEvent =
       readonly state: Exclude<SegmentState, typeof SegmentState.COPY_STARTED>;
     });
 
+/** A token for the claim on the tier (`ownership.ts`). The generation counts the takeovers, from 1. */
+export type ClaimEvent = { readonly token: Uuid; readonly generation: number };
+
+const CLAIM_NAME = '__odradek_tier_claim';
 const FRAME_VERSION = 1;
 const RecordType = { SEGMENT: 0, UPDATE: 1, PARTITION_DELETION: 2, SNAPSHOT: 3 } as const;
 const FIRST_CHUNK_BYTES = 256;
 
-export function encodeSegmentEvent(event: SegmentEvent, brokerId: number, wallMs: number): Buffer {
+function beginRecord(type: number): WireWriter {
   const w = new WireWriter(FIRST_CHUNK_BYTES);
-  const isNew = event.state === SegmentState.COPY_STARTED;
   w.unsignedVarint(FRAME_VERSION);
-  w.unsignedVarint(isNew ? RecordType.SEGMENT : RecordType.UPDATE);
+  w.unsignedVarint(type);
   w.unsignedVarint(0);
+  return w;
+}
+
+/**
+ * Apache Kafka fails on a record of an unknown type, and skips the records of partitions that it does not host. A token
+ * is therefore stored as the deletion of a partition that never existed.
+ */
+export function encodeClaimEvent(event: ClaimEvent, brokerId: number, wallMs: number): Buffer {
+  const w = beginRecord(RecordType.PARTITION_DELETION);
+  const topicIdPartition = { name: CLAIM_NAME, id: event.token, partition: event.generation };
+  const record = {
+    topicIdPartition,
+    brokerId,
+    eventTimestampMs: wallMs,
+    remotePartitionDeleteState: 0,
+  };
+  writeRemotePartitionDeleteMetadataRecord(w, record, 0);
+  return w.toBuffer();
+}
+
+/** Reads a value for which `decodeSegmentEvent` has returned null. Throws a `ProtocolError`. */
+export function decodeClaimEvent(value: Buffer): ClaimEvent | null {
+  const r = new WireReader(value);
+  if (readType(r) !== RecordType.PARTITION_DELETION) return null;
+  const { name, id, partition } = readRemotePartitionDeleteMetadataRecord(r, 0).topicIdPartition;
+  return name === CLAIM_NAME ? { token: id, generation: partition } : null;
+}
+
+export function encodeSegmentEvent(event: SegmentEvent, brokerId: number, wallMs: number): Buffer {
+  const isNew = event.state === SegmentState.COPY_STARTED;
+  const w = beginRecord(isNew ? RecordType.SEGMENT : RecordType.UPDATE);
   const update = {
     remoteLogSegmentId: { topicIdPartition: event.owner, id: event.id },
     brokerId,
@@ -96,22 +132,13 @@ export function encodeSegmentEvent(event: SegmentEvent, brokerId: number, wallMs
 }
 
 /**
- * Returns null for the record types that brokers do not write. The event shares no memory with `value`.
+ * Returns null for a record that is not about a segment. The event shares no memory with `value`.
  *
  * @throws {ProtocolError}
  */
 export function decodeSegmentEvent(value: Buffer): SegmentEvent | null {
   const r = new WireReader(value, 0, value.length, Number.POSITIVE_INFINITY);
-  const [frameVersion, type, version] = [
-    r.unsignedVarint(),
-    r.unsignedVarint(),
-    r.unsignedVarint(),
-  ];
-  if (frameVersion !== FRAME_VERSION || type > RecordType.SNAPSHOT || version !== 0) {
-    throw new ProtocolError(
-      `unknown frame version ${frameVersion}, type ${type} or version ${version}`,
-    );
-  }
+  const type = readType(r);
   if (type === RecordType.SEGMENT) return readSegment(r);
   if (type !== RecordType.UPDATE) return null;
   const record = readRemoteLogSegmentMetadataUpdateRecord(r, 0);
@@ -122,6 +149,20 @@ export function decodeSegmentEvent(value: Buffer): SegmentEvent | null {
     throw new ProtocolError(`segment ${id} cannot change to state ${state}`);
   }
   return { owner, id, state, customMetadata: copyOf(record.customMetadata) };
+}
+
+function readType(r: WireReader): number {
+  const [frameVersion, type, version] = [
+    r.unsignedVarint(),
+    r.unsignedVarint(),
+    r.unsignedVarint(),
+  ];
+  if (frameVersion !== FRAME_VERSION || type > RecordType.SNAPSHOT || version !== 0) {
+    throw new ProtocolError(
+      `unknown frame version ${frameVersion}, type ${type} or version ${version}`,
+    );
+  }
+  return type;
 }
 
 function readSegment(r: WireReader): SegmentEvent {

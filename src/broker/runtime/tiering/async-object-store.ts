@@ -55,6 +55,12 @@ export class AsyncObjectStore implements ObjectStore {
 
   private async run(request: ObjectRequest): Promise<Buffer> {
     const { backend } = this;
+    // The claim's periodic requests would use up a fault that a test has meant for a segment.
+    if (request.kind === 'find') return (await backend.find(request.key)) ?? NO_BYTES;
+    if (request.kind === 'replace') {
+      await backend.replace(request.key, request.content);
+      return NO_BYTES;
+    }
     const delayMs = this.faults?.onStoreRequest() ?? 0;
     if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs).unref());
     if (request.kind === 'get') return backend.get(request.key, request.range);

@@ -4,7 +4,18 @@
  * One read and one change run at a time. Node's thread pool has four threads and also serves the log directories, so a
  * network file system that hangs must not be able to occupy all of them.
  */
-import { access, constants, mkdir, open, rm, rmdir, stat } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import {
+  access,
+  constants,
+  mkdir,
+  open,
+  readFile,
+  rename,
+  rm,
+  rmdir,
+  stat,
+} from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { isWithin } from '../../../platform/files/path-containment.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
@@ -27,7 +38,7 @@ export class DirectoryBackend implements StoreBackend {
   }
 
   async check(): Promise<void> {
-    if (this.createsRoot) await mkdir(this.root, { recursive: true }).catch(ignoreExisting);
+    if (this.createsRoot) await this.createRoot();
     if (!(await stat(this.root)).isDirectory())
       throw new StoreError(`${this.root} is not a directory`, false);
     await access(this.root, constants.W_OK);
@@ -47,21 +58,39 @@ export class DirectoryBackend implements StoreBackend {
     });
   }
 
+  find(key: string): Promise<Buffer | null> {
+    return this.reads.run(async () => {
+      try {
+        return await readFile(this.pathOf(key));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+        await stat(this.root);
+        return null;
+      }
+    });
+  }
+
   put(key: string, content: Content): Promise<void> {
     return this.changes.run(async () => {
       const path = this.pathOf(key);
-      // A missing root is an unmounted volume, and must not be created again on the disk below it.
-      await stat(this.root);
-      await mkdir(dirname(path), { recursive: true });
-      const file = await open(path, 'w');
+      await this.write(path, partsOf(content, PART_BYTES));
+      await this.flushParents(path);
+    });
+  }
+
+  /** It runs among the reads, because an upload can take minutes. */
+  replace(key: string, content: Buffer): Promise<void> {
+    return this.reads.run(async () => {
+      const path = this.pathOf(key);
+      const temporary = `${path}.${randomUUID()}.tmp`;
       try {
-        for await (const part of partsOf(content, PART_BYTES))
-          await file.writeFile(part, { signal: this.signal });
-        await file.datasync();
-      } finally {
-        await file.close();
+        await this.write(temporary, [content]);
+        await rename(temporary, path);
+      } catch (error) {
+        await rm(temporary, { force: true }).catch(() => {});
+        throw error;
       }
-      for (const directory of [...this.parentsOf(path), this.root]) await flushDirectory(directory);
+      await this.flushParents(path);
     });
   }
 
@@ -73,6 +102,34 @@ export class DirectoryBackend implements StoreBackend {
       // This fails for a directory that still has objects.
       for (const directory of this.parentsOf(path)) await rmdir(directory).catch(() => {});
     });
+  }
+
+  /** A power loss would otherwise remove a new root with all the objects that were fsynced in it. */
+  private async createRoot(): Promise<void> {
+    const first = await mkdir(this.root, { recursive: true }).catch(ignoreExisting);
+    if (typeof first !== 'string') return;
+    for (let path = this.root; path.length >= first.length; path = dirname(path))
+      await flushDirectory(dirname(path));
+  }
+
+  private async write(
+    path: string,
+    parts: AsyncIterable<Buffer> | Iterable<Buffer>,
+  ): Promise<void> {
+    // A missing root is an unmounted volume, and must not be created again on the disk below it.
+    await stat(this.root);
+    await mkdir(dirname(path), { recursive: true });
+    const file = await open(path, 'w');
+    try {
+      for await (const part of parts) await file.writeFile(part, { signal: this.signal });
+      await file.datasync();
+    } finally {
+      await file.close();
+    }
+  }
+
+  private async flushParents(path: string): Promise<void> {
+    for (const directory of [...this.parentsOf(path), this.root]) await flushDirectory(directory);
   }
 
   /** A key comes from the metadata topic, which clients may be able to write. */

@@ -1,4 +1,5 @@
 /** An object store in an S3 bucket. A large object is uploaded in parts, of which one is in memory at a time. */
+import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { UserError } from '../../../base/user-error.ts';
 import { bucketUrlOf, S3Client, type S3Options } from '../../../s3/s3-client.ts';
@@ -66,6 +67,26 @@ export class S3Backend implements StoreBackend {
   async get(key: string, range: ByteRange | null): Promise<Buffer> {
     checkKey(key);
     return this.client.getObject(key, range);
+  }
+
+  async find(key: string): Promise<Buffer | null> {
+    checkKey(key);
+    const { client } = this;
+    let found = await client.findObject(key);
+    if (found === 'denied') {
+      if (await client.checkBucket()) return client.getObject(key, null);
+      // Without s3:ListBucket, S3 denies the read of a missing object. A probe shows that an existing one is readable.
+      const probe = `${key}.${randomUUID()}.tmp`;
+      await client.putObject(probe, Buffer.from('probe'));
+      await client.getObject(probe, null).finally(() => client.deleteObject(probe).catch(() => {}));
+      found = await client.findObject(key);
+    }
+    return Buffer.isBuffer(found) ? found : null;
+  }
+
+  async replace(key: string, content: Buffer): Promise<void> {
+    checkKey(key);
+    return this.client.putObject(key, content);
   }
 
   async put(key: string, content: Content): Promise<void> {

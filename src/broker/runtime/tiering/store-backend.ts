@@ -14,6 +14,10 @@ export interface StoreBackend {
   check(): Promise<void>;
   get(key: string, range: ByteRange | null): Promise<Buffer>;
   put(key: string, content: Content): Promise<void>;
+  /** Reads a whole object, or returns null if it does not exist. */
+  find(key: string): Promise<Buffer | null>;
+  /** Writes a small object atomically. */
+  replace(key: string, content: Buffer): Promise<void>;
   delete(key: string): Promise<void>;
 }
 

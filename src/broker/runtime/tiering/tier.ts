@@ -46,9 +46,15 @@ export async function connectTier(
       : new DirectoryBackend(store.root, config.isSet('odradek.tier'), signal);
   await checkStore(backend, logger);
   const files = segmentFiles(disk);
+  const claimTokens = new Set<string>();
   return {
     newTier: (host) =>
-      new RemoteLogManager(host, settings, new AsyncObjectStore(backend, files, wake, faults)),
+      new RemoteLogManager(
+        host,
+        settings,
+        new AsyncObjectStore(backend, files, wake, faults),
+        claimTokens,
+      ),
     close: () => closing.abort(),
   };
 }
