@@ -436,9 +436,8 @@ export class FollowerFetcher {
         }
         return;
       case 'truncate':
-        if (step.endOffset < log.logEndOffset)
+        if (step.endOffset < log.logEndOffset && !log.store.disk.replaysEarlierRelease)
           this.truncations.begin(following, log, step.endOffset);
-        // No record is removed, only leader epochs without records.
         else log.truncateTo(step.endOffset, node.wallMs);
         return;
       case 'askRange':

@@ -258,12 +258,9 @@ export class ReplicaManager {
     partition.leaderId = image.leader;
     partition.leaderEpoch = image.leaderEpoch;
     partition.isrCount = image.isr.length;
-    // The removed replicas are deleted after `file.delete.delay.ms`, and may be the only ones that have been fsynced.
-    if (image.replicas.length < partition.replicaCount) partition.log?.requestFlush();
+    const hasShrunk = image.replicas.length < partition.replicaCount;
     partition.replicaCount = image.replicas.length;
     partition.hasReplicaHere = image.replicas.includes(this.node.nodeId);
-    partition.isJoining =
-      image.addingReplicas.includes(this.node.nodeId) && !image.isr.includes(this.node.nodeId);
     if (!partition.hasReplicaHere) {
       this.removeReplica(partition);
       return;
@@ -272,7 +269,7 @@ export class ReplicaManager {
     this.noteDirectory(partition, image);
     this.gaps.resolve(partition);
     const { log } = partition;
-    if (log !== null) log.isFollower = partition.leaderId !== this.node.nodeId;
+    if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {
       log?.onLeaderEpoch(partition.leaderEpoch);
       if (log !== null) this.replication.lead(partition, image, log);
@@ -283,6 +280,21 @@ export class ReplicaManager {
     this.replication.forget(partition);
     if (log !== null) this.follower.follow(partition);
     if (isOver) this.waiting.onPartitionLost(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** Keeps a follower's retention, and a reassignment, from deleting the last durable copy of a record. */
+  private guardRecords(
+    partition: Partition,
+    log: Log,
+    image: PartitionImage,
+    hasShrunk: boolean,
+  ): void {
+    if (log.store.disk.replaysEarlierRelease) return;
+    const { nodeId } = this.node;
+    log.isFollower = image.leader !== nodeId;
+    partition.isJoining = image.addingReplicas.includes(nodeId) && !image.isr.includes(nodeId);
+    // The removed replicas are deleted after `file.delete.delay.ms`, and may be the only ones that have been fsynced.
+    if (hasShrunk) log.requestFlush();
   }
 
   /** Removes the local replica and deletes its log, after a reassignment has moved the partition to other brokers. */

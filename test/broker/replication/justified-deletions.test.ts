@@ -102,3 +102,26 @@ it.each(['directory', 'records'])(
     expect(sim.linesWith('left offsets 0 to 1 of t-0')).toMatchObject([{ level: 'warn' }]);
   },
 );
+
+it.each([
+  ['min.compaction.lag.ms', 'b', 'abc'],
+  ['delete.retention.ms', null, 'nullc'],
+])('a follower whose clock jumps ahead keeps what %s protects', (name, value, kept) => {
+  const configs = {
+    'cleanup.policy': 'compact',
+    'min.cleanable.dirty.ratio': '0',
+    [name]: '86400000',
+  };
+  const cluster = new ReplicaCluster([1, 2, 3], configs, EAGER);
+  const follower = cluster.findController()!.nodeId === 2 ? 3 : 2;
+  const writeSegment = (key: string, text: string | null): void => {
+    cluster.write(1, [{ key, value: text }]);
+    cluster.log(follower).roll(cluster.clock.wallMs);
+    cluster.runFor(1500);
+  };
+  writeSegment('k', 'a');
+  writeSegment('k', value);
+  cluster.setClockAhead(follower, 8);
+  writeSegment('other', 'c');
+  expect(cluster.stored(follower)).toBe(kept);
+});

@@ -153,8 +153,9 @@ export class ShareStateHost implements Coordinator {
       if (log === null || activeCore === null) continue;
       const offset = activeCore.redundantBefore(log.highWatermark);
       if (offset <= log.logStartOffset) continue;
-      this.prunings.set(log, { offset, endOffset: log.highWatermark });
-      log.requestFlush();
+      const endOffset = log.store.disk.replaysEarlierRelease ? 0 : log.highWatermark;
+      this.prunings.set(log, { offset, endOffset });
+      if (log.flushedEndOffset < endOffset) log.requestFlush();
     }
   }
 

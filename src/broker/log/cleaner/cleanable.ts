@@ -24,7 +24,7 @@ export type LogToClean = {
  */
 export function findFilthiest(
   logs: Iterable<Log>,
-  wallMs: number,
+  wallMsFor: (log: Log) => number,
   isExcluded: (log: Log) => boolean,
 ): LogToClean | null {
   let filthiest: LogToClean | null = null;
@@ -40,7 +40,7 @@ export function findFilthiest(
     }
     // Skip a log that has only its active segment, as most logs do: the active segment is never cleaned.
     if (log.segments.count < 2) continue;
-    const work = tryMeasure(log, wallMs);
+    const work = tryMeasure(log, wallMsFor(log));
     if (work === null || work.cleanableBytes === 0) continue;
     const isDue = work.isOverdue || work.cleanableRatio > log.config.minCleanableDirtyRatio;
     if (!isDue) continue;

@@ -49,6 +49,8 @@ export class CompactionRound {
   private readonly pacer: SlicePacer;
   private readonly reader: SegmentReader;
   private readonly wallMs: number;
+  /** How far the local clock is ahead of `wallMs`. A new delete horizon counts from the later of the two. */
+  private readonly clockLeadMs: number;
   private readonly layoutVersion: number;
   private readonly decompressedBytesMax: number;
   private readonly output: Buffer;
@@ -76,6 +78,7 @@ export class CompactionRound {
     this.pacer = pacer;
     this.reader = new SegmentReader(io, ioBufferBytes);
     this.wallMs = wallMs;
+    this.clockLeadMs = store.wallMs - wallMs;
     this.layoutVersion = work.log.layoutVersion;
     // Use the same decompression limit as produce validation.
     this.decompressedBytesMax = decompressedBytesMaxFor(work.log.config.maxMessageBytes);
@@ -230,7 +233,7 @@ export class CompactionRound {
         lastMappedOffsets: this.lastMappedOffsets,
         endOffset: this.work.firstUncleanableOffset,
         wallMs: this.wallMs,
-        deleteRetentionMs: log.config.deleteRetentionMs,
+        deleteRetentionMs: log.config.deleteRetentionMs + this.clockLeadMs,
         decompressedBytesMax: this.decompressedBytesMax,
       },
       pacer,

@@ -4,6 +4,8 @@
  *
  * Corrupt data marks a log as uncleanable until the broker restarts. An I/O error takes the log directory offline.
  */
+
+import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { formatOffsets, type TopicPartitionOffset } from '../checkpoints.ts';
 import { CLEANER_OFFSET_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
@@ -12,6 +14,7 @@ import type { LogStore } from '../log-store.ts';
 import { findFilthiest } from './cleanable.ts';
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
 import { CompactionRound } from './compaction-round.ts';
+import { ControllerClock } from './controller-clock.ts';
 import { KeyHash } from './key-hash.ts';
 import { MAP_ENTRY_BYTES, OffsetMap } from './offset-map.ts';
 import { finishSwapSync } from './segment-swap.ts';
@@ -46,6 +49,7 @@ const IO_BUFFER_BYTES_MIN = 1024;
 type Round = { readonly cleaning: CompactionRound; readonly steps: CleanerSteps<number> };
 
 export class LogCleaner {
+  private readonly clock: ControllerClock = new ControllerClock();
   private options: CleanerOptions;
   private readonly store: LogStore;
   private readonly logs: ReadonlyMap<string, Log>;
@@ -110,6 +114,7 @@ export class LogCleaner {
   }
 
   advance(nowMs: number, wallMs: number): void {
+    this.clock.observe(this.logs.get(`${CLUSTER_METADATA_TOPIC_NAME}-0`), nowMs);
     if (nowMs < this.nextDeadlineMs()) return;
     if (this.round === null) this.startRound(nowMs, wallMs);
     if (this.round !== null) this.runSlice(this.round, nowMs);
@@ -133,7 +138,8 @@ export class LogCleaner {
     this.deadlineMs = nowMs + this.options.backoffMs;
     for (const log of this.uncleanable) if (log.isDeleted) this.uncleanable.delete(log);
     const { options, store } = this;
-    const work = findFilthiest(this.logs.values(), wallMs, (log) => this.uncleanable.has(log));
+    const wallMsFor = (log: Log): number => this.clock.wallMsFor(log, nowMs, wallMs);
+    const work = findFilthiest(this.logs.values(), wallMsFor, (log) => this.uncleanable.has(log));
     if (work === null) return;
     const entriesMax = Math.floor(
       (options.dedupeBufferBytes / MAP_ENTRY_BYTES) * options.loadFactor,
@@ -154,7 +160,7 @@ export class LogCleaner {
       this.io,
       this.pacer,
       ioBufferBytes,
-      wallMs,
+      wallMsFor(work.log),
     );
     this.round = { cleaning, steps: cleaning.run() };
     work.log.isBeingCleaned = true;
