@@ -10,7 +10,6 @@ import {
   FIRST_PAGE,
   type MissingBroker,
   type NodeFacts,
-  type QuorumFacts,
 } from '../broker/core/why/node-facts.ts';
 import type { ReachableProcess } from '../broker/inspect/process-view.ts';
 import { otherBrokers } from '../broker/inspect/why.ts';
@@ -79,15 +78,18 @@ export async function gatherFacts(
 }
 
 /**
- * Returns the state of the quorum, or undefined if it is unavailable, and closes `client`. It needs a client of its own,
+ * Returns the state of the quorum, if it is available, and closes `client`. It needs a client of its own,
  * because DescribeQuorum blocks its connection for as long as there is no controller.
  */
-export async function readQuorum(client: Client): Promise<QuorumFacts | undefined> {
+export async function readQuorum(
+  client: Client,
+): Promise<Pick<ClusterFacts, 'quorum' | 'isQuorumSilent'>> {
   try {
-    return (await inTime(new Admin(client).quorum.describe(), CHECK_TIMEOUT_MS)).partition;
+    const { partition } = await inTime(new Admin(client).quorum.describe(), CHECK_TIMEOUT_MS);
+    return { quorum: partition };
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    return undefined;
+    return { isQuorumSilent: error instanceof UnavailableError };
   } finally {
     await client.close();
   }
@@ -117,7 +119,7 @@ export async function askOtherBrokers(
       asCaller(access, login, askBrokers),
       broker.quorum.hasLiveLeader ? readQuorum(callerClient(access, login)) : undefined,
     ]);
-    return { ...facts, quorum };
+    return { ...facts, ...quorum };
   } catch (error) {
     // The failure is on this side, so it says nothing about the health of the other brokers.
     return { nodes: [], missing: otherBrokers(broker, { ...failureOf(error), state: 'refused' }) };

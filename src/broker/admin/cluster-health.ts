@@ -33,6 +33,7 @@ export async function clusterHealth(
   const quorum =
     broker.quorum.leadingEpoch >= 0 ? broker.quorum.describe().partition : asked.quorum;
   const { findings, omittedCount } = clusterFindings(broker, {
+    ...asked,
     nodes: [localFindings(broker, view), ...asked.nodes],
     missing: [...ownAbsence(broker), ...asked.missing],
     quorum,

@@ -9,6 +9,7 @@ import { offlineReason, replicationReason } from '../core/why/partition-reasons.
 import { noController, nodeProblems } from '../core/why/why-broker.ts';
 import type { PartitionFacts } from '../core/why/why-view.ts';
 import type { Parts } from '../parts.ts';
+import { electionFacts } from '../replication/leaderless/election-facts.ts';
 
 /** The limit is per cause, so that thousands of offline partitions do not hide another problem. */
 const LISTED_PER_CAUSE_MAX = 20;
@@ -25,7 +26,9 @@ export function clusterFindings(node: Parts, facts: ClusterFacts): ClusterFindin
     return count <= LISTED_PER_CAUSE_MAX;
   };
   for (const it of nodeProblems(facts)) if (admits(it.cause)) result.findings.push(it);
-  if (!node.quorum.hasLiveLeader && !countByCause.has('noController')) {
+  // A controller-only node asks through a broker, whose silence says nothing about the quorum.
+  const isSilent = facts.isQuorumSilent === true && node.config.isBroker;
+  if ((isSilent || !node.quorum.hasLiveLeader) && !countByCause.has('noController')) {
     result.findings.unshift(noController(node.nodeId, 'node'));
   }
   const { image, config } = node;
@@ -47,6 +50,7 @@ export function clusterFindings(node: Parts, facts: ClusterFacts): ClusterFindin
         maxMessageBytes: -1,
         directoryError: null,
         led: null,
+        ...(leader < 0 && { election: electionFacts(image, state) }),
       };
       const { cause, sentence } = offlineReason(known) ?? replicationReason(known)!;
       result.findings.push({ cause, sentence, topic: topic.name });

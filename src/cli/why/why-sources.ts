@@ -54,7 +54,7 @@ export async function askBrokers(
         : [];
       throw new UserError([...unasked, ...advice].join('\n'));
     }
-    const all = explainAll({ ...facts, quorum });
+    const all = explainAll({ ...facts, ...quorum });
     const found = name === undefined ? currentFindings(all) : explanationsAbout(all, name);
     const explanations = found.slice(0, EXPLANATIONS_MAX);
     return { explanations, omittedCount: found.length - explanations.length, unasked };

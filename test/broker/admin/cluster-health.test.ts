@@ -126,8 +126,7 @@ if (IS_FULL_TIER) {
     }
     expect(await why('-b', first.bootstrapServers)).toMatch(/^voter 3 does not count/);
     await controller.kill();
-    for (const node of nodes.slice(1)) {
-      await expect.poll(() => causes(node), POLL).toContain('noController');
-    }
+    await expect.poll(() => causes(nodes[1]!), POLL).toContain('noController');
+    expect(await causes(first)).toContain('noController');
   });
 }

@@ -23,7 +23,7 @@ export type NodeFinding = {
   readonly sentence: string;
   /** The topic that the sentence names. Only callers that may describe it see the finding. */
   readonly topic?: string;
-  /** The node that has the problem. Default: the node that reports it. */
+  /** The node that has the problem. In a page, only the quorum leader's findings about other voters have it. */
   readonly nodeId?: number;
 };
 
@@ -76,4 +76,6 @@ export type ClusterFacts = {
   readonly missing: readonly MissingBroker[];
   /** Absent if the quorum's leader could not be asked. */
   readonly quorum?: QuorumFacts | undefined;
+  /** Whether the request for `quorum` got no response. */
+  readonly isQuorumSilent?: boolean;
 };

@@ -39,10 +39,10 @@ export function nodeProblems({ nodes, missing, quorum }: ClusterFacts): NodeProb
   ]);
   // A node knows best why it does not vote, so its own finding replaces the leader's.
   const explained = new Set(own.filter((it) => it.cause === 'notVoter').map((it) => it.nodeId));
-  const observed = [
-    ...(quorum === undefined ? [] : voterFindings(quorum)),
-    ...nodes.flatMap(({ findings = [] }) => findings),
-  ].filter((it): it is NodeProblem => it.nodeId !== undefined && !explained.has(it.nodeId));
+  // What the leader has raised about other voters is older than `quorum`.
+  const observed = (
+    quorum === undefined ? nodes.flatMap(({ findings = [] }) => findings) : voterFindings(quorum)
+  ).filter((it): it is NodeProblem => it.nodeId !== undefined && !explained.has(it.nodeId));
   const all = [...absent, ...own, ...observed];
   return [...new Map(all.map((it) => [`${it.nodeId} ${it.sentence}`, it])).values()];
 }
