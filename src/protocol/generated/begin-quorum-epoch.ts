@@ -9,6 +9,7 @@ export type BeginQuorumEpochRequest = {
   voterId: number;
   topics: BeginQuorumEpochRequestTopicData[];
   leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[];
+  extension?: Buffer;
 };
 
 export type BeginQuorumEpochRequestLeaderEndpoint = {
@@ -33,6 +34,7 @@ export type BeginQuorumEpochResponse = {
   errorCode: number;
   topics: BeginQuorumEpochResponseTopicData[];
   nodeEndpoints: BeginQuorumEpochResponseNodeEndpoint[];
+  extension?: Buffer;
 };
 
 export type BeginQuorumEpochResponseNodeEndpoint = {
@@ -103,8 +105,20 @@ export function readBeginQuorumEpochRequest(r: WireReader, version: number): Beg
   const voterId = version >= 1 ? r.int32() : -1;
   const topics: BeginQuorumEpochRequestTopicData[] = readBeginQuorumEpochRequestTopicDataArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
   const leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = version >= 1 ? readBeginQuorumEpochRequestLeaderEndpointArray(r, r.compactArrayCount(5, 56)) : [];
-  if (flexible) r.skipTaggedFields();
-  return { clusterId, voterId, topics, leaderEndpoints };
+  let extension: Buffer | undefined;
+  if (flexible) {
+    for (let left = r.taggedFieldCount(); left > 0; left--) {
+      const tag = r.unsignedVarint();
+      const end = r.taggedFieldEnd();
+      if (tag === 10000) {
+        extension = r.compactBytes();
+      } else r.position = end;
+      r.checkTaggedFieldEnd(end);
+    }
+  }
+  const message: BeginQuorumEpochRequest = { clusterId, voterId, topics, leaderEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeBeginQuorumEpochRequestPartitionData(w: WireWriter, m: BeginQuorumEpochRequestPartitionData, version: number): void {
@@ -145,7 +159,14 @@ export function writeBeginQuorumEpochRequest(w: WireWriter, m: BeginQuorumEpochR
     w.compactArrayCount(m.leaderEndpoints.length);
     for (let i = 0; i < m.leaderEndpoints.length; i++) writeBeginQuorumEpochRequestLeaderEndpoint(w, m.leaderEndpoints[i]!);
   }
-  if (flexible) w.unsignedVarint(0);
+  if (flexible) {
+    w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
+      w.endTaggedField(at);
+    }
+  }
 }
 
 function readBeginQuorumEpochResponsePartitionData(r: WireReader, version: number): BeginQuorumEpochResponsePartitionData {
@@ -199,17 +220,22 @@ export function readBeginQuorumEpochResponse(r: WireReader, version: number): Be
   const errorCode = r.int16();
   const topics: BeginQuorumEpochResponseTopicData[] = readBeginQuorumEpochResponseTopicDataArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
   let nodeEndpoints: BeginQuorumEpochResponseNodeEndpoint[] = [];
+  let extension: Buffer | undefined;
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
       const end = r.taggedFieldEnd();
       if (tag === 0) {
         nodeEndpoints = readBeginQuorumEpochResponseNodeEndpointArray(r, r.compactArrayCount(8, 56));
+      } else if (tag === 10000) {
+        extension = r.compactBytes();
       } else r.position = end;
       r.checkTaggedFieldEnd(end);
     }
   }
-  return { errorCode, topics, nodeEndpoints };
+  const message: BeginQuorumEpochResponse = { errorCode, topics, nodeEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeBeginQuorumEpochResponsePartitionData(w: WireWriter, m: BeginQuorumEpochResponsePartitionData, version: number): void {
@@ -246,11 +272,16 @@ export function writeBeginQuorumEpochResponse(w: WireWriter, m: BeginQuorumEpoch
   for (let i = 0; i < m.topics.length; i++) writeBeginQuorumEpochResponseTopicData(w, m.topics[i]!, version);
   if (flexible) {
     const hasNodeEndpoints = m.nodeEndpoints.length > 0;
-    w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
+    w.unsignedVarint((hasNodeEndpoints ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
     if (hasNodeEndpoints) {
       const at = w.beginTaggedField(0);
       w.compactArrayCount(m.nodeEndpoints.length);
       for (let i = 0; i < m.nodeEndpoints.length; i++) writeBeginQuorumEpochResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
+    }
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
       w.endTaggedField(at);
     }
   }

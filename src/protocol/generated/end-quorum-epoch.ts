@@ -7,6 +7,7 @@ export type EndQuorumEpochRequest = {
   clusterId: string | null;
   topics: EndQuorumEpochRequestTopicData[];
   leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[];
+  extension?: Buffer;
 };
 
 export type EndQuorumEpochRequestLeaderEndpoint = {
@@ -37,6 +38,7 @@ export type EndQuorumEpochResponse = {
   errorCode: number;
   topics: EndQuorumEpochResponseTopicData[];
   nodeEndpoints: EndQuorumEpochResponseNodeEndpoint[];
+  extension?: Buffer;
 };
 
 export type EndQuorumEpochResponseNodeEndpoint = {
@@ -120,8 +122,20 @@ export function readEndQuorumEpochRequest(r: WireReader, version: number): EndQu
   const clusterId = flexible ? r.compactNullableString() : r.nullableString();
   const topics: EndQuorumEpochRequestTopicData[] = readEndQuorumEpochRequestTopicDataArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
   const leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = version >= 1 ? readEndQuorumEpochRequestLeaderEndpointArray(r, r.compactArrayCount(5, 56)) : [];
-  if (flexible) r.skipTaggedFields();
-  return { clusterId, topics, leaderEndpoints };
+  let extension: Buffer | undefined;
+  if (flexible) {
+    for (let left = r.taggedFieldCount(); left > 0; left--) {
+      const tag = r.unsignedVarint();
+      const end = r.taggedFieldEnd();
+      if (tag === 10000) {
+        extension = r.compactBytes();
+      } else r.position = end;
+      r.checkTaggedFieldEnd(end);
+    }
+  }
+  const message: EndQuorumEpochRequest = { clusterId, topics, leaderEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeEndQuorumEpochRequestReplicaInfo(w: WireWriter, m: EndQuorumEpochRequestReplicaInfo): void {
@@ -174,7 +188,14 @@ export function writeEndQuorumEpochRequest(w: WireWriter, m: EndQuorumEpochReque
     w.compactArrayCount(m.leaderEndpoints.length);
     for (let i = 0; i < m.leaderEndpoints.length; i++) writeEndQuorumEpochRequestLeaderEndpoint(w, m.leaderEndpoints[i]!);
   }
-  if (flexible) w.unsignedVarint(0);
+  if (flexible) {
+    w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
+      w.endTaggedField(at);
+    }
+  }
 }
 
 function readEndQuorumEpochResponsePartitionData(r: WireReader, version: number): EndQuorumEpochResponsePartitionData {
@@ -228,17 +249,22 @@ export function readEndQuorumEpochResponse(r: WireReader, version: number): EndQ
   const errorCode = r.int16();
   const topics: EndQuorumEpochResponseTopicData[] = readEndQuorumEpochResponseTopicDataArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
   let nodeEndpoints: EndQuorumEpochResponseNodeEndpoint[] = [];
+  let extension: Buffer | undefined;
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
       const end = r.taggedFieldEnd();
       if (tag === 0) {
         nodeEndpoints = readEndQuorumEpochResponseNodeEndpointArray(r, r.compactArrayCount(8, 56));
+      } else if (tag === 10000) {
+        extension = r.compactBytes();
       } else r.position = end;
       r.checkTaggedFieldEnd(end);
     }
   }
-  return { errorCode, topics, nodeEndpoints };
+  const message: EndQuorumEpochResponse = { errorCode, topics, nodeEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeEndQuorumEpochResponsePartitionData(w: WireWriter, m: EndQuorumEpochResponsePartitionData, version: number): void {
@@ -275,11 +301,16 @@ export function writeEndQuorumEpochResponse(w: WireWriter, m: EndQuorumEpochResp
   for (let i = 0; i < m.topics.length; i++) writeEndQuorumEpochResponseTopicData(w, m.topics[i]!, version);
   if (flexible) {
     const hasNodeEndpoints = m.nodeEndpoints.length > 0;
-    w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
+    w.unsignedVarint((hasNodeEndpoints ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
     if (hasNodeEndpoints) {
       const at = w.beginTaggedField(0);
       w.compactArrayCount(m.nodeEndpoints.length);
       for (let i = 0; i < m.nodeEndpoints.length; i++) writeEndQuorumEpochResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
+    }
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
       w.endTaggedField(at);
     }
   }

@@ -9,6 +9,7 @@ export type FetchSnapshotRequest = {
   replicaId: number;
   maxBytes: number;
   topics: FetchSnapshotRequestTopicSnapshot[];
+  extension?: Buffer;
 };
 
 export type FetchSnapshotRequestTopicSnapshot = {
@@ -34,6 +35,7 @@ export type FetchSnapshotResponse = {
   errorCode: number;
   topics: FetchSnapshotResponseTopicSnapshot[];
   nodeEndpoints: FetchSnapshotResponseNodeEndpoint[];
+  extension?: Buffer;
 };
 
 export type FetchSnapshotResponseNodeEndpoint = {
@@ -115,15 +117,20 @@ export function readFetchSnapshotRequest(r: WireReader, version: number): FetchS
   const replicaId = r.int32();
   const maxBytes = r.int32();
   const topics: FetchSnapshotRequestTopicSnapshot[] = readFetchSnapshotRequestTopicSnapshotArray(r, version, r.compactArrayCount(3, 48));
+  let extension: Buffer | undefined;
   for (let left = r.taggedFieldCount(); left > 0; left--) {
     const tag = r.unsignedVarint();
     const end = r.taggedFieldEnd();
     if (tag === 0) {
       clusterId = r.compactNullableString();
+    } else if (tag === 10000) {
+      extension = r.compactBytes();
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }
-  return { clusterId, replicaId, maxBytes, topics };
+  const message: FetchSnapshotRequest = { clusterId, replicaId, maxBytes, topics };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeFetchSnapshotRequestSnapshotId(w: WireWriter, m: FetchSnapshotRequestSnapshotId): void {
@@ -159,10 +166,15 @@ export function writeFetchSnapshotRequest(w: WireWriter, m: FetchSnapshotRequest
   w.compactArrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeFetchSnapshotRequestTopicSnapshot(w, m.topics[i]!, version);
   const hasClusterId = m.clusterId !== null;
-  w.unsignedVarint((hasClusterId ? 1 : 0));
+  w.unsignedVarint((hasClusterId ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
   if (hasClusterId) {
     const at = w.beginTaggedField(0);
     w.compactNullableString(m.clusterId);
+    w.endTaggedField(at);
+  }
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
     w.endTaggedField(at);
   }
 }
@@ -240,15 +252,20 @@ export function readFetchSnapshotResponse(r: WireReader, version: number): Fetch
   const errorCode = r.int16();
   const topics: FetchSnapshotResponseTopicSnapshot[] = readFetchSnapshotResponseTopicSnapshotArray(r, r.compactArrayCount(3, 48));
   let nodeEndpoints: FetchSnapshotResponseNodeEndpoint[] = [];
+  let extension: Buffer | undefined;
   for (let left = r.taggedFieldCount(); left > 0; left--) {
     const tag = r.unsignedVarint();
     const end = r.taggedFieldEnd();
     if (tag === 0 && version >= 1) {
       nodeEndpoints = readFetchSnapshotResponseNodeEndpointArray(r, r.compactArrayCount(8, 56));
+    } else if (tag === 10000) {
+      extension = r.compactBytes();
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }
-  return { throttleTimeMs, errorCode, topics, nodeEndpoints };
+  const message: FetchSnapshotResponse = { throttleTimeMs, errorCode, topics, nodeEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeFetchSnapshotResponseSnapshotId(w: WireWriter, m: FetchSnapshotResponseSnapshotId): void {
@@ -299,11 +316,16 @@ export function writeFetchSnapshotResponse(w: WireWriter, m: FetchSnapshotRespon
   w.compactArrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeFetchSnapshotResponseTopicSnapshot(w, m.topics[i]!);
   const hasNodeEndpoints = version >= 1 && m.nodeEndpoints.length > 0;
-  w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
+  w.unsignedVarint((hasNodeEndpoints ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
   if (hasNodeEndpoints) {
     const at = w.beginTaggedField(0);
     w.compactArrayCount(m.nodeEndpoints.length);
     for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchSnapshotResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+    w.endTaggedField(at);
+  }
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
     w.endTaggedField(at);
   }
 }

@@ -17,6 +17,7 @@ export type FetchRequest = {
   topics: FetchRequestFetchTopic[];
   forgottenTopicsData: FetchRequestForgottenTopic[];
   rackId: string;
+  extension?: Buffer;
 };
 
 export type FetchRequestForgottenTopic = {
@@ -53,6 +54,7 @@ export type FetchResponse = {
   sessionId: number;
   responses: FetchResponseFetchableTopicResponse[];
   nodeEndpoints: FetchResponseNodeEndpoint[];
+  extension?: Buffer;
 };
 
 export type FetchResponseNodeEndpoint = {
@@ -193,6 +195,7 @@ export function readFetchRequest(r: WireReader, version: number): FetchRequest {
   const topics: FetchRequestFetchTopic[] = readFetchRequestFetchTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
   const forgottenTopicsData: FetchRequestForgottenTopic[] = version >= 7 ? (readFetchRequestForgottenTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56))) : [];
   const rackId = version >= 11 ? (flexible ? r.compactString() : r.string()) : '';
+  let extension: Buffer | undefined;
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
@@ -201,24 +204,15 @@ export function readFetchRequest(r: WireReader, version: number): FetchRequest {
         clusterId = r.compactNullableString();
       } else if (tag === 1 && version >= 15) {
         replicaState = readFetchRequestReplicaState(r);
+      } else if (tag === 10000) {
+        extension = r.compactBytes();
       } else r.position = end;
       r.checkTaggedFieldEnd(end);
     }
   }
-  return {
-    clusterId,
-    replicaId,
-    replicaState,
-    maxWaitMs,
-    minBytes,
-    maxBytes,
-    isolationLevel,
-    sessionId,
-    sessionEpoch,
-    topics,
-    forgottenTopicsData,
-    rackId,
-  };
+  const message: FetchRequest = { clusterId, replicaId, replicaState, maxWaitMs, minBytes, maxBytes, isolationLevel, sessionId, sessionEpoch, topics, forgottenTopicsData, rackId };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeFetchRequestReplicaState(w: WireWriter, m: FetchRequestReplicaState): void {
@@ -302,7 +296,7 @@ export function writeFetchRequest(w: WireWriter, m: FetchRequest, version: numbe
   if (flexible) {
     const hasClusterId = m.clusterId !== null;
     const hasReplicaState = version >= 15 && !isDefaultFetchRequestReplicaState(m.replicaState);
-    w.unsignedVarint((hasClusterId ? 1 : 0) + (hasReplicaState ? 1 : 0));
+    w.unsignedVarint((hasClusterId ? 1 : 0) + (hasReplicaState ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
     if (hasClusterId) {
       const at = w.beginTaggedField(0);
       w.compactNullableString(m.clusterId);
@@ -311,6 +305,11 @@ export function writeFetchRequest(w: WireWriter, m: FetchRequest, version: numbe
     if (hasReplicaState) {
       const at = w.beginTaggedField(1);
       writeFetchRequestReplicaState(w, m.replicaState);
+      w.endTaggedField(at);
+    }
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
       w.endTaggedField(at);
     }
   }
@@ -453,17 +452,22 @@ export function readFetchResponse(r: WireReader, version: number): FetchResponse
   const sessionId = version >= 7 ? r.int32() : 0;
   const responses: FetchResponseFetchableTopicResponse[] = readFetchResponseFetchableTopicResponseArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
   let nodeEndpoints: FetchResponseNodeEndpoint[] = [];
+  let extension: Buffer | undefined;
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
       const end = r.taggedFieldEnd();
       if (tag === 0 && version >= 16) {
         nodeEndpoints = readFetchResponseNodeEndpointArray(r, r.compactArrayCount(11, 64));
+      } else if (tag === 10000) {
+        extension = r.compactBytes();
       } else r.position = end;
       r.checkTaggedFieldEnd(end);
     }
   }
-  return { throttleTimeMs, errorCode, sessionId, responses, nodeEndpoints };
+  const message: FetchResponse = { throttleTimeMs, errorCode, sessionId, responses, nodeEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeFetchResponseEpochEndOffset(w: WireWriter, m: FetchResponseEpochEndOffset): void {
@@ -560,11 +564,16 @@ export function writeFetchResponse(w: WireWriter, m: FetchResponse, version: num
   for (let i = 0; i < m.responses.length; i++) writeFetchResponseFetchableTopicResponse(w, m.responses[i]!, version);
   if (flexible) {
     const hasNodeEndpoints = version >= 16 && m.nodeEndpoints.length > 0;
-    w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
+    w.unsignedVarint((hasNodeEndpoints ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
     if (hasNodeEndpoints) {
       const at = w.beginTaggedField(0);
       w.compactArrayCount(m.nodeEndpoints.length);
       for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
+    }
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
       w.endTaggedField(at);
     }
   }

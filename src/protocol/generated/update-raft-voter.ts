@@ -10,6 +10,7 @@ export type UpdateRaftVoterRequest = {
   voterDirectoryId: string;
   listeners: UpdateRaftVoterRequestListener[];
   kRaftVersionFeature: UpdateRaftVoterRequestKRaftVersionFeature;
+  extension?: Buffer;
 };
 
 export type UpdateRaftVoterRequestKRaftVersionFeature = {
@@ -27,6 +28,7 @@ export type UpdateRaftVoterResponse = {
   throttleTimeMs: number;
   errorCode: number;
   currentLeader: UpdateRaftVoterResponseCurrentLeader;
+  extension?: Buffer;
 };
 
 export type UpdateRaftVoterResponseCurrentLeader = {
@@ -64,15 +66,18 @@ export function readUpdateRaftVoterRequest(r: WireReader, _version: number): Upd
   const voterDirectoryId = r.uuid();
   const listeners: UpdateRaftVoterRequestListener[] = readUpdateRaftVoterRequestListenerArray(r, r.compactArrayCount(5, 56));
   const kRaftVersionFeature: UpdateRaftVoterRequestKRaftVersionFeature = readUpdateRaftVoterRequestKRaftVersionFeature(r);
-  r.skipTaggedFields();
-  return {
-    clusterId,
-    currentLeaderEpoch,
-    voterId,
-    voterDirectoryId,
-    listeners,
-    kRaftVersionFeature,
-  };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: UpdateRaftVoterRequest = { clusterId, currentLeaderEpoch, voterId, voterDirectoryId, listeners, kRaftVersionFeature };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeUpdateRaftVoterRequestListener(w: WireWriter, m: UpdateRaftVoterRequestListener): void {
@@ -96,7 +101,12 @@ export function writeUpdateRaftVoterRequest(w: WireWriter, m: UpdateRaftVoterReq
   w.compactArrayCount(m.listeners.length);
   for (let i = 0; i < m.listeners.length; i++) writeUpdateRaftVoterRequestListener(w, m.listeners[i]!);
   writeUpdateRaftVoterRequestKRaftVersionFeature(w, m.kRaftVersionFeature);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 function readUpdateRaftVoterResponseCurrentLeader(r: WireReader): UpdateRaftVoterResponseCurrentLeader {
@@ -114,15 +124,20 @@ export function readUpdateRaftVoterResponse(r: WireReader, _version: number): Up
   const throttleTimeMs = r.int32();
   const errorCode = r.int16();
   let currentLeader: UpdateRaftVoterResponseCurrentLeader = defaultUpdateRaftVoterResponseCurrentLeader();
+  let extension: Buffer | undefined;
   for (let left = r.taggedFieldCount(); left > 0; left--) {
     const tag = r.unsignedVarint();
     const end = r.taggedFieldEnd();
     if (tag === 0) {
       currentLeader = readUpdateRaftVoterResponseCurrentLeader(r);
+    } else if (tag === 10000) {
+      extension = r.compactBytes();
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }
-  return { throttleTimeMs, errorCode, currentLeader };
+  const message: UpdateRaftVoterResponse = { throttleTimeMs, errorCode, currentLeader };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeUpdateRaftVoterResponseCurrentLeader(w: WireWriter, m: UpdateRaftVoterResponseCurrentLeader): void {
@@ -137,10 +152,15 @@ export function writeUpdateRaftVoterResponse(w: WireWriter, m: UpdateRaftVoterRe
   w.int32(m.throttleTimeMs);
   w.int16(m.errorCode);
   const hasCurrentLeader = !isDefaultUpdateRaftVoterResponseCurrentLeader(m.currentLeader);
-  w.unsignedVarint((hasCurrentLeader ? 1 : 0));
+  w.unsignedVarint((hasCurrentLeader ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
   if (hasCurrentLeader) {
     const at = w.beginTaggedField(0);
     writeUpdateRaftVoterResponseCurrentLeader(w, m.currentLeader);
+    w.endTaggedField(at);
+  }
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
     w.endTaggedField(at);
   }
 }

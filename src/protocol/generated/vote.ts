@@ -8,6 +8,7 @@ export type VoteRequest = {
   clusterId: string | null;
   voterId: number;
   topics: VoteRequestTopicData[];
+  extension?: Buffer;
 };
 
 export type VoteRequestTopicData = {
@@ -30,6 +31,7 @@ export type VoteResponse = {
   errorCode: number;
   topics: VoteResponseTopicData[];
   nodeEndpoints: VoteResponseNodeEndpoint[];
+  extension?: Buffer;
 };
 
 export type VoteResponseNodeEndpoint = {
@@ -96,8 +98,18 @@ export function readVoteRequest(r: WireReader, version: number): VoteRequest {
   const clusterId = r.compactNullableString();
   const voterId = version >= 1 ? r.int32() : -1;
   const topics: VoteRequestTopicData[] = readVoteRequestTopicDataArray(r, version, r.compactArrayCount(3, 48));
-  r.skipTaggedFields();
-  return { clusterId, voterId, topics };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: VoteRequest = { clusterId, voterId, topics };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeVoteRequestPartitionData(w: WireWriter, m: VoteRequestPartitionData, version: number): void {
@@ -124,7 +136,12 @@ export function writeVoteRequest(w: WireWriter, m: VoteRequest, version: number)
   if (version >= 1) w.int32(m.voterId);
   w.compactArrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeVoteRequestTopicData(w, m.topics[i]!, version);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 function readVoteResponsePartitionData(r: WireReader): VoteResponsePartitionData {
@@ -176,15 +193,20 @@ export function readVoteResponse(r: WireReader, version: number): VoteResponse {
   const errorCode = r.int16();
   const topics: VoteResponseTopicData[] = readVoteResponseTopicDataArray(r, r.compactArrayCount(3, 48));
   let nodeEndpoints: VoteResponseNodeEndpoint[] = [];
+  let extension: Buffer | undefined;
   for (let left = r.taggedFieldCount(); left > 0; left--) {
     const tag = r.unsignedVarint();
     const end = r.taggedFieldEnd();
     if (tag === 0 && version >= 1) {
       nodeEndpoints = readVoteResponseNodeEndpointArray(r, r.compactArrayCount(8, 56));
+    } else if (tag === 10000) {
+      extension = r.compactBytes();
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }
-  return { errorCode, topics, nodeEndpoints };
+  const message: VoteResponse = { errorCode, topics, nodeEndpoints };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeVoteResponsePartitionData(w: WireWriter, m: VoteResponsePartitionData): void {
@@ -215,11 +237,16 @@ export function writeVoteResponse(w: WireWriter, m: VoteResponse, version: numbe
   w.compactArrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeVoteResponseTopicData(w, m.topics[i]!);
   const hasNodeEndpoints = version >= 1 && m.nodeEndpoints.length > 0;
-  w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
+  w.unsignedVarint((hasNodeEndpoints ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
   if (hasNodeEndpoints) {
     const at = w.beginTaggedField(0);
     w.compactArrayCount(m.nodeEndpoints.length);
     for (let i = 0; i < m.nodeEndpoints.length; i++) writeVoteResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+    w.endTaggedField(at);
+  }
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
     w.endTaggedField(at);
   }
 }

@@ -13,7 +13,7 @@ import {
   type StructLike,
   structsOf,
 } from './emit-types.ts';
-import type { Field, Message, Struct } from './parse-schema.ts';
+import { EXTENSION_TAG, type Field, type Message, type Struct } from './parse-schema.ts';
 import { condition, intersect, isEmpty, type Versions, when } from './versions.ts';
 
 /** Reserved names, which a field's local variable must not use. */
@@ -96,11 +96,11 @@ class ReaderEmitter {
         body.push(`let ${local(field)}: ${type} = ${defaultValue(field)};`);
       } else body.push(...this.emitField(field, struct.range));
     }
+    if (struct.isExtensible) body.push('let extension: Buffer | undefined;');
     const flexible = when(flexibleVersions, struct.range);
     if (flexible !== 'never') {
       const tagged = struct.fields.filter((field) => field.tag !== null);
-      const lines =
-        tagged.length === 0 ? ['r.skipTaggedFields();'] : this.emitTagged(tagged, struct.range);
+      const lines = this.emitTagged(tagged, struct);
       if (flexible === 'always') body.push(...lines);
       else if (lines.length === 1) body.push(`if (flexible) ${lines[0]}`);
       else body.push('if (flexible) {', ...lines.map((line) => `  ${line}`), '}');
@@ -183,7 +183,7 @@ class ReaderEmitter {
     });
   }
 
-  private emitTagged(tagged: readonly Field[], range: Versions): string[] {
+  private emitTagged(tagged: readonly Field[], { range, isExtensible }: StructLike): string[] {
     const out = ['for (let left = r.taggedFieldCount(); left > 0; left--) {'];
     out.push('  const tag = r.unsignedVarint();', '  const end = r.taggedFieldEnd();');
     const flexibleRange = intersect(this.message.flexibleVersions, range);
@@ -203,7 +203,9 @@ class ReaderEmitter {
       }
       start = '  } else ';
     }
-    if (start === '  ') return ['r.skipTaggedFields();'];
+    if (isExtensible) {
+      out.push(`${start}if (tag === ${EXTENSION_TAG}) {`, '    extension = r.compactBytes();');
+    } else if (start === '  ') return ['r.skipTaggedFields();'];
     out.push('  } else r.position = end;', '  r.checkTaggedFieldEnd(end);', '}');
     return out;
   }
@@ -217,6 +219,13 @@ function emitReturn(struct: StructLike): string[] {
   const names = struct.fields.map((field) =>
     local(field) === field.name ? field.name : `${field.name}: ${local(field)}`,
   );
+  if (struct.isExtensible) {
+    return [
+      `const message: ${struct.typeName} = { ${names.join(', ')} };`,
+      'if (extension !== undefined) message.extension = extension;',
+      'return message;',
+    ];
+  }
   const line = `return { ${names.join(', ')} };`;
   if (line.length <= 98) return [names.length === 0 ? 'return {};' : line];
   return ['return {', ...names.map((name) => `  ${name},`), '};'];

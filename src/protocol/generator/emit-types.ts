@@ -6,14 +6,17 @@ import type { Field, Message, Struct } from './parse-schema.ts';
 import { includes, intersect, isEmpty, type Versions, when } from './versions.ts';
 
 /** The properties that a struct and a top-level message have in common, so that the generator can treat both alike. */
-export type StructLike = Pick<Struct, 'typeName' | 'range' | 'fields'>;
+export type StructLike = Pick<Struct, 'typeName' | 'range' | 'fields'> & {
+  readonly isExtensible?: boolean;
+};
 
 export function capitalized(name: string): string {
   return name[0]!.toUpperCase() + name.slice(1);
 }
 
 export function messageAsStruct(message: Message): StructLike {
-  return { typeName: message.name, range: message.versions, fields: message.fields };
+  const { name, versions, fields, isExtensible } = message;
+  return { typeName: name, range: versions, fields, isExtensible };
 }
 
 /** Returns each struct of a message once, with nested structs before the struct that contains them. */
@@ -75,6 +78,7 @@ export function emitType(struct: StructLike, message: Message): string[] {
   if (struct.fields.length === 0) return [`export type ${struct.typeName} = Record<never, never>;`];
   const out = [`export type ${struct.typeName} = {`];
   for (const field of struct.fields) out.push(`  ${field.name}: ${fieldType(field, message)};`);
+  if (struct.isExtensible) out.push('  extension?: Buffer;');
   out.push('};');
   return out;
 }

@@ -11,7 +11,7 @@ import {
   type StructLike,
   structsOf,
 } from './emit-types.ts';
-import type { Field, Message, Struct } from './parse-schema.ts';
+import { EXTENSION_TAG, type Field, type Message, type Struct } from './parse-schema.ts';
 import { condition, intersect, isEmpty, type Versions, when } from './versions.ts';
 
 function indented(lines: readonly string[]): string[] {
@@ -190,7 +190,7 @@ class WriterEmitter {
     const tagged = struct.fields
       .filter((field) => field.tag !== null && !isEmpty(intersect(field.versions, range)))
       .sort((a, b) => a.tag! - b.tag!);
-    if (tagged.length === 0) return ['w.unsignedVarint(0);'];
+    if (tagged.length === 0 && !struct.isExtensible) return ['w.unsignedVarint(0);'];
     const out: string[] = [];
     for (const field of tagged) {
       const always = when(field.versions, range) === 'always';
@@ -198,13 +198,19 @@ class WriterEmitter {
       const test = always ? differs : `${condition(field.versions, range)} && ${grouped(differs)}`;
       out.push(`const has${capitalized(field.name)} = ${test};`);
     }
-    const count = tagged.map((field) => `(has${capitalized(field.name)} ? 1 : 0)`).join(' + ');
-    out.push(`w.unsignedVarint(${count});`);
+    const counts = tagged.map((field) => `(has${capitalized(field.name)} ? 1 : 0)`);
+    if (struct.isExtensible) counts.push('(m.extension !== undefined ? 1 : 0)');
+    out.push(`w.unsignedVarint(${counts.join(' + ')});`);
     for (const field of tagged) {
       out.push(`if (has${capitalized(field.name)}) {`);
       out.push(`  const at = w.beginTaggedField(${field.tag});`);
       out.push(...indented(this.emitValue(field, intersect(field.versions, range))));
       out.push('  w.endTaggedField(at);', '}');
+    }
+    if (struct.isExtensible) {
+      out.push('if (m.extension !== undefined) {');
+      out.push(`  const at = w.beginTaggedField(${EXTENSION_TAG});`);
+      out.push('  w.compactBytes(m.extension);', '  w.endTaggedField(at);', '}');
     }
     return out;
   }

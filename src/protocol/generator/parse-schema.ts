@@ -10,8 +10,14 @@
  * `zeroCopy`, `entity KIND`, `flexible none`. A `?` after the type makes the field nullable in all its versions, and
  * `?3+` in the given versions. A struct's fields follow it, indented. A struct that is used twice is declared after the
  * message's fields as `struct Name`. `#` begins a comment.
+ *
+ * An API that is marked `extensible` has the optional field `extension` in its request and its response: opaque bytes in
+ * a tagged field of Odradek's own, which Apache Kafka skips as it does every unknown tag (KIP-482).
  */
 import { ALL_VERSIONS, intersect, NO_VERSIONS, parseVersions, type Versions } from './versions.ts';
+
+/** The tag of the `extension` field. Apache Kafka numbers its tags from 0. */
+export const EXTENSION_TAG = 10_000;
 
 export type Struct = {
   readonly name: string;
@@ -56,6 +62,7 @@ export type Message = {
   readonly versions: Versions;
   readonly flexibleVersions: Versions;
   readonly listeners: readonly string[];
+  readonly isExtensible: boolean;
   readonly fields: readonly Field[];
   /** Structs that several fields share. */
   readonly commonStructs: readonly Struct[];
@@ -117,6 +124,7 @@ class SchemaParser {
       versions: parseVersions(words[0]!),
       flexibleVersions: flexible < 0 ? NO_VERSIONS : parseVersions(words[flexible + 1]!),
       listeners: listeners < 0 ? [] : words[listeners + 1]!.split(','),
+      isExtensible: words.includes('extensible'),
     };
   }
 
