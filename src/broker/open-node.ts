@@ -141,6 +141,8 @@ function raftOptions(
     fetchMaxBytes: config.int('controller.quorum.fetch.max.bytes'),
     fetchSnapshotMaxBytes: config.int('controller.quorum.fetch.snapshot.max.bytes'),
     autoJoin: config.boolean('controller.quorum.auto.join.enable'),
+    bootstrapsUnanimously: config.boolean('odradek.quorum.bootstrap.unanimous'),
+    isAlone: config.isAlone,
   };
 }
 

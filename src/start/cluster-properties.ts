@@ -147,6 +147,7 @@ export function memberProperties(
   return new Map([
     ['process.roles', controllerPort === null ? 'broker' : 'broker,controller'],
     ['odradek.cluster.id', clusterId],
+    ['odradek.quorum.bootstrap.unanimous', 'true'],
     ['listeners', listenersAt(host)],
     ['advertised.listeners', listenersAt(reached)],
     ['controller.listener.names', 'CONTROLLER'],

@@ -24,12 +24,13 @@ export function pathWithOdradek() {
   return `${bin}${delimiter}${process.env.PATH}`;
 }
 
-/** Starts the nodes, calls `use` with them once all have started, and kills them afterwards. */
-export async function withNodes(descriptions, use) {
+/** Calls `prepare`, starts the nodes, calls `use` with them once all have started, and kills them afterwards. */
+export async function withNodes(descriptions, use, prepare = () => {}) {
   const nodes = descriptions.map((description) => new LocalNode(description));
   for (const node of nodes) for (const port of PORTS) node.ports.set(port, await freePort());
   for (const node of nodes) node.install(nodes);
   try {
+    await prepare(nodes);
     await Promise.all(nodes.map((node) => node.start()));
     await use(nodes);
   } finally {
@@ -96,8 +97,7 @@ class LocalNode {
     return local;
   }
 
-  /** Resolves when the deployment would regard the node as started. */
-  async start() {
+  launch() {
     const [command, ...args] = this.command;
     const child = spawn(command, args, { env: this.env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) {
@@ -106,7 +106,13 @@ class LocalNode {
       });
     }
     this.child = child;
-    this.exited = once(child, 'exit');
+    this.exited = once(child, 'close');
+  }
+
+  /** Resolves when the deployment would regard the node as started. */
+  async start() {
+    this.launch();
+    const { child } = this;
     const isStarted = () =>
       run(this.isStarted[0], this.isStarted.slice(1), { timeoutMs: 5000 }).then(
         () => true,

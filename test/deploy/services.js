@@ -105,7 +105,7 @@ async function restartUnderLoad(nodes) {
   await untilConsumed(kafka, 'check', acknowledged);
 }
 
-function untilConsumed(kafka, groupId, expected) {
+export function untilConsumed(kafka, groupId, expected) {
   return consumeDuring(kafka, groupId, 'orders', (values) =>
     until('every acknowledged record', TIMEOUT_MS, () => expected.every((it) => values.has(it))),
   );
@@ -134,12 +134,12 @@ async function checkChartConfig() {
   );
 }
 
-function backupScripts() {
+export function backupScripts() {
   const guide = readFileSync(join(root, 'docs/operating/backup.md'), 'utf8');
-  const [backUp, restore] = [...guide.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(
-    ([, script]) => script,
-  );
-  return { backUp, restore };
+  const [backUp, restore, replaceDisk, recover] = [
+    ...guide.matchAll(/^```sh\n([\s\S]*?)^```/gm),
+  ].map(([, script]) => script);
+  return { backUp, restore, replaceDisk, recover };
 }
 
 /** Runs the script as if it were pasted into a shell. Shell functions replace its commands, so it touches no file. */

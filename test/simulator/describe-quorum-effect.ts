@@ -51,6 +51,8 @@ export function describeEffect(effect: RaftEffect): string | null {
         : `${errorName(effect.errorCode)}: ${effect.errorMessage}`;
     case 'shutDown':
       return 'stops';
+    case 'halt':
+      return `halts: ${effect.reason}`;
     case 'note':
       // The response already reports this.
       return /^(granted|refused) the/.test(effect.message) ? null : `(${effect.message})`;

@@ -151,12 +151,13 @@ export class QuorumChecker {
     const epoch = node.log.findBatch(offset - 1)?.leaderEpoch ?? -1;
     let count = 0;
     for (const { voterId, voterDirectoryId } of voters) {
-      const holder = nodes.find(
+      // In a static quorum, the acknowledgement may be from a disk that has been replaced since.
+      const disks = nodes.filter(
         (other) =>
           other.nodeId === voterId &&
           (voterDirectoryId === ZERO_UUID || voterDirectoryId === other.directoryId),
       );
-      if (holder?.log.isDurable(offset - 1, epoch)) count++;
+      if (disks.some(({ log }) => log.isDurable(offset - 1, epoch))) count++;
     }
     if (count > voters.length / 2) return;
     const have = `${count} of ${voters.length} have offset ${offset - 1}`;

@@ -5,7 +5,20 @@
 import { currentVoters, type Raft } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
 import type { SimNode } from './quorum-node.ts';
-import type { QuorumSimulation } from './quorum-simulation.ts';
+import type { QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
+
+export type QuorumScenario = {
+  readonly name: string;
+  readonly setting: Partial<QuorumSetting>;
+  readonly play: (simulation: QuorumSimulation) => void;
+};
+
+export const ROUGH: Partial<QuorumSetting> = {
+  delayMaxMs: 60,
+  lossRate: 0.02,
+  duplicateRate: 0.02,
+  flushMaxMs: 20,
+};
 
 export const SETTLE_MS = 10_000;
 

@@ -3,9 +3,11 @@
  * unflushed batches or restore batches truncated since the last flush. Snapshots are durable immediately, because the
  * host writes and renames them atomically.
  */
+
 import { assert } from '../../src/base/assert.ts';
 import type { Prng } from '../../src/base/prng.ts';
 import type { OffsetControlRecord } from '../../src/broker/core/raft/control-record.ts';
+import { type Origin, UNKNOWN_EPOCH } from '../../src/broker/core/raft/history/replica-stamp.ts';
 import type { RaftLogView, SnapshotVoters } from '../../src/broker/core/raft/raft-command.ts';
 import type {
   EpochEndOffset,
@@ -50,6 +52,15 @@ export class SimQuorumLog implements RaftLogView {
 
   get lastEpoch(): number {
     return this.batches.at(-1)?.leaderEpoch ?? this.snapshots.at(-1)?.snapshotId.epoch ?? 0;
+  }
+
+  /** The first record's value serves as its timestamp: its magnitude is unique, and grows with time. */
+  get origin(): Origin | null {
+    if (this.startOffset > 0) return { epoch: UNKNOWN_EPOCH, timestampMs: Number.MAX_SAFE_INTEGER };
+    const [first] = this.batches;
+    return first === undefined
+      ? null
+      : { epoch: first.leaderEpoch, timestampMs: -first.payload[0]! };
   }
 
   get latestSnapshotId(): SnapshotId | null {

@@ -75,6 +75,9 @@ class HastyView implements RaftLogView {
   get flushedEndOffset(): number {
     return this.isWrong() ? this.node.log.endOffset : this.node.log.flushedEndOffset;
   }
+  get origin(): RaftLogView['origin'] {
+    return this.node.log.origin;
+  }
   get lastEpoch(): number {
     return this.node.log.lastEpoch;
   }

@@ -2,10 +2,11 @@
  * A simulated replica: a host for `core/raft` that applies its effects to a simulated log and can crash between any two
  * effects.
  */
+
 import { assert } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
 import type { ControlRecord } from '../../src/broker/core/raft/control-record.ts';
-import { votersBefore } from '../../src/broker/core/raft/describe-quorum.ts';
+import { describeQuorum, votersBefore } from '../../src/broker/core/raft/describe-quorum.ts';
 import { type ElectionState, NO_ELECTION } from '../../src/broker/core/raft/election-state.ts';
 import { decide, newRaft } from '../../src/broker/core/raft/raft.ts';
 import type {
@@ -21,6 +22,7 @@ import type {
 } from '../../src/broker/core/raft/raft-message.ts';
 import type { Raft } from '../../src/broker/core/raft/raft-state.ts';
 import { describeEffect } from './describe-quorum-effect.ts';
+import { Violation } from './quorum-checker.ts';
 import { type SimBatch, SimQuorumLog, type SimSnapshot } from './quorum-log.ts';
 import type { QuorumSimulation } from './quorum-simulation.ts';
 
@@ -48,6 +50,8 @@ export class SimNode {
   readonly clockOffsetMs: number;
   /** The last high watermark that the core reported in this incarnation. */
   knownHighWatermark: number;
+  /** Whether the node belongs to an abandoned history. Every other halt is a violation. */
+  mayHalt = false;
 
   private readonly simulation: QuorumSimulation;
   private readonly askerByTicket: Map<number, RequestSender>;
@@ -103,7 +107,13 @@ export class SimNode {
     const { election, options } = this;
     const out: RaftEffect[] = [];
     const ports = { log: this.simulation.mutation.viewOf(this), prng: new Prng(this.seed()) };
-    this.raft = newRaft(options, ports, { election, snapshot, controls }, this.nowMs, out);
+    this.raft = newRaft(
+      options,
+      ports,
+      { election, snapshot, controls, hasCommitted: false },
+      this.nowMs,
+      out,
+    );
     this.simulation.mutation.started(this.raft, this.nowMs, out);
     this.applyRaftEffects(out);
     this.settle();
@@ -226,6 +236,11 @@ export class SimNode {
       case 'featureUpgraded':
       case 'note':
         return;
+      case 'halt':
+        if (!this.mayHalt)
+          throw new Violation('NoFalseHalt', `node ${this.nodeId}: ${effect.reason}`);
+        this.crash();
+        return;
       case 'shutDown':
         this.crash();
         return;
@@ -269,6 +284,20 @@ export class SimNode {
   onRequest(asker: RequestSender, request: RaftRequest): void {
     const ticket = this.nextTicket++;
     this.askerByTicket.set(ticket, asker);
+    if (request.kind === 'DescribeQuorum') {
+      const { errorCode, currentVoters: voters } = describeQuorum(
+        this.raft!,
+        this.nowMs,
+        this.nowMs,
+      ).partition;
+      this.reply({
+        kind: 'reply',
+        ticket,
+        response: { kind: request.kind, errorCode, voters },
+        read: null,
+      });
+      return;
+    }
     this.decide({ kind: 'request', ticket, listenerName: this.options.listenerName, request });
   }
 

@@ -3,9 +3,11 @@
  * pitfall, built from `quorum-faults.ts`. Every scenario ends by healing all faults, after which the quorum must
  * commit a new record on every node.
  */
+
 import { assert } from '../../src/base/assert.ts';
 import { currentVoters } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
+import { DISK_SCENARIOS } from './quorum-disk-scenarios.ts';
 import {
   addOne,
   addUntilVoter,
@@ -25,6 +27,8 @@ import {
   partitionMinority,
   partitionOneWay,
   pick,
+  type QuorumScenario,
+  ROUGH,
   removeOne,
   removeUntilGone,
   resignOne,
@@ -35,23 +39,10 @@ import {
   voterIdsOf,
 } from './quorum-faults.ts';
 import type { QuorumMutation } from './quorum-mutations.ts';
-import { NO_FAULTS, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
-
-export type QuorumScenario = {
-  readonly name: string;
-  readonly setting: Partial<QuorumSetting>;
-  readonly play: (simulation: QuorumSimulation) => void;
-};
+import { NO_FAULTS, QuorumSimulation } from './quorum-simulation.ts';
 
 /** Long enough for several failed elections. */
 const HEAL_MS = 30_000;
-
-const ROUGH: Partial<QuorumSetting> = {
-  delayMaxMs: 60,
-  lossRate: 0.02,
-  duplicateRate: 0.02,
-  flushMaxMs: 20,
-};
 
 export function runScenario(
   scenario: QuorumScenario,
@@ -576,4 +567,5 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
       ]);
     },
   },
+  ...DISK_SCENARIOS,
 ];

@@ -77,7 +77,8 @@ type Answer = {
 export class QuorumSimulation {
   readonly seed: number;
   readonly prng: Prng;
-  readonly checker: QuorumChecker;
+  /** A scenario that bootstraps a second history replaces the checker. */
+  checker: QuorumChecker;
   readonly events: EventQueue;
   readonly mutation: QuorumMutation;
   /** All nodes that ever existed, because a replaced disk may still hold a vote. */
@@ -140,7 +141,9 @@ export class QuorumSimulation {
       kraftVersion: 1,
       voters,
     };
-    const staticVoters = voters.map((voter) => ({ ...voter, voterDirectoryId: ZERO_UUID }));
+    const staticVoters = voters
+      .slice(0, voterCount)
+      .map((voter) => ({ ...voter, voterDirectoryId: ZERO_UUID }));
     const node = new SimNode(
       this,
       {
@@ -160,6 +163,8 @@ export class QuorumSimulation {
         fetchMaxBytes: 16,
         fetchSnapshotMaxBytes: 300,
         autoJoin,
+        bootstrapsUnanimously: false,
+        isAlone: false,
       },
       isStatic || !isFounder ? null : bootstrap,
     );
@@ -256,7 +261,7 @@ export class QuorumSimulation {
     const { life } = from;
     if (request.kind === 'Vote' && !request.preVote) {
       const candidate = `${request.replicaId}@${request.replicaDirectoryId}`;
-      this.candidateByRequest.set(`${from.nodeId}/${life}/${correlationId}`, candidate);
+      this.candidateByRequest.set(`${from.directoryId}/${life}/${correlationId}`, candidate);
     }
     const copies = this.prng.chance(this.setting.duplicateRate) ? 2 : 1;
     for (let i = 0; i < copies; i++) {
@@ -345,7 +350,7 @@ export class QuorumSimulation {
   }
 
   onGranted(by: SimNode, to: SimNode, quorumEpoch: number, correlationId: number): void {
-    const candidate = this.candidateByRequest.get(`${to.nodeId}/${to.life}/${correlationId}`);
+    const candidate = this.candidateByRequest.get(`${to.directoryId}/${to.life}/${correlationId}`);
     if (candidate !== undefined) this.checker.onVoteGranted(by, quorumEpoch, candidate);
   }
 

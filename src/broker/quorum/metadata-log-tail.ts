@@ -4,12 +4,14 @@
  *
  * Invariant: the tail holds every batch from the high watermark (or the latest snapshot) to the end of the log.
  */
+
 import { assert } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { METADATA_VERSION_FEATURE, MetadataVersion } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
 import { encodeControlRecord, type OffsetControlRecord } from '../core/raft/control-record.ts';
+import type { Origin } from '../core/raft/history/replica-stamp.ts';
 import type { RaftEffect } from '../core/raft/raft-command.ts';
 import type { RaftBatch } from '../core/raft/raft-message.ts';
 import type { Disk } from '../log/disk.ts';
@@ -38,6 +40,8 @@ export class MetadataLogTail {
   metadataVersion: number;
   private readonly log: Log;
   private readonly undecided: UndecidedBatch[];
+  /** The origin of a log whose first batch has left the tail. */
+  private committedOrigin: Origin | null = null;
 
   constructor(log: Log) {
     this.metadataVersion = MetadataVersion.MINIMUM;
@@ -109,6 +113,24 @@ export class MetadataLogTail {
     this.log.requestFlush();
   }
 
+  /** Returns the epoch and the timestamp of the batch at offset 0, which the log must have. */
+  readOrigin(): Origin {
+    const [first] = this.undecided;
+    if (first?.baseOffset === 0) return originOf(first);
+    if (this.committedOrigin === null) {
+      const [batch] = readMetadataLogSync(this.log, 0);
+      this.committedOrigin = originOf(undecidedBatchOf(batch!));
+    }
+    return this.committedOrigin;
+  }
+
+  /** Whether the tail proves that the log has committed records: a broker is unfenced only after it has applied some. */
+  get provesCommit(): boolean {
+    return this.undecided.some(({ records }) =>
+      records.some((it) => it.kind === 'BrokerRegistrationChangeRecord' && it.fenced < 0),
+    );
+  }
+
   splitsBatch(offset: number): boolean {
     return this.undecided.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }
@@ -136,8 +158,14 @@ export class MetadataLogTail {
     const { undecided } = this;
     let count = 0;
     while (count < undecided.length && undecided[count]!.lastOffset < endOffset) count++;
-    return count === 0 ? [] : undecided.splice(0, count);
+    if (count === 0) return [];
+    if (undecided[0]!.baseOffset === 0) this.committedOrigin = originOf(undecided[0]!);
+    return undecided.splice(0, count);
   }
+}
+
+function originOf({ quorumEpoch, timestampMs }: UndecidedBatch): Origin {
+  return { epoch: quorumEpoch, timestampMs };
 }
 
 function undecidedBatchOf(batch: MetadataBatch): UndecidedBatch {

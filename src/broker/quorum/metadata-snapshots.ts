@@ -74,7 +74,10 @@ export class MetadataSnapshots {
    */
   loadLatest(): LoadedSnapshot | null {
     const latest = this.latest;
-    return latest === undefined ? null : { ...latest, ...this.load(latest) };
+    if (latest === undefined) return null;
+    const snapshot = this.load(latest);
+    latest.lastContainedLogTimestampMs = snapshot.lastContainedLogTimestampMs;
+    return { ...latest, ...snapshot };
   }
 
   /** Whether a snapshot is being written, through calls of `writeSome`. */

@@ -5,6 +5,7 @@
  *
  * Invariant: core/raft learns that data is durable only through `flushed`, after the disk has confirmed the fsync.
  */
+
 import { assert, unreachable } from '../../base/assert.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
@@ -47,6 +48,7 @@ import { type LoadedSnapshot, MetadataSnapshots } from './metadata-snapshots.ts'
 import { QuorumLatencies } from './quorum-latencies.ts';
 import { QuorumLogView } from './quorum-log-view.ts';
 import { QuorumReplies, type ReplyPort } from './quorum-replies.ts';
+import { foreignHistoryError, QuorumReporter, type ReportingNode } from './quorum-reporter.ts';
 import { type SnapshotPolicy, SnapshotSchedule } from './snapshot-schedule.ts';
 
 export type QuorumOptions = SnapshotPolicy & { readonly raft: RaftOptions };
@@ -93,6 +95,7 @@ export class QuorumHost {
   private isDeciding: boolean;
   private readonly tail: MetadataLogTail;
   private readonly replies: QuorumReplies;
+  private readonly reporter: QuorumReporter;
   private installedSnapshot: LoadedSnapshot | null;
   private reportedFlushedEndOffset: number;
   private nowMs: number;
@@ -103,13 +106,14 @@ export class QuorumHost {
    * recovered.
    */
   constructor(
-    { logger, nowMs, wallMs }: Pick<NodeView, 'logger' | 'nowMs' | 'wallMs'>,
+    node: ReportingNode & Pick<NodeView, 'nowMs' | 'wallMs'>,
     disk: Disk,
     log: Log,
     options: QuorumOptions,
     ports: QuorumPorts,
     prng: Prng,
   ) {
+    const { logger, nowMs, wallMs } = node;
     assert(log.topicId === METADATA_TOPIC_ID, 'the metadata log has the wrong topic id');
     this.clusterId = options.raft.clusterId;
     this.nodeId = options.raft.nodeId;
@@ -140,8 +144,10 @@ export class QuorumHost {
       election: readQuorumState(disk, log.directory),
       snapshot: this.installedSnapshot === null ? null : votersOf(this.installedSnapshot),
       controls,
+      hasCommitted: this.tail.provesCommit,
     };
     this.raft = newRaft(options.raft, { log: this.view, prng }, start, nowMs, this.out);
+    this.reporter = new QuorumReporter(node, this.raft, this.tail, nowMs);
     this.performAll();
     if (this.voterIds.length > 1) this.run({ kind: 'electEarly' });
     // A single voter becomes leader immediately, and everything that it had fsynced is committed.
@@ -321,7 +327,7 @@ export class QuorumHost {
    * Runs election and retry timers, writes a snapshot of the committed image if one is due, and deletes old snapshots.
    */
   runDeadlines(image: MetadataImageView): void {
-    if (this.raft.deadlineMs <= this.nowMs) this.run({ kind: 'deadline' });
+    if (this.deadlineMs <= this.nowMs) this.run({ kind: 'deadline' });
     const { schedule, nowMs, wallMs } = this;
     if (schedule.isDue(image, nowMs)) {
       const votersBefore = (endOffset: number): VoterSet => this.votersBefore(endOffset);
@@ -335,7 +341,11 @@ export class QuorumHost {
   }
 
   nextDeadlineMs(image: MetadataImageView): number {
-    return Math.min(this.raft.deadlineMs, this.schedule.nextDeadlineMs(image, this.nowMs));
+    return Math.min(this.deadlineMs, this.schedule.nextDeadlineMs(image, this.nowMs));
+  }
+
+  private get deadlineMs(): number {
+    return Math.min(this.raft.deadlineMs, this.reporter.deadlineMs);
   }
 
   // --- startup ---
@@ -373,6 +383,7 @@ export class QuorumHost {
       this.latencies.onRole(this.raft.role, this.nowMs);
     }
     this.isDeciding = false;
+    this.reporter.update(this.nowMs);
   }
 
   private performAll(): void {
@@ -430,6 +441,8 @@ export class QuorumHost {
       case 'shutDown':
         this.hasShutDown = true;
         return;
+      case 'halt':
+        throw foreignHistoryError(this.raft, effect.reason);
       case 'note':
         this.logger.info(effect.message);
         return;

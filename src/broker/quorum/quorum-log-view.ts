@@ -1,4 +1,5 @@
 /** The view of the metadata log and its snapshots that core/raft uses (KafkaRaftLog). */
+import { type Origin, UNKNOWN_EPOCH } from '../core/raft/history/replica-stamp.ts';
 import type { RaftLogView } from '../core/raft/raft-command.ts';
 import type { EpochEndOffset, SnapshotId } from '../core/raft/raft-message.ts';
 import type { Log } from '../log/log.ts';
@@ -45,6 +46,15 @@ export class QuorumLogView implements RaftLogView {
     const { latestEpoch } = this.log;
     if (latestEpoch >= 0) return latestEpoch;
     return this.snapshots.latest?.quorumEpoch ?? 0;
+  }
+
+  get origin(): Origin | null {
+    if (this.endOffset === 0) return null;
+    if (this.startOffset === 0) return this.tail.readOrigin();
+    return {
+      epoch: UNKNOWN_EPOCH,
+      timestampMs: this.snapshots.latest!.lastContainedLogTimestampMs,
+    };
   }
 
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {

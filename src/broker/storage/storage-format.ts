@@ -91,7 +91,8 @@ export function openStorage(
   if (found.size === 0 && !options.formatsNew) {
     throw new StorageError(
       `${metadataLogDir}/${META_PROPERTIES_FILE} is missing: the log directories of a ` +
-        'cluster node must be formatted before startup. Run format first (odradek format --help)',
+        'cluster node must be formatted before startup. Run format first (odradek format --help). ' +
+        'After a disk replacement, run `odradek format -t CLUSTER_ID -c FILE --no-initial-controllers`',
     );
   }
   const [first] = found.values();

@@ -483,6 +483,7 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.ipv6.loopback","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.lock.timeout.ms","INT","10000","[0,...]","MEDIUM","","acts"],
   ["odradek","odradek.memory","BOOLEAN","false","","MEDIUM","","acts"],
+  ["odradek","odradek.quorum.bootstrap.unanimous","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.schema.registry.acls","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.scram.for.plain.users","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.sendfile","BOOLEAN","true","","LOW","","acts"],

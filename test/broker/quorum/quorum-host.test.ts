@@ -11,6 +11,7 @@ import { snapshotRecords } from '../../../src/broker/core/metadata/snapshot-reco
 import type { RaftOptions } from '../../../src/broker/core/raft/raft-command.ts';
 import type { Voter, VoterSet } from '../../../src/broker/core/raft/voters/voter-set.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
+import { NodeFindings } from '../../../src/broker/node/node-findings.ts';
 import { MetadataLoader } from '../../../src/broker/quorum/metadata-loader.ts';
 import { metadataLogConfig, openMetadataLog } from '../../../src/broker/quorum/metadata-log.ts';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
@@ -40,6 +41,8 @@ const RAFT: RaftOptions = {
   fetchMaxBytes: 1024 * 1024,
   fetchSnapshotMaxBytes: 1024 * 1024,
   autoJoin: false,
+  bootstrapsUnanimously: false,
+  isAlone: true,
 };
 
 type Changes = Partial<Omit<QuorumOptions, 'raft'>> & { readonly raft?: Partial<RaftOptions> };
@@ -111,9 +114,15 @@ class Node {
       send: () => this.sent++,
       reply: () => {},
     };
-    const node = { logger: silent, nowMs: this.nowMs, wallMs: this.wallMs };
-    this.quorum = new QuorumHost(node, disk, log, options, ports, this.prng);
     this.loader = new MetadataLoader();
+    const node = {
+      logger: silent,
+      findings: new NodeFindings(silent),
+      image: this.loader.image,
+      nowMs: this.nowMs,
+      wallMs: this.wallMs,
+    };
+    this.quorum = new QuorumHost(node, disk, log, options, ports, this.prng);
   }
 
   get wallMs(): number {

@@ -1,10 +1,19 @@
 /**
  * The election state that a replica must persist: its epoch, and its vote in that epoch. It is stored in the
  * `quorum-state` file (FileQuorumStateStore) as the JSON of QuorumStateData. The data version equals `kraft.version`, 0
- * or 1.
+ * or 1. `origin` and `joinState` are Odradek's own keys, which Apache Kafka ignores.
  */
+
 import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import type { Origin } from './history/replica-stamp.ts';
 import { hasVotersInLog } from './voters/voter-set.ts';
+
+/**
+ * The progress of a controller that started with an empty disk. `catchingUp`: it is in its initial voter set
+ * (`empty-voter.ts`). `new` and `replacing`: it is not, but its node id may be (`voter-replacement.ts`).
+ */
+export type JoinState = (typeof JOIN_STATES)[number];
+const JOIN_STATES = ['catchingUp', 'new', 'replacing'] as const;
 
 export type ElectionState = {
   /** The leader of the epoch, or -1 if this node knows of none. */
@@ -14,6 +23,9 @@ export type ElectionState = {
   readonly votedId: number;
   /** The directory id of the node voted for. It is the zero UUID if unknown, which is always the case in version 0. */
   readonly votedDirectoryId: Uuid;
+  /** The committed origin of the metadata history, once it is known. */
+  readonly origin?: Origin | undefined;
+  readonly joinState?: JoinState | undefined;
 };
 
 export const NO_ELECTION: ElectionState = {
@@ -32,14 +44,22 @@ export function decodeElectionState(text: string): ElectionState | null {
     return null;
   }
   if (json === null) return null;
-  const { leaderId, leaderEpoch, votedId, votedDirectoryId } = json as Partial<ElectionState>;
+  const {
+    leaderId,
+    leaderEpoch,
+    votedId,
+    votedDirectoryId = ZERO_UUID,
+    origin,
+    joinState,
+  } = json as Partial<ElectionState>;
   if (json['data_version'] !== 0 && json['data_version'] !== 1) return null;
   if (!isInt(leaderId) || !isInt(leaderEpoch) || !isInt(votedId)) return null;
-  if (votedDirectoryId === undefined) {
-    return { leaderId, leaderEpoch, votedId, votedDirectoryId: ZERO_UUID };
-  }
+  if (origin !== undefined && !(isInt(origin?.epoch) && isInt(origin.timestampMs))) return null;
+  if (joinState !== undefined && !JOIN_STATES.includes(joinState)) return null;
   const isDirectory = typeof votedDirectoryId === 'string' && isUuid(votedDirectoryId);
-  return isDirectory ? { leaderId, leaderEpoch, votedId, votedDirectoryId } : null;
+  return isDirectory
+    ? { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState }
+    : null;
 }
 
 function isInt(value: unknown): value is number {
@@ -52,11 +72,11 @@ export function encodeElectionState(
   kraftVersion: number,
   voterIds: readonly number[],
 ): string {
-  const { leaderId, leaderEpoch, votedId, votedDirectoryId } = state;
+  const { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState } = state;
   const currentVoters = voterIds.map((voterId) => ({ voterId }));
   return JSON.stringify(
     hasVotersInLog(kraftVersion)
-      ? { leaderId, leaderEpoch, votedId, votedDirectoryId, data_version: 1 }
+      ? { leaderId, leaderEpoch, votedId, votedDirectoryId, data_version: 1, origin, joinState }
       : // `clusterId` and `appliedOffset` are obsolete fields that are no longer filled in or read.
         {
           clusterId: '',
@@ -66,6 +86,8 @@ export function encodeElectionState(
           appliedOffset: 0,
           currentVoters,
           data_version: 0,
+          origin,
+          joinState,
         },
   );
 }

@@ -2,19 +2,25 @@
  * Leader election: a pre-vote first checks whether an election would succeed (KIP-996), then the real vote starts a new
  * epoch. A vote is persisted before its response is sent. A pre-vote is not binding and is not persisted.
  */
+
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { endCatchUp, mayBootstrap, mayVoteFor, voteRequest } from './history/empty-voter.ts';
+import { lacksCommittedOrigin } from './history/origin.ts';
 import { becomeLeader } from './leader.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { compareEpochOffset } from './log-position.ts';
-import { destinationOf, sendOrWait } from './peers.ts';
+import { type Destination, destinationOf, sendOrWait, serversOf } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { VoteRequest, VoteResponse } from './raft-message.ts';
 import {
   type Candidate,
   currentVoters,
+  isCatchingUp,
+  isOnlyVoter,
   isVoter,
   knownLeaderId,
+  otherVoters,
   type Prospective,
   type Raft,
 } from './raft-state.ts';
@@ -28,7 +34,7 @@ import {
   isElectionWon,
   noteVote,
 } from './transitions.ts';
-import { printReplica, type ReplicaKey } from './voters/voter-set.ts';
+import { findVoter, printReplica, type ReplicaKey } from './voters/voter-set.ts';
 
 /**
  * Starts a pre-vote without waiting for a timeout, which saves a starting cluster one to two seconds. A pre-vote cannot
@@ -63,9 +69,12 @@ export function handleVoteRequest(
     return { kind: 'Vote', ...fields, voteGranted: false };
   }
   const candidate: ReplicaKey = { id: request.replicaId, directoryId: request.replicaDirectoryId };
-  const voteGranted = canGrantVote(raft, candidate, isLogUpToDate(raft, request), request.preVote);
+  const voteGranted =
+    mayVoteFor(raft, request) &&
+    canGrantVote(raft, candidate, isLogUpToDate(raft, request), request.preVote);
   if (voteGranted && !request.preVote && raft.votedKey === null) {
     noteVote(raft, candidate, nowMs, out);
+    if (request.lastOffset === 0) endCatchUp(raft, out);
   }
   const what = request.preVote ? 'pre-vote' : 'vote';
   const message = `${voteGranted ? 'granted' : 'refused'} the ${what} of ${printReplica(candidate)}`;
@@ -106,7 +115,7 @@ export function isAddressedToThisReplica(
 function isLogUpToDate(raft: Raft, request: VoteRequest): boolean {
   const theirs = { epoch: request.lastOffsetEpoch, endOffset: request.lastOffset };
   const ours = { epoch: raft.log.lastEpoch, endOffset: raft.log.endOffset };
-  return compareEpochOffset(theirs, ours) >= 0;
+  return compareEpochOffset(theirs, ours) >= 0 && !lacksCommittedOrigin(raft, request.stamp);
 }
 
 /**
@@ -154,12 +163,18 @@ export function handleVoteResponse(
   if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION)
     return onPreVoteUnsupported(raft, nowMs, out);
   const outcome = handleCommonResponse(raft, response, nowMs, out);
+  if (outcome === 'failed' && role.kind === 'prospective' && raft.log.endOffset === 0) {
+    // A peer that knows a leader, such as this node before it lost its disk, has a history.
+    if (response.leaderId >= 0) role.isGrantedByVoter.set(voterId, false);
+    else role.failedIds.add(voterId);
+  }
   if (outcome !== 'use') return outcome === 'handled';
   if (role !== raft.role) return true;
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return true;
   if (request.preVote !== (role.kind === 'prospective')) return true;
   role.isGrantedByVoter.set(voterId, response.voteGranted);
   if (role.kind !== 'prospective') return true;
+  role.failedIds.clear();
   // A restarted follower must not wait for the votes of voters that are down: the leader may need it for a majority.
   const isLeaderAlive = role.isEarly && voterId === role.leaderId && !response.voteGranted;
   if (isLeaderAlive || isElectionLost(raft, role.isGrantedByVoter)) {
@@ -194,7 +209,8 @@ export function pollProspective(
   nowMs: number,
   out: RaftEffect[],
 ): number {
-  if (isElectionWon(raft, role.isGrantedByVoter)) {
+  const mayStand = raft.log.endOffset > 0 || mayBootstrap(raft, role, electorsOf(raft), nowMs);
+  if (mayStand && isElectionWon(raft, role.isGrantedByVoter)) {
     becomeCandidate(raft, nowMs, out);
   } else if (nowMs >= role.electionDeadlineMs && raft.shutDownDeadlineMs === Infinity) {
     giveUpElection(raft, role, nowMs, out);
@@ -229,23 +245,21 @@ function sendVoteRequests(
   const preVote = role.kind === 'prospective';
   let wakeAtMs = raft.shutDownDeadlineMs === Infinity ? role.electionDeadlineMs : Infinity;
   if (isElectionLost(raft, role.isGrantedByVoter)) return wakeAtMs;
-  for (const voter of currentVoters(raft)) {
-    if (role.isGrantedByVoter.has(voter.voterId)) continue;
-    const destination = destinationOf(raft, voter);
-    if (destination === null) continue;
-    const request: VoteRequest = {
-      kind: 'Vote',
-      clusterId: raft.options.clusterId,
-      voterId: voter.voterId,
-      voterDirectoryId: voter.voterDirectoryId,
-      replicaEpoch: raft.quorumEpoch,
-      replicaId: raft.options.nodeId,
-      replicaDirectoryId: raft.options.directoryId,
-      lastOffsetEpoch: raft.log.lastEpoch,
-      lastOffset: raft.log.endOffset,
-      preVote,
-    };
+  for (const destination of electorsOf(raft)) {
+    const { nodeId } = destination;
+    if (role.isGrantedByVoter.has(nodeId)) continue;
+    const directoryId = findVoter(currentVoters(raft), nodeId)?.voterDirectoryId ?? ZERO_UUID;
+    const request = voteRequest(raft, Math.max(-1, nodeId), directoryId, preVote);
     wakeAtMs = Math.min(wakeAtMs, sendOrWait(raft, destination, request, nowMs, out));
   }
   return wakeAtMs;
+}
+
+/**
+ * Returns the nodes to ask for a vote. A new single voter asks the bootstrap servers, whose refusal shows that its disk was
+ * formatted with `--standalone` although the cluster exists.
+ */
+function electorsOf(raft: Raft): Destination[] {
+  if (isOnlyVoter(raft) && isCatchingUp(raft)) return serversOf(raft);
+  return otherVoters(raft).flatMap((voter) => destinationOf(raft, voter) ?? []);
 }

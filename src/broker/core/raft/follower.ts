@@ -5,24 +5,25 @@
  */
 
 import type { OffsetControlRecord } from './control-record.ts';
+import { askForEpochs, endCatchUp, fetcherIdOf, hasCaughtUp } from './history/empty-voter.ts';
+import { committedEndOffsetOf, haltForMissingRecords, recordOrigin } from './history/origin.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { truncationOffset } from './log-position.ts';
 import {
-  bootstrapNodeId,
   type Destination,
   destinationAt,
-  destinationOf,
   hasRequestInFlight,
   hasTimedOut,
   isBackingOff,
   readyAtMs,
   sendOrWait,
+  serversOf,
 } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { EpochEndOffset, FetchRequest, FetchResponse, RaftBatch } from './raft-message.ts';
 import {
-  currentVoters,
   type Follower,
+  isCatchingUp,
   isVoter,
   type Raft,
   randomFetchTimeoutMs,
@@ -32,6 +33,7 @@ import { raiseHighWatermark } from './replicas.ts';
 import { fetchSnapshotRequest, startSnapshot } from './snapshot-fetch.ts';
 import { becomeProspective } from './transitions.ts';
 import { applyControlRecords, truncateHistory } from './voters/voter-history.ts';
+import { replaceFormerVoter } from './voters/voter-replacement.ts';
 import { announceVoter } from './voters/voter-self-update.ts';
 
 const FETCH_MAX_WAIT_MS = 500;
@@ -63,7 +65,12 @@ export function pollFollower(raft: Raft, role: Follower, nowMs: number, out: Raf
   // Do not fetch during a snapshot install or a log flush. The `snapshotInstalled` or `flushed` command resumes
   // fetching.
   if (role.fetchingSnapshot?.isInstalling === true || isFlushAwaited(raft)) return deadlineMs;
-  const announceAtMs = announceVoter(raft, role, nowMs, out);
+  const isAnonymous = fetcherIdOf(raft) === -1;
+  if (!isAnonymous && hasCaughtUp(raft)) endCatchUp(raft, out);
+  replaceFormerVoter(raft, role, nowMs, out);
+  const announceAtMs = isAnonymous
+    ? askForEpochs(raft, role, nowMs, out)
+    : announceVoter(raft, role, nowMs, out);
   const fetchAtMs = fetchFromBestNode(raft, role, nowMs, out);
   return Math.min(deadlineMs, announceAtMs, fetchAtMs);
 }
@@ -121,28 +128,6 @@ function readyServer(raft: Raft, nowMs: number): Destination | null {
   return ready.length === 0 ? null : ready[raft.prng.below(ready.length)]!;
 }
 
-/**
- * Returns the bootstrap servers and the voters in the log. Including the voters lets the replica find a quorum that has
- * moved away from the configured servers.
- */
-function serversOf(raft: Raft): Destination[] {
-  const servers: Destination[] = [];
-  const add = (nodeId: number, host: string, port: number): void => {
-    const isKnown = servers.some((it) => it.host === host && it.port === port);
-    const isOwn = raft.options.listeners.some((it) => it.host === host && it.port === port);
-    if (!isKnown && !isOwn) servers.push({ nodeId, host, port });
-  };
-  for (const [index, { host, port }] of raft.options.bootstrapServers.entries()) {
-    add(bootstrapNodeId(index), host, port);
-  }
-  for (const voter of currentVoters(raft)) {
-    const destination = destinationOf(raft, voter);
-    const isOther = voter.voterId !== raft.options.nodeId;
-    if (destination !== null && isOther) add(voter.voterId, destination.host, destination.port);
-  }
-  return servers;
-}
-
 function nextReadyAtMs(raft: Raft, nowMs: number): number {
   let atMs = Infinity;
   for (const { nodeId } of serversOf(raft)) atMs = Math.min(atMs, readyAtMs(raft, nodeId, nowMs));
@@ -159,17 +144,18 @@ function nextResponseAtMs(raft: Raft, nowMs: number): number {
 }
 
 function fetchRequest(raft: Raft): FetchRequest {
-  const { clusterId, nodeId, directoryId, fetchMaxBytes } = raft.options;
+  const { clusterId, directoryId, fetchMaxBytes, retryBackoffMs } = raft.options;
   return {
     kind: 'Fetch',
     clusterId,
-    replicaId: nodeId,
+    replicaId: fetcherIdOf(raft),
     replicaDirectoryId: directoryId,
     currentLeaderEpoch: raft.quorumEpoch,
     fetchOffset: raft.log.endOffset,
     lastFetchedEpoch: raft.log.lastEpoch,
     highWatermark: raft.highWatermark,
-    maxWaitMs: FETCH_MAX_WAIT_MS,
+    // A long poll would delay the end of the catch-up.
+    maxWaitMs: isCatchingUp(raft) ? Math.min(retryBackoffMs, FETCH_MAX_WAIT_MS) : FETCH_MAX_WAIT_MS,
     maxBytes: fetchMaxBytes,
   };
 }
@@ -192,28 +178,38 @@ export function handleFetchResponse(
   // The log end has changed since the request was sent, so the response is stale.
   if (request.fetchOffset !== raft.log.endOffset) return true;
   if (response.divergingEpoch !== null) {
-    if (!truncate(raft, response.divergingEpoch, out)) return false;
+    if (!truncate(raft, role, response.divergingEpoch, out)) return false;
   } else if (response.snapshotId !== null) {
     if (!startSnapshot(raft, role, response.snapshotId, out)) return false;
-  } else if (!append(raft, response, batches, out)) {
-    return false;
+  } else {
+    if (!append(raft, response, batches, out)) return false;
+    if (request.replicaId >= 0 && response.highWatermark >= 0) {
+      raft.catchUpOffset = Math.min(raft.catchUpOffset, response.highWatermark);
+    }
   }
+  if (response.divergingEpoch === null) recordOrigin(raft, response.stamp, out);
+  role.isReplacementDue = true;
   role.hasFetched = true;
   role.fetchDeadlineMs = nowMs + randomFetchTimeoutMs(raft);
   return true;
 }
 
-function truncate(raft: Raft, diverging: EpochEndOffset, out: RaftEffect[]): boolean {
-  const { log, highWatermark } = raft;
+function truncate(
+  raft: Raft,
+  role: Follower,
+  diverging: EpochEndOffset,
+  out: RaftEffect[],
+): boolean {
+  const { log } = raft;
   const endOffset = truncationOffset(log, diverging);
   const { epoch } = diverging;
-  // The latest snapshot also proves that records are committed, even before a high watermark is known.
-  const snapshotEndOffset = log.latestSnapshotId?.endOffset ?? 0;
-  const committedEndOffset = Math.max(highWatermark, log.startOffset, snapshotEndOffset);
+  if (endOffset >= 0 && endOffset < committedEndOffsetOf(raft)) {
+    haltForMissingRecords(raft, role.leaderId, out);
+    return false;
+  }
   const message = `cannot truncate the log to offset ${endOffset} for epoch ${epoch}`;
-  if (endOffset < committedEndOffset || endOffset >= log.endOffset) {
-    // Never truncate committed records, whatever the leader says.
-    out.push({ kind: 'note', message: `${message}: committed up to ${committedEndOffset}` });
+  if (endOffset < 0 || endOffset >= log.endOffset) {
+    out.push({ kind: 'note', message: `${message}: the log ends at ${log.endOffset}` });
     return false;
   }
   if (log.splitsBatch(endOffset)) {

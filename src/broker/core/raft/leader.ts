@@ -2,9 +2,11 @@
  * The leader role. A leader that no longer receives fetches from a majority resigns: its appends could never be
  * committed, and its clients should look for a new leader.
  */
+
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControlRecord } from './control-record.ts';
+import { endCatchUp } from './history/empty-voter.ts';
 import { appendControlRecords } from './leader-append.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { destinationOf, sendOrWait } from './peers.ts';
@@ -57,6 +59,7 @@ export function becomeLeader(
   const grantingIds = [...candidate.isGrantedByVoter.keys()].filter((id) =>
     candidate.isGrantedByVoter.get(id),
   );
+  endCatchUp(raft, out);
   // Persist the role before the first append, so that after a restart the node knows that it led this epoch.
   transition(raft, raft.quorumEpoch, role, true, out);
   updateVoterStates(raft, role);

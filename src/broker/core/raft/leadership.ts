@@ -18,6 +18,8 @@ export function isConsistentLeader(raft: Raft, quorumEpoch: number, leaderId: nu
   }
   const known = knownLeaderId(raft);
   if (leaderId === raft.options.nodeId) return known === leaderId;
+  // A replica with an empty log may have learned its leader from a node of another history.
+  if (raft.log.endOffset === 0 && known !== raft.options.nodeId) return true;
   return known === -1 || known === leaderId;
 }
 
@@ -54,7 +56,7 @@ export function applyReportedLeader(
     return;
   }
   if (leaderId === -1 || endpoints.length === 0) return;
-  const isKnown = knownLeaderId(raft) !== -1;
+  const isKnown = knownLeaderId(raft) === leaderId;
   if (isKnown && endpoints.length <= knownLeaderEndpoints(raft).length) return;
   becomeFollower(raft, quorumEpoch, leaderId, endpoints, nowMs, out);
 }
@@ -84,6 +86,10 @@ export function handleCommonResponse(
   if (!isConsistentLeader(raft, leaderEpoch, leaderId)) {
     const message = `ignored a response with inconsistent leader ${leaderId} for epoch ${leaderEpoch}`;
     out.push({ kind: 'note', message });
+    // An empty replica can pass on a leader of another history. Only a new epoch lets the voters agree again.
+    if (raft.role.kind === 'prospective' && raft.log.endOffset > 0) {
+      becomeUnattached(raft, raft.quorumEpoch + 1, -1, nowMs, out);
+    }
     return 'failed';
   }
   const given = endpointsFromNodes(response.nodeEndpoints, leaderId, listenerName);

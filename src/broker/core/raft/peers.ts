@@ -7,7 +7,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { RaftRequest } from './raft-message.ts';
-import type { Peer, Raft } from './raft-state.ts';
+import { currentVoters, type Peer, type Raft } from './raft-state.ts';
 import { endpointNamed, type Voter, type VoterEndpoint } from './voters/voter-set.ts';
 
 export type Destination = { readonly nodeId: number; readonly host: string; readonly port: number };
@@ -26,7 +26,7 @@ export function destinationAt(
   return endpoint === undefined ? null : { nodeId, host: endpoint.host, port: endpoint.port };
 }
 
-export function bootstrapNodeId(index: number): number {
+function bootstrapNodeId(index: number): number {
   return -2 - index;
 }
 
@@ -61,10 +61,11 @@ export function isBackingOff(raft: Raft, nodeId: number, nowMs: number): boolean
   return peer !== undefined && nowMs < peer.backoffEndMs;
 }
 
-/** Returns true if any request is in flight and has not timed out. */
+/** Returns true if a request is in flight and has not timed out. A pre-vote is ignored: it need not delay a Fetch. */
 export function hasRequestInFlight(raft: Raft, nowMs: number): boolean {
-  for (const [nodeId, { correlationId }] of raft.peers) {
-    if (correlationId !== -1 && !hasTimedOut(raft, nodeId, nowMs)) return true;
+  for (const [nodeId, { request }] of raft.peers) {
+    if (request !== null && request.kind !== 'Vote' && !hasTimedOut(raft, nodeId, nowMs))
+      return true;
   }
   return false;
 }
@@ -127,4 +128,26 @@ export function backOff(raft: Raft, nodeId: number, nowMs: number): void {
 /** Discards all in-flight requests and backoffs, which are irrelevant after a change of role or epoch. */
 export function resetPeers(raft: Raft): void {
   raft.peers.clear();
+}
+
+/**
+ * Returns the bootstrap servers and the voters in the log. Including the voters lets the replica find a quorum that has
+ * moved away from the configured servers.
+ */
+export function serversOf(raft: Raft): Destination[] {
+  const servers: Destination[] = [];
+  const add = (nodeId: number, host: string, port: number): void => {
+    const isKnown = servers.some((it) => it.host === host && it.port === port);
+    const isOwn = raft.options.listeners.some((it) => it.host === host && it.port === port);
+    if (!isKnown && !isOwn) servers.push({ nodeId, host, port });
+  };
+  for (const [index, { host, port }] of raft.options.bootstrapServers.entries()) {
+    add(bootstrapNodeId(index), host, port);
+  }
+  for (const voter of currentVoters(raft)) {
+    const destination = destinationOf(raft, voter);
+    const isOther = voter.voterId !== raft.options.nodeId;
+    if (destination !== null && isOther) add(voter.voterId, destination.host, destination.port);
+  }
+  return servers;
 }

@@ -13,10 +13,12 @@
  *
  * A crash between any two effects is safe.
  */
+
 import type { Prng } from '../../../base/prng.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ControlRecord, OffsetControlRecord } from './control-record.ts';
 import type { ElectionState } from './election-state.ts';
+import type { Origin } from './history/replica-stamp.ts';
 import type {
   EpochEndOffset,
   RaftBatch,
@@ -54,6 +56,10 @@ export type RaftOptions = {
   readonly fetchSnapshotMaxBytes: number;
   /** `controller.quorum.auto.join.enable`: if true, a controller that is not a voter asks the leader to add it. */
   readonly autoJoin: boolean;
+  /** `odradek.quorum.bootstrap.unanimous`: if true, the first election needs all voters. */
+  readonly bootstrapsUnanimously: boolean;
+  /** True if the configuration names no other controller. */
+  readonly isAlone: boolean;
 };
 
 /**
@@ -70,6 +76,8 @@ export interface RaftLogView {
   readonly flushedEndOffset: number;
   /** The epoch of the last record, or of the latest snapshot if the log is empty, or 0 if there is neither. */
   readonly lastEpoch: number;
+  /** The origin as far as the log and its snapshots show it, or null if they are empty. */
+  readonly origin: Origin | null;
   /**
    * Returns the largest epoch in the log that is not above `leaderEpoch`, and its end offset. If all epochs are above
    * it, returns those of the snapshot at the log start, or epoch 0 and offset 0 (KafkaRaftLog.endOffsetForEpoch).
@@ -90,6 +98,8 @@ export type RaftStart = {
   readonly snapshot: SnapshotVoters | null;
   /** The `KRaftVersion` and `KRaftVoters` records in the log after that snapshot, in order. */
   readonly controls: readonly OffsetControlRecord[];
+  /** Whether the content of the log proves that its first batch is committed. */
+  readonly hasCommitted: boolean;
 };
 
 /** The voter set stored in a snapshot. `voters` is null if the snapshot has none. */
@@ -252,6 +262,8 @@ export type RaftEffect =
     }
   /** The shutdown is complete: the host may stop, and no further effects follow. */
   | { readonly kind: 'shutDown' }
+  /** The quorum has another metadata history. The host must stop the node without changing its data. */
+  | { readonly kind: 'halt'; readonly reason: string }
   /** A message for the broker's log output. */
   | { readonly kind: 'note'; readonly message: string };
 

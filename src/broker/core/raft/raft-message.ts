@@ -6,8 +6,10 @@
  * Records are passed separately from the messages: the host decodes the batches of a Fetch response, and a reply tells
  * the host which part of the log or snapshot to attach (`raft-command.ts`).
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import type { OffsetControlRecord } from './control-record.ts';
+import type { ReplicaStamp } from './history/replica-stamp.ts';
 import type { VoterEndpoint } from './voters/voter-set.ts';
 
 /** Identifies a snapshot. It covers all records below `endOffset`, and `epoch` is the epoch of the last one. */
@@ -33,7 +35,7 @@ export type NodeEndpoint = {
 };
 
 /** A Vote request in the shape of version 2. The host may send an older version only if `preVote` is false. */
-export type VoteRequest = {
+export type VoteRequest = Stamped & {
   readonly kind: 'Vote';
   readonly clusterId: string | null;
   /** The id of the voter that the request is addressed to, or -1 in version 0. */
@@ -73,7 +75,7 @@ export type EndQuorumEpochRequest = {
   readonly leaderEndpoints: readonly VoterEndpoint[];
 };
 
-export type FetchRequest = {
+export type FetchRequest = Stamped & {
   readonly kind: 'Fetch';
   readonly clusterId: string | null;
   /** The fetcher's node id (`replicaState.replicaId` from version 15 on), or -1 for a consumer. */
@@ -134,23 +136,32 @@ export type UpdateRaftVoterRequest = {
 /** The ApiVersions request with which the leader asks a prospective new voter which `kraft.version` it supports. */
 export type ApiVersionsRequest = { readonly kind: 'ApiVersions' };
 
-export type RaftRequest =
-  | VoteRequest
-  | BeginQuorumEpochRequest
-  | EndQuorumEpochRequest
-  | FetchRequest
-  | FetchSnapshotRequest
-  | AddRaftVoterRequest
-  | RemoveRaftVoterRequest
-  | UpdateRaftVoterRequest
-  | ApiVersionsRequest;
+/** The request with which a node with a new disk asks the leader whether its former self still fetches. */
+type DescribeQuorumRequest = { readonly kind: 'DescribeQuorum' };
+
+/** The messages of Apache Kafka nodes and of tools have no stamp. */
+type Stamped = { readonly stamp?: ReplicaStamp };
+
+export type RaftRequest = Stamped &
+  (
+    | VoteRequest
+    | BeginQuorumEpochRequest
+    | EndQuorumEpochRequest
+    | FetchRequest
+    | FetchSnapshotRequest
+    | AddRaftVoterRequest
+    | RemoveRaftVoterRequest
+    | UpdateRaftVoterRequest
+    | DescribeQuorumRequest
+    | ApiVersionsRequest
+  );
 
 /**
  * The fields that most responses share. `errorCode` is the top-level error if there is one, and otherwise the
  * partition's error. `nodeEndpoints` holds the leader's endpoint. If the leader is unknown, it is empty and `leaderId`
  * is -1.
  */
-type LeaderInfo = {
+type LeaderInfo = Stamped & {
   readonly errorCode: number;
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -210,13 +221,27 @@ export type ApiVersionsResponse = {
   readonly maxSupportedVersion: number;
 };
 
-export type RaftResponse =
-  | VoteResponse
-  | BeginQuorumEpochResponse
-  | EndQuorumEpochResponse
-  | FetchResponse
-  | FetchSnapshotResponse
-  | AddRaftVoterResponse
-  | RemoveRaftVoterResponse
-  | UpdateRaftVoterResponse
-  | ApiVersionsResponse;
+export type DescribeQuorumResponse = {
+  readonly kind: 'DescribeQuorum';
+  readonly errorCode: number;
+  readonly voters: readonly {
+    readonly replicaId: number;
+    readonly replicaDirectoryId: Uuid;
+    /** A time on the leader's clock, or -1 if the voter has not fetched from this leader. */
+    readonly lastFetchTimestamp: number;
+  }[];
+};
+
+export type RaftResponse = Stamped &
+  (
+    | VoteResponse
+    | BeginQuorumEpochResponse
+    | EndQuorumEpochResponse
+    | FetchResponse
+    | FetchSnapshotResponse
+    | AddRaftVoterResponse
+    | RemoveRaftVoterResponse
+    | UpdateRaftVoterResponse
+    | DescribeQuorumResponse
+    | ApiVersionsResponse
+  );

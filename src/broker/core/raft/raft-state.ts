@@ -37,6 +37,8 @@ export type Prospective = {
   readonly isGrantedByVoter: Map<number, boolean>;
   /** Whether the pre-vote began at startup (`electEarly`), and not because of a timeout. */
   readonly isEarly: boolean;
+  /** The peers to which a request has failed since the last pre-vote arrived. */
+  readonly failedIds: Set<number>;
 };
 
 export type Candidate = {
@@ -57,6 +59,10 @@ export type Follower = {
   updateVoterAtMs: number;
   /** With `kraft.version` 0: true once the leader has received this voter's UpdateRaftVoter in this epoch. */
   hasUpdatedLeader: boolean;
+  /** The time at which the replica began to follow this leader. */
+  readonly sinceMs: number;
+  /** Set by each successful Fetch, so that the steps of a voter replacement alternate with fetches. */
+  isReplacementDue: boolean;
 };
 
 export type FetchingSnapshot = {
@@ -144,6 +150,14 @@ export type Peer = {
   backoffEndMs: number;
 };
 
+/** What a voter's latest response has said about it. */
+type Responder = {
+  readonly epoch: number;
+  readonly isCatchingUp: boolean;
+  /** Whether its log is known to be no more complete than this replica's. */
+  readonly isNotAhead: boolean;
+};
+
 export type Raft = {
   readonly options: RaftOptions;
   readonly log: RaftLogView;
@@ -158,6 +172,15 @@ export type Raft = {
   /** The highest committed end offset that this replica knows, or -1 if it has learned none since startup. */
   highWatermark: number;
   readonly peers: Map<number, Peer>;
+  /** The voters that have responded since startup, by node id. */
+  readonly responders: Map<number, Responder>;
+  /** The controllers whose latest message was from another history, with its time. */
+  readonly foreignAtMsByNode: Map<number, number>;
+  readonly hadCommittedAtStart: boolean;
+  /** Whether this cluster is known to have committed metadata, here or on a peer. */
+  hasSeenHistory: boolean;
+  /** The first high watermark that a leader sent after it had recorded this replica's position, or `Infinity`. */
+  catchUpOffset: number;
   nextCorrelationId: number;
   /** The deadline of a requested shutdown, or `Infinity` if none was requested. */
   shutDownDeadlineMs: number;
@@ -187,6 +210,20 @@ export function localVoter(raft: Raft): Voter {
 
 export function currentVoters(raft: Raft): readonly Voter[] {
   return lastVoterSet(raft.voterHistory).voters;
+}
+
+export function otherVoters(raft: Raft): Voter[] {
+  return currentVoters(raft).filter(({ voterId }) => voterId !== raft.options.nodeId);
+}
+
+export function isCatchingUp(raft: Raft): boolean {
+  return raft.election.joinState === 'catchingUp';
+}
+
+/** Returns whether this replica leads, or has fetched from the leader within the fetch timeout. */
+export function hasLiveLeader({ role }: Raft, nowMs: number): boolean {
+  if (role.kind !== 'follower') return role.kind === 'leader';
+  return role.hasFetched && nowMs < role.fetchDeadlineMs;
 }
 
 export function kraftVersionOf(raft: Raft): number {

@@ -2,6 +2,7 @@
  * Converts between the core's requests and Kafka's wire requests, adding or removing the topic and partition lists. A
  * request for anything but partition 0 of the metadata log converts to null.
  */
+
 import { assert, unreachable } from '../../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../base/uuid.ts';
@@ -20,6 +21,7 @@ import {
   type BeginQuorumEpochRequest,
   beginQuorumEpoch,
 } from '../../../protocol/generated/begin-quorum-epoch.ts';
+import { describeQuorum } from '../../../protocol/generated/describe-quorum.ts';
 import {
   type EndQuorumEpochRequest,
   endQuorumEpoch,
@@ -42,6 +44,7 @@ import {
   type VoteRequestPartitionData,
   vote,
 } from '../../../protocol/generated/vote.ts';
+import { withExtension, withStamp } from './history/replica-stamp.ts';
 import type { RaftRequest } from './raft-message.ts';
 
 export type WireRequest = {
@@ -58,7 +61,12 @@ const FIRST_END_EPOCH_WITH_CANDIDATES = 1;
 const NAME = CLUSTER_METADATA_TOPIC_NAME;
 const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0' };
 
-export function toWireRequest(request: RaftRequest): WireRequest {
+export function toWireRequest({ stamp, ...request }: RaftRequest): WireRequest {
+  const converted = toKafkaRequest(request);
+  return { ...converted, request: withExtension(converted.request, stamp) };
+}
+
+function toKafkaRequest(request: RaftRequest): WireRequest {
   switch (request.kind) {
     case 'Vote':
       return { ...wire(vote, toVote(request)), minVersion: minVoteVersion(request) };
@@ -80,6 +88,10 @@ export function toWireRequest(request: RaftRequest): WireRequest {
       const { kind: _, ...rest } = request;
       return wire(removeRaftVoter, rest);
     }
+    case 'DescribeQuorum':
+      return wire(describeQuorum, {
+        topics: [{ topicName: NAME, partitions: [{ partitionIndex: 0 }] }],
+      });
     case 'ApiVersions':
       return wire(apiVersions, SOFTWARE);
     default:
@@ -172,6 +184,10 @@ export function fromWireRequest(
   apiVersion: number,
   request: object,
 ): RaftRequest | null {
+  return withStamp(fromKafkaRequest(apiKey, apiVersion, request), request);
+}
+
+function fromKafkaRequest(apiKey: ApiKey, apiVersion: number, request: object): RaftRequest | null {
   switch (apiKey) {
     case ApiKey.Vote:
       return fromVote(request as VoteRequest);

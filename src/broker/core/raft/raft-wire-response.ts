@@ -1,4 +1,5 @@
 /** Converts between the core's responses and Kafka's wire responses; see `raft-wire-request.ts`. */
+
 import { assert, unreachable } from '../../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { METADATA_TOPIC_ID } from '../../../base/uuid.ts';
@@ -6,11 +7,13 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type * as addVoter from '../../../protocol/generated/add-raft-voter.ts';
 import type * as apiVersions from '../../../protocol/generated/api-versions.ts';
 import type * as beginEpoch from '../../../protocol/generated/begin-quorum-epoch.ts';
+import type * as describeQuorum from '../../../protocol/generated/describe-quorum.ts';
 import type * as endEpoch from '../../../protocol/generated/end-quorum-epoch.ts';
 import type * as fetch from '../../../protocol/generated/fetch.ts';
 import type * as fetchSnapshot from '../../../protocol/generated/fetch-snapshot.ts';
 import type * as updateVoter from '../../../protocol/generated/update-raft-voter.ts';
 import type * as vote from '../../../protocol/generated/vote.ts';
+import { withExtension, withStamp } from './history/replica-stamp.ts';
 import type { NodeEndpoint, RaftRequest, RaftResponse } from './raft-message.ts';
 
 const NAME = CLUSTER_METADATA_TOPIC_NAME;
@@ -27,7 +30,14 @@ export type WireRecords = Buffer | readonly Buffer[] | null;
 
 /** Converts a response for the wire. `records` is the data of a Fetch or FetchSnapshot response. */
 export function toWireResponse(response: RaftResponse, records: WireRecords): object {
-  assert(response.kind !== 'ApiVersions', 'ApiVersions responses are built by the host');
+  return withExtension(toKafkaResponse(response, records), response.stamp);
+}
+
+function toKafkaResponse(response: RaftResponse, records: WireRecords): object {
+  assert(
+    response.kind !== 'ApiVersions' && response.kind !== 'DescribeQuorum',
+    'the host builds this response',
+  );
   switch (response.kind) {
     case 'Vote': {
       const { errorCode, leaderId, leaderEpoch, voteGranted } = response;
@@ -120,6 +130,10 @@ function toFetchSnapshot(
 
 /** Converts the wire response to `request`, without its records. Returns null if it lacks the expected partition. */
 export function fromWireResponse(request: RaftRequest, response: object): RaftResponse | null {
+  return withStamp(fromKafkaResponse(request, response), response);
+}
+
+function fromKafkaResponse(request: RaftRequest, response: object): RaftResponse | null {
   switch (request.kind) {
     case 'Vote': {
       const wire = response as vote.VoteResponse;
@@ -152,6 +166,12 @@ export function fromWireResponse(request: RaftRequest, response: object): RaftRe
       const nodeEndpoints = host === '' ? [] : [{ nodeId: leaderId, host, port }];
       const { errorCode } = wire;
       return { kind: 'UpdateRaftVoter', errorCode, leaderId, leaderEpoch, nodeEndpoints };
+    }
+    case 'DescribeQuorum': {
+      const wire = response as describeQuorum.DescribeQuorumResponse;
+      const partition = wire.topics[0]?.partitions[0];
+      const { errorCode } = partition ?? wire;
+      return { kind: 'DescribeQuorum', errorCode, voters: partition?.currentVoters ?? [] };
     }
     case 'ApiVersions': {
       const wire = response as apiVersions.ApiVersionsResponse;

@@ -6,6 +6,7 @@
  * `decide` first handles the command, then polls the current role to send due requests and act on expired deadlines. If
  * the command changed the log, polling is deferred to the next command, and `deadlineMs` requests one immediately.
  */
+
 import { assert, unreachable } from '../../../base/assert.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -17,7 +18,10 @@ import {
   pollCandidate,
   pollProspective,
 } from './election.ts';
+import type { JoinState } from './election-state.ts';
 import { handleFetchResponse, pollFollower, pollUnattached } from './follower.ts';
+import { noteResponder } from './history/empty-voter.ts';
+import { admitMessage, stampMessages } from './history/origin.ts';
 import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import { propose } from './leader-append.ts';
 import { backOff, completeInFlightRequest } from './peers.ts';
@@ -54,6 +58,7 @@ import {
   onNewVoterApiVersions,
 } from './voters/voter-change.ts';
 import { newVoterHistory, trimHistory } from './voters/voter-history.ts';
+import { handleDescribeQuorumResponse } from './voters/voter-replacement.ts';
 import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-self-update.ts';
 import { findVoter } from './voters/voter-set.ts';
 
@@ -89,6 +94,11 @@ export function newRaft(
     election,
     highWatermark: -1,
     peers: new Map(),
+    responders: new Map(),
+    foreignAtMsByNode: new Map(),
+    hadCommittedAtStart: start.hasCommitted || (start.snapshot?.snapshotId.endOffset ?? 0) > 0,
+    hasSeenHistory: election.origin !== undefined,
+    catchUpOffset: Infinity,
     nextCorrelationId: 1,
     shutDownDeadlineMs: Infinity,
     hasShutDown: false,
@@ -96,6 +106,8 @@ export function newRaft(
     deadlineMs: nowMs,
   };
   assert(raft.log.flushedEndOffset === raft.log.endOffset, 'the log must be flushed at startup');
+  // The join state is persisted with the first epoch, which precedes every vote and append.
+  raft.election = { ...election, joinState: joinStateAtStart(raft) };
   if (election.leaderEpoch < raft.log.lastEpoch) {
     becomeUnattached(raft, raft.log.lastEpoch, -1, nowMs, out);
   } else {
@@ -106,7 +118,17 @@ export function newRaft(
     becomeProspective(raft, nowMs, out);
   }
   poll(raft, nowMs, out);
+  stampMessages(raft, out);
   return raft;
+}
+
+function joinStateAtStart(raft: Raft): JoinState | undefined {
+  const { election, options, log } = raft;
+  const hasLostState =
+    log.endOffset === 0 && (election.leaderEpoch === 0 || election.origin !== undefined);
+  if (!hasLostState || !options.canBecomeVoter) return election.joinState;
+  if (!isVoter(raft)) return 'new';
+  return options.isAlone && isOnlyVoter(raft) ? undefined : 'catchingUp';
 }
 
 function roleAtStart(raft: Raft, nowMs: number): Role {
@@ -147,6 +169,8 @@ function roleAtStart(raft: Raft, nowMs: number): Role {
     fetchingSnapshot: null,
     updateVoterAtMs: nowMs + options.fetchTimeoutMs,
     hasUpdatedLeader: false,
+    sinceMs: nowMs,
+    isReplacementDue: false,
   };
 }
 
@@ -196,7 +220,8 @@ export function decide(raft: Raft, command: RaftCommand, nowMs: number, out: Raf
     default:
       unreachable(command);
   }
-  poll(raft, nowMs, out);
+  if (!raft.hasShutDown) poll(raft, nowMs, out);
+  stampMessages(raft, out);
 }
 
 /**
@@ -263,6 +288,10 @@ function onRequest(
   const reply = (response: RaftResponse): void => {
     out.push({ kind: 'reply', ticket, response, read: null });
   };
+  if (!admitMessage(raft, request, nowMs, out)) {
+    reply(errorResponse(raft, listenerName, request, ErrorCode.INCONSISTENT_CLUSTER_ID));
+    return;
+  }
   switch (request.kind) {
     case 'Vote':
       reply(handleVoteRequest(raft, listenerName, request, nowMs, out));
@@ -289,7 +318,8 @@ function onRequest(
       handleUpdateVoterRequest(raft, ticket, listenerName, request, nowMs, out);
       break;
     case 'ApiVersions':
-      // Reject ApiVersions here: the host responds to it for the whole node, so it should never reach the Raft core.
+    case 'DescribeQuorum':
+      // The host responds to these requests, so they should never reach the Raft core.
       reply(errorResponse(raft, listenerName, request, ErrorCode.INVALID_REQUEST));
       break;
     default:
@@ -303,6 +333,15 @@ function onResponse(raft: Raft, command: ResponseCommand, nowMs: number, out: Ra
   const expected = completeInFlightRequest(raft, command.correlationId);
   if (expected === null) return;
   const { nodeId, request } = expected;
+  const { response } = command;
+  if (
+    !admitMessage(raft, response, nowMs, out) ||
+    response.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID
+  ) {
+    onNoResponse(raft, nodeId, nowMs);
+    return;
+  }
+  noteResponder(raft, nodeId, response);
   if (!dispatchResponse(raft, nodeId, request, command, nowMs, out)) backOff(raft, nodeId, nowMs);
 }
 
@@ -340,11 +379,18 @@ function dispatchResponse(
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
       return handleJoinResponse(response);
+    case 'DescribeQuorum':
+      return handleDescribeQuorumResponse(raft, response, nowMs, out);
     case 'ApiVersions':
       return onNewVoterApiVersions(raft, correlationId, response, nowMs, out);
     default:
       return unreachable(response);
   }
+}
+
+function onNoResponse(raft: Raft, nodeId: number, nowMs: number): void {
+  backOff(raft, nodeId, nowMs);
+  if (raft.role.kind === 'prospective') raft.role.failedIds.add(nodeId);
 }
 
 function onRequestFailed(
@@ -356,11 +402,13 @@ function onRequestFailed(
 ): void {
   const expected = completeInFlightRequest(raft, correlationId);
   if (expected === null) return;
-  backOff(raft, expected.nodeId, nowMs);
+  onNoResponse(raft, expected.nodeId, nowMs);
   const { request } = expected;
   if (request.kind === 'ApiVersions') {
     onNewVoterApiVersions(raft, correlationId, null, nowMs, out);
   } else if (request.kind === 'Vote' && reason === 'unsupportedVersion') {
+    // A voter without pre-votes cannot be asked for its epoch, so a replica that is catching up does not wait for it.
+    raft.responders.set(expected.nodeId, { epoch: 0, isCatchingUp: false, isNotAhead: false });
     onPreVoteUnsupported(raft, nowMs, out);
   } else if (request.kind === 'UpdateRaftVoter' && reason === 'unsupportedVersion') {
     // A leader running Kafka 3.8 or older does not support voter updates, so stop sending them.

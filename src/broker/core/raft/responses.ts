@@ -79,6 +79,8 @@ export function errorResponse(
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
       return { kind: request.kind, errorCode, errorMessage: null };
+    case 'DescribeQuorum':
+      return { kind: 'DescribeQuorum', errorCode, voters: [] };
     case 'ApiVersions':
       return { kind: 'ApiVersions', errorCode, minSupportedVersion: 0, maxSupportedVersion: 0 };
     default:

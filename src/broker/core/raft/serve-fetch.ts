@@ -3,7 +3,9 @@
  * also acknowledges all records below its offset, but only after its last fetched epoch has been validated against the
  * leader's log.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { divergesAtOrigin } from './history/origin.ts';
 import { checkPosition, type PositionCheck } from './log-position.ts';
 import type { RaftEffect, RaftRead } from './raft-command.ts';
 import type {
@@ -85,7 +87,10 @@ function tryRespond(
 ): boolean {
   const { request, ticket, knownHighWatermark } = parked;
   const { fetchOffset, lastFetchedEpoch, maxBytes } = request;
-  const check = checkPosition(raft.log, fetchOffset, lastFetchedEpoch);
+  const check: PositionCheck =
+    fetchOffset > 0 && divergesAtOrigin(raft, request.stamp)
+      ? { kind: 'diverging', divergingEpoch: { epoch: 0, endOffset: 0 } }
+      : checkPosition(raft.log, fetchOffset, lastFetchedEpoch);
   if (check.kind === 'valid' && isNew) {
     const key: ReplicaKey = { id: request.replicaId, directoryId: request.replicaDirectoryId };
     noteFetch(raft, leader, key, fetchOffset, nowMs, out);

@@ -3,7 +3,10 @@
  * snapshot's end offset. A chunk without a response is requested again at the same position. If the leader changes or
  * has deleted the snapshot, the follower starts over with a Fetch.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { fetcherIdOf } from './history/empty-voter.ts';
+import { committedEndOffsetOf, haltForMissingRecords } from './history/origin.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { isSameSnapshot } from './log-position.ts';
 import type { RaftEffect, SnapshotVoters } from './raft-command.ts';
@@ -18,6 +21,10 @@ export function startSnapshot(
   snapshotId: SnapshotId,
   out: RaftEffect[],
 ): boolean {
+  if (snapshotId.endOffset > 0 && snapshotId.endOffset < committedEndOffsetOf(raft)) {
+    haltForMissingRecords(raft, role.leaderId, out);
+    return false;
+  }
   const isOlder =
     snapshotId.endOffset <= raft.highWatermark || snapshotId.endOffset < raft.log.startOffset;
   if (snapshotId.epoch < 0 || snapshotId.endOffset < 0 || isOlder) {
@@ -33,11 +40,11 @@ export function startSnapshot(
 }
 
 export function fetchSnapshotRequest(raft: Raft, fetching: FetchingSnapshot): FetchSnapshotRequest {
-  const { clusterId, nodeId, directoryId, fetchSnapshotMaxBytes } = raft.options;
+  const { clusterId, directoryId, fetchSnapshotMaxBytes } = raft.options;
   return {
     kind: 'FetchSnapshot',
     clusterId,
-    replicaId: nodeId,
+    replicaId: fetcherIdOf(raft),
     replicaDirectoryId: directoryId,
     currentLeaderEpoch: raft.quorumEpoch,
     snapshotId: fetching.snapshotId,

@@ -11,6 +11,7 @@ import { destinationOf, resetPeers } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import {
   currentVoters,
+  isCatchingUp,
   isVoter,
   knownLeaderEndpoints,
   knownLeaderId,
@@ -22,7 +23,7 @@ import {
   randomElectionTimeoutMs,
 } from './raft-state.ts';
 import { emptyFetchResponse, voterChangeResponse } from './responses.ts';
-import type { ReplicaKey, VoterEndpoint } from './voters/voter-set.ts';
+import { hasVotersInLog, type ReplicaKey, type VoterEndpoint } from './voters/voter-set.ts';
 
 export function becomeUnattached(
   raft: Raft,
@@ -90,6 +91,8 @@ export function becomeFollower(
     fetchingSnapshot: null,
     updateVoterAtMs: nowMs + fetchTimeoutMs,
     hasUpdatedLeader: false,
+    sinceMs: nowMs,
+    isReplacementDue: false,
   };
   transition(raft, quorumEpoch, role, true, out);
 }
@@ -108,6 +111,7 @@ export function becomeProspective(
     electionDeadlineMs: nowMs + randomElectionTimeoutMs(raft),
     isGrantedByVoter: votesWithOwn(raft),
     isEarly,
+    failedIds: new Set(),
   };
   transition(raft, raft.quorumEpoch, role, false, out);
   noteUnreachable(raft, out);
@@ -199,6 +203,16 @@ function persist(raft: Raft, out: RaftEffect[]): void {
   ) {
     return;
   }
+  amendElection(raft, next, out);
+}
+
+/** Changes fields of the election state, and persists it. */
+export function amendElection(
+  raft: Raft,
+  changes: Partial<ElectionState>,
+  out: RaftEffect[],
+): void {
+  const next = { ...raft.election, ...changes };
   raft.election = next;
   dropUnused(out);
   const voterIds = currentVoters(raft).map(({ voterId }) => voterId);
@@ -237,11 +251,23 @@ function votesWithOwn(raft: Raft): Map<number, boolean> {
   return new Map([[raft.options.nodeId, true]]);
 }
 
+/**
+ * Returns true if a majority has granted its vote. After the first election, voters that are catching up count only if
+ * the vote is unanimous (`empty-voter.ts`).
+ */
 export function isElectionWon(raft: Raft, votes: ReadonlyMap<number, boolean>): boolean {
   const voters = currentVoters(raft);
-  let granted = 0;
-  for (const { voterId } of voters) if (votes.get(voterId) === true) granted++;
-  return granted > voters.length / 2;
+  const granting = voters.filter(({ voterId }) => votes.get(voterId) === true);
+  if (raft.log.endOffset === 0) return granting.length > voters.length / 2;
+  const intact = granting.filter(({ voterId }) =>
+    voterId === raft.options.nodeId
+      ? !isCatchingUp(raft)
+      : raft.responders.get(voterId)?.isCatchingUp !== true,
+  );
+  if (intact.length > voters.length / 2) return true;
+  // A partly copied log may end at an outdated voter set.
+  const isVoterSetKnown = intact.length > 0 || !hasVotersInLog(kraftVersionOf(raft));
+  return granting.length === voters.length && isVoterSetKnown;
 }
 
 /** Returns true if no majority is possible, even if all outstanding votes are granted. */

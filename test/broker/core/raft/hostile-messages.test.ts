@@ -160,6 +160,14 @@ class Liar {
       case 'AddRaftVoter':
       case 'RemoveRaftVoter':
         return { kind, errorCode, errorMessage: null };
+      case 'DescribeQuorum': {
+        const voter = {
+          replicaId: this.id(),
+          replicaDirectoryId: ZERO_UUID,
+          lastFetchTimestamp: this.number(),
+        };
+        return { kind, errorCode, voters: [voter] };
+      }
       case 'ApiVersions': {
         const minSupportedVersion = this.prng.below(3) - 1;
         return { kind, errorCode, minSupportedVersion, maxSupportedVersion: this.prng.below(3) };

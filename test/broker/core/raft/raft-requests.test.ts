@@ -353,8 +353,7 @@ describe('a diverging epoch', () => {
   ])(
     'a diverging epoch does not truncate records that a snapshot covers, even without a high watermark: %s',
     (_name, startOffset) => {
-      const q = quorum();
-      const { simulation, follower, leader } = q;
+      const { simulation, follower, leader } = quorum();
       follower.takeSnapshot();
       if (startOffset > 0) follower.trimLog();
       const { endOffset } = follower.log;
@@ -375,10 +374,11 @@ describe('a diverging epoch', () => {
         divergingEpoch: { epoch: 0, endOffset: 0 },
         snapshotId: null,
       };
+      follower.mayHalt = true;
       follower.decide({ kind: 'response', correlationId, response, batches: [], chunk: null });
+      expect(follower.isUp).toBe(false);
       expect(follower.log).toMatchObject({ startOffset, endOffset });
-      simulation.runFor(2000);
-      expect(raft.highWatermark).toBe(endOffset);
+      simulation.healAndCheck(2000);
     },
   );
 });

@@ -63,6 +63,7 @@ spec:
               "KAFKA_ADVERTISED_LISTENERS" (printf "PLAINTEXT://$(POD_NAME).%s:9092" (include "odradek.domain" .))
               "KAFKA_CONTROLLER_LISTENER_NAMES" "CONTROLLER"
               "KAFKA_CONTROLLER_QUORUM_VOTERS" (include "odradek.voters" .)
+              "KAFKA_ODRADEK_QUORUM_BOOTSTRAP_UNANIMOUS" "true"
               "KAFKA_LOG_DIRS" "/var/lib/kafka/data/log"
               "KAFKA_ODRADEK_ADMIN_LISTENER" "0.0.0.0:9644"
               "KAFKA_DEFAULT_REPLICATION_FACTOR" $nodes

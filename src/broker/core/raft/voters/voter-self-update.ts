@@ -36,7 +36,7 @@ export function announceVoter(
 ): number {
   if (!raft.options.canBecomeVoter) return Infinity;
   if (nowMs < role.updateVoterAtMs) return role.updateVoterAtMs;
-  const request = isVoter(raft) ? updateRequest(raft, role) : joinRequest(raft);
+  const request = isVoter(raft) ? updateRequest(raft, role) : autoJoinRequest(raft);
   const leader = destinationAt(raft, role.leaderId, role.leaderEndpoints);
   const nextAtMs = nowMs + raft.options.fetchTimeoutMs;
   if (request === null || leader === null) {
@@ -70,9 +70,13 @@ function updateRequest(raft: Raft, role: Follower): UpdateRaftVoterRequest | nul
   };
 }
 
-function joinRequest(raft: Raft): RaftRequest | null {
-  const { autoJoin, clusterId, requestTimeoutMs } = raft.options;
-  if (!autoJoin || !hasVotersInLog(kraftVersionOf(raft))) return null;
+function autoJoinRequest(raft: Raft): RaftRequest | null {
+  return raft.options.autoJoin && hasVotersInLog(kraftVersionOf(raft)) ? joinRequest(raft) : null;
+}
+
+/** Returns the request that removes the voter with this node's id or, if there is none, adds this replica. */
+export function joinRequest(raft: Raft): RaftRequest {
+  const { clusterId, requestTimeoutMs } = raft.options;
   const { voterId, voterDirectoryId, endpoints } = localVoter(raft);
   const former = findVoter(currentVoters(raft), voterId);
   if (former !== undefined) {

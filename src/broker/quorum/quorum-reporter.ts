@@ -1,0 +1,211 @@
+/** Tells the operator about this node's place in the quorum: what it waits for, and why it or another voter does not vote. */
+import { HaltError } from '../../base/halt.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
+import { lastFetchAtMsOf } from '../core/raft/describe-quorum.ts';
+import { hasCaughtUp } from '../core/raft/history/empty-voter.ts';
+import { serversOf } from '../core/raft/peers.ts';
+import {
+  currentVoters,
+  hasLiveLeader,
+  isCatchingUp,
+  isVoter,
+  kraftVersionOf,
+  otherVoters,
+  type Raft,
+} from '../core/raft/raft-state.ts';
+import {
+  endpointNamed,
+  findVoter,
+  hasVotersInLog,
+  type VoterEndpoint,
+} from '../core/raft/voters/voter-set.ts';
+import type { Cause } from '../core/why/explanation.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { MetadataLogTail } from './metadata-log-tail.ts';
+
+export type ReportingNode = Pick<NodeView, 'logger' | 'findings' | 'image'>;
+
+/** An ordinary election or catch-up ends within this time, and is not reported. */
+const QUIET_MS = 3000;
+const REPEAT_MS = 20_000;
+const RECOVERY = 'See "Recovering from one surviving node" in docs/operating/backup.md.';
+
+export class QuorumReporter {
+  /** The time of the next warning that there is no leader, or `Infinity` while there is one. */
+  deadlineMs: number;
+  private readonly node: ReportingNode;
+  private readonly raft: Raft;
+  private readonly tail: MetadataLogTail;
+  /** The time at which this node, with an empty disk, learned that the cluster exists. */
+  private catchingUpSinceMs = Infinity;
+
+  constructor(node: ReportingNode, raft: Raft, tail: MetadataLogTail, nowMs: number) {
+    this.deadlineMs = hasLiveLeader(raft, nowMs) ? Infinity : nowMs + QUIET_MS;
+    this.node = node;
+    this.raft = raft;
+    this.tail = tail;
+  }
+
+  update(nowMs: number): void {
+    const { raft } = this;
+    if (hasLiveLeader(raft, nowMs) || raft.shutDownDeadlineMs !== Infinity) {
+      this.deadlineMs = Infinity;
+    } else if (this.deadlineMs === Infinity) {
+      this.deadlineMs = nowMs + QUIET_MS;
+    } else if (nowMs >= this.deadlineMs) {
+      this.deadlineMs = nowMs + REPEAT_MS;
+      this.node.logger.warn(this.describeWait());
+    }
+    if (!raft.options.canBecomeVoter) return;
+    this.report('own vote', 'notVoter', this.describeOwnVote(nowMs));
+    this.report('bootstrap', 'voterMissing', this.describeAbsentVoters());
+    this.report('history', 'voterMissing', this.describeForeignVoters());
+  }
+
+  private report(subject: string, cause: Cause, sentence: string | null): void {
+    if (sentence === null) this.node.findings.clear(subject, cause);
+    else this.node.findings.raise(subject, { cause, sentence });
+  }
+
+  private describeWait(): string {
+    const { raft } = this;
+    const start = `Node ${raft.options.nodeId} is waiting for the metadata quorum, which has no reachable leader.`;
+    const voters = currentVoters(raft).map((it) => voterText(raft, it.voterId, it.endpoints));
+    if (voters.length > 0) {
+      const wait = `${start} ${this.describeNeed()}: ${voters.join(', ')}.`;
+      const needsDirectoryIds =
+        hasVotersInLog(kraftVersionOf(raft)) && raft.election.joinState === undefined;
+      if (!needsDirectoryIds || raft.log.endOffset === 0) return wait;
+      return `${wait} Only if a majority has lost its disks, format those with ${formatCommand(raft)}. ${RECOVERY}`;
+    }
+    const servers = serversOf(raft).map(({ host, port }) => hostAndPortText(host, port));
+    if (servers.length > 0 && !raft.options.isAlone) {
+      return `${start} It looks for the voters at ${servers.join(', ')}.`;
+    }
+    const known = this.registeredControllers().join(', ') || 'that are not configured';
+    return (
+      `${start} Its data directory belongs to a cluster with the voters ${known}. Start all nodes with ` +
+      'their own configuration, or a local cluster with --brokers and the parent directory.'
+    );
+  }
+
+  private describeNeed(): string {
+    const { raft } = this;
+    const emptyIds = otherVoters(raft)
+      .map(({ voterId }) => voterId)
+      .filter((id) => raft.responders.get(id)?.isCatchingUp);
+    if (isCatchingUp(raft)) emptyIds.unshift(raft.options.nodeId);
+    if (raft.hasSeenHistory && emptyIds.length > 0) {
+      return (
+        `The cluster already has metadata, and a voter that started with an empty disk (${emptyIds.join(', ')}) ` +
+        'does not count towards a majority. Start all of these voters'
+      );
+    }
+    const needsAll = raft.log.endOffset === 0 && raft.options.bootstrapsUnanimously;
+    return needsAll
+      ? 'A new cluster needs all of these voters'
+      : 'It needs a majority of these voters';
+  }
+
+  /** The log of a static quorum has the voters' addresses only in their registrations. */
+  private registeredControllers(): string[] {
+    const byId = new Map<number, { readonly endPoints: readonly VoterEndpoint[] }>(
+      this.node.image.controllers,
+    );
+    for (const record of this.tail.records()) {
+      if (record.kind === 'RegisterControllerRecord') byId.set(record.controllerId, record);
+    }
+    return [...byId]
+      .sort(([a], [b]) => a - b)
+      .map(([id, it]) => voterText(this.raft, id, it.endPoints));
+  }
+
+  private describeOwnVote(nowMs: number): string | null {
+    const { raft } = this;
+    const { nodeId } = raft.options;
+    const { joinState } = raft.election;
+    if (joinState === 'catchingUp' && (raft.hasSeenHistory || raft.log.endOffset > 0)) {
+      this.catchingUpSinceMs = Math.min(this.catchingUpSinceMs, nowMs);
+      if (nowMs - this.catchingUpSinceMs < QUIET_MS) return null;
+      return (
+        `Node ${nodeId} started with an empty disk, and does not count as a voter until it has reached the other ` +
+        'voters and copied the metadata. Keep them running.'
+      );
+    }
+    if (isVoter(raft) || !hasCaughtUp(raft)) return null;
+    const former = findVoter(currentVoters(raft), nodeId);
+    if (joinState === 'replacing' || (joinState === 'new' && former !== undefined)) {
+      return (
+        `Node ${nodeId} has a new disk and is not a voter yet. It is replacing its former directory in the quorum, ` +
+        'which needs Alter and Describe on the cluster. Keep the other voters running.'
+      );
+    }
+    if (former === undefined) return null;
+    return (
+      `Node ${nodeId} is not a voter: the quorum lists its id with another directory, ` +
+      `${former.voterDirectoryId}. If two processes have this node.id, stop one. If that directory is lost, run ` +
+      '`odradek quorum remove-voter` for it, and then `odradek quorum add-voter`.'
+    );
+  }
+
+  /** Every controller registers when it first joins, so a voter without a registration has never been part of this history. */
+  private describeAbsentVoters(): string | null {
+    const { raft } = this;
+    const { controllers } = this.node.image;
+    if (raft.role.kind !== 'leader' || !controllers.has(raft.options.nodeId)) return null;
+    const absent = otherVoters(raft)
+      .filter(
+        ({ voterId: id }) =>
+          !controllers.has(id) && !raft.responders.has(id) && lastFetchAtMsOf(raft, id) < 0,
+      )
+      .map((it) => `voter ${voterText(raft, it.voterId, it.endpoints)}`);
+    if (absent.length === 0) return null;
+    return (
+      `This cluster was founded without ${absent.join(' and ')}. Start every voter. If the cluster is not meant ` +
+      `to be new, its data is only on the missing nodes. ${RECOVERY}`
+    );
+  }
+
+  private describeForeignVoters(): string | null {
+    const { raft } = this;
+    const foreign = otherVoters(raft).filter(({ voterId }) => raft.foreignAtMsByNode.has(voterId));
+    if (foreign.length === 0) return null;
+    const names = foreign.map(({ voterId }) => `voter ${voterId}`).join(' and ');
+    return (
+      `Node ${raft.options.nodeId} has found another metadata history under the same cluster id on ${names}, and ` +
+      `ignores it. ${RECOVERY}`
+    );
+  }
+}
+
+/** Builds the error that stops a node whose quorum has another history. */
+export function foreignHistoryError(raft: Raft, reason: string): HaltError {
+  const { nodeId, clusterId, canBecomeVoter } = raft.options;
+  const last = canBecomeVoter
+    ? 'start this node before them'
+    : "copy this node's __cluster_metadata-0 directory to each voter before you start the nodes";
+  return new HaltError(
+    `${reason} under the cluster id ${clusterId}, probably because a majority of the voters lost their disks. ` +
+      `Node ${nodeId} stops and keeps its data. To recover the cluster from this node, stop the other nodes, move their ` +
+      `data aside, format them with ${formatCommand(raft)}, and ${last}. ` +
+      `To keep the other history instead, replace this node's disk. ${RECOVERY}`,
+  );
+}
+
+/** Returns the command that lets an empty disk stand in for a lost voter. */
+function formatCommand(raft: Raft): string {
+  const voters = currentVoters(raft).map(
+    (it) => `${voterText(raft, it.voterId, it.endpoints)}:${it.voterDirectoryId}`,
+  );
+  const option = hasVotersInLog(kraftVersionOf(raft))
+    ? ` --initial-controllers ${voters.join(',')}`
+    : '';
+  return `\`odradek format -t ${raft.options.clusterId} -c FILE${option}\``;
+}
+
+function voterText(raft: Raft, id: number, endpoints: readonly VoterEndpoint[]): string {
+  const endpoint = endpointNamed(endpoints, raft.options.listenerName) ?? endpoints[0];
+  return endpoint === undefined
+    ? `${id}`
+    : `${id}@${hostAndPortText(endpoint.host, endpoint.port)}`;
+}

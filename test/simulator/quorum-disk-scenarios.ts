@@ -1,0 +1,241 @@
+/**
+ * Scenarios in which voters lose their disks. Besides the checker's invariants, every scenario of the simulation fails if a
+ * node halts without being marked with `mayHalt`.
+ */
+import { isVoter } from '../../src/broker/core/raft/raft-state.ts';
+import { QuorumChecker, Violation } from './quorum-checker.ts';
+import {
+  applyLoad,
+  awaitStableLeader,
+  crashAll,
+  crashLeader,
+  crashOne,
+  heal,
+  injectRandomFaults,
+  isCommittedVoter,
+  otherNodes,
+  partitionLeader,
+  partitionMinority,
+  partitionOneWay,
+  pick,
+  type QuorumScenario,
+  ROUGH,
+  removeUntilGone,
+  resignOne,
+  SETTLE_MS,
+  trimOne,
+  voterIdsOf,
+} from './quorum-faults.ts';
+import type { SimNode } from './quorum-node.ts';
+import type { QuorumSimulation } from './quorum-simulation.ts';
+
+function check(simulation: QuorumSimulation, holds: boolean, promise: string): void {
+  if (!holds) throw new Violation(promise, simulation.describe());
+}
+
+function eventually(simulation: QuorumSimulation, promise: string, holds: () => boolean): void {
+  check(simulation, simulation.runUntil(holds, 3 * SETTLE_MS), promise);
+}
+
+function hasJoined({ election, log }: SimNode): boolean {
+  return (
+    election.origin !== undefined && election.joinState === undefined && log.flushedEndOffset > 0
+  );
+}
+
+/** Waits until every node has committed metadata. Returns the leader, and then the other nodes. */
+function establish(simulation: QuorumSimulation): [SimNode, SimNode, SimNode, ...SimNode[]] {
+  eventually(simulation, 'AllJoin', () => simulation.current.every(hasJoined));
+  applyLoad(simulation, 5);
+  const leader = awaitStableLeader(simulation);
+  const [second, third, ...rest] = otherNodes(simulation, leader);
+  return [leader, second!, third!, ...rest];
+}
+
+/** Replaces a voter's disk, provided that a majority keeps its metadata. */
+function wipeOne(simulation: QuorumSimulation): void {
+  const voters = simulation.current.filter(({ options }) => options.canBecomeVoter);
+  const keepsMajority = voters.filter(hasJoined).length - 1 > voters.length / 2;
+  if (keepsMajority) simulation.newDisk(pick(simulation, voters.filter(hasJoined)).nodeId);
+}
+
+function wipeDuringTrouble(simulation: QuorumSimulation): void {
+  establish(simulation);
+  const troubles = [
+    crashOne,
+    crashLeader,
+    crashAll,
+    partitionLeader,
+    partitionMinority,
+    partitionOneWay,
+  ];
+  injectRandomFaults(simulation, 25, [
+    ...troubles,
+    wipeOne,
+    wipeOne,
+    wipeOne,
+    heal,
+    heal,
+    heal,
+    trimOne,
+  ]);
+  heal(simulation);
+  eventually(simulation, 'VotesAgain', () =>
+    simulation.current.every(
+      (it) => hasJoined(it) && it.raft !== null && isVoter(it.raft) === it.options.canBecomeVoter,
+    ),
+  );
+}
+
+/** Gives the history a random length, number of epochs and set of snapshots. */
+function age(simulation: QuorumSimulation): void {
+  awaitStableLeader(simulation);
+  injectRandomFaults(simulation, simulation.prng.below(12), [resignOne, trimOne, trimOne]);
+  awaitStableLeader(simulation);
+  simulation.runFor(200);
+}
+
+export const DISK_SCENARIOS: readonly QuorumScenario[] = [
+  {
+    name: 'wipedVoterDoesNotElectLaggard',
+    setting: { isStatic: true },
+    play: (simulation) => {
+      const [leader, wiped, laggard] = establish(simulation);
+      laggard.crash();
+      applyLoad(simulation, 10);
+      leader.crash();
+      simulation.newDisk(wiped.nodeId);
+      laggard.start();
+      simulation.runFor(3000);
+    },
+  },
+  {
+    name: 'wipedVoterDoesNotServeDeposedLeader',
+    setting: { isStatic: true },
+    play: (simulation) => {
+      const [deposed, a, b] = establish(simulation);
+      // As in a paused process, the check-quorum timer has not fired.
+      const { role } = deposed.raft!;
+      if (role.kind === 'leader') role.checkQuorumDeadlineMs += SETTLE_MS;
+      simulation.partition([deposed.nodeId]);
+      eventually(simulation, 'Liveness', () => simulation.leader !== deposed);
+      const leader = awaitStableLeader(simulation);
+      simulation.healNetwork();
+      simulation.partition([leader.nodeId]);
+      simulation.newDisk((leader === a ? b : a).nodeId);
+      applyLoad(simulation, 30, 150);
+    },
+  },
+  {
+    name: 'staticVotersAreWipedInTrouble',
+    setting: { isStatic: true, brokerCount: 1, deathRate: 0.001, ...ROUGH },
+    play: wipeDuringTrouble,
+  },
+  {
+    name: 'fiveStaticVotersAreWipedInTrouble',
+    setting: { isStatic: true, voterCount: 5, ...ROUGH },
+    play: wipeDuringTrouble,
+  },
+  {
+    name: 'dynamicVotersAreWipedInTrouble',
+    setting: { deathRate: 0.001, ...ROUGH },
+    play: wipeDuringTrouble,
+  },
+  {
+    name: 'replacementSurvivesCrashBetweenItsSteps',
+    setting: {},
+    play: (simulation) => {
+      const replaced = simulation.newDisk(establish(simulation)[1].nodeId);
+      eventually(simulation, 'FormerVoterIsRemoved', () => voterIdsOf(simulation).length === 2);
+      simulation.crashAndRestart(replaced);
+      eventually(simulation, 'VotesAgain', () => isCommittedVoter(simulation, replaced));
+    },
+  },
+  {
+    name: 'removedOrNeverAddedNodeStaysObserver',
+    setting: { observerCount: 1 },
+    play: (simulation) => {
+      const replaced = simulation.newDisk(establish(simulation)[1].nodeId);
+      eventually(simulation, 'VotesAgain', () => isCommittedVoter(simulation, replaced));
+      removeUntilGone(simulation, replaced);
+      simulation.runFor(3000);
+      simulation.newDisk(replaced.nodeId);
+      simulation.runFor(3000);
+      check(simulation, voterIdsOf(simulation).length === 2, 'NoUninvitedVoter');
+    },
+  },
+  {
+    name: 'secondProcessDoesNotEvictLiveVoter',
+    setting: {},
+    play: (simulation) => {
+      const [, original] = establish(simulation);
+      simulation.newDisk(original.nodeId);
+      original.start();
+      simulation.runFor(4000);
+      original.crash();
+      simulation.runFor(3000);
+      check(simulation, isCommittedVoter(simulation, original), 'LiveVoterStays');
+    },
+  },
+  {
+    name: 'wipedMajorityFollowsReachableSurvivor',
+    setting: { isStatic: true, delayMaxMs: 60 },
+    play: (simulation) => {
+      const nodes = establish(simulation);
+      simulation.runFor(1000);
+      const survivor = pick(simulation, nodes);
+      for (const { nodeId } of otherNodes(simulation, survivor)) simulation.newDisk(nodeId);
+      simulation.runFor(3000);
+    },
+  },
+  {
+    name: 'survivorsHaltInAnotherHistory',
+    setting: { isStatic: true, brokerCount: 1 },
+    play: (simulation) => {
+      establish(simulation);
+      age(simulation);
+      const survivors = [pick(simulation, simulation.current.slice(0, 3)), simulation.current[3]!];
+      const wiped = simulation.current.filter((node) => !survivors.includes(node));
+      for (const node of simulation.current) node.crash();
+      simulation.runFor(100);
+      simulation.checker = new QuorumChecker();
+      for (const { nodeId } of wiped) simulation.newDisk(nodeId);
+      age(simulation);
+      for (const survivor of survivors) {
+        const stored = (): string => JSON.stringify([survivor.log.batches, survivor.log.snapshots]);
+        const before = stored();
+        survivor.mayHalt = true;
+        survivor.start();
+        applyLoad(simulation, 5);
+        eventually(simulation, 'SurvivorHalts', () => !survivor.isUp);
+        check(simulation, stored() === before, 'SurvivorKeepsItsLog');
+        simulation.newDisk(survivor.nodeId);
+      }
+    },
+  },
+  {
+    name: 'uncommittedBootstrapIsNoHistory',
+    setting: { isStatic: true, flushMaxMs: 1 },
+    play: (simulation) => {
+      eventually(simulation, 'Liveness', () => simulation.leader !== undefined);
+      const first = simulation.leader!;
+      simulation.partition([first.nodeId]);
+      applyLoad(simulation, 5);
+      if (simulation.prng.chance(0.5)) simulation.crashAndRestart(first);
+      eventually(simulation, 'Liveness', () => (simulation.leader ?? first) !== first);
+      if (simulation.prng.chance(0.7)) age(simulation);
+    },
+  },
+  {
+    name: 'bootstrapInTrouble',
+    setting: { isStatic: true, brokerCount: 1, deathRate: 0.03, ...ROUGH },
+    play: (simulation) =>
+      injectRandomFaults(simulation, 15, [
+        crashLeader,
+        partitionLeader,
+        partitionOneWay,
+        heal,
+        heal,
+      ]),
+  },
+];
