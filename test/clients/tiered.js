@@ -110,6 +110,8 @@ const MIXED_STEPS = [
 export async function runTieredMixedSuite(context, javaProgram) {
   const cluster = new QuorumCluster(context.directory, javaProgram, { isStatic: true });
   const configs = tieredConfigs(join(context.directory, 'remote'), 2);
+  // Apache Kafka then reads the partition that has the tokens of Odradek's claim.
+  configs['rlmm.config.remote.log.metadata.topic.num.partitions'] = '1';
   await withCluster(cluster, async () => {
     const ours = await cluster.addNode(1, 'odradek', 'broker,controller', configs);
     const theirs = await cluster.addNode(2, 'kafka', 'broker', configs);

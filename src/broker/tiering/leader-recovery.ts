@@ -13,7 +13,7 @@ import type { Log } from '../log/log.ts';
 import { formatProducerSnapshot } from '../log/producers/producer-snapshot.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { MetadataReader } from './metadata-reader.ts';
-import { Unavailable } from './object-cache.ts';
+import { PENDING, Unavailable } from './object-cache.ts';
 import { type RemoteLog, viewOf } from './remote-log.ts';
 import type { TierHost } from './remote-tier.ts';
 import type { SegmentAccess } from './segment-objects.ts';
@@ -135,6 +135,8 @@ export class LeaderRecovery {
     } else {
       const state = this.stateAfter(remote, last);
       if (state instanceof Unavailable) return state;
+      // The next poll of the claim leads to another attempt.
+      if (log.hasWriteInFlight) return PENDING;
       this.restart(remote, log, state);
     }
     if (!log.isOffline) this.resume(remote, log, endOffset);

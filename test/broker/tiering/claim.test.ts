@@ -1,4 +1,5 @@
 /** Of a cluster and its restored copies, only one changes the remote tier. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
@@ -22,8 +23,13 @@ function restore(original: TieredBench, properties = {}): TieredBench {
   return original.startCopy(backup, properties);
 }
 
-/** Runs the command in the finding. */
+/** Applies the command in the finding, which is the one in the manual. */
 function takeOver(bench: TieredBench): void {
+  const page = readFileSync(
+    new URL('../../../docs/operating/tiered-storage.md', import.meta.url),
+    'utf8',
+  );
+  expect(bench.findings('tierNotOwned')[0]).toContain(/^odradek configs alter .*/m.exec(page)![0]);
   const [, name, value] = /--broker-defaults --set (\S+)=(\d+)$/.exec(
     bench.findings('tierNotOwned')[0]!,
   )!;

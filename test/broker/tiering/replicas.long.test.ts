@@ -255,3 +255,26 @@ it('a cluster keeps its tier when a node loses its disk, and excludes a snapshot
   bench.append(3, 'c', 'd');
   bench.until('local retention', () => bench.log(3).localLogStartOffset === 3);
 });
+
+it.each([
+  ['an empty log waits', true],
+  ['a log with records is served', false],
+])('while the metadata topic is offline, %s', (_, isLost) => {
+  const bench = new Bench([1]);
+  const { cluster } = bench;
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [3] }));
+  const topics = [{ name: '__remote_log_metadata', partitions }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { timeoutMs: 1000, topics });
+  bench.append(1, 'a', 'b');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 1);
+  for (const id of [3, 1]) cluster.stopCleanly(id);
+  if (isLost) removePartition(cluster.node(1).sim.disk);
+  cluster.restart(1);
+  bench.until('the leader', () => bench.partition(1)?.leaderId === 1);
+  cluster.runFor(11_000);
+  expect(bench.produce(1, batchOf(['c'])).baseOffset).toBe(isLost ? -1 : 2);
+  cluster.restart(3);
+  bench.until('the metadata', () => bench.log(1).hasRemoteRecords && bench.isServing(1));
+  cluster.runFor(3000);
+  expect(bench.values(1)).toEqual(isLost ? ['a'] : [...'abc']);
+});

@@ -171,6 +171,20 @@ describe('remote segments are deleted', () => {
     expect(bench.values()).toEqual(['last', 'f', 'g']);
   });
 
+  it('as leftovers only after their topic has been missing for a minute, however old they seem', () => {
+    const bench = tiered();
+    const { sim, store } = bench;
+    sim.clock.advance(2 * 3_600_000);
+    store.holds = () => true;
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    sim.restart('process');
+    store.holds = () => false;
+    sim.runFor(3000);
+    expect(bench.storedOffsets()).toEqual([0, 2, 4]);
+    sim.clock.advance(60_000);
+    untilStored(bench, []);
+  });
+
   it.each([false, true])('with their topic (interrupted by a crash: %s)', (crashes) => {
     const bench = tiered();
     const { sim, store } = bench;

@@ -140,7 +140,7 @@ public final class Tiered {
 
     static long objectCount() {
         try (var paths = Files.walk(Path.of(System.getenv("DIRECTORY"), "remote"))) {
-            return paths.filter(Files::isRegularFile).count();
+            return paths.filter(it -> Files.isRegularFile(it) && !it.toString().contains("odradek-claim-")).count();
         } catch (java.io.IOException | java.io.UncheckedIOException deletedMeanwhile) {
             return Long.MAX_VALUE;
         }

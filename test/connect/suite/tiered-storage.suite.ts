@@ -1,6 +1,6 @@
 /** The broker's tiered storage against SeaweedFS. It is here because it shares its client and server with the S3 sink. */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -79,6 +79,15 @@ class Node {
     }
   }
 
+  async stop(): Promise<void> {
+    await this.process!.stop();
+    this.process = null;
+  }
+
+  untilLogged(text: string): Promise<unknown> {
+    return until(text, 60_000, () => this.process!.logTail().includes(text));
+  }
+
   untilTiered(): Promise<unknown> {
     const segments = () =>
       readdirSync(join(this.dataDir, 't-0')).filter((name) => name.endsWith('.log'));
@@ -129,6 +138,28 @@ it('loses nothing while the broker is killed and the store is down', async () =>
     60_000,
     async () => (await server.files('chaos').catch(() => null))?.size === 1,
   );
+});
+
+it('a restored copy without its partition continues after the tier, and uploads after a takeover', async () => {
+  const [original, copy] = [new Node('copies'), new Node('copies')];
+  await original.start();
+  await createTopicOverTcp(original.client, 't', TOPIC);
+  await original.append(12);
+  await original.untilTiered();
+  await original.stop();
+  cpSync(original.dataDir, copy.dataDir, { recursive: true });
+  rmSync(join(copy.dataDir, 't-0'), { recursive: true });
+  await original.start();
+  await copy.start();
+  await copy.untilLogged('odradek.tier.takeover=2');
+  copy.count = 11;
+  await copy.append(12);
+  await copy.expectAllRecords();
+  expect((await server.files('copies')).size, 'one segment and the claim').toBe(4);
+  await copy.start({ 'odradek.tier.takeover': '2' });
+  await copy.untilTiered();
+  await copy.expectAllRecords();
+  await original.untilLogged('odradek.tier.takeover=3');
 });
 
 it('does not start with a wrong bucket, prefix or key', async () => {

@@ -19,6 +19,9 @@ export class TierInvariants {
 
   check(): void {
     for (const { isUp, sim } of this.cluster.nodes) {
+      for (const { cause, sentence } of isUp ? sim.broker.findings.values() : [])
+        if (cause === 'tierNotOwned')
+          throw new Error(`the cluster has locked itself out: ${sentence}`);
       for (const { log } of isUp ? sim.broker.partitions.values() : []) {
         if (log === null || !log.config.remoteStorageEnable) continue;
         if (log.logStartOffset > 0)
