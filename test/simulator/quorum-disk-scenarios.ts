@@ -2,7 +2,7 @@
  * Scenarios in which voters lose their disks. Besides the checker's invariants, every scenario of the simulation fails if a
  * node halts without being marked with `mayHalt`.
  */
-import { isVoter } from '../../src/broker/core/raft/raft-state.ts';
+import { isVoter, localVoter } from '../../src/broker/core/raft/raft-state.ts';
 import { QuorumChecker, Violation } from './quorum-checker.ts';
 import {
   applyLoad,
@@ -148,6 +148,19 @@ export const DISK_SCENARIOS: readonly QuorumScenario[] = [
       const replaced = simulation.newDisk(establish(simulation)[1].nodeId);
       eventually(simulation, 'FormerVoterIsRemoved', () => voterIdsOf(simulation).length === 2);
       simulation.crashAndRestart(replaced);
+      eventually(simulation, 'VotesAgain', () => isCommittedVoter(simulation, replaced));
+    },
+  },
+  {
+    name: 'diskFormattedAsStandaloneJoinsExistingQuorum',
+    setting: {},
+    play: (simulation) => {
+      const replaced = simulation.newDisk(pick(simulation, establish(simulation)).nodeId);
+      const voters = [localVoter(replaced.raft!)];
+      replaced.crash();
+      const snapshotId = { endOffset: 0, epoch: 0 };
+      replaced.log.addSnapshot({ snapshotId, kraftVersion: 1, voters, hash: 0, sizeBytes: 100 });
+      replaced.start();
       eventually(simulation, 'VotesAgain', () => isCommittedVoter(simulation, replaced));
     },
   },

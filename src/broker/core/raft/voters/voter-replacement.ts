@@ -30,9 +30,9 @@ export function replaceFormerVoter(
   if (offset >= raft.highWatermark) return;
   const { nodeId, directoryId } = raft.options;
   const hasFormer = findVoter(voters, nodeId) !== undefined;
-  const hasJoined = raft.voterHistory.entries.some(
-    (it) => it.offset >= 0 && findVoter(it.voters, nodeId)?.voterDirectoryId === directoryId,
-  );
+  // The operator may have removed this replica again since it joined, so earlier voter sets count too.
+  const listed = raft.voterHistory.entries.flatMap((it) => findVoter(it.voters, nodeId) ?? []);
+  const hasJoined = listed.at(-1)?.voterDirectoryId === directoryId;
   if (hasJoined || (!hasFormer && joinState === 'new')) {
     amendElection(raft, { joinState: undefined }, out);
   } else if (role.isReplacementDue && !raft.options.autoJoin) {
