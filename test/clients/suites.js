@@ -23,6 +23,7 @@ import { runOwnClientSuite } from './own-client/suite.js';
 import { runProtocSuite } from './protoc.js';
 import { runMixedSuite, runRegisteredSuite } from './quorum.js';
 import { runCombinedSuite } from './quorum-combined.js';
+import { runDisksSuite } from './quorum-disks.js';
 import { runMovedSuite } from './quorum-moved.js';
 import { runReadySuite } from './ready.js';
 import { runReplicationToolsSuite } from './replication-tools.js';
@@ -227,6 +228,12 @@ const quorumSuites = [
     needs: ['java'],
     targets: ['odradek'],
     run: (context) => runCombinedSuite(context, smallJavaProgram),
+  },
+  {
+    name: 'quorum-disks',
+    needs: ['java'],
+    targets: ['odradek'],
+    run: (context) => runDisksSuite(context, smallJavaProgram),
   },
   mixedSuite('two-of-ours', ['odradek', 'kafka', 'odradek'], false, ['odradek']),
   mixedSuite('two-of-theirs', ['kafka', 'odradek', 'kafka'], true, ['odradek']),
