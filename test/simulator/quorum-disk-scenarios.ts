@@ -192,12 +192,18 @@ export const DISK_SCENARIOS: readonly QuorumScenario[] = [
   },
   {
     name: 'wipedMajorityFollowsReachableSurvivor',
-    setting: { isStatic: true, delayMaxMs: 60 },
+    setting: { isStatic: true },
     play: (simulation) => {
       const nodes = establish(simulation);
       simulation.runFor(1000);
       const survivor = pick(simulation, nodes);
+      // The survivor is silent at first, as while it loads its logs.
+      survivor.crash();
+      simulation.partition([survivor.nodeId]);
       for (const { nodeId } of otherNodes(simulation, survivor)) simulation.newDisk(nodeId);
+      simulation.runFor(150);
+      simulation.healNetwork();
+      survivor.start();
       simulation.runFor(3000);
     },
   },
