@@ -3,6 +3,7 @@
  * first gap and copies the rest from the leader. A leader keeps what it has and reports the loss. While the partition has
  * no leader, the log stays as it is, because it may be the best copy.
  */
+import type { Log } from '../log/log.ts';
 import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerTruncations } from './follower-truncations.ts';
@@ -11,10 +12,14 @@ import type { Partition } from './partition.ts';
 /** How long a loss is reported. Nothing repairs it, so only time can end the finding. */
 const REPORT_MS = 24 * 3600 * 1000;
 
+/** The last record that a follower truncated to repair a gap. */
+type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };
+
 export class GapResolver {
   private readonly node: NodeView;
   private readonly truncations: FollowerTruncations;
   private readonly reportedUntilMs: Map<Partition, number> = new Map();
+  private readonly repairs: WeakMap<Partition, LastTruncated> = new WeakMap();
 
   constructor(node: NodeView, truncations: FollowerTruncations) {
     this.node = node;
@@ -22,21 +27,31 @@ export class GapResolver {
   }
 
   /** Must run before the replica leads or fetches. */
-  resolve(partition: Partition): void {
+  resolve(partition: Partition, isr: readonly number[]): void {
     const { node } = this;
     const { log, leaderId, topic } = partition;
-    if (log === null || log.isOffline || log.gapStartOffset < 0 || leaderId < 0) return;
+    if (log === null) this.repairs.delete(partition);
+    if (log === null || log.isOffline || leaderId < 0) return;
+    if (log.gapStartOffset < 0) {
+      if (isr.includes(node.nodeId)) this.checkRepair(partition, log);
+      return;
+    }
     const name = `${topic}-${partition.partitionIndex}`;
     const missing = describeGaps(log.gaps);
     if (leaderId !== node.nodeId) {
       node.logger.warn(`${name} lacks ${missing}; copying them from broker ${leaderId}.`);
-      // The leader is expected to have the records after the gap, so setting them aside raises no finding.
+      const offset = log.logEndOffset - 1;
+      this.repairs.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
+      // The leader is expected to have the records after the gap. `checkRepair` reports it if they do not return.
       this.truncations.truncateSync(log, log.gapStartOffset, false);
       return;
     }
     const sentence =
       `Broker ${node.nodeId} leads ${name} without ${missing}, which a power loss or disk damage has removed. ` +
-      'Consumers skip these offsets. Produce the records again if you need them.';
+      'Consumers skip these offsets. ' +
+      (partition.replicaCount > 1
+        ? "Look for the records in the other replicas' logs and set-aside files, and produce them again."
+        : 'Produce the records again if you need them.');
     node.findings.raise(
       subjectOf(partition),
       { cause: 'recordsMissing', sentence, topic },
@@ -46,6 +61,28 @@ export class GapResolver {
     acceptGaps(log);
   }
 
+  /** Reports truncated records that have not returned. An ISR member has all of the leader's records of earlier epochs. */
+  private checkRepair(partition: Partition, log: Log): void {
+    const last = this.repairs.get(partition);
+    if (last === undefined) return;
+    this.repairs.delete(partition);
+    const { offset, leaderEpoch } = last;
+    if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
+    if (offset < log.logEndOffset && log.epochForOffset(offset) === leaderEpoch) return;
+    const { node } = this;
+    const { topic, partitionIndex } = partition;
+    const sentence =
+      `Broker ${node.nodeId} had records of ${topic}-${partitionIndex} after an offset gap, up to offset ${offset}, ` +
+      'that the leader does not have. They may have been acknowledged: read the *.unconfirmed.log files of the ' +
+      `partition in ${log.logDirectory.path} with odradek dump-log.`;
+    node.findings.raise(
+      subjectOf(partition),
+      { cause: 'recordsSetAside', sentence, topic },
+      'error',
+    );
+    this.reportedUntilMs.set(partition, node.nowMs + REPORT_MS);
+  }
+
   /** Clears the findings that have expired, or whose replica was deleted. */
   clearOutdated(): void {
     if (this.reportedUntilMs.size === 0) return;
@@ -53,6 +90,7 @@ export class GapResolver {
       if (this.node.nowMs < untilMs && partition.log !== null) continue;
       this.reportedUntilMs.delete(partition);
       this.node.findings.clear(subjectOf(partition), 'recordsMissing');
+      this.node.findings.clear(subjectOf(partition), 'recordsSetAside');
     }
   }
 }

@@ -267,7 +267,7 @@ export class ReplicaManager {
     }
     if (partition.log === null) this.openLog(partition, image, isNew);
     this.noteDirectory(partition, image);
-    this.gaps.resolve(partition);
+    this.gaps.resolve(partition, image.isr);
     const { log } = partition;
     if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {

@@ -82,7 +82,7 @@ it.each([
     waitForIsr(cluster, 3);
     expect(storedValues(sim)).toEqual(VALUES);
     expect(logOf(sim).gapStartOffset).toBe(-1);
-    expect(causesOf(sim)).not.toContain('recordsMissing');
+    expect(causesOf(sim)).toEqual([]);
   },
 );
 
@@ -119,6 +119,23 @@ it.each([0, 30])(
     expect(sim.linesWith('leads t-0 without offsets 1 to 1')).toHaveLength(1);
   },
 );
+
+it('a follower reports the records after its gap that the elected leader does not have', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  const { sim } = cluster.node(2);
+  for (const nodeId of [1, 2]) cluster.kill(nodeId);
+  cutSegment(cluster.node(1).sim.disk, 2);
+  cutSegment(sim.disk, 1);
+  for (const nodeId of [1, 2]) cluster.restart(nodeId);
+  waitForIsr(cluster, 2);
+  expect(storedValues(sim)).toEqual(['a', 'b']);
+  expect(causesOf(sim)).toEqual(['recordsSetAside']);
+  const { name } = sim.disk.list('/data').find((it) => it.name.endsWith('.unconfirmed.log'))!;
+  expect(String(decodeBatches(sim.disk.readFile(`/data/${name}`)!)[0]!.records[0]!.value)).toBe(
+    'c',
+  );
+});
 
 it('the finding of missing records ends after a day', () => {
   const sim = soleReplica();
