@@ -1,4 +1,5 @@
 export type Server = { readonly port: number; logTail(): string; kill(): Promise<void> };
+export type Server = { readonly port: number; logTail(): string; stop(): Promise<void> };
 
 export function startTarget(
   kind: 'odradek' | 'kafka',
