@@ -1,5 +1,9 @@
-export type Server = { readonly port: number; logTail(): string; kill(): Promise<void> };
-export type Server = { readonly port: number; logTail(): string; stop(): Promise<void> };
+export type Server = {
+  readonly port: number;
+  logTail(): string;
+  kill(): Promise<void>;
+  stop(): Promise<void>;
+};
 
 export function startTarget(
   kind: 'odradek' | 'kafka',
