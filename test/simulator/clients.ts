@@ -87,6 +87,7 @@ export class SimProducer extends SimClient {
   private isInitializing = false;
   private inFlight: Batch[] = [];
   private lastOrder = 0;
+  private lastAckedOffset = -1;
 
   constructor(sim: SimBroker, model: Model, prng: Prng, number: number, paddingBytes: number) {
     super(sim, model, prng);
@@ -97,13 +98,17 @@ export class SimProducer extends SimClient {
 
   override onPowerLoss(): void {
     super.onPowerLoss();
-    this.reset();
+    // A producer whose records have all survived continues its sequence, and its retries must not be duplicated.
+    const { partition } = this;
+    if (partition === null || partition.hasNewGap || this.lastAckedOffset >= partition.intactTo)
+      this.reset();
   }
 
   private reset(): void {
     this.partition = null;
     this.producerId = -1;
     this.nextSequence = 0;
+    this.lastAckedOffset = -1;
     this.inFlight = [];
   }
 
@@ -182,6 +187,7 @@ export class SimProducer extends SimClient {
     if (partition.topic.isDoomed) return;
     if (errorCode === ErrorCode.NONE) {
       const { values } = this.inFlight.shift()!;
+      this.lastAckedOffset = baseOffset + values.length - 1;
       values.forEach((value, i) => {
         partition.onAcked(value, baseOffset + i);
       });
@@ -214,8 +220,9 @@ export class SimFetcher extends SimClient {
 
   override onPowerLoss(): void {
     super.onPowerLoss();
-    this.highWatermarks.clear();
-    this.position = -1;
+    for (const { name, intactTo } of this.model.livePartitions)
+      this.highWatermarks.lowerTo(name, intactTo);
+    if (this.position > (this.partition?.intactTo ?? 0)) this.position = -1;
   }
 
   protected override onConnected(): void {
@@ -285,7 +292,7 @@ export class SimFetcher extends SimClient {
     }
     const batches = batchesOf(answer);
     const { name } = partition;
-    this.position = checkContiguousOffsets(name, this.position, batches);
+    this.position = checkContiguousOffsets(name, this.position, batches, partition.gaps);
     this.highWatermarks.check(name, answer, this.position);
     for (const { records } of batches) {
       for (const { offset, key } of records) partition.onRead(String(key), offset);

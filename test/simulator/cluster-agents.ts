@@ -22,9 +22,11 @@ import {
   TOPIC as TRANSACTION_TOPIC,
   type TransactionClient,
 } from './transaction-client.ts';
+import type { Poll } from './transaction-history.ts';
+import { withoutAborted } from './transactions.ts';
 
 type Wish =
-  | { readonly kind: 'sleep'; readonly ms: number }
+  | { readonly kind: 'sleep'; readonly ms: number; readonly pauseMs: number }
   | {
       readonly kind: 'ask';
       readonly nodeId: number;
@@ -50,6 +52,8 @@ export class Agent {
   private readonly script: Script;
   private connection: SimConnection | null = null;
   private wakeAtMs = 0;
+  /** The time that the client sleeps beyond `wakeAtMs`, except in a burst. */
+  private pauseMs = 0;
   private askedCount = 0;
   /** The API name of the request that must get a response, if any. */
   private owed: string | null = null;
@@ -60,11 +64,11 @@ export class Agent {
     this.script = script;
   }
 
-  act(): void {
+  act(isBurst: boolean): void {
     const { connection, cluster } = this;
     const { nowMs } = cluster.clock;
     if (connection === null) {
-      if (nowMs >= this.wakeAtMs) this.goOn([]);
+      if (nowMs >= this.wakeAtMs + (isBurst ? 0 : this.pauseMs)) this.goOn([]);
       return;
     }
     const { replies, isClosed } = connection;
@@ -84,6 +88,7 @@ export class Agent {
     if (done || wish === undefined) throw new Error(`${this.name} has ended`);
     const { nowMs } = cluster.clock;
     this.wakeAtMs = nowMs + (wish.kind === 'sleep' ? wish.ms : CLIENT_TIMEOUT_MS);
+    this.pauseMs = wish.kind === 'sleep' ? wish.pauseMs : 0;
     if (wish.kind === 'sleep') return;
     const node = cluster.node(wish.nodeId);
     if (!node.isUp || !node.sim.broker.isReady) {
@@ -114,8 +119,9 @@ function* ask<A extends ApiName>(
   return reply ?? null;
 }
 
-function sleep(ms = RETRY_MS): Wish {
-  return { kind: 'sleep', ms };
+/** Traffic determines the cost of a seed, so clients also pause for `pauseMs`, except in the bursts around faults. */
+function sleep(ms = RETRY_MS, pauseMs = 80): Wish {
+  return { kind: 'sleep', ms, pauseMs };
 }
 
 export function findPartition(
@@ -158,7 +164,10 @@ class LeaderGuess {
 export type ProducerRecord = {
   readonly topic: string;
   readonly index: number;
-  readonly acknowledged: string[];
+  /** The acknowledged offset, by value. */
+  readonly acknowledged: Map<string, number>;
+  /** How often no replica was left with all of the producer's records. Each time ends its session. */
+  lossCount: number;
   sent: number;
 };
 
@@ -172,10 +181,15 @@ const IN_FLIGHT_MAX = 5;
  * batch is more than five ahead of the oldest unacknowledged one.
  */
 export function* produceForever(cluster: SimCluster, name: string, record: ProducerRecord): Script {
+  for (;;) yield* produceUntilLoss(cluster, name, record);
+}
+
+function* produceUntilLoss(cluster: SimCluster, name: string, record: ProducerRecord): Script {
+  const { lossCount, sent: firstSent } = record;
   const leader = new LeaderGuess(cluster, record.topic, record.index);
   const { producerId, producerEpoch } = yield* initProducer(cluster);
   const inFlight: SentRecord[] = [];
-  for (;;) {
+  while (record.lossCount === lossCount) {
     const leaderId = leader.find();
     if (leaderId === undefined) {
       yield sleep();
@@ -184,13 +198,13 @@ export function* produceForever(cluster: SimCluster, name: string, record: Produ
     const count = 1 + cluster.prng.below(IN_FLIGHT_MAX);
     while (inFlight.length < count) {
       const value = `${name}-${record.sent}`;
-      const baseSequence = record.sent++;
+      const baseSequence = record.sent++ - firstSent;
       const batch = batchOf([value], { producerId, producerEpoch, baseSequence });
       inFlight.push({ value, batch, isAcknowledged: false });
     }
     yield* sendAll(leaderId, record, inFlight);
-    while (inFlight[0]?.isAcknowledged === true) record.acknowledged.push(inFlight.shift()!.value);
-    if (inFlight.length > 0) yield sleep();
+    while (inFlight[0]?.isAcknowledged === true) inFlight.shift();
+    yield inFlight.length > 0 ? sleep() : sleep(0, cluster.prng.below(400));
   }
 }
 
@@ -208,9 +222,10 @@ function* initProducer(
 
 function* sendAll(
   nodeId: number,
-  { topic, index }: ProducerRecord,
+  record: ProducerRecord,
   inFlight: readonly SentRecord[],
 ): Generator<Wish, void, unknown> {
+  const { topic, index, acknowledged, lossCount } = record;
   const unacknowledged = inFlight.filter(({ isAcknowledged }) => !isAcknowledged);
   const requests = unacknowledged.map(({ batch }) => {
     // The broker modifies the batch in place, so send a copy.
@@ -219,11 +234,14 @@ function* sendAll(
   const wish = { kind: 'ask', nodeId, apiName: 'Produce', apiVersion: 12, requests } as const;
   const replies = (yield wish) as ResponseOf<'Produce'>[];
   replies.forEach((reply, i) => {
-    const { errorCode } = reply.responses[0]!.partitionResponses[0]!;
+    const { errorCode, baseOffset } = reply.responses[0]!.partitionResponses[0]!;
     const sent = unacknowledged[i]!;
     sent.isAcknowledged = errorCode === ErrorCode.NONE;
+    if (sent.isAcknowledged) acknowledged.set(sent.value, baseOffset);
     // A sequence gap is expected after a rejected batch.
-    const isGap = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && sent !== inFlight[0];
+    const isGap =
+      errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER &&
+      (sent !== inFlight[0] || record.lossCount > lossCount);
     if (PRODUCE_VIOLATIONS.has(errorCode) && !isGap) {
       throw new Error(`${sent.value} of ${topic}-${index}: ${errorName(errorCode)}`);
     }
@@ -265,10 +283,13 @@ export function* consumeForever(cluster: SimCluster, record: ConsumerRecord): Sc
       continue;
     }
     const isNear = nearId !== null && nearId !== leaderId;
-    const request = fetchRequest(topic, index, record.nextOffset, { maxWaitMs: 300, rackId });
+    const { nextOffset } = record;
+    const request = fetchRequest(topic, index, nextOffset, { maxWaitMs: 300, rackId });
     request.topics![0]!.partitions![0]!.currentLeaderEpoch = leader.leaderEpoch;
     const reply = yield* ask(nearId ?? leaderId, 'Fetch', FETCH_BY_NAME, request);
     const partition = reply?.responses[0]?.partitions[0];
+    // The simulation rewinds a consumer whose records no replica holds any more.
+    if (record.nextOffset !== nextOffset) continue;
     nearId = nextNearId(nearId, partition);
     // A follower may not have the offset yet, but the leader must.
     if (partition?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !isNear) {
@@ -283,7 +304,7 @@ export function* consumeForever(cluster: SimCluster, record: ConsumerRecord): Sc
       record.nextOffset = lastOffset + 1;
       if (isNear) record.nearReads++;
     }
-    yield sleep(5);
+    yield sleep(5, cluster.prng.below(200));
   }
 }
 
@@ -291,6 +312,25 @@ export function* consumeForever(cluster: SimCluster, record: ConsumerRecord): Sc
 function nextNearId(nearId: number | null, partition: FetchedPartition | undefined): number | null {
   if (partition === undefined || partition.errorCode !== ErrorCode.NONE) return null;
   return partition.preferredReadReplica >= 0 ? partition.preferredReadReplica : nearId;
+}
+
+/** Reads a partition of the transactions' topic with `read_committed`. */
+export function* pollForever(cluster: SimCluster, partition: number, polls: Poll[]): Script {
+  const leader = new LeaderGuess(cluster, TRANSACTION_TOPIC, partition);
+  for (let nextOffset = 0; ; ) {
+    yield sleep(5, cluster.prng.below(200));
+    const leaderId = leader.find();
+    if (leaderId === undefined) continue;
+    const options = { maxWaitMs: 300, isolationLevel: 1 };
+    const request = fetchRequest(TRANSACTION_TOPIC, partition, nextOffset, options);
+    const reply = yield* ask(leaderId, 'Fetch', FETCH_BY_NAME, request);
+    const data = reply?.responses[0]?.partitions[0];
+    const batches = data?.errorCode === ErrorCode.NONE ? batchesOf(data) : [];
+    if (batches.length === 0) continue;
+    const values = withoutAborted(batches, data!.abortedTransactions ?? []);
+    polls.push({ reader: 'reader', partition, at: cluster.clock.nowMs, values });
+    nextOffset = batches.at(-1)!.lastOffset + 1;
+  }
 }
 
 export type CommitterRecord = { readonly group: string; attempted: number; acknowledged: number };
@@ -311,11 +351,15 @@ export function* commitForever(
     const reply = yield* ask(nodeId, 'OffsetCommit', 8, request);
     const errorCode = reply?.topics[0]?.partitions[0]?.errorCode;
     if (errorCode === ErrorCode.NONE) record.acknowledged = record.attempted;
-    yield sleep();
+    yield sleep(RETRY_MS, cluster.prng.below(400));
   }
 }
 
-export type AdminRecord = { created: number; readonly alive: Set<string> };
+export type AdminRecord = {
+  created: number;
+  readonly alive: Set<string>;
+  readonly deleted: Set<string>;
+};
 
 /** Creates topics and deletes some of them, through random brokers. */
 export function* administerForever(cluster: SimCluster, record: AdminRecord): Script {
@@ -333,7 +377,7 @@ export function* administerForever(cluster: SimCluster, record: AdminRecord): Sc
       record.alive.add(name);
       if (cluster.prng.chance(0.6)) yield* deleteTopic(cluster, name, record);
     }
-    yield sleep(isThere ? 300 : RETRY_MS);
+    yield isThere ? sleep(300, 3000) : sleep();
   }
 }
 
@@ -349,8 +393,10 @@ function* deleteTopic(
     const request = { topicNames: [name], timeoutMs: 10_000 };
     const deleted = yield* ask(nodeId, 'DeleteTopics', 5, request, true);
     const errorCode = deleted?.responses[0]?.errorCode;
-    if (errorCode === ErrorCode.NONE) return;
-    if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
+    if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      record.deleted.add(name);
+      return;
+    }
     yield sleep();
   }
 }
@@ -391,7 +437,7 @@ export function* transactForever(
       if (body === null) client.reconnect(connection);
       else connection.replies.push({ body });
     }
-    yield sleep(5);
+    yield sleep(5, cluster.prng.below(100));
   }
 }
 

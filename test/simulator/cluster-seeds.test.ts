@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { IS_SEED_GIVEN, seedsOf } from '../support/seeds.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
-/** Some seeds take ten times as long as others. This is a quick one with sendfile. */
-const QUICK_SEED = 5;
+/** A quick seed with sendfile, in which a fault removes committed records from every replica. */
+const QUICK_SEED = 61;
 
 describe('a cluster with faults and all kinds of clients', () => {
-  it.each(seedsOf(1, 6, QUICK_SEED))(
+  it.each(seedsOf(1, 12, QUICK_SEED))(
     'has no lost records, no duplicates and no hung clients, seed %i',
     (seed) => {
       const simulation = new ClusterSimulation(seed);

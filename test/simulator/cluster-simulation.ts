@@ -1,15 +1,19 @@
 /**
  * A seeded simulation of a whole cluster under faults. All kinds of clients run while nodes crash, shut down, lose
  * their disks and are partitioned. The faults then stop, all operations must complete, and the results are checked.
+ * An acknowledged record may be missing only if a fault has removed it from every disk, or if no disk was left with all
+ * the records before it. It then does not fit into the elected log, and must have been set aside.
  *
  * With tiered storage, the logs keep only their newest segment, and the object store is slow or fails as well.
  */
 import { Prng } from '../../src/base/prng.ts';
+import type { Disk } from '../../src/broker/log/disk.ts';
 import type { Partition } from '../../src/broker/replication/partition.ts';
-import { withPendingChanges } from '../../src/broker/runtime/disk/deferring-disk.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
+import { type DecodedBatch, decodeBatches } from '../../src/protocol/records/decode-batch.ts';
 import { ClusterInvariants } from './checkers/cluster-invariants.ts';
+import type { Copies } from './checkers/committed-log.ts';
+import { setAsideBatches, settledView, storedBatches } from './checkers/stored-batches.ts';
 import { TierInvariants } from './checkers/tier-invariants.ts';
 import {
   type AdminRecord,
@@ -21,10 +25,12 @@ import {
   consumeForever,
   findPartition,
   type ProducerRecord,
+  pollForever,
   produceForever,
   RoutedConnection,
   transactForever,
 } from './cluster-agents.ts';
+import { ClusterFaults } from './cluster-faults.ts';
 import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import { drawDiskRules } from './restricted-disk.ts';
 import { SECURE_NODES } from './secure-nodes.ts';
@@ -37,7 +43,7 @@ import {
   TOPIC as TRANSACTION_TOPIC,
   TransactionClient,
 } from './transaction-client.ts';
-import { findAnomalies, type HistoryTransaction } from './transaction-history.ts';
+import { findAnomalies, type HistoryTransaction, type Poll } from './transaction-history.ts';
 import { readCommitted } from './transactions.ts';
 
 type TestTopic = { readonly name: string; readonly partitions: number };
@@ -47,11 +53,13 @@ const TOPICS: readonly TestTopic[] = [
   { name: 'b', partitions: 1 },
 ];
 const TRANSACTIONS: TestTopic = { name: TRANSACTION_TOPIC, partitions: PARTITIONS };
-const LOG_DIR = '/data';
 const GROUPS = ['g', 'h'];
 const NODE_IDS = [1, 2, 3];
 const ROUNDS = 5;
 const ROUND_MS_MAX = 15_000;
+const WAIT_MS_MAX = 180_000;
+/** How long the clients run at full speed before and after the start of a fault. */
+const BURST_MS = 150;
 /** The number of operations that every client must complete after the faults stop. */
 const PROGRESS = 3;
 
@@ -64,14 +72,19 @@ export class ClusterSimulation {
   private readonly agents: Agent[] = [];
   private readonly invariants: ClusterInvariants;
   private readonly world: ClientWorld & { readonly transactions: HistoryTransaction[] };
-  private readonly admin: AdminRecord = { created: 0, alive: new Set() };
+  private readonly admin: AdminRecord = { created: 0, alive: new Set(), deleted: new Set() };
   private readonly transactors: Agent[] = [];
   private readonly tier: {
     readonly store: SimObjectStore;
     readonly invariants: TierInvariants;
   } | null;
-  /** True if one replica has lost records that it had acknowledged. */
-  private hasLostRecords = false;
+  private readonly polls: Poll[] = [];
+  /** False once every replica has lost committed state of transactions. They may then be torn, or stay open. */
+  private areTransactionsIntact = true;
+  /** The acknowledged values of which every copy lies beyond a gap. */
+  private readonly stranded: Set<string> = new Set();
+  private readonly seenFindings: WeakSet<object> = new WeakSet();
+  private burstUntilMs = 0;
 
   constructor(seed: number, isTiered = false) {
     this.prng = new Prng(seed);
@@ -79,8 +92,9 @@ export class ClusterSimulation {
     const disk = {
       writeLaterProbability: prng.chance(0.5) ? 0.3 : 0.02,
       readLaterProbability: prng.chance(0.5) ? 0.5 : 0,
-      delayMax: 3,
-      losesDirectoryChanges: isTiered,
+      // A slow fsync widens the time after a roll in which a power loss leaves a gap.
+      delayMax: seed % 3 === 2 ? 25 : 3,
+      losesDirectoryChanges: true,
     };
     const isSnapshotting = prng.chance(0.6);
     const store = isTiered ? new SimObjectStore(seed) : undefined;
@@ -96,6 +110,7 @@ export class ClusterSimulation {
         'offsets.topic.num.partitions': '2',
         'transaction.state.log.num.partitions': '2',
         'transaction.state.log.min.isr': '2',
+        'odradek.flush.before.ack': String(prng.chance(0.2)),
         ...(isTiered ? TIERED_BROKER : {}),
         ...(seed % 2 === 0 ? SECURE_NODES : {}),
         ...(isSnapshotting ? { 'metadata.log.max.record.bytes.between.snapshots': '600' } : {}),
@@ -124,12 +139,20 @@ export class ClusterSimulation {
     for (const { name, partitions } of [...TOPICS, TRANSACTIONS])
       this.createTopic(name, partitions);
     this.startClients();
+    const faults = new ClusterFaults(cluster, prng, {
+      act: () => this.act(),
+      workFor: (ms) => this.workFor(ms),
+      destroy: (fault) => this.destroy(fault),
+    });
     for (let round = 0; round < ROUNDS; round++) {
-      this.hasLostRecords = false;
-      const endings = this.makeTrouble();
+      this.burstUntilMs = cluster.clock.nowMs + 2 * BURST_MS;
+      this.workFor(BURST_MS);
+      faults.inject();
+      const repairStore = this.hurtStore();
       this.workFor(prng.below(ROUND_MS_MAX));
-      for (const end of endings) end();
-      if (!this.hasLostRecords && prng.chance(0.4)) this.workFor(prng.below(3000));
+      faults.end();
+      repairStore();
+      if (!faults.hasWiped && prng.chance(0.4)) this.workFor(prng.below(3000));
       else this.work(() => this.isWhole(), 'three in-sync replicas of everything');
     }
     this.work(() => this.isWhole(), 'three in-sync replicas of everything');
@@ -137,7 +160,10 @@ export class ClusterSimulation {
     this.demandProgress();
     this.transactors.length = 0;
     // No clients run during this wait, because an abandoned transaction stays open until its timeout.
-    cluster.runUntil(() => this.areTransactionsOver(), 'the end of all transactions');
+    cluster.runUntil(
+      () => !this.areTransactionsIntact || this.areTransactionsOver(),
+      'the end of all transactions',
+    );
     cluster.runUntil(() => this.areLogsEqual(), 'three equal logs');
     this.check();
   }
@@ -149,22 +175,60 @@ export class ClusterSimulation {
 
   // --- faults ---
 
-  /**
-   * Injects one or two faults and returns the functions that end them. Records are acknowledged without being flushed,
-   * so the other replicas must not crash when one replica loses power.
-   */
-  private makeTrouble(): (() => void)[] {
-    const { prng, cluster } = this;
-    const [victim, other] = shuffled(NODE_IDS, prng);
-    const endings = [this.hurt(victim!)];
-    if (prng.chance(0.4)) {
-      this.workFor(prng.below(4000));
-      endings.push(
-        this.hasLostRecords || prng.chance(0.5) ? this.separate(other!) : this.restartSoon(other!),
-      );
+  /** Runs a fault, and excuses what it has removed from every disk. The disks are read before any recovery. */
+  private destroy(fault: () => void): void {
+    const { committed } = this.invariants;
+    this.act();
+    let disks = this.disks();
+    const copiesOf = (name: string): Copies => disks.map((it) => storedBatches(it, name));
+    const valuesOf = (name: string): Set<string> =>
+      valuesIn([...copiesOf(name).flat(), ...disks.flatMap((it) => setAsideBatches(it, name))]);
+    const names = this.producers.map(({ topic, index }) => `${topic}-${index}`);
+    const copiesBefore = Array.from(committed.keys(), copiesOf);
+    const valuesBefore = names.map(valuesOf);
+    fault();
+    disks = this.disks();
+    // The clients take the responses that arrived before the fault.
+    this.act();
+    for (const [i, [name, log]] of [...committed].entries()) {
+      const endOffset = log.onFault(copiesBefore[i]!, copiesOf(name));
+      if (endOffset !== null) this.rewindClients(name, endOffset);
     }
-    endings.push(() => cluster.heal(), this.hurtStore());
-    return endings;
+    for (const [i, { acknowledged }] of this.producers.entries()) {
+      const left = valuesOf(names[i]!);
+      for (const value of valuesBefore[i]!) if (!left.has(value)) acknowledged.delete(value);
+    }
+  }
+
+  private rewindClients(name: string, endOffset: number): void {
+    const isAffected = ({ topic, index }: ProducerRecord | ConsumerRecord): boolean =>
+      name === `${topic}-${index}`;
+    const producer = this.producers.find(isAffected);
+    if (producer !== undefined) producer.lossCount++;
+    else if (!name.startsWith('__remote_log_metadata')) this.areTransactionsIntact = false;
+    for (const [value, offset] of producer?.acknowledged ?? []) {
+      if (offset >= endOffset) this.stranded.add(value);
+    }
+    for (const consumer of this.consumers.filter(isAffected)) {
+      while (consumer.nextOffset > endOffset) consumer.seen.delete(--consumer.nextOffset);
+    }
+  }
+
+  /** A leader that reports a gap, even of unacknowledged records, rejects the retries of the records in it. */
+  private noteReportedGaps(): void {
+    for (const { sim } of this.cluster.nodes) {
+      for (const finding of sim.broker.findings.values()) {
+        if (finding.cause !== 'recordsMissing' || this.seenFindings.has(finding)) continue;
+        this.seenFindings.add(finding);
+        for (const it of this.producers) {
+          if (finding.sentence.includes(`${it.topic}-${it.index} `)) it.lossCount++;
+        }
+      }
+    }
+  }
+
+  private disks(): Disk[] {
+    return this.cluster.nodes.map(({ sim }) => settledView(sim.disk));
   }
 
   private hurtStore(): () => void {
@@ -174,65 +238,6 @@ export class ClusterSimulation {
     tier.store.failureProbability = [0, 0.2, 1][prng.below(3)]!;
     this.startConsumer('b', 0, rackOf(NODE_IDS[prng.below(NODE_IDS.length)]!));
     return () => Object.assign(tier.store, { delayMsMax: 5, failureProbability: 0.02 });
-  }
-
-  private hurt(nodeId: number): () => void {
-    const { prng, cluster } = this;
-    switch (prng.below(6)) {
-      case 0:
-        cluster.kill(nodeId, 'process');
-        return () => cluster.restart(nodeId);
-      case 1:
-        // Recently crashed replicas may not have rejoined the ISR, so their copies do not count.
-        this.hasLostRecords = this.isWhole();
-        cluster.kill(nodeId, this.hasLostRecords ? 'power' : 'process');
-        return () => cluster.restart(nodeId);
-      case 2:
-        this.stopCleanly(nodeId);
-        return () => cluster.restart(nodeId);
-      case 3:
-        this.hasLostRecords = this.isWhole();
-        cluster.kill(nodeId, 'process');
-        if (this.hasLostRecords) this.loseReplicas(nodeId);
-        return () => cluster.restart(nodeId);
-      case 4:
-        cluster.partition([nodeId]);
-        return () => cluster.heal();
-      default:
-        return this.separate(nodeId);
-    }
-  }
-
-  /** Removes the partition directories while the broker is down, so that it must replicate everything again. */
-  private loseReplicas(nodeId: number): void {
-    const disk = withPendingChanges(this.cluster.node(nodeId).sim.disk, [LOG_DIR]);
-    for (const { name, isDirectory } of disk.list(LOG_DIR)) {
-      if (!isDirectory || name.startsWith('__cluster_metadata')) continue;
-      for (const file of disk.list(`${LOG_DIR}/${name}`)) {
-        disk.remove(`${LOG_DIR}/${name}/${file.name}`);
-      }
-      disk.removeDirectory(`${LOG_DIR}/${name}`);
-    }
-  }
-
-  private separate(nodeId: number): () => void {
-    this.cluster.partitionOneWay(nodeId, this.prng.chance(0.5));
-    return () => this.cluster.heal();
-  }
-
-  /** Stops a node and restarts it immediately, while another node has a fault. */
-  private restartSoon(nodeId: number): () => void {
-    const { cluster, prng } = this;
-    if (!cluster.node(nodeId).isUp) return () => {};
-    if (prng.chance(0.5)) cluster.kill(nodeId, 'process');
-    else this.stopCleanly(nodeId);
-    this.workFor(prng.below(500));
-    cluster.restart(nodeId);
-    return () => {};
-  }
-
-  private stopCleanly(nodeId: number): void {
-    this.cluster.stopCleanly(nodeId, () => this.act());
   }
 
   // --- workload ---
@@ -249,7 +254,7 @@ export class ClusterSimulation {
     const { cluster } = this;
     for (const { name, partitions } of TOPICS) {
       for (let index = 0; index < partitions; index++) {
-        const producer = { topic: name, index, acknowledged: [], sent: 0 };
+        const producer = { topic: name, index, acknowledged: new Map(), lossCount: 0, sent: 0 };
         this.producers.push(producer);
         const id = `${name}${index}`;
         this.agents.push(new Agent(cluster, id, produceForever(cluster, id, producer)));
@@ -264,6 +269,11 @@ export class ClusterSimulation {
       this.agents.push(new Agent(cluster, group, commitForever(cluster, 'a', committer)));
     }
     this.agents.push(new Agent(cluster, 'admin', administerForever(cluster, this.admin)));
+    for (let index = 0; index < PARTITIONS; index++) {
+      this.agents.push(
+        new Agent(cluster, `poll ${index}`, pollForever(cluster, index, this.polls)),
+      );
+    }
     for (const name of ['x', 'y']) {
       const connection = new RoutedConnection();
       const options = { name, transactionalId: `tx-${name}`, isNew: true };
@@ -275,14 +285,19 @@ export class ClusterSimulation {
 
   private act(): void {
     this.world.now = this.cluster.clock.nowMs;
-    for (const agent of this.agents) agent.act();
-    for (const agent of this.transactors) agent.act();
+    this.noteReportedGaps();
+    const isBurst = this.world.now < this.burstUntilMs;
+    for (const agent of this.agents) agent.act(isBurst);
+    for (const agent of this.transactors) agent.act(isBurst);
     this.invariants.check();
     this.tier?.invariants.check();
   }
 
   private work(condition: () => boolean, what: string): void {
+    const { clock } = this.cluster;
+    const deadlineMs = clock.nowMs + WAIT_MS_MAX;
     this.cluster.runUntil(() => {
+      if (clock.nowMs > deadlineMs) throw new Error(`${what} does not come`);
       this.act();
       return condition();
     }, what);
@@ -293,7 +308,7 @@ export class ClusterSimulation {
     this.work(() => this.cluster.clock.nowMs >= endMs, 'the time');
   }
 
-  /** Lets new consumers read the remote records of every partition, and checks that they skip none. */
+  /** Lets new consumers read the remote records of every partition. */
   private readFromStart(): void {
     if (this.tier === null) return;
     this.tier.store.failureProbability = 0;
@@ -304,21 +319,20 @@ export class ClusterSimulation {
       this.startConsumer(topic, index, '');
       const consumer = this.consumers.at(-1)!;
       this.work(() => consumer.nextOffset >= endOffset, 'the remote records');
-      if (consumer.seen.size !== consumer.nextOffset)
-        throw new Error(`${topic}-${index} has a gap`);
     }
   }
 
   /** Checks that no client hangs: every client must make progress after the faults stop. */
   private demandProgress(): void {
     const counts = (): number[] => [
-      ...this.producers.map(({ acknowledged }) => acknowledged.length),
+      ...this.producers.map(({ acknowledged }) => acknowledged.size),
       ...this.consumers.map(({ nextOffset }) => nextOffset),
       ...this.committers.map(({ acknowledged }) => acknowledged),
-      this.world.counts.committed,
+      ...(this.areTransactionsIntact ? [this.world.counts.committed] : []),
       this.admin.created,
     ];
     const before = counts();
+    this.burstUntilMs = this.cluster.clock.nowMs + BURST_MS;
     this.work(
       () => counts().every((count, i) => count >= before[i]! + PROGRESS),
       'the progress of every client',
@@ -379,17 +393,17 @@ export class ClusterSimulation {
       for (const other of others) {
         demandEqual([...other], [...first!], `the logs of ${topic}-${index}`);
       }
-      this.checkProduced(topic, index, [...first!.values()]);
+      this.checkProduced(topic, index, first!);
       this.checkConsumed(topic, index, first!);
     }
     for (const committer of this.committers) this.checkCommitted(committer);
-    this.checkTransactions();
+    if (this.areTransactionsIntact) this.checkTransactions();
     this.checkTopics();
   }
 
   /** Checks that every broker has the same topics: those that were created and not deleted. */
   private checkTopics(): void {
-    const { alive, created } = this.admin;
+    const { alive, deleted } = this.admin;
     const offsets = (): Set<number> =>
       new Set(this.cluster.nodes.map(({ sim }) => sim.broker.image.metadataOffset));
     this.cluster.runUntil(() => offsets().size === 1, 'the same metadata everywhere');
@@ -400,9 +414,10 @@ export class ClusterSimulation {
         if (!names.includes(name)) throw new Error(`${nodeId} does not know ${name}`);
         if (logs.findLog(name, 0) === undefined) throw new Error(`${nodeId} has no ${name}`);
       }
-      // One creation and one deletion may still be in flight.
-      const odd = names.filter((name) => !alive.has(name) && name !== `topic-${created}`);
-      if (odd.length > 1) throw new Error(`${nodeId} still knows ${odd}`);
+      for (const name of deleted) {
+        if (names.includes(name)) throw new Error(`${nodeId} still knows ${name}`);
+        if (logs.findLog(name, 0) !== undefined) throw new Error(`${nodeId} still has ${name}`);
+      }
     }
   }
 
@@ -417,7 +432,14 @@ export class ClusterSimulation {
       return { group, at: Infinity, offset: this.committedOffset(group, TRANSACTION_TOPIC) };
     });
     const { transactions } = this.world;
-    const anomalies = findAnomalies({ transactions, reads, polls: [], offsetReads, ends: [] });
+    // `ends` is empty, because `run` has waited until no transaction is open.
+    const anomalies = findAnomalies({
+      transactions,
+      reads,
+      polls: this.polls,
+      offsetReads,
+      ends: [],
+    });
     const [first] = anomalies;
     if (first !== undefined) throw new Error(`${first.kind}: ${first.value}`);
   }
@@ -437,24 +459,34 @@ export class ClusterSimulation {
   }
 
   /** Checks that every acknowledged record is present and in order, and that there are no duplicates. */
-  private checkProduced(topic: string, index: number, values: readonly string[]): void {
-    const { acknowledged, sent } = this.producers.find(
+  private checkProduced(topic: string, index: number, log: ReadonlyMap<number, string>): void {
+    const name = `${topic}-${index}`;
+    const { acknowledged, lossCount } = this.producers.find(
       (it) => it.topic === topic && it.index === index,
     )!;
-    const wanted = Array.from({ length: sent }, (_, i) => `${topic}${index}-${i}`);
-    // The last record may have been appended without the producer getting the acknowledgement.
-    const count = Math.max(acknowledged.length, Math.min(values.length, sent));
-    demandEqual(values, wanted.slice(0, count), `the records of ${topic}-${index}`);
+    const setAside = valuesIn(this.disks().flatMap((it) => setAsideBatches(it, name)));
+    for (const [value, offset] of acknowledged) {
+      if (log.get(offset) === value || (this.stranded.has(value) && setAside.has(value))) continue;
+      throw new Error(
+        `${name}: ${value} was acknowledged at ${offset}, there is ${log.get(offset)}`,
+      );
+    }
+    let last = -1;
+    for (const [offset, value] of log) {
+      const order = Number(value.replace(`${topic}${index}-`, ''));
+      const isNext = lossCount === 0 ? order === last + 1 && order === offset : order > last;
+      if (!isNext) throw new Error(`${name}: ${value} at ${offset} follows record ${last}`);
+      last = order;
+    }
   }
 
+  /** Checks that each consumer has read exactly the records before its position. */
   private checkConsumed(topic: string, index: number, log: ReadonlyMap<number, string>): void {
-    for (const { seen } of this.consumers.filter(
+    for (const { seen, nextOffset } of this.consumers.filter(
       (it) => it.topic === topic && it.index === index,
     )) {
-      for (const [offset, value] of seen) {
-        if (log.get(offset) === value) continue;
-        throw new Error(`${topic}-${index}: ${value} was read at ${offset} and is not there`);
-      }
+      const wanted = [...log].filter(([offset]) => offset < nextOffset);
+      demandEqual([...seen], wanted, `what was read from ${topic}-${index}`);
     }
   }
 
@@ -464,8 +496,8 @@ export class ClusterSimulation {
     throw new Error(`${group} has ${committed}, between ${acknowledged} and ${attempted} is right`);
   }
 
-  private read({ nodeId }: SimNode, topic: string, index: number): Map<number, string> {
-    const log = findPartition(this.cluster, nodeId, topic, index)!.log!;
+  private read(node: SimNode, topic: string, index: number): Map<number, string> {
+    const log = findPartition(this.cluster, node.nodeId, topic, index)!.log!;
     const values = new Map<number, string>();
     for (const { records } of this.tier?.invariants.remoteBatches(log) ?? []) {
       for (const record of records) values.set(record.offset, String(record.value));
@@ -474,6 +506,8 @@ export class ClusterSimulation {
       const read = log.read(offset, 1_000_000, log.writtenEndOffset, true);
       if (read.kind === 'pending') {
         this.cluster.step();
+        // Local retention may have deleted the segment during that step.
+        if (offset < log.localLogStartOffset) return this.read(node, topic, index);
         continue;
       }
       if (read.kind !== 'data') throw new Error(read.kind);
@@ -486,9 +520,11 @@ export class ClusterSimulation {
   }
 
   private createTopic(name: string, numPartitions: number): void {
-    const tiering: Record<string, string> =
-      this.tier === null ? {} : { ...TIERED_TOPIC, 'internal.segment.bytes': '3000' };
-    const configs = Object.entries(tiering).map(([key, value]) => ({ name: key, value }));
+    const settings = {
+      ...(this.tier === null ? {} : TIERED_TOPIC),
+      'internal.segment.bytes': '1024',
+    };
+    const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
     const topics = [{ name, numPartitions, replicationFactor: 3, configs }];
     const reply = this.ask(1, 'CreateTopics', 7, { topics, timeoutMs: 10_000 });
     const { errorCode, errorMessage } = reply.topics[0]!;
@@ -516,11 +552,8 @@ export class ClusterSimulation {
   }
 }
 
-function shuffled(ids: readonly number[], prng: Prng): number[] {
-  const left = [...ids];
-  const drawn: number[] = [];
-  while (left.length > 0) drawn.push(...left.splice(prng.below(left.length), 1));
-  return drawn;
+function valuesIn(batches: readonly DecodedBatch[]): Set<string> {
+  return new Set(batches.flatMap(({ records }) => records.map(({ value }) => String(value))));
 }
 
 function demandEqual(found: readonly unknown[], wanted: readonly unknown[], what: string): void {

@@ -5,6 +5,7 @@
 import type { Prng } from '../../src/base/prng.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { checkCommittedOffset } from './checkers/committed-offset.ts';
+import { storedBatches } from './checkers/stored-batches.ts';
 import { SimClient } from './clients.ts';
 import type { PartialRequest, ResponseOf } from './messages.ts';
 import type { Model, PartitionModel } from './model.ts';
@@ -26,7 +27,19 @@ export class SimCommitter extends SimClient {
 
   override onPowerLoss(): void {
     super.onPowerLoss();
-    this.acked = -1;
+    this.acked = Math.min(this.acked, this.lastStored());
+  }
+
+  /** Returns the last commit that the disk holds, or -1. */
+  private lastStored(): number {
+    const withLength = (text: string): string => `\0${String.fromCharCode(text.length)}${text}`;
+    const names = withLength(this.groupId) + withLength(this.partition?.topic.name ?? '');
+    const last = [0, 1]
+      .flatMap((index) => storedBatches(this.sim.disk, `__consumer_offsets-${index}`))
+      .flatMap(({ records }) => records)
+      .findLast(({ key }) => key!.includes(names));
+    // The offset follows the value's version.
+    return Number(last?.value?.readBigInt64BE(2) ?? -1);
   }
 
   /** Checks the committed offset at the end of the run, when no other client is active. */

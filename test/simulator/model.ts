@@ -1,6 +1,6 @@
 /**
- * The clients' view of each partition: the records sent, acknowledged and read. A power loss can lose acknowledged
- * records, because they are not flushed first, so it resets the model. No other fault may lose them.
+ * The clients' view of each partition: the records sent, acknowledged and read. A power loss excuses only the
+ * records that were not fsynced and that the disk no longer holds. No other fault may lose any.
  */
 export type Sent = {
   readonly producer: number;
@@ -22,6 +22,12 @@ export class PartitionModel {
   readonly seen: Map<number, string> = new Map();
   /** A client may have deleted the records below this offset. */
   deletedTo = 0;
+  /** The offsets that a power loss has removed. If it has kept a later segment, a sole replica cannot fill them. */
+  readonly gaps: Set<number> = new Set();
+  /** The offset below which the last power loss has removed nothing. */
+  intactTo = 0;
+  /** Whether the last power loss has kept records beyond `intactTo`. */
+  hasNewGap = false;
 
   constructor(topic: TopicModel, index: number) {
     this.topic = topic;
@@ -48,9 +54,18 @@ export class PartitionModel {
     this.note(value, offset, 'read');
   }
 
-  onPowerLoss(): void {
-    this.acked.clear();
-    this.seen.clear();
+  /** `flushedTo` is the offset below which the broker considered the log fsynced. `stored` is what the disk holds now. */
+  onPowerLoss(flushedTo: number, endOffset: number, stored: readonly number[]): void {
+    const held = new Set(stored);
+    const isKept = (offset: number): boolean => offset < flushedTo || held.has(offset);
+    for (const [value, offset] of this.acked) if (!isKept(offset)) this.acked.delete(value);
+    for (const offset of this.seen.keys()) if (!isKept(offset)) this.seen.delete(offset);
+    this.intactTo = flushedTo;
+    while (held.has(this.intactTo)) this.intactTo++;
+    this.hasNewGap = stored.some((it) => it > this.intactTo);
+    for (let offset = this.intactTo; offset < endOffset; offset++) {
+      if (!held.has(offset)) this.gaps.add(offset);
+    }
   }
 
   private note(value: string, offset: number, how: string): void {
@@ -85,9 +100,5 @@ export class Model {
 
   get livePartitions(): PartitionModel[] {
     return this.liveTopics.flatMap(({ partitions }) => [...partitions]);
-  }
-
-  onPowerLoss(): void {
-    for (const topic of this.topics) for (const each of topic.partitions) each.onPowerLoss();
   }
 }

@@ -14,6 +14,7 @@ import { checkEveryRequestAnswered } from './checkers/every-request-answered.ts'
 import { checkNoDuplicates } from './checkers/no-duplicates.ts';
 import { checkProducerOrder } from './checkers/producer-order.ts';
 import { checkReplayEquivalence, clusterFacts } from './checkers/replay-equivalence.ts';
+import { storedBatches } from './checkers/stored-batches.ts';
 import { SimAdmin, type SimClient, SimFetcher, SimProducer } from './clients.ts';
 import { SimCommitter } from './committer.ts';
 import { Model, type PartitionModel } from './model.ts';
@@ -143,12 +144,32 @@ export class Simulation {
     const before =
       this.admin.isQuiet && kind !== 'clean' ? clusterFacts(sim.broker.image, false) : null;
     this.restarts++;
-    sim.restart(kind);
+    if (kind === 'power') this.losePower();
+    else sim.restart(kind);
     this.isDiskBad = false;
     if (before !== null) checkReplayEquivalence(before, clusterFacts(sim.broker.image, false));
-    if (kind !== 'power') return;
-    this.model.onPowerLoss();
+  }
+
+  /** The model reads the disk before recovery does, so that recovery cannot excuse what it removes. */
+  private losePower(): void {
+    const { sim } = this;
+    sim.crash('power');
+    for (const partition of this.model.livePartitions) {
+      const log = sim.broker.logs.findLog(partition.topic.name, partition.index)!;
+      const records = storedBatches(this.disk, partition.name).flatMap((it) => it.records);
+      const storedTo = (records.at(-1)?.offset ?? -1) + 1;
+      const lost = [...partition.acked.values()].find(
+        (it) => it >= Math.max(storedTo, partition.deletedTo) && it < log.flushedEndOffset,
+      );
+      if (lost !== undefined) throw new Error(`${partition.name}: ${lost} was not fsynced`);
+      partition.onPowerLoss(
+        log.flushedEndOffset,
+        log.logEndOffset,
+        records.map(({ offset }) => offset),
+      );
+    }
     for (const client of this.clients) client.onPowerLoss();
+    sim.revive();
   }
 
   /** Ends all faults, then reads everything twice, with a clean restart in between. */
@@ -199,7 +220,7 @@ export class Simulation {
       if (answer.errorCode !== 0) throw new Error(`${name}: error ${answer.errorCode}`);
       const batches = batchesOf(answer);
       if (batches.length === 0) return { logStartOffset, records };
-      const next = checkContiguousOffsets(name, position, batches);
+      const next = checkContiguousOffsets(name, position, batches, partition.gaps);
       for (const record of batches.flatMap((batch) => batch.records)) {
         if (record.offset < position) continue;
         records.push({ offset: record.offset, value: String(record.key) });

@@ -121,7 +121,7 @@ export function pollCommitted(
   }
 }
 
-function withoutAborted(
+export function withoutAborted(
   batches: readonly DecodedBatch[],
   abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[],
 ): string[] {

@@ -1,16 +1,21 @@
 /**
  * Invariants that hold at all times in a cluster: a leader never lowers its high watermark, the ISR is a subset of the
- * replicas, a partition has at most one leader per epoch, and metadata images only advance.
+ * replicas, a partition has at most one leader per epoch, and metadata images only advance. Every leader has
+ * what its predecessors have committed.
  */
 
 import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import type { Partition } from '../../../src/broker/replication/partition.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { SimCluster, SimNode } from '../sim-cluster.ts';
+import { CommittedLog } from './committed-log.ts';
 import { checkStateInvariants } from './state-invariants.ts';
 
 type Term = { readonly nodeId: number; life: number; highWatermark: number };
 
 export class ClusterInvariants {
+  /** By partition name. The simulation never reuses the name of a topic. */
+  readonly committed: Map<string, CommittedLog> = new Map();
   private readonly cluster: SimCluster;
   /** The leader and its last high watermark, by partition and leader epoch. */
   private readonly terms: Map<string, Term> = new Map();
@@ -40,6 +45,11 @@ export class ClusterInvariants {
     const { highWatermark } = log;
     const name = `${topic}-${partitionIndex}`;
     if (leaderId !== nodeId) return;
+    if (highWatermark > 0 && !this.committed.has(name))
+      this.committed.set(name, new CommittedLog());
+    if (node.sim.broker.partitions.checkLeader(partition) === ErrorCode.NONE) {
+      this.committed.get(name)?.checkLeader(nodeId, leaderEpoch, log);
+    }
     const key = `${name} ${leaderEpoch}`;
     const term = this.terms.get(key);
     if (term === undefined) {

@@ -2,15 +2,17 @@
 import type { DecodedBatch } from '../../../src/protocol/records/decode-batch.ts';
 import { Violation } from '../model.ts';
 
-/** Returns the next fetch offset. */
+/** Returns the next fetch offset. Only the offsets in `gaps` may be missing. */
 export function checkContiguousOffsets(
   partition: string,
   fetchOffset: number,
   batches: readonly DecodedBatch[],
+  gaps: ReadonlySet<number>,
 ): number {
   let next = fetchOffset;
   for (const [i, batch] of batches.entries()) {
     const { baseOffset, lastOffset, records } = batch;
+    while (next < baseOffset && gaps.has(next)) next++;
     const isNext = i === 0 ? baseOffset <= next && next <= lastOffset : baseOffset === next;
     if (!isNext) {
       throw new Violation(`${partition}: batch ${baseOffset}..${lastOffset} where ${next} is due`);

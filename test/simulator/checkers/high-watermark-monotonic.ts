@@ -22,7 +22,7 @@ export class HighWatermarks {
     this.byPartition.delete(partition);
   }
 
-  clear(): void {
-    this.byPartition.clear();
+  lowerTo(partition: string, offset: number): void {
+    this.byPartition.set(partition, Math.min(offset, this.byPartition.get(partition) ?? 0));
   }
 }
