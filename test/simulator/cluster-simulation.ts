@@ -220,9 +220,10 @@ export class ClusterSimulation {
       for (const finding of sim.broker.findings.values()) {
         if (finding.cause !== 'recordsMissing' || this.seenFindings.has(finding)) continue;
         this.seenFindings.add(finding);
-        for (const it of this.producers) {
-          if (finding.sentence.includes(`${it.topic}-${it.index} `)) it.lossCount++;
-        }
+        const name = new RegExp(`\\b${finding.topic}-\\d+`).exec(finding.sentence)![0];
+        this.tier?.invariants.noteGaps(name, finding.sentence);
+        const producer = this.producers.find((it) => name === `${it.topic}-${it.index}`);
+        if (producer !== undefined) producer.lossCount++;
       }
     }
   }
@@ -314,7 +315,8 @@ export class ClusterSimulation {
     this.tier.store.failureProbability = 0;
     for (const [topic, index] of this.partitions()) {
       const localStart = (): number => this.findLeader(topic, index)?.log?.localLogStartOffset ?? 0;
-      this.work(() => localStart() > 0, 'the deletion of an uploaded segment');
+      const lastGap = Math.max(0, ...(this.tier.invariants.gaps.get(`${topic}-${index}`) ?? []));
+      this.work(() => localStart() > lastGap, 'the deletion of an uploaded segment');
       const endOffset = localStart();
       this.startConsumer(topic, index, '');
       const consumer = this.consumers.at(-1)!;

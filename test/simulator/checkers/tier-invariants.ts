@@ -8,6 +8,8 @@ import type { SimCluster } from '../sim-cluster.ts';
 import type { SimObjectStore } from '../sim-object-store.ts';
 
 export class TierInvariants {
+  /** The offsets that a leader has reported as lost in a power loss, by partition name. No object can have them. */
+  readonly gaps: Map<string, number[]> = new Map();
   private readonly cluster: SimCluster;
   private readonly store: SimObjectStore;
   private readonly checkedOffsets: WeakMap<Log, number> = new WeakMap();
@@ -33,16 +35,30 @@ export class TierInvariants {
     }
   }
 
+  /** Takes the gaps from the sentence of a `recordsMissing` finding. */
+  noteGaps(name: string, sentence: string): void {
+    const gaps = this.gaps.get(name) ?? [];
+    for (const [, first, last] of sentence.matchAll(/(\d+) to (\d+)/g)) {
+      for (let offset = Number(first); offset <= Number(last); offset++) gaps.push(offset);
+    }
+    this.gaps.set(name, gaps);
+  }
+
   /** Returns the batches from this offset up to the log's local start. Throws if the store lacks one. */
   remoteBatches(log: Log, fromOffset = 0): DecodedBatch[] {
     const { objects } = this.store;
     const batches: DecodedBatch[] = [];
     let offset = fromOffset;
+    const gaps = this.gaps.get(`${log.topic}-${log.partition}`) ?? [];
+    const skipGap = (endOffset: number): void => {
+      while (offset < endOffset && gaps.includes(offset)) offset++;
+    };
     for (const key of this.store.keysWith(`${log.topicId}/${log.partition}/`)) {
       const manifest = objects.get(key)!.toString();
       if (!key.endsWith('.rsm-manifest') || !manifest.startsWith('{')) continue;
       if (JSON.parse(manifest).remoteLogSegmentMetadata.endOffset < offset) continue;
       for (const batch of decodeBatches(objects.get(key.replace('.rsm-manifest', '.log'))!)) {
+        skipGap(batch.baseOffset);
         if (batch.baseOffset !== offset || offset >= log.localLogStartOffset) continue;
         if (batch.partitionLeaderEpoch !== log.epochForOffset(offset)) {
           throw new Error(`${log.directory} has another leader epoch at ${offset} than ${key}`);
@@ -51,6 +67,7 @@ export class TierInvariants {
         offset = batch.lastOffset + 1;
       }
     }
+    skipGap(log.localLogStartOffset);
     if (offset < log.localLogStartOffset)
       throw new Error(`offset ${offset} of ${log.directory} is nowhere`);
     return batches;
