@@ -32,10 +32,10 @@ export class CommittedLog {
 
   /** Returns the offset up to which the best copy is complete after a fault, or null if it has lost nothing. */
   onFault(before: Copies, after: Copies): number | null {
+    const isCommitted = (batch: DecodedBatch): boolean =>
+      this.epochs[batch.baseOffset] === batch.partitionLeaderEpoch;
     const committedIn = (batches: readonly DecodedBatch[]): number[] =>
-      batches
-        .filter((it) => this.epochs[it.baseOffset] === it.partitionLeaderEpoch)
-        .map((it) => it.baseOffset);
+      batches.filter(isCommitted).map((it) => it.baseOffset);
     // The tier holds what any replica has deleted locally.
     const start = this.isTiered ? Math.max(...before.map((it) => it[0]?.baseOffset ?? 0)) : 0;
     const needed = committedIn(before.flat()).sort((a, b) => a - b);
@@ -43,8 +43,11 @@ export class CommittedLog {
       const held = new Set(committedIn(copy));
       return needed.find((it) => it >= start && !held.has(it)) ?? Infinity;
     });
-    const end = Math.max(...ends);
-    if (end === Infinity) return null;
+    const firstLost = Math.max(...ends);
+    if (firstLost === Infinity) return null;
+    // An older gap may precede the first lost record, so the copy ends after its last kept one.
+    const kept = before.flat().filter((it) => isCommitted(it) && it.baseOffset < firstLost);
+    const end = Math.max(start, ...kept.map((it) => it.lastOffset + 1));
     this.epochs.length = end;
     return end;
   }
