@@ -165,6 +165,17 @@ export const DISK_SCENARIOS: readonly QuorumScenario[] = [
     },
   },
   {
+    name: 'lateVoterCountsBesideReplacedDisk',
+    setting: {},
+    play: (simulation) => {
+      const [first, second, late] = simulation.current;
+      late!.crash();
+      eventually(simulation, 'AllJoin', () => hasJoined(first!) && hasJoined(second!));
+      first!.crash();
+      simulation.newDisk(second!.nodeId);
+    },
+  },
+  {
     name: 'removedOrNeverAddedNodeStaysObserver',
     setting: { observerCount: 1 },
     play: (simulation) => {

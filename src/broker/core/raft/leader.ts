@@ -49,6 +49,7 @@ export function becomeLeader(
     voterStates: new Map([[own.key.id, own]]),
     observerStates: new Map(),
     fetchedVoterIds: new Set(),
+    catchingUpIds: new Set(),
     checkQuorumDeadlineMs: checkQuorumDeadlineMs(raft, nowMs),
     beginQuorumEpochAtMs: nowMs,
     parkedFetches: [],

@@ -122,6 +122,8 @@ export type Leader = {
   /** The progress of each observer, keyed by `printReplica`. */
   readonly observerStates: Map<string, ReplicaState>;
   readonly fetchedVoterIds: Set<number>;
+  /** The voters whose latest Fetch said that they are still catching up from an empty disk. */
+  readonly catchingUpIds: Set<number>;
   checkQuorumDeadlineMs: number;
   beginQuorumEpochAtMs: number;
   parkedFetches: ParkedFetch[];
@@ -156,6 +158,8 @@ type Responder = {
   readonly isCatchingUp: boolean;
   /** Whether its log is known to be no more complete than this replica's. */
   readonly isNotAhead: boolean;
+  /** Whether the node has another directory than the voter set says, so that the voter's log is gone. */
+  readonly isReplaced?: boolean;
 };
 
 export type Raft = {

@@ -94,6 +94,8 @@ function tryRespond(
   if (check.kind === 'valid' && isNew) {
     const key: ReplicaKey = { id: request.replicaId, directoryId: request.replicaDirectoryId };
     noteFetch(raft, leader, key, fetchOffset, nowMs, out);
+    if (request.stamp?.isCatchingUp !== true) leader.catchingUpIds.delete(key.id);
+    else if (leader.voterStates.has(key.id)) leader.catchingUpIds.add(key.id);
   }
   const hasRecords = check.kind === 'valid' && fetchOffset < raft.log.endOffset;
   const hasNews = check.kind !== 'valid' || knownHighWatermark < leader.highWatermark;

@@ -253,12 +253,13 @@ function votesWithOwn(raft: Raft): Map<number, boolean> {
 
 /**
  * Returns true if a majority has granted its vote. After the first election, voters that are catching up count only if
- * the vote is unanimous (`empty-voter.ts`).
+ * the vote is unanimous among the voters whose directories still exist (`empty-voter.ts`).
  */
 export function isElectionWon(raft: Raft, votes: ReadonlyMap<number, boolean>): boolean {
   const voters = currentVoters(raft);
   const granting = voters.filter(({ voterId }) => votes.get(voterId) === true);
-  if (raft.log.endOffset === 0) return granting.length > voters.length / 2;
+  if (granting.length <= voters.length / 2) return false;
+  if (raft.log.endOffset === 0) return true;
   const intact = granting.filter(({ voterId }) =>
     voterId === raft.options.nodeId
       ? !isCatchingUp(raft)
@@ -267,7 +268,10 @@ export function isElectionWon(raft: Raft, votes: ReadonlyMap<number, boolean>): 
   if (intact.length > voters.length / 2) return true;
   // A partly copied log may end at an outdated voter set.
   const isVoterSetKnown = intact.length > 0 || !hasVotersInLog(kraftVersionOf(raft));
-  return granting.length === voters.length && isVoterSetKnown;
+  const isUnanimous = voters.every(
+    ({ voterId }) => votes.get(voterId) ?? raft.responders.get(voterId)?.isReplaced,
+  );
+  return isUnanimous && isVoterSetKnown;
 }
 
 /** Returns true if no majority is possible, even if all outstanding votes are granted. */

@@ -9,7 +9,9 @@
  * - It helps to bootstrap a quorum only if no reachable peer has a log. The voters of that election are exempt from then
  *   on, because the history begins with them.
  */
+
 import { ZERO_UUID } from '../../../../base/uuid.ts';
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { type Destination, destinationOf, sendOrWait } from '../peers.ts';
 import type { RaftEffect } from '../raft-command.ts';
 import type { RaftResponse, VoteRequest } from '../raft-message.ts';
@@ -34,6 +36,7 @@ export function noteResponder(raft: Raft, nodeId: number, response: RaftResponse
     epoch: leaderEpoch,
     isCatchingUp: stamp?.isCatchingUp === true,
     isNotAhead: hasGranted || wasBehind || stamp?.origin === null,
+    isReplaced: response.errorCode === ErrorCode.INVALID_VOTER_KEY && stamp?.nodeId === nodeId,
   });
 }
 

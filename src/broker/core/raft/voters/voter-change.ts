@@ -254,8 +254,25 @@ function checkRemove(
   const errorCode = ErrorCode.VOTER_NOT_FOUND;
   if (!isKnown) return { errorCode, message };
   // Reject removing the last voter, as no leader could be elected. Kafka returns the same error (VoterSet.removeVoter).
-  if (currentVoters(raft).length > 1) return null;
+  if (currentVoters(raft).length > 1) return checkRemaining(raft, key.id);
   return { errorCode, message: `${message}: it is the last one` };
+}
+
+/**
+ * Refuses a removal unless the other voters could elect a leader by themselves. After a crash, only the removed voter may
+ * have the new voter set. It then neither stands for election nor votes for a shorter log, so the unanimous election that
+ * a voter with an empty disk needs would never succeed.
+ */
+function checkRemaining({ role, options }: Raft, removedId: number): Refusal | null {
+  assert(role.kind === 'leader');
+  const remaining = [...role.voterStates.values()].filter(({ key }) => key.id !== removedId);
+  const intact = remaining.filter(
+    ({ key, lastFetchAtMs }) =>
+      key.id === options.nodeId || (lastFetchAtMs >= 0 && !role.catchingUpIds.has(key.id)),
+  );
+  if (intact.length === remaining.length || intact.length > role.voterStates.size / 2) return null;
+  const message = 'Too few of the remaining voters have caught up with the leader';
+  return { errorCode: ErrorCode.REQUEST_TIMED_OUT, message };
 }
 
 /** Formats a replica key as Kafka's ReplicaKey does. */
