@@ -81,6 +81,7 @@ it.each<FaultOptions>([
   { error: 'REQUEST_TIMED_OUT', when: 'after' },
   { error: 'UNKNOWN_PRODUCER_ID' },
   { error: 'MESSAGE_TOO_LARGE', times: 1 },
+  { error: 'RECORD_LIST_TOO_LARGE', times: 1 },
 ])('writes each record of two topics once and in order despite %o', async (failure) => {
   const topics = [await newTopic(), await newTopic()];
   const fault = kafka.faults.add({

@@ -43,6 +43,12 @@ const PRODUCER_RESET_ERRORS: readonly (number | null)[] = [
   ErrorCode.INVALID_PRODUCER_EPOCH,
 ];
 
+/** The errors for a batch that exceeds the topic's `max.message.bytes` or `segment.bytes`. */
+const BATCH_SIZE_ERRORS: readonly (number | null)[] = [
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+];
+
 /**
  * The state of requests to one leader. `isConnecting` is true while a request waits for its connection or producer id,
  * so that the next one does not overtake it.
@@ -273,7 +279,7 @@ export class Sender {
     for (const batch of queue.sealed) batch.failure = null;
     const code = error instanceof RefusedRecordsError ? error.code : null;
     const isTransactional = this.transactions !== null;
-    if (code === ErrorCode.MESSAGE_TOO_LARGE && head.recordCount > 1) this.split(queue, head);
+    if (BATCH_SIZE_ERRORS.includes(code) && head.recordCount > 1) this.split(queue, head);
     else if (PRODUCER_RESET_ERRORS.includes(code) && hasSequence(head) && !isTransactional) {
       this.restartSequence(queue, code === ErrorCode.INVALID_PRODUCER_EPOCH);
       this.retryOrFail(queue, head, retriableProduceError(queue.topic, code!));
@@ -287,10 +293,7 @@ export class Sender {
     } else this.retryOrFail(queue, head, error);
   }
 
-  /**
-   * Splits a batch that exceeded the topic's `max.message.bytes` into smaller batches, which reuse its sequence
-   * numbers.
-   */
+  /** Splits a batch that is too large for the topic into smaller batches, which reuse its sequence numbers. */
   private split(queue: PartitionQueue, head: ProducerBatch): void {
     queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.floor(head.sizeBytes / 2));
     if (queue.sequence !== null) queue.sequence.next = head.baseSequence;
