@@ -1,7 +1,7 @@
 /**
  * The data directories of a local cluster: `broker-1`, `broker-2`, … below one directory. All directories are created
- * before any broker starts, so their number gives the cluster's size at the next startup. No directory is created for a
- * cluster that cannot start.
+ * before any broker starts, so the highest id gives the cluster's size at the next startup, even if another directory was
+ * lost. No directory is created for a cluster that cannot start.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,16 +46,35 @@ function readClusterDirectories(
       `${dataDir} is the data directory of a single broker: choose another directory for a cluster`,
     );
   }
-  const names = existsSync(dataDir) ? readdirSync(dataDir) : [];
-  const found = names.filter((name) => /^broker-(?:0|[1-9]\d*)$/.test(name)).length;
-  if (found > 0 && found !== brokers) {
-    throw new StorageError(`${dataDir} belongs to a cluster of ${found} brokers, not ${brokers}`);
+  const storedIds = (existsSync(dataDir) ? readdirSync(dataDir) : [])
+    .flatMap((name) => /^broker-(0|[1-9]\d*)$/.exec(name)?.[1] ?? [])
+    .map(Number);
+  if (storedIds.length > 0) checkLayout(dataDir, storedIds, brokers, firstNodeId);
+  return { clusterId: findClusterId(dataDirs), dataDirs };
+}
+
+function checkLayout(
+  dataDir: string,
+  storedIds: readonly number[],
+  brokers: number,
+  firstNodeId: number,
+): void {
+  const storedFirstNodeId = storedIds.includes(0) ? 0 : 1;
+  const found = Math.max(...storedIds) - storedFirstNodeId + 1;
+  if (found !== brokers) {
+    // A lost first or last directory looks like a smaller cluster, so only the operator can tell.
+    const absentId = firstNodeId < storedFirstNodeId ? 0 : storedFirstNodeId + found;
+    const hint =
+      found === brokers - 1
+        ? `; if broker-${absentId} existed and was lost, create it as an empty directory`
+        : '';
+    throw new StorageError(
+      `${dataDir} belongs to a cluster of ${found} brokers, not ${brokers}${hint}`,
+    );
   }
-  const storedFirstNodeId = names.includes('broker-0') ? 0 : 1;
-  if (found > 0 && storedFirstNodeId !== firstNodeId) {
+  if (storedFirstNodeId !== firstNodeId) {
     throw new StorageError(`${dataDir} belongs to a cluster with node.id=${storedFirstNodeId}`);
   }
-  return { clusterId: findClusterId(dataDirs), dataDirs };
 }
 
 export function makeClusterDirectories({ dataDirs }: ClusterDirectories): void {

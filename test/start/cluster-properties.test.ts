@@ -123,6 +123,20 @@ describe('the directories of a local cluster', () => {
     }
   });
 
+  it('a local cluster keeps its size when a broker has lost its directory', () => {
+    const dataDir = newDirectory();
+    const directories = findClusterDirectories(dataDir, 3);
+    makeClusterDirectories(directories);
+    rmSync(join(dataDir, 'broker-2'), { recursive: true });
+    expect(findClusterDirectories(dataDir, 3)).toEqual(directories);
+    expect(() => findClusterDirectories(dataDir, 2)).toThrow('a cluster of 3 brokers, not 2');
+    makeClusterDirectories(directories);
+    rmSync(join(dataDir, 'broker-3'), { recursive: true });
+    expect(() => findClusterDirectories(dataDir, 3)).toThrow(
+      'a cluster of 2 brokers, not 3; if broker-3 existed and was lost, create it as an empty directory',
+    );
+  });
+
   it('local cluster directories are not created inside the data directory of a single broker', () => {
     const dataDir = newDirectory();
     mkdirSync(dataDir, { recursive: true });
