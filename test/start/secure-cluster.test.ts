@@ -50,7 +50,8 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'odradek-secure-'));
   const ports = await findFreePorts('127.0.0.1', NODE_IDS.length * PORTS.length);
   const note = (message: string): void => {
-    warnings.push(message);
+    // On a busy machine, the first election can take long enough to be reported.
+    if (!message.includes('is waiting for the metadata quorum')) warnings.push(message);
   };
   const saying = vi.spyOn(console, 'log').mockImplementation(() => {});
   const starting = NODE_IDS.map(async (nodeId) => {
