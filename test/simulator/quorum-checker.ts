@@ -50,6 +50,13 @@ export class QuorumChecker {
     if (election.votedId !== before.votedId) throw new Violation('MonotonicVote', where);
   }
 
+  /** The node has lost its election state, as with a new directory. `ElectionSafety` still covers its former votes. */
+  onWiped(node: CheckedNode): void {
+    this.electionByDirectory.delete(node.directoryId);
+    for (const voter of this.voteByVoter.keys())
+      if (voter.startsWith(`${node.directoryId}/`)) this.voteByVoter.delete(voter);
+  }
+
   onVoteGranted(node: CheckedNode, quorumEpoch: number, candidate: string): void {
     const voter = `${node.directoryId}/${quorumEpoch}`;
     const before = this.voteByVoter.get(voter);

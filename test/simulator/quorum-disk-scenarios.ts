@@ -52,14 +52,20 @@ function establish(simulation: QuorumSimulation): [SimNode, SimNode, SimNode, ..
   return [leader, second!, third!, ...rest];
 }
 
-/** Replaces a voter's disk, provided that a majority keeps its metadata. */
-function wipeOne(simulation: QuorumSimulation): void {
-  const voters = simulation.current.filter(({ options }) => options.canBecomeVoter);
-  const keepsMajority = voters.filter(hasJoined).length - 1 > voters.length / 2;
-  if (keepsMajority) simulation.newDisk(pick(simulation, voters.filter(hasJoined)).nodeId);
-}
+type Wipe = (simulation: QuorumSimulation, node: SimNode) => SimNode;
 
-function wipeDuringTrouble(simulation: QuorumSimulation): void {
+const replaceDisk: Wipe = (simulation, { nodeId }) => simulation.newDisk(nodeId);
+
+/** Keeps `meta.properties`, so that the voter set still names the node's directory. */
+const removeMetadataLog: Wipe = (simulation, { nodeId, directoryId }) =>
+  simulation.newDisk(nodeId, directoryId);
+
+function wipeDuringTrouble(simulation: QuorumSimulation, wipe: Wipe = replaceDisk): void {
+  const wipeOne = (): void => {
+    const voters = simulation.current.filter(({ options }) => options.canBecomeVoter);
+    const keepsMajority = voters.filter(hasJoined).length - 1 > voters.length / 2;
+    if (keepsMajority) wipe(simulation, pick(simulation, voters.filter(hasJoined)));
+  };
   establish(simulation);
   const troubles = [
     crashOne,
@@ -95,36 +101,64 @@ function age(simulation: QuorumSimulation): void {
   simulation.runFor(200);
 }
 
+function wipeBesideLaggard(simulation: QuorumSimulation, wipe: Wipe): void {
+  const [leader, wiped, laggard] = establish(simulation);
+  laggard.crash();
+  applyLoad(simulation, 10);
+  leader.crash();
+  wipe(simulation, wiped);
+  laggard.start();
+  simulation.runFor(3000);
+}
+
+function wipeBesideDeposedLeader(simulation: QuorumSimulation, wipe: Wipe): void {
+  const [deposed, a, b] = establish(simulation);
+  const isolate = ({ raft, nodeId }: SimNode): void => {
+    // As in a paused process, the check-quorum timer has not fired.
+    if (raft!.role.kind === 'leader') raft!.role.checkQuorumDeadlineMs += SETTLE_MS;
+    simulation.partition([nodeId]);
+  };
+  isolate(deposed);
+  eventually(simulation, 'Liveness', () => simulation.leader !== deposed);
+  const leader = awaitStableLeader(simulation);
+  simulation.healNetwork();
+  isolate(leader);
+  const wiped = wipe(simulation, leader === a ? b : a);
+  applyLoad(simulation, 30, 150);
+  // The log of the deposed leader must not count as having caught up with its successor.
+  simulation.healNetwork();
+  simulation.partition([deposed.nodeId]);
+  eventually(simulation, 'Liveness', () => wiped.raft!.quorumEpoch >= leader.raft!.quorumEpoch);
+  leader.crash();
+  simulation.healNetwork();
+  simulation.runFor(3000);
+}
+
 export const DISK_SCENARIOS: readonly QuorumScenario[] = [
   {
     name: 'wipedVoterDoesNotElectLaggard',
     setting: { isStatic: true },
-    play: (simulation) => {
-      const [leader, wiped, laggard] = establish(simulation);
-      laggard.crash();
-      applyLoad(simulation, 10);
-      leader.crash();
-      simulation.newDisk(wiped.nodeId);
-      laggard.start();
-      simulation.runFor(3000);
-    },
+    play: (simulation) => wipeBesideLaggard(simulation, replaceDisk),
   },
   {
     name: 'wipedVoterDoesNotServeDeposedLeader',
     setting: { isStatic: true },
-    play: (simulation) => {
-      const [deposed, a, b] = establish(simulation);
-      // As in a paused process, the check-quorum timer has not fired.
-      const { role } = deposed.raft!;
-      if (role.kind === 'leader') role.checkQuorumDeadlineMs += SETTLE_MS;
-      simulation.partition([deposed.nodeId]);
-      eventually(simulation, 'Liveness', () => simulation.leader !== deposed);
-      const leader = awaitStableLeader(simulation);
-      simulation.healNetwork();
-      simulation.partition([leader.nodeId]);
-      simulation.newDisk((leader === a ? b : a).nodeId);
-      applyLoad(simulation, 30, 150);
-    },
+    play: (simulation) => wipeBesideDeposedLeader(simulation, replaceDisk),
+  },
+  {
+    name: 'dynamicVoterWithoutLogDoesNotElectLaggard',
+    setting: {},
+    play: (simulation) => wipeBesideLaggard(simulation, removeMetadataLog),
+  },
+  {
+    name: 'dynamicVoterWithoutLogDoesNotServeDeposedLeader',
+    setting: {},
+    play: (simulation) => wipeBesideDeposedLeader(simulation, removeMetadataLog),
+  },
+  {
+    name: 'dynamicVotersLoseTheirLogsInTrouble',
+    setting: { deathRate: 0.001, ...ROUGH },
+    play: (simulation) => wipeDuringTrouble(simulation, removeMetadataLog),
   },
   {
     name: 'staticVotersAreWipedInTrouble',
@@ -149,6 +183,18 @@ export const DISK_SCENARIOS: readonly QuorumScenario[] = [
       eventually(simulation, 'FormerVoterIsRemoved', () => voterIdsOf(simulation).length === 2);
       simulation.crashAndRestart(replaced);
       eventually(simulation, 'VotesAgain', () => isCommittedVoter(simulation, replaced));
+    },
+  },
+  {
+    name: 'replacementEndsOnVoterThatIsElectedAtOnce',
+    setting: {},
+    play: (simulation) => {
+      const [leader, former, third] = establish(simulation);
+      const replaced = simulation.newDisk(former.nodeId);
+      eventually(simulation, 'VotesAgain', () => isVoter(replaced.raft!));
+      third.crash();
+      leader.resign();
+      eventually(simulation, 'ReplacementEnds', () => hasJoined(replaced));
     },
   },
   {

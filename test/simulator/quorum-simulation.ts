@@ -185,13 +185,19 @@ export class QuorumSimulation {
     return this.nodes.filter((node) => this.isCurrent(node));
   }
 
-  /** Starts a new machine, or an existing one with a new disk. It must learn the quorum from the other nodes. */
-  newDisk(nodeId: number): SimNode {
-    this.nodes.findLast((node) => node.nodeId === nodeId)?.crash();
+  /**
+   * Starts a new machine, or an existing one with a new disk. It must learn the quorum from the other nodes. A node that
+   * has lost only its metadata log keeps its `directoryId`.
+   */
+  newDisk(nodeId: number, directoryId?: string): SimNode {
+    const former = this.nodes.findLast((node) => node.nodeId === nodeId);
+    former?.crash();
     const first = this.nodes.filter((node, i) => this.nodes.indexOf(node) === i);
     const ids = [...new Set(first.map((node) => node.nodeId))];
     const known = ids.map((id) => this.voter(id, ZERO_UUID));
-    const node = this.addNode(nodeId, randomUuid(this.prng), known, false);
+    const node = this.addNode(nodeId, directoryId ?? randomUuid(this.prng), known, false);
+    node.life = former?.life ?? 0;
+    this.checker.onWiped(node);
     this.trace(nodeId, 'newDisk', this.nodes.length);
     node.start();
     return node;

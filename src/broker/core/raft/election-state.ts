@@ -9,8 +9,8 @@ import type { Origin } from './history/replica-stamp.ts';
 import { hasVotersInLog } from './voters/voter-set.ts';
 
 /**
- * The progress of a controller that started with an empty disk. `catchingUp`: it is in its initial voter set
- * (`empty-voter.ts`). `new` and `replacing`: it is not, but its node id may be (`voter-replacement.ts`).
+ * The progress of a controller that started with an empty disk. `catchingUp`: it may be a voter that has lost its log
+ * (`empty-voter.ts`). `new` and `replacing`: it is not a voter, but its node id may be (`voter-replacement.ts`).
  */
 export type JoinState = (typeof JOIN_STATES)[number];
 const JOIN_STATES = ['catchingUp', 'new', 'replacing'] as const;

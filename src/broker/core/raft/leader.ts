@@ -22,7 +22,7 @@ import {
 } from './raft-state.ts';
 import { checkQuorumDeadlineMs, newReplicaState, updateVoterStates } from './replicas.ts';
 import { completeParked } from './serve-fetch.ts';
-import { becomeResigned, transition } from './transitions.ts';
+import { amendElection, becomeResigned, transition } from './transitions.ts';
 import { expireVoterChange, onVotersCommitted } from './voters/voter-change.ts';
 import { lastVoterSet } from './voters/voter-history.ts';
 import {
@@ -98,6 +98,9 @@ function epochStartControls(raft: Raft, grantingIds: readonly number[]): readonl
 
 export function pollLeader(raft: Raft, leader: Leader, nowMs: number, out: RaftEffect[]): number {
   onVotersCommitted(raft, leader, out);
+  // A replica can be elected before it learns that its own addition to the voters is committed.
+  if (raft.election.joinState !== undefined && leader.highWatermark >= 0)
+    amendElection(raft, { joinState: undefined }, out);
   const isOnlyVoterState = leader.voterStates.size === 1;
   const isCutOff = !isOnlyVoterState && nowMs >= leader.checkQuorumDeadlineMs;
   if (isCutOff || leader.isResignRequested || raft.shutDownDeadlineMs !== Infinity) {

@@ -183,7 +183,10 @@ export type Raft = {
   readonly hadCommittedAtStart: boolean;
   /** Whether this cluster is known to have committed metadata, here or on a peer. */
   hasSeenHistory: boolean;
-  /** The first high watermark that a leader sent after it had recorded this replica's position, or `Infinity`. */
+  /**
+   * The first high watermark that a leader sent after it had recorded this replica's position, or `Infinity`. While the
+   * replica is catching up, it must be from the current epoch's leader.
+   */
   catchUpOffset: number;
   nextCorrelationId: number;
   /** The deadline of a requested shutdown, or `Infinity` if none was requested. */

@@ -127,7 +127,6 @@ function joinStateAtStart(raft: Raft): JoinState | undefined {
   const hasLostState =
     log.endOffset === 0 && (election.leaderEpoch === 0 || election.origin !== undefined);
   if (!hasLostState || !options.canBecomeVoter) return election.joinState;
-  if (!isVoter(raft)) return 'new';
   return options.isAlone && isOnlyVoter(raft) ? undefined : 'catchingUp';
 }
 

@@ -174,6 +174,7 @@ export function transition(
   const epochBefore = raft.quorumEpoch;
   raft.quorumEpoch = quorumEpoch;
   raft.role = role;
+  if (quorumEpoch > epochBefore && isCatchingUp(raft)) raft.catchUpOffset = Infinity;
   if (isDurable) persist(raft, out);
   if (before.kind === 'leader' && role.kind !== 'leader') closeLeader(raft, before, out);
   if (before.kind !== role.kind || epochBefore !== quorumEpoch) {

@@ -1,7 +1,7 @@
 /**
  * A voter that starts with an empty disk cannot tell whether it is new, or has lost its log and its votes. In a static
- * quorum no directory id tells the others either. Until it has caught up, these rules keep it from undoing what its
- * former self has promised:
+ * quorum no directory id tells the others either, nor in a dynamic quorum if `meta.properties` has survived. Until it has
+ * caught up, these rules keep it from undoing what its former self has promised:
  *
  * - Its vote counts only in a unanimous election, whose winner has the most complete of all logs (`isElectionWon`).
  * - It fetches anonymously, so that it counts towards no majority, until it has heard the epoch of one member of every
@@ -12,7 +12,7 @@
 
 import { ZERO_UUID } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
-import { type Destination, destinationOf, sendOrWait } from '../peers.ts';
+import { type Destination, destinationOf, sendOrWait, serversOf } from '../peers.ts';
 import type { RaftEffect } from '../raft-command.ts';
 import type { RaftResponse, VoteRequest } from '../raft-message.ts';
 import {
@@ -45,6 +45,7 @@ export function mayVoteFor(raft: Raft, request: VoteRequest): boolean {
   if (request.lastOffset === 0) return !raft.hasSeenHistory;
   if (!isCatchingUp(raft) || request.stamp !== undefined) return true;
   // An Apache Kafka candidate counts every vote, so this replica itself checks that no other voter has more.
+  if (currentVoters(raft).length === 0) return serversOf(raft).length <= 1;
   return otherVoters(raft).every(
     ({ voterId }) =>
       voterId === request.replicaId || raft.responders.get(voterId)?.isNotAhead === true,
