@@ -3,6 +3,7 @@ import { HaltError } from '../../base/halt.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { lastFetchAtMsOf } from '../core/raft/describe-quorum.ts';
 import { hasCaughtUp } from '../core/raft/history/empty-voter.ts';
+import { foreignVoterIds } from '../core/raft/history/origin.ts';
 import { serversOf } from '../core/raft/peers.ts';
 import {
   currentVoters,
@@ -59,7 +60,7 @@ export class QuorumReporter {
     if (!raft.options.canBecomeVoter) return;
     this.report('own vote', 'notVoter', this.describeOwnVote(nowMs));
     this.report('bootstrap', 'voterMissing', this.describeAbsentVoters());
-    this.report('history', 'voterMissing', this.describeForeignVoters());
+    this.report('history', 'voterMissing', this.describeForeignVoters(nowMs));
   }
 
   private report(subject: string, cause: Cause, sentence: string | null): void {
@@ -72,6 +73,16 @@ export class QuorumReporter {
     const start = `Node ${raft.options.nodeId} is waiting for the metadata quorum, which has no reachable leader.`;
     const voters = currentVoters(raft).map((it) => voterText(raft, it.voterId, it.endpoints));
     if (voters.length > 0) {
+      if (
+        raft.hasSeenHistory &&
+        raft.log.endOffset === 0 &&
+        emptyVoterIds(raft).length === voters.length
+      ) {
+        return (
+          `${start} All voters have started with empty disks, but another node, such as a broker, has the cluster's ` +
+          `metadata. ${RECOVERY} To start a new cluster instead, stop all nodes and empty the disks of the others too.`
+        );
+      }
       const wait = `${start} ${this.describeNeed()}: ${voters.join(', ')}.`;
       const needsDirectoryIds =
         hasVotersInLog(kraftVersionOf(raft)) && raft.election.joinState === undefined;
@@ -91,10 +102,7 @@ export class QuorumReporter {
 
   private describeNeed(): string {
     const { raft } = this;
-    const emptyIds = otherVoters(raft)
-      .map(({ voterId }) => voterId)
-      .filter((id) => raft.responders.get(id)?.isCatchingUp);
-    if (isCatchingUp(raft)) emptyIds.unshift(raft.options.nodeId);
+    const emptyIds = emptyVoterIds(raft);
     if (raft.hasSeenHistory && emptyIds.length > 0) {
       return (
         `The cluster already has metadata, and a voter that started with an empty disk (${emptyIds.join(', ')}) ` +
@@ -166,16 +174,31 @@ export class QuorumReporter {
     );
   }
 
-  private describeForeignVoters(): string | null {
+  /** A follower may never hear from the voter again after its disk is replaced, so only the leader keeps the finding. */
+  private describeForeignVoters(nowMs: number): string | null {
     const { raft } = this;
-    const foreign = otherVoters(raft).filter(({ voterId }) => raft.foreignAtMsByNode.has(voterId));
-    if (foreign.length === 0) return null;
-    const names = foreign.map(({ voterId }) => `voter ${voterId}`).join(' and ');
+    const foreignIds =
+      raft.role.kind === 'leader'
+        ? otherVoters(raft)
+            .map(({ voterId }) => voterId)
+            .filter((id) => (raft.foreignAtMsByNode.get(id) ?? -1) > lastFetchAtMsOf(raft, id))
+        : foreignVoterIds(raft, nowMs);
+    if (foreignIds.length === 0) return null;
+    const names = foreignIds.map((id) => `voter ${id}`).join(' and ');
     return (
       `Node ${raft.options.nodeId} has found another metadata history under the same cluster id on ${names}, and ` +
       `ignores it. ${RECOVERY}`
     );
   }
+}
+
+/** Returns the voters that are known to be catching up from an empty disk. */
+function emptyVoterIds(raft: Raft): number[] {
+  return currentVoters(raft)
+    .map(({ voterId }) => voterId)
+    .filter((id) =>
+      id === raft.options.nodeId ? isCatchingUp(raft) : raft.responders.get(id)?.isCatchingUp,
+    );
 }
 
 /** Builds the error that stops a node whose quorum has another history. */

@@ -158,6 +158,24 @@ describe('two voters with empty disks', () => {
     expectRecord(cluster);
   });
 
+  it('only the leader, which learns when a survivor is replaced, keeps reporting its history', () => {
+    const cluster = killedCluster();
+    bootstrapAgain(cluster);
+    expectSurvivorToHalt(cluster);
+    const reporters = () =>
+      [1, 2].filter((id) =>
+        [...brokerOf(cluster, id).findings.values()].some(({ sentence }) =>
+          sentence.includes('another metadata history'),
+        ),
+      );
+    expect(reporters()).toEqual([1, 2]);
+    cluster.runFor(11_000);
+    expect(reporters()).toEqual([cluster.findController()!.nodeId]);
+    cluster.restart(3, EMPTY);
+    cluster.start();
+    expect(reporters()).toEqual([]);
+  });
+
   it('a cluster that is founded without a voter reports it until it joins', () => {
     const cluster = new SimCluster();
     cluster.kill(3);
@@ -199,7 +217,46 @@ describe('one voter with an empty disk', () => {
   });
 });
 
+describe('a cluster with another cluster id', () => {
+  const OTHER = { ...EMPTY, 'odradek.cluster.id': 'b3RoZXJDbHVzdGVyLWlkMQ' };
+
+  it("a single node keeps running at the address of another cluster's voter", () => {
+    const cluster = new SimCluster().start();
+    cluster.restart(3, { ...OTHER, 'controller.quorum.voters': '3@node3:9093' });
+    cluster.runFor(5000);
+    expect(cluster.areAllReady).toBe(true);
+    for (const nodeId of [1, 2, 3])
+      expect(warningsOf(cluster, nodeId, 'another metadata history')).toEqual([]);
+  });
+
+  it('a node of another cluster neither prevents a bootstrap nor halts', () => {
+    const cluster = killedCluster();
+    cluster.restart(3);
+    for (const nodeId of [1, 2]) cluster.restart(nodeId, OTHER);
+    cluster.runFor(8000);
+    expect(cluster.findController()?.nodeId).toBeOneOf([1, 2]);
+  });
+});
+
 describe('a node without a quorum', () => {
+  it('empty voters point to the recovery if only a broker has the metadata', () => {
+    const cluster = new SimCluster().start();
+    for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+    const voters = { 'controller.quorum.voters': '1@node1:9093,2@node2:9093' };
+    cluster.restart(3, {
+      ...voters,
+      'process.roles': 'broker',
+      listeners: 'PLAINTEXT://node3:9092,NODES://node3:9094',
+    });
+    cluster.restart(1, { ...voters, ...EMPTY });
+    cluster.runFor(1000);
+    cluster.restart(2, { ...voters, ...EMPTY });
+    cluster.runFor(4000);
+    expect(cluster.findController()).toBeUndefined();
+    const warnings = [1, 2].flatMap((id) => warningsOf(cluster, id, 'such as a broker'));
+    expect(warnings[0]).toContain('Recovering from one surviving node');
+  });
+
   it.each([
     ['its configuration', {}],
     [

@@ -219,6 +219,10 @@ export function currentVoters(raft: Raft): readonly Voter[] {
   return lastVoterSet(raft.voterHistory).voters;
 }
 
+export function hasClusterIdMismatch(raft: Raft, clusterId: string | null): boolean {
+  return clusterId !== null && clusterId !== raft.options.clusterId;
+}
+
 export function otherVoters(raft: Raft): Voter[] {
   return currentVoters(raft).filter(({ voterId }) => voterId !== raft.options.nodeId);
 }

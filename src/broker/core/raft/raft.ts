@@ -21,7 +21,7 @@ import {
 import type { JoinState } from './election-state.ts';
 import { handleFetchResponse, pollFollower, pollUnattached } from './follower.ts';
 import { noteResponder } from './history/empty-voter.ts';
-import { admitMessage, stampMessages } from './history/origin.ts';
+import { admitMessage, localStamp, stampMessages } from './history/origin.ts';
 import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import { propose } from './leader-append.ts';
 import { backOff, completeInFlightRequest } from './peers.ts';
@@ -288,7 +288,8 @@ function onRequest(
     out.push({ kind: 'reply', ticket, response, read: null });
   };
   if (!admitMessage(raft, request, nowMs, out)) {
-    reply(errorResponse(raft, listenerName, request, ErrorCode.INCONSISTENT_CLUSTER_ID));
+    const response = errorResponse(raft, listenerName, request, ErrorCode.INCONSISTENT_CLUSTER_ID);
+    reply({ ...response, stamp: localStamp(raft) });
     return;
   }
   switch (request.kind) {

@@ -14,9 +14,8 @@ import type {
   EndQuorumEpochRequest,
   EndQuorumEpochResponse,
 } from './raft-message.ts';
-import { currentVoters, type Raft, type Resigned } from './raft-state.ts';
+import { currentVoters, hasClusterIdMismatch, type Raft, type Resigned } from './raft-state.ts';
 import { leaderFields } from './responses.ts';
-import { hasClusterIdMismatch } from './serve-fetch.ts';
 import { becomeUnattached } from './transitions.ts';
 
 export function handleBeginQuorumEpochRequest(

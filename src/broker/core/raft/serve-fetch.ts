@@ -14,7 +14,7 @@ import type {
   FetchSnapshotRequest,
   FetchSnapshotResponse,
 } from './raft-message.ts';
-import type { Leader, ParkedFetch, Raft } from './raft-state.ts';
+import { hasClusterIdMismatch, type Leader, type ParkedFetch, type Raft } from './raft-state.ts';
 import { noteContact, noteFetch } from './replicas.ts';
 import { emptyFetchResponse, leaderFields } from './responses.ts';
 import type { ReplicaKey } from './voters/voter-set.ts';
@@ -28,10 +28,6 @@ export function checkLeaderRequest(raft: Raft, leaderEpoch: number): number {
   if (raft.role.kind !== 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   if (raft.shutDownDeadlineMs !== Infinity) return ErrorCode.BROKER_NOT_AVAILABLE;
   return ErrorCode.NONE;
-}
-
-export function hasClusterIdMismatch(raft: Raft, clusterId: string | null): boolean {
-  return clusterId !== null && clusterId !== raft.options.clusterId;
 }
 
 /** Responds to a Fetch, or parks it until there are records or a new high watermark, or it times out. */

@@ -4,22 +4,25 @@
  *
  * Invariant: within one history, all committed origins are equal, and an epoch has at most one batch at offset 0.
  */
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { RaftEffect } from '../raft-command.ts';
 import type { RaftRequest, RaftResponse } from '../raft-message.ts';
 import {
   currentVoters,
+  hasClusterIdMismatch,
   hasLiveLeader,
   isCatchingUp,
   isOnlyVoter,
   type Raft,
 } from '../raft-state.ts';
 import { amendElection } from '../transitions.ts';
+import { findVoter } from '../voters/voter-set.ts';
 import { type Origin, type ReplicaStamp, UNKNOWN_EPOCH } from './replica-stamp.ts';
 
 /** The number of fetch timeouts for which a message from another history counts towards a halt. */
 const FOREIGN_FETCH_TIMEOUTS = 5;
 
-function localStamp(raft: Raft): ReplicaStamp {
+export function localStamp(raft: Raft): ReplicaStamp {
   const origin = raft.election.origin ?? raft.log.origin;
   return {
     nodeId: raft.options.nodeId,
@@ -35,14 +38,16 @@ function hasCommitted({ highWatermark, hadCommittedAtStart }: Raft): boolean {
 
 /**
  * Stamps the messages in `out`, and persists the origin once it is committed, because its batch will be deleted. A node
- * that never talks to another one needs neither.
+ * that never talks to another one needs neither. A node with another cluster id gets no stamp, because this history says
+ * nothing about its own.
  */
 export function stampMessages(raft: Raft, out: RaftEffect[]): void {
   if (!out.some(({ kind }) => kind === 'send' || kind === 'reply')) return;
   const stamp = localStamp(raft);
   for (const [at, effect] of out.entries()) {
     if (effect.kind === 'send') out[at] = { ...effect, request: { ...effect.request, stamp } };
-    if (effect.kind === 'reply') out[at] = { ...effect, response: { ...effect.response, stamp } };
+    if (effect.kind === 'reply' && effect.response.errorCode !== ErrorCode.INCONSISTENT_CLUSTER_ID)
+      out[at] = { ...effect, response: { ...effect.response, stamp } };
   }
   recordOrigin(raft, stamp, out);
 }
@@ -102,6 +107,8 @@ export function admitMessage(
 ): boolean {
   const { stamp } = message;
   if (stamp === undefined) return true;
+  // The request's handler rejects it.
+  if ('clusterId' in message && hasClusterIdMismatch(raft, message.clusterId)) return true;
   if (!isForeign(localStamp(raft), stamp)) {
     raft.foreignAtMsByNode.delete(stamp.nodeId);
     raft.hasSeenHistory ||= stamp.isCommitted;
@@ -118,11 +125,7 @@ export function admitMessage(
   }
   // A broker of a static quorum may know only the bootstrap servers.
   const voterCount = voterIds.length || raft.options.bootstrapServers.length;
-  const sinceMs = nowMs - FOREIGN_FETCH_TIMEOUTS * raft.options.fetchTimeoutMs;
-  const foreignIds = [...raft.foreignAtMsByNode]
-    .filter(([id, atMs]) => atMs >= sinceMs && (voterIds.length === 0 || voterIds.includes(id)))
-    .map(([id]) => id)
-    .sort((a, b) => a - b);
+  const foreignIds = foreignVoterIds(raft, nowMs);
   if (foreignIds.length >= voterCount / 2) {
     const subject =
       foreignIds.length === 1
@@ -131,6 +134,19 @@ export function admitMessage(
     halt(raft, `${subject} another metadata history`, out);
   }
   return false;
+}
+
+/** Returns the voters that have recently sent a message from another history, in ascending order. */
+export function foreignVoterIds(raft: Raft, nowMs: number): number[] {
+  const voters = currentVoters(raft);
+  const sinceMs = nowMs - FOREIGN_FETCH_TIMEOUTS * raft.options.fetchTimeoutMs;
+  return [...raft.foreignAtMsByNode]
+    .filter(
+      ([id, atMs]) =>
+        atMs >= sinceMs && (voters.length === 0 || findVoter(voters, id) !== undefined),
+    )
+    .map(([id]) => id)
+    .sort((a, b) => a - b);
 }
 
 /** Halts because the current leader lacks committed records. This also detects a history that has no stamps. */

@@ -24,6 +24,7 @@ import type {
 } from '../raft-message.ts';
 import {
   currentVoters,
+  hasClusterIdMismatch,
   type Leader,
   localKey,
   type Raft,
@@ -31,7 +32,7 @@ import {
 } from '../raft-state.ts';
 import { findReplica, noteContact } from '../replicas.ts';
 import { leaderFields, voterChangeResponse } from '../responses.ts';
-import { checkLeaderRequest, hasClusterIdMismatch } from '../serve-fetch.ts';
+import { checkLeaderRequest } from '../serve-fetch.ts';
 import { lastVoterSet } from './voter-history.ts';
 import {
   DEFAULT_KRAFT_VERSIONS,
