@@ -21,6 +21,8 @@ export type ClaimContext = {
 
 /** The id of a token's Produce request. Those of jobs are negative. */
 export const CLAIM_PUBLISH_ID = 0;
+/** The store has the last token that was written, or after a late write one of those before it. */
+const WRITTEN_MAX = 100;
 
 export class ClaimKeeper {
   /** Why the claim cannot be read or written, or null. */
@@ -34,7 +36,7 @@ export class ClaimKeeper {
   private nextReadAtMs = 0;
   private published: { readonly token: Uuid; readonly deadlineMs: number } | null = null;
 
-  /** `written` collects the tokens that the broker instances of this process write to the store. */
+  /** `written` collects the latest tokens that the broker instances of this process write to the store. */
   constructor(context: ClaimContext, written: Set<Uuid>) {
     this.context = context;
     this.written = written;
@@ -49,10 +51,6 @@ export class ClaimKeeper {
   /** Whether the broker has found that out so recently that it may change the tier now. */
   get hasLease(): boolean {
     return this.context.host.node.nowMs < this.ownership.leaseEndMs;
-  }
-
-  get hasTakenOver(): boolean {
-    return this.ownership.generation > 1;
   }
 
   outdate(): void {
@@ -130,6 +128,7 @@ export class ClaimKeeper {
       logger.info('this cluster owns the remote tier', { generation: ownership.generation });
     if (step.kind === 'write') {
       this.written.add(step.claim.token);
+      if (this.written.size > WRITTEN_MAX) this.written.delete(this.written.values().next().value!);
       const id = store.start({ kind: 'replace', key: this.key, content: formatClaim(step.claim) });
       this.request = { id, isRead: false };
       return;

@@ -2,8 +2,9 @@
  * Keeps local retention from trusting metadata that another cluster may have made untrue. The owner of the tier can have
  * deleted objects that a restored copy still lists, and the copy's local segment is then the last one.
  *
- * A cluster that does not own the tier therefore keeps its local segments. After a takeover, it first looks for the
- * manifest of each, which a deletion removes first. A segment without one is uploaded again.
+ * A cluster that does not own the tier therefore keeps its local segments. Once it owns the tier, it looks for the
+ * manifest of each, which a deletion removes first. A segment without one is uploaded again. This happens after every
+ * startup, because a copy of a cluster that has died can become the owner without a takeover.
  */
 import { objectKeyOf } from '../core/tiering/object-layout.ts';
 import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
@@ -33,7 +34,7 @@ export class UploadChecks {
       remote.unchecked = null;
       return;
     }
-    remote.unchecked ??= (this.claim.hasTakenOver ? [...remote.segments.all()] : [])
+    remote.unchecked ??= [...remote.segments.all()]
       .filter((it) => it.state === SegmentState.COPY_FINISHED && it.endOffset > localStartOffset)
       .sort((a, b) => a.startOffset - b.startOffset);
     if (remote.unchecked.length > 0) this.queue.add(remote);

@@ -97,7 +97,7 @@ const DURABILITY_CLAUSES: { readonly [cause in Cause]?: string } = {
   voterMissing: 'a voter does not count',
   recordsSetAside: 'records were set aside',
   recordsMissing: 'records are missing',
-  tierNotOwned: 'the remote tier is claimed by another cluster',
+  tierNotOwned: 'the cluster does not own the remote tier',
 };
 
 function durabilityProblemsOf({ facts }: Sample): Set<string> {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
+import { Ownership, TOKENS_MIN } from '../../../src/broker/core/tiering/ownership.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { byTier } from '../../support/tier.ts';
@@ -117,6 +118,21 @@ describe('a restored copy', () => {
     copy.untilTiered().sim.restart('clean');
     expect(copy.values()).toEqual(VALUES);
   });
+
+  it('keeps those segments too if it becomes the owner without a takeover', () => {
+    const original = new TieredBench({ 'local.retention.bytes': '-2' }).fill(SEGMENTS);
+    original.sim.runUntil(() => original.log.uploadedEndOffset === 5);
+    original.sim.runFor(600);
+    const backup = original.backUp();
+    original.sim.requestOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    original.sim.runUntil(() => original.store.objects.size === 0);
+    original.sim.crash('process');
+    const copy = original.startCopy(backup, { 'odradek.tier.verify': 'false' });
+    copy.configure({ 'local.retention.bytes': '1' });
+    copy.untilTiered().sim.restart('clean');
+    expect(isExcluded(copy)).toBe(false);
+    expect(copy.values()).toEqual(VALUES);
+  });
 });
 
 describe('a takeover', () => {
@@ -187,6 +203,28 @@ describe('the owner of a tier', () => {
     bench.sim.restart('clean');
     expect(isExcluded(bench.fill([['a']]).untilTiered())).toBe(false);
     expect([...bench.store.claims]).not.toEqual([claim]);
+  });
+
+  it('remembers only its recent tokens, so that memory does not grow with its uploads', () => {
+    const ownership = new Ownership(new Prng(1), 0, new Set());
+    const count = 3 * TOKENS_MIN;
+    for (let offset = 0; offset < count; offset++)
+      ownership.replay({ token: `${offset}`, generation: 1 }, offset);
+    const isOwn = (offset: number): boolean => {
+      const stored = {
+        token: `${offset}`,
+        generation: 1,
+        offset,
+        isBid: false,
+        supersedes: [],
+        pollMs: 0,
+      };
+      const reading = { stored, startMs: 0, endMs: 0, takeover: 0, firstOffset: 0 };
+      const step = ownership.decide(reading);
+      if (step.kind === 'publish') ownership.replay(step.event, count);
+      return ownership.decide(reading).kind === 'write';
+    };
+    expect([0, count - TOKENS_MIN + 2].map(isOwn)).toEqual([false, true]);
   });
 
   it.each(Array.from({ length: byTier(2, 60) }, (_, i) => i + 1))(

@@ -43,6 +43,11 @@ const POLLS_PER_BID = 4;
 /** Each token stays in the metadata topic, so an idle cluster adds few: by default one in ten minutes. */
 const TASK_INTERVALS_PER_TOKEN = 20;
 const SUPERSEDED_MAX = 16;
+/**
+ * A broker remembers at least this many of the latest tokens. An older one gets into the store only if the store is
+ * rolled back, and the cluster then needs a takeover.
+ */
+export const TOKENS_MIN = 10_000;
 
 export class Ownership {
   readonly pollMs: number;
@@ -84,6 +89,7 @@ export class Ownership {
     this.offsets.set(token, offset);
     this.generation = Math.max(this.generation, generation);
     if (this.fresh.size > 0) this.fresh.add(token);
+    if (this.offsets.size >= 2 * TOKENS_MIN) this.forgetOldTokens();
     return token === this.next?.token;
   }
 
@@ -106,6 +112,13 @@ export class Ownership {
     assert(!this.isOwner || this.rival === null, 'an excluded cluster does not own the tier');
     assert(this.isOwner || this.leaseEndMs === -Infinity, 'only an owner has a lease');
     return step;
+  }
+
+  private forgetOldTokens(): void {
+    for (const token of [...this.offsets.keys()].slice(0, -TOKENS_MIN)) {
+      this.offsets.delete(token);
+      this.fresh.delete(token);
+    }
   }
 
   /** Neither the loss of the claim nor a late write of an earlier generation readmits an excluded cluster. */
