@@ -37,9 +37,16 @@ import {
   type OffsetRangeRequest,
 } from './follower-requests.ts';
 import { FollowerTruncations } from './follower-truncations.ts';
+import { GapResolver } from './gap-resolver.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
+
+/** The results of ListOffsets that let a gap repair begin. Unlike Fetch, it needs Describe on the topic. */
+const SERVING_LEADER_CODES: readonly number[] = [
+  ErrorCode.NONE,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+];
 
 type Source = {
   readonly leaderId: number;
@@ -68,6 +75,7 @@ type Source = {
 
 export class FollowerFetcher {
   readonly truncations: FollowerTruncations;
+  readonly gaps: GapResolver;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly logs: LogManager;
@@ -96,6 +104,7 @@ export class FollowerFetcher {
     this.waiting = waiting;
     this.requests = new FollowerRequests(node, peers);
     this.truncations = new FollowerTruncations(node, logs.store);
+    this.gaps = new GapResolver(node, this.truncations);
     this.throttle = throttle;
     this.counters = counters;
     this.warnings = new RateLimitedWarnings(node.logger);
@@ -217,9 +226,12 @@ export class FollowerFetcher {
     this.mark(following);
     const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
     const answer = response?.topics[0]?.partitions[0];
-    const { log } = following.partition;
+    const { partition } = following;
+    const { log } = partition;
     if (answer === undefined || log === null) {
       this.backOff(following);
+    } else if (hasGap(partition) && SERVING_LEADER_CODES.includes(answer.errorCode)) {
+      this.gaps.repair(partition, log);
     } else if (answer.errorCode !== ErrorCode.NONE) {
       this.step(following, log, onLeaderError(answer.errorCode), null);
     } else if (startOffset === null) {
@@ -354,6 +366,9 @@ export class FollowerFetcher {
     if (this.isThrottled(following)) {
       following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
     }
+    // A log with an offset gap must not be fetched. The range request only shows that the leader is serving.
+    const isDue = !following.isRepositioning && following.notBeforeMs <= nowMs;
+    if (isDue && hasGap(following.partition)) this.askRange(following, null);
     const { partition, leaderEpoch, notBeforeMs, isRepositioning, delay } = following;
     const { log } = partition;
     const isDelayed = notBeforeMs > nowMs;
@@ -508,4 +523,8 @@ export class FollowerFetcher {
     if (this.requests.requestOffsetRange(following, startOffset)) following.isRepositioning = true;
     else this.backOff(following);
   }
+}
+
+function hasGap({ log }: Partition): boolean {
+  return log !== null && !log.isOffline && log.gapStartOffset >= 0;
 }

@@ -1,7 +1,8 @@
 /**
  * Resolves the offset gaps that log recovery has found, once the replica's role is known. A follower truncates to its
- * first gap and copies the rest from the leader. A leader keeps what it has and reports the loss. While the partition has
- * no leader, the log stays as it is, because it may be the best copy.
+ * first gap and copies the rest from the leader. A leader keeps what it has and reports the loss. Until a leader has
+ * responded, the log stays as it is, because it may be the best copy: after a power loss of all nodes, the metadata still
+ * names a leader that is down.
  */
 import type { Log } from '../log/log.ts';
 import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
@@ -26,29 +27,37 @@ export class GapResolver {
     this.truncations = truncations;
   }
 
-  /** Must run before the replica leads or fetches. */
-  resolve(partition: Partition, isr: readonly number[]): void {
-    const { node } = this;
-    const { log, leaderId, topic } = partition;
+  /** Truncates a follower's log to its first gap. The leader must have responded, and the follower must not have fetched. */
+  repair(partition: Partition, log: Log): void {
+    const { topic, partitionIndex, leaderId } = partition;
+    this.node.logger.warn(
+      `${topic}-${partitionIndex} lacks ${describeGaps(log.gaps)}; copying them from broker ${leaderId}.`,
+    );
+    const offset = log.logEndOffset - 1;
+    this.repairs.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
+    // The leader is expected to have the records after the gap. `checkRepair` reports it if they do not return.
+    this.truncations.truncateSync(log, log.gapStartOffset, false);
+  }
+
+  /** Must run at each change of the partition, and before the replica leads. */
+  onPartitionChanged(partition: Partition, isr: readonly number[]): void {
+    const { nodeId } = this.node;
+    const { log, leaderId } = partition;
     if (log === null) this.repairs.delete(partition);
     if (log === null || log.isOffline || leaderId < 0) return;
     if (log.gapStartOffset < 0) {
-      if (isr.includes(node.nodeId)) this.checkRepair(partition, log);
-      return;
+      if (isr.includes(nodeId)) this.checkRepair(partition, log);
+    } else if (leaderId === nodeId) {
+      this.accept(partition, log);
     }
-    const name = `${topic}-${partition.partitionIndex}`;
-    const missing = describeGaps(log.gaps);
-    if (leaderId !== node.nodeId) {
-      node.logger.warn(`${name} lacks ${missing}; copying them from broker ${leaderId}.`);
-      const offset = log.logEndOffset - 1;
-      this.repairs.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
-      // The leader is expected to have the records after the gap. `checkRepair` reports it if they do not return.
-      this.truncations.truncateSync(log, log.gapStartOffset, false);
-      return;
-    }
+  }
+
+  private accept(partition: Partition, log: Log): void {
+    const { node } = this;
+    const { topic, partitionIndex } = partition;
     const sentence =
-      `Broker ${node.nodeId} leads ${name} without ${missing}, which a power loss or disk damage has removed. ` +
-      'Consumers skip these offsets. ' +
+      `Broker ${node.nodeId} leads ${topic}-${partitionIndex} without ${describeGaps(log.gaps)}, ` +
+      'which a power loss or disk damage has removed. Consumers skip these offsets. ' +
       (partition.replicaCount > 1
         ? "Look for the records in the other replicas' logs and set-aside files, and produce them again."
         : 'Produce the records again if you need them.');

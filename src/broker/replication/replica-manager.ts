@@ -31,7 +31,6 @@ import type { SwappedLog } from '../log/manager/log-moves.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
-import { GapResolver } from './gap-resolver.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
@@ -50,7 +49,6 @@ export class ReplicaManager {
   private readonly waiting: ProduceFetchPurgatory;
   private readonly replication: Replication;
   private readonly follower: FollowerFetcher;
-  private readonly gaps: GapResolver;
   /** The replicas whose log directory differs from the one in the metadata. */
   private readonly misplaced: ReplicaDirectory[];
   /** Replicas that have no log because their directory name differs from another one only in case. */
@@ -70,7 +68,6 @@ export class ReplicaManager {
     this.waiting = waiting;
     this.replication = replication;
     this.follower = follower;
-    this.gaps = new GapResolver(node, follower.truncations);
     this.misplaced = [];
     this.colliding = new Map();
   }
@@ -83,7 +80,7 @@ export class ReplicaManager {
   advance(): boolean {
     const { partitions } = this;
     const { nodeId } = this.node;
-    this.gaps.clearOutdated();
+    this.follower.gaps.clearOutdated();
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;
@@ -267,7 +264,7 @@ export class ReplicaManager {
     }
     if (partition.log === null) this.openLog(partition, image, isNew);
     this.noteDirectory(partition, image);
-    this.gaps.resolve(partition, image.isr);
+    this.follower.gaps.onPartitionChanged(partition, image.isr);
     const { log } = partition;
     if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {

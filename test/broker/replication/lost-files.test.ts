@@ -137,6 +137,33 @@ it('a follower reports the records after its gap that the elected leader does no
   );
 });
 
+it('a replica keeps the records after its gap while its leader is down but not yet fenced', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  const { sim } = cluster.node(2);
+  for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+  for (const baseOffset of [1, 2]) cutSegment(cluster.node(1).sim.disk, baseOffset);
+  cutSegment(sim.disk, 1);
+  for (const nodeId of [2, 3]) cluster.restart(nodeId);
+  cluster.start();
+  expect(sim.broker.partitions.find('t', 0)!.leaderId).toBe(1);
+  cluster.restart(1);
+  waitForIsr(cluster, 2);
+  for (const nodeId of [1, 2]) expect(storedValues(cluster.node(nodeId).sim)).toEqual(['a', 'c']);
+});
+
+it('a follower repairs its gap although its principal may not describe the topic', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  const { sim } = cluster.node(2);
+  cluster.node(1).sim.broker.access.isAllowedOnTopic = () => false;
+  cluster.kill(2);
+  cutSegment(sim.disk, 1);
+  cluster.restart(2);
+  waitForIsr(cluster, 2);
+  expect(storedValues(sim)).toEqual(VALUES);
+});
+
 it('the finding of missing records ends after a day', () => {
   const sim = soleReplica();
   cutSegment(sim.disk, 1);
