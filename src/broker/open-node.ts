@@ -18,6 +18,7 @@ import type { Log } from './log/log.ts';
 import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
+import { epochToClaim } from './log/recovery/suspected-losses.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
 import { openStorage, type Storage, StorageError } from './storage/storage-format.ts';
@@ -218,15 +219,6 @@ export function controllerEndpointOf(config: KafkaConfig): VoterEndpoint | null 
 
 function endpointOf({ name, host, port }: Listener): VoterEndpoint {
   return { name, host, port };
-}
-
-/** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
-function epochToClaim(cleanEpoch: number, losses: readonly string[], logger: BrokerLogger): number {
-  if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
-  for (const loss of losses) {
-    logger.warn(`The broker registers as after an unclean shutdown, because ${loss}.`);
-  }
-  return -1;
 }
 
 /**

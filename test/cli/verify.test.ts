@@ -111,6 +111,15 @@ describe('verify', () => {
     ]);
   });
 
+  it('reports a partition that has vanished since the clean shutdown', () => {
+    fill(true);
+    writeFileSync(join(root, '.kafka_cleanshutdown'), '{"version":0,"brokerEpoch":7}');
+    writeFileSync(join(root, 'recovery-point-offset-checkpoint'), '0\n1\ngone 0 3\n');
+    expect(verifyDirectory(root).warnings).toContainEqual(
+      expect.stringContaining('the log of gone-0 is missing'),
+    );
+  });
+
   it('reports what recovery would truncate, and changes nothing', () => {
     fill(false);
     const active = [...contents().keys()]

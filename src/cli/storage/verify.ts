@@ -10,10 +10,12 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
 import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import { parseCleanShutdown } from '../../broker/log/checkpoints.ts';
 import type { Disk } from '../../broker/log/disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
 import { LogManager } from '../../broker/log/manager/log-manager.ts';
+import { epochToClaim } from '../../broker/log/recovery/suspected-losses.ts';
 import type { OffsetIndex } from '../../broker/log/segments/offset-index.ts';
 import type { Segment } from '../../broker/log/segments/segment.ts';
 import type { TimeIndex } from '../../broker/log/segments/time-index.ts';
@@ -97,12 +99,15 @@ export function verifyDirectory(path: string): VerificationResult {
   const disk = withPendingChanges(readOnly, [directory]);
   const warnings: string[] = [];
   const problems: Problem[] = [];
+  const logger = collectWarnings(warnings);
+  // Loading removes the marker.
+  const cleanEpoch = parseCleanShutdown(disk.readFile(join(directory, CLEAN_SHUTDOWN_FILE))) ?? -1;
   const manager = new LogManager(disk, {
     directories: [{ path: directory, directoryId: ZERO_UUID }],
-    logger: collectWarnings(warnings),
+    logger,
     prng: new Prng(1),
   });
-  manager.loadAll(0, WALL_MS);
+  epochToClaim(cleanEpoch, manager.loadAll(0, WALL_MS), logger);
   for (const { path: failed, error } of manager.directories) {
     if (error !== null) problems.push({ path: failed, problem: `startup would fail: ${error}` });
   }

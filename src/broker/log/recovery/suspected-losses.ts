@@ -2,6 +2,7 @@
  * Finds the partitions that may have lost records although the last shutdown was clean. The controller trusts a broker
  * that claims a clean shutdown to have everything that it had (KIP-966).
  */
+import type { BrokerLogger } from '../../../base/logger.ts';
 import { describeGaps } from '../offset-gaps.ts';
 import type { LoadedDirectory } from './log-directory-loader.ts';
 
@@ -33,4 +34,17 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): string[
     if (log.gaps.length > 0) losses.push(`${name} lacks ${describeGaps(log.gaps)}`);
   }
   return losses;
+}
+
+/** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
+export function epochToClaim(
+  cleanEpoch: number,
+  losses: readonly string[],
+  logger: BrokerLogger,
+): number {
+  if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
+  for (const loss of losses) {
+    logger.warn(`The broker registers as after an unclean shutdown, because ${loss}.`);
+  }
+  return -1;
 }
