@@ -2,6 +2,7 @@
 import type { LogConfig } from './log-config.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { LogState } from './log-state.ts';
+import type { QueuedFlush } from './log-store.ts';
 import { expectGaps } from './offset-gaps.ts';
 import { findPositionSync, Segment } from './segments/segment.ts';
 import type { WriteQueue } from './write-queue.ts';
@@ -19,7 +20,10 @@ export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number):
       active.persistIndexesSync(true);
       log.store.disk.flushDirectorySync(log.directory);
     }
-    flushFirstSegmentName(log);
+    if (needsNameFlush(log)) {
+      log.store.files.use(active.file);
+      log.store.disk.flushDirectorySync(log.directory);
+    }
     // A follower copies the gaps that compaction has left in its leader's log.
     const batchEndOffset = findBatchEndOffset(log);
     if (newBaseOffset > batchEndOffset) expectGaps(log, batchEndOffset, newBaseOffset);
@@ -43,14 +47,39 @@ function findBatchEndOffset(log: WritableLog): number {
 }
 
 /**
- * Makes the file name of a log's only segment durable before a second segment exists. Recovery detects a missing segment
- * between two others, but a missing first segment looks like the work of retention.
+ * Returns whether the next roll must first make the file name of the log's only segment durable. Recovery detects a
+ * missing segment between two others, but a missing first segment looks like the work of retention.
  */
-function flushFirstSegmentName({ segments, store, recoveryPoint, directory }: WritableLog): void {
-  if (segments.count > 1 || recoveryPoint > segments.first.baseOffset) return;
-  if (store.disk.replaysEarlierRelease) return;
-  store.files.use(segments.first.file);
-  store.disk.flushDirectorySync(directory);
+function needsNameFlush({ segments, store, recoveryPoint }: LogState): boolean {
+  if (segments.count > 1 || recoveryPoint > segments.first.baseOffset) return false;
+  return !segments.first.isNameFlushed && !store.disk.replaysEarlierRelease;
+}
+
+/**
+ * Spares a log's first roll its blocking fsync, by doing it in the background. Thousands of partitions that were created
+ * together reach `segment.ms` together.
+ */
+export function flushFirstSegmentNameLater(log: LogState): void {
+  if (log.isOffline || !needsNameFlush(log) || log.segments.first.writtenBytes === 0) return;
+  const { store, logDirectory } = log;
+  const { first } = log.segments;
+  const doing = `flushing ${log.directory}`;
+  const flush: QueuedFlush = {
+    start(): boolean {
+      if (log.isOffline || store.isClosing || !needsNameFlush(log)) return true;
+      store.attempt(logDirectory, doing, () => {
+        const flushId = store.nextId();
+        store.disk.requestFlushDirectory(log.directory, flushId);
+        store.flushesInFlight.set(flushId, flush);
+      });
+      return true;
+    },
+    onFlushed(error: Error | null): void {
+      if (error === null) first.isNameFlushed = true;
+      else if (!log.isDeleted) store.fail(logDirectory, doing, error);
+    },
+  };
+  store.wantFlush.push(flush);
 }
 
 export function addSegment(log: WritableLog, newBaseOffset: number, wallMs: number): void {

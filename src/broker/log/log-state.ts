@@ -214,8 +214,9 @@ export class LogState {
   ensureDurableTopicId(): void {
     if (!this.identityIsDirty || this.isTopicIdCheckpointed) return;
     if (this.topicId === ZERO_UUID || this.isMetadataLog) return;
-    this.isTopicIdCheckpointed = true;
     this.store.saveTopicIds(this.logDirectory);
+    // The checkpoint omits a future log, which is fsynced before it replaces its source.
+    this.isTopicIdCheckpointed = true;
   }
 
   saveEpochs(): void {

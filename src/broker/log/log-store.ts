@@ -117,8 +117,6 @@ export class LogStore {
   saveMovedBack: () => void;
   /** Writes and fsyncs `topic-id-checkpoint` in a log directory. `LogManager` sets it. */
   saveTopicIds: (directory: LogDirectory) => void;
-  /** The log directories in which the previous process may have renamed a partition directory without an fsync. */
-  readonly unflushedRenames: Set<LogDirectory>;
   private lastId: number;
 
   constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
@@ -160,7 +158,6 @@ export class LogStore {
     this.saveLogStarts = () => {};
     this.saveMovedBack = () => {};
     this.saveTopicIds = () => {};
-    this.unflushedRenames = new Set();
     this.lastId = 0;
   }
 

@@ -16,12 +16,13 @@ import type { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
+import { flushFirstSegmentNameLater } from '../log-roll.ts';
 import { LogStore } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
 import type { FrameRetention } from '../reading/tail.ts';
 import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-loader.ts';
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
-import { writeTopicIds } from '../recovery/topic-id-checkpoint.ts';
+import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
 import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
@@ -99,7 +100,8 @@ export class LogManager {
     );
     this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
     this.store.saveMovedBack = () => this.saveMovedBack();
-    this.store.saveTopicIds = (directory) => writeTopicIds(this.store, directory, this.logs());
+    const topicIds = new TopicIdCheckpoint(this.store);
+    this.store.saveTopicIds = (directory) => topicIds.save(directory, this.logs());
     this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
     this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
     this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
@@ -442,11 +444,12 @@ export class LogManager {
     for (const log of this.logs()) log.producers.expirationMs = expirationMs;
   }
 
-  /** Applies retention to every log now, and unloads indexes above the memory limit. */
+  /** Applies retention to every log now, unloads indexes above the memory limit, and prepares first rolls. */
   cleanUp(wallMs: number): void {
     this.store.retentionWaits = false;
     this.deleteOldSegments(this.logs(), wallMs);
     this.dropIndexes();
+    for (const log of this.logs()) flushFirstSegmentNameLater(log);
   }
 
   private deleteOldSegments(logs: Iterable<Log>, wallMs: number): void {

@@ -142,7 +142,6 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     if (parsed === null) continue;
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
-    if (kind === 'delete' || kind === 'stray') store.unflushedRenames.add(logDirectory);
     if (kind === 'delete') {
       store.deleteLater(logDirectory, directory, true, store.options.fileDeleteDelayMs);
     } else if (kind === 'stray') {

@@ -1,45 +1,79 @@
 /**
  * `topic-id-checkpoint` holds the topic ids of a log directory's partitions whose `partition.metadata` has not been
  * fsynced yet. It is durable before such a partition's first write, so no record outlives its topic id in a power loss.
- * Apache Kafka fsyncs each `partition.metadata` instead; here one file covers all new partitions. Kafka ignores it.
+ * Apache Kafka fsyncs each `partition.metadata` instead; here one fsync covers all new partitions. Kafka ignores the file.
+ *
+ * Each line is `topic partition topicId`. New partitions are appended, so a later line replaces an earlier one.
  */
 import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import { formatLines, parseLines } from '../checkpoints.ts';
 import type { Disk } from '../disk.ts';
 import { TOPIC_ID_FILE } from '../file-names.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogState } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
 
-/** Returns the topic ids by `topic-partition`. A missing or malformed file counts as empty. */
+/** The file is rewritten once it has grown by its former length and this many lines. */
+const SPARE_LINES = 100;
+
+/** Returns the topic ids by `topic-partition`. It skips malformed lines, which an interrupted append leaves. */
 export function readTopicIds(disk: Disk, root: string): Map<string, Uuid> {
   const topicIds = new Map<string, Uuid>();
-  const content = disk.readFile(`${root}/${TOPIC_ID_FILE}`);
-  for (const line of (content && parseLines(content)) ?? []) {
+  const text = disk.readFile(`${root}/${TOPIC_ID_FILE}`)?.toString('utf8') ?? '';
+  for (const line of text.split('\n')) {
     const [topic, partition, topicId = ''] = line.split(' ');
     if (isUuid(topicId)) topicIds.set(`${topic}-${partition}`, topicId);
   }
   return topicIds;
 }
 
-export function writeTopicIds(
-  store: LogStore,
-  directory: LogDirectory,
-  logs: Iterable<LogState>,
-): void {
-  const { disk } = store;
-  const lines: string[] = [];
-  for (const log of logs) {
-    if (log.logDirectory !== directory || log.isMetadataLog) continue;
-    if (!log.identityIsDirty || log.topicId === ZERO_UUID) continue;
-    log.isTopicIdCheckpointed = true;
-    lines.push(`${log.topic} ${log.partition} ${log.topicId}`);
+export class TopicIdCheckpoint {
+  private readonly store: LogStore;
+  /** How many lines may still be appended, for each log directory whose file this process has written. */
+  private readonly linesLeft: Map<LogDirectory, number> = new Map();
+
+  constructor(store: LogStore) {
+    this.store = store;
   }
-  if (disk.replaysEarlierRelease) return;
-  const path = `${directory.path}/${TOPIC_ID_FILE}`;
-  store.attempt(directory, `writing ${path}`, () => {
-    // A power loss must not restore a deleted topic's directory under a name that the file gives to a new topic.
-    if (store.unflushedRenames.delete(directory)) disk.flushDirectorySync(directory.path);
-    disk.writeFileAtomic(path, formatLines(lines), true);
-  });
+
+  /** Makes the topic ids of all logs in the log directory durable. */
+  save(directory: LogDirectory, logs: Iterable<LogState>): void {
+    const { store } = this;
+    const { disk } = store;
+    const dirty: LogState[] = [];
+    for (const log of logs) {
+      if (!log.identityIsDirty || log.logDirectory !== directory) continue;
+      if (log.topicId !== ZERO_UUID && !log.isMetadataLog) dirty.push(log);
+    }
+    const added = dirty.filter((log) => !log.isTopicIdCheckpointed);
+    for (const log of added) log.isTopicIdCheckpointed = true;
+    if (added.length === 0 || disk.replaysEarlierRelease) return;
+    const path = `${directory.path}/${TOPIC_ID_FILE}`;
+    const linesLeft = this.linesLeft.get(directory);
+    store.attempt(directory, `writing ${path}`, () => {
+      if (linesLeft !== undefined && added.length <= linesLeft) {
+        appendDurably(disk, path, formatTopicIds(added));
+        this.linesLeft.set(directory, linesLeft - added.length);
+        return;
+      }
+      // The previous process may have renamed a deleted topic's directory without an fsync. A power loss must not restore
+      // it under a name that the file gives to a new topic.
+      if (linesLeft === undefined) disk.flushDirectorySync(directory.path);
+      disk.writeFileAtomic(path, formatTopicIds(dirty), true);
+      this.linesLeft.set(directory, dirty.length + SPARE_LINES);
+    });
+  }
+}
+
+function formatTopicIds(logs: readonly LogState[]): Buffer {
+  return Buffer.from(logs.map((log) => `${log.topic} ${log.partition} ${log.topicId}\n`).join(''));
+}
+
+function appendDurably(disk: Disk, path: string, bytes: Buffer): void {
+  const file = disk.open(path, true);
+  try {
+    disk.writeSync(file, disk.sizeBytes(file), bytes);
+    disk.flushSync(file);
+  } finally {
+    disk.close(file);
+  }
 }

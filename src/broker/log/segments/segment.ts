@@ -57,6 +57,8 @@ export class Segment {
    * segment, whose flushes cover only the `.log` file.
    */
   isFlushedWhole: boolean;
+  /** Whether `flushFirstSegmentNameLater` has made the name of the `.log` file durable. */
+  isNameFlushed = false;
   private readonly disk: Disk;
   private readonly files: FilePool;
   private directory: string;
