@@ -71,7 +71,9 @@ export class UploadChecks {
       return true;
     }
     const { id, startOffset } = segments.shift()!;
-    if (result.length > 0) return true;
+    // Retention may have deleted the segment since it was queued.
+    if (result.length > 0 || remote.segments.stateOf(id) !== SegmentState.COPY_FINISHED)
+      return true;
     remote.segments.markLost(id);
     const message = 'a segment is missing from the remote tier, so its local copy stays';
     warnings.warn(nowMs, message, { partition, startOffset });

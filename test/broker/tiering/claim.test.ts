@@ -194,6 +194,19 @@ describe('the owner of a tier', () => {
     expect(first.store.claims.size).toBe(2);
   });
 
+  it('does not warn of a missing segment that it deletes while it checks it', () => {
+    const bench = new TieredBench({ 'local.retention.bytes': '-2' }).fill(SEGMENTS);
+    const { sim, store } = bench;
+    sim.runUntil(() => bench.log.uploadedEndOffset === 5);
+    store.holds = (it) => it.kind === 'find' && it.key.endsWith('.rsm-manifest');
+    sim.restart('clean');
+    bench.configure({ 'retention.bytes': '1' });
+    sim.runUntil(() => store.objects.size === 0);
+    store.holds = () => false;
+    sim.runFor(1000);
+    expect(sim.linesWith('a segment is missing')).toEqual([]);
+  });
+
   it('keeps it when retention has removed its tokens', () => {
     const bench = new TieredBench();
     runAll(1000, bench);
