@@ -20,12 +20,12 @@ import {
 } from './features.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
-/** DirectoryId.UNASSIGNED: the replica has not been placed in a log directory yet (KIP-858). */
-export const DIRECTORY_UNASSIGNED: Uuid = ZERO_UUID;
+/** DirectoryId.MIGRATING: the replica is in some online log directory, as one from before directory ids (KIP-858). */
+export const DIRECTORY_MIGRATING: Uuid = ZERO_UUID;
+/** DirectoryId.UNASSIGNED: the replica has not been placed in a log directory yet. */
+export const DIRECTORY_UNASSIGNED: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 /** DirectoryId.LOST: the replica's directory failed. */
-export const DIRECTORY_LOST: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
-/** DirectoryId.MIGRATING: the replica was assigned before directory ids existed. */
-export const DIRECTORY_MIGRATING: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
+export const DIRECTORY_LOST: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 export const NO_LEADER = -1;
 

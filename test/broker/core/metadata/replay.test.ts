@@ -136,15 +136,15 @@ describe('topics and partitions', () => {
       ...partitionChange(TOPIC_ID, 0),
       replicas: [3, 2],
     });
-    expect(firstPartition(image)?.directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAA', DIR_B]);
+    expect(firstPartition(image)?.directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAQ', DIR_B]);
   });
 
   it('partitions of a metadata.version without directory ids count as migrating', () => {
     const image = newMetadataImage();
     replayAll(image, topic, { ...partition(0), directories: [] });
     expect(firstPartition(image)?.directories).toEqual([
-      'AAAAAAAAAAAAAAAAAAAAAg',
-      'AAAAAAAAAAAAAAAAAAAAAg',
+      'AAAAAAAAAAAAAAAAAAAAAA',
+      'AAAAAAAAAAAAAAAAAAAAAA',
     ]);
   });
 
