@@ -11,8 +11,12 @@ import type { Result } from './result.ts';
 
 /** The wire codes of Kafka's ElectionType. */
 const ELECTION_TYPES = { preferred: 0, unclean: 1 } as const;
+/** A controller refuses a request that writes more than 10,000 metadata records. */
+const ELECTIONS_PER_REQUEST_MAX = 5000;
 
 export type ElectionType = keyof typeof ELECTION_TYPES;
+
+type ElectionResults = Result & { readonly results: PartitionResult[] };
 
 export type Reassignment = TopicPartition & {
   /** The replicas that are kept, added and removed. */
@@ -112,12 +116,26 @@ export class PartitionAdmin {
 
   /**
    * Holds leader elections. If `partitions` is null, it holds one for every partition that needs it, and `results` has
-   * only those partitions.
+   * only those partitions. Many partitions take several requests, which end at the first that fails as a whole.
    */
   async electLeaders(
     type: ElectionType,
     partitions: readonly TopicPartition[] | null,
-  ): Promise<Result & { readonly results: PartitionResult[] }> {
+  ): Promise<ElectionResults> {
+    const elected = await this.electInOneRequest(
+      type,
+      partitions?.slice(0, ELECTIONS_PER_REQUEST_MAX) ?? null,
+    );
+    const rest = partitions?.slice(ELECTIONS_PER_REQUEST_MAX) ?? [];
+    if (rest.length === 0 || elected.errorCode !== ErrorCode.NONE) return elected;
+    const later = await this.electLeaders(type, rest);
+    return { ...later, results: elected.results.concat(later.results) };
+  }
+
+  private async electInOneRequest(
+    type: ElectionType,
+    partitions: readonly TopicPartition[] | null,
+  ): Promise<ElectionResults> {
     const { errorCode, replicaElectionResults } = await this.client.request(electLeaders, {
       electionType: ELECTION_TYPES[type],
       topicPartitions:
