@@ -202,6 +202,49 @@ describe('a replica whose log directory is gone', () => {
     expect(consume(cluster, 1)).toEqual([]);
   });
 
+  /** Restarts brokers 1 and 3 on new log directories. They keep their metadata. */
+  function replaceBothDisks(cluster: SimCluster) {
+    for (const nodeId of [1, 3]) cluster.kill(nodeId);
+    for (const nodeId of [1, 3]) cluster.restart(nodeId, { 'log.dirs': '/new' });
+    cluster.start();
+    awaitWarning(cluster, 'its replicas, on brokers 1 and 3, are empty');
+  }
+  const SEPARATE_METADATA = { 'metadata.log.dir': '/metadata' };
+
+  it('stays offline across restarts if all were replaced, until a former directory returns', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    replaceBothDisks(cluster);
+    for (const nodeId of [1, 2, 3]) start(cluster, nodeId);
+    cluster.runFor(1000);
+    expect(partitionOf(cluster).leader).toBe(-1);
+    cluster.restart(3, { 'log.dirs': '/data' });
+    cluster.start();
+    expect(consume(cluster, 2)).toEqual(VALUES);
+  });
+
+  it('continues without records after an unclean election if all were replaced', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    replaceBothDisks(cluster);
+    electUncleanly(cluster);
+    expect(consume(cluster, 2)).toEqual([]);
+    const directories = [1, 3].map(
+      (nodeId) => cluster.node(nodeId).sim.broker.logs.findLog('t', 0)!.logDirectory.directoryId,
+    );
+    cluster.runUntil(
+      () => String(partitionOf(cluster).directories) === String(directories),
+      'the new directories in the metadata',
+    );
+  });
+
+  it('does not keep an empty partition offline while another replica has its directory', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    killAll(cluster);
+    keepRecords(cluster, 3, 0);
+    cluster.restart(1, { 'log.dirs': '/new' });
+    start(cluster, 2, 3);
+    expect(consume(cluster, 2)).toEqual([]);
+  });
+
   /** Stops broker 1 cleanly, and returns the log directory that holds the partition and the one that does not. */
   function stopWithTwoDirectories(cluster: SimCluster) {
     const { path } = cluster.node(1).sim.broker.partitions.find('t', 0)!.log!.logDirectory;

@@ -1,7 +1,7 @@
 /** Explains what a partition without a leader is waiting for. */
 import { formatBrokers } from './formatting.ts';
 
-/** Each field lists broker ids. */
+/** Each list has broker ids. */
 export type ElectionFacts = {
   readonly replicas: readonly number[];
   /** The replicas that are known to have all committed records: the ISR and the ELR. */
@@ -9,6 +9,7 @@ export type ElectionFacts = {
   readonly down: readonly number[];
   /** The replicas whose broker is up, but whose log directory is offline. */
   readonly withoutDirectory: readonly number[];
+  readonly areAllDirectoriesReplaced: boolean;
 };
 
 const ELECT = '"odradek partitions elect --unclean --execute"';
@@ -33,11 +34,12 @@ export function noLeaderText(facts: ElectionFacts): string {
     ];
     return `has no leader: no replica is known to be complete, so the controller waits for ${awaited.join(' and ')}${remedy}`;
   }
-  if (replicas.length === 1) {
-    return (
-      `has no leader: its only replica, on ${formatBrokers(replicas)}, is empty and its log directory was replaced; ` +
-      `restore that directory, or run ${ELECT} to continue without its records`
-    );
+  if (facts.areAllDirectoriesReplaced) {
+    const state =
+      replicas.length === 1
+        ? `its only replica, on ${formatBrokers(replicas)}, is empty and its log directory was replaced; restore that directory`
+        : `its replicas, on ${formatBrokers(replicas)}, are empty and their log directories were replaced; restore one of them`;
+    return `has no leader: ${state}, or run ${ELECT} to continue without its records`;
   }
   return (
     `has no leader: no replica is known to be complete, and the controller has not learned where the log ends on each of ` +

@@ -1,5 +1,6 @@
 /** Derives from the metadata what keeps a partition from getting a leader. */
 import { canLead, isActive } from '../../core/controller/brokers/broker-state.ts';
+import { areAllDirectoriesReplaced } from '../../core/controller/brokers/directories.ts';
 import type { MetadataImageView, PartitionImage } from '../../core/metadata/image.ts';
 import type { ElectionFacts } from '../../core/why/no-leader.ts';
 
@@ -12,5 +13,6 @@ export function electionFacts(image: MetadataImageView, partition: PartitionImag
     withoutDirectory: replicas.filter(
       (id) => isActive(image, id) && !canLead(image, partition, id),
     ),
+    areAllDirectoriesReplaced: areAllDirectoriesReplaced(image, partition),
   };
 }

@@ -3,6 +3,8 @@
  * (ReplicationControlManager.handleAssignReplicasToDirs, KIP-858). A replica in an offline directory leaves the ISR.
  *
  * Departure from Apache Kafka: a replica that comes from a directory that is gone is no longer trusted to be complete.
+ * Its directory is MIGRATING until it is in the ISR, so that every later controller knows that it has not caught up. The
+ * broker reports the directory again at each change of the partition.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
@@ -12,14 +14,14 @@ import type {
 import { MetadataVersion } from '../../metadata/features.ts';
 import {
   DIRECTORY_LOST,
-  type MetadataImageView,
+  DIRECTORY_MIGRATING,
   metadataVersionOf,
   NO_LEADER,
   type PartitionImage,
 } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import type { ControllerContext } from '../controller-context.ts';
-import { decidePartitionChange } from '../partitions/partition-change.ts';
+import { decidePartitionChange, type PartitionTarget } from '../partitions/partition-change.ts';
 import { mayElectUncleanly } from '../topics/topic-rules.ts';
 import { pushPartitionsOffline } from './broker-events.ts';
 import { brokerEpochError } from './broker-state.ts';
@@ -74,28 +76,24 @@ function assignOne(
   const partition = topic.partitions[partitionIndex];
   if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (!partition.replicas.includes(directory.brokerId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  const { brokerId } = directory;
-  const isDistrusted =
-    image.brokers.size > 1 &&
-    isRecreated(image, partition, brokerId) &&
-    !mayElectUncleanly(image, config, topic.name);
-  const isr = partition.isr.filter((id) => id !== brokerId);
-  const target = isDistrusted
-    ? { directory, isr, uncleanReplica: brokerId, isRecreated: true }
-    : { directory };
+  const { brokerId, directoryId } = directory;
+  const previousId = partition.directories[partition.replicas.indexOf(brokerId)];
+  const hasCaughtUp = partition.leader !== NO_LEADER && partition.isr.includes(brokerId);
+  const isUnproven =
+    !hasCaughtUp && image.brokers.size > 1 && !mayElectUncleanly(image, config, topic.name);
+  const isOnline = hasOnlineDirectory(image.brokers.get(brokerId)!, directoryId);
+  if (isUnproven && isOnline && previousId === DIRECTORY_MIGRATING) return ErrorCode.NONE;
+  const isGone = previousId !== DIRECTORY_LOST && !isOnlineDirectory(image, partition, brokerId);
+  const target: PartitionTarget =
+    isUnproven && isGone
+      ? {
+          directory: isOnline ? { brokerId, directoryId: DIRECTORY_MIGRATING } : directory,
+          isr: partition.isr.filter((id) => id !== brokerId),
+          uncleanReplica: brokerId,
+          isRecreated: true,
+        }
+      : { directory };
   const record = decidePartitionChange(image, config, topic, partitionIndex, target);
   if (record !== null) records.push(record);
   return ErrorCode.NONE;
-}
-
-/** Returns whether the replica's former directory is gone, and the replica has not caught up with a leader since. */
-function isRecreated(
-  image: MetadataImageView,
-  partition: PartitionImage,
-  brokerId: number,
-): boolean {
-  const { replicas, directories, leader, isr } = partition;
-  if (directories[replicas.indexOf(brokerId)] === DIRECTORY_LOST) return false;
-  const hasCaughtUp = leader !== NO_LEADER && isr.includes(brokerId);
-  return !hasCaughtUp && !isOnlineDirectory(image, partition, brokerId);
 }

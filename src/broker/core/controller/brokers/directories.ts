@@ -1,11 +1,13 @@
 /** Queries about the log directories that brokers have registered with the controller (KIP-858). */
 import type { Uuid } from '../../../../base/uuid.ts';
+import { MetadataVersion } from '../../metadata/features.ts';
 import {
   type BrokerImage,
   DIRECTORY_LOST,
   DIRECTORY_MIGRATING,
   DIRECTORY_UNASSIGNED,
   type MetadataImageView,
+  metadataVersionOf,
   type PartitionImage,
 } from '../../metadata/image.ts';
 
@@ -35,6 +37,22 @@ export function isOnlineDirectory(
   if (broker === undefined) return false;
   const at = partition.replicas.indexOf(brokerId);
   return at < 0 || hasOnlineDirectory(broker, partition.directories[at]!);
+}
+
+/**
+ * Returns whether no replica is in the log directory in which it last caught up: each directory is gone, or was replaced
+ * (`assign-replicas-to-dirs.ts`).
+ */
+export function areAllDirectoriesReplaced(
+  image: MetadataImageView,
+  partition: PartitionImage,
+): boolean {
+  if (metadataVersionOf(image) < MetadataVersion.DIRECTORY_ASSIGNMENT) return false;
+  return partition.replicas.every(
+    (brokerId, at) =>
+      partition.directories[at] === DIRECTORY_MIGRATING ||
+      !isOnlineDirectory(image, partition, brokerId),
+  );
 }
 
 /**

@@ -9,6 +9,7 @@ import { assert } from '../../../../base/assert.ts';
 import type { LogEndReport } from '../../../../protocol/log-end-reports.ts';
 import { NO_LEADER, type TopicView } from '../../metadata/image.ts';
 import { canLead } from '../brokers/broker-state.ts';
+import { areAllDirectoriesReplaced } from '../brokers/directories.ts';
 import type { ControllerContext, ControllerOutbox } from '../controller-context.ts';
 import { mostComplete } from './log-ends.ts';
 import { decidePartitionChange } from './partition-change.ts';
@@ -46,8 +47,9 @@ function recover(
   if (reports.length < partition.replicas.length) return;
   const complete = mostComplete(reports, partition.lastKnownElr[0]);
   const best = complete.find(({ brokerId }) => canLead(image, partition, brokerId));
-  // A sole replica gets here after its disk was replaced. Only the operator knows whether the old disk will return.
-  if (best === undefined || (reports.length === 1 && best.logEndOffset === 0)) return;
+  if (best === undefined) return;
+  // Only the operator knows whether a former disk will return, such as a volume that was not mounted.
+  if (best.logEndOffset === 0 && areAllDirectoriesReplaced(image, partition)) return;
   const record = decidePartitionChange(image, config, topic, index, {
     election: 'unclean',
     isAcceptableLeader: (brokerId) => brokerId === best.brokerId,
