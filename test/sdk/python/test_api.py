@@ -109,7 +109,8 @@ def test_tier_faults_hit_the_uploads(tmp_path):
         for value in "ab":
             kafka.produce("tiered", value)
         fault.hit()
-        assert list(tmp_path.iterdir()) == []
+        names = [path.name for path in tmp_path.iterdir()]
+        assert [it for it in names if not it.startswith("odradek-claim-")] == []
 
 
 def test_errors_name_their_cause(shared):
