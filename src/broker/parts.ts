@@ -27,6 +27,7 @@ import { FollowerFetcher } from './replication/follower-fetcher.ts';
 import { LastFetches } from './replication/last-fetches.ts';
 import { LeaderEndOffsets } from './replication/leader-end-offsets.ts';
 import { LogEndReporter } from './replication/leaderless/log-end-reporter.ts';
+import { LossReports } from './replication/loss-reports.ts';
 import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
@@ -71,6 +72,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly coordinators: readonly Coordinator[];
   readonly clientInstances: ClientInstances;
   readonly clientMetrics: ClientMetrics;
+  readonly losses: LossReports = new LossReports(this);
   readonly voterWatch: VoterWatch = new VoterWatch(this, this.quorum);
 
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
@@ -94,9 +96,18 @@ export class Parts extends NodeParts implements RequestPorts {
       peers,
       asFollower,
       counters,
+      this.losses,
     );
-    const { replication, follower } = this;
-    this.replicas = new ReplicaManager(this, logs, partitions, waiting, replication, follower);
+    const { replication, follower, losses } = this;
+    this.replicas = new ReplicaManager(
+      this,
+      logs,
+      partitions,
+      waiting,
+      replication,
+      follower,
+      losses,
+    );
     const { replicas } = this;
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
     this.logEnds = new LogEndReporter(this, partitions, this.lifecycle, peers);
@@ -147,6 +158,7 @@ function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
     waiting,
     follower,
     replication,
+    losses: node.losses,
     quorum,
     peers,
     channel,

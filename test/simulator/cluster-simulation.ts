@@ -221,6 +221,8 @@ export class ClusterSimulation {
         if (finding.cause !== 'recordsMissing' || this.seenFindings.has(finding)) continue;
         this.seenFindings.add(finding);
         const name = new RegExp(`\\b${finding.topic}-\\d+`).exec(finding.sentence)![0];
+        // A log that is only short excuses nothing. The disks show which of its records are lost.
+        if (finding.sentence.includes('although it had reached')) continue;
         this.tier?.invariants.noteGaps(name, finding.sentence);
         const producer = this.producers.find((it) => name === `${it.topic}-${it.index}`);
         if (producer !== undefined) producer.lossCount++;

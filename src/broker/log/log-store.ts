@@ -7,6 +7,7 @@
 import type { SnapshotPeriod } from '../../base/data-age.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import { Deletions } from './deletions.ts';
 import type { Disk } from './disk.ts';
 import { FilePool } from './file-pool.ts';
@@ -48,6 +49,17 @@ export type LogStoreOptions = {
   readonly recoveryThreads: number;
 };
 
+/** A partition that may have lost records while the broker was down (`recovery/suspected-losses.ts`). */
+export type SuspectedLoss = {
+  readonly topic: string;
+  readonly partition: number;
+  /** The zero UUID if the log is missing or has no topic id. */
+  readonly topicId: Uuid;
+  /** The offset that the log had reached, or 0 if its end is intact. */
+  readonly formerEndOffset: number;
+  readonly description: string;
+};
+
 export class LogStore {
   readonly disk: Disk;
   readonly files: FilePool;
@@ -74,6 +86,10 @@ export class LogStore {
   readonly unloadable: Map<string, LogDirectory>;
   /** The files of truncated records that startup has found, until the broker takes them. */
   readonly foundSetAside: SetAsideFile[];
+  /** The partitions that startup has found incomplete, until the broker takes them. */
+  readonly suspectedLosses: SuspectedLoss[] = [];
+  /** Whether startup has found a metadata log that had been used. */
+  hasFoundMetadata = false;
   readonly deletions: Deletions;
   readonly writesInFlight: Map<number, QueuedWrites>;
   readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;

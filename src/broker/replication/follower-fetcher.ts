@@ -38,6 +38,7 @@ import {
 } from './follower-requests.ts';
 import { FollowerTruncations } from './follower-truncations.ts';
 import { GapResolver } from './gap-resolver.ts';
+import type { LossReports } from './loss-reports.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
@@ -97,6 +98,7 @@ export class FollowerFetcher {
     peers: PeerSender<FollowerTag>,
     throttle: ReplicationThrottle,
     counters: BrokerCounters,
+    losses: LossReports,
   ) {
     this.node = node;
     this.partitions = partitions;
@@ -104,7 +106,7 @@ export class FollowerFetcher {
     this.waiting = waiting;
     this.requests = new FollowerRequests(node, peers);
     this.truncations = new FollowerTruncations(node, logs.store);
-    this.gaps = new GapResolver(node, this.truncations);
+    this.gaps = new GapResolver(node, this.truncations, losses);
     this.throttle = throttle;
     this.counters = counters;
     this.warnings = new RateLimitedWarnings(node.logger);

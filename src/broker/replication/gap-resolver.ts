@@ -8,10 +8,8 @@ import type { Log } from '../log/log.ts';
 import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerTruncations } from './follower-truncations.ts';
+import type { LossReports } from './loss-reports.ts';
 import type { Partition } from './partition.ts';
-
-/** How long a loss is reported. Nothing repairs it, so only time can end the finding. */
-const REPORT_MS = 24 * 3600 * 1000;
 
 /** The last record that a follower truncated to repair a gap. */
 type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };
@@ -19,12 +17,13 @@ type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };
 export class GapResolver {
   private readonly node: NodeView;
   private readonly truncations: FollowerTruncations;
-  private readonly reportedUntilMs: Map<Partition, number> = new Map();
+  private readonly losses: LossReports;
   private readonly repairs: WeakMap<Partition, LastTruncated> = new WeakMap();
 
-  constructor(node: NodeView, truncations: FollowerTruncations) {
+  constructor(node: NodeView, truncations: FollowerTruncations, losses: LossReports) {
     this.node = node;
     this.truncations = truncations;
+    this.losses = losses;
   }
 
   /** Truncates a follower's log to its first gap. The leader must have responded, and the follower must not have fetched. */
@@ -61,12 +60,7 @@ export class GapResolver {
       (partition.replicaCount > 1
         ? "Look for the records in the other replicas' logs and set-aside files, and produce them again."
         : 'Produce the records again if you need them.');
-    node.findings.raise(
-      subjectOf(partition),
-      { cause: 'recordsMissing', sentence, topic },
-      'error',
-    );
-    this.reportedUntilMs.set(partition, node.nowMs + REPORT_MS);
+    this.losses.raise(partition, 'gap', 'recordsMissing', sentence);
     acceptGaps(log);
   }
 
@@ -84,26 +78,6 @@ export class GapResolver {
       `Broker ${node.nodeId} had records of ${topic}-${partitionIndex} after an offset gap, up to offset ${offset}, ` +
       'that the leader does not have. They may have been acknowledged: read the *.unconfirmed.log files of the ' +
       `partition in ${log.logDirectory.path} with odradek dump-log.`;
-    node.findings.raise(
-      subjectOf(partition),
-      { cause: 'recordsSetAside', sentence, topic },
-      'error',
-    );
-    this.reportedUntilMs.set(partition, node.nowMs + REPORT_MS);
+    this.losses.raise(partition, 'gap', 'recordsSetAside', sentence);
   }
-
-  /** Clears the findings that have expired, or whose replica was deleted. */
-  clearOutdated(): void {
-    if (this.reportedUntilMs.size === 0) return;
-    for (const [partition, untilMs] of this.reportedUntilMs) {
-      if (this.node.nowMs < untilMs && partition.log !== null) continue;
-      this.reportedUntilMs.delete(partition);
-      this.node.findings.clear(subjectOf(partition), 'recordsMissing');
-      this.node.findings.clear(subjectOf(partition), 'recordsSetAside');
-    }
-  }
-}
-
-function subjectOf({ topic, partitionIndex }: Partition): string {
-  return `gap in ${topic}-${partitionIndex}`;
 }

@@ -6,11 +6,7 @@
 
 import { takeAll } from '../../base/collections/take-all.ts';
 import { HaltError } from '../../base/halt.ts';
-import {
-  CLUSTER_METADATA_TOPIC_NAME,
-  isInternalTopic,
-  REMOTE_LOG_METADATA_TOPIC_NAME,
-} from '../../base/internal-topics.ts';
+import { isInternalTopic, REMOTE_LOG_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -31,6 +27,7 @@ import type { SwappedLog } from '../log/manager/log-moves.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
+import type { LossReports } from './loss-reports.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
@@ -49,6 +46,7 @@ export class ReplicaManager {
   private readonly waiting: ProduceFetchPurgatory;
   private readonly replication: Replication;
   private readonly follower: FollowerFetcher;
+  private readonly losses: LossReports;
   /** The replicas whose log directory differs from the one in the metadata. */
   private readonly misplaced: ReplicaDirectory[];
   /** Replicas that have no log because their directory name differs from another one only in case. */
@@ -61,6 +59,7 @@ export class ReplicaManager {
     waiting: ProduceFetchPurgatory,
     replication: Replication,
     follower: FollowerFetcher,
+    losses: LossReports,
   ) {
     this.node = node;
     this.logs = logs;
@@ -68,6 +67,7 @@ export class ReplicaManager {
     this.waiting = waiting;
     this.replication = replication;
     this.follower = follower;
+    this.losses = losses;
     this.misplaced = [];
     this.colliding = new Map();
   }
@@ -80,7 +80,7 @@ export class ReplicaManager {
   advance(): boolean {
     const { partitions } = this;
     const { nodeId } = this.node;
-    this.follower.gaps.clearOutdated();
+    this.losses.advance();
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;
@@ -141,15 +141,21 @@ export class ReplicaManager {
       const config = topicConfigOf(image, topic.name, this.node.config);
       for (let i = 0; i < topic.partitions.length; i++) this.update(topic, i, config, false);
     }
-    // A log that no topic owns was deleted while this broker was down, or belongs to another cluster.
-    for (const log of [...this.logs.logs()]) {
-      if (
-        log.topic === CLUSTER_METADATA_TOPIC_NAME ||
-        this.partitions.find(log.topic, log.partition)?.log === log
-      )
-        continue;
-      this.logs.markStray(log);
+    const { store } = this.logs;
+    for (const loss of takeAll(store.suspectedLosses)) {
+      const partition = this.partitions.find(loss.topic, loss.partition);
+      if (partition === undefined) continue;
+      this.losses.suspect(partition, loss);
+      const { isr } = image.topicsById.get(partition.topicId)!.partitions[loss.partition]!;
+      this.losses.onPartitionChanged(partition, isr);
     }
+    // A log that no topic owns was deleted while this broker was down, or belongs to another cluster.
+    const stray = [...this.logs.logs()].filter(
+      (log) => !log.isMetadataLog && this.partitions.find(log.topic, log.partition)?.log !== log,
+    );
+    for (const log of stray) this.logs.markStray(log);
+    if (!store.hasFoundMetadata)
+      this.losses.onStrayWithoutMetadata(stray.filter(({ sizeBytes }) => sizeBytes > 0));
     this.retryColliding(image);
     this.logs.moves.removeUnclaimed(this.logs.directories);
   }
@@ -265,6 +271,7 @@ export class ReplicaManager {
     if (partition.log === null) this.openLog(partition, image, isNew);
     this.noteDirectory(partition, image);
     this.follower.gaps.onPartitionChanged(partition, image.isr);
+    this.losses.onPartitionChanged(partition, image.isr);
     const { log } = partition;
     if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {

@@ -24,8 +24,6 @@ import { readStateAfter, type StateAfterSegment } from './state-after-segment.ts
  * certainly intact, and an outage of that topic must not stop it.
  */
 const WAIT_MS_MAX = 10_000;
-/** How long the finding about a loss stays. */
-const REPORT_MS = 24 * 3_600_000;
 
 type Wait = { readonly deadlineMs: number; readonly endOffset: number; isReported: boolean };
 
@@ -37,8 +35,6 @@ export class LeaderRecovery {
   private readonly doubted: Set<RemoteLog> = new Set();
   /** Those among them that lead. */
   private readonly waits: Map<RemoteLog, Wait> = new Map();
-  /** When each finding about a loss ends. */
-  private readonly reports: Map<RemoteLog, number> = new Map();
 
   constructor(host: TierHost, access: SegmentAccess, metadata: MetadataReader) {
     this.host = host;
@@ -81,12 +77,10 @@ export class LeaderRecovery {
   forget(remote: RemoteLog, partition: Partition): void {
     this.doubted.delete(remote);
     this.endWait(remote, partition);
-    this.endReport(remote);
   }
 
-  /** Compares the waiting leaders with the tier. Each pass of the scheduler leads to a call, which ends old reports. */
+  /** Compares the waiting leaders with the tier. */
   advance(nowMs: number): void {
-    for (const [remote, endMs] of this.reports) if (endMs <= nowMs) this.endReport(remote);
     for (const [remote, wait] of this.waits) {
       const { log } = remote;
       const partition = remote.partition!;
@@ -203,19 +197,14 @@ export class LeaderRecovery {
 
   private reportWait(remote: RemoteLog, wait: Wait, condition: string): void {
     wait.isReported = true;
-    const text = `may have lost the local log of ${remote.name}, and does not serve it until ${condition}.`;
-    this.raise(`${remote.name} waits`, remote, text);
+    const { findings, nodeId } = this.host.node;
+    const sentence = `Node ${nodeId} may have lost the local log of ${remote.name}, and does not serve it until ${condition}.`;
+    const finding = { cause: 'recordsMissing', sentence, topic: remote.owner.name } as const;
+    findings.raise(`${remote.name} waits`, finding, 'error');
   }
 
   private reportLoss(remote: RemoteLog, text: string): void {
-    this.reports.set(remote, this.host.node.nowMs + REPORT_MS);
-    this.raise(`${remote.name} tier`, remote, text);
-  }
-
-  private raise(subject: string, { owner }: RemoteLog, text: string): void {
-    const { findings, nodeId } = this.host.node;
-    const sentence = `Node ${nodeId} ${text}`;
-    findings.raise(subject, { cause: 'recordsMissing', sentence, topic: owner.name }, 'error');
+    this.host.losses.reportShortLog(remote.partition!, `Node ${this.host.node.nodeId} ${text}`);
   }
 
   private endWait(remote: RemoteLog, partition: Partition): void {
@@ -223,11 +212,6 @@ export class LeaderRecovery {
       this.host.node.findings.clear(`${remote.name} waits`, 'recordsMissing');
     this.waits.delete(remote);
     partition.awaitsTier = false;
-  }
-
-  private endReport(remote: RemoteLog): void {
-    if (this.reports.delete(remote))
-      this.host.node.findings.clear(`${remote.name} tier`, 'recordsMissing');
   }
 }
 

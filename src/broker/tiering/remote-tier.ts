@@ -13,6 +13,7 @@ import type { ResponseQueue } from '../node/response-queue.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { QuorumHost } from '../quorum/quorum-host.ts';
 import type { FollowerFetcher } from '../replication/follower-fetcher.ts';
+import type { LossReports } from '../replication/loss-reports.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { PartitionTable } from '../replication/partition-table.ts';
 import type { ProduceFetchPurgatory } from '../replication/produce-fetch-purgatory.ts';
@@ -32,6 +33,7 @@ export type TierHost = {
   readonly waiting: ProduceFetchPurgatory;
   readonly follower: FollowerFetcher;
   readonly replication: Replication;
+  readonly losses: LossReports;
   readonly quorum: QuorumHost;
   readonly peers: PeerSender<TierTag>;
   readonly channel: ControllerChannel;

@@ -20,6 +20,7 @@ import { createSimClusterTopic, createSimTopic } from '../../support/create-topi
 const TOPIC_ID = '/data/t-0/partition.metadata';
 const UNCLEAN = 'registers as after an unclean shutdown';
 const VALUES = ['a', 'b', 'c'];
+const HIGH_WATERMARK_CHECKPOINT_MS = 5000;
 
 const logOf = (sim: SimBroker) => sim.broker.logs.findLog('t', 0)!;
 const causesOf = (sim: SimBroker) => [...sim.broker.findings.values()].map(({ cause }) => cause);
@@ -242,6 +243,63 @@ it.each<[string, (disk: Disk) => void]>([
   waitForIsr(cluster, 2);
   expect(storedValues(sim)).toEqual(VALUES);
   expect(sim.linesWith(`${UNCLEAN}, because ${reason}`)).toHaveLength(1);
+  expect(causesOf(sim)).toEqual([]);
+});
+
+it.each<[string, number, (disk: Disk) => void]>([
+  ['its directory', 0, (disk) => disk.rename('/data/t-0', '/data/elsewhere')],
+  ['its last segment', 2, (disk) => cutSegment(disk, 2)],
+  [
+    'its topic id',
+    0,
+    (disk) => {
+      for (const path of [TOPIC_ID, '/data/topic-id-checkpoint']) disk.remove(path);
+    },
+  ],
+])('a sole replica that has lost %s in a crash reports it', (_, endOffset, damage) => {
+  const sim = soleReplica();
+  sim.runFor(HIGH_WATERMARK_CHECKPOINT_MS);
+  sim.crash('process');
+  damage(sim.disk);
+  sim.revive();
+  expect(causesOf(sim)).toEqual(['recordsMissing']);
+  expect(sim.linesWith(`ends at offset ${endOffset}, although it had reached 3`)).toHaveLength(1);
+});
+
+it("a deleted topic's checkpoint does not count as a loss of the next topic of its name", () => {
+  const sim = soleReplica();
+  sim.runFor(HIGH_WATERMARK_CHECKPOINT_MS);
+  sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+  sim.restart('process');
+  createSimTopic(sim, sim.connect(), 't');
+  sim.restart('process');
+  expect(sim.linesWith('had reached')).toEqual([]);
+});
+
+it('a broker of a cluster that has lost its metadata reports the partitions that no topic owns', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2, 3], VALUES);
+  for (const { nodeId, sim } of cluster.nodes) {
+    cluster.kill(nodeId);
+    sim.disk.rename('/data/__cluster_metadata-0', '/elsewhere');
+  }
+  for (const { nodeId } of cluster.nodes) cluster.restart(nodeId);
+  const { sim } = cluster.start().node(2);
+  expect(causesOf(sim)).toEqual(['recordsSetAside']);
+  expect(sim.linesWith('/data/t-0 belongs to no partition')).toHaveLength(1);
+});
+
+it('a topic that was deleted while a broker was down is no finding there', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2, 3], VALUES);
+  const { sim } = cluster.node(2);
+  cluster.kill(2);
+  waitForIsr(cluster, 2, 1);
+  requestNode(cluster, 1, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+  cluster.restart(2);
+  cluster.start();
+  expect(sim.linesWith('/data/t-0 belongs to no partition')).toHaveLength(1);
+  expect(causesOf(sim)).toEqual([]);
 });
 
 it('the steps of the manual restore a stray directory that had no topic id', () => {

@@ -17,7 +17,7 @@ import type { LogConfig } from '../log-config.ts';
 import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { flushFirstSegmentNameLater } from '../log-roll.ts';
-import { LogStore } from '../log-store.ts';
+import { LogStore, type SuspectedLoss } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
 import type { FrameRetention } from '../reading/tail.ts';
 import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-loader.ts';
@@ -111,12 +111,12 @@ export class LogManager {
     this.logCounts = null;
   }
 
-  /** Loads all logs, synchronously at startup. Returns what contradicts a clean shutdown (`findSuspectedLosses`). */
+  /** Loads all logs, synchronously at startup. Returns the partitions that may have lost records. */
   loadAll(
     nowMs: number,
     wallMs: number,
     configOf: (topic: string) => LogConfig = () => defaultLogConfig,
-  ): string[] {
+  ): readonly SuspectedLoss[] {
     const loaded: LoadedDirectory[] = [];
     this.store.nowMs = nowMs;
     this.store.wallMs = wallMs;
@@ -138,7 +138,11 @@ export class LogManager {
     this.producerDeadlineMs = Math.min(firstMs, nowMs + this.producerCheckIntervalMs);
     this.checkpointer.start(nowMs, firstMs);
     this.cleaner.start(nowMs);
-    return findSuspectedLosses(loaded);
+    this.store.hasFoundMetadata = [...this.logs()].some(
+      (it) => it.isMetadataLog && it.logEndOffset > 0,
+    );
+    for (const loss of findSuspectedLosses(loaded)) this.store.suspectedLosses.push(loss);
+    return this.store.suspectedLosses;
   }
 
   /** Usage of the resources that all logs share, for metrics. */
@@ -250,6 +254,7 @@ export class LogManager {
 
   /** Marks a log that belongs to no topic as stray. Its directory is renamed and kept for the operator. */
   markStray(log: Log): void {
+    this.store.logger.warn(`${log.directory} belongs to no partition here; marking it as stray.`);
     this.removeLog(log, 'stray');
   }
 

@@ -28,6 +28,7 @@ export type LoadedDirectory = {
   /** Future logs: incomplete copies of logs that were being moved to this directory. */
   readonly futures: Log[];
   readonly checkpoints: Checkpoints;
+  readonly isClean: boolean;
 };
 
 /** The checkpointed offsets of a log directory, by `topic-partition`. */
@@ -84,7 +85,7 @@ export function loadDirectory(
     for (const key of offsets.keys()) if (!keys.has(key)) store.checkpointsAreStale = true;
   }
   if (!isClean) restoreTopicIds(store, root, logs);
-  return { logs, futures, checkpoints };
+  return { logs, futures, checkpoints, isClean };
 }
 
 /** Rewrites each `partition.metadata` that a power loss removed before its first fsync. */

@@ -1,50 +1,61 @@
 /**
- * Finds the partitions that may have lost records although the last shutdown was clean. The controller trusts a broker
- * that claims a clean shutdown to have everything that it had (KIP-966).
+ * Finds the partitions that may have lost records while the broker was down. The controller trusts a broker that claims
+ * a clean shutdown to have everything that it had (KIP-966), and a replica that leads after a loss must report it.
  */
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import type { Log } from '../log.ts';
+import type { SuspectedLoss } from '../log-store.ts';
 import { describeGaps } from '../offset-gaps.ts';
 import type { LoadedDirectory } from './log-directory-loader.ts';
 
-/** Returns one description for each such partition. */
-export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): string[] {
-  const losses: string[] = [];
+export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): SuspectedLoss[] {
+  const losses: SuspectedLoss[] = [];
   // An operator may have moved a partition to another log directory.
-  const logs = new Map(
-    loaded.flatMap((it) => it.logs).map((log) => [`${log.topic}-${log.partition}`, log]),
-  );
-  for (const { futures, checkpoints } of loaded) {
+  const logs = new Map(loaded.flatMap((it) => it.logs).map((log) => [nameOf(log), log]));
+  const add = (name: string, formerEndOffset: number, description: string): void => {
+    const topicId = logs.get(name)?.topicId ?? ZERO_UUID;
+    const dashAt = name.lastIndexOf('-');
+    const [topic, partition] = [name.slice(0, dashAt), Number(name.slice(dashAt + 1))];
+    losses.push({ topic, partition, topicId, formerEndOffset, description });
+  };
+  for (const { futures, checkpoints, isClean } of loaded) {
     const { recoveryPoints, highWatermarks, logStartOffsets } = checkpoints;
-    const moving = new Set(futures.map((log) => `${log.topic}-${log.partition}`));
-    // Only the recovery points list the partitions reliably. Apache Kafka does not rewrite the high watermarks of a log
-    // directory whose last partition was deleted.
-    for (const [name, recoveryPoint] of recoveryPoints) {
-      const endOffset = Math.max(recoveryPoint, highWatermarks.get(name) ?? 0);
+    const moving = new Set(futures.map(nameOf));
+    // Apache Kafka does not rewrite the high watermarks of a log directory whose last partition was deleted, so a clean
+    // shutdown is judged by the recovery points. After a crash, these lack the newest partitions.
+    const names = new Set([...recoveryPoints.keys(), ...(isClean ? [] : highWatermarks.keys())]);
+    for (const name of names) {
+      const endOffset = Math.max(recoveryPoints.get(name) ?? 0, highWatermarks.get(name) ?? 0);
       const log = logs.get(name);
       if (log === undefined) {
         if (endOffset > (logStartOffsets.get(name) ?? 0))
-          losses.push(`the log of ${name} is missing`);
+          add(name, endOffset, `the log of ${name} is missing`);
       } else if (log.logEndOffset < endOffset && !moving.has(name)) {
-        losses.push(`${name} ends at offset ${log.logEndOffset} instead of ${endOffset}`);
+        add(name, endOffset, `${name} ends at offset ${log.logEndOffset} instead of ${endOffset}`);
       }
     }
   }
   for (const [name, log] of logs) {
-    if (log.isUnidentified) losses.push(`${name} has records but no topic id`);
-    if (log.gaps.length > 0) losses.push(`${name} lacks ${describeGaps(log.gaps)}`);
+    if (log.isUnidentified) add(name, log.logEndOffset, `${name} has records but no topic id`);
+    if (log.gaps.length > 0) add(name, 0, `${name} lacks ${describeGaps(log.gaps)}`);
   }
   return losses;
+}
+
+function nameOf({ topic, partition }: Log): string {
+  return `${topic}-${partition}`;
 }
 
 /** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
 export function epochToClaim(
   cleanEpoch: number,
-  losses: readonly string[],
+  losses: readonly SuspectedLoss[],
   logger: BrokerLogger,
 ): number {
   if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
-  for (const loss of losses) {
-    logger.warn(`The broker registers as after an unclean shutdown, because ${loss}.`);
+  for (const { description } of losses) {
+    logger.warn(`The broker registers as after an unclean shutdown, because ${description}.`);
   }
   return -1;
 }
