@@ -195,21 +195,23 @@ async function readAll(context, javaProgram, server, isolation) {
   return result.stdout.split('\n');
 }
 
+/** Each data directory, with the file of the records that a Java consumer read from it when it was written. */
+const GOLDEN = [
+  ['apache-kafka-4.3.1-after-kill', 'records'],
+  ['apache-kafka-4.3.1-clean-stop', 'records'],
+  ['odradek-bff616b-clean-stop', 'odradek-bff616b-records'],
+  ['odradek-f5cf254-after-kill', 'odradek-f5cf254-records'],
+];
+
 export async function runGoldenSuite(context, javaProgram) {
-  const lines = gunzipSync(readFileSync(join(golden, 'records.jsonl.gz')))
-    .toString()
-    .split('\n');
-  const wanted = byPartition(lines);
-  // The third archive holds a compacted log, which test/broker/log compares file by file.
-  const archives = readdirSync(golden).filter((name) =>
-    /-(clean-stop|after-kill)\.tar\.gz$/.test(name),
-  );
-  for (const archive of archives) {
-    const name = archive.replace('.tar.gz', '').replace('apache-kafka-4.3.1-', '');
+  for (const [sample, records] of GOLDEN) {
+    const text = gunzipSync(readFileSync(join(golden, `${records}.jsonl.gz`))).toString();
+    const wanted = byPartition(text.split('\n'));
+    const name = sample.replace('apache-kafka-4.3.1-', '');
     await runCase(context, name, async () => {
       const directory = join(context.directory, name);
       mkdirSync(directory);
-      spawnSync('tar', ['-xzf', join(golden, archive), '-C', directory]);
+      spawnSync('tar', ['-xzf', join(golden, `${sample}.tar.gz`), '-C', directory]);
       // The records are old and the topics set their own retention, so log cleanup is postponed beyond the test.
       const configs = { 'log.retention.ms': '-1', 'log.initial.task.delay.ms': '3600000' };
       const server = await startTarget(context.target, join(directory, 'data'), { configs });

@@ -1,6 +1,6 @@
 /** A test broker with a remote tier in a directory, and the faults of that store. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,11 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DirectoryBackend } from '../../src/broker/runtime/tiering/directory-backend.ts';
 import { S3Backend } from '../../src/broker/runtime/tiering/s3-backend.ts';
+import { startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { archivedFiles } from '../broker/log/golden.ts';
+import { runCommand } from '../cli/run-command.ts';
+import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { until } from '../support/until.js';
 
 function newDirectory(): string {
@@ -48,6 +52,23 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
     const metrics = await (await fetch(`${kafka.adminUrl}/metrics?topics=true`)).text();
     return /_remotefetchbytes_total\{topic="orders"\} [1-9]/.test(metrics);
   });
+});
+
+it('a tiered cluster of an earlier release serves all its records, and adopts its tier', async () => {
+  const directory = newDirectory();
+  for (const [name, content] of archivedFiles('odradek-c1eb2e7-tiered.tar.gz', '')) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
+  }
+  const tier = join(directory, 'tier');
+  const config = { ...configOf(tier), ...POSTPONED_RETENTION, 'log.retention.ms': -1 };
+  await using broker = await startBroker({ port: 0, dataDir: join(directory, 'data'), config });
+  await until('the claim', 60_000, () => readdirSync(tier).some((it) => it.endsWith('.json')));
+  const command = ['consume', 't', '--from-beginning', '--exit', '-b', broker.bootstrapServers];
+  const values = String((await runCommand(command)).stdout)
+    .trim()
+    .split('\n');
+  expect(values.map(Number)).toEqual(Array.from({ length: 4000 }, (_, i) => i + 1));
 });
 
 it('a test broker keeps its tier when it restores a snapshot', async () => {
