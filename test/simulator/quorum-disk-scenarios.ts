@@ -1,5 +1,5 @@
 /**
- * Scenarios in which voters lose their disks. Besides the checker's invariants, every scenario of the simulation fails if a
+ * Scenarios in which voters lose their disks, or are rolled back. Besides the checker's invariants, every scenario of the simulation fails if a
  * node halts without being marked with `mayHalt`.
  */
 import { isVoter, localVoter } from '../../src/broker/core/raft/raft-state.ts';
@@ -23,6 +23,7 @@ import {
   removeUntilGone,
   resignOne,
   SETTLE_MS,
+  snapshotOne,
   trimOne,
   voterIdsOf,
 } from './quorum-faults.ts';
@@ -43,9 +44,13 @@ function hasJoined({ election, log }: SimNode): boolean {
   );
 }
 
+export function awaitAllJoined(simulation: QuorumSimulation): void {
+  eventually(simulation, 'AllJoin', () => simulation.current.every(hasJoined));
+}
+
 /** Waits until every node has committed metadata. Returns the leader, and then the other nodes. */
 function establish(simulation: QuorumSimulation): [SimNode, SimNode, SimNode, ...SimNode[]] {
-  eventually(simulation, 'AllJoin', () => simulation.current.every(hasJoined));
+  awaitAllJoined(simulation);
   applyLoad(simulation, 5);
   const leader = awaitStableLeader(simulation);
   const [second, third, ...rest] = otherNodes(simulation, leader);
@@ -132,6 +137,61 @@ function wipeBesideDeposedLeader(simulation: QuorumSimulation, wipe: Wipe): void
   leader.crash();
   simulation.healNetwork();
   simulation.runFor(3000);
+}
+
+/** Copies the disk of a stopped node. Returns a function that rolls the disk back to the copy. */
+function backUp(node: SimNode): () => void {
+  const { election, committedMark, log } = node;
+  const copy = structuredClone({ ...log });
+  return () => {
+    Object.assign(node, { election, committedMark });
+    Object.assign(log, copy);
+  };
+}
+
+/**
+ * Voter 3 and the broker commit records with voter 1, whose disk is then rolled back. Voters 1 and 2 continue from the
+ * older state, in fewer, as many or more epochs, and with a shorter or a longer log.
+ */
+function forkByRollback(simulation: QuorumSimulation): void {
+  establish(simulation);
+  age(simulation);
+  const [rolledBack, laggard, ...witnesses] = simulation.current as [
+    SimNode,
+    SimNode,
+    ...SimNode[],
+  ];
+  const live = (nodes: readonly SimNode[], troubles: readonly (typeof trimOne)[]): void => {
+    for (const node of nodes) node.start();
+    awaitStableLeader(simulation);
+    injectRandomFaults(simulation, simulation.prng.below(6), troubles);
+    const { endOffset } = awaitStableLeader(simulation).log;
+    eventually(simulation, 'Liveness', () =>
+      nodes.every((it) => Math.min(it.knownHighWatermark, it.log.flushedEndOffset) >= endOffset),
+    );
+  };
+  for (const node of simulation.current) node.crash();
+  const rollBack = backUp(rolledBack);
+  const checker = structuredClone({ ...simulation.checker });
+  live([rolledBack, ...witnesses], [resignOne, heal]);
+  for (const node of simulation.current) node.crash();
+  simulation.runFor(100);
+  rollBack();
+  Object.assign(simulation.checker, checker);
+  live([rolledBack, laggard], [resignOne, heal, snapshotOne]);
+  for (const witness of witnesses) expectHalt(simulation, witness);
+  for (const { nodeId } of witnesses) simulation.newDisk(nodeId);
+}
+
+/** Starts a node of an abandoned history, which must halt with its log unchanged. No other node may halt. */
+function expectHalt(simulation: QuorumSimulation, survivor: SimNode): void {
+  const stored = (): string => JSON.stringify([survivor.log.batches, survivor.log.snapshots]);
+  const before = stored();
+  survivor.mayHalt = true;
+  survivor.start();
+  applyLoad(simulation, 5);
+  eventually(simulation, 'SurvivorHalts', () => !survivor.isUp);
+  check(simulation, stored() === before, 'SurvivorKeepsItsLog');
 }
 
 export const DISK_SCENARIOS: readonly QuorumScenario[] = [
@@ -278,15 +338,39 @@ export const DISK_SCENARIOS: readonly QuorumScenario[] = [
       for (const { nodeId } of wiped) simulation.newDisk(nodeId);
       age(simulation);
       for (const survivor of survivors) {
-        const stored = (): string => JSON.stringify([survivor.log.batches, survivor.log.snapshots]);
-        const before = stored();
-        survivor.mayHalt = true;
-        survivor.start();
-        applyLoad(simulation, 5);
-        eventually(simulation, 'SurvivorHalts', () => !survivor.isUp);
-        check(simulation, stored() === before, 'SurvivorKeepsItsLog');
+        expectHalt(simulation, survivor);
         simulation.newDisk(survivor.nodeId);
       }
+    },
+  },
+  {
+    name: 'witnessesHaltAfterStaticVoterIsRolledBack',
+    setting: { isStatic: true, brokerCount: 1 },
+    play: forkByRollback,
+  },
+  {
+    name: 'witnessesHaltAfterDynamicVoterIsRolledBack',
+    setting: { brokerCount: 1 },
+    play: forkByRollback,
+  },
+  {
+    name: 'wholeClusterIsRestored',
+    setting: { brokerCount: 1, ...ROUGH },
+    play: (simulation) => {
+      const troubles = [crashLeader, partitionLeader, heal, heal, trimOne];
+      establish(simulation);
+      injectRandomFaults(simulation, 6, troubles);
+      for (const node of simulation.current) node.crash();
+      const rollBacks = simulation.current.map(backUp);
+      const checker = structuredClone({ ...simulation.checker });
+      simulation.startAll();
+      injectRandomFaults(simulation, 6, troubles);
+      // Let the pending restarts happen, and the messages of the abandoned history arrive.
+      simulation.runFor(2000);
+      for (const node of simulation.current) node.crash();
+      simulation.runFor(100);
+      for (const rollBack of rollBacks) rollBack();
+      Object.assign(simulation.checker, checker);
     },
   },
   {

@@ -7,7 +7,11 @@
 import { assert } from '../../src/base/assert.ts';
 import type { Prng } from '../../src/base/prng.ts';
 import type { OffsetControlRecord } from '../../src/broker/core/raft/control-record.ts';
-import { type Origin, UNKNOWN_EPOCH } from '../../src/broker/core/raft/history/replica-stamp.ts';
+import {
+  type Origin,
+  type RecordMark,
+  UNKNOWN_EPOCH,
+} from '../../src/broker/core/raft/history/replica-stamp.ts';
 import type { RaftLogView, SnapshotVoters } from '../../src/broker/core/raft/raft-command.ts';
 import type {
   EpochEndOffset,
@@ -105,6 +109,14 @@ export class SimQuorumLog implements RaftLogView {
     return this.batches.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }
 
+  /** The first record's value, which is unique, serves as the batch's checksum. */
+  markAt(offset: number): RecordMark | null {
+    const batch = this.findBatch(offset);
+    return batch === undefined
+      ? null
+      : { offset, epoch: batch.leaderEpoch, checksum: batch.payload[0]! >>> 0 };
+  }
+
   truncate(endOffset: number): void {
     let count = this.batches.length;
     while (count > 0 && this.batches[count - 1]!.baseOffset >= endOffset) count--;
@@ -149,7 +161,8 @@ export class SimQuorumLog implements RaftLogView {
     if (latest === null) return;
     const isAhead =
       latest.endOffset > this.endOffset ||
-      (this.batches.length > 0 && latest.epoch > this.lastEpoch);
+      (this.batches.length > 0 && latest.epoch > this.lastEpoch) ||
+      (latest.endOffset === this.endOffset && latest.epoch < this.lastEpoch);
     if (isAhead) this.startAt(latest);
   }
 

@@ -4,6 +4,7 @@
  * detects it.
  */
 
+import type { RecordMark } from '../../src/broker/core/raft/history/replica-stamp.ts';
 import { becomeLeader } from '../../src/broker/core/raft/leader.ts';
 import type {
   RaftCommand,
@@ -66,6 +67,9 @@ class HastyView implements RaftLogView {
     this.isWrong = isWrong;
   }
 
+  markAt(offset: number): RecordMark | null {
+    return this.node.log.markAt(offset);
+  }
   get startOffset(): number {
     return this.node.log.startOffset;
   }

@@ -8,6 +8,7 @@ import { Prng } from '../../src/base/prng.ts';
 import type { ControlRecord } from '../../src/broker/core/raft/control-record.ts';
 import { describeQuorum, votersBefore } from '../../src/broker/core/raft/describe-quorum.ts';
 import { type ElectionState, NO_ELECTION } from '../../src/broker/core/raft/election-state.ts';
+import type { RecordMark } from '../../src/broker/core/raft/history/replica-stamp.ts';
 import { decide, newRaft } from '../../src/broker/core/raft/raft.ts';
 import type {
   RaftCommand,
@@ -52,6 +53,8 @@ export class SimNode {
   knownHighWatermark: number;
   /** Whether the node belongs to an abandoned history. Every other halt is a violation. */
   mayHalt = false;
+  /** The content of the `committed-offset` file. */
+  committedMark: RecordMark | null = null;
 
   private readonly simulation: QuorumSimulation;
   private readonly askerByTicket: Map<number, RequestSender>;
@@ -110,7 +113,13 @@ export class SimNode {
     this.raft = newRaft(
       options,
       ports,
-      { election, snapshot, controls, hasCommitted: false },
+      {
+        election,
+        snapshot,
+        controls,
+        hasCommitted: false,
+        committedEndOffset: this.readCommittedEndOffset(),
+      },
       this.nowMs,
       out,
     );
@@ -119,6 +128,12 @@ export class SimNode {
     this.settle();
     if (this.simulation.setting.electsEarly && this.raft !== null)
       this.decide({ kind: 'electEarly' });
+  }
+
+  private readCommittedEndOffset(): number {
+    const mark = this.committedMark;
+    const isInLog = mark !== null && this.log.markAt(mark.offset)?.checksum === mark.checksum;
+    return isInLog ? mark.offset + 1 : 0;
   }
 
   /** Changes the node's listener port, effective at its next start. */
@@ -231,6 +246,7 @@ export class SimNode {
         return;
       case 'highWatermark':
         simulation.onHighWatermark(this, raft, effect.offset);
+        this.committedMark = log.markAt(effect.offset - 1) ?? this.committedMark;
         return;
       case 'leaderChanged':
       case 'featureUpgraded':

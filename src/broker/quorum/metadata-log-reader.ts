@@ -1,6 +1,6 @@
 /**
- * Reads the batches of the metadata log from its files, synchronously and in large chunks. It is only for startup, when
- * no request is served yet and the in-memory tail is empty.
+ * Reads the batches of the metadata log from its files, synchronously and in large chunks. It sees only written batches,
+ * and blocks the node, so it is for startup and for single old batches.
  */
 
 import { batchSizeBytes, HEADER_SIZE_BYTES } from '../../protocol/records/record-batch.ts';
@@ -12,10 +12,14 @@ import { StorageError } from '../storage/storage-format.ts';
 const CHUNK_BYTES = 1024 * 1024;
 
 /** Yields the batches from the one that contains `startOffset` to the end of the log. */
-export function* readMetadataLogSync(log: Log, startOffset: number): Generator<MetadataBatch> {
+export function* readMetadataLogSync(
+  log: Log,
+  startOffset: number,
+  chunkBytes: number = CHUNK_BYTES,
+): Generator<MetadataBatch> {
   let index = Math.max(0, log.segments.floorIndex(startOffset));
   for (let segment = log.segments.at(index); segment; segment = log.segments.at(++index)) {
-    yield* readSegmentSync(log, segment, startOffset);
+    yield* readSegmentSync(log, segment, startOffset, chunkBytes);
   }
 }
 
@@ -23,9 +27,10 @@ function* readSegmentSync(
   log: Log,
   segment: Segment,
   startOffset: number,
+  chunkBytes: number,
 ): Generator<MetadataBatch> {
   let positionBytes = findPositionSync(segment, startOffset, null);
-  let pieceBytes = CHUNK_BYTES;
+  let pieceBytes = chunkBytes;
   while (positionBytes < segment.sizeBytes) {
     const sizeBytes = Math.min(pieceBytes, segment.sizeBytes - positionBytes);
     // Each chunk gets a new buffer, because the records of an open metadata transaction are views of it.
@@ -49,7 +54,7 @@ function* readSegmentSync(
       pieceBytes = batchSizeBytes(piece, 0);
       if (positionBytes + pieceBytes > segment.sizeBytes) throw damaged(segment, positionBytes);
     } else {
-      pieceBytes = CHUNK_BYTES;
+      pieceBytes = chunkBytes;
     }
     positionBytes += at;
   }

@@ -7,6 +7,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { crc } from '../../protocol/records/record-batch.ts';
 import { METADATA_VERSION_FEATURE, MetadataVersion } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
@@ -19,6 +20,7 @@ import type { Log } from '../log/log.ts';
 import { encodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { metadataLogFailed } from './metadata-log.ts';
 import { readMetadataLogSync } from './metadata-log-reader.ts';
+import { RecordMarks } from './record-marks.ts';
 
 /** A batch in the form that the loader applies once it is committed. */
 export type CommittedBatch = {
@@ -38,6 +40,7 @@ export type FetchedBatch = { readonly bytes: Buffer; readonly batch: MetadataBat
 export class MetadataLogTail {
   /** The `metadata.version` that determines the record versions that a leader writes. */
   metadataVersion: number;
+  readonly marks: RecordMarks;
   private readonly log: Log;
   private readonly undecided: UndecidedBatch[];
   /** The origin of a log whose first batch has left the tail. */
@@ -45,6 +48,7 @@ export class MetadataLogTail {
 
   constructor(log: Log) {
     this.metadataVersion = MetadataVersion.MINIMUM;
+    this.marks = new RecordMarks(log);
     this.log = log;
     this.undecided = [];
   }
@@ -60,7 +64,7 @@ export class MetadataLogTail {
     }
     const controls: OffsetControlRecord[] = [];
     for (const batch of readMetadataLogSync(this.log, startOffset)) {
-      this.undecided.push(undecidedBatchOf(batch));
+      this.add(batch);
       for (const control of batch.controlRecords) controls.push(control);
     }
     return controls;
@@ -79,6 +83,7 @@ export class MetadataLogTail {
     const sizeBytes = batch.length;
     const { lastOffset } = info;
     const quorumEpoch = leaderEpoch;
+    this.marks.onAppended({ baseOffset, lastOffset, leaderEpoch, checksum: crc(batch, 0) >>> 0 });
     this.undecided.push({
       baseOffset,
       lastOffset,
@@ -100,7 +105,12 @@ export class MetadataLogTail {
     const fetched = batches.map(({ payload }) => payload as FetchedBatch);
     const bytes = Buffer.concat(fetched.map((it) => it.bytes));
     this.checkAppended(this.log.appendAsFollower(bytes, wallMs).errorCode);
-    for (const { batch } of fetched) this.undecided.push(undecidedBatchOf(batch));
+    for (const { batch } of fetched) this.add(batch);
+  }
+
+  private add(batch: MetadataBatch): void {
+    this.undecided.push(undecidedBatchOf(batch));
+    this.marks.onAppended(batch);
   }
 
   private checkAppended(errorCode: ErrorCode): void {
@@ -131,12 +141,22 @@ export class MetadataLogTail {
     );
   }
 
+  /**
+   * An offset below which the tail proves the log to be committed, or 0. A controller, also one of Apache Kafka, writes
+   * metadata records only after it has applied all earlier epochs. It may do so before its own first batch is committed.
+   */
+  get provenEndOffset(): number {
+    const epoch = this.undecided.findLast(({ records }) => records.length > 0)?.quorumEpoch;
+    return this.undecided.find(({ quorumEpoch }) => quorumEpoch === epoch)?.baseOffset ?? 0;
+  }
+
   splitsBatch(offset: number): boolean {
     return this.undecided.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }
 
   truncate(endOffset: number, wallMs: number): void {
     this.log.truncateTo(endOffset, wallMs);
+    this.marks.onTruncated(endOffset);
     while (this.undecided.length > 0 && this.undecided.at(-1)!.lastOffset >= endOffset) {
       this.undecided.pop();
     }
@@ -145,6 +165,7 @@ export class MetadataLogTail {
   /** Empties the log and restarts it at `offset`, after a snapshot has replaced it. */
   startAt(offset: number, wallMs: number): void {
     this.log.truncateFullyAndStartAt(offset, wallMs);
+    this.marks.onTruncated(0);
     this.undecided.length = 0;
   }
 

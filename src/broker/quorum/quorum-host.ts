@@ -94,6 +94,8 @@ export class QuorumHost {
   private readonly commands: RaftCommand[];
   private isDeciding: boolean;
   private readonly tail: MetadataLogTail;
+  /** Null on a node without other controllers, which never follows a leader. */
+  private readonly committedFile: CommittedOffsetFile | null;
   private readonly replies: QuorumReplies;
   private readonly reporter: QuorumReporter;
   private installedSnapshot: LoadedSnapshot | null;
@@ -132,6 +134,10 @@ export class QuorumHost {
     this.commands = [];
     this.isDeciding = false;
     this.tail = new MetadataLogTail(log);
+    this.committedFile =
+      options.raft.isAlone || disk.replaysEarlierRelease
+        ? null
+        : new CommittedOffsetFile(disk, log.directory, this.tail.marks);
     this.replies = new QuorumReplies(log, this.snapshots);
     this.nowMs = nowMs;
     this.wallMs = wallMs;
@@ -145,6 +151,10 @@ export class QuorumHost {
       snapshot: this.installedSnapshot === null ? null : votersOf(this.installedSnapshot),
       controls,
       hasCommitted: this.tail.provesCommit,
+      committedEndOffset: Math.max(
+        this.tail.provenEndOffset,
+        this.committedFile?.readEndOffset() ?? 0,
+      ),
     };
     this.raft = newRaft(options.raft, { log: this.view, prng }, start, nowMs, this.out);
     this.reporter = new QuorumReporter(node, this.raft, this.tail, nowMs);
@@ -315,6 +325,7 @@ export class QuorumHost {
   /** Returns the batches committed since the last call, in order. Call it after `onCompletions`. */
   takeCommitted(): CommittedBatch[] {
     const batches = this.tail.takeBefore(this.committedEndOffset);
+    if (batches.length > 0) this.committedFile?.write(batches.at(-1)!.lastOffset);
     for (const { sizeBytes, quorumEpoch, timestampMs } of batches) {
       this.schedule.onCommitted(sizeBytes);
       if (quorumEpoch !== this.leadingEpoch) continue;
@@ -362,9 +373,11 @@ export class QuorumHost {
     const snapshot = this.snapshots.loadLatest();
     if (snapshot === null) return null;
     const isOfLaterEpoch = latestEpoch >= 0 && snapshot.quorumEpoch > latestEpoch;
-    if (snapshot.endOffset > logEndOffset || isOfLaterEpoch) {
+    const endsDifferently =
+      snapshot.endOffset === logEndOffset && snapshot.quorumEpoch < latestEpoch;
+    if (snapshot.endOffset > logEndOffset || isOfLaterEpoch || endsDifferently) {
       // The node fetched a snapshot but stopped before it emptied its log, so empty the log now (KafkaRaftLog). If the
-      // snapshot has a later epoch than the log, the log's records after it have diverged.
+      // snapshot has a later epoch than the log, or another one at the same end offset, the log has diverged.
       this.log.truncateFullyAndStartAt(snapshot.endOffset, 0);
       this.snapshots.deleteAllButLatest();
     }

@@ -1,5 +1,5 @@
 /** The view of the metadata log and its snapshots that core/raft uses (KafkaRaftLog). */
-import { type Origin, UNKNOWN_EPOCH } from '../core/raft/history/replica-stamp.ts';
+import { type Origin, type RecordMark, UNKNOWN_EPOCH } from '../core/raft/history/replica-stamp.ts';
 import type { RaftLogView } from '../core/raft/raft-command.ts';
 import type { EpochEndOffset, SnapshotId } from '../core/raft/raft-message.ts';
 import type { Log } from '../log/log.ts';
@@ -40,6 +40,10 @@ export class QuorumLogView implements RaftLogView {
 
   splitsBatch(offset: number): boolean {
     return this.tail.splitsBatch(offset);
+  }
+
+  markAt(offset: number): RecordMark | null {
+    return this.tail.marks.at(offset);
   }
 
   get lastEpoch(): number {

@@ -208,7 +208,8 @@ export function foreignHistoryError(raft: Raft, reason: string): HaltError {
     ? 'start this node before them'
     : "copy this node's __cluster_metadata-0 directory to each voter before you start the nodes";
   return new HaltError(
-    `${reason} under the cluster id ${clusterId}, probably because a majority of the voters lost their disks. ` +
+    `${reason} under the cluster id ${clusterId}, probably because voters lost their disks, or were restored or ` +
+      'rolled back to an older copy. ' +
       `Node ${nodeId} stops and keeps its data. To recover the cluster from this node, stop the other nodes, move their ` +
       `data aside, format them with ${formatCommand(raft)}, and ${last}. ` +
       `To keep the other history instead, replace this node's disk. ${RECOVERY}`,

@@ -18,7 +18,7 @@ import type { Prng } from '../../../base/prng.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ControlRecord, OffsetControlRecord } from './control-record.ts';
 import type { ElectionState } from './election-state.ts';
-import type { Origin } from './history/replica-stamp.ts';
+import type { Origin, RecordMark } from './history/replica-stamp.ts';
 import type {
   EpochEndOffset,
   RaftBatch,
@@ -85,6 +85,8 @@ export interface RaftLogView {
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset;
   /** Returns whether an uncommitted batch has records both before `offset` and at it. */
   splitsBatch(offset: number): boolean;
+  /** Returns the mark of the record at `offset`, or null if the offset is outside the log or cannot be read. */
+  markAt(offset: number): RecordMark | null;
   readonly latestSnapshotId: SnapshotId | null;
   readonly earliestSnapshotId: SnapshotId | null;
   /** Returns the size of the snapshot, or -1 if it does not exist. */
@@ -100,6 +102,8 @@ export type RaftStart = {
   readonly controls: readonly OffsetControlRecord[];
   /** Whether the content of the log proves that its first batch is committed. */
   readonly hasCommitted: boolean;
+  /** An offset below which the log is known to be committed, or 0. The replica halts rather than truncate below it. */
+  readonly committedEndOffset: number;
 };
 
 /** The voter set stored in a snapshot. `voters` is null if the snapshot has none. */

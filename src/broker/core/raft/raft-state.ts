@@ -181,6 +181,8 @@ export type Raft = {
   /** The controllers whose latest message was from another history, with its time. */
   readonly foreignAtMsByNode: Map<number, number>;
   readonly hadCommittedAtStart: boolean;
+  /** `RaftStart.committedEndOffset`. It is only evidence against another history, and is never used as a high watermark. */
+  readonly committedEndOffsetAtStart: number;
   /** Whether this cluster is known to have committed metadata, here or on a peer. */
   hasSeenHistory: boolean;
   /**

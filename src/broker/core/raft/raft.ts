@@ -97,6 +97,7 @@ export function newRaft(
     responders: new Map(),
     foreignAtMsByNode: new Map(),
     hadCommittedAtStart: start.hasCommitted || (start.snapshot?.snapshotId.endOffset ?? 0) > 0,
+    committedEndOffsetAtStart: start.committedEndOffset,
     hasSeenHistory: election.origin !== undefined,
     catchUpOffset: Infinity,
     nextCorrelationId: 1,

@@ -6,6 +6,7 @@
 
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { fetcherIdOf } from './history/empty-voter.ts';
+import { markBefore } from './history/fork.ts';
 import { committedEndOffsetOf, haltForMissingRecords } from './history/origin.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { isSameSnapshot } from './log-position.ts';
@@ -21,7 +22,10 @@ export function startSnapshot(
   snapshotId: SnapshotId,
   out: RaftEffect[],
 ): boolean {
-  if (snapshotId.endOffset > 0 && snapshotId.endOffset < committedEndOffsetOf(raft)) {
+  const committedEndOffset = committedEndOffsetOf(raft);
+  const committedEpoch = markBefore(raft, committedEndOffset)?.epoch ?? 0;
+  const isOfEarlierEpoch = snapshotId.epoch >= 0 && snapshotId.epoch < committedEpoch;
+  if (snapshotId.endOffset > 0 && (snapshotId.endOffset < committedEndOffset || isOfEarlierEpoch)) {
     haltForMissingRecords(raft, role.leaderId, out);
     return false;
   }

@@ -3,6 +3,7 @@
  * can depose or overwrite the other. The side that can no longer form a majority halts.
  *
  * Invariant: within one history, all committed origins are equal, and an epoch has at most one batch at offset 0.
+ * `fork.ts` tells apart histories that have the same origin.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { RaftEffect } from '../raft-command.ts';
@@ -17,6 +18,7 @@ import {
 } from '../raft-state.ts';
 import { amendElection } from '../transitions.ts';
 import { findVoter } from '../voters/voter-set.ts';
+import { hasForked, markBefore } from './fork.ts';
 import { type Origin, type ReplicaStamp, UNKNOWN_EPOCH } from './replica-stamp.ts';
 
 /** The number of fetch timeouts for which a message from another history counts towards a halt. */
@@ -29,6 +31,8 @@ export function localStamp(raft: Raft): ReplicaStamp {
     origin,
     isCommitted: raft.election.origin !== undefined || (origin !== null && hasCommitted(raft)),
     isCatchingUp: isCatchingUp(raft),
+    committed: markBefore(raft, committedEndOffsetOf(raft)),
+    last: markBefore(raft, raft.log.endOffset),
   };
 }
 
@@ -78,15 +82,21 @@ export function lacksCommittedOrigin(raft: Raft, stamp: ReplicaStamp | undefined
 
 /** Returns an offset below which this replica's records are committed, even before it has learned a high watermark. */
 export function committedEndOffsetOf(raft: Raft): number {
-  const { log, highWatermark, election } = raft;
-  const endOffset = Math.max(highWatermark, log.startOffset, log.latestSnapshotId?.endOffset ?? 0);
+  const { log, highWatermark, election, committedEndOffsetAtStart } = raft;
+  const snapshotEndOffset = log.latestSnapshotId?.endOffset ?? 0;
+  const endOffset = Math.max(
+    highWatermark,
+    committedEndOffsetAtStart,
+    log.startOffset,
+    snapshotEndOffset,
+  );
   if (endOffset > 0 || log.endOffset === 0) return endOffset;
   // A power loss can bring back a truncated first batch after the leader's origin was recorded.
   const hasOrigin = election.origin !== undefined && !areDifferent(election.origin, log.origin);
   return hasOrigin ? 1 : 0;
 }
 
-function isForeign(ours: ReplicaStamp, theirs: ReplicaStamp): boolean {
+function hasOtherOrigin(ours: ReplicaStamp, theirs: ReplicaStamp): boolean {
   const [a, b] = [ours.origin, theirs.origin];
   if (a === null || b === null) return false;
   const areCommitted = ours.isCommitted && theirs.isCommitted;
@@ -109,12 +119,15 @@ export function admitMessage(
   if (stamp === undefined) return true;
   // The request's handler rejects it.
   if ('clusterId' in message && hasClusterIdMismatch(raft, message.clusterId)) return true;
-  if (!isForeign(localStamp(raft), stamp)) {
+  const isResponse = 'errorCode' in message;
+  // Often only the replica with the longer log can see a fork. Its rejection is the only one with this error and a stamp.
+  const isRejected = isResponse && message.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
+  const ours = localStamp(raft);
+  if (!isRejected && !hasOtherOrigin(ours, stamp) && !hasForked(raft, ours.committed, stamp)) {
     raft.foreignAtMsByNode.delete(stamp.nodeId);
     raft.hasSeenHistory ||= stamp.isCommitted;
     return true;
   }
-  const isResponse = 'errorCode' in message;
   const voterIds = currentVoters(raft).map(({ voterId }) => voterId);
   if (isResponse || voterIds.includes(stamp.nodeId))
     raft.foreignAtMsByNode.set(stamp.nodeId, nowMs);
