@@ -26,6 +26,12 @@ export function clusterFindings(node: Parts, facts: ClusterFacts): ClusterFindin
     return count <= LISTED_PER_CAUSE_MAX;
   };
   for (const it of nodeProblems(facts)) if (admits(it.cause)) result.findings.push(it);
+  const { nodeId } = node;
+  const { missingVote } = node.quorum;
+  const isKnown = result.findings.some((it) => it.cause === 'notVoter' && it.nodeId === nodeId);
+  if (missingVote !== null && !isKnown) {
+    result.findings.push({ nodeId, cause: 'notVoter', sentence: missingVote });
+  }
   // A controller-only node asks through a broker, whose silence says nothing about the quorum.
   const isSilent = facts.isQuorumSilent === true && node.config.isBroker;
   if ((isSilent || !node.quorum.hasLiveLeader) && !countByCause.has('noController')) {

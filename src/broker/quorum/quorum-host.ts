@@ -42,13 +42,19 @@ import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';
 import { readQuorumState, writeQuorumState } from '../storage/quorum-state.ts';
 import { StorageError } from '../storage/storage-format.ts';
+import { CommittedOffsetFile } from './committed-offset-file.ts';
 import { metadataLogFailed, writeOrHalt } from './metadata-log.ts';
 import { type CommittedBatch, MetadataLogTail } from './metadata-log-tail.ts';
 import { type LoadedSnapshot, MetadataSnapshots } from './metadata-snapshots.ts';
 import { QuorumLatencies } from './quorum-latencies.ts';
 import { QuorumLogView } from './quorum-log-view.ts';
 import { QuorumReplies, type ReplyPort } from './quorum-replies.ts';
-import { foreignHistoryError, QuorumReporter, type ReportingNode } from './quorum-reporter.ts';
+import {
+  describeMissingVote,
+  foreignHistoryError,
+  QuorumReporter,
+  type ReportingNode,
+} from './quorum-reporter.ts';
 import { type SnapshotPolicy, SnapshotSchedule } from './snapshot-schedule.ts';
 
 export type QuorumOptions = SnapshotPolicy & { readonly raft: RaftOptions };
@@ -179,6 +185,11 @@ export class QuorumHost {
   get hasLiveLeader(): boolean {
     const { role } = this.raft;
     return role.kind === 'leader' || (role.kind === 'follower' && role.hasFetched);
+  }
+
+  /** Why this controller does not count as a voter yet, or null. Unlike the logged finding, it has no quiet period. */
+  get missingVote(): string | null {
+    return describeMissingVote(this.raft);
   }
 
   /** The epoch in which this node may propose records, or -1 if it is not the leader. */

@@ -128,32 +128,15 @@ export class QuorumReporter {
       .map(([id, it]) => voterText(this.raft, id, it.endPoints));
   }
 
+  /** Returns `describeMissingVote` once it is worth a warning, which it is not during an ordinary bootstrap or startup. */
   private describeOwnVote(nowMs: number): string | null {
     const { raft } = this;
-    const { nodeId } = raft.options;
-    const { joinState } = raft.election;
-    if (joinState === 'catchingUp' && (raft.hasSeenHistory || raft.log.endOffset > 0)) {
+    if (isCatchingUp(raft)) {
+      if (!raft.hasSeenHistory && raft.log.endOffset === 0) return null;
       this.catchingUpSinceMs = Math.min(this.catchingUpSinceMs, nowMs);
-      if (nowMs - this.catchingUpSinceMs < QUIET_MS) return null;
-      return (
-        `Node ${nodeId} started with an empty disk, and does not count as a voter until it has reached the other ` +
-        'voters and copied the metadata. Keep them running.'
-      );
+      return nowMs - this.catchingUpSinceMs < QUIET_MS ? null : describeMissingVote(raft);
     }
-    if (isVoter(raft) || !hasCaughtUp(raft)) return null;
-    const former = findVoter(currentVoters(raft), nodeId);
-    if (joinState === 'replacing' || (joinState === 'new' && former !== undefined)) {
-      return (
-        `Node ${nodeId} has a new disk and is not a voter yet. It is replacing its former directory in the quorum, ` +
-        'which needs Alter and Describe on the cluster. Keep the other voters running.'
-      );
-    }
-    if (former === undefined) return null;
-    return (
-      `Node ${nodeId} is not a voter: the quorum lists its id with another directory, ` +
-      `${former.voterDirectoryId}. If two processes have this node.id, stop one. If that directory is lost, run ` +
-      '`odradek quorum remove-voter` for it, and then `odradek quorum add-voter`.'
-    );
+    return !isVoter(raft) && hasCaughtUp(raft) ? describeReplacement(raft) : null;
   }
 
   /** Every controller registers when it first joins, so a voter without a registration has never been part of this history. */
@@ -190,6 +173,44 @@ export class QuorumReporter {
       `ignores it. ${RECOVERY}`
     );
   }
+}
+
+/**
+ * Returns why this controller does not count as a voter although it may have to, or null. A controller that started with an
+ * empty disk gets a sentence from its startup until it votes, or has learned that it is meant to be an observer.
+ */
+export function describeMissingVote(raft: Raft): string | null {
+  const { nodeId, canBecomeVoter, autoJoin } = raft.options;
+  if (!canBecomeVoter) return null;
+  if (isCatchingUp(raft)) {
+    return (
+      `Node ${nodeId} started with an empty disk, and does not count as a voter until it has reached the other ` +
+      'voters and copied the metadata. Keep them running.'
+    );
+  }
+  const isAutoJoining = autoJoin && hasVotersInLog(kraftVersionOf(raft)) && !isVoter(raft);
+  const isJoining = raft.election.joinState !== undefined || isAutoJoining;
+  const joining = `Node ${nodeId} has not finished joining the quorum. Keep the other voters running.`;
+  return (isVoter(raft) ? null : describeReplacement(raft)) ?? (isJoining ? joining : null);
+}
+
+/** Describes an observer whose node id has, or had, another directory among the voters. Returns null for any other. */
+function describeReplacement(raft: Raft): string | null {
+  const { nodeId } = raft.options;
+  const { joinState } = raft.election;
+  const former = findVoter(currentVoters(raft), nodeId);
+  if (joinState === 'replacing' || (joinState === 'new' && former !== undefined)) {
+    return (
+      `Node ${nodeId} has a new disk and is not a voter yet. It is replacing its former directory in the quorum, ` +
+      'which needs Alter and Describe on the cluster. Keep the other voters running.'
+    );
+  }
+  if (former === undefined) return null;
+  return (
+    `Node ${nodeId} is not a voter: the quorum lists its id with another directory, ` +
+    `${former.voterDirectoryId}. If two processes have this node.id, stop one. If that directory is lost, run ` +
+    '`odradek quorum remove-voter` for it, and then `odradek quorum add-voter`.'
+  );
 }
 
 /** Returns the voters that are known to be catching up from an empty disk. */

@@ -1,6 +1,7 @@
 /** Whole nodes whose quorum loses disks. A node gets an empty disk by restarting with another log directory. */
 import { describe, expect, it } from 'vitest';
 import { HaltError } from '../../../src/base/halt.ts';
+import { clusterFindings } from '../../../src/broker/inspect/cluster-health.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
@@ -214,6 +215,52 @@ describe('one voter with an empty disk', () => {
     cluster.runUntil(() => causesOf(cluster, 3).length === 0, 'the new voter');
     cluster.kill(quorum.nodeId);
     cluster.runUntil(() => cluster.findController() !== undefined, 'a new leader');
+  });
+});
+
+describe('the cluster health of a controller with an empty disk', () => {
+  const reportsNotVoter = (cluster: SimCluster): boolean =>
+    clusterFindings(brokerOf(cluster, 3), { nodes: [], missing: [] }).findings.some(
+      ({ cause, nodeId }) => cause === 'notVoter' && nodeId === 3,
+    );
+
+  it.each(['static', 'dynamic'])(
+    'a %s voter reports notVoter from its startup until it votes',
+    (kind) => {
+      const cluster = new SimCluster().start();
+      if (kind === 'dynamic') {
+        const { quorum } = cluster.findController()!.sim.broker;
+        cluster.runUntil(() => quorum.kraftUpgradeRefusal === null, "the voters' directory ids");
+        quorum.upgradeKraftVersion(1);
+        cluster.runFor(100);
+      }
+      cluster.restart(3, EMPTY);
+      expect(reportsNotVoter(cluster)).toBe(true);
+      cluster.runUntil(() => !reportsNotVoter(cluster), 'the vote');
+      cluster.kill(1);
+      cluster.runUntil(() => cluster.findController() !== undefined, 'a leader without node 1');
+      createSimClusterTopic(cluster, cluster.findController()!.nodeId, 'later', {
+        replicas: [[2]],
+      });
+    },
+  );
+
+  it('a controller that is not among the voters ends without notVoter, and logs none', () => {
+    const voters = { 'controller.quorum.voters': '1@node1:9093,2@node2:9093' };
+    const cluster = new SimCluster();
+    const { disk } = cluster.node(3).sim;
+    disk.makeDirectory('/empty');
+    disk.writeFileAtomic('/empty/meta.properties', disk.readFile('/data/meta.properties')!, true);
+    for (const nodeId of [1, 2]) cluster.restart(nodeId, { ...EMPTY, ...voters });
+    cluster.restart(3, {
+      ...EMPTY,
+      'controller.quorum.voters': '',
+      'controller.quorum.bootstrap.servers': 'node1:9093,node2:9093',
+    });
+    cluster.start();
+    cluster.runUntil(() => !reportsNotVoter(cluster), 'the end of the finding');
+    expect(brokerOf(cluster, 1).quorum.voterIds).toEqual([1, 2]);
+    expect(warningsOf(cluster, 3, 'voter')).toEqual([]);
   });
 });
 
