@@ -7,7 +7,7 @@
 import { assert } from '../../src/base/assert.ts';
 import { currentVoters } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
-import { DISK_SCENARIOS } from './quorum-disk-scenarios.ts';
+import { awaitAllJoined, DISK_SCENARIOS } from './quorum-disk-scenarios.ts';
 import {
   addOne,
   addUntilVoter,
@@ -110,6 +110,8 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'canMakeProgressIfMajorityIsReachable',
     setting: { voterCount: 5 },
     play: (simulation) => {
+      // A voter that missed the first election counts only once it has caught up.
+      awaitAllJoined(simulation);
       awaitStableLeader(simulation);
       simulation.partition(minority(simulation));
       const goal = simulation.checker.committed.length + 10;
