@@ -136,10 +136,10 @@ async function checkChartConfig() {
 
 export function backupScripts() {
   const guide = readFileSync(join(root, 'docs/operating/backup.md'), 'utf8');
-  const [backUp, restore, replaceDisk, recover] = [
+  const [backUp, restore, replaceDisk, recover, copyRecords] = [
     ...guide.matchAll(/^```sh\n([\s\S]*?)^```/gm),
   ].map(([, script]) => script);
-  return { backUp, restore, replaceDisk, recover };
+  return { backUp, restore, replaceDisk, recover, copyRecords };
 }
 
 /** Runs the script as if it were pasted into a shell. Shell functions replace its commands, so it touches no file. */
