@@ -124,6 +124,17 @@ describe('after all nodes are killed', () => {
     expect(consume(cluster)).toEqual(VALUES);
   });
 
+  it('the last leader leads if the logs are equal, as in Apache Kafka', () => {
+    const cluster = clusterWithRecords();
+    killAll(cluster);
+    start(cluster, 1, 2);
+    cluster.runUntil(() => partitionOf(cluster).leader < 0, 'the fencing of broker 3');
+    expect(partitionOf(cluster).lastKnownElr).toEqual([3]);
+    start(cluster, 3);
+    expect(consume(cluster)).toEqual(VALUES);
+    expect(partitionOf(cluster).leader).toBe(3);
+  });
+
   it('the replica that lost the fewest records leads', () => {
     const cluster = clusterWithRecords();
     killAll(cluster);

@@ -82,7 +82,7 @@ it.each(['leaderEpoch', 'brokerEpoch'] as const)(
     send(second!);
     expect(controller.partition('t').leader).toBe(-1);
     send(first!);
-    expect(controller.partition('t')).toMatchObject({ leader: 1, isr: [1] });
+    expect(controller.partition('t')).toMatchObject({ leader: 2, isr: [2] });
   },
 );
 

@@ -45,8 +45,11 @@ function recover(
   const partition = topic.partitions[index]!;
   const reports = soft.logEnds.current(image, topic, index);
   if (reports.length < partition.replicas.length) return;
-  const complete = mostComplete(reports, partition.lastKnownElr[0]);
-  const best = complete.find(({ brokerId }) => canLead(image, partition, brokerId));
+  const [lastLeaderId] = partition.lastKnownElr;
+  const complete = mostComplete(reports, lastLeaderId);
+  const online = complete.filter(({ brokerId }) => canLead(image, partition, brokerId));
+  // Among equal logs, the last leader is also Apache Kafka's choice.
+  const best = online.find(({ brokerId }) => brokerId === lastLeaderId) ?? online[0];
   if (best === undefined) return;
   // Only the operator knows whether a former disk will return, such as a volume that was not mounted.
   if (best.logEndOffset === 0 && areAllDirectoriesReplaced(image, partition)) return;
