@@ -153,6 +153,7 @@ export class FollowerFetcher {
   }
 
   nextDeadlineMs(): number {
+    if (this.logs.store.isClosing) return Infinity;
     let deadlineMs = this.truncations.nextDeadlineMs();
     for (const source of this.sources.values()) {
       if (source.isInFlight || source.waitsForWrites) continue;
@@ -175,6 +176,8 @@ export class FollowerFetcher {
 
   /** Sends the due fetches. It runs at the end of the tick, so that the fetch offsets include this tick's writes. */
   onDeadlines(nowMs: number): void {
+    // Shutdown waits until no I/O is pending, which a busy leader's records could postpone indefinitely.
+    if (this.logs.store.isClosing) return;
     for (const source of this.sources.values()) {
       if (source.isInFlight || source.notBeforeMs > nowMs) continue;
       for (;;) {
