@@ -20,6 +20,7 @@ import {
   authorizedTopics,
   type CallerAccess,
   callerClient,
+  isAuthorizedOnCluster,
   type Login,
 } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
@@ -85,6 +86,9 @@ export async function readQuorum(
   client: Client,
 ): Promise<Pick<ClusterFacts, 'quorum' | 'isQuorumSilent'>> {
   try {
+    // The controller would record a denial, which `why` would then report as a problem of the forwarding broker.
+    const mayDescribe = isAuthorizedOnCluster(client, AclOperation.DESCRIBE);
+    if (!(await inTime(mayDescribe, CHECK_TIMEOUT_MS))) return {};
     const { partition } = await inTime(new Admin(client).quorum.describe(), CHECK_TIMEOUT_MS);
     return { quorum: partition };
   } catch (error) {
