@@ -109,12 +109,12 @@ export class SimQuorumLog implements RaftLogView {
     return this.batches.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }
 
-  /** The first record's value, which is unique, serves as the batch's checksum. */
+  /** The first record's value, which is unique, serves as the batch's fingerprint. */
   markAt(offset: number): RecordMark | null {
     const batch = this.findBatch(offset);
     return batch === undefined
       ? null
-      : { offset, epoch: batch.leaderEpoch, checksum: batch.payload[0]! >>> 0 };
+      : { offset, epoch: batch.leaderEpoch, fingerprint: batch.payload[0]! >>> 0 };
   }
 
   truncate(endOffset: number): void {

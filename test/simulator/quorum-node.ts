@@ -132,7 +132,7 @@ export class SimNode {
 
   private readCommittedEndOffset(): number {
     const mark = this.committedMark;
-    const isInLog = mark !== null && this.log.markAt(mark.offset)?.checksum === mark.checksum;
+    const isInLog = mark !== null && this.log.markAt(mark.offset)?.fingerprint === mark.fingerprint;
     return isInLog ? mark.offset + 1 : 0;
   }
 

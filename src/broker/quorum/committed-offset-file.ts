@@ -1,5 +1,5 @@
 /**
- * The file `committed-offset` in the metadata log's directory: the offset, the epoch and the checksum of the last record
+ * The file `committed-offset` in the metadata log's directory: the offset, the epoch and the fingerprint of the last record
  * that this node has applied. After a restart, it tells the node which records no leader of its history can lack.
  *
  * The file is overwritten in place and never fsynced. It counts only if the log has that very record, so a stale, torn or
@@ -49,6 +49,6 @@ export class CommittedOffsetFile {
     const mark = this.marks.at(offset);
     if (mark === null) return null;
     const pad = (value: number | null, width: number): string => String(value).padStart(width, '0');
-    return `${pad(offset, 20)} ${pad(mark.epoch, 10)} ${pad(mark.checksum, 10)}\n`;
+    return `${pad(offset, 20)} ${pad(mark.epoch, 10)} ${pad(mark.fingerprint, 10)}\n`;
   }
 }

@@ -7,7 +7,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { crc } from '../../protocol/records/record-batch.ts';
+import { maxTimestamp } from '../../protocol/records/record-batch.ts';
 import { METADATA_VERSION_FEATURE, MetadataVersion } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
@@ -83,7 +83,12 @@ export class MetadataLogTail {
     const sizeBytes = batch.length;
     const { lastOffset } = info;
     const quorumEpoch = leaderEpoch;
-    this.marks.onAppended({ baseOffset, lastOffset, leaderEpoch, checksum: crc(batch, 0) >>> 0 });
+    this.marks.onAppended({
+      baseOffset,
+      lastOffset,
+      leaderEpoch,
+      maxTimestampMs: maxTimestamp(batch, 0),
+    });
     this.undecided.push({
       baseOffset,
       lastOffset,

@@ -1,5 +1,5 @@
 /**
- * Finds the epoch and the checksum of any record in the metadata log. Every quorum message needs a few of them, nearly
+ * Finds the epoch and the fingerprint of any record in the metadata log. Every quorum message needs a few of them, nearly
  * always near the log end, so the latest batches are indexed in memory. An older one is read from its segment.
  */
 import type { RecordMark } from '../core/raft/history/replica-stamp.ts';
@@ -7,7 +7,10 @@ import type { Log } from '../log/log.ts';
 import type { MetadataBatch } from '../storage/metadata-batch.ts';
 import { readMetadataLogSync } from './metadata-log-reader.ts';
 
-type IndexedBatch = Pick<MetadataBatch, 'baseOffset' | 'lastOffset' | 'leaderEpoch' | 'checksum'>;
+type IndexedBatch = Pick<
+  MetadataBatch,
+  'baseOffset' | 'lastOffset' | 'leaderEpoch' | 'maxTimestampMs'
+>;
 
 /** When the index reaches this size, it drops the written batches of its older half. */
 const BATCHES_MAX = 4096;
@@ -44,7 +47,7 @@ export class RecordMarks {
     const batch = this.batches.findLast((it) => it.baseOffset <= offset) ?? this.read(offset);
     return batch === undefined
       ? null
-      : { offset, epoch: batch.leaderEpoch, checksum: batch.checksum };
+      : { offset, epoch: batch.leaderEpoch, fingerprint: batch.maxTimestampMs >>> 0 };
   }
 
   private read(offset: number): IndexedBatch | undefined {
@@ -66,6 +69,11 @@ function contains({ baseOffset, lastOffset }: IndexedBatch, offset: number): boo
 }
 
 /** Copies the fields, so that the index does not keep the batch's records alive. */
-function indexed({ baseOffset, lastOffset, leaderEpoch, checksum }: IndexedBatch): IndexedBatch {
-  return { baseOffset, lastOffset, leaderEpoch, checksum };
+function indexed({
+  baseOffset,
+  lastOffset,
+  leaderEpoch,
+  maxTimestampMs,
+}: IndexedBatch): IndexedBatch {
+  return { baseOffset, lastOffset, leaderEpoch, maxTimestampMs };
 }

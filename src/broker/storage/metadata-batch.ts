@@ -38,8 +38,6 @@ export type MetadataBatch = {
   readonly sizeBytes: number;
   readonly leaderEpoch: number;
   readonly maxTimestampMs: number;
-  /** The batch's CRC, unsigned. */
-  readonly checksum: number;
   /** The metadata records. Empty in a control batch. */
   readonly records: readonly MetadataRecord[];
   /** The control records. Empty in a data batch. Unknown types are skipped, as in Kafka. */
@@ -93,7 +91,6 @@ export function decodeMetadataBatch(buffer: Buffer, positionBytes: number): Meta
     sizeBytes,
     leaderEpoch: partitionLeaderEpoch(buffer, positionBytes),
     maxTimestampMs: maxTimestamp(buffer, positionBytes),
-    checksum: crc(buffer, positionBytes) >>> 0,
     records,
     controlRecords,
   };

@@ -32,7 +32,7 @@ it('a record has the same mark in memory and, once it has left the index, in its
   const marks = () => [0, 1, 2, 3, 4, 5].map((offset) => tail.marks.at(offset)!);
   const indexed = marks();
   expect(indexed.map(({ epoch }) => epoch)).toEqual([1, 1, 1, 1, 2, 2]);
-  expect(new Set(indexed.map(({ checksum }) => checksum)).size).toBe(3);
+  expect(new Set(indexed.map(({ fingerprint }) => fingerprint)).size).toBe(3);
   for (let i = 0; i < 5000; i++) append(3, 10);
   expect(marks()).toEqual(indexed);
 });
@@ -43,7 +43,7 @@ it('a truncated record loses its mark to the record that replaces it', () => {
   tail.truncate(2, 0);
   expect(tail.marks.at(2)).toBeNull();
   append(1, 99);
-  expect(tail.marks.at(2)!.checksum).not.toBe(before.checksum);
+  expect(tail.marks.at(2)!.fingerprint).not.toBe(before.fingerprint);
 });
 
 it('metadata records prove that the earlier epochs are committed, but not their own', () => {

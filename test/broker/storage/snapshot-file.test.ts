@@ -132,7 +132,7 @@ describe('snapshots written by Apache Kafka', () => {
     expect(ours.length).toBe(theirs.length);
     expect(ours.subarray(0, header!.sizeBytes)).toEqual(theirs.subarray(0, header!.sizeBytes));
     const timeless = (file: Buffer): object[] =>
-      batchesOf(file).map((batch) => ({ ...batch, maxTimestampMs: 0, checksum: 0 }));
+      batchesOf(file).map((batch) => ({ ...batch, maxTimestampMs: 0 }));
     expect(timeless(ours)).toEqual(timeless(theirs));
   });
 });

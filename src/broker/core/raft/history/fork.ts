@@ -20,7 +20,7 @@ export function markBefore({ log }: Raft, endOffset: number): RecordMark | null 
   if (mark !== null) return mark;
   const snapshot = log.earliestSnapshotId;
   return snapshot?.endOffset === offset + 1
-    ? { offset, epoch: snapshot.epoch, checksum: null }
+    ? { offset, epoch: snapshot.epoch, fingerprint: null }
     : null;
 }
 
@@ -41,6 +41,6 @@ export function hasForked(raft: Raft, own: RecordMark | null, theirs: ReplicaSta
 }
 
 function breaksLogMatching(local: RecordMark | null, theirs: RecordMark): boolean {
-  if (local === null || theirs.checksum === null) return false;
-  return local.epoch === theirs.epoch && local.checksum !== theirs.checksum;
+  if (local === null || theirs.fingerprint === null) return false;
+  return local.epoch === theirs.epoch && local.fingerprint !== theirs.fingerprint;
 }

@@ -17,12 +17,15 @@ export type Origin = {
  */
 export const UNKNOWN_EPOCH = -1;
 
-/** Identifies a record by its position and its content (`fork.ts`). */
+/** Identifies a record by its position and the time at which it was written (`fork.ts`). */
 export type RecordMark = {
   readonly offset: number;
   readonly epoch: number;
-  /** The CRC of the record's batch, or null if only a snapshot covers the record. */
-  readonly checksum: number | null;
+  /**
+   * The low 32 bits of the batch's timestamp, or null if only a snapshot covers the record. The CRC would not do, because
+   * a recording redacts passwords in batches, and its replay must compute the same marks.
+   */
+  readonly fingerprint: number | null;
 };
 
 export type ReplicaStamp = {
@@ -44,10 +47,10 @@ export type ReplicaStamp = {
  * bytes are ignored.
  */
 const SIZE_BYTES = 17;
-/** The layout of a mark is: flags (int8), offset (float64), epoch (int32), checksum (uint32). */
+/** The layout of a mark is: flags (int8), offset (float64), epoch (int32), fingerprint (uint32). */
 const MARK_BYTES = 17;
 const HAS_MARK = 1;
-const HAS_CHECKSUM = 2;
+const HAS_FINGERPRINT = 2;
 const HAS_ORIGIN = 1;
 const IS_COMMITTED = 2;
 const IS_CATCHING_UP = 4;
@@ -71,18 +74,18 @@ export function withExtension(wire: object, stamp: ReplicaStamp | undefined): ob
 
 function writeMark(extension: Buffer, at: number, mark: RecordMark | null): void {
   if (mark === null) return;
-  extension[at] = HAS_MARK | (mark.checksum === null ? 0 : HAS_CHECKSUM);
+  extension[at] = HAS_MARK | (mark.fingerprint === null ? 0 : HAS_FINGERPRINT);
   extension.writeDoubleBE(mark.offset, at + 1);
   extension.writeInt32BE(mark.epoch, at + 9);
-  extension.writeUInt32BE(mark.checksum ?? 0, at + 13);
+  extension.writeUInt32BE(mark.fingerprint ?? 0, at + 13);
 }
 
 function readMark(extension: Buffer, at: number): RecordMark | null {
   if (extension.length < at + MARK_BYTES || (extension[at]! & HAS_MARK) === 0) return null;
   const offset = extension.readDoubleBE(at + 1);
   if (!Number.isSafeInteger(offset) || offset < 0) return null;
-  const checksum = extension[at]! & HAS_CHECKSUM ? extension.readUInt32BE(at + 13) : null;
-  return { offset, epoch: extension.readInt32BE(at + 9), checksum };
+  const fingerprint = extension[at]! & HAS_FINGERPRINT ? extension.readUInt32BE(at + 13) : null;
+  return { offset, epoch: extension.readInt32BE(at + 9), fingerprint };
 }
 
 /** Adds the stamp of a wire message, if it has a valid one, to the converted message. */
