@@ -5,6 +5,7 @@
  * The file is overwritten in place and never fsynced. It counts only if the log has that very record, so a stale, torn or
  * missing file is harmless, and so is a log that has lost its end. Apache Kafka ignores the file.
  */
+import type { BrokerLogger } from '../../base/logger.ts';
 import type { Disk } from '../log/disk.ts';
 import type { RecordMarks } from './record-marks.ts';
 
@@ -14,8 +15,11 @@ export class CommittedOffsetFile {
   private readonly disk: Disk;
   private readonly path: string;
   private readonly marks: RecordMarks;
+  private readonly logger: BrokerLogger;
+  private hasWarned = false;
 
-  constructor(disk: Disk, directory: string, marks: RecordMarks) {
+  constructor(disk: Disk, directory: string, marks: RecordMarks, logger: BrokerLogger) {
+    this.logger = logger;
     this.disk = disk;
     this.path = `${directory}/${FILE_NAME}`;
     this.marks = marks;
@@ -39,8 +43,13 @@ export class CommittedOffsetFile {
       } finally {
         this.disk.close(handle);
       }
-    } catch {
-      // The former content remains a valid lower bound, and the metadata log itself reports a failed disk.
+    } catch (error) {
+      // The former content remains a valid lower bound, so the node continues.
+      if (this.hasWarned) return;
+      this.hasWarned = true;
+      this.logger.warn(
+        `cannot write ${this.path}, so a restart may miss voters that were rolled back: ${(error as Error).message}`,
+      );
     }
   }
 

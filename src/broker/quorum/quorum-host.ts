@@ -143,7 +143,7 @@ export class QuorumHost {
     this.committedFile =
       options.raft.isAlone || disk.replaysEarlierRelease
         ? null
-        : new CommittedOffsetFile(disk, log.directory, this.tail.marks);
+        : new CommittedOffsetFile(disk, log.directory, this.tail.marks, node.logger);
     this.replies = new QuorumReplies(log, this.snapshots);
     this.nowMs = nowMs;
     this.wallMs = wallMs;

@@ -23,6 +23,7 @@ export class RecordMarks {
   private readonly batches: IndexedBatch[] = [];
   /** The batch that was last read from a segment. A replica that is stuck repeats the same offset. */
   private lastRead: IndexedBatch | undefined;
+  private hasWarned = false;
 
   constructor(log: Log) {
     this.log = log;
@@ -57,8 +58,14 @@ export class RecordMarks {
       const [batch] = readMetadataLogSync(this.log, offset, READ_BYTES);
       this.lastRead = batch !== undefined && contains(batch, offset) ? indexed(batch) : undefined;
       return this.lastRead;
-    } catch {
+    } catch (error) {
       // A snapshot covers the batch, or this node has applied it, so a lagging replica's message must not stop the node.
+      if (!this.hasWarned) {
+        this.log.store.logger.warn(
+          `cannot read offset ${offset} of the metadata log to compare it with a peer's: ${(error as Error).message}`,
+        );
+      }
+      this.hasWarned = true;
       return undefined;
     }
   }

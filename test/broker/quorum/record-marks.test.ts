@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
@@ -13,7 +13,7 @@ function logWith(epochs: readonly number[]) {
   const disk = new MemoryDisk();
   disk.makeDirectory('/d');
   const directories = [{ path: '/d', directoryId: ZERO_UUID }];
-  const logger = { debug() {}, info() {}, warn() {}, error() {} };
+  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} };
   const logs = new LogManager(disk, { directories, logger, prng: new Prng(1) });
   logs.loadAll(0, 0);
   const log = openMetadataLog(logs, metadataLogConfig(1024 * 1024, 1e9), '/d', 0);
@@ -24,7 +24,7 @@ function logWith(epochs: readonly number[]) {
     logs.writeQueued();
   };
   for (const [i, epoch] of epochs.entries()) append(epoch, i);
-  return { tail, append };
+  return { tail, append, disk, logger };
 }
 
 it('a record has the same mark in memory and, once it has left the index, in its segment', () => {
@@ -35,6 +35,16 @@ it('a record has the same mark in memory and, once it has left the index, in its
   expect(new Set(indexed.map(({ fingerprint }) => fingerprint)).size).toBe(3);
   for (let i = 0; i < 5000; i++) append(3, 10);
   expect(marks()).toEqual(indexed);
+});
+
+it('a batch that cannot be read has no mark, and is reported once', () => {
+  const { tail, append, disk, logger } = logWith([1]);
+  for (let i = 0; i < 5000; i++) append(3, 10);
+  vi.spyOn(disk, 'readSync').mockImplementation(() => {
+    throw new Error('EIO');
+  });
+  expect([0, 2].map((offset) => tail.marks.at(offset))).toEqual([null, null]);
+  expect(logger.warn.mock.calls).toEqual([[expect.stringMatching(/offset 0 .*EIO/)]]);
 });
 
 it('a truncated record loses its mark to the record that replaces it', () => {

@@ -1,5 +1,5 @@
 /** Whole nodes whose metadata histories fork, because voters continue from an older copy of their disks. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { HaltError } from '../../../src/base/halt.ts';
 import type { Disk } from '../../../src/broker/log/disk.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
@@ -127,4 +127,16 @@ describe('histories that have not forked', () => {
     live(cluster, ALL, 'next');
     expect(String(disk.readFile(COMMITTED_OFFSET))).toMatch(/^0{17}\d{3} \d{10} \d{10}\n$/);
   });
+});
+
+it('a node that cannot write committed-offset warns once, and keeps running', () => {
+  const cluster = new SimCluster().start();
+  const { sim } = cluster.node(3);
+  const open = sim.disk.open.bind(sim.disk);
+  vi.spyOn(sim.disk, 'open').mockImplementation((path, create) => {
+    if (path === COMMITTED_OFFSET) throw new Error('EACCES');
+    return open(path, create);
+  });
+  for (const topic of ['a', 'b']) createSimClusterTopic(cluster, 3, topic);
+  expect(sim.linesWith(`cannot write ${COMMITTED_OFFSET}`)).toMatchObject([{ level: 'warn' }]);
 });
