@@ -1,4 +1,5 @@
 /** Moves the replicas of partitions between brokers (KIP-455) and log directories (KIP-113), and elects leaders (KIP-183). */
+import { inBatches } from '../../base/collections/batches.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionReassignments } from '../../protocol/generated/alter-partition-reassignments.ts';
 import { alterReplicaLogDirs } from '../../protocol/generated/alter-replica-log-dirs.ts';
@@ -122,14 +123,14 @@ export class PartitionAdmin {
     type: ElectionType,
     partitions: readonly TopicPartition[] | null,
   ): Promise<ElectionResults> {
-    const elected = await this.electInOneRequest(
-      type,
-      partitions?.slice(0, ELECTIONS_PER_REQUEST_MAX) ?? null,
-    );
-    const rest = partitions?.slice(ELECTIONS_PER_REQUEST_MAX) ?? [];
-    if (rest.length === 0 || elected.errorCode !== ErrorCode.NONE) return elected;
-    const later = await this.electLeaders(type, rest);
-    return { ...later, results: elected.results.concat(later.results) };
+    if (partitions === null) return this.electInOneRequest(type, null);
+    const results: PartitionResult[] = [];
+    for (const batch of inBatches(partitions, ELECTIONS_PER_REQUEST_MAX)) {
+      const elected = await this.electInOneRequest(type, batch);
+      results.push(...elected.results);
+      if (elected.errorCode !== ErrorCode.NONE) return { ...elected, results };
+    }
+    return { errorCode: ErrorCode.NONE, errorMessage: null, results };
   }
 
   private async electInOneRequest(
