@@ -51,7 +51,9 @@ beforeAll(async () => {
   const ports = await findFreePorts('127.0.0.1', NODE_IDS.length * PORTS.length);
   const note = (message: string): void => {
     // On a busy machine, the first election can take long enough to be reported.
-    if (!message.includes('is waiting for the metadata quorum')) warnings.push(message);
+    const isStarting = nodes.length < NODE_IDS.length;
+    if (!(isStarting && message.includes('is waiting for the metadata quorum')))
+      warnings.push(message);
   };
   const saying = vi.spyOn(console, 'log').mockImplementation(() => {});
   const starting = NODE_IDS.map(async (nodeId) => {
