@@ -22,6 +22,7 @@ import {
   type ControllerSoft,
   newControllerOutbox,
 } from '../core/controller/controller-context.ts';
+import { replayDecided } from '../core/controller/invariants.ts';
 import { nextDeadlineMs } from '../core/controller/periodic-tasks.ts';
 import { RECORDS_MAX } from '../core/controller/record-limits.ts';
 import { newMetadataDelta } from '../core/metadata/delta.ts';
@@ -32,7 +33,6 @@ import {
   type MetadataImageView,
 } from '../core/metadata/image.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
-import { replay } from '../core/metadata/replay.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
@@ -248,7 +248,7 @@ export class ControllerHost {
     const delta = newMetadataDelta();
     for (const record of records) {
       if (isUncleanElection(working, record)) this.uncleanElectionCount++;
-      replay(working, record, delta);
+      replayDecided(working, record, delta);
     }
     const hasBrokerConfig = delta.changedConfigs.some(
       ({ resourceType }) => resourceType === ConfigResourceType.BROKER,

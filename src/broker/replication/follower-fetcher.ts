@@ -5,7 +5,7 @@
  * The cost of a round depends on the changes, not on the number of partitions: the fetch session sends only what has
  * changed, and only the partitions in `dirty` are examined.
  */
-import { unreachable } from '../../base/assert.ts';
+import { assert, unreachable } from '../../base/assert.ts';
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
@@ -442,7 +442,11 @@ export class FollowerFetcher {
     records: Buffer | null,
   ): void {
     const { node } = this;
-    const { partition } = following;
+    const { partition, leaderId, leaderEpoch } = following;
+    assert(
+      leaderId !== node.nodeId && leaderEpoch === partition.leaderEpoch,
+      "only the current leader's responses may change a follower's log",
+    );
     switch (step.kind) {
       case 'append':
         if (!this.append(following, log, records)) return;

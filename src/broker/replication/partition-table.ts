@@ -65,6 +65,7 @@ export class PartitionTable {
   /** Appends validated batches; the caller has checked that this broker leads the partition. */
   append(partition: Partition, batches: Buffer, wallMs: number): LogAppendInfo {
     assert(partition.log !== null);
+    assert(partition.leaderId === this.nodeId, 'only the leader assigns offsets');
     const info = partition.log.appendAsLeader(batches, partition.leaderEpoch, wallMs);
     this.touch(partition);
     return info;
@@ -79,6 +80,7 @@ export class PartitionTable {
   ): LogAppendInfo {
     const { log, leaderEpoch } = partition;
     assert(log !== null);
+    assert(partition.leaderId === this.nodeId, 'only the leader assigns offsets');
     const info = log.appendAsLeader(
       batches,
       leaderEpoch,

@@ -3,6 +3,7 @@
  * bytes are available. Each request leaves exactly once: when its condition holds, its deadline passes or its
  * connection closes.
  */
+import { assert } from '../../base/assert.ts';
 import { type Deadline, DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
 import type { RingQueue } from '../../base/collections/ring-queue.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
@@ -86,6 +87,7 @@ export class ProduceFetchPurgatory {
    * bytes.
    */
   onHighWatermark(partition: Partition, highWatermark: number): void {
+    assert(highWatermark <= partition.highWatermark, 'only committed records are acknowledged');
     this.settleUpTo(partition.produceWaits, highWatermark);
     const grownBytes = partition.takeGrownBytes();
     for (const ticket of partition.fetchTickets) {
@@ -232,6 +234,7 @@ export class ProduceFetchPurgatory {
 
   private settle(wait: ProduceWait): void {
     if (wait.parked.isDone) return;
+    assert(!wait.isSettled, 'a partition of a Produce request must be settled only once');
     wait.isSettled = true;
     wait.parked.remaining--;
     if (wait.parked.remaining === 0) this.finish(wait.parked);

@@ -4,6 +4,7 @@
  * written.
  */
 
+import { assert } from '../../base/assert.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { HaltError } from '../../base/halt.ts';
 import { isInternalTopic, REMOTE_LOG_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
@@ -97,7 +98,9 @@ export class ReplicaManager {
         leader === null
           ? safeEndOffset
           : this.replication.highWatermarkOf(partition, leader, safeEndOffset);
+      assert(endOffset <= log.logEndOffset, "the high watermark must be within the leader's log");
       if (endOffset > log.highWatermark) {
+        assert(endOffset <= safeEndOffset, 'the leader must store records before it commits them');
         log.updateHighWatermark(endOffset);
         this.waiting.onHighWatermark(partition, endOffset);
         hasMoved = true;

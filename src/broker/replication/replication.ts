@@ -2,6 +2,7 @@
  * Manages the replicated partitions that this broker leads: it tracks follower progress, and requests ISR changes from
  * the controller (ReplicaManager, AlterPartitionManager). Partitions with one replica are not tracked.
  */
+import { assert } from '../../base/assert.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import {
@@ -94,6 +95,7 @@ export class Replication {
   lead(partition: Partition, image: PartitionImage, log: Log): void {
     const { nowMs, nodeId } = this.node;
     const { leader } = partition;
+    assert(image.leader === nodeId, 'only the leader tracks followers');
     if (image.replicas.length === 1) {
       this.forget(partition);
     } else if (leader !== null && leader.leaderEpoch === image.leaderEpoch) {
@@ -116,6 +118,10 @@ export class Replication {
   /** Returns the high watermark, given that the local log is safely stored up to `safeEndOffset`. */
   highWatermarkOf(partition: Partition, leader: PartitionLeader, safeEndOffset: number): number {
     const { node } = this;
+    assert(
+      leader.leaderEpoch === partition.leaderEpoch,
+      'follower progress from another leader epoch must not commit records',
+    );
     return leader.advance(
       safeEndOffset,
       partition.log!.logEndOffset,

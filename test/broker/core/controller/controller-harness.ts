@@ -13,6 +13,7 @@ import {
   type ControllerSoft,
   newControllerOutbox,
 } from '../../../../src/broker/core/controller/controller-context.ts';
+import { replayDecided } from '../../../../src/broker/core/controller/invariants.ts';
 import { nextDeadlineMs } from '../../../../src/broker/core/controller/periodic-tasks.ts';
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import {
@@ -162,7 +163,7 @@ export class ControllerHarness {
     const delta = newMetadataDelta();
     for (const record of out.records) {
       const bytes = encodeMetadataRecord(record, metadataVersionOf(this.image));
-      replay(this.image, record, delta);
+      replayDecided(this.image, record, delta);
       const read = decodeMetadataRecord(bytes, 0, bytes.length);
       replay(this.shadow, read as MetadataRecord, newMetadataDelta());
       this.nextOffset++;

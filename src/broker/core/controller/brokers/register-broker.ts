@@ -73,6 +73,8 @@ function registrationError(
     const message = `Expected cluster ID ${clusterId}, but got cluster ID ${request.clusterId}`;
     return apiError(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
   }
+  // In partition records, -1 means "no leader" and -2 "no change of the leader".
+  if (brokerId < 0) return invalid('Negative broker ID in request');
   const before = image.brokers.get(brokerId);
   if (before !== undefined && before.incarnationId !== incarnationId) {
     const isAlive = soft.heartbeats.hasSession(brokerId, before.brokerEpoch, nowMs);
