@@ -69,6 +69,8 @@ export class LogState {
   isDeleted: boolean;
   /** Whether the partition has another leader, or none. Retention then only follows the leader's log start offset. */
   isFollower: boolean;
+  /** Whether the partition has other replicas, which can supply damaged records. */
+  hasPeers = false;
   /** Whether the log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
   wasTruncated: boolean;
   /** Offset below which the log is compacted, or -1 if it was never cleaned. */

@@ -375,6 +375,26 @@ export class Segment {
     return isSane;
   }
 
+  /**
+   * Returns whether an index file describes a batch in this range, which begins where the `.log` file ends. Two fields of
+   * an entry must agree on that, so one flipped bit in an index does not make the log look short.
+   */
+  indexesRecordsFrom(startOffset: number, endOffset: number): boolean {
+    const read = (suffix: string, entryBytes: number): Buffer | null =>
+      wholeEntries(this.disk.readFile(this.pathOf(suffix)), entryBytes);
+    const isInRange = (offset: number): boolean => offset >= startOffset && offset < endOffset;
+    const offsets = new OffsetIndex(this.baseOffset, read(INDEX_SUFFIX, OFFSET_ENTRY_BYTES));
+    const isPastEnd = offsets.count > 0 && offsets.lastPositionBytes >= this.sizeBytes;
+    if (isPastEnd && isInRange(offsets.lastOffset)) return true;
+    const times = new TimeIndex(this.baseOffset, read(TIME_INDEX_SUFFIX, TIME_ENTRY_BYTES));
+    if (!hasTime(times) || !isInRange(times.lastOffset)) return false;
+    let isLater = true;
+    findPositionSync(this, endOffset, (_, timestamp) => {
+      isLater &&= timestamp < times.lastTimestamp;
+    });
+    return isLater;
+  }
+
   /** Loads the active segment's indexes, so that appends need no reads. Returns the total number of entries. */
   loadIndexes(): number {
     this.loadMaxTimestamp();

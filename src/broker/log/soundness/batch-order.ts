@@ -1,0 +1,129 @@
+/**
+ * Checks the header fields that a batch's CRC does not cover, the base offset and the leader epoch, against the batch's
+ * neighbors, the segment's bounds and the leader epoch cache.
+ *
+ * An offset gap alone is not damage, because compaction leaves gaps. A batch that has moved out of its own range also
+ * overlaps a neighbor. Likewise, only a single batch that breaks the order of the epochs is damaged.
+ */
+import {
+  baseOffset,
+  lastOffset,
+  partitionLeaderEpoch,
+} from '../../../protocol/records/record-batch.ts';
+
+/** What is known about a segment without reading it. */
+export type SegmentBounds = {
+  readonly baseOffset: number;
+  readonly sizeBytes: number;
+  /** The base offset of the next segment or the log end offset. Infinity if it is not known. */
+  readonly endOffset: number;
+  /** Returns the leader epoch that the cache has for an offset, or -1. */
+  epochAt(offset: number): number;
+  /**
+   * Whether a batch is damaged if only the cache contradicts its epoch. Either could be wrong, so this is useful only if
+   * another replica can decide.
+   */
+  readonly doubtsEpochs: boolean;
+  /** Returns whether the segment may end at `startOffset` although the next one begins at `endOffset`. */
+  isGapExpected(startOffset: number, endOffset: number): boolean;
+};
+
+/** The fields of the following header. That batch has not been checked. */
+export type NextHeader = { readonly baseOffset: number; readonly leaderEpoch: number };
+
+export type OrderFault = {
+  readonly reason: string;
+  /** Whether the following batch may be the damaged one instead. */
+  readonly includesNext: boolean;
+};
+
+const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
+
+export function nextHeaderAt(buffer: Buffer, at: number): NextHeader {
+  return { baseOffset: baseOffset(buffer, at), leaderEpoch: partitionLeaderEpoch(buffer, at) };
+}
+
+export class BatchOrder {
+  /** The offset after the last accepted batch. */
+  nextOffset: number;
+  /** Whether an accepted batch began after `nextOffset`. */
+  hasGaps = false;
+  /** Whether the cache contradicts the epoch of an accepted batch. */
+  hasWrongEpochs = false;
+  private readonly bounds: SegmentBounds;
+  private readonly endOffset: number;
+  private leaderEpoch: number;
+  private agreesWithCache = true;
+
+  constructor(bounds: SegmentBounds, nextOffset: number = bounds.baseOffset) {
+    this.bounds = bounds;
+    this.nextOffset = nextOffset;
+    this.endOffset = Math.min(bounds.endOffset, bounds.baseOffset + RELATIVE_OFFSET_MAX + 1);
+    this.leaderEpoch = bounds.epochAt(nextOffset - 1);
+  }
+
+  /** Returns whether a batch could begin at this offset. */
+  admits(offset: number): boolean {
+    return offset >= this.nextOffset && offset < this.endOffset;
+  }
+
+  /** Returns whether the batch continues the log exactly as expected, so that it needs no `findFault`. */
+  isRegular(buffer: Buffer, at: number): boolean {
+    const { nextOffset } = this;
+    if (baseOffset(buffer, at) !== nextOffset || !this.admits(lastOffset(buffer, at))) return false;
+    const cached = this.bounds.epochAt(nextOffset);
+    return partitionLeaderEpoch(buffer, at) === (cached < 0 ? this.leaderEpoch : cached);
+  }
+
+  /** Judges a batch whose CRC is valid. `next` is null if no header follows it. */
+  findFault(buffer: Buffer, at: number, next: NextHeader | null): OrderFault | null {
+    const [first, last] = [baseOffset(buffer, at), lastOffset(buffer, at)];
+    const { nextOffset } = this;
+    if (first < nextOffset || last < first) {
+      return { reason: `offset ${first} is not above ${nextOffset - 1}`, includesNext: false };
+    }
+    if (last >= this.endOffset) {
+      return { reason: `offset ${last} is out of range for the segment`, includesNext: false };
+    }
+    // Without a gap, the batch would end here. A next batch that begins even earlier is the damaged one.
+    const earliestEnd = nextOffset + last - first + 1;
+    if (next !== null && next.baseOffset <= last && next.baseOffset >= earliestEnd) {
+      const reason = `its offsets ${first} to ${last} overlap the next batch`;
+      return { reason, includesNext: next.baseOffset > earliestEnd };
+    }
+    const leaderEpoch = partitionLeaderEpoch(buffer, at);
+    if (!this.isEpochWrong(leaderEpoch, first, last, next)) return null;
+    return { reason: `its leader epoch is ${leaderEpoch}`, includesNext: false };
+  }
+
+  accept(buffer: Buffer, at: number): void {
+    const first = baseOffset(buffer, at);
+    if (first > this.nextOffset) this.hasGaps = true;
+    this.nextOffset = lastOffset(buffer, at) + 1;
+    this.leaderEpoch = partitionLeaderEpoch(buffer, at);
+    // The cache begins at the log start offset, which may be inside a batch.
+    const cached = this.bounds.epochAt(first);
+    this.agreesWithCache = cached < 0 || cached === this.leaderEpoch || this.leaderEpoch < 0;
+    if (!this.agreesWithCache) this.hasWrongEpochs = true;
+  }
+
+  private isEpochWrong(
+    leaderEpoch: number,
+    first: number,
+    last: number,
+    next: NextHeader | null,
+  ): boolean {
+    const { bounds, leaderEpoch: before } = this;
+    const cached = bounds.epochAt(first);
+    if (leaderEpoch === cached) return false;
+    const cachedAfter = bounds.epochAt(Math.max(last + 1, next?.baseOffset ?? 0));
+    const after = next?.leaderEpoch ?? cachedAfter;
+    if (leaderEpoch < -1) return true;
+    // A leader whose metadata was rolled back writes lower epochs, so a step down alone proves nothing.
+    const isOutOfOrder = leaderEpoch < before || leaderEpoch > after;
+    const areNeighborsRight = cached < 0 ? before === after : after === cachedAfter;
+    if (isOutOfOrder && areNeighborsRight && before <= after && after >= 0) return true;
+    if (!bounds.doubtsEpochs || cached < 0 || leaderEpoch === -1) return false;
+    return this.agreesWithCache && after === cachedAfter && bounds.epochAt(last) === cached;
+  }
+}

@@ -1,0 +1,237 @@
+/**
+ * Decides whether a segment of a loaded log is sound: its batches, and its three indexes against them. The check changes
+ * nothing. It covers the bytes that were written when it began.
+ */
+import {
+  baseOffset,
+  batchSizeBytes,
+  lastOffset,
+  maxTimestamp,
+  partitionLeaderEpoch,
+} from '../../../protocol/records/record-batch.ts';
+import type { EpochEntry } from '../checkpoints.ts';
+import { INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
+import type { LogState } from '../log-state.ts';
+import { mergeRanges } from '../offset-gaps.ts';
+import { producerSnapshotAt } from '../producers/producer-rebuild.ts';
+import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
+import { Segment } from '../segments/segment.ts';
+import {
+  ABORTED_ENTRY_BYTES,
+  type AbortedTransaction,
+  type TransactionIndex,
+} from '../segments/transaction-index.ts';
+import type { SegmentBounds } from './batch-order.ts';
+import { type Reads, runSync } from './file-window.ts';
+import { OffsetIndexCheck, TimeIndexCheck } from './index-checks.ts';
+import { type Damage, SegmentScan } from './segment-scan.ts';
+import { TransactionScan } from './transaction-scan.ts';
+
+export type IndexFault = { readonly suffix: string; readonly reason: string };
+
+export type SegmentVerdict = {
+  readonly bounds: SegmentBounds;
+  readonly damage: readonly Damage[];
+  /** The wrong indexes. They are not judged if the segment has damage. */
+  readonly indexFaults: readonly IndexFault[];
+  /** A segment without files that holds the indexes of the sound batches. */
+  readonly rebuilt: Segment;
+  /** Whether the transaction index differs from the rebuilt one. After compaction it may, without being wrong. */
+  readonly hasOtherAborts: boolean;
+  /** The epochs of the sound batches, if the leader epoch cache contradicts them. */
+  readonly epochs: readonly EpochEntry[] | null;
+  readonly hasGaps: boolean;
+  readonly hasTransactions: boolean;
+  /** The first offset of the oldest transaction that is open at the end, or Infinity. */
+  readonly firstOpenOffset: number;
+  /** The same at the start of each damaged range, which may have held its marker. */
+  readonly undecidedOffsets: readonly number[];
+};
+
+/** Returns the offset at which the written part of a segment ends. */
+export function endOffsetOf(log: LogState, segment: Segment): number {
+  const { segments, writtenEndOffset } = log;
+  const next = segments.at(segments.floorIndex(segment.baseOffset) + 1);
+  const isWritten = next !== undefined && segment.writtenBytes === segment.sizeBytes;
+  return isWritten ? next.baseOffset : Math.max(writtenEndOffset, segment.baseOffset);
+}
+
+/** Returns whether the cleaner of this log, or of a log that it copied, may have removed records from `offset` on. */
+export function mayBeCompacted(log: LogState, offset: number): boolean {
+  if (log.config.cleanupCompact || offset < log.cleanedEndOffset) return true;
+  return log.expectedGaps.some(({ endOffset }) => offset < endOffset);
+}
+
+export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
+  const isClosed = segment !== log.segments.active;
+  return {
+    baseOffset: segment.baseOffset,
+    sizeBytes: segment.writtenBytes,
+    endOffset: endOffsetOf(log, segment),
+    epochAt: (offset) => log.epochs.epochForOffset(offset),
+    doubtsEpochs: log.hasPeers,
+    isGapExpected(startOffset: number, endOffset: number): boolean {
+      // A truncation into a gap leaves the log end offset beyond the last batch.
+      if (!isClosed || endOffset <= log.logStartOffset) return true;
+      const covers = (range: { startOffset: number; endOffset: number }): boolean =>
+        range.startOffset <= startOffset && endOffset <= range.endOffset;
+      if (log.gaps.some(covers)) return true;
+      if (segment.indexesRecordsFrom(startOffset, endOffset)) return false;
+      const cleaned = { startOffset: 0, endOffset: log.cleanedEndOffset };
+      return log.config.cleanupCompact || mergeRanges([cleaned, ...log.expectedGaps]).some(covers);
+    },
+  };
+}
+
+/** Checks a segment with blocking reads. Throws on an I/O error. */
+export function checkSegmentSync(log: LogState, segment: Segment): SegmentVerdict {
+  const { disk, files } = log.store;
+  return runSync(checkSegment(log, segment), (positionBytes, target) =>
+    disk.readSync(files.use(segment.file), positionBytes, target),
+  );
+}
+
+/**
+ * Checks a segment in slices: the generator yields each read of the `.log` file. The caller must abandon it if the log
+ * is truncated. Indexes and the producer snapshot are read synchronously, which throws on an I/O error.
+ */
+export function* checkSegment(
+  log: LogState,
+  segment: Segment,
+  buffer: Buffer | null = null,
+  bounds: SegmentBounds = boundsOf(log, segment),
+): Reads<SegmentVerdict> {
+  const { store, config } = log;
+  const rebuilt = new Segment(store.disk, store.files, log.directory, segment.baseOffset, 0, 0);
+  rebuilt.startEmpty();
+  const stored = new StoredIndexes(log, segment, bounds);
+  const transactions = new TransactionScan(openTransactionsAt(log, segment), rebuilt.txnIndex);
+  const undecidedOffsets: number[] = [];
+  const epochs: EpochEntry[] = [];
+  const noteDamage = (): void => {
+    if (undecidedOffsets.length < scan.damage.length)
+      undecidedOffsets.push(transactions.firstOpenOffset);
+  };
+  const visit = (batch: Buffer, at: number, positionBytes: number): void => {
+    noteDamage();
+    const [last, timestamp] = [lastOffset(batch, at), maxTimestamp(batch, at)];
+    stored.offsets.see(last, positionBytes);
+    stored.times.see(last, timestamp);
+    rebuilt.indexBatch(config, last, timestamp, positionBytes, batchSizeBytes(batch, at));
+    transactions.see(batch, at);
+    const leaderEpoch = partitionLeaderEpoch(batch, at);
+    if (leaderEpoch >= 0 && leaderEpoch !== epochs.at(-1)?.leaderEpoch)
+      epochs.push({ leaderEpoch, startOffset: baseOffset(batch, at) });
+  };
+  const scan: SegmentScan = new SegmentScan(bounds, visit, buffer);
+  const damage = yield* scan.run();
+  noteDamage();
+  rebuilt.onBecomeInactive();
+  const { hasGaps, hasWrongEpochs } = scan.order;
+  const abortFault = stored.findAbortFault(rebuilt.txnIndex);
+  const isExact = !hasGaps && !mayBeCompacted(log, segment.baseOffset);
+  return {
+    bounds,
+    damage,
+    indexFaults: damage.length > 0 ? [] : stored.findFaults(isExact ? abortFault : null),
+    rebuilt,
+    hasOtherAborts: abortFault !== null,
+    epochs: hasWrongEpochs ? epochs : null,
+    hasGaps,
+    hasTransactions: transactions.hasTransactions,
+    firstOpenOffset: transactions.firstOpenOffset,
+    undecidedOffsets,
+  };
+}
+
+/** The indexes of a segment as the check begins. Those of the active segment may grow meanwhile. */
+class StoredIndexes {
+  readonly offsets: OffsetIndexCheck;
+  readonly times: TimeIndexCheck;
+  private readonly aborted: TransactionIndex;
+  private readonly isClosed: boolean;
+  private readonly counts: { offsets: number; times: number; aborted: number };
+  private readonly unordered: IndexFault[] = [];
+
+  constructor(log: LogState, segment: Segment, { sizeBytes, endOffset }: SegmentBounds) {
+    const { offsetIndex, timeIndex, txnIndex } = segment;
+    this.offsets = new OffsetIndexCheck(offsetIndex);
+    this.times = new TimeIndexCheck(timeIndex);
+    this.aborted = txnIndex;
+    const isWritten = sizeBytes === segment.sizeBytes;
+    this.isClosed = isWritten && segment !== log.segments.active;
+    const counts = { offsets: offsetIndex.count, times: timeIndex.count, aborted: txnIndex.count };
+    this.counts = counts;
+    if (!isWritten) {
+      counts.offsets = offsetIndex.floorEntry(endOffset - 1) + 1;
+      counts.aborted = txnIndex.ceilingEntry(endOffset);
+      while (counts.times > 0 && timeIndex.offsetAt(counts.times - 1) >= endOffset) counts.times--;
+    }
+    // Loading an index drops its entries from the first one that is out of order.
+    if (!segment.isFlushedWhole || !this.isClosed || sizeBytes === 0) return;
+    const what = 'is missing or not greater than the previous entry';
+    if (offsetIndex.entries.fileIsStale)
+      this.unordered.push({
+        suffix: INDEX_SUFFIX,
+        reason: `index entry ${counts.offsets} ${what}`,
+      });
+    if (timeIndex.entries.fileIsStale) {
+      const reason = `time index entry ${counts.times} ${what}`;
+      this.unordered.push({ suffix: TIME_INDEX_SUFFIX, reason });
+    }
+  }
+
+  findAbortFault(right: TransactionIndex): string | null {
+    const { aborted, counts } = this;
+    for (let i = 0; i < Math.max(counts.aborted, right.count); i++) {
+      if (i >= counts.aborted) {
+        const { firstOffset, lastOffset: last } = right.entryAt(i);
+        return `the transaction index lacks the aborted transaction at offsets ${firstOffset} to ${last}`;
+      }
+      const [from, end] = [i * ABORTED_ENTRY_BYTES, (i + 1) * ABORTED_ENTRY_BYTES];
+      if (
+        i < right.count &&
+        aborted.entries.buffer.compare(right.entries.buffer, from, end, from, end) === 0
+      )
+        continue;
+      const { firstOffset, lastOffset: last } = (i < right.count ? right : aborted).entryAt(i);
+      return `transaction index entry ${i}, for offsets ${firstOffset} to ${last}, does not match the log`;
+    }
+    return null;
+  }
+
+  findFaults(abortFault: string | null): IndexFault[] {
+    const { counts } = this;
+    const reasons: [string, string | null][] = [
+      [INDEX_SUFFIX, this.offsets.findFault(counts.offsets)],
+      [TIME_INDEX_SUFFIX, this.times.findFault(counts.times, this.isClosed)],
+      [TXN_INDEX_SUFFIX, abortFault],
+    ];
+    return reasons.flatMap(([suffix, reason]) => {
+      const unordered = this.unordered.filter((fault) => fault.suffix === suffix);
+      return unordered.length > 0 || reason === null ? unordered : [{ suffix, reason }];
+    });
+  }
+}
+
+/** Returns the transactions that are open where a segment begins. */
+function openTransactionsAt(log: LogState, segment: Segment): AbortedTransaction[] {
+  const { baseOffset: offset, txnIndex } = segment;
+  if (offset === 0 || log.isMetadataLog) return [];
+  const saved = log.store.disk.readFile(log.snapshots.pathOf(offset));
+  let producers = saved === null ? null : parseProducerSnapshot(saved);
+  const open: AbortedTransaction[] = [];
+  if (producers === null) {
+    producers = parseProducerSnapshot(producerSnapshotAt(log, offset, log.store.wallMs))!;
+    // Only the index knows of the transactions that began in segments that are gone.
+    for (let i = 0; i < txnIndex.count; i++) {
+      const entry = txnIndex.entryAt(i);
+      if (entry.firstOffset < log.localLogStartOffset) open.push(entry);
+    }
+  }
+  for (const { producerId, currentTxnFirstOffset: firstOffset } of producers) {
+    const isKnown = open.some((it) => it.producerId === producerId);
+    if (firstOffset >= 0 && !isKnown) open.push({ producerId, firstOffset });
+  }
+  return open;
+}
