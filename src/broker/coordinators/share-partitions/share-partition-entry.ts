@@ -5,6 +5,7 @@
 import { type Deadline, newDeadline } from '../../../base/collections/deadline-heap.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import {
   deliveryCompleteCountOf,
   newSharePartition,
@@ -90,8 +91,15 @@ export class SharePartitionEntry {
       return;
     }
     this.stateEpoch = result.stateEpoch;
-    const startOffset =
-      result.startOffset < 0 ? initialStartOffset(log, begins, wallMs) : result.startOffset;
+    let { startOffset } = result;
+    try {
+      if (startOffset < 0) startOffset = initialStartOffset(log, begins, wallMs);
+    } catch (error) {
+      // The search by time has met a corrupt batch on disk.
+      if (!(error instanceof ProtocolError)) throw error;
+      this.fail(ErrorCode.CORRUPT_MESSAGE, null);
+      return;
+    }
     this.state = newSharePartition(startOffset, result.stateBatches);
   }
 
