@@ -17,6 +17,7 @@ const UNFENCED = { errorCode: ErrorCode.NONE, isFenced: false, shouldShutDown: f
 /** A broker lifecycle that records its requests to the controller. */
 class Bench {
   readonly asked: ApiKey[] = [];
+  readonly warnings: string[] = [];
   readonly lifecycle: BrokerLifecycle;
   readonly directories: Pick<LogDirectory, 'error' | 'directoryId'>[] = [];
   readonly node: { nowMs: number; readonly config: object };
@@ -33,7 +34,7 @@ class Bench {
         advertisedListeners: [],
       },
       image: { brokers: new Map(), metadataOffset: 0 },
-      logger: { debug() {}, info() {}, warn() {}, error() {} },
+      logger: { info() {}, warn: (message: string) => this.warnings.push(message) },
     };
     this.node = node;
     const channel = { send: (_ticket: number, api: PeerApi) => this.asked.push(api.key) };
@@ -73,6 +74,115 @@ describe('a broker that has stopped', () => {
     bench.lifecycle.onHeartbeat({ ...UNFENCED, errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED });
     expect(bench.lifecycle.phase).toBe('stopped');
     expect(bench.lifecycle.nextDeadlineMs()).toBe(Infinity);
+  });
+});
+
+describe('a registration that fails', () => {
+  const DUPLICATE = { ...REGISTERED, errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION };
+
+  it('is retried after a backoff, and each reason is logged once', () => {
+    const { asked, lifecycle, node, warnings } = new Bench();
+    for (const [attempt, reply] of [DUPLICATE, DUPLICATE, null].entries()) {
+      lifecycle.onRegistered(reply);
+      expect(lifecycle.nextDeadlineMs()).toBe(node.nowMs + 100);
+      lifecycle.onDeadlines(node.nowMs + 99);
+      expect(asked).toEqual(Array(attempt + 1).fill(BrokerRegistration));
+      node.nowMs += 100;
+      lifecycle.onDeadlines(node.nowMs);
+      expect(lifecycle.nextDeadlineMs()).toBe(Infinity);
+    }
+    expect(warnings).toEqual([
+      'broker registration failed, retrying: DUPLICATE_BROKER_REGISTRATION',
+      'broker registration failed, retrying: the request timed out',
+    ]);
+  });
+
+  it('halts the broker after initial.broker.registration.timeout.ms', () => {
+    const { lifecycle, node } = new Bench();
+    node.nowMs = 1999;
+    lifecycle.onRegistered(DUPLICATE);
+    node.nowMs = 2000;
+    expect(() => lifecycle.onRegistered(DUPLICATE)).toThrow(
+      'initial.broker.registration.timeout.ms: DUPLICATE_BROKER_REGISTRATION',
+    );
+  });
+});
+
+describe('a heartbeat that fails', () => {
+  const UNKNOWN = { ...UNFENCED, errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED };
+
+  it('is retried after a backoff, and each reason is logged once', () => {
+    const bench = new Bench();
+    const { lifecycle, warnings } = bench;
+    bench.run();
+    const stale = { ...UNFENCED, errorCode: ErrorCode.STALE_BROKER_EPOCH };
+    for (const reply of [stale, stale, null, UNFENCED, null]) {
+      lifecycle.onHeartbeat(reply);
+      expect(lifecycle).toMatchObject({ phase: 'running', isControllerSilent: reply === null });
+      expect(lifecycle.nextDeadlineMs()).toBe(reply === UNFENCED ? 2000 : 100);
+      lifecycle.onDeadlines(lifecycle.nextDeadlineMs());
+    }
+    expect(warnings.map((it) => it.split(': ')[1])).toEqual([
+      'STALE_BROKER_EPOCH',
+      'the request timed out',
+      'the request timed out',
+    ]);
+  });
+
+  it('makes the broker register again if the controller does not know it', () => {
+    const bench = new Bench();
+    bench.run();
+    bench.lifecycle.onHeartbeat(UNKNOWN);
+    bench.lifecycle.onDeadlines(100);
+    expect(bench.asked.at(-1)).toBe(BrokerRegistration);
+  });
+
+  it('ends a controlled shutdown if the controller does not know the broker', () => {
+    const bench = new Bench();
+    bench.run();
+    bench.lifecycle.beginControlledShutdown(10_000);
+    bench.lifecycle.onHeartbeat(UNKNOWN);
+    expect(bench.lifecycle).toMatchObject({ phase: 'stopped', hasGivenUp: false });
+  });
+});
+
+describe('a controlled shutdown', () => {
+  function stopping(): Bench {
+    const bench = new Bench();
+    bench.run();
+    bench.lifecycle.beginControlledShutdown(5000);
+    return bench;
+  }
+
+  it('ends with the approval of the controller, and does not begin again', () => {
+    const { lifecycle } = stopping();
+    lifecycle.onHeartbeat(UNFENCED);
+    expect(lifecycle.phase).toBe('stopping');
+    expect(lifecycle.nextDeadlineMs()).toBe(100);
+    lifecycle.onDeadlines(100);
+    lifecycle.onHeartbeat({ ...UNFENCED, shouldShutDown: true });
+    lifecycle.beginControlledShutdown(10_000);
+    lifecycle.onDeadlines(10_000);
+    expect(lifecycle).toMatchObject({ phase: 'stopped', hasGivenUp: false });
+  });
+
+  it('waits two election timeouts for a silent controller', () => {
+    const { lifecycle, warnings } = stopping();
+    expect(lifecycle.nextDeadlineMs()).toBe(4000);
+    lifecycle.onDeadlines(3999);
+    expect(lifecycle.phase).toBe('stopping');
+    lifecycle.onDeadlines(4000);
+    expect(lifecycle).toMatchObject({ phase: 'stopped', hasGivenUp: true });
+    expect(warnings).toEqual([expect.stringContaining('controlled shutdown timed out')]);
+  });
+
+  it('waits for a controller that responds only until the first deadline', () => {
+    const { lifecycle, node } = stopping();
+    node.nowMs = 3000;
+    lifecycle.beginControlledShutdown(60_000);
+    lifecycle.onHeartbeat(UNFENCED);
+    lifecycle.onDeadlines(3100);
+    expect(lifecycle.nextDeadlineMs()).toBe(5000);
   });
 });
 

@@ -56,4 +56,27 @@ describe('MetadataSnapshots', () => {
     expect(() => snapshots.loadLatest()).toThrow(StorageError);
     expect(() => snapshots.loadLatest()).toThrow(`${DIRECTORY}/${NEW} is damaged`);
   });
+
+  it('deletes the oldest snapshot only above retention.bytes if there is no time limit', () => {
+    const snapshots = open(new MemoryDisk(), CONTENT);
+    const totalBytes = 2 * CONTENT.length + 100;
+    expect(snapshots.deleteOld(100, totalBytes, -1, 2 * TIMESTAMP_MS)).toBe(-1);
+    expect(snapshots.deleteOld(100, totalBytes - 1, -1, 2 * TIMESTAMP_MS)).toBe(400);
+    expect(snapshots.deleteOld(100, 0, 0, 2 * TIMESTAMP_MS)).toBe(-1);
+  });
+
+  it('installs a fetched snapshot only if it is whole, and restarts its file at position 0', () => {
+    const disk = new MemoryDisk();
+    const snapshots = open(disk, CONTENT);
+    const id = { endOffset: 500, epoch: 3 };
+    expect(snapshots.install(id)).toBeNull();
+    snapshots.writeChunk(id, 0, CONTENT.subarray(0, 300));
+    expect(snapshots.install(id)).toBeNull();
+    expect(disk.list(DIRECTORY).map(({ name }) => name)).toEqual([OLD, NEW]);
+    snapshots.writeChunk(id, 0, Buffer.concat([CONTENT, CONTENT]));
+    snapshots.writeChunk(id, 0, CONTENT.subarray(0, 300));
+    snapshots.writeChunk(id, 300, CONTENT.subarray(300));
+    expect(snapshots.install(id)).toMatchObject({ endOffset: 500, quorumEpoch: 3 });
+    expect(snapshots.readChunk(id, 0, 2 * CONTENT.length).equals(CONTENT)).toBe(true);
+  });
 });

@@ -2,10 +2,12 @@ import { expect, it } from 'vitest';
 import type { BrokerLogger } from '../../../src/base/logger.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import { encodeMetadataRecord } from '../../../src/broker/core/metadata/record-codec.ts';
 import { checkPosition } from '../../../src/broker/core/raft/log-position.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { metadataLogConfig, openMetadataLog } from '../../../src/broker/quorum/metadata-log.ts';
+import { readMetadataLogSync } from '../../../src/broker/quorum/metadata-log-reader.ts';
 import { MetadataLogTail } from '../../../src/broker/quorum/metadata-log-tail.ts';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
 import { QuorumLogView } from '../../../src/broker/quorum/quorum-log-view.ts';
@@ -67,4 +69,59 @@ it('an offset inside an uncommitted batch splits it, also after a restart', () =
   const loaded = new MetadataLogTail(open(disk).log);
   loaded.loadFrom(0, disk);
   expect(splitting(loaded)).toEqual([1, 2, 4, 5]);
+});
+
+/** Returns a log of three batches in epoch 2, and a snapshot file of one byte at its end. */
+function writtenLog(): { disk: MemoryDisk; log: Log; view: QuorumLogView } {
+  const disk = new MemoryDisk();
+  disk.makeDirectory(DIRECTORY);
+  const { logs, log: first } = open(disk);
+  for (const baseOffset of [0, 1, 2]) {
+    const header = { baseOffset, leaderEpoch: 2, isControl: false, wallMs: 0 };
+    const value = encodeMetadataRecord({ kind: 'NoOpRecord' }, 0);
+    first.appendAsLeader(encodeMetadataBatch(header, [{ key: null, value }]), 2, 0, 'replication');
+  }
+  logs.closeCleanly();
+  const snapshotPath = `${DIRECTORY}/00000000000000000003-0000000002.checkpoint`;
+  disk.writeFileAtomic(snapshotPath, Buffer.from('x'), true);
+  const { log } = open(disk);
+  const snapshots = new MetadataSnapshots(disk, DIRECTORY);
+  return { disk, log, view: new QuorumLogView(log, new MetadataLogTail(log), snapshots) };
+}
+
+it('an unknown snapshot has no size, and a future epoch ends with the log', () => {
+  const { view } = writtenLog();
+  expect(view.snapshotSizeBytes({ endOffset: 3, epoch: 2 })).toBe(1);
+  expect(view.snapshotSizeBytes({ endOffset: 3, epoch: 1 })).toBe(-1);
+  expect(view.snapshotSizeBytes({ endOffset: 2, epoch: 2 })).toBe(-1);
+  expect(view.endOffsetForEpoch(3)).toEqual({ epoch: 2, endOffset: 3 });
+});
+
+it('the log that was found at startup counts as flushed only up to a later truncation', () => {
+  const { log, view } = writtenLog();
+  expect(view.flushedEndOffset).toBe(3);
+  log.truncateTo(1, 0);
+  view.onTruncated(1);
+  expect(view.flushedEndOffset).toBe(1);
+});
+
+it.each([61, 100, 150, 1000])('the log is read whole in chunks of %i bytes', (chunkBytes) => {
+  const { log } = writtenLog();
+  const offsets = [...readMetadataLogSync(log, 1, chunkBytes)].map((it) => it.baseOffset);
+  expect(offsets).toEqual([1, 2]);
+});
+
+it.each([
+  ['a record', -1],
+  ['the length', 10],
+])('reading the log names the position of a batch with damage in %s', (_, at) => {
+  const { disk, log } = writtenLog();
+  const path = `${DIRECTORY}/00000000000000000000.log`;
+  const { length } = disk.readFile(path)!;
+  const lastBatchAt = (length / 3) * 2;
+  const handle = disk.open(path, false);
+  disk.writeSync(handle, at < 0 ? length + at : lastBatchAt + at, Buffer.from([0x55]));
+  expect(() => [...readMetadataLogSync(log, 0)]).toThrow(
+    `${path} is damaged at byte ${lastBatchAt}`,
+  );
 });

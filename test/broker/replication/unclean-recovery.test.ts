@@ -182,8 +182,16 @@ describe('after all nodes are killed', () => {
     const cluster = withoutTheCompleteReplica();
     awaitWarning(cluster, 'the controller waits for broker 3');
     expect(whyOffline(cluster)).toMatch(/waits for broker 3.*partitions elect --unclean/);
+    // The warning is not repeated when the metadata changes again.
+    start(cluster, 2);
+    cluster.runFor(3500);
+    expect(cluster.node(1).sim.linesWith('the controller waits for broker 3')).toHaveLength(1);
     start(cluster, 3);
     expect(consume(cluster)).toEqual(VALUES);
+    const lines = cluster.nodes.flatMap(({ sim }) => sim.linesWith('is the most complete'));
+    expect(lines.map(({ message }) => message)).toEqual([
+      'elected broker 3 as the leader of t-0, because its log is the most complete (broker 1 ends at offset 1 in leader epoch 0, broker 2 ends at offset 2 in leader epoch 0, broker 3 ends at offset 3 in leader epoch 0)',
+    ]);
   });
 
   it('an unclean election picks the most complete replica that is up', () => {

@@ -27,6 +27,12 @@ describe('election state', () => {
     expect(decodeElectionState(text)).toEqual({ ...state, votedDirectoryId: ZERO_UUID });
   });
 
+  it.each([0, 1])('the origin and the join state are kept with kraft.version %i', (version) => {
+    const more = { origin: { epoch: 1, timestampMs: 5 }, joinState: 'catchingUp' } as const;
+    const text = encodeElectionState({ ...state, ...more }, version, [1]);
+    expect(decodeElectionState(text)).toMatchObject(more);
+  });
+
   it.each([
     '',
     'x',
@@ -37,6 +43,12 @@ describe('election state', () => {
     '{"data_version":1,"leaderId":1,"leaderEpoch":1.5,"votedId":1}',
     '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"votedDirectoryId":7}',
     '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"votedDirectoryId":"short"}',
+    '{"data_version":1,"leaderId":"1","leaderEpoch":1,"votedId":1}',
+    '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":null}',
+    '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"origin":null}',
+    '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"origin":{"epoch":1}}',
+    '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"origin":{"timestampMs":1}}',
+    '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"joinState":"other"}',
   ])('the election state parser rejects %j', (text) => {
     expect(decodeElectionState(text)).toBeNull();
   });

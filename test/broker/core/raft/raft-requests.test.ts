@@ -18,27 +18,7 @@ import type {
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
 import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
-
-type Quorum = { simulation: QuorumSimulation; leader: SimNode; follower: SimNode };
-
-function quorum(setting: Partial<typeof NO_FAULTS> = {}): Quorum {
-  const calm = { ...NO_FAULTS, delayMaxMs: 1, flushMaxMs: 0 };
-  const simulation = new QuorumSimulation(1, { ...calm, ...setting });
-  simulation.startAll();
-  simulation.runFor(1000);
-  const leader = simulation.leader!;
-  const follower = simulation.nodes.find((node) => node !== leader)!;
-  return { simulation, leader, follower };
-}
-
-function ask({ simulation }: Quorum, node: SimNode, request: RaftRequest): RaftResponse | null {
-  const heard: RaftResponse[] = [];
-  simulation.request(node, request, (response) => heard.push(response));
-  simulation.runFor(20);
-  return heard[0] ?? null;
-}
-
-const epochOf = (node: SimNode): number => node.raft!.quorumEpoch;
+import { ask, epochOf, OTHER_DISK, type Quorum, quorum } from './quorum-bench.ts';
 
 function vote(node: SimNode, over: Partial<Extract<RaftRequest, { kind: 'Vote' }>>): RaftRequest {
   return {
@@ -74,9 +54,6 @@ function fetch(
     ...over,
   };
 }
-
-/** A directory id that belongs to no voter. */
-const OTHER_DISK = 'AAAAAAAAAAAAAAAAAAAAKg';
 
 describe('Vote', () => {
   const cases: [string, (q: Quorum) => RaftRequest, number, boolean][] = [

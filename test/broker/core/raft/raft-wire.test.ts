@@ -246,11 +246,65 @@ describe('messages of the quorum', () => {
     const received = overTheWire(toWireResponse(other, null), write, read, version);
     expect(fromWireResponse(requests[3]!, received)).toEqual(other);
   });
+});
 
-  it('rejects a request for another topic', () => {
-    const wire = toWireRequest(requests[0]!);
-    const request = structuredClone(wire.request) as vote.VoteRequest;
-    request.topics[0]!.topicName = 'other';
-    expect(fromWireRequest(wire.api.key, 2, request)).toBeNull();
+type WireTopic = { partitions: object[] };
+
+describe.each(responses.slice(0, 5))('the single partition of $kind', (response) => {
+  const request = requests.find(({ kind }) => kind === response.kind)!;
+  const [, , write, read, version] = codecs[response.kind]!;
+  const topicsField = response.kind === 'Fetch' ? 'responses' : 'topics';
+
+  it.each<[string, (topic: WireTopic) => object[]]>([
+    [
+      'another topic',
+      (topic) => [{ ...topic, topicName: 'other', name: 'other', topicId: DIRECTORY }],
+    ],
+    [
+      'another partition',
+      (topic) => [
+        { ...topic, partitions: [{ ...topic.partitions[0], partitionIndex: 1, partition: 1 }] },
+      ],
+    ],
+    ['no topic', () => []],
+    ['two topics', (topic) => [topic, topic]],
+    ['no partition', (topic) => [{ ...topic, partitions: [] }]],
+    [
+      'two partitions',
+      (topic) => [{ ...topic, partitions: [...topic.partitions, ...topic.partitions] }],
+    ],
+  ])('a request for %s is rejected', (_, change) => {
+    const wire = toWireRequest(request);
+    const topics = change((wire.request as { topics: WireTopic[] }).topics[0]!);
+    expect(fromWireRequest(wire.api.key, version, { ...wire.request, topics })).toBeNull();
+  });
+
+  it.each(['INCONSISTENT_CLUSTER_ID', 'INVALID_REQUEST', 'CLUSTER_AUTHORIZATION_FAILED'] as const)(
+    'is omitted from a response with the top-level error %s',
+    (name) => {
+      const errorCode = ErrorCode[name];
+      const wire = overTheWire(
+        toWireResponse({ ...response, errorCode }, null),
+        write,
+        read,
+        version,
+      );
+      expect(wire).toMatchObject({ errorCode, [topicsField]: [], nodeEndpoints: [] });
+      const received = fromWireResponse(request, wire);
+      expect(received).toMatchObject({ errorCode, leaderId: -1, leaderEpoch: -1 });
+      expect(received).not.toMatchObject({ voteGranted: true });
+    },
+  );
+
+  it('carries any other error, with the leader', () => {
+    const fenced = { ...response, errorCode: ErrorCode.FENCED_LEADER_EPOCH };
+    const wire = overTheWire(toWireResponse(fenced, null), write, read, version);
+    expect(wire).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(fromWireResponse(request, wire)).toEqual(fenced);
+  });
+
+  it('is required in a response without an error', () => {
+    const wire = { ...toWireResponse(response, null), [topicsField]: [] };
+    expect(fromWireResponse(request, wire)).toBeNull();
   });
 });
