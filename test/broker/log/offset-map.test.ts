@@ -40,3 +40,21 @@ it.each([1, 1.2, 1.4])(
     expect(serialize(map).length).toBeLessThan(1.2 * bufferBytes);
   },
 );
+
+/** The test vectors of the reference implementation, for the key 00 01 … 07 and the messages 00 01 … of each length. */
+it.each([
+  [0, '218d1f59b9b83cc8'],
+  [1, 'be552412f8387315'],
+  [3, 'ce0f1a45f7060679'],
+  [4, 'd5e78a175be52ea1'],
+  [11, 'ae26333994ddcd48'],
+])('the key hash of %i bytes begins with HalfSipHash-2-4', (sizeBytes, expected) => {
+  const hash = new KeyHash(0x03020100, 0x07060504);
+  const bytes = Buffer.from(Array.from({ length: 20 }, (_, i) => i - 1));
+  hash.hash(bytes, 1, sizeBytes);
+  const words = Buffer.alloc(8);
+  words.writeInt32LE(hash.a);
+  words.writeInt32LE(hash.b, 4);
+  expect(words.toString('hex')).toBe(expected);
+  expect(new Set([hash.a, hash.b, hash.c, hash.d]).size).toBe(4);
+});
