@@ -1,0 +1,152 @@
+/**
+ * Mutation testing: changes the broker's code in one place at a time, and reports the changes that no test notices.
+ *
+ *   --seed TEXT      selects the sample (default: 1)
+ *   --count N        the size of the sample, divided equally among the areas (default: 70)
+ *   --area PATTERN   only the areas of areas.ts whose names match
+ *   --tests PATTERN  only the test files whose paths match
+ *   --seconds N      the CPU time after which a mutant has survived (default: 60)
+ *   --report FILE    where the verdicts go, one JSON object a line
+ *   --again FILE     runs the survivors of that report instead of a sample
+ */
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { root } from '../support/run.js';
+import { AREAS, testFiles } from './areas.ts';
+import { drawMutants, instrument, type Mutant } from './mutants.ts';
+import { TestProcess } from './test-process.ts';
+import type { TestRun } from './worker.ts';
+
+type Verdict = { isKilled: boolean; reason: string };
+/** Tests of one file that run together. */
+type Batch = { file: string; tests: number[]; cpuMs: number; rank: number };
+
+const { values: options } = parseArgs({
+  options: {
+    seed: { type: 'string', default: '1' },
+    count: { type: 'string', default: '70' },
+    area: { type: 'string', default: '' },
+    tests: { type: 'string', default: '' },
+    seconds: { type: 'string', default: '60' },
+    report: { type: 'string', default: join(root, 'node_modules/.cache/mutants.jsonl') },
+    again: { type: 'string' },
+  },
+});
+
+function positive(name: 'count' | 'seconds'): number {
+  if (!/^[1-9]\d*$/.test(options[name]))
+    throw new Error(`--${name} must be a positive integer, but is "${options[name]}"`);
+  return Number(options[name]);
+}
+
+async function selectMutants(): Promise<Mutant[]> {
+  const areas = AREAS.filter(({ name }) => new RegExp(options.area).test(name));
+  if (areas.length === 0) throw new Error(`no area matches --area ${options.area}`);
+  if (options.again !== undefined) {
+    const lines = readFileSync(options.again, 'utf8').split('\n').filter(Boolean);
+    return lines
+      .map((line) => JSON.parse(line) as Verdict & { mutant: Mutant })
+      .filter(({ isKilled, mutant }) => !isKilled && areas.some(({ name }) => name === mutant.area))
+      .map(({ mutant }) => mutant);
+  }
+  const sample: Mutant[] = [];
+  for (const [index, area] of areas.entries()) {
+    const count = Math.ceil((positive('count') - sample.length) / (areas.length - index));
+    sample.push(...(await drawMutants(area, count, options.seed)));
+  }
+  return sample;
+}
+
+/** Runs every test without a mutant, to learn its cost and which mutants can affect it. */
+async function measureTests(): Promise<Map<string, TestRun[]>> {
+  const files = testFiles().filter((path) => new RegExp(options.tests).test(path));
+  if (files.length === 0) throw new Error(`no test file matches --tests ${options.tests}`);
+  const byFile = new Map<string, TestRun[]>();
+  for (const file of files) {
+    const { passed, failure } = await worker.run({ kind: 'run', file, mutant: -1 }, 300_000);
+    if (failure !== undefined) console.log(`${file} fails without a mutant: ${oneLine(failure)}`);
+    byFile.set(file, passed);
+  }
+  console.log(`${files.length} test files ran in ${Math.round(worker.cpuMs / 1000)} s of CPU time`);
+  return byFile;
+}
+
+/** Returns the tests that `isAffected` selects, with the quick ones and those of the mutant's area first. */
+function batchesFor(mutant: Mutant, isAffected: (test: TestRun) => boolean): Batch[] {
+  const ownTests = AREAS.find(({ name }) => name === mutant.area)?.tests;
+  const batches: Batch[] = [];
+  for (const [file, runs] of measured) {
+    let batch: Batch | undefined;
+    let spentMs = 0;
+    for (const { index, cpuMs } of runs.filter(isAffected).sort((a, b) => a.cpuMs - b.cpuMs)) {
+      if (batch === undefined || batch.cpuMs + cpuMs > 300) {
+        batch = { file, tests: [], cpuMs: 0, rank: 0 };
+        batches.push(batch);
+      }
+      spentMs += cpuMs;
+      batch.tests.push(index);
+      batch.cpuMs += cpuMs;
+      batch.rank = spentMs * (ownTests?.test(file) ? 1 : 10);
+    }
+  }
+  return batches.sort((a, b) => a.rank - b.rank);
+}
+
+async function runBatch(
+  { file, tests, cpuMs }: Batch,
+  mutant: number,
+): Promise<string | undefined> {
+  return (await worker.run({ kind: 'run', file, tests, mutant }, 10_000 + 5 * cpuMs)).failure;
+}
+
+async function judge(mutant: Mutant, id: number): Promise<Verdict> {
+  const isStatic = affectingLoad.includes(id);
+  const batches = batchesFor(mutant, (test) => isStatic || test.affectedBy.includes(id));
+  if (batches.length === 0) return { isKilled: false, reason: 'it affects no test' };
+  const loadFailure = isStatic ? (await worker.restart(id)).failure : undefined;
+  if (loadFailure !== undefined) return { isKilled: true, reason: loadFailure };
+  const endMs = worker.cpuMs + limitMs;
+  for (const [done, batch] of batches.entries()) {
+    if (worker.cpuMs > endMs)
+      return { isKilled: false, reason: `out of time after ${done} of ${batches.length} batches` };
+    const failure = await runBatch(batch, id);
+    if (failure === undefined) continue;
+    // The failure counts only if the mutant is its cause, and not what earlier runs left in the process.
+    if (isStatic || (await runBatch(batch, -1)) !== undefined) {
+      await worker.restart();
+      const isSound = (await runBatch(batch, -1)) === undefined;
+      if (isStatic) await worker.restart(id);
+      if (!isSound || (await runBatch(batch, id)) === undefined) continue;
+    }
+    return { isKilled: true, reason: `${batch.file}: ${oneLine(failure)}` };
+  }
+  return { isKilled: false, reason: `${batches.flatMap(({ tests }) => tests).length} tests pass` };
+}
+
+function oneLine(text: string): string {
+  return text.replace(/\s+/g, ' ').slice(0, 160);
+}
+
+const limitMs = positive('seconds') * 1000;
+const mutants = await selectMutants();
+const worker = new TestProcess(instrument(mutants));
+const affectingLoad = (await worker.restart()).passed.flatMap(({ affectedBy }) => affectedBy);
+const measured = await measureTests();
+writeFileSync(options.report, '');
+let killed = 0;
+for (const [id, mutant] of mutants.entries()) {
+  const startMs = worker.cpuMs;
+  const verdict = await judge(mutant, id);
+  if (affectingLoad.includes(id)) worker.stop();
+  const cpuMs = worker.cpuMs - startMs;
+  appendFileSync(options.report, `${JSON.stringify({ ...verdict, cpuMs, mutant })}\n`);
+  if (verdict.isKilled) {
+    killed++;
+  } else {
+    console.log(`${mutant.path}:${mutant.line} survived: ${verdict.reason}`);
+    console.log(`  - ${oneLine(mutant.original)}\n  + ${oneLine(mutant.replacement)}`);
+  }
+}
+worker.stop();
+console.log(`${killed} of ${mutants.length} mutants were killed. The report is ${options.report}`);

@@ -1,0 +1,122 @@
+/** Draws a sample of mutants, and places them in the sources behind switches, so that one process can run them all. */
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../support/run.js';
+import { type Area, sourcesOf } from './areas.ts';
+import { strykerMutants } from './stryker.js';
+
+export type Mutant = {
+  readonly area: string;
+  readonly path: string;
+  readonly line: number;
+  /** The index of `original` in the file's text. */
+  readonly start: number;
+  readonly original: string;
+  /** `{}` removes a block's statements, and `;` removes one statement. */
+  readonly replacement: string;
+};
+
+/** Stryker's other mutators change texts, or produce code that the compiler rejects. */
+const MUTATORS = [
+  'ArithmeticOperator',
+  'AssignmentOperator',
+  'BlockStatement',
+  'BooleanLiteral',
+  'ConditionalExpression',
+  'EqualityOperator',
+  'LogicalOperator',
+  'MethodExpression',
+  'UnaryOperator',
+  'UpdateOperator',
+];
+
+/** A statement of one line that calls a function or assigns a field. Stryker has no mutator that removes one. */
+const STATEMENT = /(?<=(?:[;{}]|\/\/.*)\n+ +)(?!super\b)[\w#.?]+(?:\(.*\)|\.[\w#]+ = .*);$/gm;
+/** While the code is correct, no test can notice that an assertion is weaker. */
+const ASSERTION = /^\s*(assert|unreachable)\w*\(/;
+
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+async function mutantsOf(area: string, path: string): Promise<Mutant[]> {
+  const text = read(path);
+  const lines = text.split('\n');
+  const lineStarts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)];
+  const indexOf = (at: { line: number; column: number }): number =>
+    (lineStarts[at.line] ?? 0) + at.column;
+  const generated = (await strykerMutants(path, text, MUTATORS)).map(
+    ({ location, replacement }) => ({
+      start: indexOf(location.start),
+      original: text.slice(indexOf(location.start), indexOf(location.end)),
+      replacement,
+    }),
+  );
+  const removals = [...text.matchAll(STATEMENT)].map((match) => ({
+    start: match.index,
+    original: match[0],
+    replacement: ';',
+  }));
+  return [...generated, ...removals]
+    .map((it) => ({
+      area,
+      path,
+      line: lineStarts.findLastIndex((at) => at <= it.start) + 1,
+      ...it,
+    }))
+    .filter(({ line }) => !ASSERTION.test(lines[line - 1] ?? ''))
+    .filter(({ start, original }) => canSwitch(original, text.slice(start + original.length)));
+}
+
+/** A `case` label is no expression, and parentheses would end the short circuit of an optional chain. */
+function canSwitch(original: string, after: string): boolean {
+  return !/^(case |default:)/.test(original) && !(original.includes('?.') && /^\s*\./.test(after));
+}
+
+/** Returns `count` of the area's mutants, each with the same probability. */
+export async function drawMutants(area: Area, count: number, seed: string): Promise<Mutant[]> {
+  const all: Mutant[] = [];
+  for (const path of sourcesOf(area)) all.push(...(await mutantsOf(area.name, path)));
+  console.log(`${area.name}: ${count} of ${all.length} mutants`);
+  return all
+    .map((mutant) => ({ mutant, rank: hash('sha1', seed + JSON.stringify(mutant)) }))
+    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
+    .slice(0, count)
+    .map(({ mutant }) => mutant);
+}
+
+/** Matches code that may have a side effect, which must not run twice. */
+const EFFECT = /\+\+|--|[^=!<>]=[^=>]|\bawait\b|(?<!\b(has|get|includes|is[A-Z]\w*))(?<=[\w>.])\(/;
+
+/** Returns the code before and after the original. `$mutants` is the `Switches` of worker.ts. */
+function switchAround({ original, replacement }: Mutant, id: number): [string, string] {
+  const isOff = `!$mutants.reach(${id})`;
+  if (replacement === '{}' || replacement === ';') return [`{ if (${isOff}) `, '}'];
+  const mutated = `(${replacement.replace(/\/\/.*/g, '').replaceAll('\n', ' ')})`;
+  if (EFFECT.test(original)) return [`(${isOff} ? (`, `) : ${mutated})`];
+  return [
+    `($mutants.active === ${id} ? ${mutated} : $mutants.compare(${id}, (`,
+    `), () => ${mutated}))`,
+  ];
+}
+
+/** Returns the text of each mutated file. A mutant's ID is its index. */
+export function instrument(mutants: readonly Mutant[]): Record<string, string> {
+  const insertions = mutants.flatMap((mutant, id) => {
+    const { path, start, original } = mutant;
+    if (!read(path).startsWith(original, start))
+      throw new Error(`${path} has changed since its mutants were drawn`);
+    const [before, after] = switchAround(mutant, id);
+    // At the same index, an outer mutant opens first and closes last.
+    const size = original.length + id / mutants.length;
+    return [
+      { path, at: start, order: 1 / size, code: before },
+      { path, at: start + original.length, order: -1 / size, code: after },
+    ];
+  });
+  const texts: Record<string, string> = {};
+  for (const { path, at, code } of insertions.sort((a, b) => b.at - a.at || b.order - a.order)) {
+    const text = texts[path] ?? read(path);
+    texts[path] = text.slice(0, at) + code + text.slice(at);
+  }
+  return texts;
+}

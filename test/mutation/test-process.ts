@@ -1,0 +1,82 @@
+/** Starts worker.ts, gives it jobs, and ends it when a job hangs. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { root } from '../support/run.js';
+import type { Job, Outcome } from './worker.ts';
+
+/** A job that uses almost no CPU for this long waits for something that does not happen. */
+const IDLE_MS = 20_000;
+const IDLE_CPU_MS = 400;
+const LOAD_CPU_MS = 60_000;
+
+export class TestProcess {
+  readonly #texts: Record<string, string>;
+  #child: ChildProcess | undefined;
+  /** The CPU time of all jobs so far. */
+  cpuMs = 0;
+
+  constructor(texts: Record<string, string>) {
+    this.#texts = texts;
+  }
+
+  /** Starts a new process, in which `mutant` is active while the modules load. */
+  async restart(mutant = -1): Promise<Outcome> {
+    this.stop();
+    this.#child = fork(new URL('./worker.ts', import.meta.url), {
+      cwd: root,
+      execArgv: [...process.execArgv, '--max-old-space-size=2000'],
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    });
+    const started = await this.#outcome(this.#child, LOAD_CPU_MS);
+    if (started.failure !== undefined) throw new Error(`worker.ts: ${started.failure}`);
+    return this.run({ kind: 'load', texts: this.#texts, mutant }, LOAD_CPU_MS);
+  }
+
+  /** The limit is in CPU time, so that a busy machine does not turn a slow test into a hang. */
+  async run(job: Job, limitMs: number): Promise<Outcome> {
+    if (this.#child === undefined) await this.restart();
+    if (this.#child === undefined) throw new Error('the instrumented sources do not load');
+    this.#child.send(job);
+    return this.#outcome(this.#child, limitMs);
+  }
+
+  stop(): void {
+    this.#child?.kill('SIGKILL');
+    this.#child = undefined;
+  }
+
+  #outcome(child: ChildProcess, limitMs: number): Promise<Outcome> {
+    const startMs = cpuMsOf(child);
+    let usedMs = 0;
+    let progress = { usedMs, atMs: performance.now() };
+    return new Promise((resolve) => {
+      const finish = (outcome: Outcome): void => {
+        clearInterval(watchdog);
+        child.removeAllListeners('message').removeAllListeners('exit');
+        this.cpuMs += usedMs;
+        resolve(outcome);
+      };
+      const fail = (failure: string): void => {
+        this.stop();
+        finish({ passed: [], failure });
+      };
+      const watchdog = setInterval(() => {
+        usedMs = cpuMsOf(child) - startMs;
+        if (usedMs > progress.usedMs + IDLE_CPU_MS) progress = { usedMs, atMs: performance.now() };
+        if (usedMs > limitMs) fail('hangs in a loop');
+        else if (performance.now() > progress.atMs + IDLE_MS) fail('hangs while it waits');
+      }, 250);
+      child.on('exit', (code, signal) => fail(`the process exited with ${signal ?? code}`));
+      child.on('message', (outcome: Outcome) => {
+        if (child.exitCode === null) usedMs = cpuMsOf(child) - startMs;
+        finish(outcome);
+      });
+    });
+  }
+}
+
+/** Returns the sum of `utime` and `stime`, which Linux counts in ticks of 10 ms. */
+function cpuMsOf({ pid }: ChildProcess): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ');
+  return (Number(fields[11]) + Number(fields[12])) * 10;
+}

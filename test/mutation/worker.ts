@@ -1,0 +1,123 @@
+/**
+ * The process that runs tests, on vitest's runner. It loads the broker once and stays warm, because a start of vitest
+ * costs more than the tests that most mutants need.
+ */
+import { register } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { startTests, type Task, type Test, type VitestRunner } from '@vitest/runner';
+import { root } from '../support/run.js';
+
+export type Job =
+  | { kind: 'load'; texts: Record<string, string>; mutant: number }
+  /** `tests` has indexes into the file's tests. Without it, all of them run. */
+  | { kind: 'run'; file: string; tests?: number[]; mutant: number };
+
+/** `affectedBy` has the mutants that would have changed a value or skipped a statement. */
+export type TestRun = { index: number; cpuMs: number; affectedBy: number[] };
+export type Outcome = { passed: TestRun[]; failure?: string };
+
+/** What instrumented code calls. */
+class Switches {
+  active = -1;
+  readonly #affecting = new Set<number>();
+
+  reach(id: number): boolean {
+    if (this.active === -1) this.#affecting.add(id);
+    return this.active === id;
+  }
+
+  compare(id: number, value: unknown, mutated: () => unknown): unknown {
+    if (this.active !== -1 || this.#affecting.has(id)) return value;
+    try {
+      if (!Object.is(value, mutated())) this.#affecting.add(id);
+    } catch {
+      this.#affecting.add(id);
+    }
+    return value;
+  }
+
+  takeAffecting(): number[] {
+    const ids = [...this.#affecting];
+    this.#affecting.clear();
+    return ids;
+  }
+}
+
+const switches = new Switches();
+// The parent enforces the time limits, in CPU time.
+const config = {
+  root,
+  setupFiles: [],
+  sequence: { hooks: 'stack', setupFiles: 'list', seed: 0 },
+  maxConcurrency: 1,
+  testTimeout: 0,
+  hookTimeout: 0,
+  retry: 0,
+  tags: [],
+  expect: { poll: { timeout: 60_000 } },
+};
+Object.assign(globalThis, {
+  $mutants: switches,
+  __vitest_worker__: { config, metaEnv: process.env },
+});
+
+const urlOf = (path: string): string => pathToFileURL(join(root, path)).href;
+const withDescendants = (task: Task): Task[] =>
+  task.type === 'test' ? [task] : [task, ...task.tasks.flatMap(withDescendants)];
+const testsOf = (task: Task): Test[] => withDescendants(task).filter((it) => it.type === 'test');
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+async function load(texts: Record<string, string>): Promise<Outcome> {
+  const data = Object.fromEntries(Object.entries(texts).map(([path, text]) => [urlOf(path), text]));
+  register('./hooks.js', import.meta.url, { data });
+  for (const url of [...Object.keys(data), 'vitest']) await import(url);
+  return { passed: [{ index: 0, cpuMs: 0, affectedBy: switches.takeAffecting() }] };
+}
+
+let runs = 0;
+
+async function run(file: string, selected: number[] | undefined): Promise<Outcome> {
+  const passed: TestRun[] = [];
+  /** The mutants that affect the file's top level or a `beforeAll`, and so possibly each later test. */
+  const shared: number[] = [];
+  let tests: Test[] = [];
+  let startMs = 0;
+  const runner: VitestRunner = {
+    config: config as unknown as VitestRunner['config'],
+    importFile: () => import(`${urlOf(file)}?${runs++}`),
+    onCollected(files) {
+      tests = files.flatMap(testsOf);
+      if (selected === undefined) return;
+      const wanted = new Set(selected.map((index) => tests[index]));
+      for (const task of files.flatMap(withDescendants))
+        if (!testsOf(task).some((test) => wanted.has(test))) task.mode = 'skip';
+    },
+    onBeforeRunTask() {
+      shared.push(...switches.takeAffecting());
+      startMs = cpuMs();
+    },
+    onAfterRunTask(test) {
+      const affectedBy = [...shared, ...switches.takeAffecting()];
+      if (test.result?.state === 'pass')
+        passed.push({ index: tests.indexOf(test), cpuMs: cpuMs() - startMs, affectedBy });
+      else if (selected !== undefined && test.result?.state === 'fail')
+        for (const later of tests) later.mode = 'skip';
+    },
+  };
+  const tasks = (await startTests([join(root, file)], runner)).flatMap(withDescendants);
+  const failed = tasks.find((task) => task.result?.errors?.length);
+  if (failed === undefined) return { passed };
+  return { passed, failure: `${failed.name}: ${failed.result?.errors?.[0]?.message}` };
+}
+
+process.on('disconnect', () => process.exit());
+process.on('message', async (job: Job) => {
+  switches.active = job.mutant;
+  process.send?.(await (job.kind === 'load' ? load(job.texts) : run(job.file, job.tests)));
+});
+process.send?.({ passed: [] });
