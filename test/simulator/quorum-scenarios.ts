@@ -363,6 +363,32 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     },
   },
   {
+    name: 'leaderOfTwoCrashesWhileRemovingItself',
+    setting: { voterCount: 2 },
+    play: (simulation) => {
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 3);
+      simulation.runFor(SETTLE_MS);
+      simulation.partition([leader.nodeId]);
+      simulation.requestRemoveVoter(leader.nodeId, leader.directoryId);
+      simulation.runFor(100);
+      simulation.crashAndRestart(leader);
+    },
+  },
+  {
+    name: 'leaderOfTwoIsCutOffWhileRemovingItself',
+    setting: { voterCount: 2 },
+    play: (simulation) => {
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 3);
+      simulation.runFor(SETTLE_MS);
+      simulation.block(otherNodes(simulation, leader)[0]!.nodeId, leader.nodeId);
+      simulation.requestRemoveVoter(leader.nodeId, leader.directoryId);
+      const hasResigned = (): boolean => leader.raft?.role.kind !== 'leader';
+      until(simulation, 'the resignation', () => {}, hasResigned);
+    },
+  },
+  {
     name: 'uncommittedVotersAreReverted',
     setting: { voterCount: 3, observerCount: 2, flushMaxMs: 20 },
     play: (simulation) => {

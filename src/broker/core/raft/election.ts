@@ -20,6 +20,7 @@ import {
   isOnlyVoter,
   isVoter,
   knownLeaderId,
+  localKey,
   otherVoters,
   type Prospective,
   type Raft,
@@ -34,7 +35,8 @@ import {
   isElectionWon,
   noteVote,
 } from './transitions.ts';
-import { findVoter, printReplica, type ReplicaKey } from './voters/voter-set.ts';
+import { lastVoterSet, voterSetBefore } from './voters/voter-history.ts';
+import { findVoter, isVoterIn, printReplica, type ReplicaKey } from './voters/voter-set.ts';
 
 /**
  * Starts a pre-vote without waiting for a timeout, which saves a starting cluster one to two seconds. A pre-vote cannot
@@ -115,7 +117,25 @@ export function isAddressedToThisReplica(
 function isLogUpToDate(raft: Raft, request: VoteRequest): boolean {
   const theirs = { epoch: request.lastOffsetEpoch, endOffset: request.lastOffset };
   const ours = { epoch: raft.log.lastEpoch, endOffset: raft.log.endOffset };
-  return compareEpochOffset(theirs, ours) >= 0 && !lacksCommittedOrigin(raft, request.stamp);
+  const isComplete = compareEpochOffset(theirs, ours) >= 0 || isLastVoterLeft(raft, request);
+  return isComplete && !lacksCommittedOrigin(raft, request.stamp);
+}
+
+/**
+ * Returns true if this replica's log removes it from a quorum of two, and the candidate is the other voter, which lacks
+ * that record. The candidate needs this replica's vote, and this replica cannot stand, so Raft's rule would leave the
+ * quorum without a leader for ever. The vote is safe, because nothing was committed without the candidate.
+ */
+function isLastVoterLeft(raft: Raft, request: VoteRequest): boolean {
+  const { voters, offset } = lastVoterSet(raft.voterHistory);
+  const previous = voterSetBefore(raft.voterHistory, offset);
+  const candidate = { id: request.replicaId, directoryId: request.replicaDirectoryId };
+  if (voters.length !== 1 || !isVoterIn(voters, candidate)) return false;
+  if (previous.voters.length !== 2 || !isVoterIn(previous.voters, localKey(raft))) return false;
+  // A candidate whose disk was emptied or rolled back may lack committed records.
+  const committedEndOffset = Math.max(raft.highWatermark, raft.committedEndOffsetAtStart);
+  const endOffsetMin = Math.max(committedEndOffset, previous.offset + 1);
+  return request.stamp?.isCatchingUp !== true && request.lastOffset >= endOffsetMin;
 }
 
 /**

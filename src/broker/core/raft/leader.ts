@@ -101,7 +101,9 @@ export function pollLeader(raft: Raft, leader: Leader, nowMs: number, out: RaftE
   // A replica can be elected before it learns that its own addition to the voters is committed.
   if (raft.election.joinState !== undefined && leader.highWatermark >= 0)
     amendElection(raft, { joinState: undefined }, out);
-  const isOnlyVoterState = leader.voterStates.size === 1;
+  // A leader that is removing itself from a quorum of two depends on the one voter that is left.
+  const isOnlyVoterState =
+    leader.voterStates.size === 1 && leader.voterStates.has(raft.options.nodeId);
   const isCutOff = !isOnlyVoterState && nowMs >= leader.checkQuorumDeadlineMs;
   if (isCutOff || leader.isResignRequested || raft.shutDownDeadlineMs !== Infinity) {
     if (isCutOff)
