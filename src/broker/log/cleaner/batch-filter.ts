@@ -125,6 +125,9 @@ export class BatchFilter {
     const producer = this.options.producers.find(producerId(buffer, at));
     if (producer === undefined) return false;
     if (producer.isEmpty) return isControl && producerEpoch(buffer, at) === producer.producerEpoch;
+    // The producer may still retry its last five batches. After a restart, only their headers show that they are stored.
+    if (!isTransactional(buffer, at) && producer.batches.some((it) => it.lastOffset === last))
+      return true;
     const { durableEndOffset, lastMappedOffsets } = this.options;
     if (producer.lastDataOffset < durableEndOffset) return last === producer.lastDataOffset;
     // The producer's newest batch may still be lost, which can make this batch its last one again.

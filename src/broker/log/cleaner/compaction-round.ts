@@ -21,6 +21,7 @@ import { decompressedBytesMaxFor, RecordCursor } from '../../../protocol/records
 import type { Log } from '../log.ts';
 import type { LogStore } from '../log-store.ts';
 import { expectGaps } from '../offset-gaps.ts';
+import { recallRecentBatches } from '../producers/duplicate-search.ts';
 import type { Segment } from '../segments/segment.ts';
 import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
@@ -99,6 +100,7 @@ export class CompactionRound {
    */
   *run(): CleanerSteps<number> {
     const { log, work, map } = this;
+    while (!this.isStale && run(() => recallRecentBatches(log))) yield 'slice';
     yield* this.buildMap();
     const endOffset = map.latestOffset + 1;
     if (endOffset <= work.firstDirtyOffset) {

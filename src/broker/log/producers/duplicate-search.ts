@@ -59,6 +59,18 @@ export function searchLogForDuplicate(log: LogState, buffer: Buffer, at: number)
   return isKnown ? ErrorCode.NONE : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
 }
 
+/**
+ * Takes one step towards the last five batches of every producer, which the cleaner must not remove. Returns false if
+ * there is nothing left to do.
+ */
+export function recallRecentBatches(log: LogState): boolean {
+  const { producers } = log;
+  if (producers.recallBytesLeft <= 0) return false;
+  const isIncomplete = [...producers.activeProducers()].some((it) => it.mayLackBatches);
+  if (isIncomplete) recallWindow(log);
+  return isIncomplete;
+}
+
 /** Scans the next 256 KiB or so of the log backwards, and adds the batches found to their producers' entries. */
 function recallWindow(log: LogState): void {
   const { producers, segments } = log;

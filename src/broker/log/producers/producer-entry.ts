@@ -71,6 +71,14 @@ export class ProducerEntry {
     return this.batches.at(-1)?.offsetDelta ?? 0;
   }
 
+  /** Whether the producer has written earlier batches in this epoch, which this entry has room for. */
+  get mayLackBatches(): boolean {
+    const [oldest] = this.batches;
+    return (
+      oldest !== undefined && this.batches.length < BATCHES_KEPT_MAX && firstSequenceOf(oldest) > 0
+    );
+  }
+
   addBatch(producerEpoch: number, batch: BatchMetadata): void {
     this.changeEpoch(producerEpoch);
     if (this.batches.length === BATCHES_KEPT_MAX) this.batches.shift();
