@@ -157,6 +157,7 @@ export class ReplicaManager {
       (log) => !log.isMetadataLog && this.partitions.find(log.topic, log.partition)?.log !== log,
     );
     for (const log of stray) this.logs.markStray(log);
+    this.logs.namesakes.setAside();
     if (!store.hasFoundMetadata)
       this.losses.onStrayWithoutMetadata(stray.filter(({ sizeBytes }) => sizeBytes > 0));
     this.retryColliding(image);
@@ -318,12 +319,13 @@ export class ReplicaManager {
    */
   private openLog(partition: Partition, image: PartitionImage, isNew: boolean): void {
     const { topic, partitionIndex, topicId, config } = partition;
+    const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
+    this.logs.namesakes.choose(topic, partitionIndex, topicId, directoryId);
     if (this.logs.findCaseCollision(topic, partitionIndex, topicId) !== undefined) {
       if (!this.colliding.has(partition)) this.colliding.set(partition, { isReported: false });
       return;
     }
     if (this.logs.findLog(topic, partitionIndex) === undefined && !isNew) {
-      const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
       this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
       if (!this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
     }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
-import { batchOf, fetchRequest, produce } from '../../simulator/topics.ts';
+import { batchOf, fetch, fetchRequest, produce, valuesOf } from '../../simulator/topics.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
 
 const PARTITION_COUNT = 4;
@@ -12,14 +12,14 @@ function failing(path: string): Error {
 }
 
 /** Restarts a broker with two log directories so that listing `directory` fails. Returns a function that repairs it. */
-function restartWithout(sim: SimBroker, directory: string): () => void {
+function restartWithout(sim: SimBroker, directory: string, more: object = {}): () => void {
   const { disk } = sim;
   const list = disk.list.bind(disk);
   disk.list = (path) => {
     if (path === directory) throw failing(path);
     return list(path);
   };
-  sim.restart('clean', { 'log.dirs': '/a,/b' });
+  sim.restart('clean', { 'log.dirs': '/a,/b', ...more });
   return () => {
     disk.list = list;
   };
@@ -41,6 +41,30 @@ describe('the directory of a deleted topic', () => {
     expect(isThere()).toBe(false);
   });
 });
+
+it.each(['/a', '/b'])(
+  'a topic that was recreated while %s was offline keeps its new records',
+  (path) => {
+    const properties = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/metadata' };
+    const sim = new SimBroker({ properties });
+    const fill = (value: string): void => {
+      const connection = sim.connect();
+      createSimTopic(sim, connection, 't', 2);
+      for (const index of [0, 1]) produce(sim, connection, 't', index, batchOf([value]));
+    };
+    fill('old');
+    const repair = restartWithout(sim, path, properties);
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'] });
+    fill('new');
+    repair();
+    sim.restart('clean');
+
+    expect(sim.broker.logs.directories.map(({ error }) => error)).toEqual([null, null, null]);
+    const values = [0, 1].map((index) => valuesOf(fetch(sim, sim.connect(), 't', index, 0)));
+    expect(values).toEqual([['new'], ['new']]);
+    expect(sim.disk.list(path).filter(({ name }) => name.endsWith('-stray'))).toHaveLength(1);
+  },
+);
 
 describe('DescribeLogDirs', () => {
   it('responds even when the disk space of one directory cannot be read', () => {

@@ -50,3 +50,18 @@ export function makeEmptyLog(
   });
   return log;
 }
+
+/** Returns the directory with the fewest logs among those that take new ones. */
+export function emptiestDirectory(
+  directories: readonly LogDirectory[],
+  counts: ReadonlyMap<LogDirectory, number>,
+): LogDirectory {
+  let best: LogDirectory | null = null;
+  for (const directory of directories) {
+    const { error, isCordoned, isForTopics } = directory;
+    if (error !== null || isCordoned || !isForTopics) continue;
+    const isBetter = best === null || (counts.get(directory) ?? 0) < (counts.get(best) ?? 0);
+    if (isBetter) best = directory;
+  }
+  return best ?? directories.find((directory) => directory.isForTopics)!;
+}

@@ -28,10 +28,11 @@ import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { closeLogs } from './log-close.ts';
-import { makeEmptyLog } from './log-creation.ts';
+import { emptiestDirectory, makeEmptyLog } from './log-creation.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
 import { removeLogDirectory, setUnloadableAside, whyStray } from './log-removal.ts';
+import { Namesakes } from './namesakes.ts';
 
 export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
 
@@ -51,6 +52,7 @@ const RETENTION_RETRY_MS = 1000;
 export class LogManager {
   readonly directories: readonly LogDirectory[];
   readonly moves: LogMoves;
+  readonly namesakes: Namesakes;
   private readonly caseVariants: CaseVariants;
   readonly store: LogStore;
   private readonly logsByName: Map<string, Log>;
@@ -87,6 +89,7 @@ export class LogManager {
     this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
     this.logsByName = new Map();
     this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
+    this.namesakes = new Namesakes(this.store, this.logsByName);
     this.cleaner = new LogCleaner(
       this.store,
       this.logsByName,
@@ -522,18 +525,18 @@ export class LogManager {
   /** Returns all current and future logs. Callers must use only the values, because future logs are keyed by path. */
   private logsAndFutures(): ReadonlyMap<string, Log> {
     const { found, moves } = this.moves;
-    if (found.size === 0 && moves.size === 0) return this.logsByName;
+    if (found.size + moves.size + this.namesakes.logs.size === 0) return this.logsByName;
     const all = new Map(this.logsByName);
-    for (const log of found.values()) all.set(log.directory, log);
+    for (const log of [...found.values(), ...this.namesakes.logs]) all.set(log.directory, log);
     for (const { future } of moves.values()) all.set(future.directory, future);
     return all;
   }
 
   private addLoaded(log: Log): void {
     const name = `${log.topic}-${log.partition}`;
-    const other = this.logsByName.get(name);
-    if (other !== undefined) {
-      throw new Error(`${log.directory} and ${other.directory} are the same partition`);
+    if (this.logsByName.has(name)) {
+      this.namesakes.logs.add(log);
+      return;
     }
     this.logsByName.set(name, log);
     this.caseVariants.add(name);
@@ -541,16 +544,7 @@ export class LogManager {
 
   private chooseDirectory(path: string | null): LogDirectory {
     const named = this.directories.find((directory) => directory.path === path);
-    if (named !== undefined) return named;
-    const counts = this.countLogs();
-    let best: LogDirectory | null = null;
-    for (const directory of this.directories) {
-      const { error, isCordoned, isForTopics } = directory;
-      if (error !== null || isCordoned || !isForTopics) continue;
-      const isBetter = best === null || (counts.get(directory) ?? 0) < (counts.get(best) ?? 0);
-      if (isBetter) best = directory;
-    }
-    return best ?? this.directories.find((directory) => directory.isForTopics)!;
+    return named ?? emptiestDirectory(this.directories, this.countLogs());
   }
 
   private countLogs(): ReadonlyMap<LogDirectory, number> {

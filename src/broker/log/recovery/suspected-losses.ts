@@ -19,7 +19,8 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
     const [topic, partition] = [name.slice(0, dashAt), Number(name.slice(dashAt + 1))];
     losses.push({ topic, partition, topicId, formerEndOffset, description });
   };
-  for (const { futures, checkpoints, isClean } of loaded) {
+  for (const { logs: ownLogs, futures, checkpoints, isClean } of loaded) {
+    const own = new Map(ownLogs.map((log) => [nameOf(log), log]));
     const { recoveryPoints, highWatermarks, logStartOffsets } = checkpoints;
     const moving = new Set(futures.map(nameOf));
     // Apache Kafka does not rewrite the high watermarks of a log directory whose last partition was deleted, so a clean
@@ -27,7 +28,7 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
     const names = new Set([...recoveryPoints.keys(), ...(isClean ? [] : highWatermarks.keys())]);
     for (const name of names) {
       const endOffset = Math.max(recoveryPoints.get(name) ?? 0, highWatermarks.get(name) ?? 0);
-      const log = logs.get(name);
+      const log = own.get(name) ?? logs.get(name);
       if (log === undefined) {
         if (endOffset > (logStartOffsets.get(name) ?? 0))
           add(name, endOffset, `the log of ${name} is missing`);
