@@ -109,4 +109,5 @@ jobs:
         with:
           node-version: "20"
           cache: npm
-      - run: npm run soak -- --minutes 120
+      - run: npm run simulate -- --seeds 10000 --minutes 60
+      - run: npm run soak -- --minutes 60

@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The slowest files. They start first, because vitest has no recorded durations on a clean machine. */
 const SLOWEST =
-  /(crash-explorer|cluster-seeds|transaction-simulation|test-cluster|route-access|\.long)\.test\.[jt]s$/;
+  /(crash-explorer|cluster\/seeds|transaction-simulation|test-cluster|route-access|\.long)\.test\.[jt]s$/;
 
 const runsLongFiles = IS_FULL_TIER || process.argv.some((word) => word.includes('.long'));
 

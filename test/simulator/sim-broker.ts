@@ -74,6 +74,8 @@ export class SimBroker {
   /** How far the stopwatch advances on each read. Work takes no time by default; only timing tests set this. */
   microsPerLook = 0;
   private micros = 0;
+  /** How far this machine's wall clock is ahead. */
+  skewMs = 0;
   /** The deadline that the last tick returned. */
   deadlineMs = 0;
   private readonly member: SimBrokerOptions['member'] | null;
@@ -103,7 +105,7 @@ export class SimBroker {
 
   /** Runs one tick, then delivers the broker's output to the clients. */
   tick(): number {
-    this.deadlineMs = this.clock.tick(this.broker);
+    this.deadlineMs = this.clock.tick(this.broker, this.skewMs);
     this.net.deliverAll();
     return this.deadlineMs;
   }
@@ -247,7 +249,7 @@ export class SimBroker {
       controllerEndPoints: this.member?.controllerEndPoints ?? [],
       faultPort: this.faultPort,
     };
-    const times = [clock.nowMs, clock.wallMs] as const;
+    const times = [clock.nowMs, clock.wallMs + this.skewMs] as const;
     const broker =
       this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
     this.broker = broker;

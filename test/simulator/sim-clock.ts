@@ -12,9 +12,9 @@ export class SimClock {
   }
 
   /** Runs one tick and returns the next deadline. */
-  tick(broker: Broker): number {
+  tick(broker: Broker, skewMs = 0): number {
     this.ticks++;
-    return broker.tick(this.nowMs, this.wallMs);
+    return broker.tick(this.nowMs, this.wallMs + skewMs);
   }
 
   advance(ms: number): void {

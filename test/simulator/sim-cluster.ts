@@ -13,7 +13,7 @@ import { SimConnection, type SimNet, type SimPeers } from './sim-net.ts';
 import type { SimObjectStore } from './sim-object-store.ts';
 
 const BROKER_PORT = 9092;
-const CONTROLLER_PORT = 9093;
+export const CONTROLLER_PORT = 9093;
 const NODES_PORT = 9094;
 const SASL_PORT = 9095;
 const LISTENER_BY_PORT: ReadonlyMap<number, string> = new Map([
@@ -30,6 +30,8 @@ export type SimClusterOptions = {
   readonly seed?: number;
   readonly nodes?: number;
   readonly properties?: Readonly<Record<string, string>>;
+  /** One node's own properties, such as its roles. They take precedence. */
+  readonly propertiesOf?: (nodeId: number) => Readonly<Record<string, string>>;
   /** Defaults to a MemoryDisk. */
   readonly newDisk?: (nodeId: number) => SimDisk;
   /** The store of a cluster whose properties enable tiered storage. */
@@ -103,7 +105,8 @@ export class SimNode {
   /** Incremented at each crash. Packets for an earlier incarnation are not delivered. */
   life = 1;
   isUp = true;
-  deadlineMs = 0;
+  /** Whether a packet has arrived since the last tick. */
+  isWoken = true;
 
   constructor(nodeId: number, sim: SimBroker) {
     this.nodeId = nodeId;
@@ -117,7 +120,8 @@ export class SimCluster {
   readonly prng: Prng;
   /** The blocked directions, as `from:to` pairs of node ids. */
   readonly cuts: Set<string> = new Set();
-  private readonly packets: EventQueue = new EventQueue();
+  /** The packets in flight, and whatever else a test schedules. */
+  readonly events: EventQueue = new EventQueue();
   private readonly delayMsMax: number;
   private readonly lossProbability: number;
   private readonly selectsNearReplicas: boolean;
@@ -146,7 +150,10 @@ export class SimCluster {
       'transaction.state.log.replication.factor': String(Math.min(3, nodes)),
       ...properties,
     };
-    for (const nodeId of ids) this.nodes.push(this.newNode(nodeId, seed, newDisk?.(nodeId)));
+    for (const nodeId of ids) {
+      const own = options.propertiesOf?.(nodeId) ?? {};
+      this.nodes.push(this.newNode(nodeId, seed, own, newDisk?.(nodeId)));
+    }
   }
 
   node(nodeId: number): SimNode {
@@ -172,7 +179,7 @@ export class SimCluster {
       const deadlineMs = node.sim.tick();
       nextMs = Math.min(nextMs, Math.max(deadlineMs, clock.nowMs + 1));
     }
-    clock.nowMs = Math.min(nextMs, Math.max(this.packets.nextAtMs, clock.nowMs + 1));
+    clock.nowMs = Math.min(nextMs, Math.max(this.events.nextAtMs, clock.nowMs + 1));
   }
 
   runUntil(condition: () => boolean, what: string): void {
@@ -268,7 +275,12 @@ export class SimCluster {
     }
   }
 
-  private newNode(nodeId: number, seed: number, disk: SimDisk | undefined): SimNode {
+  private newNode(
+    nodeId: number,
+    seed: number,
+    own: Readonly<Record<string, string>>,
+    disk: SimDisk | undefined,
+  ): SimNode {
     const host = hostOf(nodeId);
     // Brokers use the second endpoint for inter-broker traffic if the properties say so (`secure-nodes.ts`).
     const endPoints = [
@@ -294,6 +306,7 @@ export class SimCluster {
         'advertised.listeners': listeners,
         'listener.security.protocol.map': `PLAINTEXT:PLAINTEXT,NODES:PLAINTEXT,CONTROLLER:PLAINTEXT${saslProtocol}`,
         ...this.properties,
+        ...own,
       },
       objectStore: this.objectStore,
       hasSendfile: this.hasSendfile,
@@ -332,7 +345,8 @@ export class SimCluster {
     const there = { from: source, to: target, lastAtMs: 0, stalled: [] };
     const back = { from: target, to: source, lastAtMs: 0, stalled: [] };
     const isCut = this.isCut(there) || this.isCut(back);
-    const isServed = port === CONTROLLER_PORT || target.sim.broker.isReady;
+    const { broker } = target.sim;
+    const isServed = port === CONTROLLER_PORT || (broker.isReady && !broker.isStopping);
     if (isCut || !target.isUp || !isServed) {
       const delayMs = isCut ? SETUP_TIMEOUT_MS : 0;
       this.later(back, () => source.sim.broker.onClosed(connectionId), delayMs);
@@ -386,17 +400,19 @@ export class SimCluster {
     const { life } = to;
     const drawnMs = delayMs + this.prng.below(this.delayMsMax + 1);
     lane.lastAtMs = Math.max(lane.lastAtMs, this.clock.nowMs + drawnMs);
-    this.packets.add(lane.lastAtMs, () => {
-      if (to.isUp && to.life === life) action();
+    this.events.add(lane.lastAtMs, () => {
+      if (!to.isUp || to.life !== life) return;
+      to.isWoken = true;
+      action();
     });
   }
 
-  private deliverDue(): void {
-    while (this.packets.nextAtMs <= this.clock.nowMs) this.packets.take().run();
+  deliverDue(): void {
+    while (this.events.nextAtMs <= this.clock.nowMs) this.events.take().run();
   }
 }
 
-function hostOf(nodeId: number): string {
+export function hostOf(nodeId: number): string {
   return `node${nodeId}`;
 }
 

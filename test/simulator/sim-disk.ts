@@ -22,6 +22,8 @@ export type SimDiskOptions = {
   readonly readLaterProbability?: number;
   /** Completions arrive after at most this many `takeCompletions` calls. */
   readonly delayMax: number;
+  /** With a clock, `delayMax` is in milliseconds, and a flush takes up to `flushMsMax`. */
+  readonly timing?: { readonly clock: { readonly nowMs: number }; readonly flushMsMax: number };
   /** If true, a power loss reverts some of the renames and removals that were not followed by a directory flush. */
   readonly losesDirectoryChanges?: boolean;
   readonly rules?: DiskRules;
@@ -115,7 +117,7 @@ class SimFile {
 }
 
 type InFlight = {
-  delay: number;
+  readonly dueAt: number;
   readonly file: SimFile | null;
   readonly write: {
     readonly positionBytes: number;
@@ -136,7 +138,8 @@ export class SimDisk implements Disk {
   private lastHandle: number;
   private inFlight: InFlight[];
   private operationCount: number;
-  private failing: { readonly operation: string; readonly code: string } | null;
+  private pollCount = 0;
+  private failing: { operation: string; code: string; isLasting?: true } | null;
   private directoryChanges: DirectoryChange[];
   private changesLeft: number;
   /** The number of changes of any kind so far. */
@@ -176,6 +179,15 @@ export class SimDisk implements Disk {
   /** The next `write`, `read` or `flush` fails with this code, such as EIO or ENOSPC. */
   failNext(operation: 'write' | 'read' | 'flush' | 'remove', code: string): void {
     this.failing = { operation, code };
+  }
+
+  /** Makes every write fail with ENOSPC, until `repair` or `crash` is called. */
+  fill(): void {
+    this.failing = { operation: 'write', code: 'ENOSPC', isLasting: true };
+  }
+
+  repair(): void {
+    this.failing = null;
   }
 
   get openCount(): number {
@@ -295,7 +307,7 @@ export class SimDisk implements Disk {
     this.counters.flushes++;
     const content = Buffer.from(file.bytes());
     const startedAt = this.operationCount;
-    this.later(null, null, () => {
+    this.flushLater(() => {
       if (error === null) file.flushUpTo(startedAt, content);
       return { kind: 'flushed', flushId, error };
     });
@@ -305,7 +317,7 @@ export class SimDisk implements Disk {
     this.spendChange();
     const flushed = new Set(this.directoryChanges.filter(({ directory }) => directory === path));
     const created = this.newFilesIn(path);
-    this.later(null, null, () => {
+    this.flushLater(() => {
       for (const file of created) file.isNew = false;
       this.directoryChanges = this.directoryChanges.filter((change) => !flushed.has(change));
       return { kind: 'flushed', flushId, error: null };
@@ -319,6 +331,10 @@ export class SimDisk implements Disk {
 
   flushDirectorySync(path: string): void {
     this.spendChange();
+    this.persistDirectory(path);
+  }
+
+  private persistDirectory(path: string): void {
     for (const file of this.newFilesIn(path)) file.isNew = false;
     this.directoryChanges = this.directoryChanges.filter(({ directory }) => directory !== path);
   }
@@ -432,8 +448,10 @@ export class SimDisk implements Disk {
     file.sizeBytes = content.length;
     const bytes = Buffer.from(content);
     file.changes.push({ kind: 'write', positionBytes: 0, bytes, at: ++this.operationCount });
-    if (durable) file.flush();
     this.files.set(path, file);
+    if (!durable) return;
+    file.flush();
+    this.persistDirectory(path.slice(0, path.lastIndexOf('/')));
   }
 
   totalSpaceBytes(_path: string): number {
@@ -446,18 +464,36 @@ export class SimDisk implements Disk {
 
   takeCompletions(): readonly DiskCompletion[] {
     if (this.isStopped) return [];
-    const done = this.inFlight.filter((operation) => operation.delay-- <= 0);
-    this.inFlight = this.inFlight.filter((operation) => !done.includes(operation));
+    const { now } = this;
+    this.pollCount++;
+    if (this.nextDueAt > now) return [];
+    const done = this.inFlight.filter(({ dueAt }) => dueAt <= now);
+    this.inFlight = this.inFlight.filter(({ dueAt }) => dueAt > now);
     return done.map((operation) => operation.finish());
+  }
+
+  /** When the next operation completes. */
+  get nextDueAt(): number {
+    let dueAt = Infinity;
+    for (const operation of this.inFlight) dueAt = Math.min(dueAt, operation.dueAt);
+    return dueAt;
+  }
+
+  private get now(): number {
+    return this.options.timing?.clock.nowMs ?? this.pollCount;
   }
 
   private later(
     file: SimFile | null,
     write: InFlight['write'],
     finish: () => DiskCompletion,
+    delayMax = this.options.delayMax,
   ): void {
-    const delay = this.prng.below(this.options.delayMax + 1);
-    this.inFlight.push({ delay, file, write, finish });
+    this.inFlight.push({ dueAt: this.now + this.prng.below(delayMax + 1), file, write, finish });
+  }
+
+  private flushLater(finish: () => DiskCompletion): void {
+    this.later(null, null, finish, this.options.timing?.flushMsMax);
   }
 
   /** Each file loses its unflushed changes from a random point onward, independently of the other files. */
@@ -542,7 +578,7 @@ export class SimDisk implements Disk {
   private takeFailure(operation: string): Error | null {
     const failing = this.failing;
     if (failing === null || failing.operation !== operation) return null;
-    this.failing = null;
+    if (failing.isLasting !== true) this.failing = null;
     return Object.assign(new Error(`${failing.code}: ${operation}`), { code: failing.code });
   }
 

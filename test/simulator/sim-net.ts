@@ -93,6 +93,11 @@ export class SimConnection {
     this.net.broker.onClosed(this.connectionId);
   }
 
+  /** The broker's process has died. */
+  lose(): void {
+    this.isClosed = true;
+  }
+
   enqueue(chunks: readonly Chunk[]): void {
     if (this.isClosed || this.isReset) return;
     if (this.isClosing) throw new Error('sent on a connection that is being closed');
@@ -170,6 +175,7 @@ export class SimNet implements Transport {
   /** Called with all bytes delivered to clients, for tracing. */
   onDelivered: (connectionId: number, bytes: Buffer) => void = () => {};
   private nextConnectionId = 1;
+  private readonly controllerIds: Set<number> = new Set();
   private readonly refused: number[] = [];
 
   /** Opens a client connection on a listener. */
@@ -184,6 +190,7 @@ export class SimNet implements Transport {
     const connectionId = this.nextConnectionId++;
     const connection = newConnection(connectionId);
     this.connections.set(connectionId, connection);
+    if (listenerName === 'CONTROLLER') this.controllerIds.add(connectionId);
     this.broker.onConnected({
       connectionId,
       listenerName,
@@ -196,6 +203,16 @@ export class SimNet implements Transport {
     return connection;
   }
 
+  /** Closes the connections of all listeners but the controller's, as a process that shuts down does. */
+  cutClients(): void {
+    for (const [id, it] of this.connections) if (!this.controllerIds.has(id)) it.cut();
+  }
+
+  get hasUnsent(): boolean {
+    for (const { unsent } of this.connections.values()) if (unsent.length > 0) return true;
+    return false;
+  }
+
   deliverAll(): void {
     for (const connectionId of this.refused.splice(0)) this.broker.onClosed(connectionId);
     for (const connection of this.connections.values()) {
@@ -206,7 +223,7 @@ export class SimNet implements Transport {
 
   /** Drops all connections without notifying the broker, as when its process dies. */
   loseAll(): void {
-    for (const connection of this.connections.values()) connection.isClosed = true;
+    for (const connection of this.connections.values()) connection.lose();
     this.connections.clear();
   }
 

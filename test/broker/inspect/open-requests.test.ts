@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { type OpenRequest, openRequests } from '../../../src/broker/inspect/open-requests.ts';
-import { ClusterSimulation } from '../../simulator/cluster-simulation.ts';
+import { simulateCluster } from '../../simulator/cluster/simulation.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
@@ -140,7 +140,7 @@ describe('no open request has an unknown place', () => {
 
   if (IS_FULL_TIER) {
     it('every open request has a known place in a cluster simulation with faults', () => {
-      const kinds = run(() => new ClusterSimulation(3).run());
+      const kinds = run(() => [2, 3, 4].map((seed) => simulateCluster(seed)));
       for (const kind of ['parkedFetch', 'parkedProduce', 'quorum', 'forwarder', 'groupShard']) {
         expect(kinds).toContain(kind);
       }

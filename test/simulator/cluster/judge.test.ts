@@ -1,0 +1,162 @@
+/** The judge must convict each kind of anomaly, and acquit what the durability page allows. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
+import { Disks } from './judge/disks.ts';
+import { Judge, type JudgedTopic } from './judge/judge.ts';
+import type { Transaction } from './judge/transactions.ts';
+
+const PLACE = { topic: 't', topicId: 'id', index: 0 };
+
+/** Returns a segment. A letter is a record of the key `k`, a capital one is in a transaction, `+` commits, and `_` is a gap. */
+function segment(text: string): Buffer {
+  const batches = [...text].flatMap((id, baseOffset) => {
+    if (id === '_') return [];
+    const isControlBatch = id === '+';
+    const isTransactional = id === id.toUpperCase();
+    const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
+    const builder = new RecordBatchBuilder({
+      baseOffset,
+      isTransactional,
+      isControlBatch,
+      ...producer,
+    });
+    const key = isControlBatch ? Buffer.of(0, 0, 0, 1) : Buffer.from('k');
+    builder.append(0, key, Buffer.from(id), [{ key: 'id', value: Buffer.from(id) }]);
+    return builder.build();
+  });
+  return Buffer.concat(batches);
+}
+
+/** Takes the log of each node, and after a space what it has set aside. */
+function disks(...logs: string[]): Disks {
+  const files = logs.map((text, i) => {
+    const [log = '', aside = ''] = text.split(' ');
+    const entries = {
+      '/data/t-0/0.log': segment(log),
+      '/data/0.t-0.id.1.committed.log': segment(aside),
+    };
+    return [i + 1, new Map(Object.entries(entries))] as const;
+  });
+  return new Disks(new Map(files), new Map());
+}
+
+/** Returns a judge that has seen these records sent in order, and acknowledged at consecutive offsets. */
+function judgeOf(ids: string, rules: Omit<JudgedTopic, 'name'> = {}) {
+  const clock = { nowMs: 1000 };
+  const judge = new Judge(
+    { nowMs: () => clock.nowMs, note: () => {} },
+    [{ name: 't', ...rules }],
+    2,
+  );
+  const ledger = judge.ledger('t', 'id', 0);
+  const transaction: Transaction = judge.transactions.begin('tx', 1, 0);
+  const session = {};
+  for (const [offset, id] of [...ids].entries()) {
+    const own = id === id.toUpperCase() ? transaction : null;
+    ledger.onSent({
+      id,
+      key: 'k',
+      isTombstone: false,
+      timestamp: 1000,
+      sizeBytes: 1,
+      session,
+      transaction: own,
+    });
+    ledger.onAcknowledged([id], offset, 1);
+  }
+  const check =
+    (...logs: string[]) =>
+    () =>
+      judge.checkReplicas(disks(...logs), PLACE, [1, 2]);
+  return { judge, ledger, transaction, clock, check };
+}
+
+describe('the judge', () => {
+  it('imports nothing from outside its folder', () => {
+    const folder = new URL('./judge/', import.meta.url);
+    const texts = readdirSync(folder).map((name) => readFileSync(new URL(name, folder), 'utf8'));
+    const imported = texts.flatMap((text) =>
+      [...text.matchAll(/ from '([^']+)';/g)].map((it) => it[1]!),
+    );
+    expect(imported).toContain('./ledger.ts');
+    expect(imported.filter((path) => !/^\.\/[\w-]+\.ts$/.test(path))).toEqual([]);
+  });
+
+  it.each([
+    ['ab', 'ab', 'no disk holds c at 2'],
+    ['abc', '__c', 'node 2 lacks a at 0'],
+    ['abc', 'ab', 'nodes 1 and 2 differ at offset 2'],
+    ['abcc', 'abcc', 'holds c at 3 twice, or after a later record'],
+    ['abcz', 'abcz', 'holds the foreign record z'],
+  ])('convicts the replicas %s and %s', (first, second, message) => {
+    const { check } = judgeOf('abc');
+    expect(check('abc', 'abc')).not.toThrow();
+    expect(check(first, second)).toThrow(message);
+  });
+
+  it('convicts two records at one offset, one record at two offsets, and a skipped record', () => {
+    const { ledger } = judgeOf('ab');
+    expect(() => ledger.onAcknowledged(['b'], 0, 1)).toThrow('b is at 0, but a was at 0');
+    expect(() => ledger.onAcknowledged(['b'], 5, 1)).toThrow('b is at 5, but b was at 1');
+    expect(() => ledger.onSkipped(1, 2, 1)).toThrow('skip b at 1');
+    expect(() => ledger.onOutOfRange(2, 1)).toThrow('ends before b at 1');
+  });
+
+  it('excuses only the records that a fault has removed from every disk', () => {
+    const { judge, check } = judgeOf('abc');
+    judge.onFault(disks('abc', 'abc'), disks('a', 'ab'), false);
+    expect(check('ab', 'ab')).not.toThrow();
+    expect(check('a', 'a')).toThrow('no disk holds b');
+  });
+
+  it('demands that a record beyond a gap is kept or set aside', () => {
+    const { judge, check } = judgeOf('abc');
+    judge.onFault(disks('abc', 'abc'), disks('a_c', 'ab'), false);
+    expect(check('ab __c', 'ab')).not.toThrow();
+    expect(check('ab', 'ab')).toThrow('c at 2 was truncated without being set aside');
+  });
+
+  it('allows retention only by the true clock or by that of a leader', () => {
+    const { ledger, check } = judgeOf('ab', { retentionMs: 500 });
+    expect(check('_b', '_b')).toThrow('no disk holds a');
+    ledger.onLeaderClock(1500);
+    expect(check('_b', '_b')).not.toThrow();
+  });
+
+  it('convicts compaction that has relied on a marker which a power loss removes', () => {
+    const { judge } = judgeOf('aB', { isCompacted: true });
+    expect(() => judge.onFault(disks('_B+', '_B+'), disks('_B+', '_B'), false)).not.toThrow();
+    expect(() => judge.onFault(disks('_B+', '_B'), disks('_B', '_B'), false)).toThrow(
+      'no disk holds a',
+    );
+  });
+
+  it.each([
+    ['open', ['visible'], 'is open, but its records are visible'],
+    ['aborted', ['visible'], 'is aborted, but its records are visible'],
+    ['committed', ['hidden'], 'is committed, but its records are hidden'],
+    ['committing', ['visible', 'hidden'], 'unlike what was read before'],
+  ] as const)('convicts a transaction that is %s and %s', (state, views, message) => {
+    const { judge, transaction } = judgeOf('A');
+    judge.transactions.onState(transaction, state);
+    expect(() => {
+      for (const view of views) judge.transactions.onSeen(transaction, view, 'A');
+    }).toThrow(message);
+  });
+
+  it('convicts a committed offset that has gone back, unless the node may have been deposed', () => {
+    const { judge, clock } = judgeOf('');
+    for (const _ of [1, 2]) {
+      clock.nowMs++;
+      judge.groups.onCommitAnswered('g', judge.groups.beginCommit('g', 1), true);
+    }
+    const read = (offset: number, nodeId: number, freshUpToMs: number) => () =>
+      judge.groups.onOffsetRead('g', { offset, nodeId, freshUpToMs, startedAtMs: 2000 });
+    expect(read(2, 2, 2000)).not.toThrow();
+    expect(read(1, 2, -Infinity)).not.toThrow();
+    expect(read(1, 2, 2000)).toThrow('returned 1, after 2');
+    expect(read(1, 1, -Infinity)).toThrow('returned 1, after 2');
+    expect(read(7, 1, 2000)).toThrow('which nobody committed');
+  });
+});

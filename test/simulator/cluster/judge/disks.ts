@@ -1,0 +1,98 @@
+/** Finds the copies of each partition in the files of all nodes and in the object store. */
+import { type Batch, readBatches, type StoredRecord } from './batches.ts';
+
+/** The content of one node's files, by path. */
+export type Files = ReadonlyMap<string, Buffer>;
+
+/** The segments in one directory of a partition. */
+export class Copy {
+  readonly nodeId: number;
+  readonly directory: string;
+  /** In the order of their offsets. */
+  readonly batches: readonly Batch[];
+  readonly records: ReadonlyMap<number, StoredRecord>;
+  private readonly offsets: Set<number> = new Set();
+
+  constructor(nodeId: number, directory: string, batches: readonly Batch[]) {
+    this.nodeId = nodeId;
+    this.directory = directory;
+    // A cleaned segment overlaps its originals until it has replaced them.
+    const distinct = new Map(batches.map((batch) => [batch.baseOffset, batch]));
+    this.batches = [...distinct.values()].sort((a, b) => a.baseOffset - b.baseOffset);
+    this.records = new Map(batches.flatMap(({ records }) => records.map((it) => [it.offset, it])));
+    for (const { baseOffset } of batches) this.offsets.add(baseOffset);
+  }
+
+  get endOffset(): number {
+    return (this.batches.at(-1)?.lastOffset ?? -1) + 1;
+  }
+
+  hasBatchAt(baseOffset: number): boolean {
+    return this.offsets.has(baseOffset);
+  }
+
+  holds(offset: number, id: string): boolean {
+    return this.records.get(offset)?.id === id;
+  }
+}
+
+/** Everything that is stored under one partition name. */
+export type Stored = {
+  readonly copies: Copy[];
+  /** The ids of the records in set-aside files, and in stray or future directories. */
+  readonly aside: Set<string>;
+  readonly tier: Batch[];
+};
+
+const SEGMENT = /^(\/[^/]+\/([^/]+-\d+))\/\d+\.log(?:\.swap)?$/;
+const SET_ASIDE = /^\/[^/]+\/\d+\.([^/]+?-\d+)\.[^/]+\.log$/;
+const OTHER_DIRECTORY = /^\/[^/]+\/([^/]+-\d+)\.\w+-(?:stray|future)\/\d+\.log$/;
+const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
+
+export class Disks {
+  private readonly byName: Map<string, Stored> = new Map();
+
+  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files) {
+    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files);
+    for (const [key, bytes] of objects) {
+      const [, topic, index] = OBJECT.exec(key) ?? [];
+      // The manifest is uploaded last.
+      const manifest = objects.get(key.replace(/\.log$/, '.rsm-manifest'));
+      if (topic === undefined || !manifest?.toString().startsWith('{')) continue;
+      this.of(`${topic}-${index}`).tier.push(...readBatches(bytes).batches);
+    }
+  }
+
+  names(): string[] {
+    return [...this.byName.keys()];
+  }
+
+  /** Returns what is stored of a partition such as `orders-0`. */
+  of(name: string): Stored {
+    let stored = this.byName.get(name);
+    if (stored === undefined) {
+      stored = { copies: [], aside: new Set(), tier: [] };
+      this.byName.set(name, stored);
+    }
+    return stored;
+  }
+
+  private addNode(nodeId: number, files: Files): void {
+    const directories = new Map<string, { name: string; batches: Batch[] }>();
+    for (const [path, bytes] of files) {
+      const [, directory, name] = SEGMENT.exec(path) ?? [];
+      if (directory !== undefined && name !== undefined) {
+        if (name.startsWith('__cluster_metadata')) continue;
+        if (!directories.has(directory)) directories.set(directory, { name, batches: [] });
+        directories.get(directory)!.batches.push(...readBatches(bytes).batches);
+        continue;
+      }
+      const [, asideName] = SET_ASIDE.exec(path) ?? OTHER_DIRECTORY.exec(path) ?? [];
+      if (asideName === undefined) continue;
+      for (const { records } of readBatches(bytes).batches)
+        for (const { id } of records) this.of(asideName).aside.add(id);
+    }
+    for (const [directory, { name, batches }] of directories)
+      this.of(name).copies.push(new Copy(nodeId, directory, batches));
+  }
+}

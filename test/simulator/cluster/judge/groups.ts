@@ -1,0 +1,119 @@
+/** The promises of the group and share coordinators: committed offsets, assignments and acknowledgements last. */
+import { committedRecords } from './batches.ts';
+import type { Copy } from './disks.ts';
+import { isCommitted, type Transaction, type Transactions } from './transactions.ts';
+import { type Court, Violation } from './violation.ts';
+
+export type Commit = {
+  /** Unique among all commits. The commit's metadata is `tagOf(offset)`, so that it can be found on disk. */
+  readonly offset: number;
+  readonly transaction: Transaction | null;
+  readonly nodeId: number;
+  readonly startedAtMs: number;
+  /** Infinity while the coordinator may still receive the request. */
+  endedAtMs: number;
+  isAcknowledged: boolean;
+};
+
+export type OffsetRead = {
+  readonly offset: number;
+  readonly nodeId: number;
+  readonly startedAtMs: number;
+  /** Commits that other nodes acknowledged after this time may be missing, because the node may have been deposed. */
+  readonly freshUpToMs: number;
+};
+
+export const tagOf = (offset: number): string => `<commit ${offset}>`;
+
+export class Groups {
+  private readonly court: Court;
+  private readonly transactions: Transactions;
+  /** By group and partition. */
+  private readonly commits: Map<string, Commit[]> = new Map();
+  private readonly owners: Map<string, string> = new Map();
+  private lastOffset = 0;
+
+  constructor(court: Court, transactions: Transactions) {
+    this.court = court;
+    this.transactions = transactions;
+  }
+
+  /** The groups and partitions that have commits, such as `readers orders 0`. */
+  subjects(): string[] {
+    return [...this.commits.keys()];
+  }
+
+  hasExemptCommit(subject: string): boolean {
+    return this.commits.get(subject)!.some(({ transaction }) => transaction?.isExempt);
+  }
+
+  beginCommit(subject: string, nodeId: number, transaction: Transaction | null = null): Commit {
+    const commit = {
+      offset: ++this.lastOffset,
+      transaction,
+      nodeId,
+      startedAtMs: this.court.nowMs(),
+      endedAtMs: Infinity,
+      isAcknowledged: false,
+    };
+    if (!this.commits.has(subject)) this.commits.set(subject, []);
+    this.commits.get(subject)!.push(commit);
+    return commit;
+  }
+
+  onCommitAnswered(subject: string, commit: Commit, isAcknowledged: boolean): void {
+    const outcome = isAcknowledged ? 'acknowledged' : 'rejected';
+    this.court.note(subject, `node ${commit.nodeId} ${outcome} the offset ${commit.offset}`);
+    commit.endedAtMs = this.court.nowMs();
+    commit.isAcknowledged = isAcknowledged;
+  }
+
+  onOffsetRead(subject: string, { offset, nodeId, startedAtMs, freshUpToMs }: OffsetRead): void {
+    const commits = this.commits.get(subject) ?? [];
+    const read = commits.find((it) => it.offset === offset);
+    if (read === undefined && offset !== -1)
+      throw new Violation(subject, `node ${nodeId} returned ${offset}, which nobody committed`);
+    if (read?.transaction) this.transactions.onSeen(read.transaction, 'visible', 'its offset');
+    const newer = commits.findLast(
+      (it) =>
+        it.isAcknowledged &&
+        (it.transaction === null || isCommitted(it.transaction)) &&
+        it.startedAtMs > (read?.endedAtMs ?? -Infinity) &&
+        it.endedAtMs < (it.nodeId === nodeId ? startedAtMs : freshUpToMs),
+    );
+    if (newer === undefined) return;
+    throw new Violation(subject, `node ${nodeId} returned ${offset}, after ${newer.offset}`);
+  }
+
+  /** A partition has one owner in each generation of a classic group, and each member epoch of a consumer group. */
+  onAssigned(groupId: string, epoch: number, partition: number, memberId: string): void {
+    const key = `${groupId} ${epoch} ${partition}`;
+    const owner = this.owners.get(key) ?? memberId;
+    this.owners.set(key, owner);
+    if (owner === memberId) return;
+    throw new Violation(groupId, `${owner} and ${memberId} got ${partition} in epoch ${epoch}`);
+  }
+
+  /** Excuses the commits that a partition of `__consumer_offsets` held before a fault, and has lost from this offset on. */
+  onRewound(before: readonly Copy[], after: readonly Copy[], offset: number): void {
+    const tagsIn = (copies: readonly Copy[], endOffset: number): Set<string> =>
+      new Set(
+        copies
+          .flatMap(({ batches }) => committedRecords(batches))
+          .filter((record) => record.offset < endOffset)
+          .flatMap(({ value }) => value?.match(/<commit \d+>/) ?? []),
+      );
+    const [held, left] = [tagsIn(before, Infinity), tagsIn(after, offset)];
+    for (const commits of this.commits.values()) {
+      if (!commits.some((it) => held.has(tagOf(it.offset)))) continue;
+      for (const commit of commits) commit.isAcknowledged &&= left.has(tagOf(commit.offset));
+    }
+    this.owners.clear();
+  }
+
+  onRestored(backupAtMs: number): void {
+    for (const commit of [...this.commits.values()].flat())
+      commit.isAcknowledged &&= commit.endedAtMs <= backupAtMs;
+    this.owners.clear();
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Judges a run against the durability page (docs/operating/durability.md). It sees what clients were told and what the
+ * disks held. The files of this folder import nothing from outside it, so a bug of the broker cannot excuse itself.
+ */
+import { CopyHistory } from './copy-history.ts';
+import { Deliveries } from './deliveries.ts';
+import { Copy, type Disks } from './disks.ts';
+import { Groups } from './groups.ts';
+import { Ledger, type TopicRules } from './ledger.ts';
+import { Metadata } from './metadata.ts';
+import { Transactions } from './transactions.ts';
+import { type Court, Violation } from './violation.ts';
+
+export type JudgedTopic = TopicRules & {
+  readonly name: string;
+  readonly hasShareGroup?: boolean;
+};
+
+export class Judge {
+  /** "A cluster that has lost the last records of that partition needs a takeover" of its tier. */
+  mayNeedTakeover = false;
+  readonly transactions: Transactions;
+  readonly groups: Groups;
+  readonly deliveries: Deliveries;
+  readonly metadata: Metadata;
+  private readonly court: Court;
+  private readonly topics: readonly JudgedTopic[];
+  /** The number of disks that hold a batch before it is committed: the smaller of the minimum ISR and the replicas. */
+  private readonly commitCopies: number;
+  private readonly histories: Map<string, CopyHistory> = new Map();
+  /** By topic id and partition. */
+  private readonly ledgers: Map<string, Ledger> = new Map();
+
+  constructor(court: Court, topics: readonly JudgedTopic[], commitCopies: number) {
+    this.court = court;
+    this.topics = topics;
+    this.commitCopies = commitCopies;
+    this.transactions = new Transactions(court);
+    this.groups = new Groups(court, this.transactions);
+    this.deliveries = new Deliveries(court);
+    this.metadata = new Metadata(court);
+  }
+
+  ledger(topic: string, topicId: string, index: number): Ledger {
+    const key = `${topicId} ${index}`;
+    let ledger = this.ledgers.get(key);
+    if (ledger === undefined) {
+      const name = `${topic}-${index}`;
+      const rules = this.topics.find((it) => it.name === topic) ?? {};
+      ledger = new Ledger(name, rules, this.historyOf(name), this.court);
+      this.ledgers.set(key, ledger);
+    }
+    return ledger;
+  }
+
+  historyOf(name: string): CopyHistory {
+    if (!this.histories.has(name)) this.histories.set(name, new CopyHistory());
+    return this.histories.get(name)!;
+  }
+
+  /** Judges the disks just before and just after a fault. Returns the partitions that have lost committed batches. */
+  onFault(before: Disks, after: Disks, isWipe: boolean): string[] {
+    for (const name of before.names()) this.historyOf(name).onInspected(before.of(name).copies);
+    this.audit(before);
+    const excuses = this.liveLedgers().map(
+      (ledger) => [ledger.name, ledger.beforeFault(before.of(ledger.name), isWipe)] as const,
+    );
+    const rewound = new Map<string, number>();
+    for (const name of before.names()) {
+      const copies = [before.of(name).copies, after.of(name).copies] as const;
+      const offset = this.historyOf(name).onFault(...copies, this.commitCopies, this.court.nowMs());
+      if (offset < Infinity) rewound.set(name, offset);
+    }
+    for (const [name, excuse] of excuses) excuse(after.of(name));
+    if ([...rewound.keys()].some((name) => name.startsWith('__remote_log_metadata'))) {
+      this.mayNeedTakeover = true;
+      for (const it of isWipe ? this.liveLedgers() : []) it.onTierLost(after.of(it.name));
+    }
+    this.audit(after);
+    for (const [name, offset] of rewound) {
+      this.court.note(name, `no copy is complete beyond offset ${offset}`);
+      this.onRewound(name, before.of(name).copies, after.of(name).copies, offset);
+    }
+    return [...rewound.keys()];
+  }
+
+  /** Checks that the disks hold every record that must survive. */
+  audit(disks: Disks): void {
+    for (const ledger of this.liveLedgers()) ledger.audit(disks.of(ledger.name));
+  }
+
+  onRestored(backupAtMs: number): void {
+    for (const it of [...this.ledgers.values(), this.groups, this.metadata])
+      it.onRestored(backupAtMs);
+    this.transactions.exemptAll();
+    this.deliveries.isExempt = true;
+  }
+
+  /** Checks a partition of a cluster that has recovered: its replicas are equal, and each one keeps the promise. */
+  checkReplicas(
+    disks: Disks,
+    { topic, topicId, index }: { topic: string; topicId: string; index: number },
+    nodeIds: readonly number[],
+  ): void {
+    const name = `${topic}-${index}`;
+    const stored = disks.of(name);
+    const replicas = nodeIds.map((nodeId) => {
+      const copies = stored.copies.filter((copy) => copy.nodeId === nodeId);
+      if (copies.length > 1) throw new Violation(name, `node ${nodeId} has two directories`);
+      return copies[0] ?? new Copy(nodeId, '', []);
+    });
+    const isCompacted =
+      topic.startsWith('__') || this.topics.some((it) => it.name === topic && it.isCompacted);
+    for (const a of replicas) for (const b of replicas) checkEqual(name, a, b, isCompacted);
+    this.ledgers.get(`${topicId} ${index}`)?.checkReplicas(stored, replicas);
+  }
+
+  private liveLedgers(): Ledger[] {
+    return [...this.ledgers.values()].filter(({ isDeleted }) => !isDeleted);
+  }
+
+  private onRewound(
+    name: string,
+    before: readonly Copy[],
+    after: readonly Copy[],
+    offset: number,
+  ): void {
+    const topicName = name.slice(0, name.lastIndexOf('-'));
+    const topic = this.topics.find((it) => it.name === topicName);
+    if (topicName === '__consumer_offsets') this.groups.onRewound(before, after, offset);
+    // The group coordinator initializes the share state again if it has forgotten doing so.
+    if (topic?.hasShareGroup || ['__share_group_state', '__consumer_offsets'].includes(topicName))
+      this.deliveries.isExempt = true;
+    const hasLostTransactional = before.some(({ batches }) =>
+      batches.some((it) => it.isTransactional && it.lastOffset >= offset),
+    );
+    if (topicName === '__transaction_state' || hasLostTransactional) this.transactions.exemptAll();
+  }
+}
+
+/** Checks that `b` has what `a` has, apart from what it may have deleted at its start, or cleaned. */
+function checkEqual(name: string, a: Copy, b: Copy, isCompacted: boolean): void {
+  const others = new Map(b.batches.map((batch) => [batch.baseOffset, batch]));
+  const startOffset = b.batches[0]?.baseOffset ?? Infinity;
+  for (const { baseOffset, leaderEpoch, records } of a.batches) {
+    const other = others.get(baseOffset);
+    const isEqual =
+      other === undefined
+        ? baseOffset < startOffset || (isCompacted && baseOffset < b.endOffset)
+        : other.leaderEpoch === leaderEpoch &&
+          records.every((it) => {
+            const twin = b.records.get(it.offset);
+            return twin ? twin.key === it.key && twin.value === it.value : isCompacted;
+          });
+    if (isEqual) continue;
+    throw new Violation(name, `nodes ${a.nodeId} and ${b.nodeId} differ at offset ${baseOffset}`);
+  }
+}

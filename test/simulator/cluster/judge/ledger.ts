@@ -1,0 +1,300 @@
+/**
+ * The promise of the durability page, for one partition: a record that was acknowledged with `acks=all`, or that a
+ * consumer has read, "survives as long as one replica's disk holds it, unless retention, compaction, a deletion or an
+ * unclean election that you allowed removes it".
+ */
+import { type Batch, committedRecords, type StoredRecord } from './batches.ts';
+import type { CopyHistory } from './copy-history.ts';
+import { Copy, type Stored } from './disks.ts';
+import { isCommitted, type Transaction } from './transactions.ts';
+import { type Court, Violation } from './violation.ts';
+
+export type TopicRules = {
+  readonly isCompacted?: boolean;
+  readonly retentionMs?: number;
+  readonly retentionBytes?: number;
+  readonly allowsUncleanElection?: boolean;
+};
+
+export type SentRecord = {
+  readonly id: string;
+  readonly key: string;
+  readonly isTombstone: boolean;
+  readonly timestamp: number;
+  /** The record's part of the size of its batch. */
+  readonly sizeBytes: number;
+  /** The records of one session must be stored in the order in which they were first sent. */
+  readonly session: object;
+  readonly transaction: Transaction | null;
+};
+
+/** A record whose offset a client was told. */
+type Told = { readonly record: SentRecord; readonly offset: number; readonly atMs: number };
+
+export class Ledger {
+  readonly name: string;
+  /** Set once a client has asked to delete the topic. */
+  isDeleted = false;
+  private readonly court: Court;
+  private readonly rules: TopicRules;
+  private readonly history: CopyHistory;
+  private readonly sent: Map<string, SentRecord & { readonly order: number }> = new Map();
+  private readonly told: Map<number, Told> = new Map();
+  private readonly toldOffsets: Map<string, number> = new Map();
+  /** Records that only incomplete copies hold. They must stay in the log, or be set aside. */
+  private stranded: Told[] = [];
+  private sentBytes = 0;
+  private deletedBefore = 0;
+  private expiredUpToMs = -Infinity;
+
+  constructor(name: string, rules: TopicRules, history: CopyHistory, court: Court) {
+    this.name = name;
+    this.rules = rules;
+    this.history = history;
+    this.court = court;
+  }
+
+  /** The offset after the last record that must survive. */
+  get toldEndOffset(): number {
+    return Math.max(-1, ...this.told.keys()) + 1;
+  }
+
+  /** Whether the partition may have lost records since this time, within the promise. */
+  mayHaveRewoundSince(sinceMs: number): boolean {
+    return this.rules.allowsUncleanElection === true || this.history.shortenedAtMs >= sinceMs;
+  }
+
+  /** Returns the records that must survive, by offset. */
+  *promised(): Generator<[number, SentRecord]> {
+    for (const it of this.told.values()) if (!this.mayBeDeleted(it)) yield [it.offset, it.record];
+  }
+
+  // --- what clients did, and what they were told ---
+
+  note(text: string): void {
+    this.court.note(this.name, text);
+  }
+
+  onSent(record: SentRecord): void {
+    this.sent.set(record.id, { ...record, order: this.sent.size });
+    this.sentBytes += record.sizeBytes;
+  }
+
+  onAcknowledged(ids: readonly string[], baseOffset: number, nodeId: number): void {
+    this.note(`node ${nodeId} acknowledged ${ids} at ${baseOffset}`);
+    for (const [i, id] of ids.entries()) this.tell(id, baseOffset + i);
+  }
+
+  /** Returns what the producer sent. */
+  onRead({ id, offset, key, value }: StoredRecord): SentRecord {
+    const record = this.tell(id, offset);
+    if (key !== record.key || value !== (record.isTombstone ? null : id))
+      this.fail(`${id} was read with the key ${key} and the value ${value}`);
+    return record;
+  }
+
+  /** A consumer has moved from one offset to another without receiving the records between them. */
+  onSkipped(fromOffset: number, toOffset: number, nodeId: number): void {
+    for (let offset = fromOffset; offset < toOffset; offset++) {
+      const told = this.told.get(offset);
+      if (told === undefined || this.mayBeDeleted(told) || this.mayBeCleaned(told)) continue;
+      if (this.rules.isCompacted === true && this.hasSentSuccessor(told.record)) continue;
+      if (this.rules.allowsUncleanElection === true) continue;
+      this.fail(`node ${nodeId} let a consumer skip ${told.record.id} at ${offset}`);
+    }
+  }
+
+  /** The leader has rejected a consumer's position. That is wrong if the record before it must survive. */
+  onOutOfRange(offset: number, nodeId: number): void {
+    const last = this.told.get(offset - 1);
+    if (last === undefined || this.mayBeDeleted(last) || this.rules.allowsUncleanElection) return;
+    this.fail(`the log of node ${nodeId} ends before ${last.record.id} at ${last.offset}`);
+  }
+
+  onDeletingRecords(beforeOffset: number): void {
+    this.note(`deleting the records before ${beforeOffset}`);
+    this.deletedBefore = Math.max(this.deletedBefore, beforeOffset);
+  }
+
+  /** "A leader whose clock is ahead expires records early, on all replicas." */
+  onLeaderClock(wallMs: number): void {
+    const expiredMs = Math.min(this.court.nowMs(), wallMs - (this.rules.retentionMs ?? Infinity));
+    this.expiredUpToMs = Math.max(this.expiredUpToMs, expiredMs);
+  }
+
+  // --- what the disks hold ---
+
+  /** Checks that every record is on some disk, or was removed for a reason that the promise names. */
+  audit(stored: Stored): void {
+    const copies = withTier(stored);
+    const isKept = this.keptBy(copies);
+    for (const told of this.told.values()) {
+      if (isKept(told)) continue;
+      const { record, offset } = told;
+      if (this.rules.allowsUncleanElection === true) this.strand(told);
+      else if (this.mayBeDeleted(told) || this.mayBeCleaned(told)) this.forget(told);
+      else this.fail(`no disk holds ${record.id} at ${offset}, or a committed successor of it`);
+    }
+  }
+
+  /**
+   * Returns a function that excuses what a fault has destroyed. Call this before the fault. `isWipe` says that the fault
+   * removes flushed data too, and with it the successors of records that compaction has removed.
+   */
+  beforeFault(before: Stored, isWipe: boolean): (after: Stored) => void {
+    const safeBefore = [...this.told.values()].map((it) => [it, this.safety(it, before)] as const);
+    return (after) => {
+      const isKept = this.keptBy(withTier(after));
+      for (const [told, wasSafe] of safeBefore) {
+        const isSafe = this.safety(told, after);
+        if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told);
+        else if (isWipe && !wasSafe.includes(true) && !isKept(told)) this.forget(told);
+      }
+      const [wasHeld, isHeld] = [heldIn(before), heldIn(after)];
+      const count = this.stranded.length;
+      this.stranded = this.stranded.filter((it) => isHeld(it) || !(isWipe || wasHeld(it)));
+      if (count > this.stranded.length)
+        this.note(`${count - this.stranded.length} records are on no disk`);
+    };
+  }
+
+  /** "The objects are useless without `__remote_log_metadata`." */
+  onTierLost({ tier }: Stored): void {
+    const endOffset = Math.max(-1, ...tier.map(({ lastOffset }) => lastOffset)) + 1;
+    for (const told of this.told.values()) if (told.offset < endOffset) this.forget(told);
+    this.stranded = this.stranded.filter(({ offset }) => offset >= endOffset);
+  }
+
+  /** A backup of the whole cluster replaces everything that clients were told later. */
+  onRestored(backupAtMs: number): void {
+    for (const told of this.told.values()) if (told.atMs > backupAtMs) this.forget(told);
+    this.stranded = [];
+  }
+
+  /** Checks each replica of a cluster that has recovered. */
+  checkReplicas(stored: Stored, replicas: readonly Copy[]): void {
+    this.audit(stored);
+    for (const replica of replicas) {
+      const firstLocal = replica.batches[0]?.baseOffset ?? Infinity;
+      const remote = stored.tier.filter(({ baseOffset }) => baseOffset < firstLocal);
+      const copy = new Copy(replica.nodeId, replica.directory, [...remote, ...replica.batches]);
+      const isKept = this.keptBy([copy]);
+      for (const told of this.told.values()) {
+        if (isKept(told) || this.mayBeDeleted(told) || this.mayBeCleaned(told)) continue;
+        this.fail(`node ${copy.nodeId} lacks ${told.record.id} at ${told.offset}`);
+      }
+      this.checkOrder(replica);
+    }
+    // The files of a replica that a reassignment has removed are deleted, whatever they hold.
+    if (this.history.isReassigned) return;
+    const isHeld = heldIn(stored);
+    for (const told of this.stranded) {
+      if (isHeld(told) || this.mayBeDeleted(told) || this.rules.isCompacted === true) continue;
+      this.fail(`${told.record.id} at ${told.offset} was truncated without being set aside`);
+    }
+  }
+
+  private checkOrder({ batches, nodeId }: Copy): void {
+    const lastOrders = new Map<object, number>();
+    for (const { id, offset } of batches.flatMap(({ records }) => records)) {
+      const record =
+        this.sent.get(id) ?? this.fail(`node ${nodeId} holds the foreign record ${id}`);
+      if (record.order <= (lastOrders.get(record.session) ?? -1))
+        this.fail(`node ${nodeId} holds ${id} at ${offset} twice, or after a later record`);
+      lastOrders.set(record.session, record.order);
+    }
+  }
+
+  private tell(id: string, offset: number): SentRecord {
+    const record = this.sent.get(id) ?? this.fail(`${id} at ${offset} was not sent to this topic`);
+    const known = this.told.get(offset);
+    if (known?.record === record) return record;
+    const earlier = this.told.get(this.toldOffsets.get(id) ?? -1);
+    for (const other of [known, earlier]) {
+      if (other === undefined) continue;
+      if (this.rules.allowsUncleanElection === true) this.strand(other);
+      // A broker forgets a producer with the last of its records.
+      else if (other === earlier && this.mayBeDeleted(other)) this.forget(other);
+      else this.fail(`${id} is at ${offset}, but ${other.record.id} was at ${other.offset}`);
+    }
+    this.told.set(offset, { record, offset, atMs: this.court.nowMs() });
+    this.toldOffsets.set(id, offset);
+    return record;
+  }
+
+  private forget({ record, offset }: Told): void {
+    this.told.delete(offset);
+    this.toldOffsets.delete(record.id);
+  }
+
+  private strand(told: Told): void {
+    this.forget(told);
+    this.stranded.push(told);
+  }
+
+  /** Returns, for each possible set of replicas, whether one of them holds the record with no hole before it. */
+  private safety({ record, offset, atMs }: Told, { copies }: Stored): boolean[] {
+    const isSafeIn = (copy: Copy): boolean =>
+      copy.holds(offset, record.id) && this.history.isCompleteUpTo(copy, offset, atMs);
+    return this.history.replicaSets(copies).map((it) => it.some(isSafeIn));
+  }
+
+  /** "Compaction removes a record only after its successor, and the marker that decides a transaction, are flushed." */
+  private keptBy(copies: readonly Copy[]): (told: Told) => boolean {
+    const newest = new Map<string, number>();
+    for (const { batches } of this.rules.isCompacted === true ? copies : []) {
+      for (const { key, offset } of committedRecords(batches))
+        newest.set(key, Math.max(offset, newest.get(key) ?? -1));
+    }
+    return ({ record, offset }) =>
+      (newest.get(record.key) ?? -1) > offset || copies.some((it) => it.holds(offset, record.id));
+  }
+
+  private mayBeDeleted({ record, offset }: Told): boolean {
+    const { retentionMs = Infinity, retentionBytes = Infinity } = this.rules;
+    const expiredMs = Math.max(this.expiredUpToMs, this.court.nowMs() - retentionMs);
+    if (this.isDeleted || offset < this.deletedBefore || record.timestamp <= expiredMs) return true;
+    if (this.sentBytes < retentionBytes) return false;
+    let laterBytes = this.sentBytes;
+    for (const it of this.told.values()) if (it.offset <= offset) laterBytes -= it.record.sizeBytes;
+    return laterBytes >= retentionBytes;
+  }
+
+  /** Returns whether compaction may remove the record without leaving a successor. */
+  private mayBeCleaned({ record }: Told): boolean {
+    if (this.rules.isCompacted !== true) return false;
+    if (record.transaction !== null && !isCommitted(record.transaction)) return true;
+    return record.isTombstone || this.hasSentSuccessor(record, true);
+  }
+
+  /** A record that was sent earlier, by another producer, may still have been appended later. */
+  private hasSentSuccessor({ id, key }: SentRecord, isTombstone = false): boolean {
+    const offset = this.toldOffsets.get(id)!;
+    for (const other of this.sent.values()) {
+      if (other.key !== key || (isTombstone && !other.isTombstone)) continue;
+      if ((this.toldOffsets.get(other.id) ?? Infinity) > offset) return true;
+    }
+    return false;
+  }
+
+  private fail(message: string): never {
+    throw new Violation(this.name, message);
+  }
+}
+
+function withTier({ copies, tier }: Stored): Copy[] {
+  const batchesByEpoch = new Map<number, Batch[]>();
+  // After an unclean election, the tier can hold two records at one offset.
+  for (const batch of tier)
+    batchesByEpoch.set(batch.leaderEpoch, [
+      ...(batchesByEpoch.get(batch.leaderEpoch) ?? []),
+      batch,
+    ]);
+  return [...copies, ...[...batchesByEpoch.values()].map((it) => new Copy(-1, 'tier', it))];
+}
+
+function heldIn(stored: Stored): (told: Told) => boolean {
+  const copies = withTier(stored);
+  return ({ record, offset }) =>
+    stored.aside.has(record.id) || copies.some((it) => it.holds(offset, record.id));
+}

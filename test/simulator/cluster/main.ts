@@ -1,0 +1,57 @@
+/**
+ * `npm run simulate`: runs seeds of the cluster simulation, one after another in this process.
+ *
+ *   --seed N      the first seed. Default: a fresh one
+ *   --seeds N     the number of seeds. Default: 1 with --seed, and otherwise 1000
+ *   --minutes N   start no seed after this time
+ *   --history     print everything that happens
+ */
+import { randomInt } from 'node:crypto';
+import { parseArgs } from 'node:util';
+import { simulateCluster } from './simulation.ts';
+import { SITUATIONS } from './situations.ts';
+
+/** A run of this many seeds must reach every situation. */
+const COVERING_SEEDS = 1000;
+
+const { values } = parseArgs({
+  options: {
+    seed: { type: 'string' },
+    seeds: { type: 'string' },
+    minutes: { type: 'string', default: 'Infinity' },
+    history: { type: 'boolean', default: false },
+  },
+});
+const firstSeed = Number(values.seed ?? randomInt(1000, 2 ** 31));
+const seedsMax = Number(values.seeds ?? (values.seed === undefined ? COVERING_SEEDS : 1));
+const endMs = Number(values.minutes) * 60_000;
+if (!(Number.isInteger(firstSeed) && seedsMax > 0 && endMs > 0))
+  throw new Error('--seed takes an integer, and --seeds and --minutes take positive numbers');
+
+const counts = new Map(SITUATIONS.map((situation) => [situation, 0]));
+let [passed, failed] = [0, 0];
+for (let seed = firstSeed; seed < firstSeed + seedsMax && performance.now() < endMs; seed++) {
+  try {
+    for (const it of simulateCluster(seed, values.history ? console.log : undefined))
+      counts.set(it, counts.get(it)! + 1);
+    passed++;
+  } catch (error) {
+    const { message, cause } = error as Error;
+    console.log(`FAILED ${message}\n${values.history ? (cause as Error).stack : ''}`);
+    failed++;
+  }
+}
+
+const seeds = passed + failed;
+const { user, system } = process.cpuUsage();
+for (const [situation, count] of seeds > 1 ? counts : []) {
+  const isMissed = count === 0 && seeds >= COVERING_SEEDS;
+  console.log(
+    isMissed ? `FAILED never reached: ${situation}` : `${String(count).padStart(6)}  ${situation}`,
+  );
+  if (isMissed) failed++;
+}
+const perHour = Math.round((seeds * 3600e6) / (user + system));
+console.log(`seeds ${firstSeed} to ${firstSeed + seeds - 1}, at ${perHour} seeds per core-hour`);
+console.log(`${passed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,185 @@
+/** Does what the manual tells an operator to do, and nothing else, and waits until the cluster has recovered. */
+import type { Broker } from '../../../src/broker/broker.ts';
+import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { askAny } from './clients/admin.ts';
+import type { Agent, Script } from './clients/agent.ts';
+import { CoordinatorRoute, type Route } from './clients/routing.ts';
+import { SHARE_GROUP, SHARE_TOPIC } from './clients/share-member.ts';
+import type { Stage } from './stage.ts';
+import { RECOVERY_MS, type Workload } from './workload.ts';
+
+/** How long the operator watches an offline partition before it gives up its records. */
+const PATIENCE_MS = 8000;
+const UNCLEAN = 1;
+
+export class Operator {
+  /** The nodes that have lost a log directory, or had one replaced by a backup. */
+  readonly replaced: Set<number> = new Set();
+  private readonly stage: Stage;
+  private readonly workload: Workload;
+
+  constructor(stage: Stage, workload: Workload) {
+    this.stage = stage;
+    this.workload = workload;
+  }
+
+  /** The most recent metadata of any running node. */
+  get image(): MetadataImageView {
+    const images = this.stage.machines.nodes
+      .filter((it) => it.isUp)
+      .map((it) => it.sim.broker.image);
+    return images.reduce((a, b) => (b.metadataOffset > a.metadataOffset ? b : a));
+  }
+
+  start(nodeId: number): void {
+    const { stage } = this;
+    stage.note(`starting node ${nodeId}`);
+    stage.failing.delete(nodeId);
+    stage.machines.restart(nodeId);
+  }
+
+  /** Follows the phases of a graceful shutdown. The node may halt during any of them. */
+  shutDown(nodeIds: readonly number[], stopsWholeCluster = false): void {
+    const { stage } = this;
+    const { machines } = stage;
+    stage.note(`shutting down node ${nodeIds}`);
+    for (const nodeId of nodeIds) machines.paused.delete(nodeId);
+    const running = () => nodeIds.map((id) => machines.node(id)).filter(({ isUp }) => isUp);
+    const phase = (begin: (broker: Broker) => void, isOver: (broker: Broker) => boolean): void => {
+      for (const node of running()) {
+        begin(node.sim.broker);
+        node.isWoken = true;
+      }
+      stage.runFor(1);
+      stage.waitFor(() => {
+        const [late] = running().filter(({ sim }) => !isOver(sim.broker));
+        return late && `node ${late.nodeId} has not shut down`;
+      }, RECOVERY_MS);
+    };
+    phase(
+      (it) => it.beginControlledShutdown(stopsWholeCluster),
+      (it) => it.isControlledShutdownDone,
+    );
+    phase(
+      (it) => it.beginStop(),
+      (it) => it.isDrained,
+    );
+    for (const { sim } of running()) sim.net.cutClients();
+    phase(
+      (it) => it.beginClose(),
+      (it) => it.hasShutDown,
+    );
+    for (const { nodeId, sim } of running()) {
+      sim.broker.close();
+      machines.kill(nodeId);
+    }
+  }
+
+  /** Waits until every node runs, and every replica is in sync. */
+  recover(): void {
+    const { stage } = this;
+    let electAtMs = stage.nowMs + PATIENCE_MS;
+    stage.waitFor(() => {
+      for (const { nodeId, isUp } of stage.machines.nodes) if (!isUp) this.start(nodeId);
+      if (stage.nowMs >= electAtMs) {
+        electAtMs = stage.nowMs + PATIENCE_MS;
+        this.electReplaced();
+      }
+      return this.findUnhealthy();
+    }, RECOVERY_MS);
+    stage.isolated.clear();
+  }
+
+  findUnhealthy(): string | undefined {
+    const { image } = this;
+    const { machines, world } = this.stage;
+    if (machines.findController() === undefined) return 'no controller is active';
+    for (const { nodeId, sim } of machines.nodes) {
+      const { broker } = sim;
+      const registration = image.brokers.get(nodeId);
+      const isRegistered = registration?.brokerEpoch === broker.brokerEpoch && !registration.fenced;
+      if (!broker.isReady || (world.brokerIds.includes(nodeId) && !isRegistered))
+        return `node ${nodeId} is not ready`;
+      if (!broker.quorum.hasLiveLeader || broker.image.metadataOffset < image.metadataOffset)
+        return `node ${nodeId} has not caught up with the quorum`;
+      for (const { cause, sentence } of broker.findings.values()) {
+        if (cause === 'notVoter') return sentence;
+        if (cause === 'tierNotOwned' && !this.stage.judge.mayNeedTakeover)
+          throw new Error(sentence);
+      }
+    }
+    for (const { name, partitions } of image.topicsById.values()) {
+      for (const [
+        index,
+        { leader, isr, replicas, addingReplicas, removingReplicas },
+      ] of partitions.entries()) {
+        const isMoving = addingReplicas.length + removingReplicas.length > 0;
+        if (leader < 0 || isr.length < replicas.length || isMoving)
+          return `${name}-${index}: the leader is ${leader}, and the ISR is [${isr}] of [${replicas}]`;
+      }
+    }
+    return undefined;
+  }
+
+  /** A partition "stays offline if all its replicas are empty and in replaced log directories". */
+  private electReplaced(): void {
+    const { stage } = this;
+    for (const { name, partitions } of this.image.topicsById.values()) {
+      for (const [index, { leader, replicas, addingReplicas }] of partitions.entries()) {
+        const isLost = (id: number): boolean =>
+          this.replaced.has(id) || addingReplicas.includes(id);
+        if (leader >= 0 || !replicas.every(isLost)) continue;
+        stage.note(`electing an unclean leader of ${name}-${index}`);
+        stage.reached.add('the operator elects an empty replica');
+        const topicPartitions = [{ topic: name, partitions: [index] }];
+        this.workload.spawn('the unclean election', function* (agent) {
+          const request = { electionType: UNCLEAN, topicPartitions, timeoutMs: 3000 };
+          yield* askAny(agent, 'ElectLeaders', 2, request);
+        });
+      }
+    }
+  }
+}
+
+/**
+ * Runs `odradek transactions find-hanging` and `abort`. Only transactions that the judge has exempted may hang. Returns
+ * whether no transaction was open.
+ */
+export function* abortHanging(agent: Agent, routes: readonly Route[]): Script<boolean> {
+  const { stage } = agent;
+  let openCount = 0;
+  for (const route of stage.world.work.has('transactions') ? routes : []) {
+    const topics = [{ name: route.topic, partitionIndexes: [route.index] }];
+    const { nodeId, ledger } = yield* route.find();
+    const response = yield* agent.ask(nodeId, 'DescribeProducers', 0, { topics });
+    const { errorCode, activeProducers = [] } = response?.topics[0]?.partitions[0] ?? {};
+    const open = activeProducers.filter((it) => it.currentTxnStartOffset >= 0);
+    openCount += errorCode === ErrorCode.NONE ? open.length : 1;
+    if (errorCode !== ErrorCode.NONE) yield* route.retry();
+    for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
+      if (!stage.judge.transactions.mayHang(producerId)) continue;
+      stage.note(`aborting the transaction of producer ${producerId} in ${ledger.name}`);
+      stage.reached.add('the operator aborts a hanging transaction');
+      const marker = { producerId, producerEpoch, coordinatorEpoch, transactionResult: false };
+      yield* agent.ask(nodeId, 'WriteTxnMarkers', 1, { markers: [{ ...marker, topics }] });
+    }
+  }
+  return openCount === 0;
+}
+
+/** Gives a share group that may have lost its state a new one. The group must have no members. */
+export function* resetShareOffsets(agent: Agent): Script {
+  const coordinator = new CoordinatorRoute(agent, SHARE_GROUP);
+  const topics = [{ topicName: SHARE_TOPIC, partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
+  for (; ; yield* coordinator.retry()) {
+    const request = { groupId: SHARE_GROUP, topics };
+    const response = yield* agent.ask(
+      yield* coordinator.find(),
+      'AlterShareGroupOffsets',
+      0,
+      request,
+    );
+    if (response?.responses[0]?.partitions[0]?.errorCode === ErrorCode.NONE) return;
+  }
+}

@@ -1,0 +1,154 @@
+/** What the clients, the faults and the operator of one seed share. */
+import { Prng } from '../../../src/base/prng.ts';
+import { checkStateInvariants } from '../checkers/state-invariants.ts';
+import { Choices } from '../choices.ts';
+import type { SimNode } from '../sim-cluster.ts';
+import { filesOf, settledTree } from './files.ts';
+import { EVERYTHING, History, LOGGED } from './history.ts';
+import { Disks } from './judge/disks.ts';
+import { Judge } from './judge/judge.ts';
+import { Leaderships } from './leaderships.ts';
+import { Machines } from './machines.ts';
+import { type ReportedSituation, situationsIn } from './situations.ts';
+import { drawWorld, type World } from './world.ts';
+
+const CONDITION_INTERVAL_MS = 50;
+/** A check after every tick takes a tenth of a seed's time. */
+const TICKS_BETWEEN_CHECKS = 7;
+/** A node that is not cut off learns of its successor within this time. */
+const HANDOVER_MS = 1000;
+
+/** The cluster has not done something within the simulated time that it is allowed. */
+export class Timeout extends Error {}
+
+export class Stage extends Choices {
+  declare readonly prng: Prng;
+  readonly world: World;
+  readonly machines: Machines;
+  readonly judge: Judge;
+  readonly history: History = new History();
+  readonly reached: Set<ReportedSituation> = new Set();
+  /** The situations that the brokers' logs have revealed. */
+  readonly logged: Set<string> = new Set();
+  /** The nodes that a fault may have cut off or paused since the cluster was last whole. */
+  readonly isolated: Set<number> = new Set();
+  /** The nodes whose disks have returned an error since they started. Only these may halt. */
+  readonly failing: Set<number> = new Set();
+  /** When the last burst of requests began. */
+  burstAtMs = 0;
+  private readonly leaderships: Leaderships = new Leaderships();
+  private lastId = 0;
+
+  constructor(seed: number) {
+    super(new Prng(seed).split());
+    const world = drawWorld(this.prng);
+    this.world = world;
+    this.machines = new Machines(seed, world, {
+      onTicked: (node) => this.onTicked(node),
+      onHalted: (nodeId, reason) => this.onHalted(nodeId, reason),
+    });
+    const { clock } = this.machines;
+    const court = {
+      nowMs: () => clock.wallMs,
+      note: (subject: string, text: string) => this.history.add(clock.nowMs, subject, text),
+    };
+    this.judge = new Judge(court, world.topics, world.minIsr);
+  }
+
+  get nowMs(): number {
+    return this.machines.clock.nowMs;
+  }
+
+  get wallMs(): number {
+    return this.machines.clock.wallMs;
+  }
+
+  get directories(): string[] {
+    return [...new Set([...this.world.logDirs, this.world.metadataLogDir])];
+  }
+
+  /** Returns a name that nothing else in this seed has. */
+  unique(prefix: string): string {
+    return `${prefix}${++this.lastId}`;
+  }
+
+  shuffled<Item>(items: readonly Item[]): Item[] {
+    const left = [...items];
+    return items.flatMap(() => left.splice(this.prng.below(left.length), 1));
+  }
+
+  /** Notes a fault or an operator's command. */
+  note(text: string): void {
+    this.history.add(this.nowMs, EVERYTHING, text);
+  }
+
+  /** Returns the time up to which this node must know what other nodes have acknowledged. */
+  freshUpToMs(nodeId: number): number {
+    return this.isolated.has(nodeId) ? -Infinity : this.wallMs - HANDOVER_MS;
+  }
+
+  runFor(ms: number): void {
+    const { machines } = this;
+    const endMs = this.nowMs + ms;
+    machines.events.add(endMs, () => {});
+    while (this.nowMs < endMs) machines.step();
+  }
+
+  /** Runs until nothing is missing. `findMissing` describes what the cluster has not done yet. */
+  waitFor(findMissing: () => string | undefined, limitMs: number): void {
+    const endMs = this.nowMs + limitMs;
+    for (let missing = findMissing(); missing !== undefined; missing = findMissing()) {
+      if (this.nowMs > endMs) throw new Timeout(`after ${limitMs / 1000} s, ${missing}`);
+      this.runFor(CONDITION_INTERVAL_MS);
+    }
+  }
+
+  readDisks(): Disks {
+    const { machines, directories } = this;
+    const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
+    const byNode = new Map(this.world.brokerIds.map((nodeId) => [nodeId, files(nodeId)]));
+    return new Disks(byNode, machines.store?.objects ?? new Map());
+  }
+
+  /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */
+  destroy(kind: 'unflushed' | 'flushed', fault: () => void): void {
+    // The clients first take the responses that the brokers have sent.
+    this.machines.deliverDue();
+    const before = this.readDisks();
+    fault();
+    const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
+    for (const name of rewound)
+      this.reached.add(name.startsWith('__') ? 'internal state is lost' : 'records are lost');
+  }
+
+  /** Forgets the leader epochs, which a cluster that was restored from a backup uses again. */
+  onRestored(backupAtMs: number): void {
+    this.leaderships.clear();
+    this.judge.onRestored(backupAtMs);
+  }
+
+  private onTicked(node: SimNode): void {
+    const { nodeId, sim } = node;
+    for (const { level, message } of sim.lines.splice(0)) {
+      if (message.includes(' is denied ')) continue;
+      this.history.add(this.nowMs, LOGGED, `node ${nodeId} ${level}: ${message}`);
+      for (const situation of situationsIn(message)) this.logged.add(situation);
+    }
+    if (!node.isUp) return;
+    if (this.machines.clock.ticks % TICKS_BETWEEN_CHECKS === 0) checkStateInvariants(sim.broker);
+    this.leaderships.check(node);
+    if (sim.skewMs <= 0) return;
+    for (const { topic, topicId, partitionIndex, leaderId } of sim.broker.partitions.values()) {
+      if (leaderId !== nodeId || topic.startsWith('__')) continue;
+      this.judge.ledger(topic, topicId, partitionIndex).onLeaderClock(this.wallMs + sim.skewMs);
+    }
+  }
+
+  private onHalted(nodeId: number, reason: string): void {
+    this.note(`node ${nodeId} halts: ${reason}`);
+    // A broker gives up after a minute without a controller, and a supervisor starts it again.
+    if (reason.includes('initial.broker.registration.timeout.ms')) return;
+    if (!this.failing.has(nodeId)) throw new Error(`node ${nodeId} has halted: ${reason}`);
+    this.reached.add('a node halts after a disk error');
+  }
+}
