@@ -21,7 +21,13 @@ import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
 import { epochToClaim } from './log/recovery/suspected-losses.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
-import { openStorage, type Storage, StorageError } from './storage/storage-format.ts';
+import { recoverMetadata } from './storage/metadata-repair.ts';
+import {
+  checkMetaProperties,
+  openStorage,
+  type Storage,
+  StorageError,
+} from './storage/storage-format.ts';
 
 export type OpenNode = {
   readonly storage: Storage;
@@ -48,6 +54,8 @@ export function openNode(
 ): OpenNode {
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
+  const checksFiles = disk.replaysWithoutChecksums !== true;
+  if (checksFiles) checkIds(disk, config, logger);
   const storage = openStorage(
     disk,
     {
@@ -65,6 +73,7 @@ export function openNode(
     const place = config.boolean('odradek.memory') ? 'memory' : logDir;
     logger.info(`formatted ${place} for cluster ${storage.clusterId}`);
   }
+  if (checksFiles) recoverMetadata(disk, storage.metadataLogDir, config.isAlone, logger);
   const logs = openLogs(disk, config, storage, prng.split(), logger, memory);
   // The clean shutdown markers must be read first, because loading the logs removes them.
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
@@ -95,6 +104,17 @@ export function openNode(
     maxRetentionMs: config.long('metadata.max.retention.ms'),
   };
   return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch };
+}
+
+function checkIds(disk: Disk, config: KafkaConfig, logger: BrokerLogger): void {
+  for (const logDir of new Set([config.metadataLogDir, ...config.logDirs])) {
+    try {
+      const warning = checkMetaProperties(disk, logDir, config.nodeId);
+      if (warning !== null) logger.warn(warning);
+    } catch {
+      // `openStorage` reads the file again, and reports a directory that cannot be used.
+    }
+  }
 }
 
 /**

@@ -249,12 +249,14 @@ function addVerify(program: Command): void {
   program
     .command('verify <dirs...>')
     .description(
-      'Check the data directories of a stopped broker and report what log recovery would do.',
+      'Check the data directories of a stopped broker for damage, and report what log recovery would do.',
     )
+    .option('--repair', 'print the damaged records that a repair would drop')
+    .option('--execute', 'with --repair: drop them, and rebuild the other damaged files')
     .option('--json', 'print JSON')
     .action(async (directories, options) => {
       const { verifyDirectories } = await import('./storage/verify.ts');
-      verifyDirectories(directories, options);
+      await verifyDirectories(directories, options);
     });
 }
 

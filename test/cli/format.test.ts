@@ -76,7 +76,8 @@ describe('odradek format', () => {
       expect(withoutTime(own)).toEqual(withoutTime(kafkas(name)));
     }
     const own = readFileSync(join(root, 'a/meta.properties'), 'utf8');
-    const withoutDate = (text: string): string => text.replace(/^#\w.*\n/m, '');
+    const withoutDate = (text: string): string =>
+      text.replace(/^#crc32c=\w{8}/, '#').replace(/^#\w.*\n/m, '');
     expect(withoutDate(own)).toBe(withoutDate(kafkas('meta.properties').toString()));
     expect(readdirSync(join(root, 'b')).sort()).toEqual([
       'bootstrap.checkpoint',

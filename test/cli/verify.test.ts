@@ -78,17 +78,15 @@ describe('verify', () => {
     expect(verifyDirectory(root).problems).toEqual([]);
   });
 
-  it('reports corrupt files that would fail startup', () => {
+  it('reports a corrupt meta.properties and quorum-state', () => {
     fill(true);
     mkdirSync(join(root, '__cluster_metadata-0'));
     writeFileSync(join(root, '__cluster_metadata-0', 'quorum-state'), 'foo');
     writeFileSync(join(root, 'meta.properties'), 'foo');
     const problems = verifyDirectory(root).problems.map(({ problem }) => problem);
     expect(problems).toEqual([
-      expect.stringMatching(/^startup would fail: .* is not a meta.properties file of version 1$/),
-      expect.stringMatching(
-        /^startup would fail: .* is not a quorum-state file of version 0 or 1$/,
-      ),
+      expect.stringMatching(/^startup would fail: .* is not a meta.properties file of version 1/),
+      'it is malformed or has a wrong checksum',
     ]);
   });
 
@@ -145,14 +143,14 @@ describe('verify', () => {
     const { problems } = verifyDirectory(root);
     expect(problems).toHaveLength(1);
     expect(problems[0]).toMatchObject({ path: first });
-    expect(problems[0]!.problem).toContain('checksum');
+    expect(problems[0]!.problem).toMatch(/^offsets 0 to 0 .*its CRC is wrong/);
   });
 
   it.each([
     ['.index', 7, 1, 'index entry 0 points to byte'],
     ['.timeindex', 7, 1, 'time index entry 0 has timestamp'],
-    ['.index', 3, 0x7f, 'is not greater than the previous entry'],
-    ['.timeindex', 11, 0x7f, 'is not greater than the previous entry'],
+    ['.index', 3, 0x7f, 'not greater than the previous entry'],
+    ['.timeindex', 11, 0x7f, 'not greater than the previous entry'],
   ])('compares every %s with the batches', (suffix, at, bits, problem) => {
     fill(true);
     const [first] = [...contents().keys()].filter((path) => path.endsWith(suffix)).sort();

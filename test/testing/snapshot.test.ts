@@ -80,11 +80,11 @@ describe('a snapshot', () => {
   it('a snapshot that fails to start leaves the current broker serving', async () => {
     await using kafka = await startTestBroker({ topics });
     const broken = (await kafka.snapshot()) as MemorySnapshot;
-    const path = `${broken['logDir']}/__cluster_metadata-0/quorum-state`;
+    const path = `${broken['logDir']}/meta.properties`;
     broken['disk'].writeFileAtomic(path, Buffer.from('{'), false);
     const client = new Client(kafka);
     await client.fetchMetadata(['orders']);
-    await expect(kafka.restore(broken)).rejects.toThrow('quorum-state');
+    await expect(kafka.restore(broken)).rejects.toThrow('meta.properties');
     await client.fetchMetadata(['orders']);
     await client.close();
     await kafka.produce('orders', { value: 'c' });
@@ -132,11 +132,11 @@ describe('a snapshot', () => {
     const saved = join(directory, 'damaged');
     await using kafka = await startTestBroker({ topics });
     await (await kafka.snapshot()).save(saved);
-    const quorumState = join(saved, '__cluster_metadata-0', 'quorum-state');
-    const before = readFileSync(quorumState);
-    writeFileSync(quorumState, '{');
-    await expect(startTestBroker({ from: saved })).rejects.toThrow(`${quorumState} is`);
-    writeFileSync(quorumState, before);
+    const metadataLog = join(saved, '__cluster_metadata-0', '00000000000000000000.log');
+    const before = readFileSync(metadataLog);
+    writeFileSync(metadataLog, Buffer.from(before).fill(0xff, 100, 110));
+    await expect(startTestBroker({ from: saved })).rejects.toThrow(`${metadataLog} is damaged`);
+    writeFileSync(metadataLog, before);
     rmSync(join(saved, 'orders-1', '00000000000000000000.log'));
     await expect(startTestBroker({ from: saved })).rejects.toThrow(
       `${join(saved, 'orders-1')} has no .log files: check whether a .gitignore excludes *.log`,

@@ -3,8 +3,12 @@
  * directory (OffsetCheckpointFile), the leader epochs of a log (LeaderEpochCheckpointFile),
  * `partition.metadata` (PartitionMetadataFile) and the clean-shutdown marker.
  *
+ * A checkpoint may end with a checksum of its other entries. That line has the form of an entry for a topic that cannot
+ * exist, so Apache Kafka accepts it, and omits it when it writes the file.
+ *
  * Nothing here throws on bad content: a reader gets null and decides what a missing file means.
  */
+import { crc32c } from '../../base/crc32c.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { isUuid, type Uuid } from '../../base/uuid.ts';
 import type { Disk } from './disk.ts';
@@ -17,12 +21,42 @@ export type TopicPartitionOffset = {
 
 export type EpochEntry = { readonly leaderEpoch: number; readonly startOffset: number };
 
-/** Parses a checkpoint file: version 0, the entry count, then one line per entry. Returns null if malformed. */
+const CHECKSUM_PREFIX = '#crc32c=';
+
+/** Returns the CRC-32C of a text as eight hexadecimal digits. */
+export function textChecksum(text: string): string {
+  const bytes = Buffer.from(text);
+  return crc32c(bytes, 0, bytes.length).toString(16).padStart(8, '0');
+}
+
+function checksumLine(lines: readonly string[]): string {
+  return `${CHECKSUM_PREFIX}${textChecksum(lines.join('\n'))} 0 0`;
+}
+
+/**
+ * Parses a checkpoint file: version 0, the entry count, then one line per entry. Returns null if it is malformed, or has
+ * a wrong checksum.
+ */
 export function parseLines(content: Buffer): string[] | null {
   const lines = content.toString('utf8').split('\n');
   if (lines.at(-1) === '') lines.pop();
   if (lines[0] !== '0' || !/^\d+$/.test(lines[1] ?? '')) return null;
-  return lines.length - 2 === Number(lines[1]) ? lines.slice(2) : null;
+  if (lines.length - 2 !== Number(lines[1])) return null;
+  const entries = lines.slice(2).filter((line) => !line.startsWith(CHECKSUM_PREFIX));
+  const hasChecksum = entries.length < lines.length - 2;
+  return !hasChecksum || lines.includes(checksumLine(entries)) ? entries : null;
+}
+
+/** Replaces a checkpoint file, and adds the checksum. Throws on an I/O error. */
+export function writeLines(
+  disk: Disk,
+  path: string,
+  lines: readonly string[],
+  isDurable: boolean,
+): void {
+  const isPlain = lines.length === 0 || disk.replaysWithoutChecksums === true;
+  const content = formatLines(isPlain ? lines : [...lines, checksumLine(lines)]);
+  disk.writeFileAtomic(path, content, isDurable);
 }
 
 export function formatLines(lines: readonly string[]): Buffer {
@@ -49,8 +83,8 @@ function areExact(one: number, other: number): boolean {
   return Number.isSafeInteger(one) && Number.isSafeInteger(other);
 }
 
-export function formatOffsets(entries: readonly TopicPartitionOffset[]): Buffer {
-  return formatLines(entries.map((e) => `${e.topic} ${e.partition} ${e.offset}`));
+export function offsetLines(entries: readonly TopicPartitionOffset[]): string[] {
+  return entries.map((e) => `${e.topic} ${e.partition} ${e.offset}`);
 }
 
 export function parseEpochs(content: Buffer): EpochEntry[] | null {
@@ -96,14 +130,23 @@ export function parseCleanShutdown(content: Buffer | null): number | null {
   return match === null ? null : Number(match[1]);
 }
 
-/** Reads a checkpoint file into a map keyed by `topic-partition`. A missing or malformed file counts as empty. */
-export function readOffsets(disk: Disk, path: string, logger: BrokerLogger): Map<string, number> {
+/**
+ * Reads a checkpoint file into a map keyed by `topic-partition`. A missing or malformed file counts as empty, and
+ * `onLost` is then called.
+ */
+export function readOffsets(
+  disk: Disk,
+  path: string,
+  logger: BrokerLogger,
+  onLost?: (isMalformed: boolean) => void,
+): Map<string, number> {
   const offsets = new Map<string, number>();
   const content = disk.readFile(path);
   // Apache Kafka creates an empty cleaner checkpoint file before the first cleaning.
-  if (content === null || content.length === 0) return offsets;
-  const entries = parseOffsets(content);
-  if (entries === null) logger.warn(`${path} is malformed; treating it as empty.`);
+  const isMissing = content === null || content.length === 0;
+  const entries = isMissing ? null : parseOffsets(content);
+  if (entries === null && !isMissing) logger.warn(`${path} is malformed; treating it as empty.`);
+  if (entries === null) onLost?.(!isMissing);
   for (const entry of entries ?? []) offsets.set(`${entry.topic}-${entry.partition}`, entry.offset);
   return offsets;
 }

@@ -40,6 +40,8 @@ export interface Disk {
    * calls that the recording lacks.
    */
   readonly replaysEarlierRelease?: boolean;
+  /** Likewise for a release that wrote no checksums into its text files, and did not check the metadata log at startup. */
+  readonly replaysWithoutChecksums?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;
   /** Opens for reading and writing; creates the file when it is missing and `create` is set. */

@@ -6,7 +6,7 @@
  * - An `expected` range may contain gaps. It is durable before the cleaner or a follower creates a gap in it.
  * - A `lost` range is a gap that recovery has found. It stays until the replica truncates it away or accepts it.
  */
-import { formatLines, parseLines } from './checkpoints.ts';
+import { parseLines, writeLines } from './checkpoints.ts';
 import type { Disk } from './disk.ts';
 import { OFFSET_GAP_FILE } from './file-names.ts';
 import type { LogState, OffsetGap } from './log-state.ts';
@@ -36,7 +36,7 @@ export function readGaps(disk: Disk, directory: string): KnownGaps | null {
 export function writeGaps(disk: Disk, directory: string, before: KnownGaps, gaps: KnownGaps): void {
   const [old, lines] = [linesOf(before), linesOf(gaps)];
   if (old.join() === lines.join() || disk.replaysEarlierRelease) return;
-  disk.writeFileAtomic(`${directory}/${OFFSET_GAP_FILE}`, formatLines(lines), true);
+  writeLines(disk, `${directory}/${OFFSET_GAP_FILE}`, lines, true);
 }
 
 function linesOf(gaps: KnownGaps): string[] {

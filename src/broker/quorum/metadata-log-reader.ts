@@ -3,13 +3,25 @@
  * and blocks the node, so it is for startup and for single old batches.
  */
 
-import { batchSizeBytes, HEADER_SIZE_BYTES } from '../../protocol/records/record-batch.ts';
+import {
+  baseOffset,
+  batchSizeBytes,
+  HEADER_SIZE_BYTES,
+  lastOffset,
+  partitionLeaderEpoch,
+} from '../../protocol/records/record-batch.ts';
 import type { Log } from '../log/log.ts';
 import { findPositionSync, type Segment } from '../log/segments/segment.ts';
+import { findFrameFault } from '../log/soundness/batch-frame.ts';
 import { decodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { StorageError } from '../storage/storage-format.ts';
 
+/** Damage that a running node has found. A snapshot that contains the record at `offset` makes the file unnecessary. */
+export type MetadataDamage = { readonly offset: number; readonly text: string };
+
 const CHUNK_BYTES = 1024 * 1024;
+/** The size of a read for one batch. The reader enlarges it for a batch that does not fit. */
+export const BATCH_READ_BYTES: number = 16 * 1024;
 
 /** Yields the batches from the one that contains `startOffset` to the end of the log. */
 export function* readMetadataLogSync(
@@ -44,7 +56,8 @@ function* readSegmentSync(
       const wholeBytes = batchSizeBytes(piece, at);
       if (at + wholeBytes > sizeBytes) break;
       const batch = decodeMetadataBatch(piece, at);
-      if (batch === null) throw damaged(segment, positionBytes + at);
+      if (batch === null || !hasCachedEpoch(log, piece, at))
+        throw damaged(segment, positionBytes + at);
       at += wholeBytes;
       yield batch;
     }
@@ -58,6 +71,57 @@ function* readSegmentSync(
     }
     positionBytes += at;
   }
+}
+
+/** Checks the batches that a read from `offset` has returned, before another replica gets them. */
+export function findReadDamage(
+  log: Log,
+  offset: number,
+  chunks: readonly Buffer[],
+): MetadataDamage | null {
+  let nextOffset = offset;
+  for (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += batchSizeBytes(chunk, at)) {
+      const isSound =
+        findFrameFault(chunk, at, chunk.length) === null &&
+        // A faulty replica may ask for an offset inside a batch.
+        (baseOffset(chunk, at) === nextOffset ||
+          (nextOffset === offset && baseOffset(chunk, at) < offset)) &&
+        hasCachedEpoch(log, chunk, at);
+      if (!isSound) return damageAt(log, nextOffset);
+      nextOffset = lastOffset(chunk, at) + 1;
+    }
+  }
+  return nextOffset === offset && offset < log.writtenEndOffset ? damageAt(log, offset) : null;
+}
+
+/**
+ * Compares the epochs that begin up to `endOffset` with their batches. Startup does not scan that part of the log, and a
+ * wrong epoch would tell a follower to discard committed records.
+ */
+export function findEpochDamage(log: Log, endOffset: number): MetadataDamage | null {
+  const starts = log.epochs.list().map(({ startOffset }) => startOffset);
+  for (const offset of starts.flatMap((it) => [it - 1, it])) {
+    if (offset < log.logStartOffset || offset >= endOffset) continue;
+    try {
+      const [batch] = readMetadataLogSync(log, offset, BATCH_READ_BYTES);
+      if (batch?.leaderEpoch !== log.epochForOffset(offset)) return damageAt(log, offset);
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      return damageAt(log, offset);
+    }
+  }
+  return null;
+}
+
+function hasCachedEpoch(log: Log, buffer: Buffer, at: number): boolean {
+  const cached = log.epochForOffset(baseOffset(buffer, at));
+  return cached < 0 || cached === partitionLeaderEpoch(buffer, at);
+}
+
+function damageAt({ segments }: Log, offset: number): MetadataDamage {
+  const { path } = segments.at(Math.max(0, segments.floorIndex(offset)))!.file;
+  return { offset, text: `${path} or its leader epochs are damaged at offset ${offset}` };
 }
 
 /** Builds the error for a corrupt segment. Recovery has already truncated torn writes, so this is disk corruption. */

@@ -9,6 +9,7 @@ import type { Disk } from '../log/disk.ts';
 import {
   type DecodedSnapshot,
   decodeSnapshot,
+  isSoundSnapshot,
   parseSnapshotFileName,
   type SnapshotContent,
   SnapshotEncoder,
@@ -115,6 +116,8 @@ export class MetadataSnapshots {
     }
     this.putInPlace(id);
     const { sizeBytes } = writing;
+    // A snapshot that replaces a damaged one may have the same name.
+    if (this.find(id) !== undefined) this.files.pop();
     this.files.push({ endOffset, quorumEpoch, sizeBytes, lastContainedLogTimestampMs });
     return endOffset;
   }
@@ -123,11 +126,19 @@ export class MetadataSnapshots {
     return this.files.find((it) => it.endOffset === endOffset && it.quorumEpoch === epoch);
   }
 
-  /** Reads up to `sizeBytesMax` bytes at `positionBytes` from a snapshot, which must exist. */
+  /** Returns the path of a listed snapshot whose file is damaged or missing, and otherwise null. */
+  findDamage({ endOffset, epoch }: RaftSnapshotId): string | null {
+    const path = this.pathOf({ endOffset, quorumEpoch: epoch });
+    if (this.disk.replaysWithoutChecksums) return null;
+    return isSoundSnapshot(this.disk.readFile(path)) ? null : path;
+  }
+
+  /** Reads up to `sizeBytesMax` bytes at `positionBytes` from a listed snapshot. A file that is gone has none. */
   readChunk(id: RaftSnapshotId, positionBytes: number, sizeBytesMax: number): Buffer {
     const file = this.find(id);
     assert(file !== undefined, 'the snapshot to read does not exist');
     const sizeBytes = Math.max(0, Math.min(sizeBytesMax, file.sizeBytes - positionBytes));
+    if (this.isGone(file)) return Buffer.alloc(0);
     const chunk = Buffer.allocUnsafeSlow(sizeBytes);
     const handle = this.disk.open(this.pathOf(file), false);
     const readBytes = this.disk.readSync(handle, positionBytes, chunk);
@@ -167,9 +178,7 @@ export class MetadataSnapshots {
    * (KafkaRaftLog.forgetSnapshotsBefore).
    */
   deleteAllButLatest(): void {
-    for (const file of this.files.splice(0, this.files.length - 1)) {
-      this.disk.remove(this.pathOf(file));
-    }
+    for (const file of this.files.splice(0, this.files.length - 1)) this.remove(file);
   }
 
   /**
@@ -178,7 +187,7 @@ export class MetadataSnapshots {
    */
   deleteBefore(logStartOffset: number): void {
     while ((this.files[0]?.endOffset ?? Infinity) < logStartOffset) {
-      this.disk.remove(this.pathOf(this.files.shift()!));
+      this.remove(this.files.shift()!);
     }
   }
 
@@ -198,10 +207,18 @@ export class MetadataSnapshots {
       if (oldest === undefined || next === undefined) return logStartOffset;
       const isTooMuch = retentionBytes >= 0 && logSizeBytes + this.sizeBytes > retentionBytes;
       if (!isTooMuch && !this.isOlderThan(oldest, retentionMs, wallMs)) return logStartOffset;
-      this.disk.remove(this.pathOf(oldest));
+      this.remove(oldest);
       this.files.shift();
       logStartOffset = next.endOffset;
     }
+  }
+
+  private remove(file: SnapshotFile): void {
+    if (!this.isGone(file)) this.disk.remove(this.pathOf(file));
+  }
+
+  private isGone(file: SnapshotFile): boolean {
+    return !this.disk.replaysWithoutChecksums && !this.disk.exists(this.pathOf(file));
   }
 
   private isOlderThan(file: SnapshotFile, retentionMs: number, wallMs: number): boolean {

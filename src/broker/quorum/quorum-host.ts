@@ -7,6 +7,7 @@
  */
 
 import { assert, unreachable } from '../../base/assert.ts';
+import { HaltError } from '../../base/halt.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
@@ -24,11 +25,13 @@ import {
   quorumStatusOf,
   votersBefore,
 } from '../core/raft/describe-quorum.ts';
+import { NO_ELECTION } from '../core/raft/election-state.ts';
 import { decide, newRaft } from '../core/raft/raft.ts';
 import type {
   RaftCommand,
   RaftEffect,
   RaftOptions,
+  RaftStart,
   SnapshotVoters,
 } from '../core/raft/raft-command.ts';
 import type { RaftRequest, SnapshotId } from '../core/raft/raft-message.ts';
@@ -43,7 +46,9 @@ import type { PeerAddress } from '../peers/peer-connection.ts';
 import { readQuorumState, writeQuorumState } from '../storage/quorum-state.ts';
 import { StorageError } from '../storage/storage-format.ts';
 import { CommittedOffsetFile } from './committed-offset-file.ts';
+import { FlushedEnd } from './flushed-end.ts';
 import { metadataLogFailed, writeOrHalt } from './metadata-log.ts';
+import { findEpochDamage, type MetadataDamage } from './metadata-log-reader.ts';
 import { type CommittedBatch, MetadataLogTail } from './metadata-log-tail.ts';
 import { type LoadedSnapshot, MetadataSnapshots } from './metadata-snapshots.ts';
 import { QuorumLatencies } from './quorum-latencies.ts';
@@ -102,6 +107,8 @@ export class QuorumHost {
   private readonly tail: MetadataLogTail;
   /** Null on a node without other controllers, which never follows a leader. */
   private readonly committedFile: CommittedOffsetFile | null;
+  /** Null while a recording of an earlier release is replayed. */
+  private readonly flushedEnd: FlushedEnd | null;
   private readonly replies: QuorumReplies;
   private readonly reporter: QuorumReporter;
   private installedSnapshot: LoadedSnapshot | null;
@@ -144,6 +151,7 @@ export class QuorumHost {
       options.raft.isAlone || disk.replaysEarlierRelease
         ? null
         : new CommittedOffsetFile(disk, log.directory, this.tail.marks, node.logger);
+    this.flushedEnd = disk.replaysWithoutChecksums ? null : new FlushedEnd(log);
     this.replies = new QuorumReplies(log, this.snapshots);
     this.nowMs = nowMs;
     this.wallMs = wallMs;
@@ -152,18 +160,10 @@ export class QuorumHost {
     const controls = this.tail.loadFrom(this.committedEndOffset, disk);
     this.view = new QuorumLogView(log, this.tail, this.snapshots);
     this.reportedFlushedEndOffset = this.view.flushedEndOffset;
-    const start = {
-      election: readQuorumState(disk, log.directory),
-      snapshot: this.installedSnapshot === null ? null : votersOf(this.installedSnapshot),
-      controls,
-      hasCommitted: this.tail.provesCommit,
-      committedEndOffset: Math.max(
-        this.tail.provenEndOffset,
-        this.committedFile?.readEndOffset() ?? 0,
-      ),
-    };
+    const start = this.loadStart(controls);
     this.raft = newRaft(options.raft, { log: this.view, prng }, start, nowMs, this.out);
     this.reporter = new QuorumReporter(node, this.raft, this.tail, nowMs);
+    if (this.flushedEnd !== null) this.onDamage(findEpochDamage(log, this.committedEndOffset));
     this.performAll();
     if (this.voterIds.length > 1) this.run({ kind: 'electEarly' });
     // A single voter becomes leader immediately, and everything that it had fsynced is committed.
@@ -215,6 +215,11 @@ export class QuorumHost {
     return votersBefore(this.raft, endOffset);
   }
 
+  /** Whether the snapshot or the log that startup has loaded contains metadata records. */
+  get hasMetadata(): boolean {
+    return (this.snapshots.latest?.endOffset ?? 0) > 0 || this.tail.records().next().done !== true;
+  }
+
   /** The offset of the next proposal's first record. */
   get nextOffset(): number {
     return this.log.logEndOffset;
@@ -257,6 +262,7 @@ export class QuorumHost {
     const { flushedEndOffset } = this.view;
     if (flushedEndOffset > this.reportedFlushedEndOffset) {
       this.reportedFlushedEndOffset = flushedEndOffset;
+      this.flushedEnd?.onFlushed();
       this.run({ kind: 'flushed' });
     }
     for (const { ticket, listenerName, request } of this.replies.takeRead(completedReads)) {
@@ -354,6 +360,7 @@ export class QuorumHost {
     if (schedule.isDue(image, nowMs)) {
       const votersBefore = (endOffset: number): VoterSet => this.votersBefore(endOffset);
       const isDone = schedule.write(image, votersBefore, nowMs, wallMs);
+      if (isDone && schedule.isReplacement) this.dropBeforeSnapshot();
       if (isDone) this.run({ kind: 'snapshotsChanged' });
     }
     const startOffset = schedule.deleteOld(this.log.sizeBytes, nowMs, wallMs);
@@ -371,6 +378,23 @@ export class QuorumHost {
   }
 
   // --- startup ---
+
+  private loadStart(controls: RaftStart['controls']): RaftStart {
+    const election = readQuorumState(this.disk, this.log.directory);
+    const isLost = typeof election === 'string';
+    return {
+      election: isLost ? NO_ELECTION : election,
+      hasLostVotes: isLost && this.disk.replaysWithoutChecksums !== true,
+      snapshot: this.installedSnapshot === null ? null : votersOf(this.installedSnapshot),
+      controls,
+      hasCommitted: this.tail.provesCommit,
+      committedEndOffset: Math.max(
+        this.tail.provenEndOffset,
+        this.committedFile?.readEndOffset() ?? 0,
+      ),
+      formerEnd: this.flushedEnd?.saved ?? null,
+    };
+  }
 
   private loadSnapshot(): LoadedSnapshot | null {
     const { directory, logStartOffset, logEndOffset, latestEpoch } = this.log;
@@ -439,7 +463,7 @@ export class QuorumHost {
         return;
       }
       case 'reply':
-        this.replies.reply(effect, this.ports);
+        this.onDamage(this.replies.reply(effect, this.ports));
         return;
       case 'writeSnapshotChunk':
         writeOrHalt('the snapshot fetched from the leader', () => {
@@ -477,6 +501,7 @@ export class QuorumHost {
 
   private truncate(endOffset: number): void {
     assert(endOffset >= this.committedEndOffset, 'committed records must not be truncated');
+    this.flushedEnd?.beforeTruncation(endOffset, this.view.end);
     this.tail.truncate(endOffset, this.wallMs);
     this.view.onTruncated(endOffset);
     this.reportedFlushedEndOffset = Math.min(this.reportedFlushedEndOffset, endOffset);
@@ -490,11 +515,33 @@ export class QuorumHost {
 
   // --- snapshots ---
 
+  /** The image has all committed records, so a new snapshot can replace a damaged file that another replica needs. */
+  private onDamage(damage: MetadataDamage | null): void {
+    if (damage === null) return;
+    if (damage.offset >= this.committedEndOffset)
+      throw new HaltError(`${damage.text}, which is not committed yet. Start the node again.`);
+    if (this.schedule.requestReplacement(damage.offset))
+      this.logger.error(`${damage.text}; replacing it with a new snapshot`);
+  }
+
+  private dropBeforeSnapshot(): void {
+    this.snapshots.deleteAllButLatest();
+    this.log.roll(this.wallMs);
+    this.log.moveLogStartOffset(this.snapshots.latest!.endOffset);
+  }
+
   private installSnapshot(snapshotId: SnapshotId): void {
     // Abandon any local snapshot in progress, because it is older than the one fetched from the leader.
     this.snapshots.abortWrite();
+    this.flushedEnd?.beforeTruncation(
+      Math.min(this.committedEndOffset, snapshotId.endOffset),
+      this.view.end,
+    );
     const snapshot = this.snapshots.install(snapshotId);
     if (snapshot === null) {
+      this.logger.warn(
+        `the metadata snapshot with end offset ${snapshotId.endOffset} from node ${this.leaderId} is damaged; fetching it again`,
+      );
       this.loadErrorCount++;
       this.run({ kind: 'snapshotRefused', snapshotId });
       return;

@@ -52,6 +52,10 @@ export class QuorumLogView implements RaftLogView {
     return this.snapshots.latest?.quorumEpoch ?? 0;
   }
 
+  get end(): EpochEndOffset {
+    return { epoch: this.lastEpoch, endOffset: this.endOffset };
+  }
+
   get origin(): Origin | null {
     if (this.endOffset === 0) return null;
     if (this.startOffset === 0) return this.tail.readOrigin();
@@ -63,7 +67,7 @@ export class QuorumLogView implements RaftLogView {
 
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {
     const found = this.log.endOffsetForEpoch(leaderEpoch);
-    if (found.endOffset < 0) return { epoch: this.lastEpoch, endOffset: this.endOffset };
+    if (found.endOffset < 0) return this.end;
     // If the requested epoch appears to end at the earliest snapshot, return that snapshot's own epoch. Epochs before
     // the snapshot are unknown, even if the log still has their records, as after a restart. The requested epoch may
     // therefore never have existed.

@@ -5,6 +5,7 @@
 import type { RaftEffect } from '../core/raft/raft-command.ts';
 import type { RaftRequest, RaftResponse } from '../core/raft/raft-message.ts';
 import type { Log } from '../log/log.ts';
+import { findReadDamage, type MetadataDamage } from './metadata-log-reader.ts';
 import type { MetadataSnapshots } from './metadata-snapshots.ts';
 
 export type InboundRequest = {
@@ -60,23 +61,36 @@ export class QuorumReplies {
     return parked.filter(isRead);
   }
 
-  reply(effect: RaftEffect & { kind: 'reply' }, port: ReplyPort): void {
+  /** Sends the response. If its data is damaged, sends it without data and returns the damage. */
+  reply(effect: RaftEffect & { kind: 'reply' }, port: ReplyPort): MetadataDamage | null {
     const { ticket, response, read } = effect;
+    const { log } = this;
     const asked = this.askedByTicket.get(ticket);
     this.askedByTicket.delete(ticket);
     if (read === null) {
       port.reply(ticket, response, null);
-      return;
+      return null;
     }
     if (read.kind === 'snapshot') {
-      const bytes = this.snapshots.readChunk(read.snapshotId, read.position, read.maxBytes);
-      port.reply(ticket, response, bytes);
-      return;
+      const { snapshotId, position, maxBytes } = read;
+      const bytes = this.snapshots.readChunk(snapshotId, position, maxBytes);
+      // A follower checks the whole snapshot, and starts again at position 0 if it is damaged.
+      const isChecked = position === 0 || bytes.length === 0;
+      const path = isChecked ? this.snapshots.findDamage(snapshotId) : null;
+      port.reply(ticket, response, path === null ? bytes : Buffer.alloc(0));
+      return path === null
+        ? null
+        : { offset: snapshotId.endOffset - 1, text: `${path} is damaged` };
     }
-    const found = this.log.read(read.offset, read.maxBytes, this.log.logEndOffset, true);
-    if (found.kind === 'data') port.reply(ticket, response, found.chunks);
-    else if (found.kind === 'pending' && asked !== undefined) {
+    const found = log.read(read.offset, read.maxBytes, log.logEndOffset, true);
+    if (found.kind === 'pending' && asked !== undefined) {
       this.parkedReads.push({ ...asked, readId: found.readId });
-    } else port.reply(ticket, response, null);
+      return null;
+    }
+    const chunks = found.kind === 'data' ? found.chunks : null;
+    const isJudged = found.kind === 'data' || (found.kind === 'failed' && !log.isOffline);
+    const damage = isJudged ? findReadDamage(log, read.offset, chunks ?? []) : null;
+    port.reply(ticket, response, damage === null ? chunks : null);
+    return damage;
   }
 }

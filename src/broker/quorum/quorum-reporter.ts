@@ -2,6 +2,7 @@
 import { HaltError } from '../../base/halt.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { lastFetchAtMsOf } from '../core/raft/describe-quorum.ts';
+import { lostEndOf } from '../core/raft/history/damaged-voter.ts';
 import { hasCaughtUp } from '../core/raft/history/empty-voter.ts';
 import { foreignVoterIds } from '../core/raft/history/origin.ts';
 import { serversOf } from '../core/raft/peers.ts';
@@ -76,6 +77,7 @@ export class QuorumReporter {
       if (
         raft.hasSeenHistory &&
         raft.log.endOffset === 0 &&
+        lostEndOf(raft) === null &&
         emptyVoterIds(raft).length === voters.length
       ) {
         return (
@@ -105,7 +107,7 @@ export class QuorumReporter {
     const emptyIds = emptyVoterIds(raft);
     if (raft.hasSeenHistory && emptyIds.length > 0) {
       return (
-        `The cluster already has metadata, and a voter that started with an empty disk (${emptyIds.join(', ')}) ` +
+        `The cluster already has metadata, and a voter that started with an empty or damaged disk (${emptyIds.join(', ')}) ` +
         'does not count towards a majority. Start all of these voters'
       );
     }
@@ -132,7 +134,7 @@ export class QuorumReporter {
   private describeOwnVote(nowMs: number): string | null {
     const { raft } = this;
     if (isCatchingUp(raft)) {
-      if (!raft.hasSeenHistory && raft.log.endOffset === 0) return null;
+      if (!raft.hasSeenHistory && raft.log.endOffset === 0 && lostEndOf(raft) === null) return null;
       this.catchingUpSinceMs = Math.min(this.catchingUpSinceMs, nowMs);
       return nowMs - this.catchingUpSinceMs < QUIET_MS ? null : describeMissingVote(raft);
     }
@@ -182,9 +184,18 @@ export class QuorumReporter {
 export function describeMissingVote(raft: Raft): string | null {
   const { nodeId, canBecomeVoter, autoJoin } = raft.options;
   if (!canBecomeVoter) return null;
-  if (isCatchingUp(raft)) {
+  const lostEnd = lostEndOf(raft);
+  if (lostEnd !== null) {
     return (
-      `Node ${nodeId} started with an empty disk, and does not count as a voter until it has reached the other ` +
+      `Node ${nodeId} has lost metadata records before offset ${lostEnd.endOffset} to a damaged file, and does not ` +
+      'count as a voter until it has copied those records from the other voters. Keep them running. If none has the ' +
+      'records, see "Without a sound copy" in docs/operating/damaged-state.md.'
+    );
+  }
+  if (isCatchingUp(raft)) {
+    const cause = raft.election.lost === undefined ? 'an empty disk' : 'damaged metadata files';
+    return (
+      `Node ${nodeId} started with ${cause}, and does not count as a voter until it has reached the other ` +
       'voters and copied the metadata. Keep them running.'
     );
   }

@@ -5,7 +5,7 @@
 import type { RecordMark } from '../core/raft/history/replica-stamp.ts';
 import type { Log } from '../log/log.ts';
 import type { MetadataBatch } from '../storage/metadata-batch.ts';
-import { readMetadataLogSync } from './metadata-log-reader.ts';
+import { BATCH_READ_BYTES, readMetadataLogSync } from './metadata-log-reader.ts';
 
 type IndexedBatch = Pick<
   MetadataBatch,
@@ -14,8 +14,6 @@ type IndexedBatch = Pick<
 
 /** When the index reaches this size, it drops the written batches of its older half. */
 const BATCHES_MAX = 4096;
-/** The size of a read for one batch. The reader enlarges it for a batch that does not fit. */
-const READ_BYTES = 16 * 1024;
 
 export class RecordMarks {
   private readonly log: Log;
@@ -55,7 +53,7 @@ export class RecordMarks {
     const { lastRead } = this;
     if (lastRead !== undefined && contains(lastRead, offset)) return lastRead;
     try {
-      const [batch] = readMetadataLogSync(this.log, offset, READ_BYTES);
+      const [batch] = readMetadataLogSync(this.log, offset, BATCH_READ_BYTES);
       this.lastRead = batch !== undefined && contains(batch, offset) ? indexed(batch) : undefined;
       return this.lastRead;
     } catch (error) {

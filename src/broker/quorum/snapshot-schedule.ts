@@ -34,6 +34,10 @@ export class SnapshotSchedule {
   /** When the last snapshot was started, or the startup time if there has been none since. */
   lastSnapshotAtMs: number;
   private lastCleanAtMs: number;
+  /** Whether the last snapshot that was started replaces damaged files. */
+  isReplacement = false;
+  /** The offset that the next snapshot must cover because its file is damaged, or `Infinity`. */
+  private damagedOffset = Infinity;
 
   constructor(
     snapshots: MetadataSnapshots,
@@ -58,6 +62,15 @@ export class SnapshotSchedule {
     this.bytesSinceSnapshot = 0;
   }
 
+  /** Makes a snapshot due once the image has the record at this offset. Returns false if one is already on its way. */
+  requestReplacement(offset: number): boolean {
+    if (this.damagedOffset < Infinity || (this.isReplacement && this.snapshots.isWriting))
+      return false;
+    this.snapshots.abortWrite();
+    this.damagedOffset = offset;
+    return true;
+  }
+
   /** Returns whether a snapshot must be started or continued. */
   isDue(image: MetadataImageView, nowMs: number): boolean {
     return this.snapshots.isWriting || this.dueAtMs(image) <= nowMs;
@@ -70,7 +83,9 @@ export class SnapshotSchedule {
 
   private dueAtMs(image: MetadataImageView): number {
     const { maxSnapshotIntervalMs, maxRecordBytesBetweenSnapshots } = this.policy;
-    if (this.bytesSinceSnapshot === 0 || image.transaction !== null) return Infinity;
+    if (image.transaction !== null) return Infinity;
+    if (image.metadataOffset >= this.damagedOffset) return this.lastSnapshotAtMs;
+    if (this.bytesSinceSnapshot === 0) return Infinity;
     if (this.bytesSinceSnapshot >= maxRecordBytesBetweenSnapshots) return this.lastSnapshotAtMs;
     return maxSnapshotIntervalMs === 0 ? Infinity : this.lastSnapshotAtMs + maxSnapshotIntervalMs;
   }
@@ -86,7 +101,9 @@ export class SnapshotSchedule {
       this.lastSnapshotAtMs = nowMs;
       this.bytesSinceSnapshot = 0;
       const endOffset = image.metadataOffset + 1;
-      if (endOffset <= (this.snapshots.latest?.endOffset ?? -1)) return false;
+      this.isReplacement = endOffset > this.damagedOffset;
+      if (this.isReplacement) this.damagedOffset = Infinity;
+      else if (endOffset <= (this.snapshots.latest?.endOffset ?? -1)) return false;
       this.begin(image, votersBefore(endOffset), wallMs);
     }
     return this.writeSome();

@@ -195,6 +195,7 @@ export class Recorder {
       absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
       openFilesMax: disk.openFilesMax,
       hasRecoveryCheckpoints: true,
+      hasChecksums: true,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),
       ),

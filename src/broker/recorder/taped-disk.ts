@@ -44,6 +44,8 @@ export type DiskTraits = {
   readonly caseInsensitiveDirs?: readonly string[];
   /** Missing in recordings of releases that had no topic id and offset gap checkpoints. */
   readonly hasRecoveryCheckpoints?: boolean;
+  /** Missing in recordings of releases that wrote no checksums into their text files. */
+  readonly hasChecksums?: boolean;
 };
 
 const NO_COMPLETIONS: readonly DiskCompletion[] = [];
@@ -51,6 +53,7 @@ const NO_COMPLETIONS: readonly DiskCompletion[] = [];
 export class TapedDisk implements Disk {
   readonly openFilesMax: number;
   readonly replaysEarlierRelease: boolean;
+  readonly replaysWithoutChecksums: boolean;
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
@@ -70,6 +73,7 @@ export class TapedDisk implements Disk {
     this.openFilesMax = traits.openFilesMax;
     this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
     this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
+    this.replaysWithoutChecksums = traits.hasChecksums !== true;
     this.tape = tape;
     this.disk = disk;
     this.own = own;

@@ -2,18 +2,12 @@
  * Encodes and decodes the record batches of the metadata log and its snapshots. They are written uncompressed (as by
  * Kafka's quorum) with one timestamp per batch, and data records have no keys.
  */
-import { crc32c } from '../../base/crc32c.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import {
   baseOffset,
   batchSizeBytes,
-  CRC_START,
-  crc,
-  hasWholeBatch,
   isControlBatch,
   lastOffset,
-  MAGIC_V2,
-  magic,
   maxTimestamp,
   partitionLeaderEpoch,
 } from '../../protocol/records/record-batch.ts';
@@ -22,6 +16,7 @@ import { RecordCursor } from '../../protocol/records/record-cursor.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { decodeMetadataRecord } from '../core/metadata/record-codec.ts';
 import { decodeControlRecord, type OffsetControlRecord } from '../core/raft/control-record.ts';
+import { findFrameFault } from '../log/soundness/batch-frame.ts';
 
 export type MetadataBatchRecord = { readonly key: Buffer | null; readonly value: Buffer };
 
@@ -62,13 +57,8 @@ export function encodeMetadataBatch(
  * invalid records.
  */
 export function decodeMetadataBatch(buffer: Buffer, positionBytes: number): MetadataBatch | null {
-  if (!hasWholeBatch(buffer, positionBytes, buffer.length)) return null;
+  if (findFrameFault(buffer, positionBytes, buffer.length) !== null) return null;
   const sizeBytes = batchSizeBytes(buffer, positionBytes);
-  const endBytes = positionBytes + sizeBytes;
-  if (magic(buffer, positionBytes) !== MAGIC_V2) return null;
-  if (crc32c(buffer, positionBytes + CRC_START, endBytes) !== crc(buffer, positionBytes)) {
-    return null;
-  }
   const records: MetadataRecord[] = [];
   const controlRecords: OffsetControlRecord[] = [];
   const isControl = isControlBatch(buffer, positionBytes);

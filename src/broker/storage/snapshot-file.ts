@@ -9,6 +9,7 @@
  */
 
 import { ProtocolError } from '../../protocol/protocol-error.ts';
+import { batchSizeBytes } from '../../protocol/records/record-batch.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
 import { type ControlRecord, encodeControlRecord } from '../core/raft/control-record.ts';
@@ -18,6 +19,7 @@ import {
   votersFromRecord,
   votersRecord,
 } from '../core/raft/voters/voter-set.ts';
+import { findFrameFault } from '../log/soundness/batch-frame.ts';
 import {
   decodeMetadataBatch,
   encodeMetadataBatch,
@@ -158,6 +160,16 @@ export function decodeSnapshot(file: Buffer): DecodedSnapshot | null {
     if (!(error instanceof ProtocolError)) throw error;
     return null;
   }
+}
+
+/** Returns whether a snapshot file has only intact batches, and ends with its footer. It decodes no data batch. */
+export function isSoundSnapshot(file: Buffer | null): boolean {
+  if (file === null) return false;
+  for (let at = 0; findFrameFault(file, at, file.length) === null; at += batchSizeBytes(file, at)) {
+    if (at + batchSizeBytes(file, at) < file.length) continue;
+    return decodeSnapshot(file.subarray(at)) !== null;
+  }
+  return false;
 }
 
 /** Returns the header's timestamp from the first bytes of a snapshot file, or null if there is no header. */

@@ -8,6 +8,7 @@
  * cluster's metadata.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
+import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import { isUuid, randomUuid, type Uuid } from '../../base/uuid.ts';
 import { BOOTSTRAP_FEATURE_LEVELS } from '../core/metadata/features.ts';
@@ -19,9 +20,11 @@ import {
 } from '../core/raft/voters/voter-set.ts';
 import type { Disk } from '../log/disk.ts';
 import {
+  correctFlippedBit,
   formatMetaProperties,
   META_PROPERTIES_FILE,
   type MetaProperties,
+  matchesChecksum,
   parseMetaProperties,
 } from './meta-properties.ts';
 import {
@@ -32,7 +35,9 @@ import {
 } from './snapshot-file.ts';
 
 export const METADATA_PARTITION_DIRECTORY: string = `${CLUSTER_METADATA_TOPIC_NAME}-0`;
-const BOOTSTRAP_CHECKPOINT_FILE = 'bootstrap.checkpoint';
+export const BOOTSTRAP_CHECKPOINT_FILE = 'bootstrap.checkpoint';
+const LOST_IDS =
+  'Restore the file from a backup, or replace the disk as docs/operating/backup.md describes.';
 
 export type StorageOptions = {
   readonly nodeId: number;
@@ -195,14 +200,27 @@ export function bootstrapRecords(): MetadataRecord[] {
   }));
 }
 
-/** Returns the records that initialize an empty metadata log: those of `bootstrap.checkpoint`, or the defaults. */
-export function readBootstrapRecords(disk: Disk, metadataLogDir: string): MetadataRecord[] {
+/**
+ * Returns the records that initialize an empty metadata log: those of `bootstrap.checkpoint`, or the defaults. A node
+ * that has metadata passes a logger, to which a damaged file is reported instead of failing startup.
+ */
+export function readBootstrapRecords(
+  disk: Disk,
+  metadataLogDir: string,
+  logger: BrokerLogger | null = null,
+): MetadataRecord[] {
   const path = `${metadataLogDir}/${BOOTSTRAP_CHECKPOINT_FILE}`;
   const content = disk.readFile(path);
   if (content === null) return bootstrapRecords();
   const bootstrap = decodeSnapshot(content);
-  if (bootstrap === null) throw new StorageError(`${path} is damaged`);
-  return bootstrap.records;
+  if (bootstrap !== null) return bootstrap.records;
+  if (logger === null) {
+    throw new StorageError(
+      `${path} is damaged. Copy it from another controller, or empty the directory and format it again.`,
+    );
+  }
+  logger.warn(`${path} is damaged. Only a new cluster needs the file, so you can remove it.`);
+  return [];
 }
 
 /**
@@ -235,12 +253,30 @@ export function readMetaProperties(disk: Disk, logDir: string): MetaProperties |
   if (content === null) return null;
   const properties = parseMetaProperties(content.toString('utf8'));
   if (properties === null) {
-    throw new StorageError(`${path} is not a meta.properties file of version 1`);
+    throw new StorageError(`${path} is not a meta.properties file of version 1. ${LOST_IDS}`);
   }
   if (properties.directoryId !== null && !isUuid(properties.directoryId)) {
     throw new StorageError(`${path} has the invalid directory.id ${properties.directoryId}`);
   }
   return properties;
+}
+
+/**
+ * Compares a directory's `meta.properties` with its checksum, and corrects a flipped bit. Returns a warning, or null. An
+ * operator may have edited the file, so any other difference is accepted, and so is the configured `nodeId`.
+ */
+export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number): string | null {
+  const path = `${logDir}/${META_PROPERTIES_FILE}`;
+  const content = disk.readFile(path);
+  if (content === null || matchesChecksum(String(content))) return null;
+  const corrected = correctFlippedBit(content);
+  if (corrected === null || parseMetaProperties(String(corrected))?.nodeId !== nodeId)
+    return (
+      `${path} does not match its checksum. If you have edited the file, remove the line with #crc32c. ` +
+      `Otherwise it is damaged. ${LOST_IDS}`
+    );
+  disk.writeFileAtomic(path, corrected, true);
+  return `${path} is damaged in one bit; correcting it from its checksum.`;
 }
 
 /** Checks that all directories have this node's id, the same cluster id, and distinct directory ids. */
@@ -291,7 +327,7 @@ function verify(
     const hasLog = disk.list(metadataPartition).some((file) => file.name.endsWith('.log'));
     if (hasLog) {
       throw new StorageError(
-        `${metadataPartition} has a log, but ${metadataLogDir}/${META_PROPERTIES_FILE} is missing`,
+        `${metadataPartition} has a log, but ${metadataLogDir}/${META_PROPERTIES_FILE} is missing. ${LOST_IDS}`,
       );
     }
   }
@@ -355,6 +391,8 @@ function writeMetaProperties(
   properties: MetaProperties,
   wallMs: number,
 ): void {
-  const content = Buffer.from(formatMetaProperties(properties, wallMs));
+  const content = Buffer.from(
+    formatMetaProperties(properties, wallMs, !disk.replaysWithoutChecksums),
+  );
   disk.writeFileAtomic(`${logDir}/${META_PROPERTIES_FILE}`, content, true);
 }

@@ -132,7 +132,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
   format: ['odradek format -t "$(odradek random-uuid)" -c controller.properties --standalone'],
   'random-uuid': ['odradek random-uuid'],
   'dump-log': ['odradek dump-log --records odradek-data/orders-0/*.log'],
-  verify: ['odradek verify odradek-data'],
+  verify: ['odradek verify odradek-data', 'odradek verify --repair odradek-data'],
   install: ['odradek install @duckdb/node-api'],
   completion: ['odradek completion bash'],
 };

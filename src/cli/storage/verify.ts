@@ -1,46 +1,40 @@
 /**
  * `odradek verify`: checks an Odradek or Apache Kafka data directory without a broker. It runs the real log recovery on
- * a read-only disk, so it reports exactly what startup would do. It then reads and validates every batch that recovery
- * would keep.
+ * a read-only disk, so it reports exactly what startup would do. It then checks every segment that recovery would keep.
  */
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { crc32c } from '../../base/crc32c.ts';
+import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { Prng } from '../../base/prng.ts';
 import { UserError } from '../../base/user-error.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
-import { parseCleanShutdown } from '../../broker/log/checkpoints.ts';
+import { parseCleanShutdown, parseOffsets } from '../../broker/log/checkpoints.ts';
 import type { Disk } from '../../broker/log/disk.ts';
-import { CLEAN_SHUTDOWN_FILE } from '../../broker/log/file-names.ts';
+import {
+  CLEAN_SHUTDOWN_FILE,
+  CLEANER_OFFSET_FILE,
+  HIGH_WATERMARK_FILE,
+  LOG_START_OFFSET_FILE,
+  RECOVERY_POINT_FILE,
+} from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
-import { LogManager } from '../../broker/log/manager/log-manager.ts';
+import { readGaps } from '../../broker/log/offset-gaps.ts';
 import { epochToClaim } from '../../broker/log/recovery/suspected-losses.ts';
-import type { OffsetIndex } from '../../broker/log/segments/offset-index.ts';
-import type { Segment } from '../../broker/log/segments/segment.ts';
-import type { TimeIndex } from '../../broker/log/segments/time-index.ts';
+import { describeDamage } from '../../broker/log/soundness/segment-scan.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
-import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
-import { QUORUM_STATE_FILE, readQuorumState } from '../../broker/storage/quorum-state.ts';
+import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
+import { checkMetadata, problemsOf } from '../../broker/storage/metadata-check.ts';
+import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
+import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
-  METADATA_PARTITION_DIRECTORY,
+  BOOTSTRAP_CHECKPOINT_FILE,
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
 import { checkNotInUse, DirectoryInUseError } from '../../platform/files/directory-lock.ts';
-import {
-  baseOffset,
-  batchSizeBytes,
-  CRC_START,
-  crc,
-  HEADER_SIZE_BYTES,
-  lastOffset,
-  MAGIC_V2,
-  magic,
-  maxTimestamp,
-} from '../../protocol/records/record-batch.ts';
 import { type OutputOptions, printJson, printLine } from '../output.ts';
 import { Progress } from '../progress.ts';
+import { type CheckedSegment, checkLog, loadLogs } from './offline-logs.ts';
+import { type Drop, describeDrop, dropsOf, repairDirectory } from './repair.ts';
 
 export type Problem = { readonly path: string; readonly problem: string };
 
@@ -52,8 +46,10 @@ export type VerificationResult = {
   /** The warnings that startup would log. `changes` lists the file changes that it would make. */
   readonly warnings: readonly string[];
   readonly changes: readonly string[];
-  /** The problems that would remain after recovery. */
+  /** The damaged files. */
   readonly problems: readonly Problem[];
+  /** The records that `--repair` would drop. */
+  readonly drops: readonly Drop[];
 };
 
 export type LogSummary = {
@@ -65,17 +61,33 @@ export type LogSummary = {
   readonly recoveryPoint: number;
 };
 
-/**
- * The wall-clock time that log recovery sees. At time 0 no producer or segment has expired, so the result depends only
- * on the files.
- */
-const WALL_MS = 0;
+export type VerifyOptions = OutputOptions & {
+  readonly repair?: boolean | undefined;
+  readonly execute?: boolean | undefined;
+};
 
-export function verifyDirectories(paths: readonly string[], options: OutputOptions): void {
-  const verdicts = paths.map(verifyDirectory);
-  if (options.json === true) printJson(verdicts);
-  else for (const verdict of verdicts) printVerification(verdict);
+export async function verifyDirectories(
+  paths: readonly string[],
+  options: VerifyOptions,
+): Promise<void> {
+  if (options.execute && !options.repair) throw new UserError('--execute needs --repair');
+  const verdicts: (VerificationResult & { readonly dropped?: readonly Drop[] })[] =
+    paths.map(verifyDirectory);
+  for (const [i, { directory, problems, drops }] of verdicts.entries()) {
+    if (!options.execute || problems.length === 0) continue;
+    await repairDirectory(directory);
+    verdicts[i] = { ...verifyDirectory(directory), dropped: drops };
+  }
   if (verdicts.some(({ problems }) => problems.length > 0)) process.exitCode = 1;
+  if (options.json === true) {
+    printJson(verdicts);
+    return;
+  }
+  for (const verdict of verdicts) {
+    printVerification(verdict);
+    for (const drop of verdict.dropped ?? []) printLine(`  dropped ${describeDrop(drop)}`);
+    if (options.repair && !options.execute && verdict.problems.length > 0) printPlan(verdict.drops);
+  }
 }
 
 /** Throws if a broker is using the directory, because its incomplete writes would look like corruption. */
@@ -98,50 +110,95 @@ export function verifyDirectory(path: string): VerificationResult {
   const readOnly = new ReadOnlyDisk();
   const disk = withPendingChanges(readOnly, [directory]);
   const warnings: string[] = [];
-  const problems: Problem[] = [];
+  const problems = checkNodeFiles(disk, directory, isClean);
   const logger = collectWarnings(warnings);
   // Loading removes the marker.
   const cleanEpoch = parseCleanShutdown(disk.readFile(join(directory, CLEAN_SHUTDOWN_FILE))) ?? -1;
-  const manager = new LogManager(disk, {
-    directories: [{ path: directory, directoryId: ZERO_UUID }],
-    logger,
-    prng: new Prng(1),
-  });
-  epochToClaim(cleanEpoch, manager.loadAll(0, WALL_MS), logger);
+  const metadata = attempt(directory, problems, () => checkMetadata(disk, directory, true));
+  if (metadata !== null) {
+    problems.push(...problemsOf(metadata));
+    repairMetadata(disk, metadata);
+  }
+  const { manager, losses } = loadLogs(disk, directory, logger);
+  epochToClaim(cleanEpoch, losses, logger);
   for (const { path: failed, error } of manager.directories) {
     if (error !== null) problems.push({ path: failed, problem: `startup would fail: ${error}` });
   }
-  checkNodeFiles(disk, directory, problems);
+  // After a crash, a checkpointed offset may be ahead of a log that has lost only unflushed records.
+  for (const { topic, partition, formerEndOffset, description } of isClean ? losses : []) {
+    if (formerEndOffset > (manager.findLog(topic, partition)?.logEndOffset ?? 0))
+      problems.push({ path: join(directory, `${topic}-${partition}`), problem: description });
+  }
   const logs: LogSummary[] = [];
+  const damaged: CheckedSegment[] = [];
   const progress = new Progress(false);
   for (const log of manager.logs()) {
     logs.push(summaryOf(log));
-    for (const segment of log.segments.all) {
-      progress.update(() => `${log.topic}-${log.partition}, ${logs.length} partitions so far`);
-      checkSegment(disk, log, segment, problems);
-    }
+    progress.update(() => `${log.topic}-${log.partition}, ${logs.length} partitions so far`);
+    problems.push(...newGapsOf(log));
+    damaged.push(...checkLog(log));
   }
   progress.clear();
   if (logs.length === 0 && !existsSync(join(directory, META_PROPERTIES_FILE))) {
     const what = `it contains neither ${META_PROPERTIES_FILE} nor a log`;
     throw new UserError(`${path} is not a data directory: ${what}`);
   }
+  problems.push(...damaged.flatMap(segmentProblems));
   const changes = readOnly.changes.filter((change) => !change.endsWith(CLEAN_SHUTDOWN_FILE));
-  return { directory, isClean, logs, warnings, changes, problems };
+  const drops = dropsOf(metadata, damaged);
+  return { directory, isClean, logs, warnings, changes, problems, drops };
 }
 
-/** Checks `meta.properties` and `quorum-state`. Startup reads them before any log, and fails if they are invalid. */
-function checkNodeFiles(disk: Disk, directory: string, problems: Problem[]): void {
-  const check = (path: string, read: () => unknown): void => {
-    try {
-      read();
-    } catch (error) {
-      problems.push({ path, problem: `startup would fail: ${(error as Error).message}` });
-    }
-  };
-  const metadataPartition = join(directory, METADATA_PARTITION_DIRECTORY);
-  check(join(directory, META_PROPERTIES_FILE), () => readMetaProperties(disk, directory));
-  check(join(metadataPartition, QUORUM_STATE_FILE), () => readQuorumState(disk, metadataPartition));
+function attempt<Result>(path: string, problems: Problem[], read: () => Result): Result | null {
+  try {
+    return read();
+  } catch (error) {
+    problems.push({ path, problem: `startup would fail: ${messageOf(error)}` });
+    return null;
+  }
+}
+
+/** Checks the files beside the partitions. A power loss can tear the checkpoints that are not fsynced. */
+function checkNodeFiles(disk: Disk, directory: string, isClean: boolean): Problem[] {
+  const problems: Problem[] = [];
+  const properties = join(directory, META_PROPERTIES_FILE);
+  const isRead = attempt(properties, problems, () => readMetaProperties(disk, directory)) !== null;
+  if (isRead && !matchesChecksum(String(disk.readFile(properties))))
+    problems.push({ path: properties, problem: 'it does not match its checksum' });
+  const bootstrap = join(directory, BOOTSTRAP_CHECKPOINT_FILE);
+  if (disk.exists(bootstrap) && !isSoundSnapshot(disk.readFile(bootstrap)))
+    problems.push({ path: bootstrap, problem: 'it is incomplete or has a wrong CRC' });
+  const others = isClean ? [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, CLEANER_OFFSET_FILE] : [];
+  for (const name of [LOG_START_OFFSET_FILE, ...others]) {
+    const path = join(directory, name);
+    const content = disk.readFile(path);
+    if (content !== null && content.length > 0 && parseOffsets(content) === null)
+      problems.push({ path, problem: 'it is malformed or has a wrong checksum' });
+  }
+  return problems;
+}
+
+/** Returns the offset gaps that recovery has found, and that no broker or repair has reported before. */
+function newGapsOf({ gaps, segments, directory }: Log): Problem[] {
+  if (gaps.length === 0) return [];
+  const known = readGaps(new ReadOnlyDisk(), directory)?.lost ?? [];
+  return gaps
+    .filter((gap) => !known.some(({ startOffset }) => startOffset === gap.startOffset))
+    .map(({ startOffset, endOffset }) => ({
+      path: segments.at(segments.floorIndex(startOffset))!.file.path,
+      problem: `offsets ${startOffset} to ${endOffset - 1} are missing after it`,
+    }));
+}
+
+function segmentProblems({ segment, verdict }: CheckedSegment): Problem[] {
+  const { baseOffset, endOffset } = verdict.bounds;
+  const offsets = `the segment has offsets ${baseOffset} to ${endOffset - 1}`;
+  return [
+    ...verdict.damage.map((it) => ({ path: segment.file.path, problem: describeDamage(it) })),
+    ...verdict.indexFaults.map(({ suffix, reason }) => {
+      return { path: segment.pathOf(suffix), problem: `${reason}; ${offsets}` };
+    }),
+  ];
 }
 
 function collectWarnings(warnings: string[]): BrokerLogger {
@@ -162,115 +219,6 @@ function summaryOf(log: Log): LogSummary {
   };
 }
 
-function checkSegment(disk: Disk, log: Log, segment: Segment, problems: Problem[]): void {
-  const { path } = segment.file;
-  // A partition that has never been written to has no segment file.
-  if (segment.sizeBytes === 0 && !disk.exists(path)) return;
-  const report = (problem: string): void => {
-    problems.push({ path, problem });
-  };
-  const next = log.segments.at(log.segments.all.indexOf(segment) + 1);
-  const endOffset = next?.baseOffset ?? log.logEndOffset;
-  const batches: BatchLocation[] = [];
-  const file = disk.open(path, false);
-  try {
-    let at = 0;
-    let nextOffset = segment.baseOffset;
-    while (at < segment.sizeBytes) {
-      const batch = readBatch(disk, file, at, segment.sizeBytes);
-      const problem = batch === null ? 'is incomplete' : problemOf(batch, nextOffset, endOffset);
-      if (batch === null || problem !== null) {
-        report(`the batch at byte ${at} ${problem}`);
-        return;
-      }
-      nextOffset = lastOffset(batch, 0) + 1;
-      batches.push({
-        positionBytes: at,
-        lastOffset: nextOffset - 1,
-        maxTimestamp: maxTimestamp(batch, 0),
-      });
-      at += batch.length;
-    }
-  } finally {
-    disk.close(file);
-  }
-  const problem = offsetIndexProblem(segment, batches) ?? timeIndexProblem(segment, batches);
-  if (problem !== null) report(problem);
-}
-
-type BatchLocation = {
-  readonly positionBytes: number;
-  readonly lastOffset: number;
-  readonly maxTimestamp: number;
-};
-
-/**
- * Returns whether an index file has out-of-order entries. Recovery rebuilds such an index; without recovery, only its
- * ascending prefix is used.
- */
-function hasStaleEntries(segment: Segment, { entries }: OffsetIndex | TimeIndex): boolean {
-  return segment.isFlushedWhole && entries.fileIsStale;
-}
-
-function offsetIndexProblem(segment: Segment, batches: readonly BatchLocation[]): string | null {
-  const { offsetIndex: index } = segment;
-  if (hasStaleEntries(segment, index))
-    return `index entry ${index.count} is not greater than the previous entry`;
-  const starts = new Set(batches.map(({ positionBytes }) => positionBytes));
-  for (let i = 0; i < index.count; i++) {
-    if (starts.has(index.positionAt(i))) continue;
-    return `index entry ${i} points to byte ${index.positionAt(i)}, where no batch starts`;
-  }
-  return null;
-}
-
-/**
- * Returns a description of the first invalid time index entry, or null if all are valid. An entry must have the maximum
- * timestamp of the batch that it points to, and no earlier batch may have an equal or later timestamp.
- */
-function timeIndexProblem(segment: Segment, batches: readonly BatchLocation[]): string | null {
-  const { timeIndex: index } = segment;
-  if (hasStaleEntries(segment, index)) {
-    return `time index entry ${index.count} is not greater than the previous entry`;
-  }
-  let at = 0;
-  let largest = -1;
-  for (let i = 0; i < index.count; i++) {
-    const offset = index.offsetAt(i);
-    while (at < batches.length && batches[at]!.lastOffset < offset) {
-      largest = Math.max(largest, batches[at++]!.maxTimestamp);
-    }
-    const timestamp = index.timestampAt(i);
-    const batch = batches[at];
-    if (batch?.maxTimestamp === timestamp && largest < timestamp) continue;
-    return `time index entry ${i} has timestamp ${timestamp} for offset ${offset}, which does not match the log`;
-  }
-  return null;
-}
-
-function readBatch(disk: Disk, file: number, at: number, endBytes: number): Buffer | null {
-  const header = Buffer.alloc(HEADER_SIZE_BYTES);
-  if (disk.readSync(file, at, header) < HEADER_SIZE_BYTES) return null;
-  const sizeBytes = batchSizeBytes(header, 0);
-  if (sizeBytes < HEADER_SIZE_BYTES || at + sizeBytes > endBytes) return null;
-  const batch = Buffer.alloc(sizeBytes);
-  return disk.readSync(file, at, batch) === sizeBytes ? batch : null;
-}
-
-function problemOf(batch: Buffer, nextOffset: number, endOffset: number): string | null {
-  if (magic(batch, 0) !== MAGIC_V2) return `has unsupported magic byte ${magic(batch, 0)}`;
-  const computed = crc32c(batch, CRC_START, batch.length);
-  if (computed !== crc(batch, 0))
-    return `has the checksum ${crc(batch, 0)}, but the computed one is ${computed}`;
-  if (baseOffset(batch, 0) < nextOffset) {
-    return `starts at offset ${baseOffset(batch, 0)}, not at ${nextOffset} or later`;
-  }
-  if (lastOffset(batch, 0) >= endOffset) {
-    return `ends at offset ${lastOffset(batch, 0)}, but the next segment starts at ${endOffset}`;
-  }
-  return null;
-}
-
 function printVerification(verdict: VerificationResult): void {
   const { directory, isClean, logs, warnings, changes, problems } = verdict;
   const how = isClean ? 'clean shutdown' : 'unclean shutdown: startup will run log recovery';
@@ -285,4 +233,13 @@ function printVerification(verdict: VerificationResult): void {
   for (const change of changes) printLine(`  startup would ${change}`);
   for (const { path, problem } of problems) printLine(`  damaged: ${path}: ${problem}`);
   if (problems.length === 0) printLine('  every batch that startup would keep is valid');
+}
+
+function printPlan(drops: readonly Drop[]): void {
+  for (const drop of drops) printLine(`  --execute would drop ${describeDrop(drop)}`);
+  printLine(
+    drops.length === 0
+      ? '  --execute would drop no records'
+      : '  If another replica or controller has these records, start the node instead: it copies them.',
+  );
 }

@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import {
   formatEpochs,
-  formatOffsets,
+  formatLines,
+  offsetLines,
   parseEpochs,
   parseOffsets,
   parsePartitionMetadata,
@@ -81,7 +82,7 @@ describe('checkpoints', () => {
     const epochs = Buffer.from('0\n2\n0 0\n2 37\n');
     expect(formatEpochs(parseEpochs(epochs)!).equals(epochs)).toBe(true);
     const offsets = Buffer.from('0\n2\ncodec-zstd 0 152\nin 1 0\n');
-    expect(formatOffsets(parseOffsets(offsets)!).equals(offsets)).toBe(true);
+    expect(formatLines(offsetLines(parseOffsets(offsets)!)).equals(offsets)).toBe(true);
   });
 
   it.each(['', '0\n', '1\n0\n', '0\n2\n0 0\n', '0\n1\n0 x\n', '0\n0\n0 0\n', '\0\0\0'])(

@@ -1,7 +1,9 @@
 /** One log through the manager: reads, rolling, retention, deletion, failures. */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { randomUuid, ZERO_UUID } from '../../../src/base/uuid.ts';
+import { formatLines, parseLines } from '../../../src/broker/log/checkpoints.ts';
 import { defaultCleanerOptions } from '../../../src/broker/log/cleaner/log-cleaner.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { defaultLogConfig, type LogConfig } from '../../../src/broker/log/log-config.ts';
@@ -321,7 +323,7 @@ describe('the manager', () => {
     const next = (): [number, string] => {
       nowMs += 10;
       manager.advance(nowMs, WALL_MS);
-      return [writes, String(disk.readFile(path))];
+      return [writes, String(formatLines(parseLines(disk.readFile(path)!)!))];
     };
     expect(next()).toEqual([1, '0\n0\n']);
     expect(next()).toEqual([1, '0\n0\n']);

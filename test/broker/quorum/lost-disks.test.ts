@@ -96,7 +96,11 @@ function expectSurvivorToHalt(cluster: SimCluster): void {
 /** Earlier releases did not record the origin. */
 function forgetOrigin(cluster: SimCluster): void {
   const { disk } = cluster.node(3).sim;
-  const { origin: _, ...state } = JSON.parse(String(disk.readFile(`${METADATA}/quorum-state`)));
+  const {
+    origin: _,
+    crc32c: __,
+    ...state
+  } = JSON.parse(String(disk.readFile(`${METADATA}/quorum-state`)));
   disk.writeFileAtomic(`${METADATA}/quorum-state`, Buffer.from(JSON.stringify(state)), true);
 }
 

@@ -207,8 +207,12 @@ class Node {
     return this.quorum.snapshots.files.map((file) => file.endOffset);
   }
 
+  /** Returns the keys that Apache Kafka would write. */
   quorumState(): object {
-    return JSON.parse(this.disk.readFile(`${DIRECTORY}/quorum-state`)!.toString());
+    const { crc32c: _, ...state } = JSON.parse(
+      String(this.disk.readFile(`${DIRECTORY}/quorum-state`)),
+    );
+    return state;
   }
 }
 
@@ -342,11 +346,13 @@ describe('a restart', () => {
     const first = new Node(new MemoryDisk()).start();
     first.createTopic('a');
     const before = first.disk.readFile(LOG)!.length;
+    const flushedOffset = first.disk.readFile(`${DIRECTORY}/flushed-offset`)!;
     first.createTopic('b');
     const whole = first.disk.readFile(LOG)!.subarray(before);
     const file = first.disk.open(LOG, false);
     for (let sizeBytes = 0; sizeBytes < whole.length; sizeBytes += 7) {
       first.disk.truncate(file, before);
+      first.disk.writeFileAtomic(`${DIRECTORY}/flushed-offset`, flushedOffset, true);
       appendBytes(first.disk, LOG, whole.subarray(0, sizeBytes));
       const second = restart(first);
       expect(second.topics).toEqual(['a']);

@@ -90,7 +90,7 @@ describe('the first startup', () => {
     expect(names(disk, '/d2')).toEqual(['bootstrap.checkpoint', 'meta.properties']);
     const directoryId = storage.directoryIdByLogDir.get('/d1')!;
     expect(text(disk, '/d1/meta.properties')).toBe(
-      '#\n#Fri Nov 20 21:16:13 UTC 2026\nnode.id=1\n' +
+      '#crc32c=ec8b4c33\n#Fri Nov 20 21:16:13 UTC 2026\nnode.id=1\n' +
         `directory.id=${directoryId}\nversion=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qk\n`,
     );
     expect(storage.directoryIdByLogDir.get('/d2')).not.toBe(directoryId);
@@ -205,7 +205,7 @@ describe('a later startup', () => {
     const storage = open(disk, { logDirs: ['/d1'] });
     expect(storage.formattedLogDirs).toEqual([]);
     expect(text(disk, '/d1/meta.properties')).toBe(
-      '#\n#Fri Nov 20 21:16:13 UTC 2026\nnode.id=1\n' +
+      '#crc32c=7d4682ed\n#Fri Nov 20 21:16:13 UTC 2026\nnode.id=1\n' +
         `directory.id=${storage.metadataDirectoryId}\nversion=1\ncluster.id=abc\\=\n`,
     );
   });

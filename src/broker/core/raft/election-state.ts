@@ -1,7 +1,7 @@
 /**
  * The election state that a replica must persist: its epoch, and its vote in that epoch. It is stored in the
  * `quorum-state` file (FileQuorumStateStore) as the JSON of QuorumStateData. The data version equals `kraft.version`, 0
- * or 1. `origin` and `joinState` are Odradek's own keys, which Apache Kafka ignores.
+ * or 1. `origin`, `joinState` and `lost` are Odradek's own keys, which Apache Kafka ignores.
  */
 
 import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
@@ -26,6 +26,8 @@ export type ElectionState = {
   /** The committed origin of the metadata history, once it is known. */
   readonly origin?: Origin | undefined;
   readonly joinState?: JoinState | undefined;
+  /** What a replica that is catching up has lost to a damaged file. With `votes`, its log counts as complete. */
+  readonly lost?: 'records' | 'votes' | undefined;
 };
 
 export const NO_ELECTION: ElectionState = {
@@ -51,14 +53,16 @@ export function decodeElectionState(text: string): ElectionState | null {
     votedDirectoryId = ZERO_UUID,
     origin,
     joinState,
+    lost,
   } = json as Partial<ElectionState>;
   if (json['data_version'] !== 0 && json['data_version'] !== 1) return null;
   if (!isInt(leaderId) || !isInt(leaderEpoch) || !isInt(votedId)) return null;
   if (origin !== undefined && !(isInt(origin?.epoch) && isInt(origin.timestampMs))) return null;
   if (joinState !== undefined && !JOIN_STATES.includes(joinState)) return null;
+  if (lost !== undefined && lost !== 'records' && lost !== 'votes') return null;
   const isDirectory = typeof votedDirectoryId === 'string' && isUuid(votedDirectoryId);
   return isDirectory
-    ? { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState }
+    ? { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState, lost }
     : null;
 }
 
@@ -72,11 +76,12 @@ export function encodeElectionState(
   kraftVersion: number,
   voterIds: readonly number[],
 ): string {
-  const { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState } = state;
+  const { leaderId, leaderEpoch, votedId, votedDirectoryId, origin, joinState, lost } = state;
+  const own = { origin, joinState, lost };
   const currentVoters = voterIds.map((voterId) => ({ voterId }));
   return JSON.stringify(
     hasVotersInLog(kraftVersion)
-      ? { leaderId, leaderEpoch, votedId, votedDirectoryId, data_version: 1, origin, joinState }
+      ? { leaderId, leaderEpoch, votedId, votedDirectoryId, data_version: 1, ...own }
       : // `clusterId` and `appliedOffset` are obsolete fields that are no longer filled in or read.
         {
           clusterId: '',
@@ -86,8 +91,7 @@ export function encodeElectionState(
           appliedOffset: 0,
           currentVoters,
           data_version: 0,
-          origin,
-          joinState,
+          ...own,
         },
   );
 }

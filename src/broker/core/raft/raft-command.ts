@@ -104,6 +104,10 @@ export type RaftStart = {
   readonly hasCommitted: boolean;
   /** An offset below which the log is known to be committed, or 0. The replica halts rather than truncate below it. */
   readonly committedEndOffset: number;
+  /** A position up to which the log was flushed. If the log ends before it, a damaged file has cost it records. */
+  readonly formerEnd?: EpochEndOffset | null;
+  /** Whether `election` is a substitute for a damaged or missing file. */
+  readonly hasLostVotes?: boolean;
 };
 
 /** The voter set stored in a snapshot. `voters` is null if the snapshot has none. */

@@ -8,7 +8,7 @@
 import type { Prng } from '../../../base/prng.ts';
 import type { ElectionState } from './election-state.ts';
 import type { RaftLogView, RaftOptions } from './raft-command.ts';
-import type { FetchRequest, RaftRequest, SnapshotId } from './raft-message.ts';
+import type { EpochEndOffset, FetchRequest, RaftRequest, SnapshotId } from './raft-message.ts';
 import { lastVoterSet, type VoterHistory } from './voters/voter-history.ts';
 import {
   isVoterIn,
@@ -183,6 +183,8 @@ export type Raft = {
   readonly hadCommittedAtStart: boolean;
   /** `RaftStart.committedEndOffset`. It is only evidence against another history, and is never used as a high watermark. */
   readonly committedEndOffsetAtStart: number;
+  /** `RaftStart.formerEnd` if the log ended before it at startup, and otherwise null (`damaged-voter.ts`). */
+  formerEnd: EpochEndOffset | null;
   /** Whether this cluster is known to have committed metadata, here or on a peer. */
   hasSeenHistory: boolean;
   /**

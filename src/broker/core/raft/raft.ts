@@ -18,8 +18,8 @@ import {
   pollCandidate,
   pollProspective,
 } from './election.ts';
-import type { JoinState } from './election-state.ts';
 import { handleFetchResponse, pollFollower, pollUnattached } from './follower.ts';
+import { lossAtStart, lostEndOf } from './history/damaged-voter.ts';
 import { noteResponder } from './history/empty-voter.ts';
 import { admitMessage, localStamp, stampMessages } from './history/origin.ts';
 import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
@@ -49,7 +49,7 @@ import {
   onSnapshotInstalled,
   onSnapshotRefused,
 } from './snapshot-fetch.ts';
-import { becomeProspective, becomeUnattached, transition } from './transitions.ts';
+import { amendElection, becomeProspective, becomeUnattached, transition } from './transitions.ts';
 import { upgradeKraftVersion } from './voters/kraft-version.ts';
 import {
   handleAddVoterRequest,
@@ -98,6 +98,7 @@ export function newRaft(
     foreignAtMsByNode: new Map(),
     hadCommittedAtStart: start.hasCommitted || (start.snapshot?.snapshotId.endOffset ?? 0) > 0,
     committedEndOffsetAtStart: start.committedEndOffset,
+    formerEnd: start.formerEnd ?? null,
     hasSeenHistory: election.origin !== undefined,
     catchUpOffset: Infinity,
     nextCorrelationId: 1,
@@ -107,8 +108,7 @@ export function newRaft(
     deadlineMs: nowMs,
   };
   assert(raft.log.flushedEndOffset === raft.log.endOffset, 'the log must be flushed at startup');
-  // The join state is persisted with the first epoch, which precedes every vote and append.
-  raft.election = { ...election, joinState: joinStateAtStart(raft) };
+  startJoining(raft, start, out);
   if (election.leaderEpoch < raft.log.lastEpoch) {
     becomeUnattached(raft, raft.log.lastEpoch, -1, nowMs, out);
   } else {
@@ -123,12 +123,23 @@ export function newRaft(
   return raft;
 }
 
-function joinStateAtStart(raft: Raft): JoinState | undefined {
+/** Makes a controller catch up before it counts as a voter if it has an empty disk, or has lost state to a damaged file. */
+function startJoining(raft: Raft, start: RaftStart, out: RaftEffect[]): void {
   const { election, options, log } = raft;
-  const hasLostState =
+  raft.formerEnd = lostEndOf(raft);
+  if (!options.canBecomeVoter) return;
+  const lost = lossAtStart(raft, start);
+  const isEmpty =
     log.endOffset === 0 && (election.leaderEpoch === 0 || election.origin !== undefined);
-  if (!hasLostState || !options.canBecomeVoter) return election.joinState;
-  return options.isAlone && isOnlyVoter(raft) ? undefined : 'catchingUp';
+  if (options.isAlone && isOnlyVoter(raft)) {
+    if (isEmpty || election.lost !== undefined)
+      raft.election = { ...election, joinState: undefined, lost: undefined };
+  } else if (lost !== undefined) {
+    amendElection(raft, { joinState: 'catchingUp', lost }, out);
+  } else if (isEmpty) {
+    // The join state is persisted with the first epoch, which precedes every vote and append.
+    raft.election = { ...election, joinState: 'catchingUp' };
+  }
 }
 
 function roleAtStart(raft: Raft, nowMs: number): Role {

@@ -7,6 +7,7 @@ import { assert } from '../../../base/assert.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ElectionState } from './election-state.ts';
+import { lostEndOf } from './history/damaged-voter.ts';
 import { destinationOf, resetPeers } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import {
@@ -259,7 +260,7 @@ function votesWithOwn(raft: Raft): Map<number, boolean> {
 export function isElectionWon(raft: Raft, votes: ReadonlyMap<number, boolean>): boolean {
   const voters = currentVoters(raft);
   const granting = voters.filter(({ voterId }) => votes.get(voterId) === true);
-  if (granting.length <= voters.length / 2) return false;
+  if (granting.length <= voters.length / 2 || lostEndOf(raft) !== null) return false;
   if (raft.log.endOffset === 0) return true;
   const intact = granting.filter(({ voterId }) =>
     voterId === raft.options.nodeId
@@ -268,7 +269,8 @@ export function isElectionWon(raft: Raft, votes: ReadonlyMap<number, boolean>): 
   );
   if (intact.length > voters.length / 2) return true;
   // A partly copied log may end at an outdated voter set.
-  const isVoterSetKnown = intact.length > 0 || !hasVotersInLog(kraftVersionOf(raft));
+  const isVoterSetKnown =
+    intact.length > 0 || raft.election.lost === 'votes' || !hasVotersInLog(kraftVersionOf(raft));
   const isUnanimous = voters.every(
     ({ voterId }) => votes.get(voterId) ?? raft.responders.get(voterId)?.isReplaced,
   );

@@ -6,7 +6,7 @@
  */
 
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
-import { formatOffsets, type TopicPartitionOffset } from '../checkpoints.ts';
+import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoints.ts';
 import { CLEANER_OFFSET_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -250,7 +250,7 @@ export class LogCleaner {
     }
     const path = `${directory.path}/${CLEANER_OFFSET_FILE}`;
     this.store.attempt(directory, `writing ${path}`, () => {
-      this.store.disk.writeFileAtomic(path, formatOffsets(entries), isDurable);
+      writeLines(this.store.disk, path, offsetLines(entries), isDurable);
     });
   }
 }

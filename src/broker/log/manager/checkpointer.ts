@@ -7,7 +7,7 @@
  * written, whereas Kafka omits those that equal the first segment's base offset. They also hide deleted segments that a
  * power loss has restored.
  */
-import { formatOffsets, type TopicPartitionOffset } from '../checkpoints.ts';
+import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoints.ts';
 import {
   HIGH_WATERMARK_FILE,
   LOG_START_OFFSET_FILE,
@@ -141,7 +141,7 @@ export class Checkpointer {
         if (offset >= 0) entries.push({ topic, partition, offset });
       }
       this.store.attempt(directory, `writing ${path}`, () => {
-        this.store.disk.writeFileAtomic(path, formatOffsets(entries), isDurable);
+        writeLines(this.store.disk, path, offsetLines(entries), isDurable);
       });
     }
   }

@@ -47,7 +47,7 @@ export function loadDirectory(
 ): LoadedDirectory {
   const root = logDirectory.path;
   const isClean = takeMarker(store, root);
-  const checkpoints = readCheckpoints(store, root);
+  const checkpoints = readCheckpoints(store, root, isClean);
   const logs: Log[] = [];
   const futures: Log[] = [];
   const found = findLogs(store, logDirectory);
@@ -112,13 +112,41 @@ function takeMarker({ disk }: LogStore, root: string): boolean {
   return true;
 }
 
-function readCheckpoints({ disk, logger }: LogStore, root: string): Checkpoints {
+function readCheckpoints(store: LogStore, root: string, isClean: boolean): Checkpoints {
+  const { disk, logger } = store;
+  const recoveryPoints = readOffsets(disk, `${root}/${RECOVERY_POINT_FILE}`, logger);
   return {
-    recoveryPoints: readOffsets(disk, `${root}/${RECOVERY_POINT_FILE}`, logger),
-    logStartOffsets: readOffsets(disk, `${root}/${LOG_START_OFFSET_FILE}`, logger),
+    recoveryPoints,
+    logStartOffsets: readLogStartOffsets(store, root, recoveryPoints, isClean),
     highWatermarks: readOffsets(disk, `${root}/${HIGH_WATERMARK_FILE}`, logger),
     cleanedOffsets: readOffsets(disk, `${root}/${CLEANER_OFFSET_FILE}`, logger),
   };
+}
+
+/**
+ * A wrong log start offset deletes records, and a checkpoint of Apache Kafka has no checksum. The file is written together
+ * with the recovery points, and after a clean shutdown no log starts beyond its recovery point.
+ */
+function readLogStartOffsets(
+  { disk, logger }: LogStore,
+  root: string,
+  recoveryPoints: ReadonlyMap<string, number>,
+  isClean: boolean,
+): Map<string, number> {
+  const path = `${root}/${LOG_START_OFFSET_FILE}`;
+  const consequence = 'Records that DeleteRecords has removed may be readable again.';
+  const offsets = readOffsets(disk, path, logger, (isMalformed) => {
+    if (isMalformed || recoveryPoints.size > 0)
+      logger.warn(`The log start offsets in ${path} are lost. ${consequence}`);
+  });
+  for (const [key, offset] of isClean ? offsets : []) {
+    if (offset <= (recoveryPoints.get(key) ?? Infinity)) continue;
+    offsets.delete(key);
+    logger.warn(
+      `${path} starts ${key} at ${offset}, beyond its end; ignoring that. ${consequence}`,
+    );
+  }
+  return offsets;
 }
 
 type FoundLog = {

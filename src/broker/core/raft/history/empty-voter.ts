@@ -25,6 +25,7 @@ import {
   type Raft,
 } from '../raft-state.ts';
 import { amendElection } from '../transitions.ts';
+import { lacksLostRecords } from './damaged-voter.ts';
 
 /** Records what a response says about the voter that sent it. */
 export function noteResponder(raft: Raft, nodeId: number, response: RaftResponse): void {
@@ -42,6 +43,7 @@ export function noteResponder(raft: Raft, nodeId: number, response: RaftResponse
 
 /** Returns false if this replica must refuse a vote that Raft's own rules allow. */
 export function mayVoteFor(raft: Raft, request: VoteRequest): boolean {
+  if (lacksLostRecords(raft, request)) return false;
   if (request.lastOffset === 0) return !raft.hasSeenHistory;
   if (!isCatchingUp(raft) || request.stamp !== undefined) return true;
   // An Apache Kafka candidate counts every vote, so this replica itself checks that no other voter has more.
@@ -126,5 +128,5 @@ export function hasCaughtUp(raft: Raft): boolean {
 /** Lifts the restrictions. A replica that has turned out not to be a voter may have to replace its former self. */
 export function endCatchUp(raft: Raft, out: RaftEffect[]): void {
   if (isCatchingUp(raft))
-    amendElection(raft, { joinState: isVoter(raft) ? undefined : 'new' }, out);
+    amendElection(raft, { joinState: isVoter(raft) ? undefined : 'new', lost: undefined }, out);
 }

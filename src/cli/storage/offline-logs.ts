@@ -1,0 +1,82 @@
+/** Loads and checks the logs of a stopped broker, for `odradek verify`. */
+import type { BrokerLogger } from '../../base/logger.ts';
+import { Prng } from '../../base/prng.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import type { MetadataRecord } from '../../broker/core/metadata/metadata-record.ts';
+import type { Disk } from '../../broker/log/disk.ts';
+import type { Log } from '../../broker/log/log.ts';
+import { unknownLogConfig } from '../../broker/log/log-config.ts';
+import type { SuspectedLoss } from '../../broker/log/log-store.ts';
+import { LogManager } from '../../broker/log/manager/log-manager.ts';
+import type { Segment } from '../../broker/log/segments/segment.ts';
+import { checkSegmentSync, type SegmentVerdict } from '../../broker/log/soundness/segment-check.ts';
+import { readMetadataLogSync } from '../../broker/quorum/metadata-log-reader.ts';
+import { MetadataSnapshots } from '../../broker/quorum/metadata-snapshots.ts';
+import { StorageError } from '../../broker/storage/storage-format.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import { ProtocolError } from '../../protocol/protocol-error.ts';
+
+export type CheckedSegment = {
+  readonly log: Log;
+  readonly segment: Segment;
+  readonly verdict: SegmentVerdict;
+};
+
+/**
+ * The wall-clock time that log recovery sees. At time 0 no producer or segment has expired, so the result depends only
+ * on the files.
+ */
+const WALL_MS = 0;
+
+/** Runs log recovery as startup does. A topic counts as compacted if the directory's metadata says that it ever was. */
+export function loadLogs(
+  disk: Disk,
+  directory: string,
+  logger: BrokerLogger,
+): { readonly manager: LogManager; readonly losses: readonly SuspectedLoss[] } {
+  const directories = [{ path: directory, directoryId: ZERO_UUID }];
+  const manager = new LogManager(disk, { directories, logger, prng: new Prng(1) });
+  const losses = manager.loadAll(0, WALL_MS, () => unknownLogConfig);
+  const logs = [...manager.logs()];
+  const metadataLog = logs.find(({ isMetadataLog }) => isMetadataLog);
+  const compacted = metadataLog === undefined ? new Set() : compactedTopics(metadataLog, logger);
+  for (const log of logs) {
+    if (compacted.has(log.topic)) log.config = { ...log.config, cleanupCompact: true };
+  }
+  return { manager, losses };
+}
+
+function compactedTopics(log: Log, logger: BrokerLogger): Set<string> {
+  const topics = new Set<string>();
+  const see = (records: readonly MetadataRecord[]): void => {
+    for (const it of records) {
+      if (it.kind !== 'ConfigRecord' || it.resourceType !== ConfigResourceType.TOPIC) continue;
+      if (it.name === 'cleanup.policy' && it.value?.includes('compact'))
+        topics.add(it.resourceName);
+    }
+  };
+  try {
+    const snapshot = new MetadataSnapshots(log.store.disk, log.directory).loadLatest();
+    see(snapshot?.records ?? []);
+    for (const { records } of readMetadataLogSync(log, snapshot?.endOffset ?? 0)) see(records);
+  } catch (error) {
+    if (!(error instanceof StorageError || error instanceof ProtocolError)) throw error;
+    logger.warn(`cannot read the metadata: ${error.message}`);
+  }
+  return topics;
+}
+
+/** Returns the segments of a partition that have damage or a wrong index. The metadata log has a check of its own. */
+export function checkLog(log: Log): CheckedSegment[] {
+  if (log.isMetadataLog) return [];
+  const checked: CheckedSegment[] = [];
+  for (const segment of log.segments.all) {
+    // A partition that has never been written to has no segment file.
+    if (segment.sizeBytes === 0 && !log.store.disk.exists(segment.file.path)) continue;
+    const verdict = checkSegmentSync(log, segment);
+    if (verdict.damage.length + verdict.indexFaults.length > 0)
+      checked.push({ log, segment, verdict });
+    if (segment !== log.segments.active && segment.areIndexesPersisted) segment.dropIndexes();
+  }
+  return checked;
+}
