@@ -1,7 +1,6 @@
 /**
- * Finds the batches of a remote segment that a read returns. A consumer verifies the checksums of the batches that it
- * gets, so the scan verifies them only where the broker relies on their content. No checksum covers a base offset, so the
- * scan also checks that batches do not overlap.
+ * Finds the batches of a remote segment that a read returns. The scan verifies their checksums, because many consumers
+ * do not. No checksum covers a base offset, so it also checks that batches do not overlap.
  */
 import {
   baseOffset,
@@ -44,7 +43,7 @@ function scanFrom(
   objects: SegmentObjects,
   position: number,
   { offset, endOffset, sizeBytesMax, atLeastOne }: RemoteReadRequest,
-  verifies: boolean,
+  verifiesSkipped: boolean,
 ): Scan | Unavailable {
   const scan = {
     sizeBytes: 0,
@@ -65,7 +64,7 @@ function scanFrom(
     const last = lastOffset(buffer, at);
     const sizeBytes = batchSizeBytes(buffer, at);
     const isTaken = last >= offset || scan.sizeBytes > 0;
-    if (first < baseOffsetMin && (isTaken || verifies)) {
+    if (first < baseOffsetMin && (isTaken || verifiesSkipped)) {
       unavailable = objects.corrupt(scan.position);
       break;
     }
@@ -74,8 +73,7 @@ function scanFrom(
     scan.hasOffset ||= isTaken && first <= offset;
     const fits = scan.sizeBytes + sizeBytes <= sizeBytesMax || (atLeastOne && scan.sizeBytes === 0);
     if (isTaken && (last >= endOffset || !fits)) break;
-    if (verifies) unavailable = objects.verify(scan.position, sizeBytes);
-    else if (isTaken) unavailable = objects.load(scan.position, sizeBytes);
+    if (isTaken || verifiesSkipped) unavailable = objects.verify(scan.position, sizeBytes);
     if (unavailable !== null) break;
     scan.position += sizeBytes;
     if (!isTaken) continue;

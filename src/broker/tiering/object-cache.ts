@@ -109,7 +109,10 @@ export class ObjectCache {
     if (value !== undefined) return value as Value;
     if (this.loadingIds.has(id) || this.failures.has(id) || this.freeSlots <= 0) return undefined;
     const part = describe();
-    if (part.range?.size === 0) return part.decode(Buffer.alloc(0));
+    if (part.range?.size === 0) {
+      this.keep({ id, shelf, remote, part }, Buffer.alloc(0));
+      return this.shelves[shelf].get(id) as Value | undefined;
+    }
     this.loadingIds.add(id);
     this.loads.set(this.store.start({ kind: 'get', key: part.key, range: part.range }), {
       id,

@@ -16,6 +16,7 @@ import {
   magic,
 } from '../../protocol/records/record-batch.ts';
 import {
+  checkIndex,
   type IndexName,
   type KeyScheme,
   type Manifest,
@@ -43,12 +44,19 @@ export function openSegment(
     return {
       key: objectKeyOf(segment, access.keyScheme, 'rsm-manifest'),
       range: null,
-      decode: parseManifest,
+      decode: (bytes) => decodeManifest(bytes, segment),
     };
   });
   return manifest instanceof Unavailable
     ? manifest
     : new SegmentObjects(access, remote, segment, manifest);
+}
+
+/** A size that is too small would hide the segment's last batches. */
+function decodeManifest(bytes: Buffer, { sizeBytes }: RemoteSegment): Manifest {
+  const manifest = parseManifest(bytes);
+  if (manifest.fileBytes === sizeBytes) return manifest;
+  throw new Error(`the segment has ${sizeBytes} bytes, not ${manifest.fileBytes}`);
 }
 
 export class SegmentObjects {
@@ -86,7 +94,10 @@ export class SegmentObjects {
       return {
         key: objectKeyOf(segment, access.keyScheme, 'indexes'),
         range: this.manifest.indexes[name],
-        decode,
+        decode: (bytes) => {
+          checkIndex(this.manifest, name, bytes);
+          return decode(bytes);
+        },
       };
     });
   }
@@ -153,7 +164,7 @@ export class SegmentObjects {
   }
 
   /** Returns null if a range of the file is in memory, and otherwise starts loading it. */
-  load(position: number, sizeBytes: number): Unavailable | null {
+  private load(position: number, sizeBytes: number): Unavailable | null {
     if (this.isInBuffer(position, sizeBytes)) return null;
     const { blockBytes, remote } = this;
     const { cache } = this.access;

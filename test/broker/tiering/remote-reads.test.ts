@@ -156,6 +156,13 @@ describe('a damaged segment', () => {
     // Bytes 23 to 26 are the first batch's last offset delta, which would make a fetch skip it or stop before it.
     ['.log', (bytes) => Buffer.from(bytes).fill(0xff, 23, 27), 'no valid batch at byte 0'],
     ['.log', (bytes) => Buffer.from(bytes).fill(1, 23, 24), 'no valid batch at byte 0'],
+    // Byte 66 is in the first record, and many consumers do not check the CRC.
+    ['.log', (bytes) => Buffer.from(bytes).fill(0x55, 66, 67), 'no valid batch at byte 0'],
+    [
+      '.rsm-manifest',
+      (bytes) => Buffer.from(String(bytes).replace(/("originalFileSize":)\d+/, '$10')),
+      'bytes, not 0',
+    ],
     [
       '.rsm-manifest',
       () => Buffer.from('{"version":"1","encryption":{}}'),
@@ -203,6 +210,19 @@ describe('a damaged segment', () => {
     setBaseOffset(bytes, batchSizeBytes(bytes, 0), offset);
     expect(valuesOf(bench.fetch(0))).toEqual(['a']);
     expect(bench.fetch(1).errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
+  });
+
+  it('is an error if an index has changed, although it is in order', () => {
+    const bench = new TieredBench({ 'index.interval.bytes': '1' }).fill([[...'abc']]).untilTiered();
+    const indexes = bench.store.objects.get(bench.store.keysWith('.indexes')[0]!)!;
+    const entry = Buffer.alloc(8);
+    entry.writeBigInt64BE(BigInt(timeOf(1)));
+    // The time index says that offset 1 is a second older than it is.
+    indexes.writeBigInt64BE(BigInt(timeOf(0) + 1), indexes.indexOf(entry));
+    expect(bench.offsetOf(timeOf(1))).toBe('UNKNOWN_SERVER_ERROR');
+    expect(bench.sim.linesWith('cannot read from the remote tier')[0]!.fields).toMatchObject({
+      error: expect.stringContaining('the timestamp index does not match its checksum'),
+    });
   });
 
   it('is an error if its offset index points past the offset', () => {

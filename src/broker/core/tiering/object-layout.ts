@@ -2,7 +2,11 @@
  * The objects of a remote segment, as Aiven's plug-in for Apache Kafka stores them: `.log`, `.indexes` and
  * `.rsm-manifest`. The manifest is JSON, and locates each index in `.indexes` and each chunk in `.log`. With compression,
  * every chunk is a zstd frame of its own, and the indexes stay uncompressed.
+ *
+ * Odradek adds the checksums of the indexes to the manifest's `remoteLogSegmentMetadata`. The plug-in does not read that
+ * object, and rejects unknown keys anywhere else.
  */
+import { crc32c } from '../../../base/crc32c.ts';
 import { isObject } from '../../../base/json/is-object.ts';
 import { decompressZstd } from '../../../protocol/compression/zstd.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
@@ -30,6 +34,8 @@ export type Manifest = {
   /** The position of each compressed chunk in `.log`, followed by the object's size. Null without compression. */
   readonly chunkPositions: readonly number[] | null;
   readonly indexes: Readonly<Record<IndexName, ByteRange>>;
+  /** The CRC-32C of each index. Empty if the plug-in or an earlier release has uploaded the segment. */
+  readonly indexChecksums: Readonly<Record<string, unknown>>;
 };
 
 export type KeyScheme = {
@@ -81,6 +87,7 @@ export function formatSegmentObjects(
   indexes: Readonly<Record<IndexName, Buffer>>,
   chunkBytes: number,
   brokerId: number,
+  hasChecksums = true,
 ): { readonly indexes: Buffer; readonly manifest: Buffer } {
   const segmentIndexes: Partial<Record<IndexName, ByteRange | null>> = {};
   let position = 0;
@@ -113,12 +120,26 @@ export function formatSegmentObjects(
         segment.epochs.map((it) => [it.leaderEpoch, it.startOffset]),
       ),
       txnIdxEmpty: segment.isTxnIndexEmpty,
+      indexCrc32c: hasChecksums ? checksumsOf(indexes) : undefined,
     },
   };
   return {
     indexes: Buffer.concat(INDEX_NAMES.map((name) => indexes[name])),
     manifest: Buffer.from(JSON.stringify(manifest)),
   };
+}
+
+function checksumsOf(indexes: Readonly<Record<IndexName, Buffer>>): Record<string, number> {
+  return Object.fromEntries(
+    INDEX_NAMES.map((name) => [name, crc32c(indexes[name], 0, indexes[name].length)]),
+  );
+}
+
+/** Throws an error if an index differs from the one that was uploaded. */
+export function checkIndex({ indexChecksums }: Manifest, name: IndexName, bytes: Buffer): void {
+  const expected = indexChecksums[name];
+  if (expected !== undefined && expected !== crc32c(bytes, 0, bytes.length))
+    throw new Error(`the ${name} index does not match its checksum`);
 }
 
 /** Throws an error that says why if the manifest is malformed or uses a feature that Odradek lacks. */
@@ -128,7 +149,7 @@ export function parseManifest(content: Buffer): Manifest {
     throw new Error('expected a manifest of version 1');
   if (json['encryption'] != null)
     throw new Error('the segment is encrypted, and encryption is not supported');
-  const { chunkIndex, segmentIndexes } = json;
+  const { chunkIndex, segmentIndexes, remoteLogSegmentMetadata: metadata } = json;
   if (!isObject(segmentIndexes)) throw new Error('the manifest has no segmentIndexes');
   const rangeOf = (name: IndexName): ByteRange => {
     const range = segmentIndexes[name];
@@ -145,7 +166,14 @@ export function parseManifest(content: Buffer): Manifest {
     for (const size of chunkSizesOf(chunkIndex, count))
       chunkPositions.push(chunkPositions.at(-1)! + size);
   }
-  return { fileBytes, chunkBytes, chunkPositions, indexes: indexes as Manifest['indexes'] };
+  const checksums = isObject(metadata) ? metadata['indexCrc32c'] : undefined;
+  return {
+    fileBytes,
+    chunkBytes,
+    chunkPositions,
+    indexes: indexes as Manifest['indexes'],
+    indexChecksums: isObject(checksums) ? checksums : {},
+  };
 }
 
 function sizeIn(object: unknown, name: string): number {
