@@ -83,6 +83,14 @@ export function systemdNodes(file, count) {
         .replace('PLAINTEXT://kafka-1:', `PLAINTEXT://kafka-${index + 1}:`),
     },
     volume: `/var/lib/${setting('StateDirectory')}`,
-    isStarted: setting('ExecStartPost').split(' '),
+    isStarted: startPostCommand(),
   }));
+}
+
+/** Returns the unit's `ExecStartPost` as systemd splits it. The command expects the broker's process id in `MAINPID`. */
+export function startPostCommand() {
+  const [, line] = /^ExecStartPost=(.*)$/m.exec(readFileSync(UNIT, 'utf8'));
+  return [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
+    quoted.replaceAll('$$', '$'),
+  );
 }

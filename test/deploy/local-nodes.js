@@ -113,8 +113,9 @@ class LocalNode {
   async start() {
     this.launch();
     const { child } = this;
+    const env = { MAINPID: String(child.pid) };
     const isStarted = () =>
-      run(this.isStarted[0], this.isStarted.slice(1), { timeoutMs: 5000 }).then(
+      run(this.isStarted[0], this.isStarted.slice(1), { env, timeoutMs: 5000 }).then(
         () => true,
         () => false,
       );

@@ -1,11 +1,22 @@
 // The systemd unit, the Compose files, the Helm chart and the guide to backups.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { parseAllDocuments, stringify } from 'yaml';
 import { root, run, temporaryDirectory } from '../support/run.js';
 import { until } from '../support/until.js';
-import { CHART, chartNodes, composeNodes, renderChart, systemdNodes, UNIT } from './deployments.js';
+import {
+  CHART,
+  chartNodes,
+  composeNodes,
+  renderChart,
+  startPostCommand,
+  systemdNodes,
+  UNIT,
+} from './deployments.js';
 import { clientOf, consumeDuring, produceDuring, withAdmin } from './load.js';
 import { pathWithOdradek, TIMEOUT_MS, withNodes } from './local-nodes.js';
 import { tools } from './tools.js';
@@ -24,11 +35,18 @@ export const lintCases = [
     },
   },
   {
+    name: 'the chart works as a dependency, with a condition, aliases and a service account',
+    run: checkChartAsDependency,
+  },
+  {
     name: "the chart's resources match the schemas of Kubernetes",
     isLong: true,
     async run() {
       const file = join(temporaryDirectory('chart'), 'resources.yaml');
-      writeFileSync(file, await renderChart(...THREE, '--set', 'storage.className=fast'));
+      writeFileSync(
+        file,
+        await renderChart(...THREE, '--set', 'storage.className=fast,serviceAccountName=tier'),
+      );
       const report = await run(tools.kubernetesValidate(), ['--strict', file]);
       assert.equal(report.match(/passed for resource/g).length, 4, report);
     },
@@ -46,7 +64,66 @@ export const lintCases = [
       assert.doesNotMatch(report, /odradek\.service/);
     },
   },
+  {
+    name: "the unit's ExecStartPost fails when the broker exits before it is in sync",
+    run: checkStartPostAfterExit,
+  },
 ];
+
+async function checkChartAsDependency() {
+  const parent = temporaryDirectory('parent-chart');
+  cpSync(CHART, join(parent, 'charts/odradek'), { recursive: true });
+  const { version } = parseAllDocuments(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'))[0].toJS();
+  const values = {
+    plain: { enabled: true },
+    events: { enabled: true, fullnameOverride: 'events', serviceAccountName: 'tier', nodes: 3 },
+    unused: { enabled: false },
+  };
+  const dependencies = Object.keys(values).map((alias) => {
+    return { name: 'odradek', version, alias, condition: `${alias}.enabled` };
+  });
+  const chart = { apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies };
+  writeFileSync(join(parent, 'Chart.yaml'), stringify(chart));
+  writeFileSync(join(parent, 'values.yaml'), stringify({ ...values, global: { zone: 'a' } }));
+  const output = await run(tools.helm(), ['template', 'shop', parent]);
+  const resources = parseAllDocuments(output).map((it) => it.toJS());
+  assert.deepEqual(resources.map(({ kind, metadata }) => `${metadata.name} ${kind}`).sort(), [
+    ...['events PodDisruptionBudget', 'events Service', 'events StatefulSet'],
+    ...['events-nodes Service', 'shop Service', 'shop StatefulSet', 'shop-nodes Service'],
+  ]);
+  const [events, plain] = resources
+    .filter(({ kind }) => kind === 'StatefulSet')
+    .map(({ spec }) => spec.template);
+  assert.doesNotMatch(JSON.stringify(events), /shop/);
+  assert.deepEqual(
+    [events.spec.serviceAccountName, plain.spec.serviceAccountName],
+    ['tier', undefined],
+  );
+  const clusterIdOf = ({ spec }) => spec.containers[0].env.find((it) => it.name === 'CLUSTER_ID');
+  assert.notDeepEqual(clusterIdOf(events), clusterIdOf(plain));
+  await assert.rejects(renderChart('--set', 'enabled=false'), /has no effect/);
+}
+
+/** The broker is an idle process, which exits at the second health check. */
+async function checkStartPostAfterExit() {
+  const broker = spawn('cat', { stdio: ['pipe', 'ignore', 'ignore'] });
+  let checks = 0;
+  const admin = createServer((_, response) => {
+    if (++checks === 2) broker.kill();
+    response.writeHead(503).end();
+  }).listen(0, '127.0.0.1');
+  await once(admin, 'listening');
+  const [command, ...args] = startPostCommand().map((it) =>
+    it.replace(':9644', `:${admin.address().port}`),
+  );
+  const env = { PATH: process.env.PATH, MAINPID: String(broker.pid) };
+  const post = spawn(command, args, { env, stdio: 'ignore', timeout: 30_000 });
+  const exit = await once(post, 'exit');
+  broker.kill();
+  admin.close();
+  assert.deepEqual(exit, [1, null]);
+  assert.ok(checks >= 2, 'the command must wait while the broker runs');
+}
 
 const DEPLOYMENTS = [
   ['the chart with three nodes', false, () => chartNodes(...THREE)],

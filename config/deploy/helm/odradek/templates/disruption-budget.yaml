@@ -3,7 +3,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "odradek.name" . | quote }}
   labels: {{- include "odradek.selector" . | nindent 4 }}
 spec:
   maxUnavailable: 1

@@ -2,7 +2,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "odradek.name" . | quote }}
   labels: {{ toJson .Values.podMonitor.labels }}
 spec:
   selector:

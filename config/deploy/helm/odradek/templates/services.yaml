@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "odradek.name" . | quote }}
   labels: {{- include "odradek.selector" . | nindent 4 }}
 spec:
   selector: {{- include "odradek.selector" . | nindent 4 }}
@@ -13,7 +13,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-nodes
+  name: {{ include "odradek.name" . }}-nodes
   labels: {{- include "odradek.selector" . | nindent 4 }}
 spec:
   clusterIP: None

@@ -1,13 +1,17 @@
+{{- /* Helm leaves out a dependency whose condition is false. Without a condition, the value would have no effect. */}}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled=false has no effect: name it as the condition of the dependency in the parent's Chart.yaml" }}
+{{- end }}
 {{- $nodes := int .Values.nodes }}
 {{- $minIsr := min $nodes 2 -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "odradek.name" . | quote }}
   labels: {{- include "odradek.selector" . | nindent 4 }}
 spec:
   replicas: {{ $nodes }}
-  serviceName: {{ .Release.Name }}-nodes
+  serviceName: {{ include "odradek.name" . }}-nodes
   # No node is ready without a majority of the quorum, so all start at once. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
@@ -20,6 +24,10 @@ spec:
     spec:
       # A service named kafka would add variables such as KAFKA_PORT, which the image reads as broker configs.
       enableServiceLinks: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      # The broker does not call Kubernetes. A cloud's workload identity mounts a token of its own.
       automountServiceAccountToken: false
       # The broker gives up a graceful shutdown after two minutes.
       terminationGracePeriodSeconds: 130
