@@ -1,4 +1,7 @@
-/** The S3 requests of the S3 sink and of tiered storage. `aws4fetch` signs them; its own client would use `fetch` and retry. */
+/**
+ * The S3 requests of the S3 sink and of tiered storage. `aws4fetch` signs them; its own client would use `fetch` and retry.
+ * Like the AWS SDK, the client adapts to the bucket's region, the server's clock and Object Lock (`s3-corrections.ts`).
+ */
 import { createHash, subtle } from 'node:crypto';
 import type * as Aws from 'aws4fetch';
 import type { BufferedResponse } from '../http/http-request.ts';
@@ -10,14 +13,16 @@ import {
 } from '../http/storage-request.ts';
 import { loadOptionalPackage } from '../platform/optional-package.ts';
 import { wallMs } from '../platform/real-time.ts';
+import { yieldToEventLoop } from '../platform/timers.ts';
+import { type Assumptions, bucketRegionOf, correctionFor } from './s3-corrections.ts';
 import type { CredentialSource } from './s3-credentials.ts';
 
 export type S3Options = {
-  /** The URL of the bucket, without a slash at the end. */
-  readonly bucketUrl: string;
+  /** Returns the URL of the bucket in a region, without a slash at the end. */
+  readonly bucketUrlIn: (region: string) => string;
   readonly region: string;
   readonly credentials: CredentialSource;
-  /** Whether a request with a body has a `Content-MD5` header. */
+  /** Whether uploads have a `Content-MD5` header even if the bucket does not demand it. */
   readonly sendsDigest: boolean;
   /** The headers of each new object, such as its encryption and ACL. */
   readonly objectHeaders: Readonly<Record<string, string>>;
@@ -37,6 +42,9 @@ type Request = {
 };
 
 const ABORT_TIMEOUT_MS = 2000;
+/** One attempt, and one more for each assumption that can be wrong. */
+const ATTEMPTS_MAX = 4;
+const DIGEST_SLICE_BYTES = 1024 * 1024;
 /** The errors with status 400 or 409 for which S3 asks the client to try again. */
 const TEMPORARY_CODE = /<Code>(RequestTimeout|OperationAborted|IncompleteBody)</;
 
@@ -46,20 +54,33 @@ export class S3Client {
   readonly #aws: typeof Aws;
   readonly #newError: NewError;
   readonly #signingKeys = new Map<string, ArrayBuffer>();
+  #assumptions: Assumptions;
 
   constructor(options: S3Options, signal?: AbortSignal) {
     this.#options = options;
     this.#signal = signal;
     this.#aws = loadOptionalPackage('aws4fetch', options.neededBy);
     this.#newError = options.newError;
+    const { region, sendsDigest } = options;
+    this.#assumptions = { region, sendsDigest, clockOffsetMs: 0 };
   }
 
-  /** Throws if the bucket does not exist. Returns false if access is denied, as it is to a writer without the right to list. */
+  /**
+   * Throws if the bucket does not exist, or not at this endpoint. Returns false if access is denied, as it is to a
+   * writer without the right to list.
+   */
   async checkBucket(): Promise<boolean> {
-    const { status } = await this.#send({ method: 'HEAD', key: '' });
-    if (status === 404)
-      throw this.#newError(`Non-existent S3 bucket: ${this.#options.bucketUrl}`, false);
-    return status !== 403;
+    const answer = await this.#send({ method: 'HEAD', key: '' });
+    const { status } = answer;
+    const url = this.#options.bucketUrlIn(this.#assumptions.region);
+    if (status === 404) throw this.#newError(`Non-existent S3 bucket: ${url}`, false);
+    if (status < 300 || status >= 400) return status !== 403;
+    const region = bucketRegionOf(answer);
+    const reason =
+      region === null
+        ? `S3 returned HTTP ${status}, a redirect`
+        : `the bucket is in the region ${region}, which this endpoint does not serve`;
+    throw this.#newError(`cannot use ${url}: ${reason}`, false);
   }
 
   async putObject(key: string, body: Buffer): Promise<void> {
@@ -84,9 +105,12 @@ export class S3Client {
     return answer.status === 403 ? 'denied' : this.#check(request, answer, 'read').body;
   }
 
-  /** S3 also reports success for an object that does not exist. */
+  /** Succeeds if the object does not exist. S3 returns 204 for it, and Google Cloud Storage 404. */
   async deleteObject(key: string): Promise<void> {
-    await this.#expect({ method: 'DELETE', key }, 'delete');
+    const request = { method: 'DELETE', key };
+    const answer = await this.#send(request);
+    if (answer.status === 404 && !answer.body.includes('<Code>NoSuchBucket<')) return;
+    this.#check(request, answer, 'delete');
   }
 
   /** Starts a multipart upload and returns its id. */
@@ -162,15 +186,27 @@ export class S3Client {
     throw this.#newError(message, TEMPORARY_CODE.test(answer.body.toString()));
   }
 
-  async #send({
-    method,
-    key,
-    query,
-    headers,
-    body = Buffer.alloc(0),
-    signal,
-  }: Request): Promise<BufferedResponse> {
-    const { bucketUrl, region, sendsDigest } = this.#options;
+  /** Repeats a request that was refused because of a wrong assumption. Later requests use the corrected one. */
+  async #send(request: Request): Promise<BufferedResponse> {
+    for (let attempt = 1; ; attempt++) {
+      const assumed = this.#assumptions;
+      const answer = await this.#sendOnce(request, assumed);
+      const correction = correctionFor(answer, assumed, wallMs());
+      if (correction !== null && attempt < ATTEMPTS_MAX) {
+        this.#assumptions = { ...this.#assumptions, ...correction };
+        continue;
+      }
+      if (answer.status !== 403 || !answer.body.includes('<Code>RequestTimeTooSkewed<'))
+        return answer;
+      throw this.#newError(`check this machine's clock: ${describeResponse('S3', answer)}`, true);
+    }
+  }
+
+  async #sendOnce(
+    { method, key, query, headers, body = Buffer.alloc(0), signal }: Request,
+    { region, sendsDigest, clockOffsetMs }: Assumptions,
+  ): Promise<BufferedResponse> {
+    const bucketUrl = this.#options.bucketUrlIn(region);
     const { accessKeyId, secretAccessKey, sessionToken } = await this.#options.credentials();
     const signer = new this.#aws.AwsV4Signer({
       accessKeyId,
@@ -183,11 +219,11 @@ export class S3Client {
       headers: {
         ...headers,
         ...(sendsDigest &&
-          body.length > 0 && { 'content-md5': createHash('md5').update(body).digest('base64') }),
+          (method === 'PUT' || body.length > 0) && { 'content-md5': await md5Of(body) }),
         // This digest runs in the thread pool: hashing a large part would block a broker's event loop.
         'x-amz-content-sha256': Buffer.from(await subtle.digest('SHA-256', body)).toString('hex'),
       },
-      datetime: new Date(wallMs()).toISOString().replace(/[:-]|\.\d{3}/g, ''),
+      datetime: new Date(wallMs() + clockOffsetMs).toISOString().replace(/[:-]|\.\d{3}/g, ''),
       cache: this.#signingKeys,
     });
     const signed = await signer.sign();
@@ -205,6 +241,16 @@ export class S3Client {
   }
 }
 
+/** Hashes in slices, so that a large part does not block a broker's event loop. The thread pool offers no MD5. */
+async function md5Of(body: Buffer): Promise<string> {
+  const hash = createHash('md5');
+  for (let at = 0; at < body.length; at += DIGEST_SLICE_BYTES) {
+    if (at > 0) await yieldToEventLoop();
+    hash.update(body.subarray(at, at + DIGEST_SLICE_BYTES));
+  }
+  return hash.digest('base64');
+}
+
 /** Returns the URL of a bucket, or null if virtual-hosted addressing is impossible, as with an IP address. */
 export function bucketUrlOf(
   bucket: string,
@@ -212,7 +258,8 @@ export function bucketUrlOf(
   endpoint: string | null,
   isPathStyle: boolean,
 ): string | null {
-  const { protocol, host, pathname } = new URL(endpoint || `https://s3.${region}.amazonaws.com`);
+  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
+  const { protocol, host, pathname } = new URL(endpoint || `https://s3.${region}.${domain}`);
   const path = pathname.replace(/\/+$/, '');
   const url = isPathStyle
     ? `${protocol}//${host}${path}/${bucket}`

@@ -130,6 +130,7 @@ async function s3BackendOf(listener: RequestListener): Promise<S3Backend> {
     isPathStyle: true,
     storageClass: null,
     partBytes: 1024,
+    sendsDigest: false,
     provider: 'EnvironmentVariableCredentialsProvider',
     keys: { accessKeyId: 'id', secretAccessKey: 'secret' },
   } as const;

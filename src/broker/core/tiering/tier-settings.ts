@@ -23,6 +23,8 @@ export type S3Settings = {
   readonly isPathStyle: boolean;
   readonly storageClass: string | null;
   readonly partBytes: number;
+  /** Whether every upload has a checksum for the store to verify. */
+  readonly sendsDigest: boolean;
   /** The simple class name of the credentials provider. */
   readonly provider: string;
   readonly keys: {
@@ -124,6 +126,7 @@ function readStore(plugin: PluginConfig): TierSettings['store'] {
     storageClass: plugin.text('storage.s3.storage.class'),
     partBytes:
       plugin.integer('storage.s3.multipart.upload.part.size', 5 * MEBIBYTE) ?? 8 * MEBIBYTE,
+    sendsDigest: plugin.boolean('storage.aws.checksum.check.enabled') ?? false,
     provider,
     keys: readKeys(plugin),
   };

@@ -26,8 +26,7 @@ export class S3Backend implements StoreBackend {
     const { bucket, region, endpoint, isPathStyle, storageClass, provider, keys } = settings;
     const newError = (message: string, isTemporary: boolean, options?: ErrorOptions): Error =>
       new StoreError(message, isTemporary, options);
-    const bucketUrl = bucketUrlOf(bucket, region, endpoint, isPathStyle);
-    if (bucketUrl === null)
+    if (bucketUrlOf(bucket, region, endpoint, isPathStyle) === null)
       throw new UserError(`the S3 endpoint ${endpoint} needs path-style access`);
     const advice =
       'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the broker an AWS profile or role';
@@ -43,10 +42,10 @@ export class S3Backend implements StoreBackend {
     if (credentials === null) throw new UserError(`${NEEDED_BY} has no credentials. ${advice}`);
     const objectHeaders = storageClass === null ? {} : { 'x-amz-storage-class': storageClass };
     const options: S3Options = {
-      bucketUrl,
+      bucketUrlIn: (it) => bucketUrlOf(bucket, it, endpoint, isPathStyle)!,
       region,
       credentials,
-      sendsDigest: false,
+      sendsDigest: settings.sendsDigest,
       objectHeaders,
       neededBy: NEEDED_BY,
       newError,

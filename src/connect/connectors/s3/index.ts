@@ -76,8 +76,8 @@ function clientOptionsOf(settings: S3Config): S3Options {
     's3.acl.canned': acl,
   } = settings;
   const isPathStyle = settings['s3.path.style.access.enabled'];
-  const bucketUrl = bucketUrlOf(bucket, region, settings['store.url'], isPathStyle);
-  if (bucketUrl === null)
+  const endpoint = settings['store.url'];
+  if (bucketUrlOf(bucket, region, endpoint, isPathStyle) === null)
     throw new ConnectConfigError(
       'A store.url with an IP address needs path-style access',
       'store.url',
@@ -90,7 +90,7 @@ function clientOptionsOf(settings: S3Config): S3Options {
   };
   const sendsDigest = settings['s3.send.digest'];
   return {
-    bucketUrl,
+    bucketUrlIn: (it) => bucketUrlOf(bucket, it, endpoint, isPathStyle)!,
     region,
     objectHeaders,
     sendsDigest,
