@@ -258,6 +258,8 @@ describe('tidy', () => {
     // The suites in test/install and test/clients may install packages, because they run alone.
     const installing = sourcesBelow('test')
       .filter((path) => !/^(install|clients)\//.test(path))
+      // This test's npm has a registry, a cache and a project of its own.
+      .filter((path) => path !== 'cli/install/npm-setups.test.ts')
       .filter((path) => {
         // A test may write a file of that name into a project of its own.
         const text = readFileSync(join(root, 'test', path), 'utf8').replace(

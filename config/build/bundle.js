@@ -128,6 +128,8 @@ await build({
 const others = await build({
   ...common,
   input: lazyPackages,
+  // npm's HTTP client works without this optional package of character sets, which is a third of its size.
+  external: (id) => id === 'iconv-lite' || common.external(id),
   output: { ...output, ...commonJs, chunkFileNames: 'packages/[name]-[hash].cjs' },
 });
 const page = await build({

@@ -1,6 +1,9 @@
 /** Defines `odradek install`. */
 import { Argument, type Command } from 'commander';
 import { TESTED_VERSIONS } from '../../platform/optional-package.ts';
+import { setTimeout } from '../../platform/real-time.ts';
+
+const EXIT_DELAY_MS = 1000;
 
 export function addInstall(program: Command): void {
   program
@@ -16,6 +19,9 @@ export function addInstall(program: Command): void {
     )
     .action(async (libraries: string[]) => {
       const { installLibraries } = await import('./install-library.ts');
-      await installLibraries(libraries, process.env);
+      await installLibraries(libraries, process.env).finally(() => {
+        // npm's libraries cannot cancel a connection attempt, which would keep the process alive.
+        setTimeout(() => process.exit(), EXIT_DELAY_MS).unref();
+      });
     });
 }

@@ -2,24 +2,26 @@
  * `odradek install`: downloads an optional library and its dependencies into the cache directory, for users without
  * npm. Versions and checksums are fixed at build time, so the registry need not be trusted. No install script runs.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, type Stats } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import type * as Tar from 'tar';
 import { messageOf } from '../../base/error-message.ts';
+import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
 import { libraryDirectory } from '../../platform/optional-package.ts';
-import { printLine } from '../output.ts';
+import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { LIBRARY_LOCK, type LockedPackage } from './generated/library-lock.ts';
+import { loadNpmOptions } from './npm-config.ts';
 import { PackageRegistry } from './package-registry.ts';
-import { filesOfTarball } from './tarball.ts';
 
 export async function installLibraries(
   names: readonly string[],
   environment: NodeJS.ProcessEnv,
 ): Promise<void> {
-  const registry = new PackageRegistry(environment, process.cwd());
+  process.on('log', printNpmLog);
+  const registry = new PackageRegistry(await loadNpmOptions(environment, process.cwd()));
   for (const name of names) {
     const packages = LIBRARY_LOCK[name]!;
     const directory = libraryDirectory(name, environment);
@@ -38,6 +40,7 @@ export async function installPackages(
   const isComplete = (): boolean =>
     wanted.every(({ path }) => existsSync(join(directory, path, 'package.json')));
   if (isComplete()) return;
+  const tar = loadPackage('tar') as typeof Tar;
   const progress = new Progress(false);
   let staging: string | null = null;
   try {
@@ -49,7 +52,7 @@ export async function installPackages(
       const tarball = await registry.download(locked, (size) =>
         progress.update(() => `${title}: ${size}`),
       );
-      unpack(locked, tarball, target);
+      unpack(tar, tarball, join(target, locked.path));
     }
     if (isComplete()) return;
     await rm(directory, { recursive: true, force: true });
@@ -68,21 +71,27 @@ export async function installPackages(
   }
 }
 
-function unpack(
-  { name, version, integrity, path }: LockedPackage,
-  tarball: Buffer,
-  root: string,
-): void {
-  if (`sha512-${createHash('sha512').update(tarball).digest('base64')}` !== integrity) {
-    throw new UserError(
-      `the registry's ${name} ${version} does not have the expected checksum: nothing was installed`,
-    );
-  }
-  for (const file of filesOfTarball(tarball)) {
-    const target = join(root, path, file.path);
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, file.content);
-  }
+/** Extracts only regular files, as npm does, and makes them readable for the other users of a shared cache. */
+function unpack(tar: typeof Tar, tarball: Buffer, directory: string): void {
+  mkdirSync(directory, { recursive: true });
+  let failure: unknown = null;
+  const filter = (_path: string, entry: Stats | Tar.ReadEntry): boolean => {
+    entry.mode = (entry.mode ?? 0) | 0o644;
+    return 'type' in entry && entry.type.endsWith('File');
+  };
+  new tar.UnpackSync({ cwd: directory, strip: 1, strict: true, preserveOwner: false, filter })
+    .on('error', (error) => {
+      failure ??= error;
+    })
+    .end(tarball);
+  if (failure !== null) throw failure;
+}
+
+/** Prints the warnings and the retries that npm's libraries report through `proc-log`. */
+function printNpmLog(level: string, ...words: unknown[]): void {
+  const text = words.join(' ');
+  if (level === 'warn' || level === 'error' || / attempt \d+ failed /.test(text))
+    printNote(`npm: ${text}`);
 }
 
 /** The builds for glibc and for musl are both installed, because containers of either kind may share a cache. */

@@ -1,114 +1,137 @@
-/** Downloads tarballs from the npm registry that npm would use. */
-import type { IncomingMessage } from 'node:http';
+/**
+ * Downloads tarballs with `npm-registry-fetch`, which applies npm's credentials, proxies, certificates and retries.
+ * `pacote` is not used, because it would add Git, Sigstore and node-gyp to the bundle.
+ */
+import { createHash } from 'node:crypto';
 import { messageOf } from '../../base/error-message.ts';
+import { loadPackage } from '../../base/load-package.ts';
 import { byteSizeText } from '../../base/text/byte-size.ts';
 import { UserError } from '../../base/user-error.ts';
-import { authorizationOf, parseServiceUrl } from '../../http/service-client.ts';
-import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
-import { NpmSettings } from './npm-settings.ts';
-import { routedGet } from './routed-request.ts';
+import { waitAtMost } from '../../platform/timers.ts';
+import type { LockedPackage } from './generated/library-lock.ts';
+import type { NpmOptions } from './npm-config.ts';
 
-const DEFAULT_REGISTRY = 'https://registry.npmjs.org';
-const REDIRECTS_MAX = 20;
-const SILENCE_MS_MAX = 60_000;
+type RegistryFetch = {
+  (url: string, options: object): Promise<{ readonly body: AsyncIterable<Buffer> }>;
+  pickRegistry(name: string, options: NpmOptions): string;
+};
+type Packument = { readonly versions?: Record<string, { readonly dist?: { tarball?: string } }> };
+/** Receives the size that has arrived, such as `1.5 MB`. */
+type OnProgress = (size: string) => void;
+
 /** Several times the size of the largest package, which is DuckDB's binary. */
-const TARBALL_BYTES_MAX = 256 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
+const PACKUMENT_TYPES = 'application/vnd.npm.install-v1+json; q=1.0, application/json; q=0.8, */*';
+
+/** A download has failed. `isOutage`: the registry is unreachable or failing, and npm's retries are used up. */
+class DownloadError extends Error {
+  readonly isOutage: boolean;
+
+  constructor(url: string, reason: string, isOutage: boolean = false) {
+    super(`cannot download ${url}: ${reason}`.replace(/\/\/[^/\s]*@/g, '//'));
+    this.isOutage = isOutage;
+  }
+}
 
 export class PackageRegistry {
-  private readonly settings: NpmSettings;
-  private readonly silenceMsMax: number;
+  private readonly options: NpmOptions;
+  private readonly fetch = loadPackage('npm-registry-fetch') as RegistryFetch;
 
-  constructor(
-    environment: NodeJS.ProcessEnv,
-    project: string,
-    silenceMsMax: number = SILENCE_MS_MAX,
-  ) {
-    this.silenceMsMax = silenceMsMax;
-    this.settings = new NpmSettings(environment, project);
+  constructor(options: NpmOptions) {
+    // npm's cache is used only on request, because the home directory may be read-only.
+    const usesCache = options.offline || options.preferOffline;
+    this.options = usesCache ? options : { ...options, cache: undefined };
   }
 
-  /** @param onProgress Receives the size that has arrived, such as `1.5 MB`. */
-  async download(
-    { name, version }: { readonly name: string; readonly version: string },
-    onProgress: (size: string) => void,
-  ): Promise<Buffer> {
-    const { settings } = this;
-    const registry = settings.get(`${name.split('/')[0]}:registry`) || settings.get('registry');
-    const { base, login } = parseServiceUrl('npm registry', registry || DEFAULT_REGISTRY);
-    const url = `${base}/${name}/-/${name.split('/').at(-1)}-${version}.tgz`;
-    try {
-      return await this.read(url, authorizationOf(login) ?? this.authorizationFor(url), onProgress);
-    } catch (error) {
-      throw new UserError(
-        `cannot download ${url}: ${messageOf(error) || (error as NodeJS.ErrnoException).code}\n` +
-          '.npmrc or NPM_CONFIG_* sets the registry, its credentials, the proxy and cafile',
-      );
+  /**
+   * Returns the tarball, which has the locked checksum. It tries the usual URL before it looks one up, because a package's
+   * metadata can be far larger than the package.
+   */
+  async download(locked: LockedPackage, onProgress: OnProgress): Promise<Buffer> {
+    const { name, version } = locked;
+    const registry = this.fetch.pickRegistry(name, this.options).replace(/\/+$/, '');
+    const usualUrl = `${registry}/${name}/-/${name.split('/').at(-1)}-${version}.tgz`;
+    const failures = new Set<string>();
+    for (const findUrl of [async () => usualUrl, () => this.lookUp(locked, registry)]) {
+      try {
+        return await this.readTarball(await findUrl(), locked, onProgress);
+      } catch (error) {
+        if (!(error instanceof DownloadError)) throw error;
+        failures.add(error.message);
+        if (error.isOutage) break;
+      }
     }
+    const advice =
+      '.npmrc or NPM_CONFIG_* sets the registry, its credentials, the proxy and cafile';
+    throw new UserError([...failures, advice].join('\n'));
   }
 
-  /** Credentials belong to a host and path, as in `//host/path/:_authToken`. The longest matching path counts. */
-  private authorizationFor(url: string): string | null {
-    const parts = url.split('/').slice(2);
-    while (parts.pop() !== undefined && parts.length > 0) {
-      const setting = (key: string): string | undefined =>
-        this.settings.get(`//${parts.join('/')}/:${key}`) ??
-        this.settings.get(`//${parts.join('/')}:${key}`);
-      const [token, basic, name] = ['_authToken', '_auth', 'username'].map(setting);
-      if (token) return `Bearer ${token}`;
-      if (basic) return `Basic ${basic}`;
-      const password = Buffer.from(setting('_password') ?? '', 'base64').toString();
-      if (name) return authorizationOf({ name, password });
-    }
-    return null;
-  }
-
-  private async read(
+  private async readTarball(
     url: string,
-    authorization: string | null,
-    onProgress: (size: string) => void,
+    { name, integrity }: LockedPackage,
+    onProgress: OnProgress,
   ): Promise<Buffer> {
-    const controller = new AbortController();
-    const silence = new Error(`no data for ${this.silenceMsMax / 1000} s`);
-    const timer = setTimeout(() => controller.abort(silence), this.silenceMsMax);
+    const tarball = await this.read(url, { spec: name }, onProgress);
+    if (`sha512-${createHash('sha512').update(tarball).digest('base64')}` === integrity)
+      return tarball;
+    throw new DownloadError(url, 'it does not have the expected checksum');
+  }
+
+  /** Returns the tarball's URL from the package's metadata. */
+  private async lookUp({ name, version }: LockedPackage, registry: string): Promise<string> {
+    const url = `${registry}/${name.replace('/', '%2f')}`;
+    const body = await this.read(url, { spec: name, headers: { accept: PACKUMENT_TYPES } });
+    let tarball: URL;
     try {
-      const response = await this.open(new URL(url), authorization, controller.signal);
-      const chunks: Uint8Array[] = [];
-      let sizeBytes = 0;
-      for await (const chunk of response as AsyncIterable<Buffer>) {
-        timer.refresh();
+      const packument = JSON.parse(body.toString().trim()) as Packument;
+      tarball = new URL(packument.versions?.[version]?.dist?.tarball ?? '');
+    } catch {
+      throw new DownloadError(url, `the response names no tarball for version ${version}`);
+    }
+    // A mirror's metadata may name the public registry. `replace-registry-host` redirects that to the mirror.
+    const { replaceRegistryHost: replaced } = this.options;
+    const host = replaced === 'npmjs' ? 'registry.npmjs.org' : replaced;
+    if (replaced !== 'always' && tarball.hostname !== host) return tarball.href;
+    const onRegistry = new URL(tarball.pathname + tarball.search, registry).href;
+    return onRegistry.startsWith(`${registry}/`)
+      ? onRegistry
+      : registry + tarball.pathname + tarball.search;
+  }
+
+  private async read(url: string, options: object, onProgress?: OnProgress): Promise<Buffer> {
+    const body = await this.open(url, options);
+    const chunks: Buffer[] = [];
+    let sizeBytes = 0;
+    try {
+      for await (const chunk of body) {
         chunks.push(chunk);
         sizeBytes += chunk.length;
-        if (sizeBytes > TARBALL_BYTES_MAX) throw new Error('the response is too large');
-        onProgress(byteSizeText(sizeBytes));
+        if (sizeBytes > RESPONSE_BYTES_MAX) throw new Error('the response is too large');
+        onProgress?.(byteSizeText(sizeBytes));
       }
-      return Buffer.concat(chunks);
     } catch (error) {
-      throw controller.signal.aborted ? silence : error;
-    } finally {
-      clearTimeout(timer);
-      controller.abort();
+      throw new DownloadError(url, messageOf(error));
     }
+    return Buffer.concat(chunks);
   }
 
-  /** Follows redirects, which registries use for their storage, and sends no credentials to another origin. */
-  private async open(
-    first: URL,
-    authorization: string | null,
-    signal: AbortSignal,
-  ): Promise<IncomingMessage> {
-    let url = first;
-    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-      const headers =
-        authorization !== null && url.origin === first.origin ? { authorization } : {};
-      const response = await routedGet(url, headers, this.settings.routeTo(url), signal);
-      const { statusCode = 0, statusMessage } = response;
-      if (statusCode === 200) return response;
-      response.destroy();
-      const { location } = response.headers;
-      if (statusCode < 300 || statusCode >= 400 || location === undefined)
-        throw new Error(`HTTP ${statusCode} ${statusMessage}`);
-      url = new URL(location, url);
+  private async open(url: string, options: object): Promise<AsyncIterable<Buffer>> {
+    // npm's timeout starts only with the connection, so a silent proxy needs a limit for all attempts together.
+    const { timeout, retry } = this.options;
+    const limitMs = (retry.retries + 2) * (timeout || Infinity) + retry.retries * retry.maxTimeout;
+    try {
+      const response = this.fetch(url, { ...this.options, ...options });
+      if (await waitAtMost(response, limitMs)) return (await response).body;
+      throw new Error(`no response within ${limitMs / 1000} s`);
+    } catch (error) {
+      const { statusCode, code } = error as { statusCode?: number; code?: string };
+      const isOutage = statusCode === undefined ? code !== 'ENOTCACHED' : statusCode >= 500;
+      const reason = messageOf(error).replace(/ - GET \S+|^request to \S+ failed, reason: /, '');
+      throw new DownloadError(
+        url,
+        statusCode ? `HTTP ${reason}` : reason || String(code),
+        isOutage,
+      );
     }
-    throw new Error(`more than ${REDIRECTS_MAX} redirects`);
   }
 }

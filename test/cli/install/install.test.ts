@@ -1,51 +1,30 @@
 /** `odradek install`, against a registry on this machine that serves the output of `npm pack`. */
-import { execFileSync, execSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { LIBRARY_LOCK } from '../../../src/cli/install/generated/library-lock.ts';
 import { installPackages } from '../../../src/cli/install/install-library.ts';
+import { loadNpmOptions } from '../../../src/cli/install/npm-config.ts';
 import { PackageRegistry } from '../../../src/cli/install/package-registry.ts';
 import {
   libraryDirectory,
   loadOptionalPackage,
   TESTED_VERSIONS,
 } from '../../../src/platform/optional-package.ts';
+import { FILES, isolatedEnvironment, packLibrary } from './test-library.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'odradek-'));
 afterAll(() => rmSync(root, { recursive: true }));
-
-/** The long paths need the prefix field of a tar header, and a pax header. */
-const FILES = {
-  'package.json': '{"name": "@test/library", "version": "1.0.0"}',
-  [`${'a'.repeat(60)}/${'b'.repeat(60)}.js`]: 'x'.repeat(512),
-  [`${'c'.repeat(110)}.js`]: 'long',
-  'empty.js': '',
-};
-for (const [path, content] of Object.entries(FILES)) {
-  mkdirSync(dirname(join(root, 'source', path)), { recursive: true });
-  writeFileSync(join(root, 'source', path), content);
-}
-execSync('npm pack --offline --silent --no-update-notifier', { cwd: join(root, 'source') });
-const TARBALL = readFileSync(join(root, 'source/test-library-1.0.0.tgz'));
-const LOCKED = {
-  path: 'node_modules/@test/library',
-  name: '@test/library',
-  version: '1.0.0',
-  integrity: `sha512-${createHash('sha512').update(TARBALL).digest('base64')}`,
-};
+const { tarball: TARBALL, locked: LOCKED } = packLibrary(join(root, 'source'));
 
 /** Starts a registry that the user's `.npmrc` names. `HOST` in `npmrc` is its address. */
-async function setUp(
-  respond: RequestListener,
-  npmrc = 'registry=http://HOST/',
-  silenceMs = 60_000,
-) {
+async function setUp(respond: RequestListener, npmrc = '') {
   const requests: string[] = [];
   const server = createServer((request, response) => {
     requests.push(`${request.url} ${request.headers.authorization}`);
@@ -55,14 +34,15 @@ async function setUp(
   await once(server, 'listening');
   const home = mkdtempSync(join(root, 'home-'));
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  writeFileSync(join(home, 'npmrc'), npmrc.replaceAll('HOST', host));
-  const environment = { NPM_CONFIG_USERCONFIG: join(home, 'npmrc'), TOKEN: 'secret' };
-  const registry = new PackageRegistry(environment, home, silenceMs);
+  writeFileSync(join(home, '.npmrc'), npmrc.replaceAll('HOST', host));
+  writeFileSync(join(home, 'user'), `registry=http://${host}/\nnoproxy=127.0.0.1\nfetch-retries=0`);
+  const environment = { ...isolatedEnvironment(home), TOKEN: 'secret' };
+  const registry = new PackageRegistry(await loadNpmOptions(environment, home));
   const directory = join(home, 'cache', 'library');
   const forOtherPlatform = { ...LOCKED, path: 'node_modules/other', name: 'other', os: ['none'] };
   const install = (target = directory) =>
     installPackages([LOCKED, forOtherPlatform], target, registry);
-  return { requests, directory, install };
+  return { requests, directory, install, home, environment };
 }
 
 it('unpacks the packages for this platform once, and repairs a damaged cache', async () => {
@@ -89,15 +69,43 @@ it.each([
   expect(requests).toEqual([`/npm/@test/library/-/library-1.0.0.tgz ${authorization}`]);
 });
 
-it.each<[string, RequestListener, string, number?]>([
+it.each<[string, RequestListener, string | RegExp, string?]>([
   ['other content', (_, it) => it.end('other'), 'does not have the expected checksum'],
   ['an error', (_, it) => it.writeHead(401).end(), 'library-1.0.0.tgz: HTTP 401 Unauthorized'],
   ['half a response', (_, it) => it.write('x', () => it.destroy()), 'cannot download'],
-  ['nothing more', (_, it) => it.write('x'), 'no data for 0.05 s', 50],
-])('installs nothing if the registry sends %s', async (_, respond, message, silenceMs) => {
-  const { directory, install } = await setUp(respond, undefined, silenceMs);
+  ['nothing more', (_, it) => it.write('x'), /timeout|no response within/i, 'fetch-timeout=200'],
+  ['a failure', (_, it) => it.writeHead(503).end(), /^[^\n]*HTTP 503[^\n]*\n\.npmrc/],
+  ['metadata without the version', (_, it) => it.end('{}'), 'names no tarball for version 1.0.0'],
+])('installs nothing if the registry sends %s', async (_, respond, message, npmrc) => {
+  const { directory, install } = await setUp(respond, npmrc);
   await expect(install()).rejects.toThrow(message);
   expect(readdirSync(dirname(directory))).toEqual([]);
+});
+
+it("verifies the locked checksum of a tarball from the metadata, whatever the registry's own says", async () => {
+  const { directory, install } = await setUp(({ url, headers }, response) => {
+    const dist = { tarball: `http://${headers.host}/blob`, integrity: 'sha512-other' };
+    if (url === '/@test%2flibrary')
+      response.end(JSON.stringify({ versions: { '1.0.0': { dist } } }));
+    else response.writeHead(url === '/blob' ? 200 : 404).end(TARBALL.subarray(1));
+  });
+  await expect(install()).rejects.toThrow('/blob: it does not have the expected checksum');
+  expect(readdirSync(dirname(directory))).toEqual([]);
+});
+
+it('the bundled command reads .npmrc, reports a retry, and shows no password', async () => {
+  const npmrc = 'registry=http://a:hidden@HOST/\nfetch-retries=1\nfetch-retry-mintimeout=1';
+  const { requests, home, environment } = await setUp(
+    (_, it) => it.writeHead(requests.length === 1 ? 503 : 200).end('other'),
+    npmrc,
+  );
+  const args = [join(import.meta.dirname, '../../../bin/odradek.js'), 'install', 'aws4fetch'];
+  const command = promisify(execFile)(process.execPath, args, { cwd: home, env: environment });
+  const { code, stderr: output } = await command.catch((error) => error);
+  expect(code).toBe(1);
+  expect(output).toMatch(/attempt 1 failed with 503[\s\S]*does not have the expected checksum/);
+  expect(output).not.toContain('hidden');
+  expect(requests[0]).toBe(`/aws4fetch/-/aws4fetch-1.0.20.tgz Basic ${btoa('a:hidden')}`);
 });
 
 it('names the command for a missing library, and then loads it from the cache', async () => {

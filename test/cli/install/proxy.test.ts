@@ -1,4 +1,5 @@
 /** How `odradek install` reaches a registry: npm's proxy and CA settings, with registries and proxies on this machine. */
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, get, type RequestListener, type Server } from 'node:http';
@@ -9,7 +10,9 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeEach, expect, it } from 'vitest';
+import { loadNpmOptions } from '../../../src/cli/install/npm-config.ts';
 import { PackageRegistry } from '../../../src/cli/install/package-registry.ts';
+import { isolatedEnvironment } from './test-library.ts';
 
 const keystores = fileURLToPath(new URL('../../fixtures/keystores', import.meta.url));
 const CA_FILE = join(keystores, 'ca.pem');
@@ -40,7 +43,10 @@ async function listen(server: Server): Promise<string> {
 
 const serve: RequestListener = ({ url, headers }, response) => {
   seen.push(`registry ${headers.authorization} ${headers['proxy-authorization']}`);
-  if (url!.startsWith('/moved')) response.writeHead(302, { location: `https://${SECURE}/a` });
+  // Each case must open its own tunnel.
+  response.setHeader('connection', 'close');
+  if (url!.startsWith('/moved'))
+    response.writeHead(302, { location: `https://${SECURE.replace('127.0.0.1', 'localhost')}/a` });
   if (url!.startsWith('/loop')) response.writeHead(302, { location: url });
   response.end('tarball');
 };
@@ -66,58 +72,64 @@ const PLAIN = await listen(createServer(serve));
 const SECURE = await listen(createSecureServer(identity, serve));
 const PROXY = await listen(asProxy(createServer()));
 const TLS_PROXY = await listen(asProxy(createSecureServer(identity)));
+// npm's agent keeps tunnelling through a proxy once it has done so.
+const GET_PROXY = await listen(asProxy(createServer()));
 const BROKEN = await listen(createServer().on('connection', (it) => it.destroy()));
-const addresses: Record<string, string> = { PLAIN, SECURE, TLS_PROXY, PROXY, BROKEN };
+const addresses: Record<string, string> = { PLAIN, SECURE, TLS_PROXY, GET_PROXY, PROXY, BROKEN };
 const fill = (text: string) => text.replace(/<(\w+)>/g, (_, name) => addresses[name]!);
 
-async function download(npmrc: string, variables: object = {}, silenceMs = 60_000) {
-  const defaults = `registry=https://<SECURE>\ncafile=${CA_FILE}\n`;
+async function download(npmrc: string, variables: object = {}) {
+  // A case without a proxy must not use this machine's.
+  const exempt = npmrc.includes('proxy=http') ? 'other' : '127.0.0.1';
+  const defaults = `registry=https://<SECURE>\nca=${CA}\nfetch-retries=0\nnoproxy=${exempt}`;
   writeFileSync(join(home, 'user'), fill(defaults));
   writeFileSync(join(home, '.npmrc'), fill(npmrc));
-  const environment = JSON.parse(fill(JSON.stringify(variables)));
-  environment.NPM_CONFIG_USERCONFIG = join(home, 'user');
-  const registry = new PackageRegistry(environment, home, silenceMs);
-  return String(await registry.download({ name: 'a', version: '1.0.0' }, () => {}));
+  const environment = {
+    ...isolatedEnvironment(home),
+    ...JSON.parse(fill(JSON.stringify(variables))),
+  };
+  const registry = new PackageRegistry(await loadNpmOptions(environment, home));
+  const integrity = `sha512-${hash('sha512', 'tarball', 'base64')}`;
+  const locked = { path: '', name: 'a', version: '1.0.0', integrity };
+  return String(await registry.download(locked, () => {}));
 }
 
+// npm's agent reads HTTPS_PROXY and its kin from the process, so npm-setups.test.ts tests them in processes.
 it.each<[string, object, string?]>([
   ['https-proxy=http://<PROXY>\nproxy=http://<BROKEN>', {}, 'proxy CONNECT'],
-  ['proxy=http://<PROXY>', { HTTPS_PROXY: 'http://<BROKEN>' }, 'proxy CONNECT'],
+  ['proxy=http://<PROXY>', {}, 'proxy CONNECT'],
   ['proxy=https://a:p%40ss@<TLS_PROXY>', {}, 'proxy CONNECT a:p@ss'],
-  ['proxy=null', { https_proxy: '<PROXY>' }, 'proxy CONNECT'],
   ['https-proxy=http://<BROKEN>', { npm_config_https_proxy: 'http://<PROXY>' }, 'proxy CONNECT'],
-  ['registry=http://<PLAIN>', { HTTP_PROXY: 'http://<PROXY>' }, 'proxy GET'],
-  ['', { HTTP_PROXY: 'http://<PROXY>' }],
-  ['noproxy[]=127.0.0.1\nnoproxy[]=other', { HTTPS_PROXY: 'http://<PROXY>' }],
-  ['proxy=http://<PROXY>', { NO_PROXY: 'other, 127.0.0.1' }],
-  ['proxy=http://<PROXY>', { NO_PROXY: '27.0.0.1' }, 'proxy CONNECT'],
+  ['registry=http://<PLAIN>\nproxy=http://<GET_PROXY>', {}, 'proxy GET'],
+  ['proxy=http://<PROXY>\nnoproxy[]=127.0.0.1\nnoproxy[]=other', {}],
+  ['proxy=http://<PROXY>\nnoproxy=27.0.0.1', {}, 'proxy CONNECT'],
 ])('with %j and %j, the proxy sees: %s', async (npmrc, variables, expected) => {
   expect(await download(npmrc, variables)).toBe('tarball');
   expect(seen).toEqual([...(expected ? [expected] : []), 'registry undefined undefined']);
 });
 
 it.each([
-  ['ca', `cafile=null\nca=${CA}`],
-  ['the array ca', `cafile=null\nca[]=${CA}\nca[]=""`],
-  ['strict-ssl=false', 'cafile=null\nstrict-ssl=false'],
+  ['cafile', `ca=null\ncafile=${CA_FILE}`],
+  ['the array ca', `ca[]=${CA}\nca[]=""`],
+  ['strict-ssl=false', 'ca=null\nstrict-ssl=false'],
 ])('trusts a private CA with %s', async (_, npmrc) => {
   expect(await download(npmrc)).toBe('tarball');
 });
 
-it('follows a redirect, and sends credentials only to the registry', async () => {
-  expect(await download('registry=http://<PLAIN>/moved\n//<PLAIN>/:_authToken=t')).toBe('tarball');
+it("follows a redirect, and sends credentials only to the registry's host", async () => {
+  const npmrc =
+    'registry=http://<PLAIN>/moved\n//<PLAIN>/:_authToken=t\nnoproxy=localhost,127.0.0.1';
+  expect(await download(npmrc)).toBe('tarball');
   expect(seen).toEqual(['registry Bearer t undefined', 'registry undefined undefined']);
 });
 
-it.each<[string, string | RegExp, number?]>([
-  ['cafile=null', /certificate[\s\S]*cafile/],
-  ['cafile=null\nproxy=http://<PROXY>', 'certificate'],
-  ['cafile=missing.pem', 'missing.pem'],
-  ['proxy=http://refused@<PROXY>', /the proxy http:\/\/127\S+ returned HTTP 407/],
-  ['proxy=http://a:secret@<BROKEN>', /no response from the proxy http:\/\/127/],
-  ['proxy=http://silent@<PROXY>', 'no data for 0.05 s', 50],
-  ['proxy=socks5://a:secret@<PROXY>', /invalid proxy "socks5:\/\/127/],
-  ['registry=http://<PLAIN>/loop', 'more than 20 redirects'],
-])('with %j, the download fails with %s', async (npmrc, message, silenceMs) => {
-  await expect(download(npmrc, {}, silenceMs)).rejects.toThrow(message);
+it.each<[string, string | RegExp]>([
+  ['ca=null', /certificate[\s\S]*cafile/],
+  ['ca=null\nproxy=http://<PROXY>', 'certificate'],
+  ['proxy=http://refused@<PROXY>', 'HTTP 407'],
+  ['proxy=http://a:secret@<BROKEN>', /^(?!.*secret)cannot download/s],
+  ['proxy=http://silent@<PROXY>\nfetch-timeout=50', 'no response within 0.1 s'],
+  ['registry=http://<PLAIN>/loop', 'maximum redirect'],
+])('with %j, the download fails with %s', async (npmrc, message) => {
+  await expect(download(npmrc)).rejects.toThrow(message);
 });
