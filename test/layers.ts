@@ -33,7 +33,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   'protocol/generator': PURE,
   platform: PURE,
   http: [...PURE, 'platform'],
-  client: [...PURE, 'platform'],
+  client: [...PURE, 'platform', 'http'],
   s3: ['base', 'platform', 'http'],
 
   'schema/core': ['base'],

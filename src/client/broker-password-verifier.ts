@@ -10,6 +10,7 @@ import { jaasConfigText } from '../protocol/sasl/jaas.ts';
 import { GSSAPI, OAUTHBEARER, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { Client, type ClientOptions } from './client.ts';
 import { UnavailableError } from './kafka-error.ts';
+import { LOGIN_PROPERTY } from './oauthbearer/login-settings.ts';
 import { LoginRefusedError } from './secure-connections.ts';
 
 /** How long a successful password check is cached. An old password keeps working for this long after it is changed. */
@@ -100,7 +101,9 @@ export function optionsOfUser(
     ['username', username],
     ['password', password],
   ]);
-  const properties = new Map(options.properties);
+  const properties = new Map(
+    [...(options.properties ?? [])].filter(([key]) => !LOGIN_PROPERTY.test(key)),
+  );
   properties.set('sasl.jaas.config', jaasConfigText({ name: SCRAM_MODULE, options: login }));
   // Do not use OAUTHBEARER or GSSAPI, which have no password. They would authenticate the service instead of its caller.
   const mechanism = properties.get('sasl.mechanism')?.trim();

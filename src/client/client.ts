@@ -336,6 +336,11 @@ export class Client {
     this.closedBecause ??= reason;
     // Do not wait for connection attempts to an unresponsive host.
     for (const socket of this.socketByAddress.values()) socket.destroy();
+    // Invalid settings have been reported to the caller that opened a connection.
+    this.secureConnections?.then(
+      (it) => it.close(),
+      () => {},
+    );
     const opened = [...this.connectionByAddress.values()];
     this.connectionByAddress.clear();
     for (const connection of await Promise.allSettled(opened)) {

@@ -18,9 +18,9 @@ import { JaasError, type LoginModule, parseJaasConfig } from '../protocol/sasl/j
 import { GSSAPI, KERBEROS_MODULE, OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
 import type { SaslCredentials } from '../protocol/sasl/sasl-client-authenticator.ts';
 import { readKerberosConfig } from '../protocol/sasl/sasl-work.ts';
-import { fetchBearerToken } from './bearer-token.ts';
 import { Connection, type Dial } from './connection.ts';
 import { KafkaError } from './kafka-error.ts';
+import { BearerLogin, reportUnusedLoginSettings } from './oauthbearer/bearer-login.ts';
 import { authenticateWithSasl } from './sasl-authentication.ts';
 
 /** The mechanisms to try, strongest first. OAUTHBEARER and GSSAPI have no password, so they are not among them. */
@@ -38,6 +38,7 @@ type Login = {
   readonly user: string;
   /** It is called for each authentication, because a token may have expired. */
   readonly credentialsFor: (mechanism: string) => Promise<SaslCredentials>;
+  readonly bearer?: BearerLogin;
 };
 
 /** The broker rejected the credentials. */
@@ -62,6 +63,13 @@ export class SecureConnections {
       : null;
     this.login = protocol.startsWith('SASL_') ? withUserErrors(() => readLogin(properties)) : null;
     this.mechanisms = this.login?.mechanisms ?? [];
+    if (this.login !== null && this.login.bearer === undefined)
+      reportUnusedLoginSettings(properties);
+  }
+
+  /** Ends the wait for a token. The caller closes the connections. */
+  close(): void {
+    this.login?.bearer?.close();
   }
 
   /**
@@ -69,6 +77,23 @@ export class SecureConnections {
    * opened, as in `Connection.open`.
    */
   async open(host: string, port: number, onSocket: (socket: Socket) => void): Promise<Connection> {
+    const bearer = this.login?.bearer;
+    const cachedToken = bearer?.cachedToken ?? null;
+    try {
+      return await this.openOnce(host, port, onSocket);
+    } catch (error) {
+      if (!(error instanceof LoginRefusedError) || cachedToken === null) throw error;
+      // A new token may be accepted, for example after the issuer has replaced its key.
+      bearer!.discard(cachedToken);
+      return this.openOnce(host, port, onSocket);
+    }
+  }
+
+  private async openOnce(
+    host: string,
+    port: number,
+    onSocket: (socket: Socket) => void,
+  ): Promise<Connection> {
     const { dial, clientId } = this;
     const open = (): Promise<Connection> => {
       return Connection.open(host, port, dial ?? undefined, clientId, onSocket);
@@ -146,11 +171,9 @@ function readLogin(properties: ReadonlyMap<string, string>): Login {
     };
   }
   if (chosen === OAUTHBEARER) {
-    const credentialsFor = async (mechanism: string): Promise<SaslCredentials> => {
-      const password = await fetchBearerToken(properties, options);
-      return { mechanism, username: '', password, isToken: false };
-    };
-    return { mechanisms: [chosen], user: 'the principal of the OAuth token', credentialsFor };
+    const bearer = new BearerLogin(properties, options);
+    const user = 'the principal of the OAuth token';
+    return { mechanisms: [chosen], user, credentialsFor: () => bearer.credentials(), bearer };
   }
   const [username, password] = [options.get('username'), options.get('password')];
   if (!username || !password) {

@@ -13,6 +13,8 @@ export type HttpRequestOptions = {
   readonly agent?: Http.Agent | undefined;
   /** The request fails if no byte is sent or received for this long. */
   readonly idleTimeoutMs?: number | undefined;
+  /** The request fails if it has no connection after this long. Default: `idleTimeoutMs`. */
+  readonly connectTimeoutMs?: number | undefined;
   /** Cancels the request. */
   readonly signal?: AbortSignal | undefined;
 };
@@ -31,14 +33,16 @@ const BODY_BYTES_MAX = 64 * 1024 * 1024;
 /** Sends a request. Rejects with the cause if no complete response arrives. */
 export function sendHttpRequest(
   url: URL,
-  { method, headers, body, ca, agent, idleTimeoutMs, signal: cancellation }: HttpRequestOptions,
+  question: HttpRequestOptions,
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<BufferedResponse> {
+  const { method, headers, body, ca, agent, idleTimeoutMs, signal: cancellation } = question;
+  const { connectTimeoutMs = idleTimeoutMs } = question;
   const options = {
     method,
     headers: { ...headers, ...(body !== null && { 'content-length': body.length }) },
     agent,
-    timeout: idleTimeoutMs,
+    timeout: connectTimeoutMs,
     // As for Kafka connections, every given certificate is a trust anchor, even if it is not a root.
     ...(ca !== undefined && { ca, allowPartialTrustChain: true }),
   };
@@ -76,8 +80,13 @@ export function sendHttpRequest(
       timeoutMs,
       `no complete response within ${timeoutMs / 1000} s`,
     ).unref();
-    if (idleTimeoutMs !== undefined)
-      asked.on('timeout', () => fail(`the connection was silent for ${idleTimeoutMs / 1000} s`));
+    // This timeout replaces that of the options when the socket has connected.
+    if (connectTimeoutMs !== undefined) {
+      asked.setTimeout(idleTimeoutMs ?? 0, () => {
+        if (asked.socket?.connecting) fail(`no connection within ${connectTimeoutMs / 1000} s`);
+        else fail(`the connection was silent for ${idleTimeoutMs! / 1000} s`);
+      });
+    }
     const cancel = (): void => fail('the request was cancelled');
     if (cancellation?.aborted) cancel();
     cancellation?.addEventListener('abort', cancel);

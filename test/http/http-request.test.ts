@@ -1,4 +1,4 @@
-import { createServer } from 'node:http';
+import { Agent, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { sendHttpRequest } from '../../src/http/http-request.ts';
@@ -14,4 +14,12 @@ it('an HTTP request times out on a response that keeps trickling in', async () =
   const asked = sendHttpRequest(new URL(`http://127.0.0.1:${port}`), question, 200);
   await expect(asked).rejects.toThrow('no complete response within 0.2 s');
   server.close();
+});
+
+it('a request fails after connectTimeoutMs without a connection', async () => {
+  const agent = new Agent({ lookup: () => {} });
+  const request = { method: 'GET', headers: {}, body: null, agent, idleTimeoutMs: 60_000 };
+  await expect(
+    sendHttpRequest(new URL('http://localhost/'), { ...request, connectTimeoutMs: 50 }),
+  ).rejects.toThrow('no connection within 0.05 s');
 });

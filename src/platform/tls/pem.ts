@@ -25,8 +25,15 @@ export function certificatesOf(text: string): Buffer[] {
   return certificates;
 }
 
-/** Returns the single private key in a PEM text. An encrypted key requires `password`. Throws a `KeyStoreError`. */
-export function privateKeyOf(text: string, password: string | null): KeyObject {
+/**
+ * Returns the single private key in a PEM text. An encrypted key requires `password`, the value of the config
+ * `passwordKey`. Throws a `KeyStoreError`.
+ */
+export function privateKeyOf(
+  text: string,
+  password: string | null,
+  passwordKey: string = 'ssl.key.password',
+): KeyObject {
   const keys = [...text.matchAll(SECTION)].filter(([, name]) => /PRIVATE KEY$/.test(name!));
   const [section] = keys;
   if (section === undefined) throw new KeyStoreError('it contains no private key');
@@ -35,7 +42,7 @@ export function privateKeyOf(text: string, password: string | null): KeyObject {
   const [whole, name, body] = section as unknown as [string, string, string];
   const isEncrypted = name.startsWith('ENCRYPTED') || /ENCRYPTED/.test(body);
   if (isEncrypted && password === null) {
-    throw new KeyStoreError('its private key is encrypted, and ssl.key.password is not set');
+    throw new KeyStoreError(`its private key is encrypted, and ${passwordKey} is not set`);
   }
   // A section with headers needs its original line breaks. Any other section is rewrapped.
   const lines = body.replace(/\s+/g, '').match(/.{1,64}/g) ?? [];
@@ -45,7 +52,7 @@ export function privateKeyOf(text: string, password: string | null): KeyObject {
   try {
     return createPrivateKey({ key, ...(isEncrypted ? { passphrase: password! } : {}) });
   } catch {
-    const why = isEncrypted ? 'ssl.key.password may be incorrect' : 'the key may be corrupt';
+    const why = isEncrypted ? `${passwordKey} may be incorrect` : 'the key may be corrupt';
     throw new KeyStoreError(`its private key cannot be read: ${why}`);
   }
 }

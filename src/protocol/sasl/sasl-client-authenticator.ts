@@ -15,7 +15,7 @@ import type {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
 } from '../../protocol/generated/sasl-handshake.ts';
-import { type GSSAPI, OAUTHBEARER } from './login-modules.ts';
+import type { GSSAPI, OAUTHBEARER } from './login-modules.ts';
 import {
   bearerClient,
   type ClientStep,
@@ -28,12 +28,18 @@ import type { InitiateGssapi, KerberosConfig, SaltPassword, SaslOutcome } from '
 import { findScramMechanism } from './scram-mechanism.ts';
 
 /** The credentials with which a client authenticates to servers. */
-export type SaslCredentials = PasswordCredentials | KerberosCredentials;
+export type SaslCredentials = PasswordCredentials | KerberosCredentials | BearerCredentials;
+
+export type BearerCredentials = {
+  readonly mechanism: typeof OAUTHBEARER;
+  readonly token: string;
+  readonly extensions: ReadonlyMap<string, string>;
+};
 
 type KerberosCredentials = { readonly mechanism: typeof GSSAPI; readonly kerberos: KerberosConfig };
 
 type PasswordCredentials = {
-  /** PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. For OAUTHBEARER, `password` holds the token. */
+  /** PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
   readonly mechanism: string;
   readonly username: string;
   readonly password: string;
@@ -131,8 +137,8 @@ function newClient(
   areEqual: AreEqual | undefined,
 ): SaslClient {
   if ('kerberos' in credentials) return new GssapiClient(credentials.kerberos, host);
+  if ('token' in credentials) return bearerClient(credentials.token, credentials.extensions);
   const { mechanism, username, password, isToken } = credentials;
-  if (mechanism === OAUTHBEARER) return bearerClient(password);
   const scram = findScramMechanism(mechanism);
   return scram === undefined
     ? plainClient(username, password)

@@ -51,9 +51,10 @@ export function plainClient(name: string, password: string): SaslClient {
   return new OneTokenClient(Buffer.from(`\0${name}\0${password}`));
 }
 
-/** Returns an OAUTHBEARER client that presents the token (RFC 7628). */
-export function bearerClient(token: string): SaslClient {
-  return new OneTokenClient(Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`));
+/** Returns an OAUTHBEARER client that presents the token (RFC 7628) and the SASL extensions (KIP-342). */
+export function bearerClient(token: string, extensions: ReadonlyMap<string, string>): SaslClient {
+  const pairs = [...extensions].map(([name, value]) => `${name}=${value}\x01`).join('');
+  return new OneTokenClient(Buffer.from(`n,,\x01auth=Bearer ${token}\x01${pairs}\x01`));
 }
 
 /** A GSSAPI client. Its caller produces every token, with code that is loaded on demand (`platform/kerberos`). */

@@ -15,6 +15,7 @@ import type { FileRules, Properties, WorkerSettings } from './worker-settings.ts
 
 /** Kafka's names for key files and token files, which clients, converters and connectors use behind their prefixes. */
 const KEY_STORE = /(?:^|\.)(?:key|trust)store\.location$/;
+const ASSERTION_FILE = /(?:^|\.)oauthbearer\.assertion\.(?:\w+\.)*file$/;
 const TOKEN_URL = /\.endpoint\.url$/;
 const JAAS_CONFIG = /(?:^|\.)sasl\.jaas\.config$/;
 /** Stands for the default credential cache, whose path depends on the worker's environment. */
@@ -97,22 +98,25 @@ export class FileAccess {
 function keyFilesOf(config: Properties): NamedFile[] {
   return [...config].flatMap(([key, value]) => {
     if (JAAS_CONFIG.test(key))
-      return kerberosFilesOf(value).map((path) => ({ key, path, isSecret: true }));
-    const path = KEY_STORE.test(key)
-      ? value
-      : TOKEN_URL.test(key)
-        ? pathOfFileUrl(value.trim())
-        : '';
+      return jaasFilesOf(value).map((path) => ({ key, path, isSecret: true }));
+    const path =
+      KEY_STORE.test(key) || ASSERTION_FILE.test(key)
+        ? value
+        : TOKEN_URL.test(key)
+          ? pathOfFileUrl(value.trim())
+          : '';
     return path.trim() === '' ? [] : [{ key, path, isSecret: true }];
   });
 }
 
-function kerberosFilesOf(jaasConfig: string): string[] {
+/** Returns the files of Kerberos' login module, and the key stores for a token endpoint. */
+function jaasFilesOf(jaasConfig: string): string[] {
   try {
     const { options } = parseJaasConfig(jaasConfig);
     const usesCache = options.get('useTicketCache')?.toLowerCase() === 'true';
     const names = [options.get('keyTab'), usesCache && (options.get('ticketCache') || ANY_FILE)];
-    return names.flatMap((name) => (name ? [kerberosFilePath(name)] : []));
+    const stores = [...options].flatMap(([name, path]) => (KEY_STORE.test(name) && path) || []);
+    return [...names.flatMap((name) => (name ? [kerberosFilePath(name)] : [])), ...stores];
   } catch (error) {
     if (error instanceof JaasError) return [];
     throw error;

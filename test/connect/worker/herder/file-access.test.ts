@@ -139,6 +139,19 @@ describe('a confined worker', () => {
         'admin.override.sasl.oauthbearer.token.endpoint.url': pathToFileURL(secret).href,
       },
     ],
+    ...['file', 'private.key.file', 'template.file'].map(
+      (name): [string, Record<string, string>] => [
+        `an assertion's ${name}`,
+        { ...sink(''), [`admin.override.sasl.oauthbearer.assertion.${name}`]: secret },
+      ],
+    ),
+    [
+      "a token endpoint's key store",
+      {
+        ...sink(''),
+        'admin.override.sasl.jaas.config': `Module required ssl.keystore.location=${JSON.stringify(secret)};`,
+      },
+    ],
     ['a file provider', variable(`file:${secret}:topic`)],
     ['a directory provider', variable(`dir:${at('private')}:values`)],
   ])('refuses %s', async (_name, config) => {
