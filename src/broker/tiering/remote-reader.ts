@@ -18,6 +18,8 @@ export type RemoteBatches = Extract<RemoteRead, { kind: 'data' }>;
 export class RemoteReader {
   readonly access: SegmentAccess;
   private readonly metadata: MetadataReader;
+  /** The local log start offset at which a missing segment last made the reader of the metadata catch up. */
+  private readonly caughtUpAt: WeakMap<RemoteLog, number> = new WeakMap();
 
   constructor(access: SegmentAccess, metadata: MetadataReader) {
     this.access = access;
@@ -66,6 +68,12 @@ export class RemoteReader {
     if (!this.metadata.isLoaded(remote)) return PENDING;
     const shared = remote.segments.find(offset, viewOf(log));
     if (shared !== undefined) return shared;
+    // The segment's event was committed before the local copy was deleted, but it may not have been read yet.
+    if (this.caughtUpAt.get(remote) !== log.localLogStartOffset) {
+      this.caughtUpAt.set(remote, log.localLogStartOffset);
+      this.metadata.catchUp(remote);
+    }
+    if (!this.metadata.isCaughtUp(remote)) return PENDING;
     return this.access.cache.reject(
       remote,
       `${remote.name}@${offset}`,

@@ -278,3 +278,27 @@ it.each([
   cluster.runFor(3000);
   expect(bench.values(1)).toEqual(isLost ? ['a'] : [...'abc']);
 });
+
+it('a read waits for segment events that a new leader of their partition does not yet know to be committed', () => {
+  const minIsr = { 'rlmm.config.remote.log.metadata.topic.min.isr': '2' };
+  const bench = new Bench([1, 2], { 'unclean.leader.election.enable': 'true' }, minIsr);
+  const { cluster } = bench;
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [3, 2] }));
+  const topics = [{ name: '__remote_log_metadata', partitions }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { timeoutMs: 1000, topics });
+  requestNode(cluster, 1, 'ElectLeaders', 2, { topicPartitions: null, timeoutMs: 1000 });
+  bench.append(1, 'a', 'b');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 1);
+  for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+  // Node 3 cannot raise its high watermark without its follower.
+  cluster.cuts.add('2:3');
+  for (const nodeId of [1, 3, 2]) cluster.restart(nodeId);
+  cluster.start().runFor(3000);
+  expect(bench.isServing(1)).toBe(true);
+  const request = fetchRequest('t', 0, 0, { maxWaitMs: 500 });
+  const { responses } = requestNode(cluster, 1, 'Fetch', FETCH_BY_NAME, request);
+  expect(responses[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NONE);
+  cluster.heal();
+  cluster.runFor(15_000);
+  expect(bench.values(1)).toEqual(['a', 'b']);
+});
