@@ -129,9 +129,14 @@ export class Stage extends Choices {
 
   private onTicked(node: SimNode): void {
     const { nodeId, sim } = node;
-    for (const { level, message } of sim.lines.splice(0)) {
+    for (const { level, message, fields } of sim.lines.splice(0)) {
       if (message.includes(' is denied ')) continue;
-      this.history.add(this.nowMs, LOGGED, `node ${nodeId} ${level}: ${message}`);
+      const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
+      this.history.add(
+        this.nowMs,
+        LOGGED,
+        `node ${nodeId} ${level}: ${message}${details.join('')}`,
+      );
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
     if (!node.isUp) return;
