@@ -95,6 +95,24 @@ describe('the generator', () => {
     expect(new Set(sample(type))).toEqual(new Set<unknown>(values));
   });
 
+  it.each([
+    ['[a-zA-Z]*', { min: 5, max: 8 }, [5, 6, 7]],
+    ['User_\\d+', 40, [40]],
+    ['^[a-z]+@(x|[a-z]{9})\\.(com|de)$', { min: 6, max: 9 }, [6, 7, 8]],
+    ['(ab)+', { min: 3, max: 8 }, [4, 6]],
+    ['(abc|de)+(f?)*', 31, [31]],
+    ['(a*b?){1000000}', { max: 3 }, [0, 1, 2]],
+    ['[a-z]{5}', 10, [5]],
+  ])(
+    'generates matches of %s with the length %j, or the nearest one',
+    (regex, length, expected) => {
+      const values = sample(annotated('string', { regex, length })) as string[];
+      const pattern = new RegExp(`^(?:${regex.replace('{1000000}', '*')})$`);
+      expect(values.filter((it) => !pattern.test(it))).toEqual([]);
+      expect(new Set(values.map((it) => it.length))).toEqual(new Set(expected));
+    },
+  );
+
   it('the generator iterates, wraps around, and converts logical types', () => {
     expect(
       sample(annotated('int', { iteration: { start: 1, step: 2, restart: 7, initial: 3 } }), 4),
@@ -162,6 +180,10 @@ describe('the connector', () => {
     [
       { 'schema.string': recordOf(annotated('string', { regex: '(a{1000}){1000}' })) },
       'more than 100000 characters',
+    ],
+    [
+      { 'schema.string': recordOf(annotated('string', { regex: '(a)\\1', length: 2 })) },
+      'backreference',
     ],
     [{ 'schema.string': recordOf(['null', 'r']) }, 'recursive'],
     [{ 'schema.string': recordOf(['int', 'string']) }, 'exactly one type besides null'],

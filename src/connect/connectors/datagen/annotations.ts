@@ -1,6 +1,7 @@
 /** Generates primitive values as the `arg.properties` of an Avro type direct, in the notation of Avro Random Generator. */
 import RandExp from 'randexp';
 import type { Prng } from '../../../base/prng.ts';
+import { fixLength, spanOf, type Token } from './regex-lengths.ts';
 
 /** `iteration` is the number of records that the task has generated before this one. */
 export type ValueGenerator<Result> = (random: Prng, iteration: number) => Result;
@@ -47,14 +48,11 @@ export function booleans({ odds = 0.5 }: Annotations): ValueGenerator<boolean> {
 
 export function strings(annotations: Annotations): Bounded<string> {
   const { regex, iteration, prefix = '', suffix = '' } = annotations;
-  if (regex !== undefined && annotations['length'] !== undefined) {
-    throw new RangeError('regex cannot be combined with length: put the length in the pattern');
-  }
   const core =
     iteration !== undefined
       ? bounded(COUNTER_DIGITS, counter(iteration, 'long'))
       : regex !== undefined
-        ? matches(regex)
+        ? matches(regex, annotations['length'])
         : letters(annotations);
   const lengthMax = `${prefix}${suffix}`.length + core.lengthMax;
   return bounded(lengthMax, (random, at) => `${prefix}${core(random, at)}${suffix}`);
@@ -62,12 +60,17 @@ export function strings(annotations: Annotations): Bounded<string> {
 
 /** Generates the length of a string, array or map. */
 export function lengths({ length = DEFAULT_LENGTH }: Annotations): Bounded<number> {
+  const { min, max } = lengthBounds(length);
+  return bounded(max - 1, (random) => min + random.below(max - min));
+}
+
+function lengthBounds(length: unknown): Bounds {
   const given = typeof length === 'number' ? { min: length, max: length + 1 } : length;
   const { min, max } = boundsOf('length', given, { min: 0, max: DEFAULT_LENGTH.max });
   if (!Number.isInteger(min) || min < 0 || max > LENGTH_MAX + 1) {
     throw new RangeError(`length must be an integer from 0 to ${LENGTH_MAX}`);
   }
-  return bounded(max - 1, (random) => min + random.below(max - min));
+  return { min, max };
 }
 
 /** Generates the unscaled values of a decimal. */
@@ -120,22 +123,24 @@ function letters(annotations: Annotations): Bounded<string> {
   });
 }
 
-function matches(regex: unknown): Bounded<string> {
+function matches(regex: unknown, length: unknown): Bounded<string> {
   if (typeof regex !== 'string') throw new RangeError('regex must be a string');
-  const generator = new RandExp(regex);
+  const generator = new RandExp(regex) as unknown as Omit<RandExp, 'tokens'> & { tokens: Token };
   generator.max = OPEN_REPETITIONS;
-  const lengthMax = longestMatch((generator as unknown as { tokens: Token }).tokens);
+  const pattern = generator.tokens;
+  const bounds = length === undefined ? null : lengthBounds(length);
+  const lengthMax =
+    bounds === null ? longestMatch(pattern) : Math.max(bounds.max - 1, spanOf(pattern)[0]);
   if (lengthMax > LENGTH_MAX) {
     throw new RangeError(`regex can match more than ${LENGTH_MAX} characters`);
   }
   return bounded(lengthMax, (random) => {
     generator.randInt = (from, to) => from + random.below(to - from + 1);
+    if (bounds !== null)
+      generator.tokens = fixLength(pattern, [bounds.min, bounds.max - 1], random);
     return generator.gen();
   });
 }
-
-/** A node of a pattern, as `randexp` parses it. */
-type Token = { stack?: Token[]; options?: Token[][]; value?: unknown; min?: number; max?: number };
 
 function longestMatch({ stack, options, value, min = 0, max }: Token): number {
   if (max !== undefined)
