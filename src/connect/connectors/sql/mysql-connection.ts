@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type mysql from 'mysql2';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
-import { awaitResponse, ConflictError, NETWORK_CODE } from './failures.ts';
+import { awaitResponse, ConflictError, NETWORK_CODE, TableError } from './failures.ts';
 import { type MysqlTls, tlsOptions, verifyIdentity } from './mysql-tls.ts';
 import { RowQueue } from './row-queue.ts';
 
@@ -30,10 +30,19 @@ export type ResultStream<Row> = {
 /** Error numbers: too many connections, shutdown, lock timeout, deadlock, read-only after a failover, killed, idle. */
 const RETRIABLE = new Set([1040, 1053, 1205, 1213, 1290, 1317, 1836, 1927, 4031]);
 /** Error numbers that the data causes, although their SQLSTATE does not say so. */
-const CAUSED_BY_DATA = new Set([1054, 1118, 1146, 1265, 1364, 1366, 1369, 1526, 3105, 3819]);
+const CAUSED_BY_DATA = new Set([1118, 1265, 1366, 1369, 3819]);
+/** Error numbers: an unknown column or table, a required column that is left out, no partition, a generated column. */
+const CAUSED_BY_TABLE = new Set([1054, 1146, 1364, 1526, 1906, 3105]);
 /** Error numbers: duplicate key, foreign key violations, and a trigger's SIGNAL. */
 const CONFLICTS = new Set([1062, 1216, 1217, 1451, 1452, 1644]);
 const CONNECT_TIMEOUT_MS = 30_000;
+
+/**
+ * Assignments that undo those defaults of a server which would change results without an error: they garble text, cut a
+ * result short, or keep a transaction open, whose queries then never see new rows.
+ */
+export const PLAIN_SESSION = `character_set_client = utf8mb4, collation_connection = utf8mb4_general_ci,
+  character_set_results = utf8mb4, sql_select_limit = 18446744073709551615, autocommit = 1, completion_type = 'NO_CHAIN'`;
 
 export function loadMysqlDriver(): typeof mysql {
   return loadOptionalPackage<typeof mysql>('mysql2', 'a connector for MySQL');
@@ -177,6 +186,7 @@ export function mysqlError(cause: unknown, subject: string = 'MySQL'): ConnectEr
   if (RETRIABLE.has(errno) || isConnectionLost(cause as NodeJS.ErrnoException)) {
     return new RetriableError(text, { cause });
   }
+  if (CAUSED_BY_TABLE.has(errno)) return new TableError(text, { cause });
   if (CONFLICTS.has(errno) || sqlState.startsWith('45')) return new ConflictError(text, { cause });
   return new (CAUSED_BY_DATA.has(errno) || /^2[123]/.test(sqlState) ? DataError : ConnectError)(
     text,

@@ -3,7 +3,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type pg from 'pg';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
-import { awaitResponse, ConflictError, NETWORK_CODE } from './failures.ts';
+import { awaitResponse, ConflictError, NETWORK_CODE, TableError } from './failures.ts';
 import { type PostgresTls, tlsAttempts } from './postgres-tls.ts';
 import { RowQueue } from './row-queue.ts';
 
@@ -36,8 +36,12 @@ const OUTPUT_FORMATS = `SET datestyle = ISO; SET intervalstyle = iso_8601; SET t
 const RETRIABLE_STATE = /^(08(?!P01)|40|53|55006|55P03|57014|57P0[1235]|25006)/;
 /** SQLSTATEs: restrict, foreign key, unique and exclusion violations, and the errors of PL/pgSQL. */
 const CONFLICT_STATE = /^(23(001|503|505|P01)|P0)/;
-/** SQLSTATEs: cardinality, value, constraint, view check, size limit, missing or generated column, missing table, type. */
-const DATA_STATE = /^(21|22|23|44|54000|42703|428C9|42P01|42804)/;
+/** SQLSTATEs: cardinality, value, constraint, view check, size limit. */
+const DATA_STATE = /^(21|22|23|44|54000)/;
+/** SQLSTATEs: a missing or generated column, a missing table, a column's type, an exhausted sequence. */
+const TABLE_STATE = /^(42703|428C9|42P01|42804|2200H)/;
+/** The server's routines that fail under one of the data's SQLSTATEs: no partition, and no transaction IDs left. */
+const TABLE_ROUTINE = /^(ExecFindPartition|GetNewTransactionId|GetNewMultiXactId)$/;
 /** The server's routines that refuse a row under any SQLSTATE: a trigger's RAISE, and row-level security. */
 const REFUSING_ROUTINE = /^(exec_stmt_raise|ExecWithCheckOptions)$/;
 const CONNECTION_LOST = /^(Connection terminated|timeout expired|Client .* not queryable)/;
@@ -177,6 +181,7 @@ export function postgresError(cause: unknown, subject: string = 'PostgreSQL'): C
   if (isRetriable) return new RetriableError(text, { cause });
   if (CONFLICT_STATE.test(code) || REFUSING_ROUTINE.test(routine))
     return new ConflictError(text, { cause });
+  if (TABLE_STATE.test(code) || TABLE_ROUTINE.test(routine)) return new TableError(text, { cause });
   return new (DATA_STATE.test(code) ? DataError : ConnectError)(text, { cause });
 }
 

@@ -7,6 +7,14 @@ import { DataError } from '../../data/errors.ts';
 
 export const DAY_SECONDS = 86_400;
 
+/** The values for PostgreSQL's `infinity` and `-infinity`: the milliseconds of its JDBC driver, and the days of Debezium. */
+export const INFINITE_MILLIS: readonly [bigint, bigint] = [
+  9_223_372_036_825_200_000n,
+  -9_223_372_036_832_400_000n,
+];
+export const INFINITE_DAYS: readonly [number, number] = [2_146_033_979, -2_147_472_691];
+export const INT64_BOUNDS: readonly [bigint, bigint] = [2n ** 63n - 1n, -(2n ** 63n)];
+
 /** A time since 1970, or since midnight. `micros` is the non-negative fraction of the second. */
 export type SecondsAndMicros = { readonly seconds: number; readonly micros: number };
 

@@ -33,6 +33,7 @@ import {
   keepsValues,
   namesTables,
   resolvesConflicts,
+  stopsForTableFaults,
 } from './sink-cases.ts';
 import { bindsPlaceholders, scales, selects } from './source-cases.ts';
 
@@ -40,7 +41,14 @@ export function describeJdbc(name: string, target: TestDatabase): void {
   for (const [subject, tests] of Object.entries({
     sink: [
       ...[keepsTypes, writes, evolves, refuses, takesChangeEvents],
-      ...[resolvesConflicts, isolatesRefusals, keepsValues, checksFieldLists, namesTables],
+      ...[
+        resolvesConflicts,
+        isolatesRefusals,
+        stopsForTableFaults,
+        keepsValues,
+        checksFieldLists,
+        namesTables,
+      ],
     ],
     source: [reads, tracksTime, selects, bindsPlaceholders, scales],
   })) {
@@ -185,7 +193,6 @@ function refuses(): void {
       item(3, 'c'),
       schemaless,
       item(4),
-      { ...item(5, 'e'), topic: 'none' },
     );
     expect(await items()).toEqual(['1 a', '3 c']);
     expect(Object.fromEntries(writer.rejected)).toEqual({
@@ -193,7 +200,6 @@ function refuses(): void {
       2: expect.stringMatching(/null/i),
       4: expect.stringContaining('needs a struct value with a schema'),
       5: expect.stringContaining('delete.enabled=true'),
-      6: expect.stringContaining('The table none does not exist'),
     });
   });
 

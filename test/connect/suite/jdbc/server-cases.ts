@@ -74,6 +74,30 @@ export function readsPostgres(): void {
     expect(valuesOf(record!)).toEqual([-1234.5, true, false, 5, new Date(86_400_000)]);
   });
 
+  it.each([
+    ['connect_logical', '9223372036825200000', '-9223372036832400000'],
+    ['micros_long', '9223372036854775807', '-9223372036854775808'],
+    ['micros_string', '"9223372036854775807"', '"-9223372036854775808"'],
+    ['nanos_string', '"9223372036825200000000000"', '"-9223372036832400000000000"'],
+    [
+      'micros_iso_datetime_string',
+      '"+292278994-08-16T23:00:00.000000"',
+      '"-292275055-05-16T23:00:00.000000"',
+    ],
+  ])('reads infinite times with timestamp.granularity=%s', async (granularity, late, early) => {
+    await sql(`create table items (a timestamp, b timestamptz, c date, d date);
+      insert into items values ('infinity', '-infinity', 'infinity', '-infinity')`);
+    const [record] = await (
+      await source({ mode: 'bulk', 'timestamp.granularity': granularity })
+    ).take(1);
+    expect(jsonText(record!.value)).toContain(
+      `{"a":${late},"b":${early},"c":2146033979,"d":-2147472691}`,
+    );
+    if (granularity !== 'connect_logical') return;
+    await (await sink({ 'auto.create': 'true' })).put({ topic: 'copy', value: record!.value });
+    expect(await sql('select * from copy')).toEqual(await sql('select * from items'));
+  });
+
   it.each(['?', '??'])('takes %s in a query as the operator of jsonb', async (operator) => {
     await sql(
       `create table items (id int, doc jsonb); insert into items values (1, '{}'), (2, '{"a": 1}')`,
@@ -186,6 +210,19 @@ export function writesMysql(): void {
 }
 
 export function readsMysql(): void {
+  it("reads all rows and later ones, whatever the defaults of the server's sessions are", async () => {
+    await sql('create table items (id int primary key); insert into items values (1), (2), (3)');
+    await sql('set global autocommit = 0, global sql_select_limit = 2');
+    const restore = () => sql('set global autocommit = 1, global sql_select_limit = default');
+    const [bulk, reader] = await Promise.all([source({ mode: 'bulk' }), source(BY_ID)]).finally(
+      restore,
+    );
+    expect((await bulk.take(3)).map(idOf)).toEqual([1, 2, 3]);
+    await reader.take(3);
+    await sql('insert into items values (4)');
+    expect((await reader.take(1)).map(idOf)).toEqual([4]);
+  });
+
   it('reads a table of another database only if the settings name that database', async () => {
     const other = `${current.name}_other`;
     await sql(

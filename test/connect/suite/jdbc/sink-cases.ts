@@ -1,7 +1,7 @@
 /** How the JDBC sinks treat conflicts and odd values, on every database. */
 import { expect, it } from 'vitest';
 import { Decimal } from '../../../../src/connect/data/decimal.ts';
-import { RetriableError } from '../../../../src/connect/data/errors.ts';
+import { DataError, RetriableError } from '../../../../src/connect/data/errors.ts';
 import { decimalSchema, primitiveSchema } from '../../../../src/connect/data/schemas.ts';
 import {
   BY_KEY,
@@ -14,6 +14,7 @@ import {
   sql,
   struct,
   TEXT,
+  type TestDatabase,
 } from './fixture.ts';
 
 const parent = (id: number) => ({ topic: 'parents', value: struct({ id: [INT, id] }) });
@@ -105,6 +106,79 @@ export function isolatesRefusals(): void {
         ),
       ],
     ]);
+  });
+}
+
+/** What is wrong with the table, the statements that make it so in a database, and the error. */
+const TABLE_FAULTS: [string, Partial<Record<TestDatabase['kind'] | 'any', string>>, RegExp][] = [
+  ['lacks a column', { any: 'alter table items drop column name' }, /items has no column name/],
+  ['is missing', { any: 'drop table items' }, /items does not exist/],
+  [
+    'requires a column that the records lack',
+    { any: 'drop table items; create table items (id int, name text, price int not null)' },
+    /price/,
+  ],
+  [
+    'generates a column',
+    {
+      any: 'drop table items; create table items (id int, name int generated always as (id) stored)',
+    },
+    /name/,
+  ],
+  [
+    'has no partition for the rows',
+    {
+      postgres: 'drop table items; create table items (id int, name text) partition by range (id)',
+      mysql: 'alter table items partition by range (id) (partition old values less than (2))',
+    },
+    /no partition/,
+  ],
+  [
+    'has a trigger that writes to a missing table',
+    {
+      postgres: `create function copy() returns trigger language plpgsql as $$ begin insert into gone values (1); end $$;
+        create trigger t before insert on items for each row execute function copy()`,
+      mysql: 'create trigger t before insert on items for each row insert into gone values (1)',
+      sqlite: 'create trigger t before insert on items begin insert into gone values (1); end',
+    },
+    /gone/,
+  ],
+  [
+    'has used up its sequence',
+    { postgres: "alter table items add n smallserial; select setval('items_n_seq', 32767)" },
+    /reached maximum value/,
+  ],
+];
+
+export function stopsForTableFaults(): void {
+  it('skips no record, although errors are tolerated, for a fault of the table', async () => {
+    for (const [fault, statements, reason] of TABLE_FAULTS) {
+      const statement = statements[current.kind] ?? statements.any;
+      if (statement === undefined) continue;
+      await sql('drop table if exists items; create table items (id int, name text)');
+      const [running, fresh] = [await sink({}, true), await sink({}, true)];
+      await running.put(item(1, 'a'));
+      await sql(statement);
+      for (const writer of [running, fresh]) {
+        const error = await writer.put(item(2, '2'), item(3, '3')).catch((it) => it);
+        expect.soft(writer.rejected, fault).toEqual([]);
+        expect.soft(String(error), fault).toMatch(reason);
+        expect
+          .soft(
+            [DataError, RetriableError].some((it) => error instanceof it),
+            fault,
+          )
+          .toBe(false);
+      }
+    }
+  });
+
+  it('adds a column again that was dropped while it ran, if it may', async () => {
+    const writer = await sink({ ...BY_KEY, 'auto.evolve': 'true' });
+    await writer.put(item(1, 'a'));
+    await sql('alter table items drop column name');
+    await writer.put(item(2, 'b'));
+    expect(await items()).toEqual(['1 null', '2 b']);
   });
 }
 

@@ -1,6 +1,6 @@
 /**
  * What the JDBC connectors need from a database. Every method throws `RetriableError` if the database is unavailable,
- * `DataError` if it refuses the values of a statement, and `ConnectError` otherwise.
+ * `DataError` if it refuses the values of a statement, `TableError` if a table does not fit it, and `ConnectError` otherwise.
  */
 import type { Cell, Statement, TableName } from '../dialect.ts';
 

@@ -1,6 +1,6 @@
 import type mysql from 'mysql2';
 import { DataError } from '../../../data/errors.ts';
-import { MysqlConnection } from '../../sql/mysql-connection.ts';
+import { MysqlConnection, PLAIN_SESSION } from '../../sql/mysql-connection.ts';
 import type { Cell, Statement, TableName } from '../dialect.ts';
 import type { MysqlAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
@@ -46,6 +46,7 @@ const PARAMETER_HEADER_BYTES = 12;
 
 export function openMysql(address: MysqlAddress, signal: AbortSignal): Promise<Database> {
   return MysqlConnection.open(address, signal, async (connection) => {
+    await connection.run(`SET ${PLAIN_SESSION}`);
     if (address.sessionVariables) await connection.run(`SET ${address.sessionVariables}`);
     await connection.run(PREPARE_SESSION);
     const [row] = await connection.run<Row[]>('SELECT @@max_allowed_packet');

@@ -5,7 +5,7 @@
  */
 import { loadOptionalPackage, MissingPackageError } from '../../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
-import { ConflictError } from '../../sql/failures.ts';
+import { ConflictError, TableError } from '../../sql/failures.ts';
 import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
 import type { Cell, Statement, TableName } from '../dialect.ts';
 import { replacePlaceholders } from '../placeholders.ts';
@@ -185,9 +185,8 @@ function guarded<T>(path: string, action: () => T): T {
     if (/^SQLITE_(BUSY|LOCKED|FULL)/.test(code)) throw new RetriableError(text, { cause });
     if (/^SQLITE_CONSTRAINT_(FOREIGNKEY|PRIMARYKEY|TRIGGER|UNIQUE)/.test(code))
       throw new ConflictError(text, { cause });
-    const isData =
-      /^SQLITE_(CONSTRAINT|MISMATCH|TOOBIG)/.test(code) ||
-      /no such (table|column)|has no column/.test(message);
+    if (/no such (table|column)|has no column/.test(message)) throw new TableError(text, { cause });
+    const isData = /^SQLITE_(CONSTRAINT|MISMATCH|TOOBIG)/.test(code);
     throw new (isData ? DataError : ConnectError)(text, { cause });
   }
 }

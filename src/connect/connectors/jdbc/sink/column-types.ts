@@ -9,7 +9,7 @@ import {
 } from '../../../data/data.ts';
 import { Decimal } from '../../../data/decimal.ts';
 import { DataError } from '../../../data/errors.ts';
-import { scaleOf } from '../../../data/schemas.ts';
+import { DAY_MS, scaleOf } from '../../../data/schemas.ts';
 import {
   DAY_SECONDS,
   formatDuration,
@@ -103,10 +103,13 @@ export function mapColumn(
   const temporal = CONNECT_TEMPORALS.get(schema.name);
   if (schema.name === LogicalName.date && dialect.kind !== 'sqlite') {
     const toDay = (date: Date): SecondsAndMicros => options.dateZone.toLocal(ofDate(date));
-    return mapTemporal(['date', toDay], 0, dialect, UTC);
+    return withInfinities(mapTemporal(['date', toDay], 0, dialect, UTC), 'date', dialect);
   }
-  if (temporal !== undefined)
-    return mapTemporal(temporal, isDebezium ? 6 : 3, dialect, options.zone);
+  if (temporal !== undefined) {
+    const [kind] = temporal;
+    const mapping = mapTemporal(temporal, isDebezium ? 6 : 3, dialect, options.zone);
+    return kind === 'time' ? mapping : withInfinities(mapping, kind, dialect);
+  }
   if (schema.name === LogicalName.decimal) return mapDecimal(schema, isDebezium, dialect);
   if (schema.type === 'array' && dialect.kind === 'postgres') {
     return mapArray(mapColumn(schema.values, false, dialect, options));
@@ -202,8 +205,9 @@ function mapArray(element: ColumnMapping): ColumnMapping {
   };
 }
 
-/** Returns 1 or -1 for Debezium's forms of infinity, and 0 for any other value. */
+/** Returns 1 or -1 for the forms of infinity of Debezium and the JDBC source, and 0 for any other value. */
 function infinitySign(value: Value): number {
+  if (value instanceof Date) return infinitySign(value.getTime() / DAY_MS);
   if (typeof value === 'string') return value === 'infinity' ? 1 : value === '-infinity' ? -1 : 0;
   const number = value as number | bigint;
   const limit = typeof value === 'bigint' ? INFINITE_INT64 : INFINITE_INT32;

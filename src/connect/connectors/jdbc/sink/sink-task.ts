@@ -2,7 +2,7 @@
 import { DataError, RetriableError } from '../../../data/errors.ts';
 import type { SinkContext, SinkTask } from '../../../data/plugin.ts';
 import type { SinkRecord, TopicPartition } from '../../../data/record.ts';
-import { ConflictError, RetryLimit } from '../../sql/failures.ts';
+import { ConflictError, RetryLimit, TableError } from '../../sql/failures.ts';
 import { Connection, redacted } from '../databases/connection.ts';
 import type { Database } from '../databases/database.ts';
 import { tableText } from '../dialect.ts';
@@ -10,7 +10,7 @@ import type { DatabaseAddress } from '../url/jdbc-url.ts';
 import { type Change, ChangeMapper, type TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
 import { batchChanges, batchStatement, groupByTable, updateStatement } from './statements.ts';
-import { TableManager } from './table-manager.ts';
+import { blameTable, TableManager } from './table-manager.ts';
 import { TableNames } from './table-names.ts';
 import { Transaction, type Writer } from './transaction.ts';
 
@@ -87,8 +87,8 @@ class JdbcSinkTask implements SinkTask {
       return null;
     } catch (error) {
       this.tables.reset();
-      if (!(error instanceof DataError)) throw error;
-      // The transaction was rolled back. The second attempt finds the records at fault.
+      if (!(error instanceof DataError || error instanceof TableError)) throw error;
+      // The transaction was rolled back. The second attempt reads the tables again, and finds the records at fault.
       return this.connection.use((database) => this.writeAccepted(database, records));
     }
   }
@@ -199,9 +199,9 @@ class JdbcSinkTask implements SinkTask {
               'give the source table REPLICA IDENTITY FULL',
           );
         }
-        await database.execute(
-          batchStatement(batch, names, connection.dialect, options.insertMode),
-        );
+        await database
+          .execute(batchStatement(batch, names, connection.dialect, options.insertMode))
+          .catch((error) => Promise.reject(blameTable(error, names)));
       }
     };
     return { batches, apply };

@@ -1,4 +1,5 @@
-import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
+import { ConnectError, RetriableError } from '../../../data/errors.ts';
+import { TableError } from '../../sql/failures.ts';
 import type { Database } from '../databases/database.ts';
 import { type Dialect, tableText } from '../dialect.ts';
 import type { SinkColumn, TableShape } from './changes.ts';
@@ -28,7 +29,7 @@ export class TableManager {
 
   /**
    * Returns the table's names for the shape's columns, or null if there is no table from which to delete.
-   * Throws `DataError` if the table cannot hold the shape.
+   * Throws `TableError` if the table cannot hold the shape.
    */
   async prepare(
     database: Database,
@@ -42,7 +43,7 @@ export class TableManager {
     let existing = await database.columnNames(shape.table);
     if (existing.length === 0) {
       if (!this.options.createsTables)
-        throw new DataError(
+        throw new TableError(
           `The table ${table} does not exist. Create it, or set ${remedy.create}.`,
         );
       if (!isWrite) return null;
@@ -57,9 +58,9 @@ export class TableManager {
       if (nameIn(existing, column) !== undefined) continue;
       const missing = `The table ${table} has no column ${column.name}`;
       if (!this.options.addsColumns)
-        throw new DataError(`${missing}. Add it, or set ${remedy.evolve}.`);
+        throw new TableError(`${missing}. Add it, or set ${remedy.evolve}.`);
       if (column.isKey || (!column.schema.optional && column.schema.default == null)) {
-        throw new DataError(
+        throw new TableError(
           `${missing}, and only an optional field or one with a default can be added.`,
         );
       }
@@ -90,6 +91,18 @@ export class TableManager {
       cause: failure,
     });
   }
+}
+
+/**
+ * PostgreSQL and SQLite report a required column that a statement leaves out as they report a null value. Returns a
+ * `TableError` for the former, and otherwise the error itself. `names` are the statement's columns.
+ */
+export function blameTable(error: Error, names: readonly string[]): Error {
+  const { code, column, message = '' } = (error.cause ?? {}) as Record<string, string | undefined>;
+  const isNull = code === '23502' ? column !== undefined : code === 'SQLITE_CONSTRAINT_NOTNULL';
+  const isWritten = names.some((name) => name === column || message.endsWith(`.${name}`));
+  if (!isNull || isWritten) return error;
+  return new TableError(`${error.message}, and the records have no such field`, { cause: error });
 }
 
 function nameIn(existing: readonly string[], { name }: SinkColumn): string | undefined {

@@ -17,6 +17,9 @@ import {
   formatDate,
   formatTime,
   fromMillis,
+  INFINITE_DAYS,
+  INFINITE_MILLIS,
+  INT64_BOUNDS,
   parseDateTime,
   parseTime,
   type SecondsAndMicros,
@@ -32,6 +35,8 @@ type Present = NonNullable<Cell>;
 type Mapping = readonly [schema: Schema, read: (cell: Present) => Value];
 
 const TRUE_CELLS: readonly Cell[] = ['t', 'true', '1', 1, 1n];
+/** `INFINITE_MILLIS` as dates, which are beyond the range of `Date`. */
+const INFINITE_TEXTS = ['+292278994-08-16T23:00:00', '-292275055-05-16T23:00:00'];
 
 export type RowMapping = {
   readonly columns: readonly ResultColumn[];
@@ -132,12 +137,37 @@ function mapColumn(
         (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell))),
       ];
     case 'date':
-      return [dateSchema(), (cell) => dateOf(Math.floor(readLocalMs(cell) / DAY_MS) * DAY_MS)];
+      return withInfinities(
+        [dateSchema(), (cell) => dateOf(Math.floor(readLocalMs(cell) / DAY_MS) * DAY_MS)],
+        INFINITE_DAYS.map((days) => dateOf(BigInt(days) * BigInt(DAY_MS))),
+      );
     case 'time':
       return [timeSchema(), (cell) => dateOf(readTimeMs(cell, zone))];
     case 'timestamp':
-      return mapTimestamp(config['timestamp.granularity'], zone);
+      return withInfinities(
+        mapTimestamp(config['timestamp.granularity'], zone),
+        infiniteTimestamps(config['timestamp.granularity']),
+      );
   }
+}
+
+/** `values` stand for PostgreSQL's `infinity` and `-infinity`. */
+function withInfinities([schema, read]: Mapping, values: readonly Value[]): Mapping {
+  return [
+    schema,
+    (cell) => (cell === 'infinity' ? values[0]! : cell === '-infinity' ? values[1]! : read(cell)),
+  ];
+}
+
+/** Confluent's connector converts the driver's milliseconds, and stops at the bounds of a long where it uses one. */
+function infiniteTimestamps(granularity: SourceConfig['timestamp.granularity']): readonly Value[] {
+  if (granularity === 'connect_logical') return INFINITE_MILLIS.map(dateOf);
+  if (granularity.endsWith('_long')) return INT64_BOUNDS;
+  if (granularity === 'micros_string') return INT64_BOUNDS.map(String);
+  if (granularity === 'nanos_string') return INFINITE_MILLIS.map((ms) => `${ms}000000`);
+  return INFINITE_TEXTS.map(
+    (text) => `${text}.${'0'.repeat(granularity.startsWith('nanos') ? 9 : 6)}`,
+  );
 }
 
 function integerReader(bits: number): (cell: Present) => number {

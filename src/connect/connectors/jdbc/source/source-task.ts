@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { nowMs } from '../../../../platform/real-time.ts';
 import { sleep } from '../../../../platform/timers.ts';
 import { NULL_DATA } from '../../../data/data.ts';
-import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
+import { ConnectError, RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
-import { RetryLimit, UNLIMITED_RETRIES } from '../../sql/failures.ts';
+import { RetryLimit, TableError, UNLIMITED_RETRIES } from '../../sql/failures.ts';
 import { fromMicros, fromMillis, type SecondsAndMicros, toMicros } from '../../sql/temporal.ts';
 import { TimeZone } from '../../time-zone.ts';
 import { type Connection, redacted } from '../databases/connection.ts';
@@ -76,7 +76,7 @@ export class JdbcSourceTask implements SourceTask {
       if (signal.aborted) return [];
       const shown = this.config['query.masked'] ? redacted(error as Error, 'query.masked') : error;
       if (shown instanceof RetriableError) return this.retries.retry(shown);
-      if (!(shown instanceof DataError && (await this.forgetDroppedTables()))) throw shown;
+      if (!(shown instanceof TableError && (await this.forgetDroppedTables()))) throw shown;
     }
     return this.ready.splice(0, this.config['batch.max.rows']);
   }

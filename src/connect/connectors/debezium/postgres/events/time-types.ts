@@ -4,6 +4,9 @@ import { DataError } from '../../../../data/errors.ts';
 import {
   DAY_SECONDS,
   formatTime,
+  INFINITE_DAYS,
+  INFINITE_MILLIS,
+  INT64_BOUNDS,
   parseDateTime,
   parseTime,
   type SecondsAndMicros,
@@ -22,10 +25,6 @@ import {
 import { debeziumSchema, type TypeMapping } from '../../common/type-mapping.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 
-const INT64_BOUNDS = [2n ** 63n - 1n, -(2n ** 63n)] as const;
-/** Debezium's values for `infinity` and `-infinity`. The milliseconds are constants of PostgreSQL's JDBC driver. */
-const INFINITE_MILLIS = [9_223_372_036_825_200_000n, -9_223_372_036_832_400_000n] as const;
-const INFINITE_DAYS = [2_146_033_979, -2_147_472_691] as const;
 const INFINITE_TEXT = ['infinity', '-infinity'] as const;
 
 const INTERVAL =
