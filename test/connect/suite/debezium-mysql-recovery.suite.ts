@@ -57,6 +57,9 @@ const MARIADB_REFUSALS: [string, RegExp][] = [
   ['alter table t add b text unique; insert into t (id) values (3)', /hidden columns/],
 ];
 
+/** The warning at startup on a server with the default metadata. */
+const NO_NAMES = expect.stringContaining('binlog_row_metadata=FULL');
+
 let kafka: TestBroker;
 beforeAll(async () => {
   kafka = await startTestBroker();
@@ -244,7 +247,10 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
       'alter table t add a bigint unsigned; insert into t values (2, 18446744073709551615)',
     );
     expect(rowsOf(await source.take(1))).toEqual([{ id: 2, a: -1 }]);
-    expect(source.warnings).toEqual([expect.stringContaining('test.t.a, a value exceeds int64')]);
+    expect(source.warnings).toEqual([
+      NO_NAMES,
+      expect.stringContaining('test.t.a, a value exceeds int64'),
+    ]);
   });
 
   it.each([
@@ -302,7 +308,7 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     await sql(`set binlog_format = 'STATEMENT'; ${beat}; ${beat}`);
     await sql('insert into t values (2)');
     expect(rowsOf(await source.take(1))).toEqual([{ id: 2 }]);
-    expect(source.warnings).toEqual([expect.stringContaining(beat)]);
+    expect(source.warnings).toEqual([NO_NAMES, expect.stringContaining(beat)]);
   });
 
   it('streams the emoji of an ENUM or SET whose definition comes from a snapshot, also after a restart', async () => {

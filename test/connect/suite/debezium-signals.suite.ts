@@ -235,6 +235,7 @@ describe.each(['postgres', 'mysql', 'mysql-files', 'mariadb'] as const)('%s', (f
     await execute('t');
     expect(idsOf(await drain(source))).toEqual([1, 2, 3]);
     const reasons = [
+      ...(isPostgres ? [] : ['binlog_row_metadata=FULL']),
       'not a JSON object',
       'reboot',
       'no captured table',

@@ -25,6 +25,9 @@ it.each(SCENARIOS)("produces Debezium's records: $name", async (scenario) => {
   );
 });
 
+/** Odradek adds these to an offset. The suite `debezium-java` shows that Debezium resumes from it. */
+const OWN_OFFSET_KEYS = ['system_id', 'server_start', 'tables'];
+
 type TopicRecord = { key: string | null; value: string | null; headers: [string, string | null][] };
 
 it("produces the bytes of a Java worker's topics and offsets for the same requests and SQL", async () => {
@@ -66,7 +69,10 @@ it("produces the bytes of a Java worker's topics and offsets for the same reques
       expect(texts.map(comparableRecord)).toEqual(topic.records.map(comparableRecord));
     }
     if (request?.path.endsWith('/offsets')) {
-      const shape = (json: unknown) => JSON.stringify(json).replace(/\d{3,}/g, '0');
+      const shape = (json: unknown) =>
+        JSON.stringify(json, (key, value) =>
+          OWN_OFFSET_KEYS.includes(key) ? undefined : value,
+        ).replace(/\d{3,}/g, '0');
       await expect
         .poll(async () => JSON.parse(shape(await worker.get(request.path))))
         .toEqual(JSON.parse(shape(response.json)));

@@ -3,6 +3,7 @@ export type DatabaseServer = {
   readonly port: number;
   readonly user: string;
   readonly password: string;
+  readonly dataDirectory: string;
   /** Returns the URL of a database for a JDBC connector's `connection.url`. */
   jdbcUrl(database?: string): string;
   /** Runs statements on a new connection. Returns the rows of the last one, with every value as the server's text. */

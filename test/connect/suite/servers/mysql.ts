@@ -83,6 +83,7 @@ export async function startMysql({
   await start();
   return {
     ...login,
+    dataDirectory: inDirectory('data'),
     jdbcUrl: (database = 'test') => `jdbc:mysql://127.0.0.1:${login.port}/${database}`,
     sql,
     start,

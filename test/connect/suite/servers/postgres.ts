@@ -55,6 +55,7 @@ export async function startPostgres({
   await start();
   return {
     ...login,
+    dataDirectory: join(server.directory, 'data'),
     jdbcUrl: (database = 'postgres') => `jdbc:postgresql://127.0.0.1:${login.port}/${database}`,
     sql,
     start,

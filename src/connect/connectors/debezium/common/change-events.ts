@@ -33,6 +33,14 @@ export function structData(schema: StructSchema, values: readonly Value[]): Data
   return { schema, value: new Struct(schema, values) };
 }
 
+const LISTED_NAMES_MAX = 20;
+
+/** Joins names for a message, and counts those that would make it too long. */
+export function listNames(names: readonly string[]): string {
+  const rest = names.length - LISTED_NAMES_MAX;
+  return names.slice(0, LISTED_NAMES_MAX).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+}
+
 export const NO_HEADERS: readonly Header[] = [];
 
 export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
@@ -44,6 +52,7 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
   readonly capturesSchema: NameFilter;
   readonly signalTable: TableName | null;
   private readonly capturesTable: NameFilter;
+  private readonly warned = new Set<string>();
   private now = { ms: 0, fields: [0n, 0n, 0n] };
 
   constructor(
@@ -87,6 +96,12 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
       signalTable.name.toLowerCase() === name.toLowerCase() &&
       signalTable.schema.toLowerCase() === schema.toLowerCase()
     );
+  }
+
+  /** Logs a warning, unless the task has already logged it, also before a reconnect. */
+  warnOnce(message: string): void {
+    if (!this.warned.has(message)) this.environment.warn(message);
+    this.warned.add(message);
   }
 
   topicOf(suffix: string): string {

@@ -27,7 +27,6 @@ export const COMMON_UNIMPLEMENTED: Readonly<Record<string, Setting>> = {
   'snapshot.max.threads': tuning(setting.int({ default: 1 }), ONE_READER),
 
   'notification.enabled.channels': absent(NEEDS_JAVA),
-  converters: absent(NEEDS_JAVA),
   'post.processors': absent(NEEDS_JAVA),
   'column.propagate.source.type': absent(NEEDS_JAVA),
   'datatype.propagate.source.type': absent(NEEDS_JAVA),

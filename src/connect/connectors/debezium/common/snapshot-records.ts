@@ -1,5 +1,6 @@
 /** Turns the rows of a snapshot into records that say whether they are the first or last of a table, or of the snapshot. */
 import type { Struct } from '../../../data/data.ts';
+import { RetriableError } from '../../../data/errors.ts';
 import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
 import { compilePatterns, nameFilter } from '../../sql/name-patterns.ts';
 import type { ChangeEvents, SnapshotMarker } from './change-events.ts';
@@ -20,6 +21,17 @@ type PendingRow<Cell> = {
   readonly row: Row<Cell>;
   marker: SnapshotMarker;
 };
+
+/** Returns the error that makes the task take its snapshot again. */
+export function alteredDuringSnapshot(
+  { schema, name }: TableName,
+  cause?: unknown,
+): RetriableError {
+  return new RetriableError(
+    `${schema}.${name} was altered during the snapshot, which starts again`,
+    { cause },
+  );
+}
 
 /** Returns the tables to read, in the order of `table.include.list` and otherwise in the given order. */
 export function chooseTables<Table extends TableName>(

@@ -128,6 +128,10 @@ export class StreamRecords<Cell> {
   }
 
   addTruncation(table: TableMapping<Cell>): void {
+    if (this.config['skipped.operations'].includes('t'))
+      this.events.warnOnce(
+        `the table ${table.id} was truncated, but skipped.operations includes t, so its topic still has the old rows`,
+      );
     this.addEvent(table, NULL_DATA, 't', null, null, this.events.headers);
   }
 

@@ -1,65 +1,58 @@
 /**
- * Recognizes a MariaDB server, which has no UUID. A replacement usually has the same `server_id`, and so in time the same
- * GTIDs and file names. An offset therefore has the ID of its binlog file: the server that created it, and when.
+ * Recognizes a server's binlog. After a reset or a restore, a server has its old UUID, and in time its old GTIDs and file
+ * names again. So does a replacement for MariaDB, which has no UUID. An offset therefore has the ID of its binlog file: the
+ * server that created it, and in which second.
  */
 import type { Flat } from '../../../data/record.ts';
 import type { MysqlConnection } from '../../sql/mysql-connection.ts';
-import { BATCH_BYTES } from '../../sql/row-queue.ts';
-import { BinlogStream, BinlogUnavailableError } from './binlog/binlog-stream.ts';
+import { BinlogUnavailableError, scanBinlog } from './binlog/binlog-stream.ts';
 import { parseGtidSet } from './binlog/gtid-set.ts';
-import type { MysqlConfig } from './mysql-config.ts';
-import { comparePositions, type FilePosition, filePositionOf, gtidsOf } from './offsets.ts';
-import { findGtidsAt, type ServerFacts, textRows } from './server.ts';
+import { type FilePosition, filePositionOf, gtidsOf } from './offsets.ts';
+import { findGtidsAt, type OpenServer, textRows } from './server.ts';
 
 const FIRST_POSITION = 4;
 
-/** Returns null if the server lacks the file, or that position in it. It closes the connection. */
+/** Returns null if the server lacks the file, or that position in it. */
 export async function readFileId(
-  connection: MysqlConnection,
+  { connect, silenceMs }: OpenServer,
   { file, pos }: FilePosition,
-  config: MysqlConfig,
 ): Promise<string | null> {
-  const silenceMs = config['connect.keep.alive.interval.ms'];
   try {
-    const stream = await BinlogStream.open(connection, {
-      ...{ gtids: null, file, position: pos, queueBytesMax: BATCH_BYTES, silenceMs },
-      // The ID 0 displaces no other replica.
-      ...{ replicaId: 0, annotates: false, ends: true },
-    });
-    for (;;) {
-      const body = stream.next()?.body;
-      if (body?.type === 'FORMAT') return body.fileId;
-      if (body === undefined) await stream.wait(silenceMs);
-    }
+    const options = { gtids: null, file, position: pos, silenceMs };
+    for await (const { body } of scanBinlog(await connect(), options))
+      if (body.type === 'FORMAT') return body.fileId;
   } catch (error) {
-    if (error instanceof BinlogUnavailableError) return null;
-    throw error;
-  } finally {
-    connection.close();
+    if (!(error instanceof BinlogUnavailableError)) throw error;
   }
+  return null;
 }
 
-/** Returns whether the offset is that of another server with the same `server_id`. It closes the connection. */
-export async function isReplaced(
-  connection: MysqlConnection,
-  offset: Flat,
-  { serverId }: ServerFacts,
-  config: MysqlConfig,
-): Promise<boolean> {
-  try {
-    // A promoted replica has another ID. It checks by itself that it has the offset's GTIDs.
-    if (!String(offset['file_id']).startsWith(`${serverId}-`)) return false;
-    const position = filePositionOf(offset);
-    const [first] = await textRows(connection, 'SHOW BINARY LOGS');
-    const oldest = { file: first![0]!, pos: FIRST_POSITION };
-    if (comparePositions(position, oldest) >= 0)
-      return (await readFileId(connection, position, config)) !== offset['file_id'];
-    // The offset's file is purged, so the remaining files cannot begin before the offset.
-    const gtids = gtidsOf(offset, true);
-    return (
-      gtids !== null && !parseGtidSet(await findGtidsAt(connection, oldest), true).contains(gtids)
-    );
-  } finally {
-    connection.close();
-  }
+/** Returns whether the offset is from another binlog than that of the server, although it has the server's identity. */
+export async function isReplaced(server: OpenServer, offset: Flat): Promise<boolean> {
+  const { sql, facts } = server;
+  const fileId = offset['file_id'];
+  // A promoted replica has another identity. It checks by itself that it has the offset's GTIDs.
+  const isSameServer = facts.isMariadb
+    ? String(fileId).startsWith(`${facts.serverId}-`)
+    : fileId != null && offset['server_uuid'] === facts.uuid;
+  const position = filePositionOf(offset);
+  // An operator who edits an offset's file may leave the ID of the former one in it.
+  if (!isSameServer || (offset['file_id_of'] ?? position.file) !== position.file) return false;
+  const files = (await textRows(sql, 'SHOW BINARY LOGS')).map(([name]) => name!);
+  const hasFile = files.includes(position.file);
+  if (hasFile && (await readFileId(server, position)) === fileId) return false;
+  const gtids = facts.hasGtids ? gtidsOf(offset, facts.isMariadb) : null;
+  if (!gtids?.toString()) return hasFile;
+  // The offset's file is gone, so the remaining files cannot begin before the offset.
+  const purged = await findPurgedGtids(sql, facts.isMariadb, files[0]!);
+  return !parseGtidSet(purged, facts.isMariadb).contains(gtids);
+}
+
+async function findPurgedGtids(
+  sql: MysqlConnection,
+  isMariadb: boolean,
+  oldestFile: string,
+): Promise<string> {
+  if (isMariadb) return findGtidsAt(sql, { file: oldestFile, pos: FIRST_POSITION });
+  return (await textRows(sql, 'SELECT @@gtid_purged'))[0]![0]!;
 }

@@ -70,6 +70,7 @@ export type MysqlConfig = CommonConfig &
         boolean
       >
   > & {
+    readonly converters: readonly string[];
     readonly 'database.ssl.mode': keyof typeof SSL_MODES;
     readonly 'snapshot.mode': (typeof SNAPSHOT_MODES)[number];
     readonly 'snapshot.locking.mode': 'minimal' | 'extended' | 'none';
@@ -173,6 +174,10 @@ const SETTINGS = {
     ['long', 'precise'],
     'The representation of BIGINT UNSIGNED.',
   ),
+  converters: setting.list({
+    default: [],
+    doc: 'Names of converters, whose NAME.type must be TinyIntOneToBooleanConverter.',
+  }),
   'enable.time.adjuster': flag(true, 'Whether the years 0 to 99 become 1970 to 2069.'),
 };
 

@@ -1,12 +1,13 @@
 /** Debezium's sources for MySQL and MariaDB. */
 import { MissingPackageError } from '../../../../platform/optional-package.ts';
 import type { Problem } from '../../../data/config.ts';
-import { ConnectError } from '../../../data/errors.ts';
+import { ConnectConfigError, ConnectError } from '../../../data/errors.ts';
 import type { SourcePlugin } from '../../../data/plugin.ts';
 import type { Flat } from '../../../data/record.ts';
 import { CaptureTask, environmentOf, type SessionOptions } from '../common/capture-task.ts';
 import { checkCommonConfig } from '../common/settings.ts';
 import { DEBEZIUM_VERSION } from '../version.ts';
+import { checkConverters } from './events/converters.ts';
 import { MysqlEvents } from './events/mysql-events.ts';
 import { type Flavor, type MysqlConfig, mysqlConfig } from './mysql-config.ts';
 import { checkOffset } from './offsets.ts';
@@ -37,13 +38,15 @@ function definePlugin(flavor: Flavor, className: string): SourcePlugin<MysqlConf
     config: mysqlConfig(flavor),
     exactlyOnce: () => true,
     async validate(config) {
-      const problems = checkCommonConfig(config, ['database']);
+      const problems = [...checkCommonConfig(config, ['database']), ...checkConverters(config)];
       return problems.length > 0 ? problems : checkServer(config);
     },
     async alterOffsets(_config, positions) {
       for (const { offset } of positions) if (offset !== null) checkOffset(offset);
     },
     async create(config, context) {
+      const [problem] = checkConverters(config);
+      if (problem !== undefined) throw new ConnectConfigError(problem.message, problem.key);
       const task = new MysqlTask(new MysqlEvents(flavor, config, environmentOf(context)), context);
       await task.start();
       return task;

@@ -3,7 +3,7 @@
  *
  * Reading can only start between transactions: after those in `gtids`, or else at `file` and `pos`. Within the next
  * transaction, `event` counts the events that are complete, and `row` the rows of the following one. Odradek adds
- * `server_uuid`, or for MariaDB `file_id`, because a position means nothing on another server.
+ * `server_uuid`, and the `file_id` of the file `file_id_of`, because a position means nothing in another binlog.
  */
 import { ConnectError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';

@@ -1,7 +1,7 @@
 /** Connects to MySQL or MariaDB, and finds out how the server is set up. */
 import { ConnectError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
-import { errnoOf, MysqlConnection } from '../../sql/mysql-connection.ts';
+import { errnoOf, MysqlConnection, PLAIN_SESSION } from '../../sql/mysql-connection.ts';
 import { Charsets, type CodeTable } from './charsets.ts';
 import { type MysqlConfig, serverOf } from './mysql-config.ts';
 import type { FilePosition } from './offsets.ts';
@@ -14,8 +14,21 @@ export type ServerFacts = Dialect & {
   readonly serverId: number;
   readonly hasGtids: boolean;
   readonly collation: string;
+  readonly logsColumnNames: boolean;
+  readonly logsReplicaUpdates: boolean;
+  /** Whether the binlog has the changes that foreign keys cause. InnoDB makes them unseen, unless the server does. */
+  readonly logsCascades: boolean;
   /** Why changes cannot be captured, or null. */
   readonly binlogProblem: string | null;
+};
+
+/** A server with an open connection, and the means to read its binlog on another. */
+export type OpenServer = {
+  readonly sql: MysqlConnection;
+  readonly facts: ServerFacts;
+  readonly silenceMs: number;
+  /** The caller closes the connection. */
+  connect(): Promise<MysqlConnection>;
 };
 
 export type LogEnd = FilePosition & { readonly gtids: string | null };
@@ -23,12 +36,17 @@ export type LogEnd = FilePosition & { readonly gtids: string | null };
 export type TextRows = readonly (readonly string[])[];
 
 /** The formats that the connector parses, whatever the server's defaults are. The server must also wait while Kafka is slow. */
-const PREPARE_SESSION = `SET time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1, character_set_results = utf8mb4,
-  autocommit = 1, net_write_timeout = 86400, wait_timeout = 2147483`;
+const PREPARE_SESSION = `SET time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1, ${PLAIN_SESSION},
+  net_write_timeout = 86400, wait_timeout = 2147483`;
 const VARIABLES = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'server_uuid', 'server_id', 'gtid_mode',
   'lower_case_table_names', 'character_set_server', 'collation_server', 'log_bin', 'binlog_format', 'binlog_row_image',
-  'binlog_row_value_options')`;
-const SYNTAX_ERROR = 1064;
+  'binlog_row_value_options', 'binlog_row_metadata', 'log_replica_updates', 'log_slave_updates', 'innodb_native_foreign_keys')`;
+const COLLATIONS =
+  'SELECT id, character_set_name FROM information_schema.collations WHERE id IS NOT NULL';
+/** Since 10.10, MariaDB has collations for several character sets, with an ID for each. */
+const MARIADB_COLLATIONS =
+  'SELECT id, character_set_name FROM information_schema.collation_character_set_applicability';
+const [UNKNOWN_COLUMN, SYNTAX_ERROR] = [1054, 1064];
 
 export function connect(
   config: MysqlConfig,
@@ -74,6 +92,10 @@ export async function describeServer(connection: MysqlConnection): Promise<Serve
     nameCase: Number(variables.get('lower_case_table_names')) as NameCase,
     charset: variables.get('character_set_server')!,
     collation: variables.get('collation_server')!,
+    logsColumnNames: variables.get('binlog_row_metadata') === 'FULL',
+    logsReplicaUpdates:
+      (variables.get('log_replica_updates') ?? variables.get('log_slave_updates')) === 'ON',
+    logsCascades: variables.get('innodb_native_foreign_keys') === 'OFF',
     binlogProblem:
       name === undefined
         ? null
@@ -81,10 +103,15 @@ export async function describeServer(connection: MysqlConnection): Promise<Serve
   };
 }
 
-export async function readCharsets(connection: MysqlConnection): Promise<Charsets> {
-  const collations = await textRows(
-    connection,
-    'SELECT id, character_set_name FROM information_schema.collations WHERE id IS NOT NULL',
+export async function readCharsets(
+  connection: MysqlConnection,
+  { isMariadb }: ServerFacts,
+): Promise<Charsets> {
+  const collations = await textRows(connection, isMariadb ? MARIADB_COLLATIONS : COLLATIONS).catch(
+    (error) => {
+      if (errnoOf(error) !== UNKNOWN_COLUMN) throw error;
+      return textRows(connection, COLLATIONS);
+    },
   );
   return new Charsets(new Map(collations.map(([id, name]) => [Number(id), name!])));
 }
@@ -120,16 +147,36 @@ export async function readCodeTable(
   );
 }
 
-export async function findLogEnd(connection: MysqlConnection, facts: ServerFacts): Promise<LogEnd> {
-  // MySQL 8.2 introduced the first spelling, and 8.4 removed the second.
-  const [row] = await textRows(
-    connection,
-    facts.isMariadb ? 'SHOW MASTER STATUS' : 'SHOW BINARY LOG STATUS',
-  ).catch((error) => {
+/** Runs a statement, or its former spelling on a server that does not know the current one. */
+export function showWithOldName(
+  connection: MysqlConnection,
+  sql: string,
+  oldSql: string,
+): Promise<TextRows> {
+  return textRows(connection, sql).catch((error) => {
     if (errnoOf(error) !== SYNTAX_ERROR) throw error;
-    return textRows(connection, 'SHOW MASTER STATUS');
+    return textRows(connection, oldSql);
   });
+}
+
+/** Returns the binlog's last file, its size, `binlog_do_db`, `binlog_ignore_db`, and for MySQL the executed GTIDs. */
+export async function readLogStatus(
+  connection: MysqlConnection,
+  facts: ServerFacts,
+): Promise<readonly string[]> {
+  // MySQL 8.2 introduced the new spelling, and 8.4 removed the old one.
+  const old = 'SHOW MASTER STATUS';
+  const [row] = await showWithOldName(
+    connection,
+    facts.isMariadb ? old : 'SHOW BINARY LOG STATUS',
+    old,
+  );
   if (row === undefined) throw new ConnectError('The server has no binlog');
+  return row;
+}
+
+export async function findLogEnd(connection: MysqlConnection, facts: ServerFacts): Promise<LogEnd> {
+  const row = await readLogStatus(connection, facts);
   const gtids = facts.isMariadb
     ? (await textRows(connection, 'SELECT @@gtid_binlog_pos'))[0]![0]!
     : row[4]!;
@@ -170,6 +217,6 @@ export function offsetAt(
     pos,
     ...(gtids !== null && { gtids }),
     ...(uuid !== null && { server_uuid: uuid }),
-    ...(fileId !== null && { file_id: fileId }),
+    ...(fileId !== null && { file_id: fileId, file_id_of: file }),
   };
 }

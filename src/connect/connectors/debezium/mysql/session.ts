@@ -13,6 +13,7 @@ import { IncrementalSnapshots } from '../signals/incremental-snapshots.ts';
 import { signalPositionOf, withoutProgress } from '../signals/progress.ts';
 import { BinlogStream, BinlogUnavailableError } from './binlog/binlog-stream.ts';
 import { type GtidSet, parseGtidSet } from './binlog/gtid-set.ts';
+import { findBlindSpots } from './blind-spots.ts';
 import { chunkSource } from './chunk-source.ts';
 import { BinlogEvents } from './events/binlog-events.ts';
 import { BinlogPosition } from './events/binlog-position.ts';
@@ -20,7 +21,13 @@ import type { MysqlEvents } from './events/mysql-events.ts';
 import { isReplaced, readFileId } from './file-id.ts';
 import { HistoryTopic } from './history-topic.ts';
 import type { MysqlConfig } from './mysql-config.ts';
-import { filePositionOf, gtidsOf, isSnapshotIncomplete, precedes } from './offsets.ts';
+import {
+  comparePositions,
+  filePositionOf,
+  gtidsOf,
+  isSnapshotIncomplete,
+  precedes,
+} from './offsets.ts';
 import { replay, statementKey } from './schema/history.ts';
 import { ServerSchema } from './schema/server-schema.ts';
 import {
@@ -28,6 +35,7 @@ import {
   describeServer,
   findLogEnd,
   initialStatements,
+  type OpenServer,
   offsetAt,
   readCharsets,
   readCodeTable,
@@ -40,6 +48,9 @@ type Start = { readonly offset: Flat; readonly schema: ServerSchema };
 
 type OpenStream = { readonly stream: BinlogStream; close(): void };
 
+const HEARTBEATS_PER_CHECK = 5;
+const CAUSES = 'so the server was replaced or restored, or its binlog was reset';
+
 export class Session implements CaptureSession {
   offset: Flat | null = null;
   private readonly options: SessionOptions<MysqlEvents>;
@@ -51,6 +62,7 @@ export class Session implements CaptureSession {
   private sql!: MysqlConnection;
   private facts!: ServerFacts;
   private failure: unknown = null;
+  private idleHeartbeats = 0;
   private batches: AsyncGenerator<SourceRecord[]> | null = null;
 
   constructor(options: SessionOptions<MysqlEvents>) {
@@ -92,13 +104,26 @@ export class Session implements CaptureSession {
     for (const resource of this.resources.splice(0)) resource.close();
   };
 
+  private get server(): OpenServer {
+    const { sql, facts, config } = this;
+    return {
+      sql,
+      facts,
+      silenceMs: config['connect.keep.alive.interval.ms'],
+      connect: () => connect(config, this.options.context.signal),
+    };
+  }
+
   /** Returns null if a new snapshot must replace changes that are lost. */
   private async resume(offset: Flat): Promise<AsyncGenerator<SourceRecord[]> | null> {
     const mode = this.config['snapshot.mode'];
     const opened = await this.openStream(offset);
     const schema = typeof opened === 'string' ? null : await this.recoverSchema(offset);
     if (typeof opened !== 'string') {
-      if (schema !== null) return this.changes({ offset, schema }, opened.stream);
+      if (schema !== null) {
+        await this.warnOfBlindSpots(schema);
+        return this.changes({ offset, schema }, opened.stream);
+      }
       if (mode.endsWith('recovery'))
         return this.changes({ offset, schema: await this.rebuildHistory(offset) }, opened.stream);
       opened.close();
@@ -141,11 +166,18 @@ export class Session implements CaptureSession {
 
   private async beginSnapshot(): Promise<{ readonly snapshot: Snapshot; readonly offset: Flat }> {
     await sleep(this.config['snapshot.delay.ms'], this.options.context.signal);
-    const snapshot = new Snapshot(this.sql, this.facts, this.options.events);
+    const snapshot = new Snapshot(this.server, this.options.events);
     const end = await snapshot.begin(() => this.connect());
-    const hasFileId = this.facts.isMariadb && this.config['snapshot.mode'] !== 'initial_only';
-    const fileId = hasFileId ? await readFileId(await this.connect(), end, this.config) : null;
+    const isStreamed = this.config['snapshot.mode'] !== 'initial_only';
+    if (isStreamed) await this.warnOfBlindSpots(snapshot.schema);
+    const fileId = isStreamed ? await readFileId(this.server, end) : null;
     return { snapshot, offset: offsetAt(end, this.facts, fileId) };
+  }
+
+  private async warnOfBlindSpots({ tables }: ServerSchema): Promise<void> {
+    const { events } = this.options;
+    for (const warning of await findBlindSpots(this.sql, this.facts, events, tables))
+      events.warnOnce(warning);
   }
 
   /**
@@ -194,21 +226,31 @@ export class Session implements CaptureSession {
     return this.facts.hasGtids ? gtidsOf(offset, this.facts.isMariadb) : null;
   }
 
-  /** Starts reading the binlog after an offset, or returns why the server cannot continue from there. */
-  private async openStream(offset: Flat): Promise<OpenStream | string> {
-    const { config, facts } = this;
+  /** Returns why the server's binlog is not the one of the offset, or null. */
+  private async findFork(offset: Flat): Promise<string | null> {
+    const { facts } = this;
     const gtids = this.gtidsOf(offset);
     const { file, pos } = filePositionOf(offset);
     if (
       gtids !== null &&
       !parseGtidSet((await findLogEnd(this.sql, facts)).gtids!, facts.isMariadb).contains(gtids)
     )
-      return `The server lacks transactions of the stored offset (${gtids}), so it was replaced, or was behind at a failover`;
+      return `The server lacks transactions of the stored offset (${gtids}), ${CAUSES}, or it was behind at a failover`;
     // Nothing but its UUID ties a file position, or an empty set of transactions, to a server.
     if (!gtids?.toString() && (offset['server_uuid'] ?? facts.uuid) !== facts.uuid)
       return `The stored offset ${file}:${pos} belongs to the server ${offset['server_uuid']}, not to this one`;
-    if (facts.isMariadb && (await isReplaced(await this.connect(), offset, facts, config)))
-      return `The binlog ${file} of the stored offset is not this server's, so the server was replaced or restored`;
+    if (await isReplaced(this.server, offset))
+      return `The binlog ${file} of the stored offset is not this server's, ${CAUSES}`;
+    return null;
+  }
+
+  /** Starts reading the binlog after an offset, or returns why the server cannot continue from there. */
+  private async openStream(offset: Flat): Promise<OpenStream | string> {
+    const { config, facts } = this;
+    const gtids = this.gtidsOf(offset);
+    const { file, pos } = filePositionOf(offset);
+    const fork = await this.findFork(offset);
+    if (fork !== null) return fork;
     const connection = await this.connect();
     try {
       const stream = await BinlogStream.open(connection, {
@@ -221,7 +263,7 @@ export class Session implements CaptureSession {
     } catch (error) {
       if (!(error instanceof BinlogUnavailableError)) throw error;
       connection.close();
-      return `The binlog does not continue from the stored offset ${file}:${pos} (${error.message})`;
+      return `The binlog does not continue from the stored offset ${file}:${pos}, as after a purge or a reset (${error.message})`;
     }
   }
 
@@ -254,7 +296,7 @@ export class Session implements CaptureSession {
     const changes = new BinlogEvents(
       events,
       schema,
-      await readCharsets(sql),
+      await readCharsets(sql, facts),
       at,
       withoutProgress(offset),
     );
@@ -271,10 +313,26 @@ export class Session implements CaptureSession {
       position: () => changes.currentPosition(),
       execute: (text) => sql.run(text),
     };
-    for await (const records of streamBatches(events, stream, snapshots)) {
-      this.offset = (snapshots?.withProgress(stream.position()) ?? stream.position()).offset;
-      yield records;
+    try {
+      for await (const records of streamBatches(events, stream, snapshots)) {
+        this.offset = (snapshots?.withProgress(stream.position()) ?? stream.position()).offset;
+        yield records;
+        if (this.idleHeartbeats >= HEARTBEATS_PER_CHECK) await this.checkForReset(at);
+      }
+    } catch (error) {
+      if (!(error instanceof BinlogUnavailableError)) throw error;
+      // The next session decides between failing and a new snapshot, unless it would only meet this error again.
+      const opened = await this.openStream(this.offset ?? offset);
+      throw typeof opened === 'string' ? new RetriableError(opened) : error;
     }
+  }
+
+  /** After a reset of the binlog, the server may keep waiting at the end of the deleted file, and only send heartbeats. */
+  private async checkForReset(at: BinlogPosition): Promise<void> {
+    this.idleHeartbeats = 0;
+    if (comparePositions(await findLogEnd(this.sql, this.facts), at.current) === 0) return;
+    const fork = await this.findFork(this.offset!);
+    if (fork !== null) throw new RetriableError(fork);
   }
 
   private async read(
@@ -297,6 +355,7 @@ export class Session implements CaptureSession {
           )
             changes.charsets.add(name, await readCodeTable(this.sql, name));
           changes.apply(event);
+          this.idleHeartbeats = event.body.type === 'HEARTBEAT' ? this.idleHeartbeats + 1 : 0;
           bytes += event.decodedBytes;
         } else if (records.count > 0 || (hasWaited && nowMs() >= endMs)) break;
         else {

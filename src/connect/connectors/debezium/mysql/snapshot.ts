@@ -4,8 +4,13 @@ import type { Flat, SourceRecord } from '../../../data/record.ts';
 import { errnoOf, type MysqlConnection } from '../../sql/mysql-connection.ts';
 import { type SnapshotMarker, sourceRecord } from '../common/change-events.ts';
 import { overrideOf } from '../common/settings.ts';
-import { chooseTables, snapshotRecords } from '../common/snapshot-records.ts';
+import {
+  alteredDuringSnapshot,
+  chooseTables,
+  snapshotRecords,
+} from '../common/snapshot-records.ts';
 import type { Row, TableMapping, TableName } from '../common/table-mapping.ts';
+import { DdlWatch } from './ddl-watch.ts';
 import type { Cell } from './events/cells.ts';
 import { type EventPlace, type MysqlEvents, SYSTEM_DATABASES } from './events/mysql-events.ts';
 import { restoreCharacters } from './lost-characters.ts';
@@ -19,6 +24,7 @@ import {
   findLogEnd,
   findVisiblePosition,
   type LogEnd,
+  type OpenServer,
   type ServerFacts,
   textRows,
 } from './server.ts';
@@ -37,18 +43,22 @@ const LOCK_TIMEOUT = 1205;
 
 export class Snapshot {
   readonly schema: ServerSchema;
+  private readonly server: OpenServer;
   private readonly sql: MysqlConnection;
   private readonly facts: ServerFacts;
   private readonly events: MysqlEvents;
   /** The statements that recreate the definitions. Only the history gets those of databases without tables. */
   private readonly changes: { readonly change: SchemaChange; readonly isEvent: boolean }[] = [];
   private lock: MysqlConnection | null = null;
+  /** Null if no stream follows the snapshot, which may then have no access to the binlog. */
+  private watch: DdlWatch | null = null;
 
-  constructor(sql: MysqlConnection, facts: ServerFacts, events: MysqlEvents) {
-    this.sql = sql;
-    this.facts = facts;
+  constructor(server: OpenServer, events: MysqlEvents) {
+    this.server = server;
+    this.sql = server.sql;
+    this.facts = server.facts;
     this.events = events;
-    this.schema = new ServerSchema(facts);
+    this.schema = new ServerSchema(server.facts);
   }
 
   /** Starts the transaction, reads the definitions, and returns the position from which the binlog continues them. */
@@ -68,6 +78,8 @@ export class Snapshot {
       end = { ...position, gtids: await findGtidsAt(sql, position) };
     }
     await this.readDefinitions();
+    if (this.events.config['snapshot.mode'] === 'initial_only') await this.blockAllDdl();
+    else this.watch = new DdlWatch(this.server, this.schema, end);
     if (mode !== 'extended') this.lock?.close();
     return end;
   }
@@ -100,17 +112,15 @@ export class Snapshot {
     let last = changes.pop();
     while (changes.length > 0)
       yield changes.splice(0, config['max.batch.size']).map((it) => recordOf(it, 'true'));
-    const batches = snapshotRecords(
-      events,
-      hasRows ? chooseTables(events, this.schema.tables) : [],
-      {
-        map: (table) => events.mapTable(table),
-        rows: (table, mapping) => this.rows(table, mapping),
-        source: (table, marker) => events.source(table, at, marker),
-        offset,
-        end: () => this.end(),
-      },
-    );
+    const tables = hasRows ? chooseTables(events, this.schema.tables) : [];
+    const unread = new Set(tables.map((table) => this.schema.keyOf(table)));
+    const batches = snapshotRecords(events, tables, {
+      map: (table) => events.mapTable(table),
+      rows: (table, mapping) => this.rows(table, mapping, unread),
+      source: (table, marker) => events.source(table, at, marker),
+      offset,
+      end: () => this.end(),
+    });
     for await (const records of batches) {
       if (last !== undefined) yield [recordOf(last, 'true')];
       last = undefined;
@@ -127,8 +137,7 @@ export class Snapshot {
   /** The lock has a connection of its own, so that releasing it leaves the snapshot's transaction open. */
   private async blockWrites(lock: MysqlConnection): Promise<MysqlConnection> {
     const { events } = this;
-    const seconds = Math.max(Math.ceil(events.config['snapshot.lock.timeout.ms'] / 1000), 1);
-    await lock.run(`SET lock_wait_timeout = ${seconds}`);
+    await this.limitLockWait(lock);
     try {
       await lock.run('FLUSH TABLES WITH READ LOCK').catch(async (error) => {
         // Hosted databases allow no global lock.
@@ -214,16 +223,44 @@ export class Snapshot {
     this.changes.push({ change: { type: 'DATABASE', database, ddl }, isEvent: false });
   }
 
-  private async *rows(table: Table, mapping: TableMapping<Cell>): AsyncGenerator<Row<Cell>[]> {
+  private async limitLockWait(connection: MysqlConnection): Promise<void> {
+    const seconds = Math.max(Math.ceil(this.events.config['snapshot.lock.timeout.ms'] / 1000), 1);
+    await connection.run(`SET lock_wait_timeout = ${seconds}`);
+  }
+
+  /** The wait has a limit, because it can be behind DDL that itself waits for the snapshot's table locks. */
+  private async blockAllDdl(): Promise<void> {
+    await this.limitLockWait(this.sql);
+    for (const table of chooseTables(this.events, this.schema.tables)) await this.blockDdl(table);
+  }
+
+  /** The transaction holds the metadata lock of each table that it has read, until it ends. */
+  private async blockDdl(table: Table): Promise<void> {
+    await this.sql.run(`SELECT 1 FROM ${quoteTable(table)} LIMIT 0`).catch((cause) => {
+      throw ALTERED.includes(errnoOf(cause)!) ? alteredDuringSnapshot(table, cause) : cause;
+    });
+  }
+
+  /** `unread` has the keys of this table and the following ones. */
+  private async *rows(
+    table: Table,
+    mapping: TableMapping<Cell>,
+    unread: Set<string>,
+  ): AsyncGenerator<Row<Cell>[]> {
+    if (this.watch !== null) {
+      await this.blockDdl(table);
+      const changed = (await this.watch.findChangedTables()).find((it) =>
+        unread.has(this.schema.keyOf(it)),
+      );
+      if (changed !== undefined) throw alteredDuringSnapshot(changed);
+      unread.delete(this.schema.keyOf(table));
+    }
     const override = overrideOf(this.events.config, mapping.id);
     try {
       yield* readRows(this.sql, table, override ?? selectOf(table, mapping));
     } catch (cause) {
       if (override !== null || !ALTERED.includes(errnoOf(cause)!)) throw cause;
-      throw new RetriableError(
-        `${mapping.id} was altered during the snapshot, which starts again`,
-        { cause },
-      );
+      throw alteredDuringSnapshot(table, cause);
     }
   }
 }

@@ -18,8 +18,9 @@ export function selectOf(
   const columns = table.columns.map((column, index) => {
     const name = quoteIdentifier(column.name);
     if (!mapping.uses(index) && !keyColumns.includes(column.name)) return `NULL AS ${name}`;
-    // The server prints only six digits of a FLOAT.
-    return isFloat32(column) ? `${name} + 0e0 AS ${name}` : name;
+    // The server prints only six digits of a FLOAT, and only two of MariaDB's YEAR(2).
+    if (familyOf(column) === 'year' && column.length === 2) return `YEAR(${name}) AS ${name}`;
+    return familyOf(column) === 'float' || isFloat32(column) ? `${name} + 0e0 AS ${name}` : name;
   });
   const keys = keyColumns.map((name) => keyFormOf(table, name).selected);
   return `SELECT ${[...columns, ...keys].join(', ')} FROM ${quoteTable(table)}`;

@@ -62,6 +62,8 @@ export function unimplementedSettings(
 export const OTHER_SETTINGS: OtherSettings = {
   implemented: [
     ...COMMON_OTHERS.implemented,
+    // The settings of each of the `converters`.
+    ...['*.type', '*.selector', '*.length.checker'],
     ...['producer', 'consumer'].flatMap((kind) => securitySettings(`${HISTORY}.${kind}.`)),
   ],
   replaced: COMMON_OTHERS.replaced,

@@ -4,6 +4,7 @@
  * PostgreSQL sends whole transactions in the order of their commits, so the LSNs of changes are ordered only within a
  * transaction. A position is therefore the end of the last complete transaction (`lsn_commit`), and in the next one
  * (`txId`) the LSN of a change (`lsn_proc`). The rows of one COPY can share an LSN: `lsn_events_processed` counts them.
+ * Odradek adds `system_id`, `server_start` and `tables`, with which it notices that the database has changed meanwhile.
  */
 import { ConnectError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
@@ -32,14 +33,10 @@ export function snapshotOffset({ lsn, txId, timeMicros }: SnapshotPoint, isLast:
   };
 }
 
-export function streamOffset({
-  commitLsn,
-  txId,
-  lsn,
-  countAtLsn,
-  messageType,
-  timeMicros,
-}: StreamPosition): Flat {
+export function streamOffset(
+  { commitLsn, txId, lsn, countAtLsn, messageType, timeMicros }: StreamPosition,
+  entries: Flat,
+): Flat {
   const offset: Record<string, Flat[string]> = {
     lsn_proc: lsn,
     lsn_events_processed: countAtLsn,
@@ -49,7 +46,7 @@ export function streamOffset({
   offset['lsn'] = lsn;
   if (txId !== null) offset['txId'] = txId;
   offset['ts_usec'] = timeMicros;
-  return offset;
+  return Object.assign(offset, entries);
 }
 
 /** Throws unless the offset is one that Debezium could have written. */

@@ -175,6 +175,11 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig(
   OTHER_SETTINGS,
 );
 
+export function advancesSlot(config: PostgresConfig): boolean {
+  const mode = config['lsn.flush.mode'];
+  return mode === null ? config['flush.lsn.source'] : mode !== 'manual';
+}
+
 export function addressOf(config: PostgresConfig): PostgresAddress {
   return {
     host: config['database.hostname'],

@@ -7,7 +7,7 @@ import { PostgresConnection } from '../../sql/postgres-connection.ts';
 import { CaptureTask, environmentOf, type SessionOptions } from '../common/capture-task.ts';
 import { PostgresEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';
-import { addressOf, type PostgresConfig } from './postgres-config.ts';
+import { addressOf, advancesSlot, type PostgresConfig } from './postgres-config.ts';
 import { Session } from './replication/session.ts';
 import { dropSlot, SlotInUseError } from './replication/slot.ts';
 
@@ -25,8 +25,7 @@ export class PostgresTask extends CaptureTask<PostgresEvents, Session> {
   }
 
   async committed(positions: readonly Position[]): Promise<void> {
-    const { 'lsn.flush.mode': mode, 'flush.lsn.source': flushes } = this.config;
-    if (mode === null ? !flushes : mode === 'manual') return;
+    if (!advancesSlot(this.config)) return;
     const offset = positions.at(-1)?.offset;
     const lsn = offset ? commitLsnOf(offset) : null;
     if (lsn !== null) this.session?.confirm(lsn);

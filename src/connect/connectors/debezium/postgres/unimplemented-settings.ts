@@ -22,6 +22,7 @@ const CHECKS_SLOT =
 
 export const UNIMPLEMENTED_SETTINGS: Readonly<Record<string, Setting>> = {
   ...COMMON_UNIMPLEMENTED,
+  converters: absent(NEEDS_JAVA),
   'plugin.name': tuning(
     setting.choice(['decoderbufs', 'pgoutput'], { default: 'decoderbufs', ignoreCase: true }),
     'Odradek uses pgoutput for both values, and refuses the slot of another plug-in.',

@@ -21,7 +21,7 @@ export type StreamOptions = {
   readonly position: number;
   /** Whether MariaDB sends the statement of each row change. */
   readonly annotates: boolean;
-  /** Whether the server ends the stream at the end of the binlog. It applies to a file position. */
+  /** Whether the server ends the stream at the end of the binlog. */
   readonly ends?: boolean;
   readonly queueBytesMax: number;
   /** The connection counts as lost if the server, which sends heartbeats, is silent for this long. */
@@ -30,6 +30,9 @@ export type StreamOptions = {
 
 /** The server cannot send the binlog from the requested position. */
 export class BinlogUnavailableError extends ConnectError {}
+
+/** The server has ended the stream, as it does at the end of the binlog if it was asked to. */
+class StreamEndedError extends RetriableError {}
 
 const [DUMP, DUMP_GTID] = [0x12, 0x1e];
 const [NON_BLOCKING, SEND_ANNOTATIONS, THROUGH_GTID] = [1, 2, 4];
@@ -153,7 +156,7 @@ export class BinlogStream {
     const packet = this.nextPacket();
     if (packet === null) return null;
     if (packet[0] === ERROR_PACKET) throw serverError(packet);
-    if (packet[0] === END_PACKET) throw new RetriableError('MySQL ended the binlog stream');
+    if (packet[0] === END_PACKET) throw new StreamEndedError('MySQL ended the binlog stream');
     // A format description always has room for a checksum, and names the algorithm just before it.
     if (packet[5] === FORMAT_DESCRIPTION) this.hasChecksums = packet.at(-CHECKSUM_BYTES - 1) === 1;
     else if (this.hasChecksums) {
@@ -193,6 +196,27 @@ export class BinlogStream {
   }
 }
 
+/** Reads the binlog up to its end at most, and then closes the connection. */
+export async function* scanBinlog(
+  connection: MysqlConnection,
+  options: Pick<StreamOptions, 'gtids' | 'file' | 'position' | 'silenceMs'>,
+): AsyncGenerator<BinlogEvent> {
+  try {
+    // The ID 0 displaces no other replica.
+    const reader = { replicaId: 0, annotates: false, ends: true, queueBytesMax: BATCH_BYTES };
+    const stream = await BinlogStream.open(connection, { ...options, ...reader });
+    for (;;) {
+      const event = stream.next();
+      if (event === null) await stream.wait(options.silenceMs);
+      else yield event;
+    }
+  } catch (error) {
+    if (!(error instanceof StreamEndedError)) throw error;
+  } finally {
+    connection.close();
+  }
+}
+
 function dumpRequest({ replicaId, gtids, file, position, annotates, ends }: StreamOptions): Buffer {
   const int = (value: number, length: number): Buffer => {
     const bytes = Buffer.alloc(length);
@@ -212,7 +236,7 @@ function dumpRequest({ replicaId, gtids, file, position, annotates, ends }: Stre
         ]
       : [
           int(DUMP_GTID, 1),
-          int(THROUGH_GTID, 2),
+          int(THROUGH_GTID | (ends ? NON_BLOCKING : 0), 2),
           int(replicaId, 4),
           int(0, 4),
           int(start, 8),

@@ -28,6 +28,8 @@ export type TableMap = TableName & {
   /** The type code of each column, and the metadata of those types that have some. */
   readonly columnTypes: Buffer;
   readonly metadata: Buffer;
+  /** What `binlog_row_metadata` adds. */
+  readonly optionalMetadata: Buffer;
 };
 
 export type Rows = {
@@ -51,6 +53,8 @@ export type EventBody =
       readonly commitMicros: bigint | null;
       /** MariaDB's event takes the place of BEGIN, unless a single statement follows. */
       readonly begins: boolean;
+      /** With MariaDB's `binlog_alter_two_phase`, an ALTER is also logged when it starts, and if it is rolled back. */
+      readonly isTentative?: boolean;
     }
   | { readonly type: 'STATEMENT_TEXT'; readonly sql: string }
   | { readonly type: 'PAYLOAD'; readonly events: Buffer }
@@ -76,7 +80,9 @@ export const EVENT_BYTES_MAX: number = 1024 * 1024 * 1024;
 
 const IGNORABLE_FLAG = 0x80;
 const NO_BACKSLASH_ESCAPES = 1n << 20n;
-const MARIADB_STANDALONE = 1;
+const [MARIADB_STANDALONE, MARIADB_COMMIT_ID] = [1, 2];
+const [START_ALTER, ROLLBACK_ALTER] = [2, 8];
+const MARIADB_XA = 64 | 128;
 const COMMIT: EventBody = { type: 'COMMIT' };
 const OTHER: EventBody = { type: 'OTHER' };
 /**
@@ -191,13 +197,17 @@ function decodeTableMap(reader: Reader): TableMap {
   const name = reader.text(reader.uint(1));
   reader.skip(1);
   const columnTypes = reader.take(reader.packed());
+  const metadata = reader.take(reader.packed());
+  // The bitmap of the nullable columns.
+  reader.skip((columnTypes.length + 7) >> 3);
   return {
     type: 'TABLE_MAP',
     tableId,
     schema,
     name,
     columnTypes,
-    metadata: reader.take(reader.packed()),
+    metadata,
+    optionalMetadata: reader.rest(),
   };
 }
 
@@ -281,7 +291,11 @@ function decodeTaggedGtid(reader: Reader): EventBody {
 function decodeMariadbGtid(reader: Reader, serverId: number): EventBody {
   const number = reader.uint64();
   const source = String(reader.uint(4));
-  const begins = (reader.uint(1) & MARIADB_STANDALONE) === 0;
+  const flags = reader.uint(1);
+  const begins = (flags & MARIADB_STANDALONE) === 0;
+  if (flags & MARIADB_COMMIT_ID) reader.skip(8);
+  const extraFlags = reader.hasMore && !(flags & MARIADB_XA) ? reader.uint(1) : 0;
+  const isTentative = (extraFlags & (START_ALTER | ROLLBACK_ALTER)) !== 0;
   const gtid = { source, number, text: `${source}-${serverId}-${number}` };
-  return { type: 'GTID', gtid, commitMicros: null, begins };
+  return { type: 'GTID', gtid, commitMicros: null, begins, isTentative };
 }

@@ -1,11 +1,13 @@
 /**
- * Decodes the rows of a table. The binlog's table map says only how each column is stored. Its name, sign, character
- * set and members come from the table's definition, which must therefore agree with the map.
+ * Decodes the rows of a table. By default, the binlog's table map says little more than how each column is stored. The rest
+ * comes from the table's definition, which must therefore agree with all that the map says. If the map has character sets
+ * or members, those are used.
  */
 import { ConnectError } from '../../../../data/errors.ts';
 import type { Row, TableMapping } from '../../common/table-mapping.ts';
-import type { Charsets } from '../charsets.ts';
+import type { Charsets, Decoder } from '../charsets.ts';
 import { type Cell, membersOf } from '../events/cells.ts';
+import { isFloat32 } from '../events/column-types.ts';
 import { type Column, type Family, familyOf, isUnsigned, type Table } from '../schema/table.ts';
 import {
   decimalReader,
@@ -17,12 +19,10 @@ import {
 } from './column-codes.ts';
 import { formatUuid, type TableMap } from './events.ts';
 import { jsonText } from './json.ts';
-import { Reader } from './reader.ts';
+import type { Reader } from './reader.ts';
+import { LARGE_TYPES, type LoggedColumn, type LoggedTable } from './row-metadata.ts';
 
 type CellReader = (reader: Reader) => Cell | null;
-
-/** `size` is a length in bytes, a precision, or a number of fractional digits, as the type requires. */
-type Storage = { readonly code: number; readonly size: number; readonly scale: number };
 
 const { VARCHAR, STRING, BLOB } = TypeCode;
 const CODES: Readonly<Record<Family, readonly number[]>> = {
@@ -53,49 +53,55 @@ const CODES: Readonly<Record<Family, readonly number[]>> = {
   vector: [TypeCode.VECTOR, VARCHAR],
   uuid: [STRING],
 };
-/** The types whose size is that of the length before each value. */
-const LARGE_TYPES: readonly number[] = [BLOB, TypeCode.JSON, TypeCode.GEOMETRY, TypeCode.VECTOR];
-const WITH_SIZE: readonly number[] = [
-  ...LARGE_TYPES,
-  TypeCode.FLOAT,
-  TypeCode.DOUBLE,
-  TypeCode.TIME,
-  TypeCode.DATETIME,
-  TypeCode.TIMESTAMP,
-];
+const UNLOGGED =
+  "Was it altered with sql_log_bin=0? Reset the connector's offsets to take a new snapshot.";
+const BINARY_COLLATION = 63;
 const HIDDEN_COLUMNS =
   "It was altered with sql_log_bin=0, or it has MariaDB's hidden columns " +
   'for system versioning or a unique key on long text, which are not supported';
 
 export class RowDecoder {
   readonly table: Table;
-  private readonly columnTypes: Buffer;
-  private readonly metadata: Buffer;
+  private readonly map: TableMap;
   private readonly readers: readonly CellReader[];
 
-  constructor(table: Table, map: TableMap, charsets: Charsets) {
+  /** `logged` describes `map`. */
+  constructor(table: Table, map: TableMap, logged: LoggedTable, charsets: Charsets) {
     this.table = table;
-    this.columnTypes = Buffer.from(map.columnTypes);
-    this.metadata = Buffer.from(map.metadata);
+    // The copies let go of the socket's buffer.
+    this.map = {
+      ...map,
+      columnTypes: Buffer.from(map.columnTypes),
+      metadata: Buffer.from(map.metadata),
+      optionalMetadata: Buffer.from(map.optionalMetadata),
+    };
     const { columns } = table;
-    if (columns.length !== map.columnTypes.length)
+    if (columns.length !== logged.columns.length)
       throw this.mismatch(
-        `it has ${columns.length} columns there, and ${map.columnTypes.length} in the binlog. ${HIDDEN_COLUMNS}`,
+        `it has ${columns.length} columns there, and ${logged.columns.length} in the binlog. ${HIDDEN_COLUMNS}`,
       );
-    const metadata = new Reader(map.metadata);
     this.readers = columns.map((column, index) => {
-      const storage = readStorage(map.columnTypes[index]!, metadata);
-      if (CODES[familyOf(column)].includes(storage.code))
-        return cellReader(column, storage, charsets);
+      const stored = logged.columns[index]!;
+      if (stored.name !== undefined && stored.name.toLowerCase() !== column.name.toLowerCase())
+        throw this.mismatch(
+          `its column ${index + 1} is ${column.name} there, and ${stored.name} in the binlog. ${UNLOGGED}`,
+        );
+      const difference = findDifference(column, stored);
+      if (difference === null) return cellReader(column, stored, charsets);
       throw this.mismatch(
-        `its column ${column.name} is ${column.typeName} there, and has the type code ${storage.code} in the binlog`,
+        `its column ${column.name} is ${column.typeName} there, and ${difference} in the binlog. ${UNLOGGED}`,
       );
     });
   }
 
   /** Returns whether this decoder also reads the rows that follow another table map. */
-  fits(map: TableMap): boolean {
-    return this.columnTypes.equals(map.columnTypes) && this.metadata.equals(map.metadata);
+  fits({ columnTypes, metadata, optionalMetadata }: TableMap): boolean {
+    const { map } = this;
+    return (
+      map.columnTypes.equals(columnTypes) &&
+      map.metadata.equals(metadata) &&
+      map.optionalMetadata.equals(optionalMetadata)
+    );
   }
 
   /** Reads one image of a row. `present` is the bitmap of its columns, and `presentCount` their number. */
@@ -106,7 +112,7 @@ export class RowDecoder {
     const row: Row<Cell>[number][] = [];
     for (let index = 0, nth = 0; index < readers.length; index++) {
       if (!hasBit(present, 0, index)) row.push(undefined);
-      else row.push(hasBit(bytes, nullsAt, nth++) ? null : readers[index]!(reader));
+      else row.push(hasBit(bytes, nullsAt, nth++) ? this.nullOf(index) : readers[index]!(reader));
     }
     return row;
   }
@@ -117,13 +123,22 @@ export class RowDecoder {
     let count = 0;
     for (let index = 0; index < columns.length; index++) {
       if (hasBit(present, 0, index)) count++;
-      else if (!LARGE_TYPES.includes(this.columnTypes[index]!) || mapping.needs(index)) {
+      else if (!LARGE_TYPES.includes(this.map.columnTypes[index]!) || mapping.needs(index)) {
         throw new ConnectError(
           `A change of ${schema}.${name} lacks the column ${columns[index]!.name}: binlog_row_image was not FULL`,
         );
       }
     }
     return count;
+  }
+
+  /** A record would have the column's default in place of a null that its schema does not allow. */
+  private nullOf(index: number): null {
+    const { name, optional } = this.table.columns[index]!;
+    if (optional) return null;
+    throw this.mismatch(
+      `its column ${name} is NOT NULL there, and null in the binlog. ${UNLOGGED}`,
+    );
   }
 
   private mismatch(reason: string): ConnectError {
@@ -138,18 +153,38 @@ function hasBit(bytes: Buffer, start: number, index: number): boolean {
   return (bytes[start + (index >> 3)]! & (1 << (index & 7))) !== 0;
 }
 
-function readStorage(code: number, metadata: Reader): Storage {
-  if (code === VARCHAR) return { code, size: metadata.uint(2), scale: 0 };
-  if (code !== STRING && code !== TypeCode.DECIMAL && code !== TypeCode.BIT)
-    return { code, size: WITH_SIZE.includes(code) ? metadata.uint(1) : 0, scale: 0 };
-  const [first, second] = [metadata.uint(1), metadata.uint(1)];
-  if (code === TypeCode.DECIMAL) return { code, size: first, scale: second };
-  if (code === TypeCode.BIT) return { code, size: second + (first > 0 ? 1 : 0), scale: 0 };
-  // The first byte is the real type, CHAR, ENUM or SET. Two of its bits, inverted, extend the length.
-  return { code: first | 0x30, size: second | (((first & 0x30) ^ 0x30) << 4), scale: 0 };
+/** Returns how the binlog's column differs from its definition so that values would change, or null. */
+function findDifference(column: Column, stored: LoggedColumn): string | null {
+  const family = familyOf(column);
+  const { code, size, scale, collation } = stored;
+  if (!CODES[family].includes(code)) return `has the type code ${code}`;
+  const ifLonger = (isLonger: boolean): string | null => (isLonger ? 'has more digits' : null);
+  switch (family) {
+    case 'text':
+    case 'bytes': {
+      const isBinary = collation === BINARY_COLLATION;
+      if (collation === undefined || isBinary === (family === 'bytes')) return null;
+      return isBinary ? 'binary' : 'text';
+    }
+    case 'decimal':
+      return ifLonger(scale > column.scale!);
+    case 'bit':
+    case 'time':
+    case 'datetime':
+    case 'timestamp':
+      return ifLonger(size > (column.length ?? 0));
+    case 'float':
+      return ifLonger(isFloat32(column) && code === TypeCode.DOUBLE);
+    case 'point':
+      return stored.isPoint === false ? 'another geometry' : null;
+    default:
+      if (family === 'double' || (stored.isUnsigned ?? isUnsigned(column)) === isUnsigned(column))
+        return null;
+      return stored.isUnsigned ? 'unsigned' : 'signed';
+  }
 }
 
-function cellReader(column: Column, storage: Storage, charsets: Charsets): CellReader {
+function cellReader(column: Column, storage: LoggedColumn, charsets: Charsets): CellReader {
   const { code, size, scale } = storage;
   const family = familyOf(column);
   switch (family) {
@@ -175,7 +210,7 @@ function cellReader(column: Column, storage: Storage, charsets: Charsets): CellR
     case 'decimal':
       return decimalReader(size, scale);
     case 'bit':
-      return (reader) => reader.take(size);
+      return (reader) => reader.take((size + 7) >> 3);
     case 'date':
       return readDate;
     case 'datetime':
@@ -191,15 +226,18 @@ function cellReader(column: Column, storage: Storage, charsets: Charsets): CellR
       };
     case 'enum':
     case 'set':
-      return memberReader(column, size);
+      return memberReader(column, storage, charsets);
     default:
       return stringReader(column, storage, charsets);
   }
 }
 
 /** An ENUM is stored as the number of its member, where 0 is the empty string. A SET has a bit for each member. */
-function memberReader(column: Column, size: number): CellReader {
-  const members = membersOf(column);
+function memberReader(column: Column, stored: LoggedColumn, charsets: Charsets): CellReader {
+  const { size } = stored;
+  const members =
+    stored.members?.map((it) => decoderOf(column, stored, charsets)(it, 0, it.length)) ??
+    membersOf(column);
   const unknown = (): never => {
     throw new ConnectError(
       `The column ${column.name} has a member that its definition in the schema history lacks`,
@@ -218,12 +256,19 @@ function memberReader(column: Column, size: number): CellReader {
   };
 }
 
-function stringReader(column: Column, { code, size }: Storage, charsets: Charsets): CellReader {
+function decoderOf(column: Column, { collation }: LoggedColumn, charsets: Charsets): Decoder {
+  return charsets.decoder(
+    charsets.ofCollation(collation ?? null) ?? column.charsetName ?? 'utf8mb4',
+  );
+}
+
+function stringReader(column: Column, stored: LoggedColumn, charsets: Charsets): CellReader {
+  const { code, size } = stored;
   const lengthBytes = LARGE_TYPES.includes(code) ? size : size > 255 ? 2 : 1;
   const family = familyOf(column);
   if (code === TypeCode.JSON) return (reader) => jsonText(reader.take(reader.uint(lengthBytes)));
   if (family === 'text' || family === 'json') {
-    const decode = charsets.decoder(column.charsetName ?? 'utf8mb4');
+    const decode = decoderOf(column, stored, charsets);
     return (reader) => decode(reader.bytes, reader.skip(reader.uint(lengthBytes)), reader.at);
   }
   // The binlog omits the trailing zeros of a fixed length. The copy lets go of the socket's buffer.

@@ -7,9 +7,10 @@ import { TypeCode } from '../binlog/column-codes.ts';
 import type { BinlogEvent, Query, Rows, TableMap } from '../binlog/events.ts';
 import { Reader } from '../binlog/reader.ts';
 import { RowDecoder } from '../binlog/row-decoder.ts';
+import { describeTable, type LoggedTable } from '../binlog/row-metadata.ts';
 import type { Charsets } from '../charsets.ts';
 import type { HistoryRecord } from '../schema/history.ts';
-import type { Outcome, SchemaChange, ServerSchema } from '../schema/server-schema.ts';
+import type { Effect, Outcome, SchemaChange, ServerSchema } from '../schema/server-schema.ts';
 import type { Table } from '../schema/table.ts';
 import type { BinlogPosition } from './binlog-position.ts';
 import type { Cell } from './cells.ts';
@@ -62,10 +63,14 @@ export class BinlogEvents {
     const isMissing = (name: string | null | undefined): name is string =>
       name != null && !charsets.has(name);
     if (body.type === 'QUERY') return [charsets.ofCollation(body.clientCollation)].find(isMissing);
-    const table =
-      body.type === 'TABLE_MAP' && this.captures(body) ? this.schema.find(body) : undefined;
-    if (typeof table !== 'object' || this.decoders.has(table)) return undefined;
-    return table.columns.map((column) => column.charsetName).find(isMissing);
+    if (body.type !== 'TABLE_MAP' || !this.captures(body)) return undefined;
+    const table = this.schema.find(body);
+    if (typeof table !== 'object' || this.decoders.get(table)?.decoder.fits(body)) return undefined;
+    const logged = describeTable(body, this.schema.isMariadb).columns;
+    return [
+      ...table.columns.map((column) => column.charsetName),
+      ...logged.map((column) => charsets.ofCollation(column.collation ?? null)),
+    ].find(isMissing);
   }
 
   apply(event: BinlogEvent): void {
@@ -129,12 +134,24 @@ export class BinlogEvents {
     }
     const known = this.decoders.get(table);
     if (known?.decoder.fits(map)) return known;
+    const logged = describeTable(map, this.schema.isMariadb);
     const mapped = {
-      decoder: new RowDecoder(table, map, this.charsets),
+      decoder: new RowDecoder(table, map, logged, this.charsets),
       mapping: this.events.mapTable(table),
     };
+    this.checkKey(table, logged);
     this.decoders.set(table, mapped);
     return mapped;
+  }
+
+  /** This is no failure, because the server may choose another unique key of a table that has no primary key. */
+  private checkKey({ schema, name, columns, keyNames }: Table, logged: LoggedTable): void {
+    const names = logged.key.map((it) => columns[logged.columns.indexOf(it)]!.name);
+    if (keyNames.length === 0 || names.every((it) => keyNames.includes(it))) return;
+    this.events.warnOnce(
+      `the table ${schema}.${name} has the key (${names.join(', ')}) in the binlog, and (${keyNames.join(', ')}) in the ` +
+        'schema history. If the latter is no longer unique, different rows get the same record key.',
+    );
   }
 
   private addRows({ op, tableId, present, rows }: Rows): void {
@@ -175,7 +192,8 @@ export class BinlogEvents {
       this.events.environment.warn(
         `the binlog has "${sql}" at ${at.place.file}:${at.place.pos}; changes that it undoes have been emitted`,
       );
-    else if (sql !== 'COMMIT' && !sql.startsWith('XA ')) this.addStatement(sql, query);
+    else if (sql !== 'COMMIT' && !sql.startsWith('XA ') && !at.isTentative)
+      this.addStatement(sql, query);
     if (sql === 'COMMIT' || sql === 'ROLLBACK' || !at.isInTransaction) this.commit();
     else this.finishEvent();
   }
@@ -188,7 +206,8 @@ export class BinlogEvents {
     at.place.timeMicros -= timeMicros % 1000n;
     this.isCaptured.clear();
     this.adoptSession(query, position);
-    const { changes, failure } = schema.apply(sql, query.database);
+    const { changes, effects = [], failure } = schema.apply(sql, query.database);
+    this.reportEffects(effects);
     if (failure !== undefined) this.reportFailure(sql, query.database, failure, position);
     for (const change of changes) {
       if (change.type === 'TRUNCATE') {
@@ -203,6 +222,20 @@ export class BinlogEvents {
       }
     }
     at.place.timeMicros = timeMicros;
+  }
+
+  /** Warns of each captured table whose topic no longer follows from its rows. A swap causes one warning. */
+  private reportEffects(effects: readonly Effect[]): void {
+    const { events, schema } = this;
+    const { file, pos } = this.at.place;
+    const latest = new Map(effects.map((it) => [schema.keyOf(it.id), it]));
+    for (const effect of latest.values()) {
+      const text = events.captures(effect.id) ? consequenceOf(effect) : null;
+      if (text !== null)
+        events.environment.warn(
+          `at ${file}:${pos}, the table ${effect.id.schema}.${effect.id.name} ${text}`,
+        );
+    }
   }
 
   /** The history gets a SET statement for each property of a session that changes the meaning of the next statement. */
@@ -230,9 +263,11 @@ export class BinlogEvents {
     const { events } = this;
     const { file, pos } = this.at.place;
     const { reason, tables, changesRows } = failure;
-    // The connector knows neither views nor triggers, so a write to any table of a captured database counts.
+    // The connector knows neither views nor triggers, so a write to any table beside a captured one counts.
     const isAffected = (table: TableName): boolean =>
-      events.captures(table) || (changesRows === true && events.capturesSchema(table.schema));
+      events.captures(table) ||
+      (changesRows === true &&
+        this.schema.tablesOf(table.schema).some((it) => events.captures(it)));
     const quoted = sql.length > QUOTED_LENGTH_MAX ? `${sql.slice(0, QUOTED_LENGTH_MAX)}...` : sql;
     const message = `Cannot interpret the statement at ${file}:${pos}, because ${reason}: ${quoted}`;
     if (tables === null || tables.some(isAffected)) {
@@ -242,12 +277,34 @@ export class BinlogEvents {
     } else if (changesRows && !this.warnedDatabases.has(tables[0]?.schema)) {
       this.warnedDatabases.add(tables[0]?.schema);
       events.environment.warn(
-        `${message}. Its database is not captured, but changes that such statements make to a captured table ` +
+        `${message}. Its database has no captured table, but changes that such statements make to a captured table ` +
           'through a view, a trigger or a function are missed.',
       );
     }
     const change: SchemaChange = { type: 'DATABASE', database, ddl: sql };
     if (!changesRows && tables?.some((table) => events.recordsTable(table)))
       this.history.push(events.historyRecord(change, position));
+  }
+}
+
+/** Returns null for an effect that the events report, or that leaves the rows in place. */
+function consequenceOf(effect: Effect): string | null {
+  const other = 'other' in effect ? `${effect.other.schema}.${effect.other.name}` : '';
+  const remain = 'Its topic has no delete events for its rows.';
+  const remedy = 'An incremental snapshot captures its present rows.';
+  switch (effect.kind) {
+    case 'dropped':
+      return `was dropped. ${remain}`;
+    case 'renamed':
+      return `was renamed to ${other}. ${remain}`;
+    case 'replaced':
+      return (
+        `has taken the rows of ${other}, without change events. Unless these are its former rows, as after an ` +
+        `online schema change, its topic now differs from it. ${remedy}`
+      );
+    case 'moved':
+      return `has gained or lost rows through ALTER TABLE, without change events. ${remedy}`;
+    default:
+      return null;
   }
 }

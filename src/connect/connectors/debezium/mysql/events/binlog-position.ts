@@ -19,6 +19,8 @@ export class BinlogPosition {
   /** The complete transactions, or null if the stream follows file positions. */
   readonly gtids: GtidSet | null;
   latestGtid: Gtid | null = null;
+  /** Whether the current statement has not taken effect, or never will. */
+  isTentative = false;
   private readonly serverUuid: string | null;
   private fileId: Flat[string];
   private gtidsText: string | null = null;
@@ -79,7 +81,7 @@ export class BinlogPosition {
       return;
     }
     if (body.type === 'ROTATE') {
-      if (body.file !== place.file) this.fileId = null;
+      this.fileId = null;
       [place.file, this.end] = [body.file, body.position];
       // A transaction lies in one file. Only a crash of the server can have cut one off, which is then rolled back.
       [this.group, this.transaction] = [null, null];
@@ -93,6 +95,7 @@ export class BinlogPosition {
     if (body.type === 'GTID') {
       this.group = { gtid: body.gtid, hasTime: body.commitMicros !== null };
       this.latestGtid = body.gtid;
+      this.isTentative = body.isTentative === true;
       place.gtid = body.gtid?.text ?? null;
       if (body.commitMicros !== null) this.setTime(body.commitMicros);
     }
@@ -139,7 +142,7 @@ export class BinlogPosition {
     if (place.serverId !== 0) offset['server_id'] = place.serverId;
     if (transaction !== null) offset['event'] = transaction.eventCount + (rowCount > 0 ? 0 : 1);
     if (this.serverUuid !== null) offset['server_uuid'] = this.serverUuid;
-    else if (this.fileId !== null) offset['file_id'] = this.fileId;
+    if (this.fileId !== null) [offset['file_id'], offset['file_id_of']] = [this.fileId, place.file];
     return offset;
   }
 

@@ -19,6 +19,7 @@ import type { SchemaChange } from '../schema/server-schema.ts';
 import type { Table } from '../schema/table.ts';
 import type { Cell } from './cells.ts';
 import { mapColumn } from './column-types.ts';
+import { isConvertedToBoolean } from './converters.ts';
 
 /** Where in the binlog an event occurred. For a snapshot, only the time and the position are known. */
 export type EventPlace = {
@@ -102,10 +103,15 @@ export class MysqlEvents extends ChangeEvents<MysqlConfig> {
       this.mappings.get(table) ??
       new TableMapping<Cell>(table, {
         ...{ config, warn, sourceSchema: this.schemas.source },
-        mapColumn: (index, id) =>
-          mapColumn(table.columns[index]!, config, (problem) =>
-            warn(`in the column ${id}, ${problem}`),
-          ),
+        mapColumn(index, id) {
+          const column = table.columns[index]!;
+          const isBoolean = isConvertedToBoolean(column, id, config);
+          return mapColumn(
+            isBoolean ? { ...column, typeName: 'BOOLEAN' } : column,
+            config,
+            (problem) => warn(`in the column ${id}, ${problem}`),
+          );
+        },
       });
     this.mappings.set(table, mapping);
     return mapping;

@@ -1,11 +1,12 @@
 /** The definitions of a server's tables at one point of its binlog, built from the statements up to that point. */
 import type { TableName } from '../../common/table-mapping.ts';
-import type { Table } from './table.ts';
+import { indexOfColumn, type Table } from './table.ts';
 import { TableEditor } from './table-editor.ts';
 import { parseKeyColumns, parseOptions } from './table-elements.ts';
 import { DdlError, phrases, quoteIdentifier, Tokens } from './tokens.ts';
+import { findWrittenTables } from './written-tables.ts';
 
-/** One effect of a statement. A statement about several tables has one for each, with its own `ddl`. */
+/** One change of a statement. A statement about several tables has one for each, with its own `ddl`. */
 export type SchemaChange = {
   readonly database: string;
   readonly ddl: string;
@@ -24,8 +25,19 @@ export type SchemaChange = {
   | { readonly type: 'DROP' | 'TRUNCATE'; readonly id: TableName }
 );
 
+/**
+ * What a statement does to a table's existing rows, of which the binlog has no row events. A rename has `renamed` for the
+ * old name and `replaced` for the new one. `moved` rows are added or removed, and `redefined` rows have other columns.
+ */
+export type Effect = { readonly id: TableName } & (
+  | { readonly kind: 'dropped' | 'truncated' | 'moved' | 'redefined' }
+  | { readonly kind: 'renamed' | 'replaced'; readonly other: TableName }
+);
+
 export type Outcome = {
   readonly changes: readonly SchemaChange[];
+  /** In the order in which they occur. Absent if there are none. */
+  readonly effects?: readonly Effect[];
   /** Why the statement could not be interpreted, and the tables that it may have changed. Null means any table. */
   readonly failure?: {
     readonly reason: string;
@@ -53,10 +65,6 @@ const SILENT_OBJECTS =
   SQL SECURITY, SERVER`);
 const NOT_ROW_FORMAT = 'its session did not have binlog_format=ROW';
 const ROW_STATEMENTS = ['INSERT', 'UPDATE', 'DELETE', 'REPLACE', 'LOAD', 'WITH'];
-/** The words of such a statement that the name of a table or a view follows. */
-const BEFORE_TABLE =
-  phrases(`INSERT, REPLACE, UPDATE, INTO, TABLE, FROM, JOIN, STRAIGHT_JOIN, LOW_PRIORITY, HIGH_PRIORITY,
-  DELAYED, IGNORE`);
 
 export function quoteTable({ schema, name }: TableName): string {
   return `${quoteIdentifier(schema)}.${quoteIdentifier(name)}`;
@@ -65,7 +73,7 @@ export function quoteTable({ schema, name }: TableName): string {
 export class ServerSchema {
   /** The defaults of the session that runs the next statement. A SET statement changes them. */
   readonly session: { charset: string; hasBackslashEscapes: boolean };
-  private readonly isMariadb: boolean;
+  readonly isMariadb: boolean;
   private readonly nameCase: NameCase;
   /** By database and name. A string stands for a table whose definition is unknown, and says why. */
   private readonly databases = new Map<string, Map<string, Table | string>>();
@@ -74,6 +82,7 @@ export class ServerSchema {
   private database = '';
   /** The tables that the current statement has named so far. */
   private subjects: TableName[] = [];
+  private effects: Effect[] = [];
 
   constructor({ isMariadb, nameCase, charset }: Dialect) {
     this.isMariadb = isMariadb;
@@ -82,9 +91,25 @@ export class ServerSchema {
   }
 
   get tables(): Table[] {
-    return [...this.databases.values()].flatMap((tables) =>
-      [...tables.values()].filter((it) => typeof it !== 'string'),
-    );
+    return [...this.databases.keys()].flatMap((database) => this.tablesOf(database));
+  }
+
+  tablesOf(database: string): Table[] {
+    const tables = this.databases.get(this.fold(database))?.values() ?? [];
+    return [...tables].filter((it) => typeof it !== 'string');
+  }
+
+  copy(): ServerSchema {
+    const { isMariadb, nameCase, session } = this;
+    const copy = new ServerSchema({ isMariadb, nameCase, charset: session.charset });
+    for (const [name, tables] of this.databases) copy.databases.set(name, new Map(tables));
+    for (const [name, charset] of this.charsets) copy.charsets.set(name, charset);
+    return copy;
+  }
+
+  /** Returns a text that is equal for two names of the same table. */
+  keyOf(id: TableName): string {
+    return this.fold(quoteTable(id));
   }
 
   /** Returns a table's definition, or why it was lost, or undefined if no statement has defined it. */
@@ -103,14 +128,15 @@ export class ServerSchema {
   apply(sql: string, database: string): Outcome {
     this.tokens = new Tokens(sql, this.session.hasBackslashEscapes, this.isMariadb);
     this.database = database;
-    this.subjects = [];
+    [this.subjects, this.effects] = [[], []];
     try {
       if (this.tokens.accept('SET STATEMENT'))
         while (!this.tokens.accept('FOR')) this.tokens.skip();
       // A query is logged only as the call of a stored function, which may have changed any table.
       if (this.tokens.isAt('SELECT')) throw new DdlError(NOT_ROW_FORMAT);
       if (this.tokens.isAt(...ROW_STATEMENTS)) return this.rowStatement();
-      return { changes: this.statement(sql.slice(this.tokens.offset)) };
+      const changes = this.statement(sql.slice(this.tokens.offset));
+      return { changes, ...(this.effects.length > 0 && { effects: this.effects }) };
     } catch (error) {
       if (!(error instanceof DdlError)) throw error;
       for (const id of this.subjects)
@@ -125,18 +151,22 @@ export class ServerSchema {
     if (tokens.isAtEnd || tokens.isAt(...SILENT_STARTS)) return [];
     const verb = tokens.accept('CREATE OR REPLACE', 'CREATE', 'ALTER', 'DROP');
     if (verb !== undefined && tokens.isAt(...SILENT_OBJECTS)) return [];
-    while (verb !== undefined && tokens.accept('ONLINE', 'OFFLINE', 'IGNORE'));
+    if (verb !== undefined) tokens.accept('ONLINE', 'OFFLINE');
+    const ignoresErrors = verb !== undefined && tokens.accept('IGNORE') !== undefined;
     if (verb === undefined) {
       if (tokens.accept('RENAME TABLE', 'RENAME TABLES')) return this.renameTables();
       if (tokens.accept('TRUNCATE TABLE', 'TRUNCATE')) {
         const id = this.tableName();
+        this.effects.push({ kind: 'truncated', id });
         return [{ type: 'TRUNCATE', database: id.schema, ddl, id }];
       }
       if (tokens.isAt('SET')) this.setVariables();
       if (tokens.isAt('SET', 'USE')) return [{ type: 'DATABASE', database: this.database, ddl }];
     } else if (tokens.accept('TABLE', 'TABLES')) {
       if (verb === 'DROP') return this.dropTables();
-      return verb === 'ALTER' ? this.alterTable(ddl) : this.createTable(ddl);
+      return verb === 'ALTER'
+        ? this.alterTable(ddl, ignoresErrors)
+        : this.createTable(ddl, verb !== 'CREATE');
     } else if (tokens.accept('DATABASE', 'SCHEMA')) return this.changeDatabase(verb, ddl);
     else if (tokens.isAt('UNIQUE INDEX', 'INDEX')) return this.changeIndex(verb, ddl);
     return this.other(ddl);
@@ -148,29 +178,26 @@ export class ServerSchema {
 
   /** With `binlog_format=STATEMENT` or `MIXED`, the binlog has such a statement instead of its rows. */
   private rowStatement(): Outcome {
-    const { tokens } = this;
-    const tables: TableName[] = [];
-    while (!tokens.isAtEnd) {
-      tokens.accept('KEY UPDATE');
-      let isTable = false;
-      while (tokens.accept(...BEFORE_TABLE)) isTable = true;
-      const kind = tokens.peek()?.kind;
-      const isName = kind === 'word' || kind === 'name' || (isTable && kind === 'string');
-      const id = isName ? this.tableName() : void tokens.next();
-      if (id !== undefined && (isTable || this.find(id) !== undefined)) tables.push(id);
-    }
+    const tables = findWrittenTables(this.tokens, {
+      tableName: () => this.tableName(),
+      mayHave: (id, column) => {
+        const table = this.find(id);
+        return typeof table !== 'object' || indexOfColumn(table.columns, column) >= 0;
+      },
+    });
     return {
       changes: [],
       failure: { reason: NOT_ROW_FORMAT, tables, changesRows: true },
     };
   }
 
-  private createTable(ddl: string): SchemaChange[] {
+  private createTable(ddl: string, replaces: boolean): SchemaChange[] {
     const { tokens } = this;
     const isOptional = tokens.accept('IF NOT EXISTS') !== undefined;
     const id = this.tableName();
     const existing = isOptional ? this.find(id) : undefined;
     if (existing !== undefined) return this.store('CREATE', ddl, id, existing);
+    if (replaces) this.drop(id);
     this.subjects.push(id);
     if (tokens.accept('LIKE', '( LIKE'))
       return this.store('CREATE', ddl, id, this.find(this.tableName()));
@@ -183,7 +210,8 @@ export class ServerSchema {
     return this.store('CREATE', ddl, id, editor.result());
   }
 
-  private alterTable(ddl: string): SchemaChange[] {
+  /** ALTER IGNORE deletes the rows that violate a new key. */
+  private alterTable(ddl: string, ignoresErrors: boolean): SchemaChange[] {
     const { tokens } = this;
     tokens.accept('IF EXISTS');
     const id = this.tableName();
@@ -193,6 +221,9 @@ export class ServerSchema {
     this.subjects.push(id);
     const editor = this.editorOf(table);
     const renamed = editor.alter(() => this.tableName());
+    if (editor.redefinesColumns) this.effects.push({ kind: 'redefined', id });
+    if (editor.movesRows || ignoresErrors) this.effects.push({ kind: 'moved', id });
+    if (editor.exchanged !== null) this.effects.push({ kind: 'moved', id: editor.exchanged });
     return this.store(
       'ALTER',
       ddl,
@@ -240,10 +271,15 @@ export class ServerSchema {
     const changes: SchemaChange[] = [];
     do {
       const id = this.tableName();
-      this.define(id, undefined);
+      this.drop(id);
       changes.push({ type: 'DROP', database: id.schema, ddl: verb + quoteTable(id), id });
     } while (this.tokens.accept(','));
     return changes;
+  }
+
+  private drop(id: TableName): void {
+    if (this.find(id) !== undefined) this.effects.push({ kind: 'dropped', id });
+    this.define(id, undefined);
   }
 
   /** Returns the text that precedes a statement's list of tables. */
@@ -262,6 +298,7 @@ export class ServerSchema {
     const stated = parseOptions(tokens);
     const charset = stated === '' || stated === 'default' ? this.session.charset : stated;
     if (verb === 'DROP' || verb === 'CREATE OR REPLACE') {
+      for (const table of this.tablesOf(database)) this.drop(table);
       this.databases.delete(key);
       this.charsets.delete(key);
     }
@@ -287,7 +324,13 @@ export class ServerSchema {
     previous?: TableName,
   ): SchemaChange[] {
     const table = typeof definition === 'object' ? { ...definition, ...id } : definition;
-    if (previous !== undefined) this.define(previous, undefined);
+    if (previous !== undefined && this.keyOf(previous) !== this.keyOf(id)) {
+      this.effects.push(
+        { kind: 'renamed', id: previous, other: id },
+        { kind: 'replaced', id, other: previous },
+      );
+      this.define(previous, undefined);
+    }
     this.define(id, table);
     if (typeof table !== 'object') return this.other(ddl);
     return [{ type, database: id.schema, ddl, id, table, ...(previous && { previous }) }];

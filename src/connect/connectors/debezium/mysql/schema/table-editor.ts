@@ -44,7 +44,18 @@ const TABLE_OPTIONS =
   KEY_BLOCK_SIZE, TABLESPACE, AVG_ROW_LENGTH, MAX_ROWS, MIN_ROWS, CHECKSUM, COMPRESSION, ENCRYPTION, PACK_KEYS,
   STATS_AUTO_RECALC, STATS_PERSISTENT, STATS_SAMPLE_PAGES`);
 
+/** The clauses that add or remove rows without row events. */
+const ROW_CLAUSES = phrases(
+  'DISCARD, IMPORT, DROP PARTITION, TRUNCATE PARTITION, EXCHANGE PARTITION',
+);
+
 export class TableEditor {
+  /** Whether ALTER TABLE adds or removes rows. */
+  movesRows = false;
+  /** Whether ALTER TABLE drops, renames or converts a column. */
+  redefinesColumns = false;
+  /** The table whose rows ALTER TABLE exchanges with those of a partition. */
+  exchanged: TableName | null = null;
   private readonly tokens: Tokens;
   private readonly old: Table;
   private readonly databaseCharset: string;
@@ -114,6 +125,16 @@ export class TableEditor {
       else throw tokens.unexpected();
       tokens.accept(',');
     }
+    this.movesRows = tokens.isAt(...ROW_CLAUSES);
+    if (tokens.accept('EXCHANGE PARTITION')) {
+      tokens.name();
+      tokens.expect('WITH TABLE');
+      this.exchanged = readTableName();
+    }
+    this.redefinesColumns ||=
+      this.convertsColumns ||
+      this.dropped.size > 0 ||
+      this.definitions.some((it) => it.replacedName !== undefined);
     return renamed;
   }
 
@@ -264,6 +285,7 @@ export class TableEditor {
     const name = tokens.name();
     tokens.expect('TO');
     const newName = tokens.name();
+    this.redefinesColumns = true;
     if (!isSkipped) this.alterations.push({ name, apply: (it) => ({ ...it, name: newName }) });
   }
 

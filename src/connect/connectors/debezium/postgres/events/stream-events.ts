@@ -26,6 +26,8 @@ export class StreamEvents {
   readonly records: StreamRecords<string>;
   /** The latest transactions of the stream. Queries may not see one yet, if it waits for a synchronous standby. */
   readonly recentTxIds: bigint[] = [];
+  /** What every offset has besides its position. */
+  entries: Flat = {};
   private readonly events: PostgresEvents;
   private readonly config: PostgresConfig;
   private readonly capturesPrefix: NameFilter;
@@ -84,7 +86,7 @@ export class StreamEvents {
 
     if (this.resumed !== null && wasEmitted(this.at, this.resumed)) records.discard();
     else if (records.hasPending) {
-      records.complete(streamOffset(this.at));
+      records.complete(streamOffset(this.at, this.entries));
       this.resumed = null;
     }
   }
@@ -99,7 +101,9 @@ export class StreamEvents {
       at.commitLsn = idleLsn;
     const lsn = at.commitLsn;
     if (!this.isInTransaction && lsn !== null && this.resumed === null)
-      records.complete(streamOffset({ ...at, lsn, countAtLsn: 1, messageType: 'COMMIT' }));
+      records.complete(
+        streamOffset({ ...at, lsn, countAtLsn: 1, messageType: 'COMMIT' }, this.entries),
+      );
     return records.position;
   }
 

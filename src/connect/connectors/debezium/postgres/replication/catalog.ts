@@ -12,6 +12,43 @@ const TABLES = `
   WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
   ORDER BY nspname COLLATE "C", relname COLLATE "C"`;
 
+/** PostgreSQL 15 introduced the publication of whole schemas. */
+const PUBLISHED_SCHEMAS = `UNION SELECT c.oid FROM pg_publication_namespace JOIN pg_publication p ON p.oid = pnpubid
+  JOIN pg_class c ON relnamespace = pnnspid WHERE pubname = $1 AND relpersistence = 'p'`;
+
+/**
+ * A partitioned table and its partitions are published under only one of their names, so either counts for both.
+ * There are no rows unless the publication exists. The view pg_publication_tables does not fit, because it locks each table.
+ */
+const unpublishedQuery = (hasSchemas: boolean): string => `
+  WITH RECURSIVE listed AS (
+    SELECT c.oid FROM pg_class c, pg_publication p WHERE pubname = $1 AND relpersistence = 'p' AND puballtables
+    UNION SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = $1
+    ${hasSchemas ? PUBLISHED_SCHEMAS : ''}
+  ), above AS (
+    SELECT oid FROM listed
+    UNION SELECT c.oid FROM above a JOIN pg_inherits ON inhrelid = a.oid JOIN pg_class c ON c.oid = inhparent AND relkind = 'p'
+  ), below AS (
+    SELECT oid FROM listed
+    UNION SELECT c.oid FROM below b JOIN pg_inherits ON inhparent = b.oid JOIN pg_class c ON c.oid = inhrelid AND relispartition
+  )
+  SELECT c.oid FROM pg_class c, pg_publication
+  WHERE pubname = $1 AND (relkind = 'r' OR relkind = 'p' AND relhassubclass)
+  EXCEPT SELECT oid FROM above EXCEPT SELECT oid FROM below`;
+
+/**
+ * In a transaction, the catalog's rows are those of its snapshot, but these functions see the present. A query of a table
+ * also reads its partitions. After TRUNCATE or a rewrite, a table has another file, and looks empty to older snapshots.
+ */
+const READABILITY = `
+  WITH RECURSIVE tree AS (SELECT $1::oid AS id UNION SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = id)
+  SELECT to_regclass($2) IS DISTINCT FROM $1::oid::regclass
+    OR EXISTS (SELECT FROM pg_class JOIN tree ON oid = id
+      WHERE relfilenode <> 0 AND pg_relation_filenode(oid) IS DISTINCT FROM relfilenode)
+    OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped
+      AND (pg_identify_object_as_address('pg_class'::regclass, attrelid, attnum)).object_names[3] IS DISTINCT FROM attname::text),
+    row_security_active($1::oid)`;
+
 /** A snapshot has the generated columns. The stream has them only if its relation messages do. */
 const COLUMNS = `
   SELECT attname, atttypid, atttypmod, attnotnull, pg_get_expr(adbin, adrelid),
@@ -45,6 +82,24 @@ export class Catalog {
       name: name!,
       isPartitioned: kind === 'p',
     }));
+  }
+
+  /** Returns the OIDs of the tables whose changes a publication does not send. */
+  async unpublishedIds(publication: string): Promise<Set<number>> {
+    const [schemas] = await this.connection.rows(
+      "SELECT to_regclass('pg_catalog.pg_publication_namespace')",
+    );
+    const rows = await this.connection.rows(unpublishedQuery(schemas![0] !== null), [publication]);
+    return new Set(rows.map(([id]) => Number(id)));
+  }
+
+  /** Returns what would keep a query from seeing all rows as of the transaction's snapshot. The table must be locked. */
+  async checkReadable(
+    id: number,
+    quotedName: string,
+  ): Promise<{ readonly isAltered: boolean; readonly hidesRows: boolean }> {
+    const [row] = await this.connection.rows(READABILITY, [id, quotedName]);
+    return { isAltered: row![0] === 't', hidesRows: row![1] === 't' };
   }
 
   /**

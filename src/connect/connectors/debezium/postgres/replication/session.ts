@@ -12,7 +12,6 @@ import type { PostgresEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
   commitLsnOf,
-  formatLsn,
   isSlotAhead,
   isSnapshotIncomplete,
   type SnapshotPoint,
@@ -22,17 +21,18 @@ import { addressOf, type PostgresConfig } from '../postgres-config.ts';
 import { Catalog } from './catalog.ts';
 import { chunkSource } from './chunk-source.ts';
 import { ReplicationStream } from './replication-stream.ts';
+import { describeRun, findFork, runEntries, type ServerRun } from './server-run.ts';
 import {
   createSlot,
   dropSlot,
   ensurePublication,
   type FoundSlot,
-  findLogEnd,
   findSlot,
   type Slot,
   SlotInUseError,
 } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
+import { TableWatch } from './table-watch.ts';
 
 /** pgoutput sends logical decoding messages since PostgreSQL 14. */
 const MESSAGES_SINCE_VERSION = 140_000;
@@ -45,6 +45,9 @@ export class Session implements CaptureSession {
   private stream: ReplicationStream | null = null;
   /** The highest commit LSN that this session has resumed from or emitted. */
   private reachedLsn = 0n;
+  /** Null if the connector only takes a snapshot. */
+  private watch: TableWatch | null = null;
+  private runEntries: Flat = {};
   private snapshots: IncrementalSnapshots<string> | null = null;
   private batches: AsyncGenerator<SourceRecord[]> | null = null;
 
@@ -79,7 +82,10 @@ export class Session implements CaptureSession {
         : snapshotOffset(point ?? { lsn: slot.lsn, txId: 0n, timeMicros: 0n }, true);
       // The stream starts ahead of the snapshot, so that no other connector can take the slot meanwhile.
       await this.startStream(sql, replication, start);
-      const changes = new StreamEvents(events, config, withoutProgress(start));
+      const changes = new StreamEvents(events, config, {
+        ...this.entries,
+        ...withoutProgress(start),
+      });
       this.batches = this.run({ sql, catalog, snapshot, point, changes });
     } catch (error) {
       throw SLOT_TAKEN.includes(sqlStateOf(error)!)
@@ -107,6 +113,11 @@ export class Session implements CaptureSession {
     for (const connection of this.connections.splice(0)) connection.close();
   }
 
+  /** The entries of every offset, by which a later session recognizes the server and the tables. */
+  private get entries(): Flat {
+    return { ...this.runEntries, ...this.watch?.entries };
+  }
+
   /** `hasGap` means that a snapshot must replace changes which the slot cannot send. */
   private async prepareSlot(
     sql: PostgresConnection,
@@ -117,7 +128,9 @@ export class Session implements CaptureSession {
     const { config, events } = this.options;
     const name = config['slot.name'];
     const found = await findSlot(sql, name);
-    const loss = this.findLoss(found, await findLogEnd(replication), isFreshStart);
+    const run = await describeRun(sql, replication);
+    this.runEntries = runEntries(run);
+    const loss = await this.findLoss(sql, found, run, isFreshStart);
     const recovers =
       config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always';
     if (loss !== null && !recovers) {
@@ -128,7 +141,10 @@ export class Session implements CaptureSession {
     }
     const hasGap = loss !== null || (!isFreshStart && this.isSlotPastOffset(found, recovers));
     const captured = (await catalog.tables()).filter((table) => events.captures(table));
+    this.watch = new TableWatch(catalog, events);
+    if (!isFreshStart && !hasGap) await this.watch.compareWith(this.options.offset!);
     await ensurePublication(sql, config, captured);
+    await this.watch.start();
     if (found !== null && loss === null) return { slot: found, hasGap };
     if (loss !== null) this.options.context.log.warn(`${loss}; taking a new snapshot`);
     if (found !== null) await dropSlot(replication, name);
@@ -136,17 +152,19 @@ export class Session implements CaptureSession {
   }
 
   /** Returns why the stream cannot continue, or null. */
-  private findLoss(slot: FoundSlot | null, logEnd: bigint, isFreshStart: boolean): string | null {
+  private async findLoss(
+    sql: PostgresConnection,
+    slot: FoundSlot | null,
+    run: ServerRun,
+    isFreshStart: boolean,
+  ): Promise<string | null> {
     const { config, offset } = this.options;
     const subject = `The replication slot ${config['slot.name']}`;
     if (slot?.isInvalidated) return `${subject} has been invalidated, so changes are lost`;
     if (isFreshStart || (slot === null && config['slot.drop.on.stop'])) return null;
     if (slot === null)
       return `${subject} no longer exists, so the changes since the stored offset are lost`;
-    const lsn = commitLsnOf(offset!) ?? BigInt(offset!['lsn']!);
-    if (lsn <= logEnd) return null;
-    const [stored, end] = [lsn, logEnd].map(formatLsn);
-    return `The stored offset ${stored} is beyond the end of the server's log, ${end}, so the database was replaced`;
+    return findFork(sql, config, { run, slot, offset: offset! });
   }
 
   /**
@@ -199,7 +217,7 @@ export class Session implements CaptureSession {
     const signalPosition = signalPositionOf(this.options.offset);
     if (point !== null) {
       await sleep(config['snapshot.delay.ms'], context.signal);
-      yield* snapshot.records(point, signalPosition);
+      yield* snapshot.records(point, { ...signalPosition, ...this.entries });
       if (changes !== null) await sleep(config['streaming.delay.ms'], context.signal);
     }
     if (changes === null) return this.close();
@@ -228,7 +246,10 @@ export class Session implements CaptureSession {
     waitMs: number,
   ): Promise<SourceRecord[]> {
     const { config, events } = this.options;
-    for (const { lsn, message } of await this.stream!.take(config['max.batch.size'], waitMs)) {
+    const taken = await this.stream!.take(config['max.batch.size'], waitMs);
+    await this.watch!.check();
+    changes.entries = this.entries;
+    for (const { lsn, message } of taken) {
       if (message.type !== 'RELATION') {
         changes.apply(lsn, message);
         continue;

@@ -93,12 +93,6 @@ export async function findSlot(
   return { lsn: parseLsn(lsn ?? '0/0'), snapshotName: null, isInvalidated: isInvalidated === 't' };
 }
 
-/** Returns the end of the server's log. */
-export async function findLogEnd(replication: PostgresConnection): Promise<bigint> {
-  const [row] = await replication.rows('IDENTIFY_SYSTEM');
-  return parseLsn(row![2]!);
-}
-
 /** The exported snapshot can be imported until the replication connection runs its next command. */
 export async function createSlot(replication: PostgresConnection, name: string): Promise<Slot> {
   const [row] = await replication.rows(

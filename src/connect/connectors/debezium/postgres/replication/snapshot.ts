@@ -4,16 +4,22 @@ import { ConnectError } from '../../../../data/errors.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
 import { type PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import { overrideOf } from '../../common/settings.ts';
-import { chooseTables, snapshotRecords } from '../../common/snapshot-records.ts';
+import {
+  alteredDuringSnapshot,
+  chooseTables,
+  snapshotRecords,
+} from '../../common/snapshot-records.ts';
 import type { TableMapping } from '../../common/table-mapping.ts';
 import type { PostgresEvents } from '../events/change-events.ts';
 import { type SnapshotPoint, snapshotOffset } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
-import type { Catalog } from './catalog.ts';
+import type { Catalog, ListedTable } from './catalog.ts';
 import type { Tuple } from './pgoutput.ts';
 import { quoteTable, type Slot } from './slot.ts';
 
 const LOCK_NOT_AVAILABLE = '55P03';
+/** SQLSTATEs: an unknown schema, table or column. */
+const ALTERED = ['3F000', '42P01', '42703'];
 
 /** Returns the SELECT of the columns that records need, and then of `keyColumns`. A role may lack the privilege for others. */
 export function selectOf(table: TableMapping<string>, keyColumns: readonly string[] = []): string {
@@ -78,18 +84,35 @@ export class Snapshot {
     }
     yield* snapshotRecords(this.events, tables, {
       map: async (listed) => this.events.mapTable(await this.catalog.describe(listed)),
-      rows: (_, table) => this.rows(table),
+      rows: (listed, table) => this.rows(listed, table),
       source: (table, marker) => this.events.source(table, point, marker),
       offset: (isLast) => ({ ...snapshotOffset(point, isLast), ...entries }),
       end: () => this.connection.query('COMMIT'),
     });
   }
 
-  private async *rows(table: TableMapping<string>): AsyncGenerator<readonly Tuple[]> {
+  private async *rows(
+    listed: ListedTable,
+    table: TableMapping<string>,
+  ): AsyncGenerator<readonly Tuple[]> {
     const { connection, config } = this;
     const override = overrideOf(config, table.id);
     const select = override ?? selectOf(table);
-    await connection.query(`DECLARE snapshot NO SCROLL CURSOR FOR ${select}`);
+    await connection.query(`DECLARE snapshot NO SCROLL CURSOR FOR ${select}`).catch((cause) => {
+      throw override === null && ALTERED.includes(sqlStateOf(cause)!)
+        ? alteredDuringSnapshot(listed, cause)
+        : cause;
+    });
+    // The cursor has locked the table, so it cannot change after this check.
+    const { isAltered, hidesRows } = await this.catalog.checkReadable(
+      listed.id,
+      quoteTable(listed),
+    );
+    if (isAltered) throw alteredDuringSnapshot(listed);
+    if (hidesRows)
+      this.events.warnOnce(
+        `row-level security may hide rows of ${table.id} from the snapshot; give the role BYPASSRLS`,
+      );
     const { fields } = await connection.query('FETCH 0 FROM snapshot');
     const positions = table.columnNames.map((column) =>
       fields.findIndex((field) => field.name === column),
