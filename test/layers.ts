@@ -57,7 +57,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   connect: [...SHARED, 'connect/data', 'connect/core', 'connect/connectors'],
   'connect/start': [...SHARED, 'services', 'connect/core', 'connect'],
 
-  'schema-registry': [...SHARED, 'schema-registry/core'],
+  'schema-registry': [...SHARED, 'schema/core', 'schema-registry/core'],
   'schema-registry/start': [...SHARED, 'services', 'schema-registry/core', 'schema-registry'],
 
   rest: [...SHARED, ...SCHEMAS],

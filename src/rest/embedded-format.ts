@@ -6,6 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import { compactJson } from '../base/json/json-members.ts';
 import { excerpt } from '../base/text/excerpt.ts';
 import { framedPart, type RecordPart, type RecordParts } from '../schema/core/schema-id.ts';
+import { topicSubject } from '../schema/core/subject-strategy.ts';
 import { badRequest, KAFKA_ERROR, RestError } from './rest-error.ts';
 import type { SchemaFormat, SchemaPort } from './schema-port.ts';
 
@@ -46,7 +47,7 @@ export function decodeBase64(json: string): Buffer {
 /** Returns the JSON text for a record's key or value. */
 export async function decodeEmbedded(
   format: EmbeddedFormat,
-  record: RecordParts,
+  record: RecordParts & { readonly topic: string },
   part: RecordPart,
   schemas: SchemaPort | null,
 ): Promise<string> {
@@ -56,7 +57,7 @@ export async function decodeEmbedded(
   if (format === 'json') return jsonOf(bytes);
   const port = schemasOf(schemas);
   const framed = framedPart(record, part);
-  if (framed !== null) return port.decode(format, framed);
+  if (framed !== null) return port.decode(format, framed, topicSubject(record.topic, part));
   const reason = part === 'key' ? `: the ${format} format applies to keys too` : '';
   throw new RestError(
     KAFKA_ERROR,

@@ -5,6 +5,9 @@
 import type { Credentials } from '../http/basic-authentication.ts';
 import type { Framed } from '../schema/core/schema-id.ts';
 
+/** How long the proxy trusts what it has looked up. A registry that is restored or recreated assigns its ids again. */
+export const SCHEMA_MAX_AGE_MS = 1000;
+
 export type SchemaFormat = 'avro' | 'jsonschema' | 'protobuf';
 
 /**
@@ -35,8 +38,8 @@ export type SchemaPort = {
   find(reference: SchemaReference): Promise<SelectedSchema>;
   /** Serializes a value. `json` is its source text in the request. */
   encode(schema: SelectedSchema, json: string): Promise<Buffer>;
-  /** Deserializes a key or value to JSON text. */
-  decode(format: SchemaFormat, framed: Framed): Promise<string>;
+  /** Deserializes a key or value to JSON text. `subject` selects the context of its schema id. */
+  decode(format: SchemaFormat, framed: Framed, subject: string): Promise<string>;
 };
 
 /**
@@ -54,6 +57,6 @@ export function lazySchemas(open: () => Promise<SchemaPort>): SchemaPort {
   return {
     find: async (reference) => (await port()).find(reference),
     encode: async (schema, json) => (await port()).encode(schema, json),
-    decode: async (format, framed) => (await port()).decode(format, framed),
+    decode: async (format, framed, subject) => (await port()).decode(format, framed, subject),
   };
 }

@@ -12,6 +12,7 @@ import {
 } from './schema-source.ts';
 
 export class MemoryRegistry implements SchemaSource {
+  readonly hasGlobalIds: boolean = true;
   /** The schemas in the order of their ids, which start at 1. */
   private readonly schemas: StoredSchema[] = [];
   private readonly idByKey: Map<string, number> = new Map();

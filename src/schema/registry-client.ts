@@ -6,7 +6,9 @@ import {
 } from '../http/service-client.ts';
 import type { StoredSchema } from './core/registered-schema.ts';
 import type { SchemaId } from './core/schema-id.ts';
+import { contextOf, DEFAULT_CONTEXT } from './core/subject-name.ts';
 import {
+  type FoundSchema,
   RegistryResponseError,
   type SchemaSource,
   type SchemaVersion,
@@ -62,13 +64,15 @@ export class RegistryClient implements SchemaSource {
     return (await send(this.instances.at(-1)!, method, path, body)) as Response;
   }
 
-  schemaOf(id: SchemaId): Promise<StoredSchema> {
-    return this.request('GET', `/schemas/${typeof id === 'number' ? 'ids' : 'guids'}/${id}`);
+  schemaOf(id: SchemaId, subject?: string): Promise<FoundSchema> {
+    if (typeof id === 'string') return this.request('GET', `/schemas/guids/${id}`);
+    return this.requestById(`/schemas/ids/${id}`, {}, subject);
   }
 
-  /** Returns the subjects and versions that have a schema. */
-  usesOf(id: number): Promise<SubjectVersion[]> {
-    return this.request('GET', `/schemas/ids/${id}/versions`);
+  /** Returns the subjects and versions that have a schema. `subject` selects the context of the id. */
+  usesOf(id: number, subject: string, includesDeleted = false): Promise<SubjectVersion[]> {
+    const query = includesDeleted ? { deleted: 'true' } : {};
+    return this.requestById(`/schemas/ids/${id}/versions`, query, subject);
   }
 
   versionOf(
@@ -87,6 +91,27 @@ export class RegistryClient implements SchemaSource {
   async register(subject: string, schema: StoredSchema, normalizes = false): Promise<number> {
     const path = `${subjectPath(subject)}/versions${normalizeQuery(normalizes)}`;
     return (await this.request<{ readonly id: number }>('POST', path, schema)).id;
+  }
+
+  /**
+   * Some registries find an id only within the given subject. The subject of a record is only a guess, because the
+   * writer may have used another naming strategy, so the default context is tried too.
+   */
+  private async requestById<Response>(
+    path: string,
+    query: Record<string, string>,
+    subject: string | undefined,
+  ): Promise<Response> {
+    const get = (parameters: Record<string, string>): Promise<Response> =>
+      this.request('GET', `${path}?${new URLSearchParams(parameters)}`.replace(/\?$/, ''));
+    if (subject === undefined) return get(query);
+    try {
+      return await get({ ...query, subject });
+    } catch (error) {
+      const isMissing = error instanceof RegistryResponseError && error.status === 404;
+      if (!isMissing || contextOf(subject) !== DEFAULT_CONTEXT) throw error;
+      return get(query);
+    }
   }
 }
 

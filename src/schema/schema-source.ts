@@ -7,9 +7,15 @@ export type SubjectVersion = { readonly subject: string; readonly version: numbe
 
 export type SchemaVersion = StoredSchema & SubjectVersion & { readonly id: number };
 
+/** `subject` is one that has the schema, with its context. Not every registry reports it. */
+export type FoundSchema = StoredSchema & { readonly subject?: string };
+
 /** Each method rejects with a `UserError`, which is a `RegistryResponseError` if the registry refused the request. */
 export interface SchemaSource {
-  schemaOf(id: SchemaId): Promise<StoredSchema>;
+  /** True if the source has no contexts, so that an id means the same schema for every subject. */
+  readonly hasGlobalIds?: boolean;
+  /** Returns a schema. Each context has its own ids, and `subject` selects the context, as in Confluent's deserializers. */
+  schemaOf(id: SchemaId, subject?: string): Promise<FoundSchema>;
   /** Returns a version of a subject. With `includesDeleted`, it may be soft-deleted. */
   versionOf(
     subject: string,

@@ -3,14 +3,17 @@
  *
  * A `RegisteredSchema` converts data synchronously, so only finding one is asynchronous. A lookup by id returns a promise
  * only while the schema is not cached, which keeps promises out of the loops that handle each record.
+ *
+ * Each context of a registry has its own ids, so a lookup by id also takes the subject for which the id is meant.
  */
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
 import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts';
-import type { SchemaId } from './core/schema-id.ts';
+import { type SchemaId, schemaKey } from './core/schema-id.ts';
+import { resolveSubjectName } from './core/subject-name.ts';
 import { SchemaCache } from './schema-cache.ts';
-import { RegistryResponseError, type SchemaSource } from './schema-source.ts';
+import { type FoundSchema, RegistryResponseError, type SchemaSource } from './schema-source.ts';
 
 /** The schema that a record names, or the reason why it cannot be used: the registry lacks it, or it is invalid. */
 export type WriterSchema = RegisteredSchema | string;
@@ -40,34 +43,35 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   }
 
   /** Returns the schema with this id. Rejects like the source, also if there is none. */
-  byId(id: SchemaId): RegisteredSchema | Promise<RegisteredSchema> {
-    return this.schemas.get(id, async () =>
-      this.resolve(typeof id === 'number' ? id : null, await this.source.schemaOf(id)),
+  byId(id: SchemaId, subject: string): RegisteredSchema | Promise<RegisteredSchema> {
+    return this.schemas.get(this.keyOf(id, subject), async () =>
+      this.resolve(typeof id === 'number' ? id : null, await this.source.schemaOf(id, subject)),
     );
   }
 
   /** Returns a version of a subject. The result is not cached, because a subject can change. */
   async byVersion(subject: string, version: number | 'latest'): Promise<RegisteredSchema> {
     const found = await this.source.versionOf(subject, version);
-    return this.schemas.get(found.id, () => this.resolve(found.id, found));
+    return this.schemas.get(this.keyOf(found.id, subject), () => this.resolve(found.id, found));
   }
 
   /** Registers a schema unless the subject has it already. */
   async register(subject: string, schema: StoredSchema): Promise<RegisteredSchema> {
-    return this.byId(await this.source.register(subject, schema));
+    return this.byId(await this.source.register(subject, schema), subject);
   }
 
   /** Returns the schema that a record names. Rejects only if the registry fails, which is not the record's fault. */
-  writerOf(id: SchemaId): WriterSchema | Promise<WriterSchema> {
-    const known = this.cachedWriterOf(id);
+  writerOf(id: SchemaId, subject: string): WriterSchema | Promise<WriterSchema> {
+    const key = this.keyOf(id, subject);
+    const known = this.cachedWriterOf(id, subject);
     const hasExpired =
-      typeof known === 'string' && (this.missing.get(id)?.untilMs ?? Infinity) <= nowMs();
+      typeof known === 'string' && (this.missing.get(key)?.untilMs ?? Infinity) <= nowMs();
     if (known !== undefined && !hasExpired) return known;
-    return Promise.resolve(this.byId(id)).then(usable, (error: unknown) => {
+    return Promise.resolve(this.byId(id, subject)).then(usable, (error: unknown) => {
       if (!(error instanceof RegistryResponseError && error.status === 404)) throw error;
       const reason = error.message;
       this.missing.set(
-        id,
+        key,
         { reason, untilMs: nowMs() + MISSING_MS },
         MISSING_ENTRY_BYTES + reason.length,
       );
@@ -76,23 +80,29 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   }
 
   /** Returns what `writerOf` has found, or undefined if it has to ask the registry. */
-  cachedWriterOf(id: SchemaId): WriterSchema | undefined {
-    const schema = this.schemas.peek(id);
+  cachedWriterOf(id: SchemaId, subject: string): WriterSchema | undefined {
+    const key = this.keyOf(id, subject);
+    const schema = this.schemas.peek(key);
     if (schema !== undefined) return usable(schema);
     return typeof id === 'number' && id > ID_MAX
       ? 'no schema has such an id'
-      : this.missing.get(id)?.reason;
+      : this.missing.get(key)?.reason;
+  }
+
+  private keyOf(id: SchemaId, subject: string): SchemaId {
+    return this.source.hasGlobalIds ? id : schemaKey(id, subject);
   }
 
   /** Loads the schemas that a schema references, including soft-deleted ones. */
-  private async resolve(id: number | null, stored: StoredSchema): Promise<RegisteredSchema> {
+  private async resolve(id: number | null, stored: FoundSchema): Promise<RegisteredSchema> {
     const references: NamedSchema[] = [];
     const visited = new Set<string>();
-    const collect = async (schema: StoredSchema): Promise<void> => {
+    const collect = async (schema: FoundSchema): Promise<void> => {
       for (const { name, subject, version } of schema.references ?? []) {
         if (visited.has(name)) continue;
         visited.add(name);
-        const found = await this.source.versionOf(subject, version, true);
+        const qualified = resolveSubjectName(schema.subject ?? '', subject);
+        const found = await this.source.versionOf(qualified, version, true);
         await collect(found);
         references.push({ name, text: found.schema });
       }

@@ -56,11 +56,11 @@ it.each([
 ])('%s that it has loaded by id', async (_, chars, loads) => {
   const { schemas, count } = await openSchemas(withDoc('x'.repeat(chars)));
   for (const id of [1, 1, 2, 3, 4, 5, 1]) {
-    expect(await schemas.decode('avro', { schemaId: id, payload: Buffer.from([2, 0x61]) })).toBe(
-      '"a"',
-    );
+    expect(
+      await schemas.decode('avro', { schemaId: id, payload: Buffer.from([2, 0x61]) }, 't-value'),
+    ).toBe('"a"');
   }
-  expect(count('/schemas/ids/1')).toBe(loads);
+  expect(count('/schemas/ids/1?subject=t-value')).toBe(loads);
 });
 
 if (IS_FULL_TIER) {

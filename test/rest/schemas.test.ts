@@ -102,7 +102,9 @@ it('decodes a record after its schema and the referenced schemas were deleted', 
   for (const subject of ['order', 'item']) {
     expect(await sendRequest(registry, `DELETE /subjects/${subject}`)).toMatchObject({ body: [1] });
   }
-  expect(await new RegistrySchemas(registry).decode('avro', unframe(bytes)!)).toBe(json);
+  expect(await new RegistrySchemas(registry).decode('avro', unframe(bytes)!, schema.subject)).toBe(
+    json,
+  );
 });
 
 describe('an error', () => {
@@ -161,7 +163,7 @@ it('writes the built-in Protobuf types of Google and Confluent', async () => {
 });
 
 it('says that it is the key which has no schema id', async () => {
-  const record = { key: Buffer.from('42'), value: null, headers: [] };
+  const record = { topic: 't', key: Buffer.from('42'), value: null, headers: [] };
   await expect(decodeEmbedded('avro', record, 'key', {} as SchemaPort)).rejects.toThrow(
     'the key of a record does not begin with a schema id: the avro format applies to keys too',
   );

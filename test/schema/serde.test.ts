@@ -12,28 +12,32 @@ async function open(...schemas: string[]) {
 
 it('the serde returns a promise only until a schema is cached', async () => {
   const { serde, requests } = await open('"int"');
-  expect(serde.cachedWriterOf(1)).toBeUndefined();
-  const schema = await serde.writerOf(1);
+  expect(serde.cachedWriterOf(1, 's')).toBeUndefined();
+  const schema = await serde.writerOf(1, 's');
   expect(schema).toMatchObject({ id: 1, type: 'AVRO' });
-  expect(serde.writerOf(1)).toBe(schema);
+  expect(serde.writerOf(1, 's')).toBe(schema);
   expect(requests).toHaveBeenCalledOnce();
 });
 
 it('the serde remembers why a missing or invalid schema cannot be used', async () => {
   const { serde, requests } = await open('"integer"');
-  const reasons = [await serde.writerOf(1), await serde.writerOf(2), await serde.writerOf(2 ** 31)];
+  const reasons = [
+    await serde.writerOf(1, 's'),
+    await serde.writerOf(2, 's'),
+    await serde.writerOf(2 ** 31, 's'),
+  ];
   expect(reasons).toEqual([
     expect.stringContaining('integer'),
     expect.stringContaining('not found'),
     'no schema has such an id',
   ]);
-  expect([1, 2, 2 ** 31].map((id) => serde.writerOf(id))).toEqual(reasons);
+  expect([1, 2, 2 ** 31].map((id) => serde.writerOf(id, 's'))).toEqual(reasons);
   expect(requests).toHaveBeenCalledTimes(2);
 });
 
 it('the serde does not blame a record for a failure of the registry', async () => {
   const { serde, requests } = await open('"int"');
   requests.mockRejectedValueOnce(new RegistryResponseError('overloaded', 503, undefined));
-  await expect(serde.writerOf(1)).rejects.toThrow('overloaded');
-  expect(await serde.writerOf(1)).toMatchObject({ id: 1 });
+  await expect(serde.writerOf(1, 's')).rejects.toThrow('overloaded');
+  expect(await serde.writerOf(1, 's')).toMatchObject({ id: 1 });
 });

@@ -7,6 +7,12 @@ import {
   type SchemaId,
   withSchemaId,
 } from '../../schema/core/schema-id.ts';
+import {
+  ALL_CONTEXTS,
+  contextPrefix,
+  DEFAULT_CONTEXT,
+  parseSubject,
+} from '../../schema/core/subject-name.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
 import type { SubjectVersion } from '../../schema/schema-source.ts';
 import { SubjectCopier, unlessMissing } from './subject-copier.ts';
@@ -23,10 +29,13 @@ export class SchemaCopier {
   /** The ids that the source's registry has. Other bytes only look like an id. */
   private knownIds: Promise<ReadonlySet<number>> | null = null;
 
-  constructor(source: RegistryClient, target: RegistryClient) {
+  /** @param isReadOnly Whether a schema that the target lacks is an error, instead of being registered. */
+  constructor(source: RegistryClient, target: RegistryClient, isReadOnly: boolean = false) {
     this.source = source;
     this.target = target;
-    this.subjects = new SubjectCopier(source, target, (message) => this.warnings.push(message));
+    this.subjects = new SubjectCopier(source, target, isReadOnly, (message) =>
+      this.warnings.push(message),
+    );
   }
 
   /** Completes the subjects that the copy has created, and returns the number of schemas that the target has gained. */
@@ -51,22 +60,26 @@ export class SchemaCopier {
   }
 
   private async exists(id: SchemaId): Promise<boolean> {
-    this.knownIds ??= this.listIds();
+    // A registry without contexts lists nothing for the prefix that stands for all of them.
+    this.knownIds ??= Promise.all([
+      this.listIds(''),
+      this.listIds(`&subjectPrefix=${ALL_CONTEXTS}`),
+    ]).then((lists) => new Set(lists.flat()));
     return typeof id === 'string' || (await this.knownIds).has(id);
   }
 
-  private async listIds(): Promise<Set<number>> {
-    const ids = new Set<number>();
+  private async listIds(filter: string): Promise<number[]> {
+    const ids: number[] = [];
     let previous: unknown = null;
     for (let offset = 0; ; ) {
       const page = await this.source.request<{ id: number }[]>(
         'GET',
-        `/schemas?deleted=true&offset=${offset}&limit=1000`,
+        `/schemas?deleted=true&offset=${offset}&limit=1000${filter}`,
       );
       // A registry that ignores `offset` returns the same page every time.
       if (page.length === 0 || isDeepStrictEqual(page, previous)) return ids;
       previous = page;
-      for (const { id } of page) ids.add(id);
+      for (const { id } of page) ids.push(id);
       offset += page.length;
     }
   }
@@ -79,11 +92,11 @@ export class SchemaCopier {
   ): Promise<number | null> {
     const own = `${topic}-${part}`;
     if (typeof id === 'string') return this.copyByGuid(own, id);
-    const uses = await this.usesOf(id);
+    const uses = (await unlessMissing(this.source.usesOf(id, own, true))) ?? [];
     // A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
     // topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.
     const use =
-      uses.findLast(({ subject }) => subject === own) ??
+      findUse(uses, own) ??
       uses.findLast(({ subject }) => !mayBeNumber && !/-(?:key|value)$/.test(subject));
     if (use !== undefined) return (await this.subjects.copy(use)).id;
     this.warnings.push(
@@ -94,12 +107,13 @@ export class SchemaCopier {
   }
 
   private async copyByGuid(own: string, guid: string): Promise<null> {
-    const [found] = await this.source.request<{ id: number }[]>(
+    const [found] = await this.source.request<{ id: number; context?: string }[]>(
       'GET',
       `/schemas/guids/${guid}/ids`,
     );
-    const uses = await this.usesOf(found!.id);
-    await this.subjects.copy(uses.findLast(({ subject }) => subject === own) ?? uses[0]!);
+    const subject = contextPrefix(found!.context ?? DEFAULT_CONTEXT) + own;
+    const uses = await this.source.usesOf(found!.id, subject, true);
+    await this.subjects.copy(findUse(uses, own) ?? uses[0]!);
     if ((await unlessMissing(this.target.schemaOf(guid))) === null)
       this.warnings.push(
         `your registry cannot resolve the GUID ${guid} in the headers for ${own}, because its copy of that schema has ` +
@@ -107,8 +121,9 @@ export class SchemaCopier {
       );
     return null;
   }
+}
 
-  private usesOf(id: number): Promise<SubjectVersion[]> {
-    return this.source.request('GET', `/schemas/ids/${id}/versions?deleted=true`);
-  }
+/** Returns the version of a topic's own subject, which may be in any context. */
+function findUse(uses: readonly SubjectVersion[], own: string): SubjectVersion | undefined {
+  return uses.findLast(({ subject }) => parseSubject(subject).subject === own);
 }

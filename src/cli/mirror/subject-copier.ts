@@ -4,6 +4,7 @@
  */
 import { UserError } from '../../base/user-error.ts';
 import type { SchemaReference, StoredSchema } from '../../schema/core/registered-schema.ts';
+import { resolveSubjectName } from '../../schema/core/subject-name.ts';
 import { type RegistryClient, subjectPath } from '../../schema/registry-client.ts';
 import {
   RegistryResponseError,
@@ -29,12 +30,19 @@ export class SubjectCopier {
   count = 0;
   private readonly source: RegistryClient;
   private readonly target: RegistryClient;
+  private readonly isReadOnly: boolean;
   private readonly warn: (message: string) => void;
   private readonly subjects: Map<string, Subject> = new Map();
   /** The copies of versions that the source has deleted, but that records still use. */
   private readonly deleted: SubjectVersion[] = [];
 
-  constructor(source: RegistryClient, target: RegistryClient, warn: (message: string) => void) {
+  constructor(
+    source: RegistryClient,
+    target: RegistryClient,
+    isReadOnly: boolean,
+    warn: (message: string) => void,
+  ) {
+    this.isReadOnly = isReadOnly;
     this.source = source;
     this.target = target;
     this.warn = warn;
@@ -81,8 +89,11 @@ export class SubjectCopier {
   ): Promise<SchemaVersion> {
     const original: Contents = await this.source.versionOf(name, version, true);
     const references: SchemaReference[] = [];
-    for (const reference of original.references ?? [])
-      references.push({ ...reference, version: (await this.copy(reference)).version });
+    for (const reference of original.references ?? []) {
+      const subject = resolveSubjectName(name, reference.subject);
+      const copy = await this.copy({ subject, version: reference.version });
+      references.push({ ...reference, version: copy.version });
+    }
     const { schema, schemaType, metadata, ruleSet } = original;
     const contents: Contents = { schema, schemaType, references, metadata, ruleSet };
     const isDeleted = !versions.includes(version);
@@ -91,6 +102,8 @@ export class SubjectCopier {
       this.target.request<SchemaVersion>('POST', path, contents),
     );
     if (existing !== null) return existing;
+    if (this.isReadOnly)
+      throw new UserError(`your registry lacks version ${version} of the source's ${name}`);
     await this.register(name, contents, isNew);
     this.count++;
     const copy = await this.target.lookUp(name, contents);

@@ -9,7 +9,9 @@ import {
   framedPart,
   type RecordPart,
   type SchemaId,
+  schemaKey,
 } from '../../schema/core/schema-id.ts';
+import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { RegistryResponseError } from '../../schema/schema-source.ts';
 import { Serde, type WriterSchema } from '../../schema/serde.ts';
 import { printNote } from '../output.ts';
@@ -20,7 +22,7 @@ export class SchemaRecords {
   private readonly view: View;
   private readonly parts: readonly RecordPart[];
   /** The schemas of the records that were loaded last. They stay here even if the serde's cache evicts them. */
-  private readonly writers: Map<SchemaId, WriterSchema> = new Map();
+  private readonly writers: Map<string, WriterSchema> = new Map();
   /** The types of the values of those records, by schema id and Protobuf message. */
   private readonly types: Map<string, ValueType> = new Map();
   private hasWarned = false;
@@ -43,8 +45,10 @@ export class SchemaRecords {
     for (const record of records) {
       for (const part of this.parts) {
         const id = framedPart(record, part)?.schemaId;
-        if (id !== undefined && !this.writers.has(id))
-          this.writers.set(id, await this.writerOf(id));
+        if (id === undefined) continue;
+        const key = writerKey(record, part, id);
+        if (!this.writers.has(key))
+          this.writers.set(key, await this.writerOf(id, topicSubject(record.topic, part)));
       }
     }
   }
@@ -61,9 +65,10 @@ export class SchemaRecords {
   /** Returns the type of a record's value, which `decode` must have decoded. */
   valueTypeOf(record: FetchedRecord): ValueType | undefined {
     const { schemaId, payload } = framedPart(record, 'value')!;
-    const writer = this.writers.get(schemaId)!;
+    const key = writerKey(record, 'value', schemaId);
+    const writer = this.writers.get(key)!;
     if (typeof writer === 'string') return undefined;
-    const name = `${schemaId} ${writer.codec.messageNameOf(payload)}`;
+    const name = `${key} ${writer.codec.messageNameOf(payload)}`;
     if (!this.types.has(name)) this.types.set(name, writer.codec.valueType(payload));
     return this.types.get(name);
   }
@@ -72,7 +77,7 @@ export class SchemaRecords {
     const bytes = record[part];
     if (bytes === null || !this.parts.includes(part)) return bytes;
     const framed = framedPart(record, part);
-    if (framed !== null) return this.read(record, framed) ?? bytes;
+    if (framed !== null) return this.read(record, part, framed) ?? bytes;
     if (part === 'value') this.warn(record, 'its value has no schema id');
     return bytes;
   }
@@ -80,7 +85,7 @@ export class SchemaRecords {
   /** Returns whether a loaded record has a decimal, date or other logical type that Avro's JSON encoding obscures. */
   hasLogicalValue(record: FetchedRecord): boolean {
     const framed = this.parts.includes('value') ? framedPart(record, 'value') : null;
-    const writer = framed && this.writers.get(framed.schemaId)!;
+    const writer = framed && this.writers.get(writerKey(record, 'value', framed.schemaId))!;
     if (framed === null || writer === null || typeof writer === 'string') return false;
     try {
       const { codec } = writer;
@@ -91,8 +96,12 @@ export class SchemaRecords {
     }
   }
 
-  private read(record: FetchedRecord, { schemaId, payload }: Framed): Buffer | null {
-    const writer = this.writers.get(schemaId)!;
+  private read(
+    record: FetchedRecord,
+    part: RecordPart,
+    { schemaId, payload }: Framed,
+  ): Buffer | null {
+    const writer = this.writers.get(writerKey(record, part, schemaId))!;
     try {
       if (typeof writer !== 'string') return Buffer.from(writer.codec.decode(payload, this.view));
       this.warn(record, writer);
@@ -111,13 +120,17 @@ export class SchemaRecords {
     );
   }
 
-  private async writerOf(id: SchemaId): Promise<WriterSchema> {
+  private async writerOf(id: SchemaId, subject: string): Promise<WriterSchema> {
     try {
-      return await this.serde.writerOf(id);
+      return await this.serde.writerOf(id, subject);
     } catch (error) {
       // The registry may refuse one schema and serve the others.
       if (error instanceof RegistryResponseError) return error.message;
       throw error;
     }
   }
+}
+
+function writerKey({ topic }: FetchedRecord, part: RecordPart, id: SchemaId): string {
+  return schemaKey(id, topicSubject(topic, part));
 }

@@ -1,6 +1,7 @@
 /** A record whose key and value are decoded lazily, at most once each: by a chosen decoder, or else by their schemas. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedPart } from '../../schema/core/schema-id.ts';
+import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import type { SchemaData, SchemaReader } from '../schemas/record-schemas.ts';
 import type { Decoders } from './decoders.ts';
 
@@ -36,6 +37,7 @@ export class DecodedRecord {
     const bytes = this.record[part];
     if (bytes === null) return null;
     const decoder = this.decoders[part];
-    return decoder === null ? this.schemas.read(framedPart(this.record, part)) : decoder(bytes);
+    if (decoder !== null) return decoder(bytes);
+    return this.schemas.read(framedPart(this.record, part), topicSubject(this.record.topic, part));
   }
 }

@@ -6,14 +6,15 @@ import type { DataCodec } from '../../schema/core/data/codec.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
-import { type Framed, framedPart, type SchemaId } from '../../schema/core/schema-id.ts';
+import { type Framed, framedPart, type SchemaId, schemaKey } from '../../schema/core/schema-id.ts';
+import { contextPrefix } from '../../schema/core/subject-name.ts';
+import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import type { Serde } from '../../schema/serde.ts';
 import type { SchemaVersion } from '../../schema-registry/core/entities.ts';
 import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
-import { contextPrefix } from '../../schema-registry/core/subject-name.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
 
@@ -29,8 +30,8 @@ export type SchemaData = {
 };
 
 export type SchemaReader = {
-  /** Decodes a key or value. Returns null if it carries no schema id. */
-  read(framed: Framed | null): SchemaData | null;
+  /** Decodes a key or value. Returns null if it carries no schema id. `subject` selects the context of that id. */
+  read(framed: Framed | null, subject: string): SchemaData | null;
 };
 
 type OpenSchema = {
@@ -61,7 +62,8 @@ export class RecordSchemas implements SchemaReader {
   private readonly schemas: ClusterSchemas;
   private readonly other: Serde | null;
   private readonly client: Client;
-  private readonly openById: Map<SchemaId, OpenSchema | null>;
+  /** The schemas by `schemaKey`. */
+  private readonly openById: Map<string, OpenSchema | null>;
   /** The schemas stored in this cluster. Null until they have been read, or if reading them failed. */
   private view: RegistryView | null;
   /** The error from reading the cluster's schemas, or null if there was none. */
@@ -86,16 +88,19 @@ export class RecordSchemas implements SchemaReader {
 
   /** Loads the schemas that these records refer to, which may have been registered recently. Call it before `read`. */
   async load(records: readonly FetchedRecord[]): Promise<void> {
-    /**
-     * Maps the id of each referenced schema to whether every key or value that seems to refer to that
-     * schema could instead be a plain 8-byte long.
-     */
-    const ids = new Map<SchemaId, boolean>();
+    /** `areLongs`: every key or value that seems to refer to the schema could instead be a plain 8-byte long. */
+    const ids = new Map<string, { id: SchemaId; subject: string; areLongs: boolean }>();
     for (const record of records) {
-      for (const framed of [framedPart(record, 'key'), framedPart(record, 'value')]) {
+      for (const part of ['key', 'value'] as const) {
+        const framed = framedPart(record, part);
         if (framed === null || framed.schemaId === NO_ID) continue;
-        const { schemaId } = framed;
-        ids.set(schemaId, mayBeLong(framed) && ids.get(schemaId) !== false);
+        const [id, subject] = [framed.schemaId, topicSubject(record.topic, part)];
+        const key = schemaKey(id, subject);
+        ids.set(key, {
+          id,
+          subject,
+          areLongs: mayBeLong(framed) && ids.get(key)?.areLongs !== false,
+        });
       }
     }
     if (ids.size === 0) return;
@@ -103,18 +108,18 @@ export class RecordSchemas implements SchemaReader {
     if (this.openById.size > KNOWN_IDS_MAX) {
       for (const [id, schema] of this.openById) if (schema === null) this.openById.delete(id);
     }
-    for (const [id, areLongs] of ids) {
-      if (this.openById.has(id)) continue;
+    for (const [key, { id, subject, areLongs }] of ids) {
+      if (this.openById.has(key)) continue;
       // A configured external registry takes precedence, because the records were probably written with it.
-      const elsewhere = areLongs ? null : await this.findElsewhere(id);
+      const elsewhere = areLongs ? null : await this.findElsewhere(id, subject);
       const isFound = elsewhere !== null && typeof elsewhere.codec !== 'string';
-      this.openById.set(id, isFound ? elsewhere : (this.findInCluster(id) ?? elsewhere));
+      this.openById.set(key, isFound ? elsewhere : (this.findInCluster(id, subject) ?? elsewhere));
     }
   }
 
-  read(framed: Framed | null): SchemaData | null {
+  read(framed: Framed | null, ownSubject: string): SchemaData | null {
     if (framed === null || framed.schemaId === NO_ID) return null;
-    const schema = this.openById.get(framed.schemaId) ?? null;
+    const schema = this.openById.get(schemaKey(framed.schemaId, ownSubject)) ?? null;
     if (schema === null) {
       if (mayBeLong(framed)) return null;
       const why = this.problem ?? 'not found in any schema registry of this cluster';
@@ -144,21 +149,21 @@ export class RecordSchemas implements SchemaReader {
     }
   }
 
-  private findInCluster(schemaId: SchemaId): OpenSchema | null {
+  private findInCluster(schemaId: SchemaId, subject: string): OpenSchema | null {
     const { view } = this;
     if (view === null) return null;
-    const version = findVersion(view, schemaId);
+    const version = findVersion(view, schemaId, subject);
     if (version === null) return null;
     const name = `${SCHEMA_TYPE_NAMES[version.schemaType]}, schema ${version.id}`;
     return { name, subject: version.subject, codec: codecOf(view, version) };
   }
 
-  private async findElsewhere(schemaId: SchemaId): Promise<OpenSchema | null> {
+  private async findElsewhere(schemaId: SchemaId, subject: string): Promise<OpenSchema | null> {
     if (this.other === null || this.unknownIdCount === UNKNOWN_IDS_MAX) return null;
     const name = `schema ${schemaId}`;
     if (this.silence !== null) return { name, subject: null, codec: this.silence };
     try {
-      const found = await this.other.writerOf(schemaId);
+      const found = await this.other.writerOf(schemaId, subject);
       if (typeof found !== 'string') {
         return {
           name: `${SCHEMA_TYPE_NAMES[found.type]}, ${name}`,
@@ -178,9 +183,15 @@ export class RecordSchemas implements SchemaReader {
 
 /**
  * Returns the schema version for a schema id or GUID, or null. A record does not name the context of its schema id, so
- * the default context is searched first.
+ * the context that has the topic's subject is searched first, and then the default context.
  */
-function findVersion(view: RegistryView, schemaId: SchemaId): SchemaVersion | null {
+function findVersion(
+  view: RegistryView,
+  schemaId: SchemaId,
+  subject: string,
+): SchemaVersion | null {
+  const own = typeof schemaId === 'number' ? findById(view, schemaId, subject) : null;
+  if (own !== null) return own;
   const ids =
     typeof schemaId === 'string'
       ? idsOfGuid(view, schemaId)

@@ -4,6 +4,7 @@ import { BadRequestError, NotFoundError, type Page, paginate } from '../../http/
 import { sampleValue } from '../../schema/core/data/sample-value.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
+import { ALL_CONTEXTS } from '../../schema/core/subject-name.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
 import type { SchemaContents } from '../../schema-registry/core/entities.ts';
 import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
@@ -11,7 +12,6 @@ import { ParsedSchemaCache, referencedSchemas } from '../../schema-registry/core
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { configInScope } from '../../schema-registry/core/settings.ts';
-import { ALL_CONTEXTS } from '../../schema-registry/core/subject-name.ts';
 import type {
   NewSchema,
   SchemaCheck,

@@ -8,13 +8,23 @@ import {
 } from '../../schema/core/parsed-schema.ts';
 import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import type { Framed, SchemaId } from '../../schema/core/schema-id.ts';
-import { type SubjectStrategy, subjectByStrategy } from '../../schema/core/subject-strategy.ts';
+import {
+  type SubjectStrategy,
+  subjectByStrategy,
+  topicSubject,
+} from '../../schema/core/subject-strategy.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
 import { RegistryResponseError, type SchemaVersion } from '../../schema/schema-source.ts';
 import { Serde } from '../../schema/serde.ts';
 import { badRequest, KAFKA_ERROR, RestError, UNAUTHORIZED } from '../rest-error.ts';
-import type { SchemaFormat, SchemaPort, SchemaReference, SelectedSchema } from '../schema-port.ts';
+import {
+  SCHEMA_MAX_AGE_MS,
+  type SchemaFormat,
+  type SchemaPort,
+  type SchemaReference,
+  type SelectedSchema,
+} from '../schema-port.ts';
 
 export type RegistryOptions = Pick<RegistryClientOptions, 'url' | 'login' | 'ca'>;
 
@@ -48,7 +58,7 @@ export class RegistrySchemas implements SchemaPort {
   private readonly selections: SchemaCache<{
     readonly textChars: 0;
     readonly found: SelectedSchema;
-  }> = new SchemaCache(SELECTIONS_BYTES_MAX);
+  }> = new SchemaCache({ bytesMax: SELECTIONS_BYTES_MAX, maxAgeMs: SCHEMA_MAX_AGE_MS });
 
   /** Creates the serializer for one caller. Callers with the same permission to read schemas may share `cache`. */
   constructor(options: RegistryOptions, cache?: SchemaCache<RegisteredSchema>) {
@@ -60,7 +70,7 @@ export class RegistrySchemas implements SchemaPort {
   async find(reference: SchemaReference): Promise<SelectedSchema> {
     const { format, schema, schemaId } = reference;
     const select = async () => ({ textChars: 0 as const, found: await this.select(reference) });
-    // A lookup by schema text or id is cached: its result cannot change, and every record of a stream repeats it.
+    // A lookup by schema text or id is cached, because every record of a stream repeats it.
     const { found } = await (schema === null && schemaId === null
       ? select()
       : this.selections.get(hashOf(reference), select));
@@ -68,13 +78,13 @@ export class RegistrySchemas implements SchemaPort {
     throw badRequest(`schema ${found.schemaId} has the format ${found.format}, not ${format}`);
   }
 
-  async encode({ schemaId }: SelectedSchema, json: string): Promise<Buffer> {
-    const schema = await this.open(schemaId);
+  async encode({ schemaId, subject }: SelectedSchema, json: string): Promise<Buffer> {
+    const schema = await this.open(schemaId, subject);
     return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded'));
   }
 
-  async decode(format: SchemaFormat, framed: Framed): Promise<string> {
-    const { type, codec } = await this.open(framed.schemaId).catch((error: unknown) => {
+  async decode(format: SchemaFormat, framed: Framed, subject: string): Promise<string> {
+    const { type, codec } = await this.open(framed.schemaId, subject).catch((error: unknown) => {
       if (!(error instanceof RestError) || error.errorCode !== SERIALIZATION_FAILED) throw error;
       // An unknown schema id is reported as a Kafka error, because the record is at fault, not the consumer's request.
       throw recordError(
@@ -91,7 +101,8 @@ export class RegistrySchemas implements SchemaPort {
     const { source } = this.serde;
     if (text !== null) return this.register(reference, text);
     if (schemaId !== null) {
-      const schema = await this.open(schemaId);
+      const own = topicSubject(reference.topic, reference.isKey ? 'key' : 'value');
+      const schema = await this.open(schemaId, reference.subject ?? own);
       const found = await this.lookUp(subjectOf(reference, schema), schema);
       return { ...found, schemaId };
     }
@@ -132,8 +143,8 @@ export class RegistrySchemas implements SchemaPort {
     return selectionOf({ ...found, schemaType: type });
   }
 
-  private async open(id: SchemaId): Promise<RegisteredSchema> {
-    const schema = await requesting(`schema ${id}`, this.serde.byId(id));
+  private async open(id: SchemaId, subject: string): Promise<RegisteredSchema> {
+    const schema = await requesting(`schema ${id}`, this.serde.byId(id, subject));
     converting(INVALID_SCHEMA, () => schema.codec);
     return schema;
   }

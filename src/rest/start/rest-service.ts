@@ -5,6 +5,7 @@ import { openRestApp, type RestAppOptions } from '../../rest/rest-routes.ts';
 import type { RegistryOptions } from '../../rest/schemas/registry-schemas.ts';
 import type { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
+import { SCHEMA_MAX_AGE_MS } from '../schema-port.ts';
 
 export type RestSettings = Omit<RestAppOptions, 'openSchemas' | 'onFailure'> & {
   /**
@@ -19,7 +20,7 @@ export function openRestService(
   logger: BrokerLogger,
 ): Promise<FastifyInstance> {
   // Every authenticated user may read every schema, so the callers share one cache.
-  const cache = new SchemaCache<RegisteredSchema>();
+  const cache = new SchemaCache<RegisteredSchema>({ maxAgeMs: SCHEMA_MAX_AGE_MS });
   return openRestApp({
     ...options,
     openSchemas:

@@ -3,6 +3,7 @@
  * implement it. The caller applies those records to the registry state, in order, before it passes the next command.
  */
 import { unreachable } from '../../base/assert.ts';
+import { contextPrefix } from '../../schema/core/subject-name.ts';
 import type { Mode, RegistryConfig, SchemaVersion, TagRequest } from './entities.ts';
 import {
   findVersion,
@@ -27,7 +28,6 @@ import {
 import type { RegistryRecord } from './registry-record.ts';
 import { type RegistryView, selectsSubject } from './registry-state.ts';
 import { modeInScope, ownConfig, ownMode } from './settings.ts';
-import { contextPrefix } from './subject-name.ts';
 import { draftOfTagRequest } from './tags.ts';
 
 /** A write operation on the registry. A null `subject` addresses the global setting. */

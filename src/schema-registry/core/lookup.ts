@@ -2,16 +2,17 @@
  * Read-only queries of the registry (AbstractSchemaRegistry of Confluent Schema Registry). A subject that is not in the
  * default context is looked up in the others, so that clients need not know about contexts.
  */
-import type { SchemaVersion } from './entities.ts';
-import { invalidVersion } from './registry-error.ts';
-import { type RegistryView, subjectVersionKey } from './registry-state.ts';
+
 import {
   ALL_CONTEXTS,
   contextOf,
   contextPrefix,
   DEFAULT_CONTEXT,
   parseSubject,
-} from './subject-name.ts';
+} from '../../schema/core/subject-name.ts';
+import type { SchemaVersion } from './entities.ts';
+import { invalidVersion } from './registry-error.ts';
+import { type RegistryView, subjectVersionKey } from './registry-state.ts';
 
 export type VersionSelector = number | 'latest';
 

@@ -10,12 +10,12 @@ import {
   resolveAvroSchema,
   serializeProtobufSchema,
 } from '../../schema/core/schema.ts';
+import { resolveSubjectName } from '../../schema/core/subject-name.ts';
 import type { Reference, SchemaContents, SchemaVersion } from './entities.ts';
 import { estimateHeapBytes } from './heap-size.ts';
 import { findVersion } from './lookup.ts';
 import { invalidSchema, RegistryError } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
-import { resolveSubjectName } from './subject-name.ts';
 
 const CACHE_BYTES_MAX = 96 * 1024 * 1024;
 /**

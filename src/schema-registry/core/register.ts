@@ -1,4 +1,6 @@
 /** Registers a schema as a version of a subject. The checks run in the same order as in Confluent Schema Registry. */
+
+import { contextOf, DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
 import { findIncompatibilities } from './compatibility.ts';
 import type {
   Mode,
@@ -29,7 +31,6 @@ import {
   withoutVersionProperty,
 } from './schema-contents.ts';
 import { configInScope, modeInScope, validatesNewSchemas } from './settings.ts';
-import { contextOf, DEFAULT_CONTEXT } from './subject-name.ts';
 import { applyTagChanges } from './tags.ts';
 
 export type Registration = {

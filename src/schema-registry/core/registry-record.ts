@@ -3,6 +3,7 @@
  * registries must write byte-identical keys.
  */
 
+import { DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
 import { MODES, type Mode, type RegistryConfig, type SchemaVersion } from './entities.ts';
 import {
   type Fields,
@@ -17,7 +18,6 @@ import {
   readText,
 } from './read-entities.ts';
 import { guidOf, guidText } from './schema-contents.ts';
-import { DEFAULT_CONTEXT } from './subject-name.ts';
 
 export const SCHEMAS_TOPIC_NAME = '_schemas';
 

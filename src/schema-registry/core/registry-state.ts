@@ -2,9 +2,10 @@
  * The registry's in-memory state, built from the `_schemas` records (InMemoryCache and KafkaStoreMessageHandler of
  * Confluent Schema Registry). It is hard state: every node that reads the topic builds identical state.
  */
+
+import { contextOf, parseSubject, resolveSubjectName } from '../../schema/core/subject-name.ts';
 import type { Mode, RegistryConfig, SchemaVersion } from './entities.ts';
 import type { RegistryRecord } from './registry-record.ts';
-import { contextOf, parseSubject, resolveSubjectName } from './subject-name.ts';
 
 export type RegistryState = {
   /**

@@ -3,7 +3,7 @@
  * of Confluent Schema Registry. A client can then use a context through its base URL, without knowing about contexts.
  */
 import { percentDecoded } from '../../base/text/percent-encoding.ts';
-import { contextPrefix, normalizeContext } from '../core/subject-name.ts';
+import { contextPrefix, normalizeContext } from '../../schema/core/subject-name.ts';
 
 const QUALIFIED = /^:(?:\.|\*:)/;
 

@@ -1,6 +1,7 @@
 /** Routes for schemas by id and GUID, and for compatibility checks. */
 
 import type { Request } from '../../http/fastify.ts';
+import { contextOf, contextPrefix, normalizeSubject } from '../../schema/core/subject-name.ts';
 import { testCompatibility } from '../core/compatibility.ts';
 import { RULE_LISTS, SCHEMA_TYPES, type SchemaVersion } from '../core/entities.ts';
 import {
@@ -15,7 +16,6 @@ import {
 import { readDraft } from '../core/read-requests.ts';
 import { INVALID_SCHEMA, RegistryError, schemaNotFound } from '../core/registry-error.ts';
 import type { RegistryView } from '../core/registry-state.ts';
-import { contextOf, contextPrefix, normalizeSubject } from '../core/subject-name.ts';
 import { applyTagChanges } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {

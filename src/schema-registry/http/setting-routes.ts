@@ -1,6 +1,11 @@
 /** Routes for config and mode (global, per context, per subject), contexts and server metadata. */
 import { VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
+import {
+  isValidSubject,
+  normalizeContext,
+  normalizeSubject,
+} from '../../schema/core/subject-name.ts';
 import type { RegistryConfig } from '../core/entities.ts';
 import { listContexts } from '../core/lookup.ts';
 import { readConfigUpdate, readModeUpdate } from '../core/read-requests.ts';
@@ -11,7 +16,6 @@ import {
   RegistryError,
 } from '../core/registry-error.ts';
 import { configInScope, modeInScope, ownConfig, ownMode } from '../core/settings.ts';
-import { isValidSubject, normalizeContext, normalizeSubject } from '../core/subject-name.ts';
 import type { RegistryPort } from './registry-port.ts';
 import { flagOf, pageOf, type ReadRoute, textOf, type WriteRoute } from './routes.ts';
 

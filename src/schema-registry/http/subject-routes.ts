@@ -2,6 +2,7 @@
 
 import type { Request } from '../../http/fastify.ts';
 import { queryValues } from '../../http/query.ts';
+import { ALL_CONTEXTS, isValidSubject } from '../../schema/core/subject-name.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import {
   type DeletedFilter,
@@ -23,7 +24,6 @@ import {
   versionNotFound,
 } from '../core/registry-error.ts';
 import { checkRuleSet } from '../core/schema-contents.ts';
-import { ALL_CONTEXTS, isValidSubject } from '../core/subject-name.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,

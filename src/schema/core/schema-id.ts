@@ -26,6 +26,11 @@ const GUID_MAGIC = 1;
 const ID_BYTES = 5;
 const GUID_BYTES = 17;
 
+/** Returns a cache key for a schema. An id is unique only in its subject's context, and a GUID is unique everywhere. */
+export function schemaKey(id: SchemaId, subject: string): string {
+  return typeof id === 'string' ? id : `${id}/${subject}`;
+}
+
 /** Prefixes a payload with the magic byte and a schema id. */
 export function withSchemaId(id: number, payload: Buffer): Buffer {
   const record = Buffer.allocUnsafe(ID_BYTES + payload.length);

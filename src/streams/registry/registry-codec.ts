@@ -75,7 +75,7 @@ export async function openRegistryCodec(
     const own = found.forMessage(message ?? null);
     const compiled = own.compile();
     if (compiled instanceof Error) throw compiled;
-    return registryCodec(serde, own, { hasNumericTimes });
+    return registryCodec(serde, subject, own, { hasNumericTimes });
   } catch (cause) {
     throw new StreamsError(`cannot load subject "${subject}": ${messageOf(cause)}`, { cause });
   }
@@ -98,15 +98,20 @@ function requireReferences(what: string, value: unknown): SchemaReference[] {
   throw invalid(what, 'an array of { name, subject, version }', value);
 }
 
-function registryCodec(serde: Serde, own: RegisteredSchema, view: NaturalView): InternalCodec {
+function registryCodec(
+  serde: Serde,
+  subject: string,
+  own: RegisteredSchema,
+  view: NaturalView,
+): InternalCodec {
   const decode = (bytes: Buffer, header: Buffer | null): unknown => {
     const framed = unframe(bytes, header);
     if (framed === null) throw new TypeError('the bytes do not start with a schema id');
     const id = framed.schemaId;
-    const writer = id === own.id ? own : serde.cachedWriterOf(id);
+    const writer = id === own.id ? own : serde.cachedWriterOf(id, subject);
     if (writer === undefined) {
       throw new CodecNotReadyError(`schema ${id} has not been loaded yet`, async () =>
-        serde.writerOf(id),
+        serde.writerOf(id, subject),
       );
     }
     if (typeof writer === 'string') throw new TypeError(`schema ${id} cannot be used: ${writer}`);
@@ -118,7 +123,7 @@ function registryCodec(serde: Serde, own: RegisteredSchema, view: NaturalView): 
     decodeWithHeader: decode,
     prepare(bytes, header) {
       const id = findSchemaId(bytes, header);
-      const writer = id === null || id === own.id ? null : serde.writerOf(id);
+      const writer = id === null || id === own.id ? null : serde.writerOf(id, subject);
       return writer instanceof Promise ? writer.then(() => {}) : null;
     },
   };

@@ -87,7 +87,7 @@ export class RegistryRecords {
     view: TestSchema['view'],
   ): Promise<DecodedPart> {
     try {
-      const { id, codec } = await this.serde.byId(schemaId);
+      const { id, codec } = await this.serde.byId(schemaId, topicSubject(record.topic, part));
       return { json: codec.decode(payload, viewOf(view)), schemaId: id ?? undefined };
     } catch (error) {
       const { topic, partition, offset } = record;

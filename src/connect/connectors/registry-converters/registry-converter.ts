@@ -11,8 +11,10 @@ import {
   type RecordPart,
   type SchemaId,
   schemaHeader,
+  schemaKey,
   unframe,
 } from '../../../schema/core/schema-id.ts';
+import { parseSubject } from '../../../schema/core/subject-name.ts';
 import {
   type SubjectStrategy,
   subjectByStrategy,
@@ -45,7 +47,7 @@ export class RegistryConverter implements Converter {
   readonly #part: RecordPart;
   readonly #serde: Serde<RegistryClient>;
   readonly #printed = cachedBySchema((schema: Schema) => this.#print(schema));
-  /** The mappings for reading by schema id, and those for writing by topic and hash. */
+  /** The mappings for reading by `schemaKey`, and those for writing by topic and hash. */
   readonly #mappings = new SchemaCache<Mapping>();
 
   constructor(format: DataFormat, settings: RegistrySettings, role: ConverterRole) {
@@ -88,8 +90,9 @@ export class RegistryConverter implements Converter {
         `Unknown magic byte: the ${this.#part} of a record in ${topic} does not start with a schema id`,
       );
     }
+    const [id, subject] = [framed.schemaId, topicSubject(topic, this.#part)];
     return whenFound(
-      this.#mappings.get(framed.schemaId, () => this.#findReader(topic, framed.schemaId)),
+      this.#mappings.get(schemaKey(id, subject), () => this.#findReader(id, subject)),
       ({ codec }) => codec.decode(framed.payload),
     );
   }
@@ -105,7 +108,7 @@ export class RegistryConverter implements Converter {
     const subject = this.#subjectOf(topic, codec);
     const registers = settings['auto.register.schemas'];
     const fixedId = settings['use.schema.id'];
-    if (!registers && fixedId >= 0) return this.#map(await serde.byId(fixedId));
+    if (!registers && fixedId >= 0) return this.#map(await serde.byId(fixedId, subject));
     if (!registers && settings['use.latest.version'])
       return this.#map(await serde.byVersion(subject, 'latest'));
     const stored = { schemaType: this.#format.type, schema: text };
@@ -116,15 +119,15 @@ export class RegistryConverter implements Converter {
     return { schema: new RegisteredSchema(id, stored, []), codec, textChars: text.length };
   }
 
-  async #findReader(topic: string, id: SchemaId): Promise<Mapping> {
-    const schema = await this.#serde.byId(id);
+  async #findReader(id: SchemaId, subject: string): Promise<Mapping> {
+    const schema = await this.#serde.byId(id, subject);
     if (schema.id === null) return this.#map(schema);
-    const uses = await this.#serde.source.usesOf(schema.id).catch((error: unknown) => {
+    const uses = await this.#serde.source.usesOf(schema.id, subject).catch((error: unknown) => {
       // The version is optional, and some registries lack this route or restrict it.
       if (error instanceof RegistryResponseError && error.status < 500) return [];
       throw error;
     });
-    const own = uses.find(({ subject }) => subject === topicSubject(topic, this.#part)) ?? uses[0];
+    const own = uses.find((it) => parseSubject(it.subject).subject === subject) ?? uses[0];
     return this.#map(schema, own?.version);
   }
 

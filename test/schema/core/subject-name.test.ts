@@ -5,7 +5,7 @@ import {
   normalizeSubject,
   parseSubject,
   resolveSubjectName,
-} from '../../../src/schema-registry/core/subject-name.ts';
+} from '../../../src/schema/core/subject-name.ts';
 
 describe('a subject and its context', () => {
   const cases: readonly (readonly [string, string, string, string])[] = [
