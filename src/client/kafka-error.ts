@@ -53,6 +53,10 @@ export class RefusedError extends KafkaError {
   }
 }
 
+export function isMissingTopic(error: unknown): boolean {
+  return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+}
+
 /** Returns the error for a response's error code. `what` names the operation, and `message` is the broker's. */
 export function responseError(
   what: string,

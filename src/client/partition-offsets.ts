@@ -15,6 +15,8 @@ export type Position = TopicPartition & {
   nextOffset: number;
   /** The leader epoch of the record before `nextOffset`, if it is known. */
   leaderEpoch?: number | undefined;
+  /** The id of the topic to which `nextOffset` refers, if it is known. */
+  topicId?: string | undefined;
 };
 
 export type PartitionWithLeader = TopicPartition & { readonly leaderId: number };

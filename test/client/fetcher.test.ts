@@ -86,7 +86,7 @@ it('returns each record once when both the old and the new leader respond', asyn
   expect(values).toEqual(['a', 'b']);
   expect([...fetcher.positions]).toEqual([
     { topic: 'orders', partition: 1, nextOffset: 0 },
-    { topic: 'orders', partition: 0, nextOffset: 2 },
+    { topic: 'orders', partition: 0, nextOffset: 2, topicId: TOPIC_ID },
   ]);
 });
 

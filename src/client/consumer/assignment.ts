@@ -30,6 +30,8 @@ export type FetchCommitted = (
 const LOOKUP_INTERVAL_MS = 500;
 
 export class Assignment {
+  /** The partitions that began at a committed or a given offset, by `topicPartitionKey`. */
+  readonly resumed: Map<string, TopicPartition> = new Map();
   private readonly client: Client;
   private readonly fetcher: Fetcher;
   private readonly options: ConsumerOptions;
@@ -86,14 +88,15 @@ export class Assignment {
       const name = topicPartitionKey(partition);
       this.partitionByName.delete(name);
       this.resetting.delete(name);
+      this.resumed.delete(name);
       this.fetcher.paused.delete(name);
       this.fetcher.removePosition(partition);
     }
   }
 
-  seek({ topic, partition, nextOffset, leaderEpoch }: Position): void {
+  seek({ topic, partition, nextOffset, leaderEpoch, topicId }: Position): void {
     this.resetting.delete(topicPartitionKey({ topic, partition }));
-    this.fetcher.setPosition({ topic, partition, nextOffset, leaderEpoch });
+    this.fetcher.setPosition({ topic, partition, nextOffset, leaderEpoch, topicId });
   }
 
   /**
@@ -115,7 +118,9 @@ export class Assignment {
     try {
       const { fetcher } = this;
       const unplaced = this.partitions.filter((it) => this.needsPosition(it));
-      await this.load([...unplaced, ...this.unavailable].filter((it) => fetcher.leaderOf(it) < 0));
+      const unled = [...unplaced, ...this.unavailable].filter((it) => fetcher.leaderOf(it) < 0);
+      // A group's offsets refer to the present topic, whose id may differ from that of an earlier assignment.
+      await this.load(this.options.groupId === undefined ? unled : [...unled, ...unplaced]);
       if (unplaced.length === 0) return;
       const committed = await fetchCommitted(unplaced);
       if (committed === null) this.nextLookupAtMs = nowMs() + RETRY_BACKOFF_MS;
@@ -191,6 +196,7 @@ export class Assignment {
   ): Promise<void> {
     const usable = committed.filter((it) => !this.resetting.has(topicPartitionKey(it)));
     const committedByName = new Map(usable.map((it) => [topicPartitionKey(it), it]));
+    for (const [name, it] of committedByName) if (this.has(it)) this.resumed.set(name, it);
     const { findStart } = this.options;
     const positions = await (findStart === undefined
       ? this.defaultStart(partitions, committedByName)
@@ -199,7 +205,8 @@ export class Assignment {
           committedByName,
         ));
     // Keep any position that a seek or a rebalance has set while this lookup was in flight.
-    for (const position of positions) if (this.needsPosition(position)) this.seek(position);
+    for (const position of positions.filter((it) => this.needsPosition(it)))
+      this.seek({ ...position, topicId: this.fetcher.topicOf(position.topic)?.topicId });
     const unplaced = partitions.filter((it) => this.needsPosition(it));
     // Refresh the metadata of partitions that still have no position: their cached leader may be outdated.
     await this.load(unplaced.filter((it) => this.fetcher.leaderOf(it) >= 0));

@@ -19,9 +19,20 @@ export class LogTruncationError extends OutOfRangeError {
   /** The first offset at which the log differs from what was read. */
   readonly divergentOffset: number;
 
-  constructor(position: Position, divergentOffset: number) {
-    super(position, `: the log was truncated at offset ${divergentOffset}`);
+  constructor(
+    position: Position,
+    divergentOffset: number,
+    cause: string = `the log was truncated at offset ${divergentOffset}`,
+  ) {
+    super(position, `: ${cause}`);
     this.divergentOffset = divergentOffset;
+  }
+}
+
+/** The position belongs to an earlier topic of the same name, so the consumer has read nothing of the present log. */
+export class TopicRecreatedError extends LogTruncationError {
+  constructor(position: Position) {
+    super(position, 0, `topic ${position.topic} was deleted and recreated`);
   }
 }
 
@@ -30,4 +41,12 @@ export class UnknownPartitionError extends RefusedError {
   constructor(partition: TopicPartition, partitionCount: number) {
     super(noPartitionText(partition, partitionCount), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
+}
+
+/** Returns the warning of a task that copies a partition, for the option `onGap`. */
+export function gapWarning(partition: TopicPartition): string {
+  return (
+    `compaction has removed records of ${topicPartitionKey(partition)} before the task read them. If the task was more ` +
+    'than delete.retention.ms behind, it has missed tombstones, and its copy keeps those keys'
+  );
 }

@@ -1,6 +1,6 @@
 import type { CommittedOffset } from '../committed-offsets.ts';
 import type { MemberOptions } from '../group/member.ts';
-import type { PartitionWithLeader, Position } from '../partition-offsets.ts';
+import type { PartitionWithLeader, Position, TopicPartition } from '../partition-offsets.ts';
 import type { OutOfRangeError } from './consumer-errors.ts';
 import type { FetchOptions } from './fetcher.ts';
 
@@ -17,12 +17,17 @@ export type ConsumerOptions = FetchOptions &
     readonly groupProtocol?: 'classic' | 'consumer';
     /**
      * `auto.offset.reset`: where to start if a partition has no committed offset or its position is out of range. With
-     * `earliest` or `latest`, the consumer also recovers from a log truncation, by resuming where the log diverged.
-     * With `none`, the default, `poll` throws in all three cases.
+     * `earliest` or `latest`, the consumer also recovers from a log truncation, by resuming where the log diverged,
+     * and reads a recreated topic from its start. With `none`, the default, `poll` throws in all these cases.
      */
     readonly offsetReset?: LogEnd | 'none';
     /** Called when `offsetReset` moves a position that is not in the log. Records may then be skipped or repeated. */
     readonly onOffsetReset?: (cause: OutOfRangeError) => void;
+    /**
+     * Called when a partition that has resumed at a committed or a given offset first passes offsets that compaction has
+     * removed. They may have had tombstones. A consumer with this option cannot use `takeGap`.
+     */
+    readonly onGap?: (partition: TopicPartition) => void;
     /**
      * Chooses the positions of newly assigned partitions, in place of the committed offsets and
      * `offsetReset`. `committed` is keyed by `topicPartitionKey`. An omitted partition is passed again later.

@@ -112,7 +112,7 @@ export class Consumer {
     const added = partitions.filter((it) => !this.assigned.has(it));
     this.assigned.remove(this.assignment.filter((it) => !kept.has(topicPartitionKey(it))));
     this.assigned.add(added);
-    for (const partition of added) if ('nextOffset' in partition) this.assigned.seek(partition);
+    for (const partition of added) if ('nextOffset' in partition) this.seek(partition);
   }
 
   /** Caches metadata that the caller already has, which saves a lookup. */
@@ -138,15 +138,17 @@ export class Consumer {
    * past them. Control batches are omitted. With `isCommittedOnly`, batches of aborted transactions are omitted as
    * well. The argument overrides the option for the fetches that this call sends.
    *
-   * @throws {OutOfRangeError} If `offsetReset` is `none` and a position is out of range. After a log truncation, the
-   * error is the subclass `LogTruncationError`.
+   * @throws {OutOfRangeError} If `offsetReset` is `none` and a position is out of range. After a log truncation, or
+   * if the topic was recreated, the error is the subclass `LogTruncationError`.
    */
   async poll(maxWaitMs?: number): Promise<FetchedBatch[]> {
     if (this.isPolling) throw new KafkaError('another poll is in progress');
     this.isPolling = true;
     try {
       await this.update();
-      return this.isClosed ? [] : await this.fetcher.poll(maxWaitMs);
+      const batches = this.isClosed ? [] : await this.fetcher.poll(maxWaitMs);
+      this.reportGaps();
+      return batches;
     } catch (error) {
       const { offsetReset = 'none' } = this.options;
       if (!(error instanceof OutOfRangeError) || offsetReset === 'none') throw error;
@@ -192,6 +194,7 @@ export class Consumer {
   seek(position: Position): void {
     this.assigned.check(position);
     this.assigned.seek(position);
+    this.assigned.resumed.set(topicPartitionKey(position), position);
   }
 
   async seekTo(end: LogEnd, partitions: readonly TopicPartition[]): Promise<void> {
@@ -219,6 +222,12 @@ export class Consumer {
   /** Returns the `nowMs` of the partition's last successful fetch, or null before the first one. */
   fetchedAtMs(partition: TopicPartition): number | null {
     return this.fetcher.fetchedAtMs(partition) ?? null;
+  }
+
+  /** Returns whether the position has passed offsets that compaction had removed, since the last call. */
+  takeGap(partition: TopicPartition): boolean {
+    const { withGaps } = this.fetcher;
+    return withGaps.size > 0 && withGaps.delete(topicPartitionKey(partition));
   }
 
   isPaused(partition: TopicPartition): boolean {
@@ -298,6 +307,16 @@ export class Consumer {
   private get groupId(): string {
     if (this.options.groupId === undefined) throw new KafkaError('the consumer has no group id');
     return this.options.groupId;
+  }
+
+  private reportGaps(): void {
+    const { onGap } = this.options;
+    if (onGap === undefined) return;
+    for (const name of this.fetcher.withGaps) {
+      const partition = this.assigned.resumed.get(name);
+      if (this.assigned.resumed.delete(name)) onGap(partition!);
+    }
+    this.fetcher.withGaps.clear();
   }
 
   private async runUpdate(): Promise<void> {

@@ -17,7 +17,10 @@ export type FetchedRecord = DecodedRecord &
     /** Share groups only: how often the record has been delivered, including this time. */
     readonly deliveryCount?: number;
     /** The batch that contains the record. Records of a share group have none. */
-    readonly batch?: Pick<FetchedBatch, 'producerId' | 'isTransactional' | 'compressionType'>;
+    readonly batch?: Pick<
+      FetchedBatch,
+      'topicId' | 'producerId' | 'isTransactional' | 'compressionType'
+    >;
   };
 
 const NO_HEADERS: readonly RecordHeader[] = [];
@@ -49,6 +52,15 @@ export class FetchedBatch {
 
   get leaderEpoch(): number {
     return header.partitionLeaderEpoch(this.bytes, 0);
+  }
+
+  get maxTimestamp(): number {
+    return header.maxTimestamp(this.bytes, 0);
+  }
+
+  /** Whether compaction has removed some of the batch's records. */
+  get hasGaps(): boolean {
+    return header.recordCount(this.bytes, 0) <= header.lastOffsetDelta(this.bytes, 0);
   }
 
   get producerId(): number {

@@ -6,6 +6,7 @@
  * the request. That discards data that arrives after a seek, a pause or a rebalance, and duplicate data from an old and
  * a new leader.
  */
+import { ZERO_UUID } from '../../base/uuid.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
@@ -22,7 +23,7 @@ import { errorText } from '../error-text.ts';
 import { RefusedError } from '../kafka-error.ts';
 import { type Position, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
-import { LogTruncationError, OutOfRangeError } from './consumer-errors.ts';
+import { LogTruncationError, OutOfRangeError, TopicRecreatedError } from './consumer-errors.ts';
 import { FetchSession, type PartitionFetch, type SessionFields } from './fetch-session.ts';
 import { BatchFilter, FetchedBatch, type FetchedRecord, intactBatches } from './fetched-batch.ts';
 
@@ -73,6 +74,8 @@ const SESSION_ERRORS: readonly number[] = [
 export class Fetcher {
   /** The `topicPartitionKey` of every paused partition. */
   readonly paused: Set<string> = new Set();
+  /** The `topicPartitionKey` of every partition whose position has passed offsets that compaction had removed. */
+  readonly withGaps: Set<string> = new Set();
   private readonly client: Client;
   private readonly options: FetchOptions;
   private readonly topicByName: Map<string, MetadataResponseTopic> = new Map();
@@ -123,10 +126,6 @@ export class Fetcher {
 
   setTopic(topic: MetadataResponseTopic): void {
     const name = topic.name!;
-    if ((this.topicByName.get(name)?.topicId ?? topic.topicId) !== topic.topicId) {
-      // The topic was recreated, so the leader epochs in its positions are no longer valid.
-      for (const it of this.positions) if (it.topic === name) it.leaderEpoch = undefined;
-    }
     this.topicByName.set(name, topic);
     this.staleTopics.delete(name);
   }
@@ -149,6 +148,7 @@ export class Fetcher {
 
   removePosition(partition: TopicPartition): void {
     this.positionByName.delete(topicPartitionKey(partition));
+    this.withGaps.delete(topicPartitionKey(partition));
     this.watermarksByName.delete(topicPartitionKey(partition));
     this.fetchedAtMsByName.delete(topicPartitionKey(partition));
   }
@@ -158,6 +158,7 @@ export class Fetcher {
     this.throwDeferred();
     if (this.staleTopics.size > 0) await this.refreshStaleTopics();
     this.requestFromIdleLeaders(maxWaitMs);
+    this.throwDeferred();
     if (this.replies.length === 0) await this.waitForReply();
     const reply = this.replies.shift();
     if (reply === undefined) return [];
@@ -256,6 +257,10 @@ export class Fetcher {
       if (led === undefined || this.busyLeaders.has(led.leaderId) || this.paused.has(name))
         continue;
       if (led.leaderId < 0 && this.options.waitsForLeaders !== false) continue;
+      if (areDifferentTopics(position.topicId, topic!.topicId)) {
+        this.deferred ??= { error: new TopicRecreatedError(position), position };
+        continue;
+      }
       const { leaderEpoch = NO_EPOCH } = position;
       const requested = requestedByLeader.get(led.leaderId) ?? new Map<string, Requested>();
       requestedByLeader.set(led.leaderId, requested);
@@ -368,6 +373,7 @@ export class Fetcher {
       this.deferred ??= { error, position };
     } else if (divergingEpoch.epoch >= 0) position.leaderEpoch = divergingEpoch.epoch;
     else {
+      position.topicId = topicId;
       this.watermarksByName.set(name, { logStartOffset, highWatermark, lastStableOffset });
       if (data.records === null || data.records.length === 0) return;
       // Move the partition to the end of the fetch order, for fairness: a leader fills its response in request order.
@@ -393,6 +399,8 @@ export class Fetcher {
       const batch = new FetchedBatch(position, topicId, bytes, position.nextOffset);
       const { nextOffset, leaderEpoch } = batch;
       if (nextOffset <= position.nextOffset) continue;
+      if (batch.firstOffset > position.nextOffset || batch.hasGaps)
+        this.withGaps.add(topicPartitionKey(position));
       position.nextOffset = nextOffset;
       position.leaderEpoch = leaderEpoch < 0 ? undefined : leaderEpoch;
       if (!isHidden) out.push(batch);
@@ -404,4 +412,9 @@ export class Fetcher {
     const text = `fetching ${topicPartitionKey(position)}: ${cause.message}`;
     this.deferred ??= { error: new RefusedError(text, ErrorCode.CORRUPT_MESSAGE), position };
   }
+}
+
+/** Brokers before Kafka 2.8 have no topic ids, and report the zero UUID. */
+function areDifferentTopics(known: string | undefined, current: string): boolean {
+  return known !== undefined && known !== current && known !== ZERO_UUID && current !== ZERO_UUID;
 }

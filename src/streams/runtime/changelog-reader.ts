@@ -7,11 +7,13 @@ import { nowMs } from '../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
 import { DamagedStateError } from '../core/errors.ts';
 import type { InputRecord } from '../core/message.ts';
+import type { Checkpoint, RecordMark } from '../core/stores/engine.ts';
 import type { TaskState } from '../core/task/task-state.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
 import type { PreparedTopic } from './prepare-codecs.ts';
 import { SLICE_MS } from './signal.ts';
+import type { TombstoneWatch } from './tombstone-watch.ts';
 
 export type Changelog = TopicPartition & {
   readonly topicId: string;
@@ -25,7 +27,10 @@ export type Changelog = TopicPartition & {
    * because transaction markers and compaction leave gaps.
    */
   readonly targetOffset: number;
+  readonly tombstones: TombstoneWatch;
   nextOffset: number;
+  /** The last record that the state includes, if it is known. */
+  last: RecordMark | undefined;
   /**
    * The last stable offset as of the latest fetch, or null before it. It is below `targetOffset` while a transaction on
    * the changelog is open.
@@ -61,6 +66,16 @@ export function lagOf({ changelogs }: Replica): number {
   return changelogs.reduce((sum, it) => sum + Math.max(0, lag(it)), 0);
 }
 
+export function checkpointOf({
+  nextOffset,
+  topicId,
+  stores,
+  tombstones,
+  last,
+}: Changelog): Checkpoint {
+  return { offset: nextOffset, topicId, stores, completeAtMs: tombstones.completeAtMs, last };
+}
+
 export class ChangelogReader extends PollLoop {
   restoredCount = 0;
   private readonly followedByName: Map<string, FollowedChangelog> = new Map();
@@ -87,6 +102,12 @@ export class ChangelogReader extends PollLoop {
     const polled = new Map(this.followedByName);
     const isCurrent = (name: string): boolean =>
       polled.has(name) && polled.get(name) === this.followedByName.get(name);
+    const changelogs = new Map([...polled].map(([name, it]) => [name, it.changelog]));
+    for (const changelog of await this.findMissedTombstones(changelogs, batches)) {
+      const name = topicPartitionKey(changelog);
+      const reason = `it is older than delete.retention.ms of ${name}, so compaction may have removed tombstones`;
+      if (isCurrent(name)) polled.get(name)!.replica.onInvalid(reason);
+    }
     let sliceEndMs = nowMs() + SLICE_MS;
     for (const batch of batches) {
       for (const source of polled.get(topicPartitionKey(batch))?.changelog.sources ?? [])
@@ -98,12 +119,20 @@ export class ChangelogReader extends PollLoop {
       sliceEndMs = nowMs() + SLICE_MS;
     }
     let hasMoved = batches.length > 0;
+    const fetched = new Set(batches.map(topicPartitionKey));
     for (const [name, followed] of polled) {
       if (!isCurrent(name)) continue;
       const { changelog } = followed;
       const position = this.consumer.position(changelog) ?? changelog.nextOffset;
       hasMoved ||= position !== changelog.nextOffset;
-      advance(followed, position);
+      if (this.consumer.lag(changelog) === 0) changelog.tombstones.noteComplete();
+      // The checkpoint of an idle changelog keeps its time, which saves writing it again.
+      if (
+        fetched.has(name) ||
+        position !== changelog.nextOffset ||
+        !followed.replica.state.checkpoints.has(name)
+      )
+        advance(followed, position);
       changelog.stableOffset = this.consumer.watermarks(changelog)?.lastStableOffset ?? null;
     }
     if (hasMoved) this.events.onProgress();
@@ -115,9 +144,11 @@ export class ChangelogReader extends PollLoop {
 
   private apply(followed: FollowedChangelog, batch: FetchedBatch): void {
     const { replica, changelog } = followed;
+    let last: InputRecord | undefined;
     try {
       for (const record of recordsOf(batch)) {
         changelog.apply(record);
+        last = record;
         replica.restoredCount++;
         this.restoredCount++;
       }
@@ -126,6 +157,7 @@ export class ChangelogReader extends PollLoop {
       replica.onInvalid(error.message);
       return;
     }
+    if (last !== undefined) changelog.last = { offset: last.offset, timestamp: last.timestamp };
     advance(followed, batch.nextOffset);
     if (replica.state.uncommittedBytes > UNCOMMITTED_BYTES_MAX) replica.state.commit();
   }
@@ -133,7 +165,9 @@ export class ChangelogReader extends PollLoop {
   private assign(): void {
     const changelogs = [...this.followedByName.values()].map((it) => it.changelog);
     this.consumer.assign(
-      changelogs.map(({ topic, partition, nextOffset }) => ({ topic, partition, nextOffset })),
+      changelogs.map(({ topic, partition, nextOffset, topicId }) => {
+        return { topic, partition, nextOffset, topicId };
+      }),
     );
     this.signal.raise();
   }
@@ -141,6 +175,5 @@ export class ChangelogReader extends PollLoop {
 
 function advance({ replica, changelog }: FollowedChangelog, offset: number): void {
   changelog.nextOffset = offset;
-  const { topicId, stores } = changelog;
-  replica.state.checkpoints.set(topicPartitionKey(changelog), { offset, topicId, stores });
+  replica.state.checkpoints.set(topicPartitionKey(changelog), checkpointOf(changelog));
 }

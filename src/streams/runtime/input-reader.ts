@@ -2,16 +2,20 @@
 import { LogTruncationError, type OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { NO_TIME } from '../core/message.ts';
 import type { InputQueue } from '../core/task/input-queue.ts';
 import type { Task } from '../core/task/task.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
 import { needsPreparation } from './prepare-codecs.ts';
+import { TombstoneWatch } from './tombstone-watch.ts';
 
 type Input = TopicPartition & {
   readonly queue: InputQueue;
   /** The offset after the last chunk in the queue. */
   nextOffset: number;
+  /** Null unless the topic is read as a table. */
+  tombstones: TombstoneWatch | null;
 };
 
 /**
@@ -28,7 +32,10 @@ export class InputReader extends PollLoop {
 
   add({ queueByTopic, partition }: Task): void {
     for (const [topic, queue] of queueByTopic) {
-      const input = { topic, partition, queue, nextOffset: queue.position };
+      // The time of the last processed record stands for the time at which the table was complete.
+      const completeAtMs = queue.timeMs === NO_TIME ? null : queue.timeMs;
+      const tombstones = queue.source.isTable ? new TombstoneWatch(completeAtMs) : null;
+      const input = { topic, partition, queue, nextOffset: queue.position, tombstones };
       this.inputByName.set(topicPartitionKey(input), input);
     }
     this.assign();
@@ -57,6 +64,13 @@ export class InputReader extends PollLoop {
   protected async take(batches: readonly FetchedBatch[]): Promise<void> {
     // Copy the inputs: a task may be closed and replaced while this method awaits the loading of schemas.
     const polled = new Map(this.inputByName);
+    for (const input of await this.findMissedTombstones(polled, batches)) {
+      this.events.warn(
+        `the table of ${topicPartitionKey(input)} is more than delete.retention.ms behind, so it may keep keys ` +
+          'whose tombstones compaction has removed: reset the application to rebuild it',
+      );
+      input.tombstones = new TombstoneWatch(null);
+    }
     for (const batch of batches) {
       const input = polled.get(topicPartitionKey(batch));
       if (input === undefined) continue;
@@ -82,6 +96,7 @@ export class InputReader extends PollLoop {
         queue.add({ records: [].values(), nextOffset, sizeBytes: 0 });
       input.nextOffset = nextOffset;
       queue.endOffset = endOffset;
+      if (nextOffset >= endOffset) input.tombstones?.noteComplete();
     }
     if (hasChanged) this.events.onProgress();
   }

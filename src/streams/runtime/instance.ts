@@ -13,7 +13,6 @@ import { KafkaError } from '../../client/kafka-error.ts';
 import { withRetries } from '../../client/retries.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { sleep, yieldToEventLoop } from '../../platform/timers.ts';
-import { maxTimestamp } from '../../protocol/records/record-batch.ts';
 import { CodecNotReadyError, StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
 import { hasChangelog, type Topology } from '../core/plan/topology.ts';
@@ -145,10 +144,10 @@ export class Instance {
     });
     inputs.inspect = (batch) => {
       this.monitor.checkPartitioner(batch);
-      limits.noteInputTime(maxTimestamp(batch.bytes, 0));
+      limits.noteInputTime(batch.maxTimestamp);
     };
     this.tasks = new TaskSet({
-      ...{ topology, layout, settings, admin, engine, inputs, changelogs, events },
+      ...{ topology, layout, settings, admin, client, engine, inputs, changelogs, events },
       check: limits.check,
       drain: (running) => this.committer!.drain(running),
     });

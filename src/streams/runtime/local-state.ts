@@ -10,6 +10,8 @@ export type ChangelogFacts = LogRange & {
   readonly name: string;
   /** For the topic of global tables: the names of their stores. */
   readonly stores: readonly string[] | undefined;
+  /** The timestamp of the record at the offset of the checkpoint's last record, if the log has one that is comparable. */
+  readonly lastTimestamp: number | undefined;
 };
 
 export type TaskFacts = {
@@ -28,7 +30,9 @@ export function findProblem(storage: TaskStorage, facts: TaskFacts): string | nu
   for (const changelog of facts.changelogs) {
     const checkpoint = storage.checkpoints.get(changelog.name);
     if (checkpoint === undefined) continue;
-    if (!isWithin(checkpoint, changelog, facts.isExactlyOnce))
+    const { lastTimestamp = checkpoint.last?.timestamp } = changelog;
+    const isReplaced = lastTimestamp !== checkpoint.last?.timestamp;
+    if (isReplaced || !isWithin(checkpoint, changelog, facts.isExactlyOnce))
       return 'does not match its changelogs';
     const added = changelog.stores?.find((it) => checkpoint.stores?.includes(it) === false);
     if (added !== undefined) return `lacks the new store "${added}"`;

@@ -7,7 +7,9 @@ import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import type { FetchOptions } from '../../client/consumer/fetcher.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
-import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
+import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { RETRY_BACKOFF_MS, retryWhile } from '../../client/retries.ts';
+import { readTopicConfig } from '../../client/topic-setup.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
@@ -15,6 +17,7 @@ import { recordsOf } from './batch-records.ts';
 import type { FetchProgress } from './health/outage-detector.ts';
 import { type PreparedTopic, prepareCodecs } from './prepare-codecs.ts';
 import { Signal } from './signal.ts';
+import type { TombstoneWatch } from './tombstone-watch.ts';
 
 /** How a background loop reports to its instance. */
 export type LoopEvents = {
@@ -26,17 +29,23 @@ export type LoopEvents = {
   readonly warn: (message: string) => void;
 };
 
+type WatchedPartition = TopicPartition & { readonly tombstones: TombstoneWatch | null };
+
 const IDLE_MS = 1000;
+/** Kafka's default `delete.retention.ms`, for a principal that may not describe a topic's configs. */
+const TOMBSTONE_RETENTION_MS = 86_400_000;
 
 export abstract class PollLoop {
   protected readonly consumer: Consumer;
   protected readonly events: LoopEvents;
   protected readonly signal: Signal = new Signal();
+  private readonly client: Client;
   private isClosed = false;
   private lastError: string | null = null;
 
   constructor(client: Client, options: FetchOptions, events: LoopEvents) {
     this.consumer = new Consumer(client, options);
+    this.client = client;
     this.events = events;
   }
 
@@ -81,6 +90,38 @@ export abstract class PollLoop {
         await sleep(IDLE_MS);
       }
     }
+  }
+
+  /**
+   * Returns the partitions in which the last poll may have passed a tombstone that compaction had removed.
+   *
+   * @param watched The partitions that were polled, by `topicPartitionKey`.
+   */
+  protected async findMissedTombstones<Watched extends WatchedPartition>(
+    watched: ReadonlyMap<string, Watched>,
+    batches: readonly FetchedBatch[],
+  ): Promise<Watched[]> {
+    for (const batch of batches)
+      watched.get(topicPartitionKey(batch))?.tombstones?.noteTimestamp(batch.maxTimestamp);
+    const missed: Watched[] = [];
+    for (const it of watched.values()) {
+      const { tombstones } = it;
+      if (this.consumer.takeGap(it)) tombstones?.noteGap();
+      if (!tombstones?.hasGap) continue;
+      tombstones.retentionMs ??= await this.readTombstoneRetentionMs(it.topic);
+      if (tombstones.mayHaveMissed) missed.push(it);
+    }
+    return missed;
+  }
+
+  /** Retries until it succeeds or the loop closes, because the consumer will not fetch the polled batches again. */
+  private async readTombstoneRetentionMs(topic: string): Promise<number> {
+    const value = await retryWhile(
+      (error) => error instanceof KafkaError && error.retriable && !this.isClosed,
+      IDLE_MS,
+      () => readTopicConfig(this.client, topic, 'delete.retention.ms'),
+    );
+    return Number(value ?? TOMBSTONE_RETENTION_MS);
   }
 
   private async run(): Promise<void> {

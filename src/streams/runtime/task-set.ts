@@ -7,9 +7,12 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Admin } from '../../client/admin/admin.ts';
+import type { Client } from '../../client/client.ts';
+import { fetchRecordsAt } from '../../client/consumer/records-at.ts';
 import type { Member } from '../../client/group/member.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
+import { TimestampType } from '../../protocol/records/record-batch.ts';
 import type { TaskStatus } from '../api/running-application.ts';
 import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
 import { DamagedStateError, StreamsError } from '../core/errors.ts';
@@ -29,6 +32,7 @@ import { inputPartitions, type LocalTasks } from './membership.ts';
 import type { LoopEvents } from './poll-loop.ts';
 import { needsPreparation, preparedChangelogs } from './prepare-codecs.ts';
 import type { Settings } from './settings.ts';
+import { TombstoneWatch } from './tombstone-watch.ts';
 
 export type RunningTask = {
   readonly task: Task;
@@ -36,6 +40,8 @@ export type RunningTask = {
   readonly changelogs: Replica['changelogs'];
   /** The offsets of the last commit, by topic. */
   readonly committed: Map<string, number>;
+  /** The timestamp of the task's last record for each topic that it has written to. */
+  readonly lastTimestamps: Map<string, number>;
   /** Whether the task has produced records since the last commit. */
   hasProduced: boolean;
   lastRecordAtMs: number;
@@ -56,6 +62,7 @@ export type TaskSetDependencies = {
   readonly layout: Layout;
   readonly settings: Settings;
   readonly admin: Admin;
+  readonly client: Client;
   readonly engine: Engine;
   readonly inputs: InputReader;
   readonly changelogs: ChangelogReader;
@@ -164,10 +171,12 @@ export class TaskSet {
     const uncommitted = inputs.filter((it) => !committed.has(topicPartitionKey(it)));
     const changelogs = tasks.flatMap((it) => this.changelogPartitions(it));
     const ranges = await fetchLogRanges(this.parts.admin, [...uncommitted, ...changelogs]);
-    for (const hosted of tasks.filter((it) => this.hostedById.get(it.id) === it)) {
+    const isCurrent = (it: HostedTask): boolean => this.hostedById.get(it.id) === it;
+    const timestamps = await this.fetchLastTimestamps(tasks.filter(isCurrent));
+    for (const hosted of tasks.filter(isCurrent)) {
       if (hosted.role === 'active')
         hosted.startOffsets = startOffsets(hosted.spec!, committed, ranges);
-      hosted.replica = this.openReplica(hosted, ranges);
+      hosted.replica = this.openReplica(hosted, ranges, timestamps);
       this.parts.changelogs.follow(hosted.replica);
     }
     this.parts.events.onProgress();
@@ -196,7 +205,12 @@ export class TaskSet {
       const task = new Task(spec!, replica.state, hosted.startOffsets, taskSettings, wallMs());
       const calls = new AsyncCalls(task, events.onProgress);
       const running = { task, calls, changelogs: replica.changelogs, committed: new Map() };
-      hosted.running = { ...running, hasProduced: false, lastRecordAtMs: nowMs() };
+      hosted.running = {
+        ...running,
+        lastTimestamps: new Map(),
+        hasProduced: false,
+        lastRecordAtMs: nowMs(),
+      };
       inputs.add(task);
       settings.logger.info(
         `task ${hosted.id} is running after restoring ${replica.restoredCount} records`,
@@ -269,17 +283,42 @@ export class TaskSet {
     );
   }
 
+  /** Returns the timestamps that the changelogs now have at the offsets of the checkpoints' last records. */
+  private async fetchLastTimestamps(tasks: readonly HostedTask[]): Promise<Map<string, number>> {
+    const places = tasks.flatMap((hosted) => {
+      const { checkpoints } = this.parts.engine.open(hosted.id);
+      return this.changelogPartitions(hosted).flatMap((it) => {
+        const last = checkpoints.get(topicPartitionKey(it))?.last;
+        return last === undefined ? [] : { ...it, offset: last.offset };
+      });
+    });
+    const timestamps = new Map<string, number>();
+    for (const [name, record] of await fetchRecordsAt(this.parts.client, places)) {
+      // With LogAppendTime, a record does not have the timestamp with which a task wrote it.
+      if (record.timestampType === TimestampType.CREATE_TIME)
+        timestamps.set(name, record.timestamp);
+    }
+    return timestamps;
+  }
+
   /** Returns the partitions that restore a task, each with its range and what the topology needs from it. */
   private describeChangelogs(
     hosted: HostedTask,
     ranges: ReadonlyMap<string, LogRange>,
+    timestamps: ReadonlyMap<string, number>,
   ): (TopicPartition & ChangelogFacts)[] {
     const { globalTables } = this.parts.topology;
     return this.changelogPartitions(hosted).map((partition) => {
       const name = topicPartitionKey(partition);
       const tables = globalTables.filter((it) => it.source.topic === partition.topic);
       const stores = hosted.spec === null ? tables.map((it) => it.store.name) : undefined;
-      return { ...partition, ...ranges.get(name)!, name, stores };
+      return {
+        ...partition,
+        ...ranges.get(name)!,
+        name,
+        stores,
+        lastTimestamp: timestamps.get(name),
+      };
     });
   }
 
@@ -288,10 +327,14 @@ export class TaskSet {
     this.parts.engine.delete(id);
   }
 
-  private openReplica(hosted: HostedTask, ranges: ReadonlyMap<string, LogRange>): Replica {
+  private openReplica(
+    hosted: HostedTask,
+    ranges: ReadonlyMap<string, LogRange>,
+    timestamps: ReadonlyMap<string, number>,
+  ): Replica {
     const { engine, topology, settings } = this.parts;
     const { id, spec } = hosted;
-    const partitions = this.describeChangelogs(hosted, ranges);
+    const partitions = this.describeChangelogs(hosted, ranges, timestamps);
     const problem = findProblem(engine.open(id), {
       changelogs: partitions,
       isExactlyOnce: settings.isExactlyOnce,
@@ -313,14 +356,16 @@ export class TaskSet {
       : topology.globalTables.map((it) => it.source);
     const changelogs = partitions.map((facts) => {
       const { topic, partition, topicId, stores, start, stableEnd, end } = facts;
-      const nextOffset = Math.max(start, state.checkpoints.get(facts.name)?.offset ?? start);
+      const checkpoint = state.checkpoints.get(facts.name);
+      const nextOffset = Math.max(start, checkpoint?.offset ?? start);
+      const tombstones = new TombstoneWatch(checkpoint ? (checkpoint.completeAtMs ?? 0) : null);
       // Restore a task up to the high watermark, because open transactions may still commit, and a global table up to
       // the LSO.
       const targetOffset = spec === null ? stableEnd : end;
       const apply = this.restorer(hosted, state, facts);
       const sources = prepared.filter((it) => it.topic === topic && needsPreparation(it));
-      const position = { targetOffset, nextOffset, stableOffset: null };
-      return { topic, partition, topicId, stores, sources, apply, ...position };
+      const position = { targetOffset, nextOffset, stableOffset: null, last: checkpoint?.last };
+      return { topic, partition, topicId, stores, sources, apply, tombstones, ...position };
     });
     const onInvalid = (reason: string): void => this.restart(hosted, reason);
     return { state, changelogs, onInvalid, startedAtMs: nowMs(), restoredCount: 0 };
@@ -349,7 +394,7 @@ export class TaskSet {
 
   private restart(hosted: HostedTask, reason: string): void {
     // A global store cannot be rebuilt while running tasks read it, so the instance fails instead.
-    if (hosted.role === 'global')
+    if (hosted.role === 'global' && isRestored(hosted.replica!))
       throw new StreamsError(`a global table is out of date: ${reason}. Restart the instance.`);
     this.close(hosted);
     this.deleteState(hosted, `cannot be used (${reason})`);

@@ -28,7 +28,13 @@ export type Checkpoint = {
   readonly topicId: string;
   /** For the topic of global tables: the stores that its records went to. A store that is added later has missed them. */
   readonly stores?: readonly string[] | undefined;
+  /** A wall time at which the store lacked no record of the changelog. Earlier releases did not store it. */
+  readonly completeAtMs?: number | undefined;
+  /** The last record that the store includes. Another record at its offset shows that the log has been replaced. */
+  readonly last?: RecordMark | undefined;
 };
+
+export type RecordMark = { readonly offset: number; readonly timestamp: number };
 
 /** The writes to each table. A null value deletes its key. */
 export type Writes = ReadonlyMap<string, ReadonlyMap<ByteString, ByteString | null>>;

@@ -14,6 +14,7 @@ import { withRetries } from '../../../client/retries.ts';
 import { newUuid } from '../../../platform/new-uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { DamagedStateError } from '../../core/errors.ts';
+import { checkpointOf } from '../changelog-reader.ts';
 import type { Settings } from '../settings.ts';
 import type { RunningTask } from '../task-set.ts';
 import { partitionOf } from './partitioning.ts';
@@ -170,15 +171,18 @@ export class Committer {
    * Saves the task's store writes to the storage engine, with the changelog offsets that they correspond to. The writes
    * must already be committed in Kafka.
    */
-  checkpoint({ task, changelogs }: RunningTask): void {
+  checkpoint({ task, changelogs, lastTimestamps }: RunningTask): void {
     for (const changelog of changelogs) {
       const lastOffset =
         this.producer.deliveries(changelog.topic).get(changelog.partition)?.lastOffset ?? -1;
-      changelog.nextOffset = Math.max(changelog.nextOffset, lastOffset + 1);
-      task.state.checkpoints.set(topicPartitionKey(changelog), {
-        offset: changelog.nextOffset,
-        topicId: changelog.topicId,
-      });
+      const name = topicPartitionKey(changelog);
+      if (lastOffset >= changelog.nextOffset) {
+        const timestamp = lastTimestamps.get(changelog.topic);
+        changelog.nextOffset = lastOffset + 1;
+        changelog.last = timestamp === undefined ? undefined : { offset: lastOffset, timestamp };
+        changelog.tombstones.noteComplete();
+      } else if (task.state.checkpoints.has(name)) continue;
+      task.state.checkpoints.set(name, checkpointOf(changelog));
     }
     task.state.commit();
   }
@@ -205,6 +209,7 @@ export class Committer {
       if (partitionCount === undefined) break;
       const partition = partitionOf(record, partitionCount, running.task.partition);
       this.producer.append(topic, { key, value, headers, timestampMs, partition });
+      running.lastTimestamps.set(topic, timestampMs);
       count++;
     }
     this.parts.counters.produced += count;
