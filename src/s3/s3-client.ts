@@ -83,8 +83,14 @@ export class S3Client {
     throw this.#newError(`cannot use ${url}: ${reason}`, false);
   }
 
-  async putObject(key: string, body: Buffer): Promise<void> {
-    await this.#put({ key, body, headers: this.#options.objectHeaders });
+  async putObject(key: string, body: Buffer, metadata: Record<string, string> = {}): Promise<void> {
+    await this.#put({ key, body, headers: { ...this.#options.objectHeaders, ...metadata } });
+  }
+
+  /** Returns the headers of an object, or null if it does not exist or may not be read. */
+  async findHeaders(key: string): Promise<BufferedResponse['headers'] | null> {
+    const { status, headers } = await this.#send({ method: 'HEAD', key });
+    return status < 300 ? headers : null;
   }
 
   /** Reads an object, or a range of it that is not empty. */
@@ -114,12 +120,12 @@ export class S3Client {
   }
 
   /** Starts a multipart upload and returns its id. */
-  async createUpload(key: string): Promise<string> {
+  async createUpload(key: string, metadata: Record<string, string> = {}): Promise<string> {
     const answer = await this.#expect({
       method: 'POST',
       key,
       query: 'uploads=',
-      headers: this.#options.objectHeaders,
+      headers: { ...this.#options.objectHeaders, ...metadata },
     });
     const id = /<UploadId>([^<]+)</.exec(answer.body.toString())?.[1];
     if (id === undefined)

@@ -83,8 +83,13 @@ export type SourcePlugin<Config = unknown> = ConnectorBase<'source', Config> & {
 };
 
 export type SinkContext = TaskContext & {
-  /** Makes the worker continue a partition at this offset. It may be called from `assigned` and `put`. */
-  seek(next: TopicPartitionOffset): void;
+  /**
+   * Makes the worker continue a partition at this offset. It may be called from `assigned` and `put`.
+   *
+   * `lastTimestamp` is that of the record before the offset, as the sink received it. The task fails if the partition now
+   * has another record there, because its topic was recreated or restored.
+   */
+  seek(next: TopicPartitionOffset, lastTimestamp?: number): void;
   /**
    * Reports a record that the target refuses. It resolves, and the record is skipped, only if `errors.tolerance` is `all`
    * and the connector has a dead letter queue or `errors.log.enable=true`. Otherwise it rejects, and the task fails.

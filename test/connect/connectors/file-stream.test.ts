@@ -104,7 +104,7 @@ describe('the FileStream connectors', () => {
     await kafka.records('lines', { count: 1 });
     await first.stop();
     expect(await runtime.readOffsets(connectorOf(source))).toEqual([
-      { partition: { filename: input }, offset: { position: 7 } },
+      { partition: { filename: input }, offset: { position: 7, checksum: expect.any(Number) } },
     ]);
     appendFileSync(input, 'shed\n');
     start(source);

@@ -29,6 +29,7 @@ import {
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
 import { POLL_OPTIONS, startWorker } from '../worker/herder/test-worker.ts';
+import { worker as taskWorker } from '../worker/tasks/task-fixture.ts';
 
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const PARTITION = { topic: 't', partition: 0 };
@@ -134,6 +135,40 @@ if (IS_FULL_TIER) {
     expect(worker.log).toEqual([]);
   });
 }
+
+it('continues after a source topic is deleted, and copies a recreated one from its start', async () => {
+  const [source, target] = [await startCluster(), await startCluster()];
+  const { start, log } = await taskWorker(target.kafka);
+  const config = {
+    'connector.class': 'MirrorSource',
+    ...Object.fromEntries(['key', 'value', 'header'].map((role) => [`${role}.converter`, BYTES])),
+    'source.cluster.alias': 'A',
+    'source.cluster.bootstrap.servers': source.kafka.bootstrapServers,
+    'target.cluster.bootstrap.servers': target.kafka.bootstrapServers,
+  };
+  const send = (topic: string, values: string) =>
+    source.kafka.produce(
+      topic,
+      [...values].map((value) => ({ value })),
+    );
+  const copyOf = async (topic: string) =>
+    (await target.kafka.records(`A.${topic}`)).map(({ value }) => value).join('');
+  for (const topic of ['gone', 'kept']) await send(topic, 'a');
+  const first = start(config);
+  for (const topic of ['A.gone', 'A.kept']) await target.kafka.records(topic, { count: 1 });
+  await source.admin.topics.delete(['gone']);
+  await expect.poll(() => log.join(), POLL_OPTIONS).toContain('topic gone does not exist');
+  await send('kept', 'b');
+  await expect.poll(() => copyOf('kept'), POLL_OPTIONS).toBe('ab');
+  await first.stop();
+  expect(first.states).not.toContain('FAILED');
+
+  await source.admin.topics.delete(['kept']);
+  await send('kept', 'vwxyz');
+  start(config);
+  await expect.poll(() => copyOf('kept'), POLL_OPTIONS).toBe('abvwxyz');
+  expect(log.join()).toContain('topic kept was deleted and recreated');
+});
 
 it('replicates the literal ACLs of topics, without the permission to write', async () => {
   const config = {

@@ -1,4 +1,6 @@
 /** `FileStreamSourceConnector`: writes each line of a growing file, or of standard input, to a topic. */
+import { crc32c } from '../../../base/crc32c.ts';
+import type { BrokerLogger } from '../../../base/logger.ts';
 import { type ConfigOf, defineConfig, nonEmpty, rangeReason, setting } from '../../data/config.ts';
 import { NULL_DATA } from '../../data/data.ts';
 import { ConnectError } from '../../data/errors.ts';
@@ -27,6 +29,9 @@ type Config = ConfigOf<typeof definition>;
 const STRING_SCHEMA = primitiveSchema('string');
 const NO_HEADERS: readonly Header[] = [];
 const CHUNK_BYTES = 256 * 1024;
+/** An offset has the checksum of this many bytes before its position, which shows whether the file still has them. */
+const CHECKED_BYTES = 128;
+const NO_BYTES = Buffer.alloc(0);
 
 const plugin: SourcePlugin<Config> = {
   kind: 'source',
@@ -49,7 +54,7 @@ const plugin: SourcePlugin<Config> = {
     // The offset of a named pipe has no position.
     if (offset?.['position'] !== null) checkPosition({ partition, offset });
     const input = config.file ? new FileInput(config.file, context.log) : new StandardInput();
-    return new FileSourceTask(config, input, partition, Number(offset?.['position'] ?? 0));
+    return new FileSourceTask(config, input, { partition, offset }, context.log);
   },
 };
 
@@ -75,24 +80,45 @@ class FileSourceTask implements SourceTask {
   private readonly config: Config;
   private readonly input: LineInput;
   private readonly partition: Flat;
+  private readonly log: BrokerLogger;
   /** Null until the input's first bytes have shown its encoding. */
   private lines: LineSplitter | null = null;
   private readPosition: number;
+  /** The bytes of a file that end at `readPosition`: the last chunk, and some bytes before it. */
+  private recent: Buffer = NO_BYTES;
+  /** The checksum of the stored offset. Java's offsets have none. */
+  private readonly storedChecksum: Flat[string];
 
-  constructor(config: Config, input: LineInput, partition: Flat, position: number) {
+  constructor(
+    config: Config,
+    input: LineInput,
+    { partition, offset }: Position,
+    log: BrokerLogger,
+  ) {
     this.config = config;
     this.input = input;
     this.partition = partition;
-    this.readPosition = position;
+    this.log = log;
+    this.readPosition = Number(offset?.['position'] ?? 0);
+    this.storedChecksum = offset?.['checksum'] ?? null;
   }
 
   async poll(): Promise<SourceRecord[]> {
     this.lines ??= await this.newSplitter();
     if (this.lines === null) return this.atEnd();
+    if (!(await this.matchesStoredOffset())) return this.onOtherContent();
     let records = this.takeLines(this.lines);
     while (records.length === 0) {
-      const chunk = await this.input.read(this.readPosition, CHUNK_BYTES);
+      // Read the last bytes again, because a file can be truncated and grow past the position between two reads.
+      const known = this.recent.subarray(-2 * CHECKED_BYTES);
+      const bytes = await this.input.read(
+        this.readPosition - known.length,
+        known.length + CHUNK_BYTES,
+      );
+      const chunk = bytes.subarray(known.length);
       if (chunk.length === 0) return this.atEnd();
+      if (!known.equals(bytes.subarray(0, known.length))) return this.onOtherContent();
+      if (this.input.isSeekable) this.recent = bytes;
       this.readPosition += chunk.length;
       this.lines.push(chunk);
       records = this.takeLines(this.lines);
@@ -105,10 +131,36 @@ class FileSourceTask implements SourceTask {
   }
 
   private async atEnd(): Promise<SourceRecord[]> {
-    if (!(await this.input.startsOver(this.readPosition))) return [];
+    return (await this.input.startsOver(this.readPosition)) ? this.startOver() : [];
+  }
+
+  private onOtherContent(): SourceRecord[] {
+    this.log.warn(
+      `${this.config.file} has other content before the offset ${this.readPosition}: reading it from the start`,
+    );
+    return this.startOver();
+  }
+
+  /** Loads the bytes before the stored position once. `atEnd` deals with a file that is too short. */
+  private async matchesStoredOffset(): Promise<boolean> {
+    const { readPosition, storedChecksum } = this;
+    if (readPosition === 0 || this.recent.length > 0 || !this.input.isSeekable) return true;
+    const sizeBytes = Math.min(readPosition, CHECKED_BYTES);
+    const bytes = await this.input.read(readPosition - sizeBytes, sizeBytes);
+    if (bytes.length < sizeBytes) return true;
+    this.recent = bytes;
+    return storedChecksum === null || storedChecksum === this.checksumAt(readPosition);
+  }
+
+  private checksumAt(position: number): number {
+    const end = this.recent.length - Math.max(0, this.readPosition - position);
+    return crc32c(this.recent, Math.max(0, end - CHECKED_BYTES), end);
+  }
+
+  private startOver(): SourceRecord[] {
     // The content that has ended cannot complete its last line any more.
     const records = this.lines?.end() ? this.takeLines(this.lines) : [];
-    [this.lines, this.readPosition] = [null, 0];
+    [this.lines, this.readPosition, this.recent] = [null, 0, NO_BYTES];
     const position = { partition: this.partition, offset: { position: 0 } };
     return records.map((record) => ({ ...record, position }));
   }
@@ -135,7 +187,9 @@ class FileSourceTask implements SourceTask {
         headers: NO_HEADERS,
         position: {
           partition: this.partition,
-          offset: { position: this.input.isSeekable ? line.endPosition : null },
+          offset: this.input.isSeekable
+            ? { position: line.endPosition, checksum: this.checksumAt(line.endPosition) }
+            : { position: null },
         },
       });
     }

@@ -28,6 +28,7 @@ export type HdfsLayout = {
 
 type Manifest = {
   readonly nextOffset: number;
+  readonly lastTimestamp?: number | null;
   readonly moves: readonly (readonly [from: string, to: string])[];
 };
 /** `isComplete`: the last part has been uploaded, and the parts may or may not have been concatenated. */
@@ -38,6 +39,7 @@ const LEASE_PREFIX = 'lease-';
 
 export class HdfsStore implements PartitionStore {
   nextOffset: number | null = null;
+  lastTimestamp: number | undefined;
   readonly #client: WebHdfsClient;
   readonly #layout: HdfsLayout;
   readonly #lease: string;
@@ -80,11 +82,17 @@ export class HdfsStore implements PartitionStore {
     }
   }
 
-  async commit({ files, nextOffset }: Rotation): Promise<void> {
+  async commit({ files, firstOffset, nextOffset, lastTimestamp }: Rotation): Promise<void> {
+    if (firstOffset < (this.nextOffset ?? 0)) {
+      throw new ConnectError(
+        `${this.#layout.topicDirectory} has files beyond offset ${firstOffset} already, so the topic was recreated, ` +
+          "truncated or restored. Move the sink's data of that topic away, or write to another place",
+      );
+    }
     const moves = files.map(
       (file) => [`${this.#uploads.get(file)!.path}.0`, this.#layout.pathOf(file)] as const,
     );
-    const manifest: Manifest = { nextOffset, moves };
+    const manifest: Manifest = { nextOffset, lastTimestamp, moves };
     const draft = `${this.#lease}/${MANIFEST}`;
     await this.#asOwner(this.#client.write(draft, Buffer.from(JSON.stringify(manifest))));
     for (const [from, to] of moves) {
@@ -95,6 +103,7 @@ export class HdfsStore implements PartitionStore {
     }
     await this.#asOwner(this.#client.rename(draft, `${this.#layout.logDirectory}/${MANIFEST}`));
     await this.#move(manifest);
+    this.nextOffset = nextOffset;
   }
 
   /** The next owner removes the temporary files, after it has moved those that a manifest lists. */
@@ -119,6 +128,7 @@ export class HdfsStore implements PartitionStore {
     if (manifest !== null) await this.#move(manifest);
     // Without a manifest, files may exist that Confluent's connector wrote.
     this.nextOffset = manifest?.nextOffset ?? (await this.#findNextOffset(topicDirectory));
+    this.lastTimestamp = manifest?.lastTimestamp ?? undefined;
     for (const path of leftovers) await client.remove(path);
     await client.makeDirectories(this.#temporary);
   }

@@ -36,30 +36,30 @@ export class RemoteTopics {
     this.isExcluded = matchesAnyPattern(config['config.properties.exclude']);
   }
 
-  /** Creates `name` as the replica of a topic, or adds the partitions that it lacks. */
-  async create(topic: string, name: string, partitions: number): Promise<void> {
+  /** Creates `name` as the replica of a topic, or adds the partitions that it lacks. Returns whether it is new. */
+  async create(topic: string, name: string, partitions: number): Promise<boolean> {
     const [known] = (await this.targetClient.fetchMetadata([name])).topics;
     if (known!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       const set = (await this.configChanges(topic)).filter(({ operation }) => operation === 'set');
       const configs = new Map(set.map((it) => [it.name, it.value!]));
       const replicationFactor = this.config['replication.factor'] ?? undefined;
-      await createMissingTopic(this.targetClient, {
+      return createMissingTopic(this.targetClient, {
         name,
         partitions,
         replicationFactor,
         replicationFactorMax: REPLICAS_MAX,
         configs,
       });
-      return;
     }
     checkResponse(`describing topic ${name} in the target`, known!.errorCode);
-    if (known!.partitions.length >= partitions) return;
+    if (known!.partitions.length >= partitions) return false;
     const [added] = await this.target.topics.addPartitions([{ name, count: partitions }]);
     // Another task may have added them in the meantime.
     if (added!.errorCode !== ErrorCode.INVALID_PARTITIONS) {
       checkResponse(`adding partitions to ${name}`, added!.errorCode, added!.errorMessage);
     }
     await waitForPartitions(this.targetClient, name, partitions);
+    return false;
   }
 
   async syncConfigs(topic: string): Promise<void> {

@@ -2,8 +2,11 @@
 import { messageOf } from '../../../base/error-message.ts';
 import { Client } from '../../../client/client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
+import { gapWarning } from '../../../client/consumer/consumer-errors.ts';
 import type { LogEnd } from '../../../client/consumer/consumer-options.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
+import { fetchRecordsAt } from '../../../client/consumer/records-at.ts';
+import { isMissingTopic } from '../../../client/kafka-error.ts';
 import {
   type Position,
   type TopicPartition,
@@ -14,6 +17,7 @@ import { logRecord } from '../../../client/topic-log.ts';
 import { createMissingTopic } from '../../../client/topic-setup.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { RetriableError } from '../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../data/record.ts';
 import { clientOptionsOf, clientPropertiesOf, internalTopic } from './clusters.ts';
@@ -65,6 +69,7 @@ export class ReplicationTask implements SourceTask {
       offsetReset: (reset ?? 'earliest') as LogEnd | 'none',
       onOffsetReset: ({ message }) =>
         context.log.warn(`records of the source may be skipped or repeated: ${message}`),
+      onGap: (partition) => context.log.warn(gapWarning(partition)),
     });
     this.syncProducer = new Producer(this.clients.syncs);
     this.syncs = new OffsetSyncQueue(config['offset.lag.max']);
@@ -103,8 +108,14 @@ export class ReplicationTask implements SourceTask {
       this.attempt('replicating ACLs', this.remoteTopics.syncAcls()),
     );
     await this.writeSyncs();
-    if (consumer.assignment.length > 0)
-      return (await consumer.pollRecords()).map((it) => this.replicaOf(it));
+    try {
+      if (consumer.assignment.length > 0)
+        return (await consumer.pollRecords()).map((it) => this.replicaOf(it));
+    } catch (error) {
+      if (!isMissingTopic(error)) throw error;
+      this.context.log.warn(`replication continues with the other topics: ${messageOf(error)}`);
+      schedules.topics.makeDue();
+    }
     await sleep(IDLE_MS, this.context.signal);
     return [];
   }
@@ -133,7 +144,7 @@ export class ReplicationTask implements SourceTask {
   private async refreshTopics(): Promise<void> {
     const isOwn = ownershipOf(this.config);
     const assigned = new Set(this.consumer.assignment.map(topicPartitionKey));
-    const next: (TopicPartition | Position)[] = [];
+    const next: TopicPartition[] = [];
     for (const { name, errorCode, partitions } of (await this.clients.source.fetchMetadata(null))
       .topics) {
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || !this.policy.isReplicated(name!))
@@ -143,17 +154,44 @@ export class ReplicationTask implements SourceTask {
         .filter(({ topic, partition }) => isOwn(topic, partition));
       if (own.length > 0)
         await this.remoteTopics.create(name!, this.policy.remoteName(name!), partitions.length);
-      for (const it of own)
-        next.push(assigned.has(topicPartitionKey(it)) ? it : await this.startOf(it));
+      for (const it of own) next.push(it);
     }
-    this.consumer.assign(next);
+    const starts = await this.findStarts(next.filter((it) => !assigned.has(topicPartitionKey(it))));
+    this.consumer.assign(next.map((it) => starts.get(topicPartitionKey(it)) ?? it));
   }
 
-  private async startOf(partition: TopicPartition): Promise<TopicPartition | Position> {
-    const last = Number(
-      (await this.context.offset(this.sourcePartitionOf(partition)))?.['offset'] ?? -1,
-    );
-    return last < 0 ? partition : { ...partition, nextOffset: last + 1 };
+  /** Returns the position after the stored offset of each partition that has one, unless its log has been replaced. */
+  private async findStarts(partitions: readonly TopicPartition[]): Promise<Map<string, Position>> {
+    const stored = [];
+    for (const it of partitions) {
+      const fields = await this.context.offset(this.sourcePartitionOf(it));
+      const offset = Number(fields?.['offset'] ?? -1);
+      const topicId = fields?.['topic_id']?.toString();
+      if (offset >= 0) stored.push({ ...it, offset, topicId, timestamp: fields?.['timestamp'] });
+    }
+    const checked = stored.filter(({ timestamp }) => timestamp !== undefined);
+    const records = await fetchRecordsAt(this.clients.consumer, checked).catch((error: unknown) => {
+      throw isMissingTopic(error) ? new RetriableError(messageOf(error)) : error;
+    });
+    const starts = new Map<string, Position>();
+    for (const { topic, partition, offset, topicId, timestamp } of stored) {
+      const name = topicPartitionKey({ topic, partition });
+      const record = records.get(name);
+      // The consumer itself notices another topic id.
+      if (
+        record === undefined ||
+        record.timestamp === timestamp ||
+        record.batch!.topicId !== topicId
+      )
+        starts.set(name, { topic, partition, nextOffset: offset + 1, topicId });
+      else {
+        this.context.log.warn(
+          `${name} has another record at offset ${offset} than was replicated, so its log was restored or truncated: ` +
+            'replication starts again by auto.offset.reset',
+        );
+      }
+    }
+    return starts;
   }
 
   private sourcePartitionOf({ topic, partition }: TopicPartition): Flat {
@@ -168,7 +206,15 @@ export class ReplicationTask implements SourceTask {
       key: bytesData(record.key),
       value: bytesData(record.value),
       headers: record.headers.map(({ key, value }) => [key, bytesData(value)]),
-      position: { partition: this.sourcePartitionOf(record), offset: { offset: record.offset } },
+      // Java's connector reads only `offset`, and ignores the other fields.
+      position: {
+        partition: this.sourcePartitionOf(record),
+        offset: {
+          offset: record.offset,
+          topic_id: record.batch!.topicId,
+          timestamp: record.timestamp,
+        },
+      },
     };
   }
 

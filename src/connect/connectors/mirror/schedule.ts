@@ -15,6 +15,10 @@ export class Schedule {
     return Math.max(0, this.dueAtMs - nowMs());
   }
 
+  makeDue(): void {
+    this.dueAtMs = 0;
+  }
+
   /** Runs the job if it is due. A job that throws stays due. */
   async runIfDue(job: () => Promise<void>): Promise<void> {
     if (this.remainingMs > 0) return;

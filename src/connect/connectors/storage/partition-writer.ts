@@ -3,7 +3,6 @@
  * of a rotation hold a contiguous range of offsets. Unless a rule reads the wall clock, the files depend only on the
  * records: a task that resumes at the start of a rotation writes the same files again.
  */
-import type { Data } from '../../data/data.ts';
 import { DataError } from '../../data/errors.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import type { FileFormat } from './file-format.ts';
@@ -34,6 +33,8 @@ export type Rotation = {
   readonly files: readonly PendingFile[];
   readonly firstOffset: number;
   readonly nextOffset: number;
+  /** The timestamp of the record before `nextOffset`. */
+  readonly lastTimestamp: number | null;
 };
 
 export class PartitionWriter {
@@ -46,6 +47,7 @@ export class PartitionWriter {
   #firstOffset = 0;
   #nextOffset = 0;
   #firstTimestamp = 0;
+  #lastTimestamp: number | null = null;
   #scheduledAtMs = Infinity;
 
   constructor(rules: RotationRules, area: SpillArea) {
@@ -70,6 +72,8 @@ export class PartitionWriter {
     const directory = `${record.topic}/${rules.partitioner.directoryOf(record, timestamp)}`;
     let file = this.#open.get(directory);
     const isDue =
+      // The offsets go back if the topic was recreated or truncated.
+      record.origin.offset < this.#nextOffset ||
       timestamp - this.#firstTimestamp >= rules.intervalMs ||
       wallMs >= this.#scheduledAtMs ||
       (file === undefined
@@ -77,7 +81,7 @@ export class PartitionWriter {
         : needsNewFile(rules.compatibility, file.schema, record.value.schema));
     if (file === undefined || isDue) {
       // The file is started before the rotation, so that a rejected record does not change where files end.
-      file = this.#start(directory, record.value, record.origin.offset);
+      file = this.#start(directory, record);
       if (isDue) this.#rotate();
       this.#open.set(directory, file);
     } else {
@@ -85,6 +89,7 @@ export class PartitionWriter {
     }
     file.lastOffset = record.origin.offset;
     this.#nextOffset = record.origin.offset + 1;
+    this.#lastTimestamp = record.timestamp;
     if (this.#recordCount++ === 0) {
       this.#firstOffset = record.origin.offset;
       this.#firstTimestamp = timestamp;
@@ -101,14 +106,15 @@ export class PartitionWriter {
     if (hasElapsed || wallMs >= this.#scheduledAtMs) this.#rotate();
   }
 
-  #start(directory: string, data: Data, offset: number): PendingFile {
+  #start(directory: string, record: SinkRecord): PendingFile {
+    const data = record.value;
     // A record's field or topic must not lead out of the topic's directory.
     if (/(^|\/)\.\.?(\/|$)/.test(directory) || /\p{Surrogate}/u.test(directory)) {
       throw new DataError(`${JSON.stringify(directory)} is not a valid directory`);
     }
     this.#rules.checkDirectory(directory);
     const encoder = this.#rules.format.open(data.schema);
-    const file = new PendingFile(directory, data.schema, offset, encoder, this.#area);
+    const file = new PendingFile(directory, data.schema, record, encoder, this.#area);
     file.write(data);
     return file;
   }
@@ -116,7 +122,12 @@ export class PartitionWriter {
   #rotate(): void {
     if (this.#recordCount === 0) return;
     const files = [...this.#open.values()];
-    this.rotations.push({ files, firstOffset: this.#firstOffset, nextOffset: this.#nextOffset });
+    this.rotations.push({
+      files,
+      firstOffset: this.#firstOffset,
+      nextOffset: this.#nextOffset,
+      lastTimestamp: this.#lastTimestamp,
+    });
     this.#open.clear();
     this.#recordCount = 0;
   }

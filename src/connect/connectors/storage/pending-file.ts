@@ -1,5 +1,6 @@
 /** A file from its first record until its upload. Its bytes depend only on its records, whether or not they were spilled. */
 import type { Data, Schema } from '../../data/data.ts';
+import type { SinkRecord } from '../../data/record.ts';
 import type { FileEncoder } from './file-format.ts';
 import { type SpillArea, SpillBuffer } from './spill-buffer.ts';
 
@@ -8,6 +9,8 @@ export class PendingFile {
   readonly directory: string;
   readonly schema: Schema | null;
   readonly firstOffset: number;
+  /** The timestamp of the first record. It tells that record from another one at the same offset. */
+  readonly firstTimestamp: number | null;
   lastOffset: number;
   /** The bytes of the file that have not been uploaded. */
   readonly output: SpillBuffer;
@@ -20,14 +23,15 @@ export class PendingFile {
   constructor(
     directory: string,
     schema: Schema | null,
-    offset: number,
+    { origin, timestamp }: SinkRecord,
     encoder: FileEncoder,
     area: SpillArea,
   ) {
     this.directory = directory;
     this.schema = schema;
-    this.firstOffset = offset;
-    this.lastOffset = offset;
+    this.firstOffset = origin.offset;
+    this.firstTimestamp = timestamp;
+    this.lastOffset = origin.offset;
     this.output = new SpillBuffer(area);
     this.#encoder = encoder;
     this.#records = new SpillBuffer(area);

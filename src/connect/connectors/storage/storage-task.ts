@@ -21,6 +21,8 @@ import type { StorageConfig } from './storage-settings.ts';
 export type PartitionStore = {
   /** The offset after the committed files, if the store records it. */
   readonly nextOffset: number | null;
+  /** The timestamp of the record before `nextOffset`, if the store records it. */
+  readonly lastTimestamp?: number | undefined;
   /** Uploads the next bytes of a file. */
   upload(file: PendingFile, bytes: Buffer, isLast: boolean): Promise<void>;
   /** Makes the uploaded files of a rotation visible. */
@@ -78,7 +80,7 @@ export class StorageTask implements SinkTask {
         takenOffset: -1,
       });
       if (store.nextOffset !== null)
-        this.#context.seek({ topic, partition, offset: store.nextOffset });
+        this.#context.seek({ topic, partition, offset: store.nextOffset }, store.lastTimestamp);
     }
   }
 

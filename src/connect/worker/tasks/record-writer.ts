@@ -1,6 +1,6 @@
 /** The producer of a task. It opens topics on first use, and keeps the first failure so that no later offset is stored. */
 import type { Client } from '../../../client/client.ts';
-import { KafkaError } from '../../../client/kafka-error.ts';
+import { isMissingTopic, type KafkaError } from '../../../client/kafka-error.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type {
   ProducerOptions,
@@ -8,7 +8,6 @@ import type {
   SentRecord,
 } from '../../../client/producer/producer-types.ts';
 import { createMissingTopic } from '../../../client/topic-setup.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ClientSettings } from '../settings/client-settings.ts';
 import type { StorageTopic } from '../settings/worker-settings.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
@@ -102,8 +101,4 @@ export class RecordWriter {
     this.failure ??= { error };
     this.control.fail(error);
   }
-}
-
-export function isMissingTopic(error: unknown): boolean {
-  return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }

@@ -10,18 +10,19 @@ import { messageOf } from '../../../base/error-message.ts';
 import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
 import type { Client } from '../../../client/client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
-import { KafkaError } from '../../../client/kafka-error.ts';
+import { gapWarning } from '../../../client/consumer/consumer-errors.ts';
+import { fetchRecordsAt } from '../../../client/consumer/records-at.ts';
+import { isMissingTopic, KafkaError } from '../../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../../platform/timers.ts';
-import { RetriableError } from '../../data/errors.ts';
+import { ConnectError, RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
 import { removeStaleMembers } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
 import { DeadLetterQueue } from './dead-letter-queue.ts';
 import { ErrorPolicy, type FailedRecord } from './error-policy.ts';
-import { isMissingTopic } from './record-writer.ts';
 import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
 import { SinkProgress } from './sink-progress.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
@@ -29,6 +30,8 @@ import type { TaskDependencies } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
 const IDLE_MS = 1000;
+
+type Seek = TopicPartitionOffset & { readonly lastTimestamp: number | undefined };
 
 export class SinkRunner {
   private readonly parts: TaskDependencies<SinkPlugin>;
@@ -43,7 +46,7 @@ export class SinkRunner {
   private readonly progress: SinkProgress = new SinkProgress();
   private readonly pluginAbort: AbortController = new AbortController();
   /** The offsets that the plug-in has asked to continue at, by `topicPartitionKey`. */
-  private readonly seeks: Map<string, TopicPartitionOffset> = new Map();
+  private readonly seeks: Map<string, Seek> = new Map();
   private task!: SinkTask;
   /** False after the plug-in has thrown a permanent error. It may have lost buffered records, so nothing is committed. */
   private isPluginIntact = true;
@@ -66,6 +69,7 @@ export class SinkRunner {
         control.log.warn(
           `${message}, so the task resets its offset and may skip or repeat records`,
         ),
+      onGap: (partition) => control.log.warn(gapWarning(partition)),
       listener: {
         onAssigned: (partitions) => this.onAssigned(partitions),
         onRevoked: (partitions, isLost) => this.onRevoked(partitions, isLost),
@@ -111,7 +115,8 @@ export class SinkRunner {
     });
     return {
       ...this.control.pluginContext(this.pluginAbort.signal),
-      seek: (next) => void this.seeks.set(topicPartitionKey(next), next),
+      seek: (next, lastTimestamp) =>
+        void this.seeks.set(topicPartitionKey(next), { ...next, lastTimestamp }),
       reject: (record, error) =>
         this.errors.reject(error, stage, culpritOf(record)).catch((failure: unknown) => {
           // The task fails even if the plug-in catches the error, because the record's offset must not be committed.
@@ -163,7 +168,7 @@ export class SinkRunner {
 
   private async step(): Promise<void> {
     const { control, consumer, backlog } = this;
-    this.applySeeks();
+    if (this.seeks.size > 0) await this.applySeeks();
     if (nowMs() >= this.commitDueAtMs) await this.commit();
     if (consumer.mayRebalance) await consumer.update();
     if (control.isStopping) return;
@@ -238,7 +243,7 @@ export class SinkRunner {
         this.callPlugin(async () => task.assigned?.(partitions)),
       );
     }
-    this.applySeeks();
+    await control.retry('resuming partitions', () => this.applySeeks());
     control.markRunning();
   }
 
@@ -258,8 +263,8 @@ export class SinkRunner {
   }
 
   /** Applies the plug-in's seeks. One for a partition that is not assigned yet waits for the assignment. */
-  private applySeeks(): void {
-    if (this.seeks.size === 0) return;
+  private async applySeeks(): Promise<void> {
+    await this.checkSeeks();
     for (const partition of this.consumer.assignment) {
       const key = topicPartitionKey(partition);
       const next = this.seeks.get(key);
@@ -267,6 +272,20 @@ export class SinkRunner {
       this.seeks.delete(key);
       this.progress.accept(next, next.offset, next.offset);
       this.seek(next);
+    }
+  }
+
+  private async checkSeeks(): Promise<void> {
+    const checked = this.consumer.assignment
+      .flatMap((it) => this.seeks.get(topicPartitionKey(it)) ?? [])
+      .filter(({ lastTimestamp }) => lastTimestamp !== undefined)
+      .map((it) => ({ ...it, offset: it.offset - 1 }));
+    for (const [name, { offset, timestamp }] of await fetchRecordsAt(this.client, checked)) {
+      if (timestamp === this.seeks.get(name)!.lastTimestamp) continue;
+      throw new ConnectError(
+        `${name} has another record at offset ${offset} than the sink has stored, so its topic was recreated or ` +
+          "restored. Move the sink's data of that topic away, or write to another place",
+      );
     }
   }
 

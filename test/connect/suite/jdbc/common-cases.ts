@@ -283,7 +283,10 @@ function reads(): void {
       mysql: `${current.name}.items`,
       sqlite: 'items',
     }[current.kind];
-    expect(position).toEqual({ partition: { protocol: '1', table }, offset: { incrementing: 2n } });
+    expect(position).toEqual({
+      partition: { protocol: '1', table },
+      offset: { incrementing: 2n, checksum: expect.any(Number) },
+    });
     const second = await source(BY_ID, (partition) =>
       'protocol' in partition ? null : position.offset,
     );

@@ -128,7 +128,10 @@ class Player {
         response.status,
         response.headers.location,
       ]);
-      expect(comparableBody(path, actual.json), label).toEqual(comparableBody(path, expected));
+      expect(
+        comparableBody(path, actual.json && JSON.parse(withoutChecksums(actual.text))),
+        label,
+      ).toEqual(comparableBody(path, expected));
       if (actual.json !== undefined)
         expect(actual.headers['content-type'], label).toBe('application/json');
     }
@@ -136,7 +139,8 @@ class Player {
 
   private async checkOffset({ connector, offset }: Json): Promise<void> {
     const { offsets } = await this.worker!.get(`/connectors/${connector}/offsets`);
-    expect(offsets.map((entry: Json) => Object.values(entry.offset)[0])).toContain(offset);
+    const numberOf = (entry: Json) => entry.offset.position ?? Object.values(entry.offset)[0];
+    expect(offsets.map(numberOf)).toContain(offset);
   }
 
   /** The config topic must have the same records for each connector, and the status topic the same latest records. */
@@ -168,10 +172,15 @@ class Player {
 
   private async read(topic: string): Promise<Json[]> {
     const records = await this.kafka.records(topic, {
-      decode: (bytes: Json) => bytes && Buffer.from(bytes).toString(),
+      decode: (bytes: Json) => bytes && withoutChecksums(Buffer.from(bytes).toString()),
     });
     return records.map((record) => ({ ...record, headers: Object.entries(record.headers) }));
   }
+}
+
+/** The offsets of the FileStream source have a checksum besides Java's position. */
+function withoutChecksums(text: string): string {
+  return text.replace(/"checksum":\d+,|,"checksum":\d+/g, '');
 }
 
 /** Java prints a map in the order of its hash table. */

@@ -1,4 +1,6 @@
 /** The incrementing and timestamp modes: the query for new rows, and the offset of each row. */
+import { crc32c } from '../../../../base/crc32c.ts';
+import { toBuffer } from '../../../../base/to-buffer.ts';
 import { ConnectError, DataError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
 import { matchesAny } from '../../sql/name-patterns.ts';
@@ -14,7 +16,7 @@ import type { QuerySource } from './tables.ts';
 /** Throws unless a stored offset has the shape that the connector writes. */
 export function checkOffset(offset: Flat): void {
   for (const [key, value] of Object.entries(offset)) {
-    if (!['incrementing', 'timestamp', 'timestamp_nanos'].includes(key)) {
+    if (!['incrementing', 'timestamp', 'timestamp_nanos', 'checksum'].includes(key)) {
       throw new ConnectError(
         `Invalid offset key ${key}: expected incrementing, timestamp or timestamp_nanos`,
       );
@@ -23,6 +25,15 @@ export function checkOffset(offset: Flat): void {
       throw new ConnectError(`The offset's ${key} must be an integer`);
     }
   }
+}
+
+/** Returns a checksum of a row's values, with which an offset tells its row from another one with the same id. */
+export function checksumOf(row: Row): number {
+  const texts = row.map((cell) =>
+    cell instanceof Uint8Array ? toBuffer(cell).toString('hex') : cell?.toString(),
+  );
+  const bytes = Buffer.from(JSON.stringify(texts));
+  return crc32c(bytes, 0, bytes.length);
 }
 
 export function timestampOffset(instant: SecondsAndMicros): Flat {
@@ -119,14 +130,29 @@ export class IncrementalQuery {
     return { sql: `${select}\n${where} ${this.config['query.suffix']}`.trim(), values };
   }
 
+  /** Whether the offset is the id of a table's row, so that the row can be read again. */
+  get tracksRow(): boolean {
+    return this.config.mode === 'incrementing' && this.feed.table !== undefined;
+  }
+
+  /** Returns the query for the row of an offset, or else for the row before it. */
+  rowStatement(offset: Flat): Statement {
+    const id = this.quote(this.idColumn!);
+    const sql = `${this.feed.select} WHERE ${id} <= ${this.dialect.placeholder(1)} ORDER BY ${id} DESC LIMIT 1`;
+    return { sql, values: [BigInt(offset['incrementing']!)] };
+  }
+
+  /** A column may be qualified, as in `o.id`, when a custom query joins tables. */
+  private quote(name: string): string {
+    return name.split('.').map(this.dialect.quote).join('.');
+  }
+
   /** The values have the order of the Java connector's, on which a query with placeholders of its own relies. */
   private criteria(offset: Flat | null, end: SecondsAndMicros): [sql: string, values: Cell[]] {
     const { dialect, zone } = this;
-    // A column may be qualified, as in `o.id`, when a custom query joins tables.
-    const quote = (name: string): string => name.split('.').map(dialect.quote).join('.');
-    const id = this.idColumn === null ? null : quote(this.idColumn);
+    const id = this.idColumn === null ? null : this.quote(this.idColumn);
     const lastId = BigInt(offset?.['incrementing'] ?? -1);
-    const times = this.timeColumns.map(quote);
+    const times = this.timeColumns.map((name) => this.quote(name));
     if (times.length === 0)
       return id === null ? ['', []] : [`WHERE ${id} > ? ORDER BY ${id}`, [lastId]];
     const time = dialect.comparable(

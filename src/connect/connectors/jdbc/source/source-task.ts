@@ -13,6 +13,7 @@ import { type Connection, redacted } from '../databases/connection.ts';
 import type { Cursor, Database, Row } from '../databases/database.ts';
 import {
   checkOffset,
+  checksumOf,
   findOffsetColumns,
   IncrementalQuery,
   timestampOffset,
@@ -29,6 +30,8 @@ type QuerySourceState = {
   /** The offset of the last record that was read. The next query continues after it. */
   offset: Flat | null;
   dueMs: number;
+  /** When `warnOfChangedRow` looks at the table again. */
+  rowCheckDueMs: number;
   mapping: RowMapping | null;
 };
 
@@ -123,7 +126,7 @@ export class JdbcSourceTask implements SourceTask {
         const columns = await findOffsetColumns(feed, config, database, dialect);
         const query = new IncrementalQuery(feed, columns, config, dialect, this.zone);
         const offset = await this.firstOffset(database, feed);
-        state = { feed, query, offset, dueMs: 0, mapping: null };
+        state = { feed, query, offset, dueMs: 0, rowCheckDueMs: 0, mapping: null };
       }
       states.set(feed.select, state);
     }
@@ -184,6 +187,7 @@ export class JdbcSourceTask implements SourceTask {
       if (each.dueMs <= (state?.dueMs ?? nowMs())) state = each;
     if (state === undefined) return null;
     const { feed } = state;
+    await this.warnOfChangedRow(database, state);
     const now = this.usesTimestamps ? await this.databaseTime(database) : fromMillis(0);
     const end = fromMicros(
       toMicros(now) - BigInt(this.config['timestamp.delay.interval.ms']) * 1000n,
@@ -196,6 +200,27 @@ export class JdbcSourceTask implements SourceTask {
       state.mapping = mapRows(cursor.columns, feed.table?.name, this.config, this.zone);
     }
     return { state, cursor, offsetOf: state.query.offsetReader(cursor.columns), held: [] };
+  }
+
+  /** Reads the row of the offset again. A change is only a warning, because an UPDATE or a DELETE causes it too. */
+  private async warnOfChangedRow(database: Database, state: QuerySourceState): Promise<void> {
+    const { query, offset, feed } = state;
+    if (!query.tracksRow || offset?.['incrementing'] == null || nowMs() < state.rowCheckDueMs)
+      return;
+    const cursor = await database.query(query.rowStatement(offset));
+    const [row] = await cursor.read();
+    if (row !== undefined) await cursor.read();
+    state.rowCheckDueMs = nowMs() + this.config['table.poll.interval.ms'];
+    // A table whose rows are deleted after they were read has none up to the offset.
+    if (row === undefined) return;
+    const id = BigInt(offset['incrementing']);
+    const isSameId = query.offsetReader(cursor.columns)(row)!['incrementing'] === id;
+    if (isSameId && (offset['checksum'] ?? checksumOf(row)) === checksumOf(row)) return;
+    state.rowCheckDueMs = Infinity;
+    this.context.log.warn(
+      `the row ${id} of the table ${feed.table!.name} ${isSameId ? 'has changed' : 'was deleted'} after it was read. ` +
+        "If the table was recreated, truncated or restored, its rows up to that id are not read: reset the connector's offsets",
+    );
   }
 
   private warnOfSkippedColumns(feed: QuerySource, { columns }: Cursor): void {
@@ -221,6 +246,8 @@ export class JdbcSourceTask implements SourceTask {
     const records = rows.map((row, index): SourceRecord => {
       // Several rows can share a timestamp. Only the last of them may store it, or a restart would skip the others.
       if (isUnique || !isSameTime(offsets[index]!, offsets[index + 1])) offset = offsets[index]!;
+      if (state.query.tracksRow && index === rows.length - 1)
+        offset = { ...offset, checksum: checksumOf(row) };
       const position = {
         partition: partitions[0],
         offset: offset ?? (isUnique ? null : NOTHING_READ),
