@@ -3,27 +3,30 @@ import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
-import { Consumer } from '../../client/consumer/consumer.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { Position } from '../../client/partition-offsets.ts';
+import { KafkaError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
-import { withRetries } from '../../client/retries.ts';
 import { MIRROR_CONFIG } from '../../connect/connectors/mirror/mirror-config.ts';
 import { RemoteTopics } from '../../connect/connectors/mirror/remote-topics.ts';
 import { ReplicationPolicy } from '../../connect/connectors/mirror/replication-policy.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
-import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import { EARLIEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import type { ConnectionOptions } from '../client-options.ts';
 import { addNameSuggestion } from '../help/name-suggestions.ts';
 import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { type RegistryOptions, registryOf } from '../schemas/registry-client.ts';
-import { parseSince } from '../times.ts';
+import { parseDuration, parseSince } from '../times.ts';
 import { parseTopics, selectTopics } from '../topics/topic-selection.ts';
 import { useClient } from '../use-client.ts';
+import { writeReceipt } from './copy-receipt.ts';
+import { type MappedRecord, RecordMapper } from './record-mapper.ts';
+import { keepLimits } from './retention-limits.ts';
 import { SchemaCopier } from './schema-copier.ts';
+import { findRanges, type Range, RangeReader } from './topic-ranges.ts';
+import { type MirrorJob, verifyTopic } from './verify-topic.ts';
 
 export type CopyOptions = ConnectionOptions &
   RegistryOptions & {
@@ -31,11 +34,11 @@ export type CopyOptions = ConnectionOptions &
     readonly fromConfig?: string;
     readonly fromRegistry?: string;
     readonly since?: string;
+    readonly wait?: string;
+    readonly repartition?: boolean;
+    readonly verify?: boolean;
     readonly clusters?: readonly string[];
   };
-
-/** The offsets of a partition that are still to be copied. */
-type Range = Position & { readonly endOffset: number };
 
 /** Configs that need a feature or a size of the source's cluster are left to the target, beside MirrorMaker's own list. */
 const COPY_CONFIG = MIRROR_CONFIG.parse({
@@ -52,6 +55,8 @@ const COPY_CONFIG = MIRROR_CONFIG.parse({
   ].join(),
 });
 const BAR_WIDTH = 30;
+/** The default `transaction.timeout.ms`, and the interval in which a coordinator aborts such transactions. */
+const TRANSACTION_WAIT_MS = 70_000;
 
 export function copyTopics(words: readonly string[], options: CopyOptions): Promise<void> {
   if (options.clusters !== undefined)
@@ -61,6 +66,7 @@ export function copyTopics(words: readonly string[], options: CopyOptions): Prom
   }
   const sinceMs =
     options.since === undefined ? EARLIEST_TIMESTAMP : parseSince(options.since, Date.now());
+  const waitMs = options.wait === undefined ? TRANSACTION_WAIT_MS : parseDuration(options.wait);
   const schemas = newSchemaCopier(options);
   const from = {
     bootstrapServer: options.from,
@@ -70,25 +76,38 @@ export function copyTopics(words: readonly string[], options: CopyOptions): Prom
   return useClient(from, (source) =>
     useClient(options, async (target) => {
       const topics = await findTopics(source, words);
-      for (const topic of topics) await checkTarget(target, topic);
-      const policy = new ReplicationPolicy(COPY_CONFIG);
-      const remoteTopics = new RemoteTopics(COPY_CONFIG, policy, source, target);
-      for (const topic of topics) {
-        await remoteTopics.create(topic.name!, topic.name!, topic.partitions.length);
-        const count = await copyRanges(
-          source,
-          target,
-          await rangesOf(source, topic, sinceMs),
-          schemas,
-        );
-        printLine(`copied ${count} record${count === 1 ? '' : 's'} of ${topic.name}`);
-      }
-      if (schemas === null) return;
-      const count = await schemas.finish();
-      printLine(`copied ${count} schema${count === 1 ? '' : 's'}`);
-      for (const warning of schemas.warnings) printNote(`warning: ${warning}`);
+      const job = {
+        source,
+        target,
+        schemas,
+        sinceMs,
+        waitMs,
+        repartitions: options.repartition === true,
+      };
+      for (const topic of topics) await checkTarget(target, topic, options.verify === true);
+      await (options.verify === true ? verifyAll(job, topics) : copyAll(job, topics));
     }),
   );
+}
+
+async function copyAll(job: MirrorJob, topics: readonly MetadataResponseTopic[]): Promise<void> {
+  const gaps: string[] = [];
+  for (const topic of topics) {
+    const heldBack = await copyTopic(job, topic);
+    if (heldBack !== null) gaps.push(heldBack);
+  }
+  const { schemas } = job;
+  if (schemas !== null) printLine(`copied ${counted(await schemas.finish(), 'schema')}`);
+  for (const warning of schemas?.warnings ?? []) printNote(`warning: ${warning}`);
+  if (gaps.length === 0) return;
+  throw new UserError(
+    `the copy is incomplete: ${gaps.join(', and ')}. Delete such a topic, and copy it again later or with a longer --wait`,
+  );
+}
+
+async function verifyAll(job: MirrorJob, topics: readonly MetadataResponseTopic[]): Promise<void> {
+  for (const topic of topics)
+    printLine(`verified ${counted(await verifyTopic(job, topic), 'record')} of ${topic.name}`);
 }
 
 /** Returns the source's topics that `words` select. Throws if a name or a regular expression selects none. */
@@ -114,23 +133,31 @@ function newSchemaCopier(options: CopyOptions): SchemaCopier | null {
   const loginHint = 'put NAME:PASSWORD@ into --from-registry';
   const source = new RegistryClient({ url: options.fromRegistry, loginHint });
   const target = registryOf(options);
-  if (source.url !== target.url) return new SchemaCopier(source, target);
+  if (source.url !== target.url) return new SchemaCopier(source, target, options.verify);
   throw new UserError(
     `${source.url} is both --from-registry and your registry: ` +
       'name yours with --registry, or omit --from-registry if the clusters share it',
   );
 }
 
-/** Throws if the target's topic is the original itself, or has records: a second copy would repeat every record. */
-async function checkTarget(target: Client, original: MetadataResponseTopic): Promise<void> {
+/** Throws if the target's topic is the original itself, or has records that a second copy would repeat. */
+async function checkTarget(
+  target: Client,
+  original: MetadataResponseTopic,
+  verifies: boolean,
+): Promise<void> {
   const name = original.name!;
   const existing = (await target.fetchMetadata([name])).topics[0]!;
-  if (existing.partitions.length === 0) return;
+  if (existing.partitions.length === 0) {
+    if (verifies) throw new UserError(`your cluster has no topic ${name} to verify`);
+    return;
+  }
   if (existing.topicId !== ZERO_UUID && existing.topicId === original.topicId) {
     throw new UserError(
       `topic ${name} has the same id in both clusters, so --from seems to be the target too: name the target with -b`,
     );
   }
+  if (verifies) return;
   const partitions = existing.partitions.map(({ partitionIndex }) => partitionIndex);
   const { start, end } = await new Admin(target).offsets.bounds(existing, partitions);
   if (partitions.every((partition) => start.get(partition) === end.get(partition))) return;
@@ -139,88 +166,96 @@ async function checkTarget(target: Client, original: MetadataResponseTopic): Pro
   );
 }
 
-async function rangesOf(
-  source: Client,
-  topic: MetadataResponseTopic,
-  sinceMs: number,
-): Promise<Range[]> {
-  const { offsets } = new Admin(source);
-  const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex);
-  const [starts, ends] = await Promise.all(
-    [sinceMs, LATEST_TIMESTAMP].map((time) =>
-      offsets.ofTopic(topic, partitions, time, { isCommittedOnly: true }),
-    ),
+/** Returns what an open transaction has kept out of the copy, or null if the copy is complete. */
+async function copyTopic(job: MirrorJob, original: MetadataResponseTopic): Promise<string | null> {
+  const { source, target, schemas, repartitions } = job;
+  const name = original.name!;
+  const { ranges, heldBack } = await findRanges(source, original, job.sinceMs, job.waitMs);
+  const remoteTopics = new RemoteTopics(
+    COPY_CONFIG,
+    new ReplicationPolicy(COPY_CONFIG),
+    source,
+    target,
   );
-  return partitions
-    .map((partition) => ({
-      topic: topic.name!,
-      partition,
-      nextOffset: starts!.get(partition) ?? -1,
-      endOffset: ends!.get(partition)!,
-    }))
-    .filter(({ nextOffset, endOffset }) => nextOffset >= 0 && nextOffset < endOffset);
+  await keepLimits(source, target, name, await remoteTopics.create(name, name, ranges.length));
+  const targetPartitionCount = (await target.getTopic(name, false)).partitions.length;
+  const mapper = new RecordMapper({
+    schemas,
+    repartitions,
+    sourcePartitionCount: ranges.length,
+    targetPartitionCount,
+  });
+  const count = await copyRanges(job, original, ranges, mapper).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error;
+    throw new UserError(`the copy of ${name} is incomplete: ${error.message}`);
+  });
+  if (heldBack === null)
+    await writeReceipt(target, {
+      sourceTopicId: original.topicId,
+      isRepartitioned: repartitions,
+      ranges,
+    });
+  printLine(`copied ${counted(count, 'record')} of ${name}`);
+  if (mapper.misplacedCount > 0) {
+    const cause =
+      targetPartitionCount === ranges.length
+        ? 'the schema ids in their keys were rewritten'
+        : 'your topic has more partitions';
+    printNote(
+      `warning: in ${name}, ${counted(mapper.misplacedCount, 'record')} will not share a partition with new records of the ` +
+        `same key, because ${cause}. To move them, delete the topic and copy it with --repartition`,
+    );
+  }
+  return heldBack;
 }
 
 /** Copies the committed records of one topic's ranges, and returns their number. */
 async function copyRanges(
-  source: Client,
-  target: Client,
+  { source, target, repartitions }: MirrorJob,
+  original: MetadataResponseTopic,
   ranges: readonly Range[],
-  schemas: SchemaCopier | null,
+  mapper: RecordMapper,
 ): Promise<number> {
-  if (ranges.length === 0) return 0;
-  const { topic } = ranges[0]!;
-  const consumer = new Consumer(source, { isCommittedOnly: true, waitsForLeaders: false });
+  const topic = original.name!;
+  // Partitions that are mixed are read one after another, so that `--verify` knows the order of the copy.
+  const groups = repartitions ? ranges.map((it) => [it]) : [ranges];
+  const readers = groups.map((it) => new RangeReader(source, original, it));
+  const remaining = (): number => readers.reduce((sum, it) => sum + it.remaining, 0);
+  const total = remaining();
+  if (total === 0) return 0;
   const producer = new Producer(target, { isIdempotent: true });
   const progress = new Progress(false);
-  const remainingOf = (range: Range): number =>
-    Math.max(0, range.endOffset - (consumer.position(range) ?? range.nextOffset));
-  const total = ranges.reduce((sum, { nextOffset, endOffset }) => sum + endOffset - nextOffset, 0);
-  const endOffsets = new Map(ranges.map(({ partition, endOffset }) => [partition, endOffset]));
   let count = 0;
   try {
     await producer.loadTopic(topic);
-    for (
-      let open = ranges;
-      open.length > 0;
-      open = open.filter((range) => remainingOf(range) > 0)
-    ) {
-      consumer.assign(open.map((range) => ({ ...range })));
-      for (const record of await withRetries(source, () => consumer.pollRecords())) {
-        if (record.offset >= endOffsets.get(record.partition)!) continue;
-        producer.append(
-          topic,
-          schemas === null ? copyOf(record) : await translatedCopyOf(record, schemas),
-        );
-        count++;
-        if (producer.isFull) await producer.waitForBufferSpace();
+    for (const reader of readers) {
+      for await (const records of reader.batches()) {
+        for (const record of records) {
+          const mapped = mapper.map(record);
+          producer.append(topic, copyOf(record, mapped instanceof Promise ? await mapped : mapped));
+          count++;
+          if (producer.isFull) await producer.waitForBufferSpace();
+        }
+        progress.update(() => progressText(topic, 1 - remaining() / total, count));
       }
-      progress.update(() =>
-        progressText(
-          topic,
-          1 - open.reduce((sum, range) => sum + remainingOf(range), 0) / total,
-          count,
-        ),
-      );
     }
     await producer.flush();
     return count;
   } finally {
     progress.clear();
-    await Promise.all([consumer.close(), producer.close()]);
+    await producer.close();
   }
 }
 
-function copyOf({ key, value, headers, timestamp, partition }: FetchedRecord): ProducerRecord {
+function copyOf(
+  { headers, timestamp }: FetchedRecord,
+  { key, value, partition }: MappedRecord,
+): ProducerRecord {
   return { key, value, headers, partition, timestampMs: timestamp < 0 ? Date.now() : timestamp };
 }
 
-async function translatedCopyOf(
-  record: FetchedRecord,
-  schemas: SchemaCopier,
-): Promise<ProducerRecord> {
-  const key = await schemas.translate(record.topic, record, 'key');
-  return { ...copyOf(record), key, value: await schemas.translate(record.topic, record, 'value') };
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function progressText(topic: string, fraction: number, count: number): string {

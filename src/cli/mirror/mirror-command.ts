@@ -31,6 +31,18 @@ export function addMirror(program: Command): void {
       '--registry <url>',
       'your schema registry (default: $SCHEMA_REGISTRY_URL, then http://127.0.0.1:8081)',
     )
+    .option(
+      '--repartition',
+      "with --from: put each record in the partition that Java's producer chooses for its key",
+    )
+    .option(
+      '--wait <duration>',
+      'with --from: how long to wait for open transactions (default: 70s)',
+    )
+    .option(
+      '--verify',
+      'with --from: copy nothing, but compare your topics with the source, and fail at the first difference',
+    )
     .option('--clusters <aliases...>', CLUSTERS_HELP)
     .addOption(logLevelOption())
     .action(async (names, options) => {

@@ -1,11 +1,13 @@
-/** `odradek mirror` between Odradek and Apache Kafka, in both directions at once, while it is killed. */
-import { writeFileSync } from 'node:fs';
+/** `odradek mirror` between Odradek and Apache Kafka, in both directions at once while it is killed, and `--verify`. */
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Client } from '../../../src/client/client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
+import { createMissingTopic } from '../../../src/client/topic-setup.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { killAll, Program } from '../../cli/program-process.ts';
 import { freePort } from '../../support/free-port.js';
@@ -200,3 +202,82 @@ it('copies every record through kills, and a group resumes at the translated off
   }
   expect(await mirror!.stop()).toBe(0);
 });
+
+const MILLION = 1_000_000;
+const PARTITIONS = 4;
+
+/** Writes a million records of 200 bytes. `valuesAt` returns the values to write in place of a record's own. */
+async function produceMillion(
+  { client }: Cluster,
+  timestampMs: number,
+  valuesAt = (_at: number, value: string) => [value],
+): Promise<void> {
+  await createMissingTopic(client, { name: 'events', partitions: PARTITIONS });
+  const producer = new Producer(client, { isIdempotent: true });
+  await producer.loadTopic('events');
+  for (let at = 0; at < MILLION; at++) {
+    const fields = {
+      key: Buffer.from(String(at)),
+      headers: [],
+      partition: at % PARTITIONS,
+      timestampMs,
+    };
+    for (const value of valuesAt(at, String(at).padEnd(200, '.')))
+      producer.append('events', { ...fields, value: Buffer.from(value) });
+    if (producer.isFull) await producer.waitForBufferSpace();
+  }
+  await producer.flush();
+  await producer.close();
+}
+
+it('--verify finds one changed, missing or duplicated record among a million, in bounded memory', async () => {
+  const server = new ServerProcess('verify');
+  const broker = await startTestBroker();
+  onTestFinished(() =>
+    killAll()
+      .then(() => server.close())
+      .then(() => broker.stop()),
+  );
+  const [odradek, kafka] = [
+    clusterOf('odradek', broker.bootstrapServers),
+    await startKafka(server),
+  ];
+  const [probe, peakFile] = [join(server.directory, 'peak.cjs'), join(server.directory, 'peak')];
+  const peak = 'String(process.resourceUsage().maxRSS)';
+  writeFileSync(
+    probe,
+    `process.on('exit', () => require('node:fs').writeFileSync(${JSON.stringify(peakFile)}, ${peak}));`,
+  );
+  const mirror = async (...words: string[]) => {
+    const servers = ['--from', kafka.bootstrapServers, '-b', odradek.bootstrapServers];
+    const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(probe)}` };
+    const startMs = performance.now();
+    const program = new Program(['mirror', 'events', ...words, ...servers], { env });
+    const [status] = await once(program.child, 'close');
+    const peakMb = Math.round(Number(readFileSync(peakFile, 'utf8')) / 1024);
+    console.log(
+      `mirror ${words}: ${Math.round(performance.now() - startMs)} ms, ${peakMb} MiB: ${program.output}`,
+    );
+    // The records of both sides have more than 400 MB.
+    if (words.length > 0) expect(peakMb).toBeLessThan(250);
+    return [status, program.output];
+  };
+  const timestampMs = Date.now();
+  await produceMillion(kafka, timestampMs);
+  expect(await mirror()).toEqual([0, 'copied 1000000 records of events\n']);
+  expect(await mirror('--verify')).toEqual([0, 'verified 1000000 records of events\n']);
+
+  // The fault is at offset 249,000 of the last partition, so nearly all records are compared before it.
+  const faults: [(value: string) => string[], string][] = [
+    [(value) => [`${value.slice(0, -1)}!`], 'offset 249000 of your events-3 differs in its value'],
+    [() => [], "offset 249000 of the source's events-3 is missing in your copy"],
+    [(value) => [value, value], 'offset 249001 of your events-3 is a duplicate of offset 249000'],
+  ];
+  for (const [replace, message] of faults) {
+    await new Admin(odradek.client).topics.delete(['events']);
+    await produceMillion(odradek, timestampMs, (at, value) =>
+      at === 249_000 * PARTITIONS + 3 ? replace(value) : [value],
+    );
+    expect(await mirror('--verify')).toEqual([1, expect.stringContaining(message)]);
+  }
+}, 900_000);

@@ -1,0 +1,64 @@
+/**
+ * Remembers in the target which offsets of the source a complete copy covers. Without that, `--verify` could not tell
+ * records that the copy has lost at its end from records that the source has gained since.
+ *
+ * The ranges are the metadata of a group's committed offsets, so they disappear with their topic.
+ */
+import { messageOf } from '../../base/error-message.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import type { Client } from '../../client/client.ts';
+import { KafkaError } from '../../client/kafka-error.ts';
+import { withRetries } from '../../client/retries.ts';
+import { printNote } from '../output.ts';
+import type { Range } from './topic-ranges.ts';
+
+export type Receipt = {
+  readonly sourceTopicId: string;
+  readonly isRepartitioned: boolean;
+  readonly ranges: readonly Range[];
+};
+
+const GROUP = 'odradek-mirror';
+/** A cluster that has never had a group must first create `__consumer_offsets`. */
+const RETRY_MS = 10_000;
+
+export async function writeReceipt(target: Client, { ranges, ...fields }: Receipt): Promise<void> {
+  const admin = new Admin(target);
+  const write = async (): Promise<void> => {
+    const partitions = ranges.map(({ partition }) => partition);
+    const ends = await admin.offsets.endsOfTopic(ranges[0]!.topic, partitions);
+    const offsets = ranges.map(({ topic, partition, start, end }) => {
+      const metadata = JSON.stringify({ ...fields, start, end });
+      return { topic, partition, offset: ends.get(partition)!, metadata };
+    });
+    await admin.groups.alterOffsets(GROUP, offsets);
+  };
+  await withRetries(target, write, RETRY_MS).catch(warnOfFailure);
+}
+
+/** Returns null if the topic has no receipt. */
+export async function readReceipt(target: Client, topic: string): Promise<Receipt | null> {
+  const read = () => new Admin(target).groups.offsets(GROUP);
+  const offsets = (await withRetries(target, read, RETRY_MS).catch(warnOfFailure)) ?? [];
+  // A tool that resets the group's offsets removes their metadata.
+  const own = offsets.filter((it) => it.topic === topic);
+  if (own.length === 0 || own.some(({ metadata }) => !metadata.startsWith('{"sourceTopicId"')))
+    return null;
+  const ranges = own.map(({ partition, metadata }): Range => {
+    const { start, end } = JSON.parse(metadata);
+    return { topic, partition, start, end };
+  });
+  const { sourceTopicId, isRepartitioned } = JSON.parse(own[0]!.metadata);
+  return {
+    sourceTopicId,
+    isRepartitioned,
+    ranges: ranges.sort((a, b) => a.partition - b.partition),
+  };
+}
+
+function warnOfFailure(error: unknown): undefined {
+  if (!(error instanceof KafkaError)) throw error;
+  printNote(
+    `warning: the group ${GROUP} cannot keep the copied range, so --verify compares all of the source: ${messageOf(error)}`,
+  );
+}
