@@ -9,7 +9,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { temporaryDirectory } from '../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
-import { readExclusions } from './exclusions.js';
+import { isExpectedFailure, readExclusions } from './exclusions.js';
 import { install, maven } from './install.js';
 import { WORKERS_MAX, Worker } from './worker.js';
 
@@ -48,24 +48,33 @@ async function runOnce(name) {
   }
 }
 
+/** Prints the reason and returns if the test gets another attempt, and otherwise fails its case. */
+function repeatOrFail(name, reason, mayRepeat) {
+  const line = reason.replace(/\s+/g, ' ').replace(/^(.{400}).*(.{200})$/, '$1 … $2');
+  if (!mayRepeat) throw Object.assign(new Error(), { stack: line });
+  console.log(`repeating ${name}: ${line}`);
+}
+
 async function expectPass(name) {
   for (let attempt = 1; ; attempt++) {
     const { passed, failures, unsupported } = await runOnce(name);
     if (failures.length === 0) return passed > 0 ? 'passed' : 'disabled';
     const reason =
       unsupported.length > 0 ? `no stand-in for ${unsupported.join(', ')}` : failures[0];
-    const line = reason.replace(/\s+/g, ' ').replace(/^(.{400}).*(.{100})$/, '$1 … $2');
-    if (unsupported.length > 0 || !(attempt < Number(options.attempts)))
-      throw Object.assign(new Error(), { stack: line });
-    console.log(`repeating ${name}: ${line}`);
+    repeatOrFail(name, reason, unsupported.length === 0 && attempt < Number(options.attempts));
   }
 }
 
-async function expectFailure(name, { kind }) {
-  const { failures } = await runOnce(name);
-  if (failures.length === 0)
-    throw new Error(`the test passes: remove it from [${kind}] in exclusions.txt`);
-  return kind;
+async function expectFailure(name, { kind, expected }) {
+  for (let attempt = 1; ; attempt++) {
+    const { failures } = await runOnce(name);
+    if (failures.length === 0)
+      throw new Error(`the test passes: remove it from [${kind}] in exclusions.txt`);
+    const other = failures.find((failure) => !isExpectedFailure(expected, failure));
+    if (other === undefined) return kind;
+    const reason = `exclusions.txt expects "${expected}", but the test fails with ${other}`;
+    repeatOrFail(name, reason, attempt < Number(options.attempts));
+  }
 }
 
 function caseOf(name) {

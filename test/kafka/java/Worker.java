@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
@@ -130,10 +131,17 @@ public final class Worker {
         return listener.getSummary();
     }
 
+    /** Returns the error, the lines of the test classes that led to it, and its root cause. */
     private static String describe(Throwable error) {
-        return error + Stream.of(error.getStackTrace())
+        String lines = Stream.of(error.getStackTrace())
             .filter(frame -> frame.getClassName().matches(".*Test(\\$.*)?"))
-            .map(frame -> " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
-            .findFirst().orElse("");
+            .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+            .distinct()
+            .collect(Collectors.joining(", "));
+        Throwable root = error;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return error + (lines.isEmpty() ? "" : " (" + lines + ")") + (root == error ? "" : ", caused by " + root);
     }
 }

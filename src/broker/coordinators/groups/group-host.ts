@@ -9,8 +9,8 @@ import type { Prng } from '../../../base/prng.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
+import { assignorNames } from '../../core/config/assignor-names.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { assignorNames } from '../../core/group/consumer/consumer-epochs.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
   GroupCommand,

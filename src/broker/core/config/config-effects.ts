@@ -8,6 +8,7 @@ import {
 } from '../../../protocol/config/config-definitions.ts';
 import { defaultConfigValue } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import { assignorNames } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 
 const SET_BY_RESOURCE_TYPE: { readonly [resourceType: number]: ConfigSet } = {
@@ -40,10 +41,17 @@ function nodeConfigNames(): string[] {
   return [...configDefinitions('broker').keys(), ...configDefinitions('odradek').keys()];
 }
 
-/** Returns one warning that lists all static configs without effect, or an empty list if there are none. */
-export function configWarnings({ staticProperties }: KafkaConfig): string[] {
-  const idle = findIneffectiveConfigs(ConfigResourceType.BROKER, staticProperties);
-  return idle.size === 0 ? [] : [ineffectiveConfigsText(idle)];
+/** Returns one warning that lists all static configs without effect, and one for each unknown assignor. */
+export function configWarnings(config: KafkaConfig): string[] {
+  const idle = findIneffectiveConfigs(ConfigResourceType.BROKER, config.staticProperties);
+  const ofAssignors = config
+    .list('group.consumer.assignors')
+    .filter((name) => assignorNames([name]).length === 0)
+    .map(
+      (name) =>
+        `group.consumer.assignors: ${name} is ignored, because only uniform and range are supported`,
+    );
+  return idle.size === 0 ? ofAssignors : [ineffectiveConfigsText(idle), ...ofAssignors];
 }
 
 /** Returns a resource's configs that have no effect, each with the reason. Configs set to their default are skipped. */

@@ -139,6 +139,15 @@ describe('a config without effect', () => {
     ]);
   });
 
+  it('an assignor that Odradek lacks gets a warning', () => {
+    const assignors =
+      'com.example.RackAware,range,org.apache.kafka.coordinator.group.assignor.UniformAssignor';
+    const config = configOf({ 'group.consumer.assignors': assignors });
+    expect(configWarnings(config)).toEqual([
+      'group.consumer.assignors: com.example.RackAware is ignored, because only uniform and range are supported',
+    ]);
+  });
+
   it.each(['config/single.properties', 'config/development.properties'])(
     '%s contains no config without effect',
     (path) => {

@@ -19,17 +19,6 @@ import type { ConsumerGroupView, ConsumerMember } from './consumer-hard.ts';
 import { emit, subscribedTopicIds, subscribedTopicNames } from './consumer-working-state.ts';
 
 const assignors: readonly Assignor[] = [uniformAssignor, rangeAssignor];
-/** Maps the Java class names that `group.consumer.assignors` accepts to the assignors' short names. */
-const assignorByClass: ReadonlyMap<string, string> = new Map([
-  ['org.apache.kafka.coordinator.group.assignor.UniformAssignor', 'uniform'],
-  ['org.apache.kafka.coordinator.group.assignor.RangeAssignor', 'range'],
-]);
-
-/** Returns the names of the configured assignors that are implemented, in config order. The first is the default. */
-export function assignorNames(configured: readonly string[]): string[] {
-  const names = configured.map((name) => assignorByClass.get(name) ?? name);
-  return names.filter((name) => assignors.some((assignor) => assignor.name === name));
-}
 
 export function bumpGroupEpoch(work: ConsumerWorkingState, metadataHash: bigint): void {
   const value = { groupEpoch: work.group.groupEpoch + 1, metadataHash };
