@@ -4,11 +4,12 @@ import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { lostDiskCases } from './lost-disks.js';
 import { monitoringCases } from './monitoring.js';
 import { lintCases, serviceCases } from './services.js';
+import { systemCallCase } from './system-calls.js';
 import { installTools } from './tools.js';
 
 const options = parseOptions();
 const cases = selectByPattern(
-  [...monitoringCases, ...serviceCases, ...lostDiskCases, ...lintCases],
+  [...monitoringCases, ...serviceCases, ...lostDiskCases, ...lintCases, systemCallCase],
   options,
 );
 const prepare = () => installTools({ withValidator: cases.some(({ isLong }) => isLong) });

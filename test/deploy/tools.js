@@ -20,7 +20,7 @@ export const tools = {
 export async function installTools({ withValidator }) {
   tools.helm();
   tools.compose();
-  await installDebianPackages('curl', 'systemd');
+  await installDebianPackages('curl', 'strace', 'systemd');
   await installOnce(prometheusRoot, unpackPrometheus);
   if (withValidator) await installOnce(validatorRoot, installValidator);
 }

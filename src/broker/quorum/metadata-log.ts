@@ -26,14 +26,17 @@ export function metadataLogConfig(segmentBytes: number, segmentMs: number): LogC
   };
 }
 
-/** Returns the metadata log that `loadAll` found, or creates it. */
+/**
+ * Returns the metadata log that `loadAll` found, or creates it. Its directory and the names in it are durable afterwards:
+ * a vote can precede the log's first flush, and the previous process may have died before it fsynced a directory.
+ */
 export function openMetadataLog(
   logs: LogManager,
   config: LogConfig,
   metadataLogDir: string,
   wallMs: number,
 ): Log {
-  return logs.openLog(
+  const log = logs.openLog(
     CLUSTER_METADATA_TOPIC_NAME,
     0,
     METADATA_TOPIC_ID,
@@ -41,6 +44,12 @@ export function openMetadataLog(
     wallMs,
     metadataLogDir,
   );
+  const { disk } = logs.store;
+  if (disk.replaysEarlierRelease) return log;
+  writeOrHalt('the metadata log', () => {
+    for (const directory of [log.directory, metadataLogDir]) disk.flushDirectorySync(directory);
+  });
+  return log;
 }
 
 /**
