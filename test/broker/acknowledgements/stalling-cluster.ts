@@ -12,9 +12,11 @@ import { errorCodes, type Json } from '../security/authorization/auth-bench.ts';
 export type Operation = 'write' | 'fsync';
 export const NODE_IDS: readonly number[] = [1, 2, 3];
 
-/** Withholds the completions of stalled operations. No test here crashes a node, so their data does not matter. */
+/** Withholds the completions of stalled operations. No test here cuts the power, so a stalled fsync does nothing. */
 class StallingDisk extends SimDisk {
   stalled: { readonly topic: string; readonly operation: Operation } | null = null;
+  /** The files with a stalled fsync, until a blocking fsync covers them. */
+  readonly unsynced: Set<string> = new Set();
   private readonly pathByHandle: Map<FileHandle, string> = new Map();
   private readonly withheld: DiskCompletion[] = [];
   private readonly released: DiskCompletion[] = [];
@@ -33,9 +35,22 @@ class StallingDisk extends SimDisk {
   }
 
   override requestFlush(file: FileHandle, flushId: number): void {
-    if (this.isStalled(file, 'fsync'))
-      this.withheld.push({ kind: 'flushed', flushId, error: null });
-    else super.requestFlush(file, flushId);
+    if (!this.isStalled(file, 'fsync')) {
+      super.requestFlush(file, flushId);
+      return;
+    }
+    this.unsynced.add(this.pathByHandle.get(file)!);
+    this.withheld.push({ kind: 'flushed', flushId, error: null });
+  }
+
+  override flushSync(file: FileHandle): void {
+    super.flushSync(file);
+    this.unsynced.delete(this.pathByHandle.get(file)!);
+  }
+
+  override crash(kind: 'process' | 'power'): void {
+    super.crash(kind);
+    this.withheld.length = 0;
   }
 
   override takeCompletions(): readonly DiskCompletion[] {

@@ -5,16 +5,21 @@
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
   CLUSTER_METADATA_TOPIC_NAME as METADATA,
+  SHARE_GROUP_STATE_TOPIC_NAME as SHARE_STATE,
   TRANSACTION_STATE_TOPIC_NAME as TRANSACTIONS,
 } from '../../../src/base/internal-topics.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { batchOf, fetchRequest, produceRequest, valuesOf } from '../../simulator/topics.ts';
 import { createTopicRequest } from '../../support/create-topic.ts';
+import { byTier } from '../../support/tier.ts';
 import { errorsIn, NODE_IDS, type Operation, StallingCluster } from './stalling-cluster.ts';
 import {
+  acquiredRecord,
   markerOf,
   newProducer,
+  newShareState,
+  shareFetchOf,
   startCoordinators,
   TIMEOUT_MS,
   transactionalProduce,
@@ -30,6 +35,18 @@ const SHORT_TIMEOUTS = {
   'replica.fetch.wait.max.ms': '100',
   'replica.fetch.backoff.ms': '10',
 };
+
+const ALL_WRITES = Object.keys(WRITES);
+/** One request for each place in which requests wait. */
+const SOME_WRITES = byTier(
+  [
+    'Produce with acks=all',
+    'OffsetCommit',
+    'WriteTxnMarkers',
+    'Produce that adds its partition to a transaction',
+  ],
+  ALL_WRITES,
+);
 
 let cluster: StallingCluster;
 afterEach(() => cluster.resume());
@@ -60,23 +77,20 @@ function moveLeader(topic: string, leaderId: number): void {
   cluster.prepare(1, 'ElectLeaders', 2, { topicPartitions: [{ topic, partitions: [0] }] });
 }
 
-describe.each<[Operation, string]>([
-  ['write', 'false'],
-  ['fsync', 'true'],
-])('a stalled %s, with odradek.flush.before.ack=%s', (operation, flushesBeforeAck) => {
+describe.each<[Operation, string, string[]]>([
+  ['write', 'false', ALL_WRITES],
+  ['fsync', 'true', SOME_WRITES],
+])('a stalled %s, with odradek.flush.before.ack=%s', (operation, flushesBeforeAck, names) => {
   useCluster({ 'odradek.flush.before.ack': flushesBeforeAck });
 
-  it.each(Object.keys(WRITES))(
-    `%s waits for the ${operation} of the leader and of a follower`,
-    (name) => {
-      for (const isLeader of [true, false]) {
-        const { storedIn, send } = WRITES[name]!(cluster);
-        const nodeId = isLeader ? cluster.leaderOf(storedIn) : cluster.followersOf(storedIn)[1]!;
-        cluster.stall(nodeId, storedIn, operation);
-        expectSuccessOnlyAfterResume(send());
-      }
-    },
-  );
+  it.each(names)(`%s waits for the ${operation} of the leader and of a follower`, (name) => {
+    for (const isLeader of [true, false]) {
+      const { storedIn, send } = WRITES[name]!(cluster);
+      const nodeId = isLeader ? cluster.leaderOf(storedIn) : cluster.followersOf(storedIn)[1]!;
+      cluster.stall(nodeId, storedIn, operation);
+      expectSuccessOnlyAfterResume(send());
+    }
+  });
 
   it(`Produce with acks=1 waits for the ${operation} of the leader`, () => {
     const { name } = cluster.newTopic();
@@ -89,7 +103,7 @@ describe.each<[Operation, string]>([
 describe('a write that does not commit', () => {
   useCluster();
 
-  it.each(Object.keys(WRITES))(
+  it.each(SOME_WRITES)(
     '%s does not succeed at its timeout, or when its leader is replaced',
     (name) => {
       for (const isReplaced of [false, true]) {
@@ -136,6 +150,25 @@ describe('records that a follower lacks', () => {
     expect(readAll()).toEqual(Array(3).fill({ records: 0, endOffset: 0 }));
     cluster.resume();
     expect(readAll()).toEqual(Array(3).fill({ records: 1, endOffset: 1 }));
+  });
+
+  it('a member of a share group acquires a record only when all of the ISR has it', () => {
+    const state = newShareState(cluster);
+    cluster.stall(3, state.name, 'write');
+    cluster.prepare(1, 'Produce', 12, produceRequest(state.name, 0, batchOf(['a']), 1));
+    expectSuccessOnlyAfterResume(cluster.send(1, 'ShareFetch', 1, shareFetchOf(state)));
+  });
+
+  it('an acknowledgement fails if the share coordinator refuses to store it', () => {
+    const { request } = acquiredRecord(cluster);
+    const topics = [{ topicId: request.topics[0]!.topicId, partitions: [{ stateEpoch: 2 }] }];
+    cluster.prepare(cluster.leaderOf(SHARE_STATE), 'InitializeShareGroupState', 0, {
+      groupId: request.groupId,
+      topics,
+    });
+    expect(errorsIn(requestNode(cluster, 1, 'ShareAcknowledge', 1, request))).toEqual([
+      ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    ]);
   });
 
   it('a transaction is not stable while the high watermark is just before its marker', () => {
@@ -194,13 +227,16 @@ describe('records that a follower lacks', () => {
     },
   );
 
-  it("no marker is written before the transaction's outcome is committed", () => {
+  it("no marker is written before the transaction's outcome is committed, not even by a new coordinator", () => {
     const [producer, { name }] = [newProducer(cluster), cluster.newTopic()];
     cluster.prepare(1, 'Produce', 12, transactionalProduce(producer, name));
-    cluster.stall(cluster.followersOf(TRANSACTIONS)[0]!, TRANSACTIONS, 'write');
+    const [successorId, stalledId] = cluster.followersOf(TRANSACTIONS) as [number, number];
+    cluster.stall(stalledId, TRANSACTIONS, 'write');
     cluster.send(cluster.leaderOf(TRANSACTIONS), 'EndTxn', 5, { ...producer, committed: true });
     const { log } = cluster.node(1).sim.broker.partitions.find(name, 0)!;
     cluster.runFor(TIMEOUT_MS + STALL_MS);
+    moveLeader(TRANSACTIONS, successorId);
+    cluster.runFor(STALL_MS);
     expect(log!.logEndOffset).toBe(1);
     cluster.resume();
     cluster.runUntil(() => log!.logEndOffset === 2, 'the marker');
@@ -233,4 +269,21 @@ describe('a metadata change', () => {
       expectSuccessOnlyAfterResume(created);
     }
   });
+});
+
+it('a voter that restarts fsyncs its metadata log before it counts towards a commit', () => {
+  cluster = new StallingCluster();
+  const leaderId = cluster.findController()!.nodeId;
+  const followerIds = NODE_IDS.filter((nodeId) => nodeId !== leaderId);
+  cluster.runFor(STALL_MS);
+  for (const nodeId of followerIds) cluster.stall(nodeId, METADATA, 'fsync');
+  const created = cluster.send(leaderId, 'CreateTopics', 7, createTopicRequest('t'));
+  const { unsynced } = cluster.disk(followerIds[0]!);
+  cluster.runFor(STALL_MS);
+  expect(unsynced.size).toBe(1);
+  // The process dies, and the page cache keeps the record.
+  cluster.restart(followerIds[0]!);
+  expect([...unsynced]).toEqual([]);
+  cluster.runUntil(() => created() !== undefined, 'the response');
+  expect(errorsIn(created())).toEqual([]);
 });

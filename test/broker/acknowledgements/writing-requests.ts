@@ -71,7 +71,7 @@ function committedOffset(cluster: StallingCluster) {
   return request;
 }
 
-function newShareState(cluster: StallingCluster) {
+export function newShareState(cluster: StallingCluster) {
   const { name, topicId } = cluster.newTopic();
   const topics = [{ topicId, partitions: [{ partition: 0, stateEpoch: 1, startOffset: 0 }] }];
   const request = { groupId: cluster.newName(), topics };
@@ -79,21 +79,23 @@ function newShareState(cluster: StallingCluster) {
   return { ...request, name, topicId };
 }
 
+/** Returns the first ShareFetch of a member. */
+export function shareFetchOf({ groupId, topicId }: { groupId: string; topicId: string }) {
+  const limits = { maxWaitMs: 60_000, minBytes: 1, maxRecords: 1, batchSize: 1 };
+  return { ...limits, groupId, memberId: 'm', topics: [{ topicId, partitions: [{}] }] };
+}
+
 /** Returns a request that accepts a record which the member has acquired, and the record's topic. */
-function acquiredRecord(cluster: StallingCluster) {
+export function acquiredRecord(cluster: StallingCluster) {
   const { groupId, name, topicId } = newShareState(cluster);
   cluster.prepare(1, 'Produce', 12, produceRequest(name, 0, batchOf(['record'])));
-  const member = { groupId, memberId: 'm', maxRecords: 1, batchSize: 1 };
-  const topics = [{ topicId, partitions: [{}] }];
-  const fetched = cluster.send(1, 'ShareFetch', 1, {
-    ...member,
-    maxWaitMs: 1000,
-    minBytes: 1,
-    topics,
-  });
+  const fetch = shareFetchOf({ groupId, topicId });
+  // The session lasts only as long as its connection.
+  const fetched = cluster.send(1, 'ShareFetch', 1, fetch);
   cluster.runUntil(() => fetched() !== undefined, 'the record');
   const partitions = [{ acknowledgementBatches: [{ acknowledgeTypes: [1] }] }];
-  return { name, request: { ...member, shareSessionEpoch: 1, topics: [{ topicId, partitions }] } };
+  const topics = [{ topicId, partitions }];
+  return { name, request: { ...fetch, maxWaitMs: 0, shareSessionEpoch: 1, topics } };
 }
 
 const recordWrites: Record<string, Prepare> = {

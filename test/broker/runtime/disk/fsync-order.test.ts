@@ -11,9 +11,8 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { buildProgram } from '../../../cli/program-process.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../../simulator/topics.ts';
 import { createTopicRequest } from '../../../support/create-topic.ts';
-import { freePort } from '../../../support/free-port.js';
 import { until } from '../../../support/until.js';
-import { FileStates } from './call-trace.ts';
+import { type Call, FileStates } from './call-trace.ts';
 import { type Traced, TracedNode, WAIT_MS } from './traced-node.ts';
 
 type Configs = Record<string, string>;
@@ -26,13 +25,13 @@ const TINY_SEGMENTS = { 'internal.segment.bytes': '1000' };
 beforeAll(buildProgram);
 
 async function startBroker(properties: Configs = {}): Promise<TracedNode> {
-  const [port, controllerPort] = [await freePort(), await freePort()];
   const node = new TracedNode({
     'node.id': '1',
     'process.roles': 'broker,controller',
-    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+    listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': `127.0.0.1:${controllerPort}`,
+    'controller.quorum.voters': '1@127.0.0.1:0',
+    'odradek.cluster.id': CLUSTER_ID,
     // Only the test's requests may write to the metadata log.
     'metadata.max.idle.interval.ms': '0',
     'log.initial.task.delay.ms': '0',
@@ -41,7 +40,7 @@ async function startBroker(properties: Configs = {}): Promise<TracedNode> {
     'offsets.topic.replication.factor': '1',
     ...properties,
   });
-  await node.connect(port);
+  await node.connect();
   return node;
 }
 
@@ -82,7 +81,7 @@ function filesBefore(node: TracedNode, kind: 'create' | 'write', path: string): 
 describe('a broker on a real disk', () => {
   let node: TracedNode;
   beforeAll(async () => {
-    node = await startBroker();
+    node = await startBroker({ 'metadata.log.max.record.bytes.between.snapshots': '1' });
   });
   afterAll(() => node.remove());
 
@@ -99,6 +98,16 @@ describe('a broker on a real disk', () => {
     const resources = [{ resourceType: 2, resourceName: 'created', configs }];
     expectStoredDurably(await node.request('IncrementalAlterConfigs', 1, { resources }), log);
     expectStoredDurably(await node.request('InitProducerId', 4, { transactionalId: null }), log);
+  });
+
+  it('a metadata snapshot is fsynced before it gets its name, and its name before the next response', async () => {
+    await createTopic(node, 'snapshotted');
+    const isSnapshot = (call: Call) =>
+      call.kind === 'rename' && call.path.endsWith('.checkpoint') && call.from.endsWith('.part');
+    await until('a snapshot', WAIT_MS, () => node.calls().some(isSnapshot));
+    const { files } = await node.request('ApiVersions', 0, {});
+    const { path } = node.calls().find(isSnapshot) as Call & { path: string };
+    expect(files.findRisk(join(path))).toBeNull();
   });
 
   it('a record is in the page cache before its acknowledgement, and its topic id is durable before that', async () => {
@@ -190,20 +199,20 @@ it('records and checkpoints are durable before the file that says that the shutd
 it('a vote is durable before the candidate learns of it', async () => {
   const silentPeer = createServer((socket) => socket.on('error', () => {}).resume());
   await once(silentPeer.listen(0, '127.0.0.1'), 'listening');
-  const [port, peerPort] = [await freePort(), (silentPeer.address() as AddressInfo).port];
+  const peerPort = (silentPeer.address() as AddressInfo).port;
   const node = new TracedNode({
     'node.id': '1',
     'process.roles': 'controller',
-    listeners: `CONTROLLER://127.0.0.1:${port}`,
+    listeners: 'CONTROLLER://127.0.0.1:0',
     'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': `1@127.0.0.1:${port},2@127.0.0.1:${peerPort}`,
+    'controller.quorum.voters': `1@127.0.0.1:0,2@127.0.0.1:${peerPort}`,
     'odradek.cluster.id': CLUSTER_ID,
   });
   onTestFinished(async () => {
     await node.remove();
     silentPeer.close();
   });
-  await node.connect(port);
+  await node.connect();
   const topics = [
     { topicName: '__cluster_metadata', partitions: [{ replicaEpoch: 5, replicaId: 2 }] },
   ];

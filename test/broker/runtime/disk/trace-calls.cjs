@@ -65,5 +65,8 @@ function trace(traceFile) {
 
 if (require('node:worker_threads').isMainThread) {
   if (process.env.TRACE_FILE) trace(openSync(process.env.TRACE_FILE, 'a'));
-  process.stdin.on('end', () => process.emit('SIGTERM', 'SIGTERM')).resume();
+  process.stdin
+    .on('end', () => process.emit('SIGTERM', 'SIGTERM'))
+    .resume()
+    .unref();
 }

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { accepts } from '../../../cli/program-process.ts';
 import {
   type ApiName,
   decodeResponse,
@@ -65,14 +64,13 @@ export class TracedNode {
     }
   }
 
-  /** Waits until the node responds on the port. */
-  async connect(port: number): Promise<void> {
-    await until("the node's port", WAIT_MS, () => {
+  /** Waits until the node announces its port, and connects to it. */
+  async connect(): Promise<void> {
+    const [, port] = await until("the node's address", WAIT_MS, () => {
       if (this.child.exitCode !== null) throw new Error(`the node has exited: ${this.output}`);
-      return accepts(`127.0.0.1:${port}`);
+      return /serving on 127\.0\.0\.1:(\d+) /.exec(this.output);
     });
-    this.client = await TcpClient.open(port);
-    await this.request('ApiVersions', 0, {});
+    this.client = await TcpClient.open(Number(port));
   }
 
   calls(): Call[] {
@@ -89,13 +87,14 @@ export class TracedNode {
     const id = ++this.lastCorrelationId;
     const requestedAt = this.calls().length;
     const frame = await this.client!.exchange(encodeRequest(api, version, request, id));
+    if (frame === null) throw new Error(`${api}: the connection was closed: ${this.output}`);
     const before = await until(`the response to ${api} in the trace`, WAIT_MS, () => {
       const calls = this.calls();
       const at = calls.findIndex((call) => call.kind === 'send' && call.correlationId === id);
       return at >= 0 && calls.slice(0, at);
     });
     const files = new FileStates(before);
-    const response = decodeResponse(api, version, frame!) as ResponseOf<A>;
+    const response = decodeResponse(api, version, frame) as ResponseOf<A>;
     return { response, files, hasWritten: (path) => files.writtenAt(path) >= requestedAt };
   }
 
