@@ -27,6 +27,8 @@ function factRanges(): Map<string, string> {
   return ranges;
 }
 
+const IN_TRANSACTION = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+
 describe('responses', () => {
   it('responses are sent in request order, even behind a long poll (19)', () => {
     const sim = new SimBroker();
@@ -210,10 +212,15 @@ describe('an invalid request', () => {
     expect(connection.replies.map(({ apiName }) => apiName)).toEqual(['Fetch']);
   });
 
-  it('closes the connection for a failed produce with acks=0', () => {
+  it.each([
+    ['an unknown topic', 'missing', batchOf(['a'])],
+    ['a corrupt batch', 'present', batchOf(['a']).fill(0x55, 30, 31)],
+    ['a transaction without an id', 'present', batchOf(['a'], IN_TRANSACTION)],
+  ])('closes the connection for a produce with acks=0 that fails for %s', (_, topic, records) => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    const request = produceRequest('missing', 0, batchOf(['a']), 0);
+    createSimTopic(sim, connection, 'present');
+    const request = produceRequest(topic, 0, records, 0);
     connection.send('ApiVersions', 0, {});
     connection.send('Produce', PRODUCE_BY_NAME, request);
     sim.settle();

@@ -103,6 +103,24 @@ describe('a topic with odradek.value.schema.validation', () => {
     expect(bench.produce(named(id)).baseOffset).toBe(2);
   });
 
+  it('leaves unknown partitions and malformed batches to the usual checks', () => {
+    const bench = new Bench();
+    const { sim, connection } = bench;
+    bench.register('orders-value', '"string"');
+    const records = batch([[null, named(99)]]);
+    const errorOf = (partition: number, bytes: Bytes): number =>
+      produce(sim, connection, 'orders', partition, bytes).errorCode;
+    expect(errorOf(0, records)).toBe(INVALID_RECORD);
+    expect(errorOf(1, records)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    expect(errorOf(0, Buffer.from(records).fill(0x55, 30, 31))).toBe(ErrorCode.CORRUPT_MESSAGE);
+    expect(errorOf(0, null)).toBe(INVALID_RECORD);
+    const topicData = [
+      { topicId: 'JTxoDPvCQMe9ycOsNF7YkA', partitionData: [{ index: 0, records }] },
+    ];
+    const { responses } = sim.requestOnce('Produce', 13, { acks: 1, topicData });
+    expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
+  });
+
   it('accepts tombstones and any key', () => {
     const bench = new Bench();
     const records = batch([[Buffer.from('key'), null]]);

@@ -136,6 +136,7 @@ describe('an Envelope', () => {
     const { INVALID_REQUEST, UNSUPPORTED_VERSION } = ErrorCode;
     const cases: [object, number][] = [
       [envelope(Buffer.alloc(0)), INVALID_REQUEST],
+      [envelope(encodeRequest('BrokerHeartbeat', 0, {}, 1)), INVALID_REQUEST],
       [envelope(inner.subarray(0, 7)), INVALID_REQUEST],
       [envelope(inner.subarray(0, inner.length - 5)), INVALID_REQUEST],
       [envelope(inner, { requestPrincipal: null }), INVALID_REQUEST],

@@ -32,7 +32,9 @@ class FakeCluster {
   nowMs = 1000;
   leaders: (number | undefined)[] = [THIS_BROKER, 2, 3];
   coordinator: CoordinatorEpochs | undefined = { coordinatorEpoch: 7, firstEpoch: 7 };
+  isReachable = true;
   readonly log: string[] = [];
+  readonly warnings: string[] = [];
   readonly sent: { readonly brokerId: number; readonly request: WriteTxnMarkersRequest }[] = [];
   readonly retries: { readonly send: StartedMarkers; readonly topic: string; partition: number }[] =
     [];
@@ -42,7 +44,8 @@ class FakeCluster {
     const ports: MarkerPorts = {
       nodeId: THIS_BROKER,
       channel: {
-        sendMarkers: (brokerId, request) => this.sent.push({ brokerId, request }) > 0,
+        sendMarkers: (brokerId, request) =>
+          this.isReachable && this.sent.push({ brokerId, request }) > 0,
         sendAddPartitions: () => false,
       },
       nowMs: this.nowMs,
@@ -54,7 +57,7 @@ class FakeCluster {
         this.log.push(`${send.producerId} ${topic}-${partition} again in ${atMs - this.nowMs}`);
         this.retries.push({ send, topic, partition });
       },
-      warn: () => {},
+      warn: (message) => this.warnings.push(message),
     };
     const writer: Pick<MarkerWriter, 'write'> = {
       write: (topic, partitions, { producerId }) =>
@@ -120,6 +123,33 @@ describe('markers for other brokers', () => {
     // A response without a request in flight.
     cluster.sender.onReply(2, answer([10, 1, ErrorCode.NONE]));
     expect(cluster.take()).toEqual([]);
+  });
+
+  it('markers for the partitions of one broker share a request, and have their own outcomes', () => {
+    const cluster = new FakeCluster();
+    cluster.leaders = [2, 2, 2, 2];
+    cluster.sender.start(markersOf(10, [0, 1, 2, 3]));
+    expect(cluster.takeSent()).toEqual(['to 2: 10@7 t-0,1,2,3']);
+    const { NONE, NOT_ENOUGH_REPLICAS, CLUSTER_AUTHORIZATION_FAILED } = ErrorCode;
+    cluster.sender.onReply(
+      2,
+      answer([10, 0, NONE], [10, 1, NOT_ENOUGH_REPLICAS], [10, 2, CLUSTER_AUTHORIZATION_FAILED]),
+    );
+    const retries = [1, 2, 3].map((partition) => `10 t-${partition} again in 100`);
+    expect(cluster.take()).toEqual(['10 t-0 written', ...retries]);
+    expect(cluster.warnings).toEqual([
+      expect.stringContaining('t-2: CLUSTER_AUTHORIZATION_FAILED; retrying'),
+    ]);
+  });
+
+  it('markers for a broker without a known address are retried', () => {
+    const cluster = new FakeCluster();
+    cluster.isReachable = false;
+    cluster.sender.start(markersOf(10, [1]));
+    expect(cluster.take()).toEqual(['10 t-1 again in 100']);
+    cluster.isReachable = true;
+    cluster.retryAll();
+    expect(cluster.takeSent()).toEqual(['to 2: 10@7 t-1']);
   });
 
   it('markers for other brokers wait for the request in flight, and are then sent in one batch', () => {

@@ -198,6 +198,18 @@ describe('StandardAuthorizer', () => {
     expect(authorizer.allowsSome('User:alice', 'h', WRITE, ResourceType.TOPIC)).toBe(false);
   });
 
+  it('a super user may write to some topic, even against an ACL and before the ACLs are loaded', () => {
+    const acls = [parseAcl('deny User:root@* ALL TOPIC *', 'id')];
+    const authorizer = authorizerWith(acls, { 'super.users': 'User:root' });
+    const { WRITE } = AclOperation;
+    expect(authorizer.allowsSome('User:root', 'h', WRITE, ResourceType.TOPIC)).toBe(true);
+    authorizer.isLoaded = false;
+    expect(authorizer.allowsSome('User:root', 'h', WRITE, ResourceType.TOPIC)).toBe(true);
+    expect(authorizer.explainDenial('User:alice', 'h', WRITE, ResourceType.TOPIC, 't')).toContain(
+      'the ACLs are not loaded yet',
+    );
+  });
+
   it('allow.everyone.if.no.acl.found allows access only to resources that have no ACL for any principal', () => {
     const acls = [parseAcl('allow User:bob@* READ TOPIC foo', 'id')];
     const authorizer = authorizerWith(acls, { 'allow.everyone.if.no.acl.found': 'TRUE' });
@@ -245,6 +257,7 @@ describe('authorization by resource type', () => {
     [['allow User:alice@* WRITE TOPIC foo*', 'deny User:alice@* WRITE TOPIC foo*'], false],
     [['allow User:alice@* WRITE TOPIC *', 'deny User:alice@* WRITE TOPIC f*'], true],
     [['allow User:alice@* WRITE TOPIC foo', 'deny User:bob@* WRITE TOPIC *'], true],
+    [['allow User:alice@* WRITE TOPIC *', 'deny User:alice@* WRITE TOPIC h*'], true],
   ])('authorization by resource type with the ACLs %j returns %s', (acls, expected) => {
     const authorizer = authorizerWith(acls.map((text, i) => parseAcl(text, `id${i}`)));
     expect(authorizer.allowsSome('User:alice', 'h', WRITE, ResourceType.TOPIC)).toBe(expected);
