@@ -1,5 +1,5 @@
 /** Rules of a log that its random tests do not reach: refused appends, timers, and reads that a change overtakes. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import { jitterMs } from '../../../src/broker/log/log-roll.ts';
@@ -134,10 +134,12 @@ describe('a read from disk', () => {
 
   it('completes without an error if its segment is removed before it starts', () => {
     const { disk, manager, log } = reading();
+    const requestRead = vi.spyOn(disk, 'requestRead');
     manager.deleteLog(log);
     deleteDue(disk, manager, 100_000);
     settle(disk, manager);
     expect(manager.takeCompletedReads()).toHaveLength(1);
+    expect(requestRead).not.toHaveBeenCalled();
     expect(manager.directories[0]!.error).toBeNull();
   });
 

@@ -92,7 +92,7 @@ it('a leader removes a follower that has stopped fetching, and retries after a b
   cluster.write(1, 'a');
   stopFetching(cluster, 2);
   cluster.write(1, 'b', 1);
-  expect(replication.nextDeadlineMs()).toBeGreaterThan(cluster.clock.nowMs - 10);
+  expect(replication.nextDeadlineMs()).toBeGreaterThan(cluster.node(1).sim.broker.nowMs);
   cluster.runUntil(() => attempts === 1, 'the AlterPartition request');
   replication.onAltered(null);
   expect(replication.nextDeadlineMs()).toBe(cluster.node(1).sim.broker.nowMs + 50);

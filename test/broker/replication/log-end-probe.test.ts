@@ -16,6 +16,8 @@ class Bench {
   readonly warnings: string[] = [];
   readonly endPoints = [{ name: 'NODES', host: 'n2', port: 9092 }];
   readonly probe: LogEndProbe;
+  /** The number of partitions in all ListOffsets requests. */
+  listedCount = 0;
   private readonly logs: readonly ModelLog[];
 
   constructor(logs: readonly ModelLog[]) {
@@ -58,6 +60,7 @@ class Bench {
       .flatMap((topic) => topic.partitions)
       .map(({ partitionIndex }) => {
         const { endOffset: offset, failing } = this.logs[partitionIndex]!;
+        this.listedCount++;
         const errorCode = failing === ApiKey.ListOffsets ? ErrorCode.KAFKA_STORAGE_ERROR : 0;
         return { partitionIndex, errorCode, offset };
       });
@@ -84,6 +87,7 @@ it('finds the end offset and the last epoch of each log, also of an empty one', 
   const bench = new Bench(logs);
   bench.run();
   expect(bench.found).toEqual(logs);
+  expect(bench.listedCount).toBe(logs.length);
   expect(bench.probe.reports.find((it) => it.partitionIndex === 2)).toMatchObject({
     ...{ brokerId: 2, brokerEpoch: 7, leaderEpoch: 6 },
     ...{ logEndOffset: 10, highWatermark: 9 },

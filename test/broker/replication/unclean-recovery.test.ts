@@ -1,5 +1,5 @@
 /** Tests which replica leads after every replica of a partition has lost its claim to be complete. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SUPPORTED_FEATURES } from '../../../src/broker/core/metadata/features.ts';
 import { offlineReason } from '../../../src/broker/core/why/partition-reasons.ts';
 import { topicFacts } from '../../../src/broker/server/diagnostics/partition-facts.ts';
@@ -180,6 +180,7 @@ describe('after all nodes are killed', () => {
 
   it('the partition waits for a replica that is down, and says so', () => {
     const cluster = withoutTheCompleteReplica();
+    const send = vi.spyOn(cluster.node(1).sim.broker.peers, 'send');
     awaitWarning(cluster, 'the controller waits for broker 3');
     expect(whyOffline(cluster)).toMatch(/waits for broker 3.*partitions elect --unclean/);
     // The warning is not repeated when the metadata changes again.
@@ -188,6 +189,8 @@ describe('after all nodes are killed', () => {
     expect(cluster.node(1).sim.linesWith('the controller waits for broker 3')).toHaveLength(1);
     start(cluster, 3);
     expect(consume(cluster)).toEqual(VALUES);
+    // A broker that is down or sends its own reports is not probed.
+    expect(send.mock.calls.map(([{ tag }]) => tag.kind)).not.toContain('logEndProbe');
     const lines = cluster.nodes.flatMap(({ sim }) => sim.linesWith('is the most complete'));
     expect(lines.map(({ message }) => message)).toEqual([
       'elected broker 3 as the leader of t-0, because its log is the most complete (broker 1 ends at offset 1 in leader epoch 0, broker 2 ends at offset 2 in leader epoch 0, broker 3 ends at offset 3 in leader epoch 0)',
