@@ -7,6 +7,8 @@ import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { LATEST_TIMESTAMP } from '../../../src/protocol/list-offsets-timestamps.ts';
 import { requestNode } from '../../simulator/request-node.ts';
+import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 import { ReplicaCluster } from './replica-cluster.ts';
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
@@ -81,7 +83,7 @@ it('a new leader returns no end offset until its high watermark has reached its 
   expect(list(5, LATEST_TIMESTAMP, 3)).toBe('offset 2');
 });
 
-it('a leader removes a follower that has stopped fetching, and retries after a backoff', () => {
+it('a leader removes a lagging follower with one request at a time, and retries after a backoff', () => {
   const cluster = new ReplicaCluster([1, 2], {}, { 'replica.lag.time.max.ms': '1000' });
   const { channel, replication } = cluster.node(1).sim.broker;
   const send = channel.send.bind(channel);
@@ -89,11 +91,15 @@ it('a leader removes a follower that has stopped fetching, and retries after a b
   channel.send = (ticket, api, ...rest) => {
     if (api.key !== ApiKey.AlterPartition || ++attempts > 1) send(ticket, api, ...rest);
   };
+  createSimClusterTopic(cluster, 1, 'u', { replicas: [[1, 2]] });
   cluster.write(1, 'a');
   stopFetching(cluster, 2);
   cluster.write(1, 'b', 1);
   expect(replication.nextDeadlineMs()).toBeGreaterThan(cluster.node(1).sim.broker.nowMs);
   cluster.runUntil(() => attempts === 1, 'the AlterPartition request');
+  requestNode(cluster, 1, 'Produce', PRODUCE_BY_NAME, produceRequest('u', 0, batchOf(['c']), 1));
+  cluster.runFor(1600);
+  expect(attempts).toBe(1);
   replication.onAltered(null);
   expect(replication.nextDeadlineMs()).toBe(cluster.node(1).sim.broker.nowMs + 50);
   cluster.runUntil(() => cluster.log(1).highWatermark === 2, 'the smaller ISR');
