@@ -59,8 +59,8 @@ export function sourcesOf(area: Area): string[] {
     .map((path) => `src/broker/${path}`);
 }
 
-/** These test other areas, or are the search for planted bugs and whole-cluster failures, which takes too long. */
-const OTHER_TESTS = /\.long\.|\/(admin|recorder|runtime)\/|mutations\.test|cluster-seeds/;
+/** These files are in the long tier, test other areas, or plant bugs of their own. */
+const OTHER_TESTS = /\.long\.|\/(admin|recorder|runtime)\/|mutations\.test/;
 
 /** Returns the broker's test files of the short tier, except those that need vitest to transform them. */
 export function testFiles(): string[] {
