@@ -27,8 +27,13 @@ class StallingDisk extends SimDisk {
     return handle;
   }
 
-  override write(file: FileHandle, at: number, buffers: readonly Uint8Array[], writeId: number) {
-    const isDone: boolean = super.write(file, at, buffers, writeId);
+  override write(
+    file: FileHandle,
+    at: number,
+    buffers: readonly Uint8Array[],
+    writeId: number,
+  ): boolean {
+    const isDone = super.write(file, at, buffers, writeId);
     if (!this.isStalled(file, 'write')) return isDone;
     this.withheld.push({ kind: 'written', writeId, error: null });
     return false;

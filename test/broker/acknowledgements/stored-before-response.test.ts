@@ -160,10 +160,10 @@ describe('records that a follower lacks', () => {
   });
 
   it('an acknowledgement fails if the share coordinator refuses to store it', () => {
-    const { request } = acquiredRecord(cluster);
-    const topics = [{ topicId: request.topics[0]!.topicId, partitions: [{ stateEpoch: 2 }] }];
+    const { groupId, topicId, request } = acquiredRecord(cluster);
+    const topics = [{ topicId, partitions: [{ stateEpoch: 2 }] }];
     cluster.prepare(cluster.leaderOf(SHARE_STATE), 'InitializeShareGroupState', 0, {
-      groupId: request.groupId,
+      groupId,
       topics,
     });
     expect(errorsIn(requestNode(cluster, 1, 'ShareAcknowledge', 1, request))).toEqual([

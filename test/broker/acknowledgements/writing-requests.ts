@@ -16,6 +16,14 @@ export type Write = {
   send(): () => unknown;
 };
 
+/** A share group's initialized state for a new topic. It is also a request about that state. */
+type ShareState = {
+  readonly groupId: string;
+  readonly name: string;
+  readonly topicId: string;
+  readonly topics: { topicId: string; partitions: { partition: number }[] }[];
+};
+
 type Prepare = (cluster: StallingCluster) => Write;
 
 /** The timeout of each wait for a commit. */
@@ -71,7 +79,7 @@ function committedOffset(cluster: StallingCluster) {
   return request;
 }
 
-export function newShareState(cluster: StallingCluster) {
+export function newShareState(cluster: StallingCluster): ShareState {
   const { name, topicId } = cluster.newTopic();
   const topics = [{ topicId, partitions: [{ partition: 0, stateEpoch: 1, startOffset: 0 }] }];
   const request = { groupId: cluster.newName(), topics };
@@ -80,22 +88,25 @@ export function newShareState(cluster: StallingCluster) {
 }
 
 /** Returns the first ShareFetch of a member. */
-export function shareFetchOf({ groupId, topicId }: { groupId: string; topicId: string }) {
+export function shareFetchOf({ groupId, topicId }: ShareState): PartialRequest<'ShareFetch'> {
   const limits = { maxWaitMs: 60_000, minBytes: 1, maxRecords: 1, batchSize: 1 };
   return { ...limits, groupId, memberId: 'm', topics: [{ topicId, partitions: [{}] }] };
 }
 
 /** Returns a request that accepts a record which the member has acquired, and the record's topic. */
-export function acquiredRecord(cluster: StallingCluster) {
-  const { groupId, name, topicId } = newShareState(cluster);
+export function acquiredRecord(
+  cluster: StallingCluster,
+): ShareState & { request: PartialRequest<'ShareFetch'> } {
+  const state = newShareState(cluster);
+  const { name, topicId } = state;
   cluster.prepare(1, 'Produce', 12, produceRequest(name, 0, batchOf(['record'])));
-  const fetch = shareFetchOf({ groupId, topicId });
+  const fetch = shareFetchOf(state);
   // The session lasts only as long as its connection.
   const fetched = cluster.send(1, 'ShareFetch', 1, fetch);
   cluster.runUntil(() => fetched() !== undefined, 'the record');
   const partitions = [{ acknowledgementBatches: [{ acknowledgeTypes: [1] }] }];
   const topics = [{ topicId, partitions }];
-  return { name, request: { ...fetch, maxWaitMs: 0, shareSessionEpoch: 1, topics } };
+  return { ...state, request: { ...fetch, maxWaitMs: 0, shareSessionEpoch: 1, topics } };
 }
 
 const recordWrites: Record<string, Prepare> = {
