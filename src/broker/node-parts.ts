@@ -45,6 +45,7 @@ import type { EndOffsetTag } from './replication/end-offsets.ts';
 import type { FollowerTag } from './replication/follower-requests.ts';
 import type { LeaderEndOffsetsTag } from './replication/leader-end-offsets.ts';
 import type { LogEndProbeTag } from './replication/leaderless/log-end-probe.ts';
+import type { RepairTag } from './replication/replica-repairs.ts';
 import type { SchemasTag } from './schemas/fetch-schemas.ts';
 import { Authenticator } from './security/authentication/authenticator.ts';
 import type { SaslWorker } from './security/authentication/sasl-worker.ts';
@@ -93,6 +94,7 @@ export type PeerTag =
   | EndOffsetTag
   | LeaderEndOffsetsTag
   | LogEndProbeTag
+  | RepairTag
   | RaftTag
   | SchemasTag
   | ShareStateTag

@@ -3,6 +3,7 @@
  * and the metadata log after it. Loading is synchronous. It throws a StorageError with a message for the user if the
  * directories do not match the config.
  */
+
 import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
@@ -19,6 +20,7 @@ import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
 import { epochToClaim } from './log/recovery/suspected-losses.ts';
+import type { ScrubOptions } from './log/soundness/scrubber.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
 import { recoverMetadata } from './storage/metadata-repair.ts';
@@ -203,9 +205,19 @@ function openLogs(
     checkpointIntervalMs: config.int('log.flush.offset.checkpoint.interval.ms'),
     highWatermarkCheckpointIntervalMs: config.long('replica.high.watermark.checkpoint.interval.ms'),
     cleaner: cleanerOptionsOf(config),
+    scrub: scrubOptionsOf(config),
+    trustMs: config.long('odradek.read.trust.ms'),
   });
   logs.cordon(config.list('cordoned.log.dirs'));
   return logs;
+}
+
+function scrubOptionsOf(config: KafkaConfig): ScrubOptions {
+  const isInMemory = config.boolean('odradek.memory');
+  return {
+    bytesPerSecond: isInMemory ? 0 : config.long('odradek.scrub.bytes.per.second'),
+    intervalMs: config.long('odradek.scrub.interval.ms'),
+  };
 }
 
 export function cleanerOptionsOf(config: KafkaConfig): CleanerOptions {

@@ -33,6 +33,7 @@ import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
 import { Redeliveries } from './replication/redeliveries.ts';
 import { ReplicaManager } from './replication/replica-manager.ts';
+import { ReplicaRepairs } from './replication/replica-repairs.ts';
 import { Replication } from './replication/replication.ts';
 import { RegisteredSchemas } from './schemas/registered-schemas.ts';
 import type { ApiTable } from './server/api-table.ts';
@@ -53,6 +54,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly replication: Replication;
   readonly follower: FollowerFetcher;
   readonly replicas: ReplicaManager;
+  readonly repairs: ReplicaRepairs;
   readonly directories: DirectoryAssignment;
   readonly logEnds: LogEndReporter;
   readonly deletions: DeleteRecordsPurgatory;
@@ -109,6 +111,7 @@ export class Parts extends NodeParts implements RequestPorts {
       losses,
     );
     const { replicas } = this;
+    this.repairs = new ReplicaRepairs(this, logs, partitions, replicas, peers);
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
     this.logEnds = new LogEndReporter(this, partitions, this.lifecycle, peers);
     this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, answers);

@@ -141,6 +141,9 @@ function takeOutcomes(broker: Parts): void {
       case 'logEndProbe':
         broker.logEnds.onOutcome(tag, outcome);
         break;
+      case 'repair':
+        broker.repairs.onOutcome(tag, outcome);
+        break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);
         break;
@@ -246,6 +249,7 @@ function runDeadlines(broker: Parts, hasCompletions: boolean): void {
   broker.peers.onDeadlines(nowMs);
   takeOutcomes(broker);
   broker.follower.advanceTruncations(nowMs);
+  if (broker.isReady) broker.repairs.advance();
   if (!hasCompletions && nowMs < broker.dueAtMs && !broker.isStopping) return;
   broker.channel.onDeadlines(nowMs);
   broker.controller.runDeadlines();
@@ -354,6 +358,7 @@ function nextDeadlineMs(broker: Parts): number {
     deadlineMs,
     broker.waiting.nextDeadlineMs,
     broker.deletions.nextDeadlineMs(),
+    broker.repairs.nextDeadlineMs(),
     broker.connections.nextDeadlineMs(),
   );
   for (const it of broker.coordinators) deadlineMs = Math.min(deadlineMs, it.nextDeadlineMs(nowMs));

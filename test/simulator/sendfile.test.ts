@@ -38,6 +38,8 @@ function stalledConsumer() {
   cluster.runUntil(() => partitionOn(1)?.leader != null, 'a leader');
   const { sim } = cluster.node(1);
   sim.sendfile!.coldProbability = 0;
+  // Only verified bytes are sent as a range.
+  requestNode(cluster, 1, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0));
   const consumer = sim.connect();
   consumer.isReading = false;
   consumer.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0));

@@ -9,6 +9,7 @@ export function writeTrafficMetrics(text: MetricsText, broker: Parts, nowMs: num
   writeRequests(text, broker);
   writeLatencies(text, broker, nowMs);
   writeReplication(text, broker);
+  writeSoundness(text, broker);
   writeWaiting(text, broker);
   writeFetchSessions(text, broker);
 }
@@ -145,6 +146,32 @@ function writeReplication(text: MetricsText, { counters, follower }: Parts): voi
     'odradek_set_aside_bytes',
     'Size of the truncated records that are set aside.',
     setAside.sizeBytes,
+  );
+}
+
+function writeSoundness(text: MetricsText, { logs, repairs }: Parts): void {
+  const { ratio, passCount, readBytes } = logs.soundness.scrubber.progress;
+  text.counter('odradek_scrub_bytes_total', 'Bytes that the scrubber has read.', readBytes);
+  text.counter('odradek_scrub_passes_total', 'Completed passes of the scrubber.', passCount);
+  text.gauge(
+    'odradek_scrub_progress_ratio',
+    "The part of the scrubber's running pass that is done; 0 between passes.",
+    ratio ?? 0,
+  );
+  text.gauge(
+    'odradek_damaged_ranges',
+    'Damaged ranges of segments that are not repaired yet.',
+    repairs.damagedRangeCount,
+  );
+  text.counter(
+    'odradek_repaired_ranges_total',
+    'Damaged ranges of segments that were repaired.',
+    repairs.repairedRangeCount,
+  );
+  text.counter(
+    'odradek_rebuilt_files_total',
+    'Damaged indexes, producer snapshots and control files that were rebuilt.',
+    logs.store.rebuiltFileCount,
   );
 }
 

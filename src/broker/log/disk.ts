@@ -24,6 +24,12 @@ export type DiskCompletion =
       readonly error: Error | null;
     };
 
+export function idOf(completion: DiskCompletion): number {
+  if (completion.kind === 'written') return completion.writeId;
+  if (completion.kind === 'flushed') return completion.flushId;
+  return completion.kind === 'removed' ? completion.removeId : completion.readId;
+}
+
 export type FileInfo = {
   readonly name: string;
   readonly isDirectory: boolean;
@@ -40,7 +46,7 @@ export interface Disk {
    * calls that the recording lacks.
    */
   readonly replaysEarlierRelease?: boolean;
-  /** Likewise for a release that wrote no checksums into its text files, and did not check the metadata log at startup. */
+  /** Likewise for a release that wrote no checksums into its text files, and did not verify its logs. */
   readonly replaysWithoutChecksums?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;

@@ -92,6 +92,9 @@ export class LeaderEpochs {
 
   /** Returns the leader epoch of the record at this offset, or -1 if it is unknown. */
   epochForOffset(offset: number): number {
+    // Recovery and the check of reads ask for every batch, mostly in the latest epoch.
+    const last = this.entries[this.entries.length - 1];
+    if (last !== undefined && last.startOffset <= offset) return last.leaderEpoch;
     const index = partitionPoint(
       0,
       this.entries.length,

@@ -35,7 +35,7 @@ export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number):
 }
 
 /** Returns the offset after the last batch. A truncation into a gap leaves it below the log end offset. */
-function findBatchEndOffset(log: WritableLog): number {
+export function findBatchEndOffset(log: WritableLog): number {
   const { active } = log.segments;
   const mayEndInGap = log.layoutVersion > 0 && log.writes.isIdle;
   if (!mayEndInGap || log.store.disk.replaysEarlierRelease) return log.logEndOffset;
@@ -43,7 +43,8 @@ function findBatchEndOffset(log: WritableLog): number {
   findPositionSync(active, log.logEndOffset, (lastOffset) => {
     endOffset = lastOffset + 1;
   });
-  return endOffset;
+  // The offsets of damaged batches are no gap to expect.
+  return Math.max(endOffset, active.soundness.damage.at(-1)?.endOffset ?? 0);
 }
 
 /**

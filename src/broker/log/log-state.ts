@@ -7,6 +7,7 @@
  * `logEndOffset` includes queued appends; reads never go beyond `writtenEndOffset`. The log's owner advances the high
  * watermark.
  */
+
 import { assert } from '../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -19,7 +20,10 @@ import type { LogStore } from './log-store.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerState } from './producers/producer-state.ts';
 import { LogTail } from './reading/log-tail.ts';
+import type { Segment } from './segments/segment.ts';
 import type { Segments } from './segments/segments.ts';
+import { measureRegular, type ReadBytes } from './soundness/read-check.ts';
+import type { Damage } from './soundness/segment-scan.ts';
 
 /** A range of offsets that a log lacks, or may lack. `endOffset` is exclusive. */
 export type OffsetGap = { readonly startOffset: number; readonly endOffset: number };
@@ -71,13 +75,17 @@ export class LogState {
   isFollower: boolean;
   /** Whether the partition has other replicas, which can supply damaged records. */
   hasPeers = false;
+  /** Whether the last attempt to repair the log has found no good copy. */
+  hasRepairFailed = false;
+  /** The offset from which this process has appended all records. */
+  loadedEndOffset: number;
   /** Whether the log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
   wasTruncated: boolean;
   /** Offset below which the log is compacted, or -1 if it was never cleaned. */
   cleanedEndOffset: number;
   /** Incremented by every truncation, so that the cleaner can detect that the data it read is stale. */
   layoutVersion: number;
-  /** Whether the cleaner is working on this log. Retention and log moves wait until it has finished. */
+  /** Whether the cleaner or a repair is working on this log. Retention and log moves wait until it has finished. */
   isBeingCleaned: boolean;
   /**
    * A function that durably rolls back or completes the cleaner's replacement of segments. A truncation calls it first.
@@ -123,6 +131,7 @@ export class LogState {
     this.logStartOffset = parts.logStartOffset;
     this.logEndOffset = parts.logEndOffset;
     this.writtenEndOffset = parts.logEndOffset;
+    this.loadedEndOffset = parts.logEndOffset;
     this.recoveryPoint = parts.recoveryPoint;
     this.flushedStableOffset = parts.logStartOffset;
     this.highWatermark = parts.logStartOffset;
@@ -187,9 +196,58 @@ export class LogState {
     return Math.max(unstable, this.logStartOffset);
   }
 
+  /** Whether reads are checked. The quorum checks the metadata log itself, and an earlier release did not check. */
+  get isVerified(): boolean {
+    return !this.isMetadataLog && this.store.disk.replaysWithoutChecksums !== true;
+  }
+
+  /** The known damage, in offset order, except that of deleted records. */
+  get damage(): { readonly segment: Segment; readonly range: Damage }[] {
+    return this.segments.all.flatMap((segment) =>
+      segment.soundness.damage
+        .filter((it) => it.endOffset > this.logStartOffset || it.startOffset >= this.logStartOffset)
+        .map((range) => ({ segment, range })),
+    );
+  }
+
+  /**
+   * Asks for a check of the whole segment, which updates its `soundness` and leads to the repair of any damage. Returns the
+   * id of a read that completes when the check has ended. `isSuspected` means that the caller has seen a sign of damage.
+   */
+  requestCheck(segment: Segment, isSuspected: boolean): number {
+    const { wantedChecks } = this.store;
+    const wanted = wantedChecks.get(segment) ?? {
+      log: this,
+      readId: this.store.nextId(),
+      isSuspected,
+    };
+    wanted.isSuspected ||= isSuspected;
+    wantedChecks.set(segment, wanted);
+    return wanted.readId;
+  }
+
+  /**
+   * Returns whether bytes that were read may be served, and otherwise requests a check. The CRCs of trusted bytes are
+   * checked only if the read was slow, because the disk has then supplied them, and not the page cache.
+   */
+  admitRead(bytes: ReadBytes, nextOffset: number, wasFast: boolean): boolean {
+    if (!this.isVerified) return true;
+    const { segment, positionBytes, buffer } = bytes;
+    const { nowMs, options } = this.store;
+    const { soundness } = segment;
+    const trustedBytes = soundness.trustedEndBytes(positionBytes, nowMs) - positionBytes;
+    const checksCrcs = !wasFast || trustedBytes < buffer.length;
+    const soundBytes = measureRegular(this, bytes, nextOffset, checksCrcs);
+    if (soundBytes < 0) this.requestCheck(segment, true);
+    else if (checksCrcs)
+      soundness.trust(positionBytes, positionBytes + soundBytes, nowMs, options.trustMs);
+    return soundBytes >= 0;
+  }
+
   /** Marks everything from `offset` on as uncompacted and invalidates a cleaning round in progress. */
   onTruncated(offset: number): void {
     this.layoutVersion++;
+    this.loadedEndOffset = Math.min(this.loadedEndOffset, offset);
     this.uploadedEndOffset = -1;
     if (offset < this.cleanedEndOffset) {
       this.cleanedEndOffset = offset;

@@ -9,13 +9,14 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { Deletions } from './deletions.ts';
-import type { Disk } from './disk.ts';
+import type { Disk, DiskCompletion } from './disk.ts';
 import { FilePool } from './file-pool.ts';
 import type { IsHeld, LogDirectory } from './log-directory.ts';
 import { ProducerAppend } from './producers/producer-append.ts';
-import { ColdReads } from './reading/cold-reads.ts';
+import { ColdReads, type ReadLog } from './reading/cold-reads.ts';
 import { LentFiles } from './reading/lent-files.ts';
 import { Tail } from './reading/tail.ts';
+import type { Segment } from './segments/segment.ts';
 import type { Sendfile } from './sendfile.ts';
 import type { SetAsideFile } from './set-aside/set-aside-file.ts';
 import { WriteSlots } from './write-slots.ts';
@@ -47,7 +48,12 @@ export type LogStoreOptions = {
   producerIdExpirationMs: number;
   readonly fileDeleteDelayMs: number;
   readonly recoveryThreads: number;
+  /** `odradek.read.trust.ms` */
+  readonly trustMs: number;
 };
+
+/** A check of a segment that readers wait for under `readId`. `isSuspected` means that one has seen a sign of damage. */
+export type WantedCheck = { readonly log: ReadLog; readonly readId: number; isSuspected: boolean };
 
 /** A partition that may have lost records while the broker was down (`recovery/suspected-losses.ts`). */
 export type SuspectedLoss = {
@@ -88,6 +94,12 @@ export class LogStore {
   readonly foundSetAside: SetAsideFile[];
   /** The partitions that startup has found incomplete, until the broker takes them. */
   readonly suspectedLosses: SuspectedLoss[] = [];
+  /** The segments to check, in order (`soundness/requested-checks.ts`). */
+  readonly wantedChecks: Map<Segment, WantedCheck> = new Map();
+  /** The logs whose damage has changed, until the broker takes them. */
+  readonly damagedLogs: Set<ReadLog> = new Set();
+  /** The damaged indexes, snapshots and control files that were rebuilt while the broker was running. */
+  rebuiltFileCount = 0;
   /** Whether startup has found a metadata log that had been used. */
   hasFoundMetadata = false;
   readonly deletions: Deletions;
@@ -201,6 +213,40 @@ export class LogStore {
       if (flushesInFlight.size >= files.inFlightMax) return;
       const flush = wantFlush.shift()!;
       if (!flush.start()) wantFlush.push(flush);
+    }
+  }
+
+  /** Passes a completion to the write, flush, removal or read that waits for it. Unknown ids are ignored. */
+  onCompleted(completion: DiskCompletion): void {
+    const { error } = completion;
+    switch (completion.kind) {
+      case 'written': {
+        const writes = this.writesInFlight.get(completion.writeId);
+        this.writesInFlight.delete(completion.writeId);
+        writes?.onWritten(error);
+        break;
+      }
+      case 'flushed': {
+        const { flushId } = completion;
+        if (this.deletions.onCompleted(flushId, error)) break;
+        const flush = this.flushesInFlight.get(flushId);
+        this.flushesInFlight.delete(flushId);
+        flush?.onFlushed(error);
+        break;
+      }
+      case 'removed':
+        this.deletions.onCompleted(completion.removeId, error);
+        break;
+      default: {
+        const read = this.coldReads.complete(
+          completion.readId,
+          completion.sizeBytes,
+          error !== null,
+        );
+        if (read !== null && error !== null) {
+          this.fail(read.log.logDirectory, `reading ${read.segment.file.path}`, error);
+        }
+      }
     }
   }
 

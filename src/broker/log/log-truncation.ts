@@ -4,6 +4,7 @@
  *
  * The in-memory state changes immediately. The file is truncated after the writes that are already queued.
  */
+
 import { assert } from '../../base/assert.ts';
 import {
   baseOffset,
@@ -14,10 +15,13 @@ import {
 import { type EpochEntry, formatEpochs } from './checkpoints.ts';
 import { LEADER_EPOCH_FILE } from './file-names.ts';
 import { deleteSegment } from './log-deletion.ts';
-import { addSegment, type WritableLog } from './log-roll.ts';
+import { addSegment, findBatchEndOffset, type WritableLog } from './log-roll.ts';
+import { recordInnerGap } from './offset-gaps.ts';
 import { ProducerAppend } from './producers/producer-append.ts';
 import { rebuildProducers, replayBatch } from './producers/producer-rebuild.ts';
 import { findPositionSync, type Segment } from './segments/segment.ts';
+import { leadsToOffset } from './soundness/read-check.ts';
+import { verifySegmentSync } from './soundness/verify-segment.ts';
 
 /** What a replica needs to know about the records of a tiered log that it does not copy. */
 export type RemoteLogState = {
@@ -33,12 +37,27 @@ export type RemoteLogState = {
 /** Runs before a truncation deletes a whole segment, and may move the segment's `.log` file out of the log. */
 type KeepSegment = (segment: Segment) => void;
 
+/**
+ * Returns the offset at which a truncation to `offset` can cut the log: a lower one if the batches just before it are
+ * damaged. A damaged header must not decide where the file is cut. Throws on an I/O error.
+ */
+export function soundTruncationOffset(log: WritableLog, offset: number): number {
+  const segment = log.segments.at(log.segments.floorIndex(offset));
+  if (segment === undefined || !log.isVerified || offset >= log.writtenEndOffset) return offset;
+  if (!leadsToOffset(segment, offset)) verifySegmentSync(log, segment);
+  return segment.soundness.damageAt(offset - 1)?.startOffset ?? offset;
+}
+
 export function truncateLog(
   log: WritableLog,
-  offset: number,
+  wantedOffset: number,
   wallMs: number,
   keep?: KeepSegment,
 ): void {
+  let offset = wantedOffset;
+  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
+    if (!log.isDeleted) offset = soundTruncationOffset(log, wantedOffset);
+  });
   if (log.isOffline) return;
   if (offset >= log.logEndOffset) {
     log.epochs.truncateFromEnd(offset);
@@ -75,9 +94,17 @@ export function truncateLog(
     log.highWatermark = Math.min(log.highWatermark, offset);
     log.epochs.truncateFromEnd(offset);
     log.saveEpochs();
-    rebuildProducers(log, log.writtenEndOffset, false, wallMs);
-    replayUnwritten(log, offset);
+    reloadProducers(log, wallMs);
+    const startOffset = log.isVerified ? findBatchEndOffset(log) : offset;
+    if (startOffset < offset) recordInnerGap(log, { startOffset, endOffset: offset });
   });
+}
+
+/** Rebuilds the producer state from the newest snapshot. Throws on an I/O error. */
+export function reloadProducers(log: WritableLog, wallMs: number): void {
+  rebuildProducers(log, log.writtenEndOffset, false, wallMs);
+  replayUnwritten(log, log.logEndOffset);
+  if (log.damage.length > 0) log.store.damagedLogs.add(log);
 }
 
 /**

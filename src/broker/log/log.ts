@@ -4,12 +4,14 @@
  *
  * A log whose directory is offline returns KAFKA_STORAGE_ERROR and no longer changes.
  */
+
 import { assert } from '../../base/assert.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   baseOffset,
   batchSizeBytes,
+  isTransactional,
   lastOffset,
   lastOffsetDelta,
   maxTimestamp,
@@ -26,7 +28,7 @@ import { type LogConfig, NEVER } from './log-config.ts';
 import type { LogDirectory } from './log-directory.ts';
 import { LogFlush } from './log-flush.ts';
 import { rollAt } from './log-roll.ts';
-import { type LogParts, LogState } from './log-state.ts';
+import { type LogParts, LogState, type OffsetGap } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
 import {
   type RemoteLogState,
@@ -34,11 +36,11 @@ import {
   truncateFully,
   truncateLog,
 } from './log-truncation.ts';
-import { forgetGapsFrom } from './offset-gaps.ts';
+import { forgetGapsFrom, recordInnerGap } from './offset-gaps.ts';
 import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
+import { findTransactionObstacle, type Obstacle } from './reading/committed-read.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
-import { hasOverlapAround } from './reading/offset-order.ts';
 import { type RangeRead, readRange } from './reading/range-read.ts';
 import {
   type FoundOffset,
@@ -171,8 +173,11 @@ export class Log extends LogState {
     append.begin(this.producers, 'replication', 0);
     info.firstOffset = batches.length === 0 ? this.logEndOffset : baseOffset(batches, 0);
     let nextOffset = this.logEndOffset;
+    const gaps: OffsetGap[] = [];
     for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
       const first = baseOffset(batches, at);
+      if (first > nextOffset && gaps.length < 2)
+        gaps.push({ startOffset: nextOffset, endOffset: first });
       // Reject batches whose offsets go backwards (Kafka's OffsetsOutOfOrderException); the replica fetcher must stop.
       if (first < nextOffset) return refuse(info, ErrorCode.OFFSET_OUT_OF_RANGE);
       const errorCode = append.check(batches, at, first);
@@ -182,6 +187,10 @@ export class Log extends LogState {
     }
     info.lastOffset = nextOffset - 1;
     if (!this.makeRoom(info, wallMs)) return info;
+    // After a roll, the first gap lies between two segments.
+    const gap = gaps.find(({ endOffset }) => endOffset > this.segments.active.baseOffset);
+    if (gap !== undefined && !recordInnerGap(this, gap))
+      return refuse(info, ErrorCode.KAFKA_STORAGE_ERROR);
     this.appendStamped(batches, info);
     return info;
   }
@@ -241,6 +250,18 @@ export class Log extends LogState {
   }
 
   /**
+   * Returns why a read_committed reader cannot get these records yet, or null. Call it after the read and before
+   * `findAbortedTransactions`.
+   */
+  findTransactionObstacle(startOffset: number, endOffset: number): Obstacle | null {
+    let obstacle: Obstacle | null = { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+    this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
+      obstacle = findTransactionObstacle(this, startOffset, endOffset);
+    });
+    return obstacle;
+  }
+
+  /**
    * Returns the aborted transactions that overlap the range. Returns null if an index could not be read; the caller
    * must then not treat the records as committed.
    */
@@ -254,16 +275,6 @@ export class Log extends LogState {
     });
     if (!isWhole) return null;
     return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
-  }
-
-  /** Returns CORRUPT_MESSAGE if a damaged base offset, and not compaction, has caused the gap that starts at `offset`. */
-  checkGap(offset: number): ErrorCode {
-    let isDamaged = false;
-    const isRead = this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
-      isDamaged = hasOverlapAround(this, offset);
-    });
-    if (!isRead) return ErrorCode.KAFKA_STORAGE_ERROR;
-    return isDamaged ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.NONE;
   }
 
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {
@@ -333,10 +344,19 @@ export class Log extends LogState {
     if (topicId === this.topicId || topicId === ZERO_UUID) return;
     assert(this.topicId === ZERO_UUID, `${this.directory} has topic id ${this.topicId}`);
     this.ensureDirectory();
+    this.writeTopicId(topicId, false);
+  }
+
+  /** Replaces a damaged `partition.metadata` durably, because no flush may follow. */
+  restoreTopicId(topicId: Uuid): void {
+    this.writeTopicId(topicId, true);
+  }
+
+  private writeTopicId(topicId: Uuid, isDurable: boolean): void {
     this.topicId = topicId;
     const path = `${this.directory}/${PARTITION_METADATA_FILE}`;
     this.store.attempt(this.logDirectory, `writing ${path}`, () => {
-      this.store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), false);
+      this.store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), isDurable);
       this.identityIsDirty = true;
       this.directoryIsDirty = true;
     });
@@ -415,9 +435,16 @@ export class Log extends LogState {
       const batchTimestamp = maxTimestamp(batches, at);
       const last = lastOffset(batches, at);
       segment.indexBatch(this.config, last, batchTimestamp, segment.sizeBytes, sizeBytes);
+      if (isTransactional(batches, at)) segment.soundness.hasTransactions = true;
       segment.sizeBytes += sizeBytes;
       at += sizeBytes;
     }
+    segment.soundness.trust(
+      position,
+      segment.sizeBytes,
+      this.store.nowMs,
+      this.store.options.trustMs,
+    );
     if (this.epochs.isDirty) this.saveEpochs();
     this.logEndOffset = endOffset;
     this.commitProducers(segment);

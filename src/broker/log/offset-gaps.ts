@@ -50,6 +50,20 @@ export function expectGaps(log: LogState, startOffset: number, endOffset: number
   update(log, log.gaps, [...log.expectedGaps, { startOffset, endOffset }]);
 }
 
+/**
+ * Notes a gap inside the active segment. The first one is made durable, because recovery takes an unexplained gap before the
+ * last batch for a damaged base offset. Returns false on an I/O error.
+ */
+export function recordInnerGap(log: LogState, { startOffset, endOffset }: OffsetGap): boolean {
+  const { soundness } = log.segments.active;
+  soundness.hasGaps = true;
+  if (soundness.isGapRecorded || !log.isVerified) return true;
+  soundness.isGapRecorded = true;
+  return log.store.attempt(log.logDirectory, `writing to ${log.directory}`, () => {
+    expectGaps(log, startOffset, endOffset);
+  });
+}
+
 /** Resolves the log's gaps by keeping the records after them. Recovery will not report them again. */
 export function acceptGaps(log: LogState): void {
   log.store.attempt(log.logDirectory, `writing to ${log.directory}`, () => {
@@ -83,6 +97,11 @@ export function mergeRanges(ranges: readonly OffsetGap[]): OffsetGap[] {
     else last.endOffset = Math.max(last.endOffset, range.endOffset);
   }
   return merged;
+}
+
+/** Returns whether the ranges together contain all of [from, end). */
+export function covers(ranges: readonly OffsetGap[], from: number, end: number): boolean {
+  return mergeRanges(ranges).some((it) => it.startOffset <= from && end <= it.endOffset);
 }
 
 /** Returns the parts of the ranges that lie in [from, end). */

@@ -13,11 +13,13 @@
  * Retention runs every `log.retention.check.interval.ms`. For compacted logs it also runs whenever the cleaner looks
  * for work, as in Kafka's LogCleaner.
  */
+
 import { ageMs } from '../../base/data-age.ts';
 import type { Log } from './log.ts';
 import { deleteSegment } from './log-deletion.ts';
 import { rollAt } from './log-roll.ts';
 import type { Segment } from './segments/segment.ts';
+import { isMaxTimestampRight } from './soundness/read-check.ts';
 
 /** The most uploaded segments of a log that one run deletes, because each can take a synchronous fsync. */
 const UPLOADED_PER_RUN_MAX = 16;
@@ -91,7 +93,13 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
   const retentionMs = limitOf(log, log.config.retentionMs, log.config.localRetentionMs);
   if (retentionMs < 0) return false;
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
-  return ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) > retentionMs;
+  if (ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) <= retentionMs)
+    return false;
+  if (!log.isVerified || isMaxTimestampRight(segment)) return true;
+  // A damaged time index must not delete the segment early.
+  log.requestCheck(segment, false);
+  log.store.retentionWaits = true;
+  return false;
 }
 
 function addWhile(

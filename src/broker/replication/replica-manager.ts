@@ -196,8 +196,20 @@ export class ReplicaManager {
     const partition = this.partitions.find(log.topic, log.partition);
     if (partition?.log !== log) return;
     partition.log = future;
+    future.hasPeers = log.hasPeers;
     if (partition.leaderId === this.node.nodeId) future.onLeaderEpoch(partition.leaderEpoch);
     this.partitions.touch(partition);
+  }
+
+  /**
+   * Asks the controller to elect another member of the ISR. No request does only that, so the replica is reported as lost
+   * (KIP-858). `noteDirectory` reports its real directory again once the metadata has changed.
+   */
+  yieldLeadership({ topic, topicId, partitionIndex }: Partition): void {
+    this.node.logger.warn(
+      `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
+    );
+    this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
   }
 
   /** Returns and clears the queued replica-to-directory assignments that must be reported to the controller. */
@@ -277,6 +289,7 @@ export class ReplicaManager {
     this.follower.gaps.onPartitionChanged(partition, image.isr);
     this.losses.onPartitionChanged(partition, image.isr);
     const { log } = partition;
+    if (log !== null) log.hasPeers = image.replicas.length > 1;
     if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {
       log?.onLeaderEpoch(partition.leaderEpoch);

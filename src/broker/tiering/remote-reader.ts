@@ -119,6 +119,9 @@ export class RemoteReader {
       }
       offset = shared.endOffset;
     }
+    const obstacle = isComplete ? null : log.findTransactionObstacle(offset, endOffset);
+    if (obstacle?.kind === 'pending') return PENDING;
+    if (obstacle !== null) return new Unavailable('a local transaction marker cannot be read');
     const local = isComplete ? [] : log.findAbortedTransactions(offset, endOffset);
     if (local === null) return new Unavailable('the log directory is offline');
     return [...found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })), ...local];

@@ -5,6 +5,7 @@ import type {
   ExplanationKind,
   Reason,
 } from '../../broker/core/why/explanation.ts';
+import type { ScrubFacts } from '../../broker/core/why/node-facts.ts';
 
 /** An explanation of `odradek why`, or one that the console has derived from Kafka's or Connect's standard APIs. */
 export type Finding = Pick<Explanation, 'name' | 'sentence' | 'about'> & {
@@ -48,6 +49,8 @@ export type BrokerSummary = {
   readonly sizeBytes: number | null;
   readonly totalBytes: number | null;
   readonly usableBytes: number | null;
+  /** Null until the broker's scrubber has begun, and for a broker that reports no facts. */
+  readonly scrub: ScrubFacts | null;
 };
 
 /** The cluster's totals at one time. A value is null if it could not be measured. */

@@ -44,6 +44,7 @@ export function brokersOf({ brokers, topics, facts, logDirsByBroker }: Sample): 
       state: broker?.isFenced !== false ? 'down' : isUnreachable ? 'unreachable' : 'up',
       ...counts,
       ...diskOf(logDirsByBroker.get(nodeId)),
+      scrub: facts.nodes.find((it) => it.nodeId === nodeId && it.scrub)?.scrub ?? null,
     };
   });
   return summaries.sort((a, b) => a.nodeId - b.nodeId);
@@ -97,6 +98,7 @@ const DURABILITY_CLAUSES: { readonly [cause in Cause]?: string } = {
   voterMissing: 'a voter does not count',
   recordsSetAside: 'records were set aside',
   recordsMissing: 'records are missing',
+  recordsDamaged: 'records are damaged',
   tierNotOwned: 'the cluster does not own the remote tier',
 };
 

@@ -1,12 +1,15 @@
 /** Disk failures and unexpected data outside the asynchronous reads, writes and flushes. */
+
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { crc32c } from '../../../src/base/crc32c.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts';
+import { CRC_START, setCrc } from '../../../src/protocol/records/record-batch.ts';
 import { batchOf, newManager, openLog, ROOT, settle, smallConfig, WALL_MS } from './store.ts';
 
 const CONFIG = smallConfig({ segmentBytes: 2000 });
@@ -83,6 +86,8 @@ describe('a look-up by time', () => {
     const log = openLog(manager);
     const bad = batchOf(['a'.repeat(100)], { compressionType: CompressionType.GZIP });
     bad.fill(0xff, 61);
+    // With a wrong CRC, the batch's timestamp could not be trusted either.
+    setCrc(bad, 0, crc32c(bad, CRC_START, bad.length));
     log.appendAsLeader(bad, 0, WALL_MS);
     log.appendAsLeader(batchOf(['b'], {}, WALL_MS + 10), 0, WALL_MS);
     manager.writeQueued();

@@ -4,6 +4,7 @@ import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import type { Sendfile } from '../../../src/broker/log/sendfile.ts';
+import { verifySegmentSync } from '../../../src/broker/log/soundness/verify-segment.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import type { FileRange, RangeFile } from '../../../src/protocol/file-range.ts';
 import { setBaseOffset } from '../../../src/protocol/records/record-batch.ts';
@@ -28,7 +29,12 @@ class FakeSendfile implements Sendfile {
 }
 
 /** Writes a committed log and loads it again, so that none of it is in the tail. `gapOf` skips offsets before a batch. */
-function coldLog(batches: readonly Buffer[], config: LogConfig, gapOf = () => 0) {
+function coldLog(
+  batches: readonly Buffer[],
+  config: LogConfig,
+  gapOf = () => 0,
+  isVerified = true,
+) {
   const disk = new MemoryDisk();
   const writer = newManager(disk, {}, config).manager;
   const written = openLog(writer, config);
@@ -42,6 +48,7 @@ function coldLog(batches: readonly Buffer[], config: LogConfig, gapOf = () => 0)
   const { manager } = newManager(disk, { sendfile, openFilesMax: 8 }, config);
   const log = manager.openLog('topic', 0, ZERO_UUID, config, WALL_MS);
   log.highWatermark = log.logEndOffset;
+  if (isVerified) for (const segment of log.segments.all) verifySegmentSync(log, segment);
   const bytesOf = ({ file, positionBytes, length }: FileRange): Buffer => {
     const bytes = Buffer.alloc(length);
     expect(disk.readSync(file.handle, positionBytes, bytes)).toBe(length);
@@ -111,6 +118,15 @@ describe('a read as a file range', () => {
     sendfile.coldPositionBytes = 10_000;
     expect(rangeAt(log, 0)).toBeUndefined();
     expect(rangeAt(log, 12)).toBeDefined();
+  });
+
+  it('a range has only bytes that were verified within the trust period', () => {
+    const { disk, manager, log } = coldLog(equalBatches(3), smallConfig(), () => 0, false);
+    expect(rangeAt(log, 0)).toBeUndefined();
+    readData(disk, manager, log, 0, ALL);
+    expect(rangeAt(log, 0)).toBeDefined();
+    manager.beginTick(600_000, WALL_MS);
+    expect(rangeAt(log, 0)).toBeUndefined();
   });
 
   it('there is no range that begins with a damaged header', () => {

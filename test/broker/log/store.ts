@@ -110,10 +110,14 @@ export function readData(
   throw new Error(`read at ${offset} stays pending`);
 }
 
-/** All values from the log's start to its written end, by offset. */
-export function readValues(disk: Disk, manager: LogManager, log: Log): Map<number, string> {
+/** All values from `offset` to its written end, by offset. */
+export function readValues(
+  disk: Disk,
+  manager: LogManager,
+  log: Log,
+  offset: number = log.logStartOffset,
+): Map<number, string> {
   const values = new Map<number, string>();
-  let offset = log.logStartOffset;
   while (offset < log.writtenEndOffset) {
     const read = readData(disk, manager, log, offset, 1000);
     if (read.sizeBytes === 0) break;

@@ -19,7 +19,8 @@ function withoutFirstSegment(configs: Record<string, string>): SimBroker {
   sim.broker.logs.findLog('t', 0)!.roll(sim.clock.wallMs);
   produce(sim, connection, 't', 0, batchOf(['d']));
   sim.stop();
-  sim.disk.remove(`/data/t-0/${'0'.repeat(20)}.log`);
+  for (const suffix of ['log', 'index', 'timeindex'])
+    sim.disk.remove(`/data/t-0/${'0'.repeat(20)}.${suffix}`);
   sim.disk.writeFileAtomic(STARTS, Buffer.from('0\n1\nt 0 0\n'), true);
   return sim;
 }

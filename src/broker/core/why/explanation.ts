@@ -36,6 +36,7 @@ export type Cause =
   /** Causes that concern durability. */
   | 'recordsSetAside'
   | 'recordsMissing'
+  | 'recordsDamaged'
   | 'notVoter'
   | 'voterMissing'
   | 'tierNotOwned';

@@ -27,12 +27,21 @@ export type NodeFinding = {
   readonly nodeId?: number;
 };
 
+export type ScrubFacts = {
+  /** The part of the running pass that is done, from 0 to 1. Null between passes. */
+  readonly ratio: number | null;
+  /** The time since the last pass ended, or null if none has. */
+  readonly endedAgoMs: number | null;
+};
+
 export type NodeFacts = {
   readonly nodeId: number;
   /** The path and the error of each failed log directory. */
   readonly directoryErrors: readonly string[];
   /** Present if the broker's last heartbeat to the controller timed out. */
   readonly isControllerSilent?: true;
+  /** Present in the first page, once the scrubber has begun. */
+  readonly scrub?: ScrubFacts;
   readonly clients: readonly ClientFacts[];
   readonly deliveries: readonly DeliveryFacts[];
   readonly groups: readonly GroupFacts[];

@@ -215,10 +215,15 @@ function readRecords(
   const index = item.asked.partitionIndex;
   const isFirst = result.sizeBytes === 0;
   const fromDisk = result.sizeBytes < plan.fromDiskBytes;
-  const asRange = result.sizeBytes < plan.asRangesBytes;
-  const read =
+  // A replica that catches up keeps what it gets, so it gets only bytes whose headers have just been checked.
+  const isCatchingUp = plan.replicaId >= 0 && !partition.leader!.isInSync(plan.replicaId);
+  const asRange = result.sizeBytes < plan.asRangesBytes && !isCatchingUp;
+  const found =
     (asRange ? log.readRange(fetchOffset, sizeBytesMax, endOffset, isFirst) : null) ??
     log.readToSend(fetchOffset, sizeBytesMax, endOffset, isFirst, fromDisk);
+  const needsAborted = plan.isReadCommitted && 'nextOffset' in found && found.sizeBytes > 0;
+  const read =
+    (needsAborted && log.findTransactionObstacle(fetchOffset, found.nextOffset)) || found;
   if (read.kind === 'pending') {
     result.pendingReadIds.push(read.readId);
     return withoutRecords(plan, item.asked, partition);

@@ -183,8 +183,10 @@ function readLocal(
   const read = log.read(offset, request.sizeBytesMax, request.endOffset, request.atLeastOne);
   if (read.kind !== 'data') return read;
   const { chunks, sizeBytes, nextOffset } = read;
-  const aborted =
-    request.isReadCommitted && sizeBytes > 0 ? log.findAbortedTransactions(offset, nextOffset) : [];
+  const needsAborted = request.isReadCommitted && sizeBytes > 0;
+  const obstacle = needsAborted ? log.findTransactionObstacle(offset, nextOffset) : null;
+  if (obstacle !== null) return obstacle;
+  const aborted = needsAborted ? log.findAbortedTransactions(offset, nextOffset) : [];
   if (aborted === null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };
 }
@@ -197,7 +199,7 @@ function acquireRecords(
 ): ReadSharePartition['data'] {
   const { sharePartitions, nowMs, counters } = broker;
   const batches = [...batchesOf(chunks)];
-  const errorCode = checkOffsets(entry.partition.log!, offset, batches);
+  const errorCode = checkOffsets(batches);
   if (errorCode !== ErrorCode.NONE)
     return refusedPartition(entry.partition.partitionIndex, errorCode);
   const acquired = acquire(
@@ -245,26 +247,15 @@ function* batchesOf(chunks: readonly Buffer[]): Generator<Batch> {
   }
 }
 
-/**
- * Returns CORRUPT_MESSAGE if the disk has damaged a base offset, which the batch's checksum does not cover. `acquire`
- * would archive the resulting gap, and the group would never get the records in it.
- */
-function checkOffsets(log: Log, fetchOffset: number, batches: readonly Batch[]): ErrorCode {
-  const gapOffsets: number[] = [];
+/** Returns CORRUPT_MESSAGE unless the offsets ascend, because acknowledgements would apply to the wrong records. */
+function checkOffsets(batches: readonly Batch[]): ErrorCode {
   let previousOffset = -1;
   for (const batch of batches) {
     if (!isValidBatch(batch) || batch.firstOffset <= previousOffset)
       return ErrorCode.CORRUPT_MESSAGE;
-    // The remote tier checks its own gaps.
-    const expectedOffset = Math.max(previousOffset + 1, fetchOffset, log.localLogStartOffset);
-    if (batch.firstOffset > expectedOffset) gapOffsets.push(expectedOffset);
     previousOffset = batch.lastOffset;
   }
-  if (gapOffsets.length === 0) return ErrorCode.NONE;
-  // Only the batches around the first and the last gap can have neighbors that were not read.
-  const errorCode = log.checkGap(gapOffsets[0]!);
-  if (errorCode !== ErrorCode.NONE || gapOffsets.length === 1) return errorCode;
-  return log.checkGap(gapOffsets.at(-1)!);
+  return ErrorCode.NONE;
 }
 
 /** Returns the batches from the first to the last that contains an acquired record. */

@@ -34,12 +34,15 @@ export function findFilthiest(
       log.isOffline ||
       log.isMetadataLog ||
       log.isMoving ||
+      log.isBeingCleaned ||
       isExcluded(log)
     ) {
       continue;
     }
     // Skip a log that has only its active segment, as most logs do: the active segment is never cleaned.
     if (log.segments.count < 2) continue;
+    // The lost batches could be the ones that supersede a record or decide a transaction.
+    if (log.damage.length > 0) continue;
     const work = tryMeasure(log, wallMsFor(log));
     if (work === null || work.cleanableBytes === 0) continue;
     const isDue = work.isOverdue || work.cleanableRatio > log.config.minCleanableDirtyRatio;

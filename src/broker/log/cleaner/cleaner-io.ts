@@ -21,6 +21,8 @@ export class CleanerDiskError extends Error {}
 const NOTHING_PENDING = 0;
 
 export class CleanerIo {
+  /** The total size of the reads that have begun. */
+  readBytes = 0;
   private readonly store: LogStore;
   private pendingId: number;
   private sizeBytes: number;
@@ -49,6 +51,7 @@ export class CleanerIo {
   /** Reads into `target` and returns the number of bytes read. */
   *read(file: LogFile, positionBytes: number, target: Buffer): CleanerSteps<number> {
     const { disk } = this.store;
+    this.readBytes += target.length;
     yield* this.wait(file, (handle, id) => {
       const sizeBytes = disk.tryRead(handle, positionBytes, target);
       if (sizeBytes === null) disk.requestRead(handle, positionBytes, target, id);

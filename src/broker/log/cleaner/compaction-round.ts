@@ -2,13 +2,15 @@
  * One compaction round for one log (Kafka's Cleaner.doClean). It is a generator that yields after each bounded piece of
  * work and while it waits for the disk:
  *
- * 1. Build a map from each key in the dirty section to its latest offset, until the map is full.
- * 2. Copy all segments from the log start to the end of the mapped range, in groups, omitting superseded records.
- * 3. Replace each group with its new segment.
+ * 1. Verify the segments that the round depends on, unless they are trusted.
+ * 2. Build a map from each key in the dirty section to its latest offset, until the map is full.
+ * 3. Copy all segments from the log start to the end of the mapped range, in groups, omitting superseded records.
+ * 4. Replace each group with its new segment.
  *
  * The caller must check `isStale` after every yield unless `swapping` is set. A truncation aborts the round, as does
  * removing `compact` from `cleanup.policy`.
  */
+
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import {
   hasProducerId,
@@ -23,6 +25,7 @@ import type { LogStore } from '../log-store.ts';
 import { expectGaps } from '../offset-gaps.ts';
 import { recallRecentBatches } from '../producers/duplicate-search.ts';
 import type { Segment } from '../segments/segment.ts';
+import { verifySegment } from '../soundness/verify-segment.ts';
 import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
 import { CleanedTransactions, collectAborted } from './cleaned-transactions.ts';
@@ -100,6 +103,7 @@ export class CompactionRound {
    */
   *run(): CleanerSteps<number> {
     const { log, work, map } = this;
+    if (log.isVerified && !(yield* this.verify())) return -1;
     while (!this.isStale && run(() => recallRecentBatches(log))) yield 'slice';
     yield* this.buildMap();
     const endOffset = map.latestOffset + 1;
@@ -116,6 +120,26 @@ export class CompactionRound {
       if (this.isStale || !(yield* this.cleanGroup(group, transactions))) return -1;
     }
     return endOffset;
+  }
+
+  /** Returns false if the log has damage. Later segments matter only for their transaction indexes. */
+  private *verify(): CleanerSteps<boolean> {
+    const { log, io, pacer } = this;
+    let hasTransactions = false;
+    for (const segment of [...log.segments.all]) {
+      const { soundness, sizeBytes } = segment;
+      const isCleaned = segment.baseOffset < this.work.firstUncleanableOffset;
+      if (!isCleaned && !hasTransactions) break;
+      // Loading the index may show that it has changed since the last check.
+      run(() => segment.txnIndex);
+      const isTrusted = !isCleaned || soundness.trustedEndBytes(0, this.store.nowMs) >= sizeBytes;
+      if (!soundness.isChecked || !isTrusted) {
+        yield* verifySegment(log, segment, io);
+        pacer.movedBytes += sizeBytes;
+      }
+      hasTransactions ||= soundness.hasTransactions;
+    }
+    return log.damage.length === 0;
   }
 
   private *buildMap(): CleanerSteps<void> {
@@ -189,6 +213,9 @@ export class CompactionRound {
       for (const segment of group) yield* this.copySegment(segment, cleaned, transactions);
       yield* this.writeOutput(cleaned);
       yield* flushCleaned(log, cleaned, io);
+      cleaned.soundness.hasGaps = true;
+      cleaned.soundness.hasTransactions = group.some((it) => it.soundness.hasTransactions);
+      cleaned.soundness.trust(0, cleaned.sizeBytes, store.nowMs, store.options.trustMs);
       const endOffset = nextBaseOffset(log, group.at(-1)!);
       if (this.keptEndOffset < endOffset) {
         run(() => expectGaps(log, 0, this.work.firstUncleanableOffset));

@@ -1,9 +1,11 @@
 /** Constructor options of `LogManager`. */
+
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { CleanerOptions } from '../cleaner/log-cleaner.ts';
 import type { IsHeld } from '../log-directory.ts';
 import type { Sendfile } from '../sendfile.ts';
+import type { ScrubOptions } from '../soundness/scrubber.ts';
 
 export type LogManagerOptions = {
   /** `log.dirs` and `metadata.log.dir`, with the ids from their meta.properties. The directories must exist. */
@@ -53,4 +55,8 @@ export type LogManagerOptions = {
   /** replica.high.watermark.checkpoint.interval.ms */
   readonly highWatermarkCheckpointIntervalMs?: number;
   readonly cleaner?: CleanerOptions;
+  /** The scrubber is off by default. */
+  readonly scrub?: ScrubOptions;
+  /** odradek.read.trust.ms */
+  readonly trustMs?: number;
 };

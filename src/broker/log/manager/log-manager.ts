@@ -10,7 +10,7 @@ import { takeAll } from '../../../base/collections/take-all.ts';
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
-import type { Disk, DiskCompletion } from '../disk.ts';
+import { type Disk, type DiskCompletion, idOf } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
@@ -23,6 +23,7 @@ import type { FrameRetention } from '../reading/tail.ts';
 import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-loader.ts';
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
 import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
+import { SoundnessTasks } from '../repair/soundness-tasks.ts';
 import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
@@ -31,7 +32,12 @@ import { closeLogs } from './log-close.ts';
 import { emptiestDirectory, makeEmptyLog } from './log-creation.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
-import { removeLogDirectory, setUnloadableAside, whyStray } from './log-removal.ts';
+import {
+  removeLogDirectory,
+  restoreDamagedTopicId,
+  setUnloadableAside,
+  whyStray,
+} from './log-removal.ts';
 import { Namesakes } from './namesakes.ts';
 
 export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
@@ -53,6 +59,7 @@ export class LogManager {
   readonly directories: readonly LogDirectory[];
   readonly moves: LogMoves;
   readonly namesakes: Namesakes;
+  readonly soundness: SoundnessTasks;
   private readonly caseVariants: CaseVariants;
   readonly store: LogStore;
   private readonly logsByName: Map<string, Log>;
@@ -85,11 +92,13 @@ export class LogManager {
       producerIdExpirationMs: options.producerIdExpirationMs ?? 24 * 3600 * 1000,
       fileDeleteDelayMs: options.fileDeleteDelayMs ?? defaultLogConfig.fileDeleteDelayMs,
       recoveryThreads: options.recoveryThreads ?? 1,
+      trustMs: options.trustMs ?? 600_000,
     };
     this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
     this.logsByName = new Map();
     this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
     this.namesakes = new Namesakes(this.store, this.logsByName);
+    this.soundness = new SoundnessTasks(this.store, this.logsByName, options.scrub);
     this.cleaner = new LogCleaner(
       this.store,
       this.logsByName,
@@ -141,6 +150,7 @@ export class LogManager {
     this.producerDeadlineMs = Math.min(firstMs, nowMs + this.producerCheckIntervalMs);
     this.checkpointer.start(nowMs, firstMs);
     this.cleaner.start(nowMs);
+    this.soundness.scrubber.start(nowMs);
     this.store.hasFoundMetadata = [...this.logs()].some(
       (it) => it.isMetadataLog && it.logEndOffset > 0,
     );
@@ -174,6 +184,7 @@ export class LogManager {
     if (log === undefined) {
       return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
     }
+    restoreDamagedTopicId(log, topicId);
     const strayWarning = whyStray(log, topicId);
     if (strayWarning !== null) {
       this.store.logger.warn(strayWarning);
@@ -183,6 +194,7 @@ export class LogManager {
     log.setTopicId(topicId);
     log.updateConfig(config);
     this.moves.resume(log);
+    if (log.damage.length > 0) this.store.damagedLogs.add(log);
     return log;
   }
 
@@ -283,38 +295,13 @@ export class LogManager {
 
   /** Dispatches the disk completions since the last tick. Unknown ids are ignored. */
   onCompletions(completions: readonly DiskCompletion[]): void {
-    const { cleaner, store } = this;
+    const { cleaner, soundness, store } = this;
     this.moves.onCompletions(completions);
     for (const completion of completions) {
-      switch (completion.kind) {
-        case 'written': {
-          if (cleaner.onCompleted(completion.writeId, 0, completion.error)) break;
-          const writes = store.writesInFlight.get(completion.writeId);
-          store.writesInFlight.delete(completion.writeId);
-          writes?.onWritten(completion.error);
-          break;
-        }
-        case 'flushed': {
-          const { flushId, error } = completion;
-          if (cleaner.onCompleted(flushId, 0, error)) break;
-          if (store.deletions.onCompleted(flushId, error)) break;
-          const flush = store.flushesInFlight.get(flushId);
-          store.flushesInFlight.delete(flushId);
-          flush?.onFlushed(error);
-          break;
-        }
-        case 'removed':
-          store.deletions.onCompleted(completion.removeId, completion.error);
-          break;
-        default: {
-          const { readId, sizeBytes, error } = completion;
-          if (cleaner.onCompleted(readId, sizeBytes, error)) break;
-          const read = store.coldReads.complete(readId, sizeBytes, error !== null);
-          if (read !== null && error !== null) {
-            store.fail(read.log.logDirectory, `reading ${read.segment.file.path}`, error);
-          }
-        }
-      }
+      const id = idOf(completion);
+      const sizeBytes = completion.kind === 'read' ? completion.sizeBytes : 0;
+      if (cleaner.onCompleted(id, sizeBytes, completion.error)) continue;
+      if (!soundness.onCompleted(id, sizeBytes, completion.error)) store.onCompleted(completion);
     }
   }
 
@@ -325,6 +312,7 @@ export class LogManager {
     if (this.moves.moves.size > 0) {
       this.moves.run();
     }
+    this.soundness.checks.advance();
     this.startFlushes();
     store.coldReads.startQueued((log, error) => {
       store.fail(log.logDirectory, `reading ${log.directory}`, error);
@@ -369,6 +357,7 @@ export class LogManager {
   get pendingIoCount(): number {
     const { writesInFlight, flushesInFlight, coldReads, deletions } = this.store;
     let others = (this.cleaner.isIoPending ? 1 : 0) + (deletions.isInFlight ? 1 : 0);
+    others += this.soundness.pendingIoCount;
     for (const slots of this.store.writeSlots.values()) others += slots.waitingCount;
     return writesInFlight.size + flushesInFlight.size + coldReads.pendingCount + others;
   }
@@ -384,6 +373,7 @@ export class LogManager {
       this.checkpointer.nextDeadlineMs(),
       this.cleaner.nextDeadlineMs(),
       this.moves.nextDeadlineMs(),
+      this.soundness.nextDeadlineMs(),
     );
   }
 
@@ -415,6 +405,7 @@ export class LogManager {
       this.deleteOldSegments(compacted, wallMs);
     }
     this.cleaner.advance(nowMs, wallMs);
+    this.soundness.advance(nowMs);
   }
 
   /** Runs retention, producer expiration and the cleaner immediately, because the wall clock has jumped. */
@@ -487,6 +478,7 @@ export class LogManager {
    */
   closeCleanly(brokerEpoch = -1): void {
     this.cleaner.close();
+    this.soundness.close();
     this.saveCleanly(brokerEpoch);
     this.store.tail.close();
   }

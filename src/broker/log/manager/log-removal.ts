@@ -1,9 +1,11 @@
 /** Removes a log's directory: it is renamed immediately and deleted after a delay. */
+
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import { type DirectoryKind, markedDirectoryName } from '../file-names.ts';
+import { type DirectoryKind, markedDirectoryName, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
+import { reportRebuilt } from '../soundness/verify-segment.ts';
 
 /** Returns a unique path for a deleted, future or stray log. */
 export function markedPath(
@@ -15,6 +17,18 @@ export function markedPath(
 ): string {
   const uniqueHex = store.prng.bytes(16).toString('hex');
   return `${path}/${markedDirectoryName(topic, partition, uniqueHex, kind)}`;
+}
+
+/** Restores a topic id that differs from the right one in a single character, which no other random id does. */
+export function restoreDamagedTopicId(log: Log, topicId: Uuid): void {
+  if (log.topicId === topicId || log.topicId === ZERO_UUID || topicId === ZERO_UUID) return;
+  if ([...topicId].filter((character, i) => character !== log.topicId[i]).length > 1) return;
+  reportRebuilt(
+    log,
+    `${log.directory}/${PARTITION_METADATA_FILE}`,
+    `it lacks the topic id ${topicId}`,
+  );
+  log.restoreTopicId(topicId);
 }
 
 /** Returns a warning if the log must not be served as a partition of the topic with this id, and otherwise null. */

@@ -2,6 +2,7 @@
  * Rebuilds the producer state up to the end of a log (Kafka's UnifiedLog.rebuildProducerState). It loads the latest
  * valid snapshot and replays every batch after it.
  */
+
 import {
   baseOffset,
   batchSizeBytes,
@@ -14,6 +15,8 @@ import type { LogStore } from '../log-store.ts';
 import type { Segment } from '../segments/segment.ts';
 import { findPositionSync } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
+import { runSync } from '../soundness/file-window.ts';
+import { SegmentScan } from '../soundness/segment-scan.ts';
 import { ProducerAppend } from './producer-append.ts';
 import { formatProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerSnapshots } from './producer-snapshots.ts';
@@ -28,29 +31,42 @@ export type ProducerRebuild = {
 };
 
 /**
- * Rebuilds the producer state up to `endOffset`. After a clean shutdown, a log without snapshots is assumed to have no
- * producers. As in Kafka, this avoids reading the whole log at the first startup after an upgrade.
+ * Rebuilds the producer state up to `endOffset`. With `skipsWithoutSnapshot`, a log without snapshots is assumed to have
+ * no producers, and is not read.
  */
 export function rebuildProducers(
   log: ProducerRebuild,
   endOffset: number,
-  isAfterCleanStop: boolean,
+  skipsWithoutSnapshot: boolean,
   wallMs: number,
 ): void {
   const { producers, segments, snapshots, logStartOffset } = log;
-  if (isAfterCleanStop && snapshots.offsets.length === 0) {
+  if (skipsWithoutSnapshot && snapshots.offsets.length === 0) {
     producers.reset(logStartOffset);
     producers.mapEndOffset = endOffset;
     return;
   }
   snapshots.removeOutside(logStartOffset, endOffset);
-  snapshots.load(producers, logStartOffset, wallMs);
+  const corrupt = snapshots.load(producers, logStartOffset, wallMs);
+  const forgets = snapshots.offsets.length === 0 && logStartOffset > 0;
+  for (const offset of corrupt) {
+    log.store.rebuiltFileCount++;
+    log.store.logger.warn(
+      `${snapshots.pathOf(offset)} is damaged: it is missing or its CRC is wrong; rebuilding it.` +
+        (forgets
+          ? ` Producers without records from offset ${logStartOffset} on are forgotten.`
+          : ''),
+    );
+  }
   if (producers.mapEndOffset < endOffset) {
     for (const segment of segments.between(producers.mapEndOffset, endOffset)) {
       const from = Math.max(segment.baseOffset, producers.mapEndOffset, logStartOffset);
       producers.mapEndOffset = from;
       if (isNearEnd(segments, segment)) snapshots.take(producers);
-      replaySegment(log.store, segment, producers, from, endOffset);
+      const { isChecked, damage } = segment.soundness;
+      if ((isChecked && damage.length === 0) || log.store.disk.replaysWithoutChecksums)
+        replaySegment(log.store, segment, producers, from, endOffset);
+      else replaySoundBatches(log, segment, from, endOffset);
     }
   }
   producers.mapEndOffset = endOffset;
@@ -91,6 +107,34 @@ export function producerSnapshotAt(log: StoredLog, baseOffset: number, wallMs: n
  */
 function isNearEnd(segments: Segments, segment: Segment): boolean {
   return segments.floorIndex(segment.baseOffset) >= segments.count - 2;
+}
+
+/** Like `replaySegment`, for a segment whose headers cannot be trusted. It notes the damage that it skips. */
+function replaySoundBatches(
+  { store, segments, producers }: ProducerRebuild,
+  segment: Segment,
+  from: number,
+  endOffset: number,
+): void {
+  const append = new ProducerAppend();
+  const next = segments.at(segments.floorIndex(segment.baseOffset) + 1);
+  const bounds = {
+    baseOffset: segment.baseOffset,
+    sizeBytes: segment.writtenBytes,
+    endOffset: next?.baseOffset ?? endOffset,
+    epochAt: () => -1,
+    doubtsEpochs: false,
+    isGapExpected: () => true,
+  };
+  const scan = new SegmentScan(bounds, (buffer, at) => {
+    if (lastOffset(buffer, at) >= from) replayBatch(append, producers, buffer, at);
+  });
+  const damage = runSync(scan.run(), (positionBytes, target) =>
+    store.disk.readSync(store.files.use(segment.file), positionBytes, target),
+  );
+  const { soundness } = segment;
+  if (soundness.damage.length === 0) soundness.damage = damage;
+  soundness.wasReplayedDamaged ||= soundness.damage.length > 0;
 }
 
 function replaySegment(

@@ -48,20 +48,25 @@ export class ProducerSnapshots {
     this.offsets.push(offset);
   }
 
-  /** Loads the latest valid snapshot into `state` and deletes corrupt ones. Resets `state` if there is none. */
-  load(state: ProducerState, logStartOffset: number, wallMs: number): void {
+  /**
+   * Loads the latest valid snapshot into `state` and deletes corrupt ones. Resets `state` if there is none.
+   * Returns the offsets of the corrupt ones, newest first.
+   */
+  load(state: ProducerState, logStartOffset: number, wallMs: number): number[] {
+    const corrupt: number[] = [];
     for (;;) {
       const offset = this.offsets.at(-1);
       if (offset === undefined) {
         state.reset(logStartOffset);
-        return;
+        return corrupt;
       }
       const content = this.disk.readFile(this.pathOf(offset));
       const entries = content === null ? null : parseProducerSnapshot(content);
       if (entries !== null) {
         state.loadSnapshot(entries, offset, wallMs);
-        return;
+        return corrupt;
       }
+      corrupt.push(offset);
       this.remove(offset);
     }
   }

@@ -7,6 +7,7 @@
  * first, but never while a response is being built, which may hold slices of them. A buffer is reused only if all its
  * slices were taken for sending and have been sent.
  */
+
 import {
   baseOffset,
   batchSizeBytes,
@@ -19,11 +20,20 @@ import type { Disk } from '../disk.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { IsHeld, LogDirectory } from '../log-directory.ts';
 import type { Segment } from '../segments/segment.ts';
+import type { ReadBytes } from '../soundness/read-check.ts';
 import { capacityFor, ReadBuffers } from './read-buffers.ts';
 import { READ_CACHE_BYTES_MAX, ReadCacheSizer } from './read-cache-sizer.ts';
 
 /** The log that a read belongs to. Logs are compared by object identity. */
-export type ReadLog = { readonly directory: string; readonly logDirectory: LogDirectory };
+export type ReadLog = {
+  readonly topic: string;
+  readonly partition: number;
+  readonly directory: string;
+  readonly logDirectory: LogDirectory;
+  admitRead(bytes: ReadBytes, nextOffset: number, wasFast: boolean): boolean;
+  requestCheck(segment: Segment, isSuspected: boolean): number;
+  readonly isVerified: boolean;
+};
 
 export type ColdRead = {
   readonly readId: number;
@@ -276,9 +286,23 @@ export class ColdReads {
     return Math.max(index, 0);
   }
 
-  /** Caches a read, unless it started at a damaged index entry. The caller's retry then starts at an earlier one. */
+  /**
+   * Caches a read, unless it started at a damaged index entry or has signs of damage. The caller's retry then starts at an
+   * earlier entry, or waits for the check of the segment.
+   */
   private accept(read: ColdRead, sizeBytes: number): void {
-    if (!read.segment.confirmIndexEntry(read.positionBytes, read.buffer.subarray(0, sizeBytes))) {
+    const { log, segment, positionBytes } = read;
+    const bytes = { segment, positionBytes, buffer: read.buffer.subarray(0, sizeBytes) };
+    const isShort = sizeBytes < read.sizeBytes && log.isVerified;
+    if (isShort) log.requestCheck(segment, true);
+    const before = this.findBefore(segment, read.requestedOffset);
+    const follows =
+      before?.wholeBytes && before.positionBytes + before.wholeBytes === positionBytes;
+    const isAdmitted =
+      !isShort &&
+      segment.confirmIndexEntry(positionBytes, bytes.buffer) &&
+      log.admitRead(bytes, follows ? before.nextOffset : -1, read.isSync);
+    if (!isAdmitted) {
       this.buffers.drop(read.buffer);
       return;
     }

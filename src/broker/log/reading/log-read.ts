@@ -2,9 +2,10 @@
  * Reads complete batches from a log. Data comes from the in-memory tail, the cold read cache or a synchronous disk read
  * if possible, and otherwise from a disk request that completes in a later tick.
  *
- * A read starts with the batch that contains the offset and ends before the first batch that reaches `endOffset`. Only
- * batch headers are parsed.
+ * A read starts with the batch that contains the offset and ends before the first batch that reaches `endOffset`. Bytes
+ * from a file are checked first (`soundness/read-check.ts`), and a read never passes damage.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   batchSizeBytes,
@@ -14,6 +15,7 @@ import {
 import { INDEX_SUFFIX } from '../file-names.ts';
 import type { LogState } from '../log-state.ts';
 import type { Segment } from '../segments/segment.ts';
+import { soundEndBytes } from '../soundness/read-check.ts';
 import type { ColdRead } from './cold-reads.ts';
 
 export type LogRead =
@@ -29,7 +31,7 @@ export type LogRead =
     }
   | { readonly kind: 'pending'; readonly readId: number }
   | { readonly kind: 'outOfRange' }
-  /** A failed read: KAFKA_STORAGE_ERROR if the directory is offline, CORRUPT_MESSAGE if no complete batch was found. */
+  /** A failed read: KAFKA_STORAGE_ERROR if the directory is offline, or the error of `damagedRead`. */
   | { readonly kind: 'failed'; readonly errorCode: ErrorCode };
 
 /**
@@ -62,6 +64,15 @@ export function readLog(
   return readCold(log, offset, sizeBytesMax, end, atLeastOne, purpose);
 }
 
+/** Clients retry KAFKA_STORAGE_ERROR by themselves, so they get CORRUPT_MESSAGE only if no repair is in sight. */
+export function damagedRead({ hasPeers, hasRepairFailed }: LogState): LogRead & { kind: 'failed' } {
+  const isTransient = hasPeers && !hasRepairFailed;
+  return {
+    kind: 'failed',
+    errorCode: isTransient ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE,
+  };
+}
+
 function emptyRead(offset: number): LogRead {
   return { kind: 'data', chunks: [], sizeBytes: 0, firstOffset: offset, nextOffset: offset };
 }
@@ -78,6 +89,9 @@ function readCold(
   let i = Math.max(0, log.segments.floorIndex(offset));
   for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
     if (segment.baseOffset >= endOffset) break;
+    const { soundness } = segment;
+    if (soundness.damage.length > 0 && soundness.damageAt(Math.max(offset, segment.baseOffset)))
+      return damagedRead(log);
     const kept = coldReads.find(segment, offset);
     if (kept !== undefined) {
       if (purpose === 'keep') kept.wasHandedOut = true;
@@ -86,11 +100,17 @@ function readCold(
       return read;
     }
     if (purpose === 'sendWhatIsHere') break;
+    const check = log.store.wantedChecks.get(segment);
+    if (check?.isSuspected) return { kind: 'pending', readId: check.readId };
     const before = coldReads.findBefore(segment, offset);
     const positionBytes = startPosition(log, segment, offset, before);
     if (positionBytes < 0) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
-    // Compaction may have removed the end of this segment, so continue with the next one.
-    if (positionBytes >= segment.writtenBytes) continue;
+    if (positionBytes >= segment.writtenBytes) {
+      // Continue with the next segment if compaction has removed the end of this one, and not damage.
+      const isExplained = soundness.isChecked && (soundness.hasGaps || soundness.isIrregular);
+      if (isExplained || !log.isVerified) continue;
+      return { kind: 'pending', readId: log.requestCheck(segment, true) };
+    }
     const sizeBytes = coldSize(segment, positionBytes, sizeBytesMax, before);
     if (before !== undefined && isStuck(before, positionBytes, sizeBytes)) {
       // A batch that is cut off at the end of a segment is lost, but the next segment is still readable.
@@ -143,9 +163,12 @@ function startPosition(
   log.store.attempt(log.logDirectory, `reading ${segment.pathOf(INDEX_SUFFIX)}`, () => {
     indexed = segment.offsetIndex.lookUp(offset);
   });
-  return before === undefined || indexed < 0
-    ? indexed
-    : Math.max(indexed, before.positionBytes + before.wholeBytes);
+  if (indexed < 0) return indexed;
+  let positionBytes = Math.max(indexed, before ? before.positionBytes + before.wholeBytes : 0);
+  for (const { endBytes, endOffset } of segment.soundness.damage) {
+    if (endOffset <= offset) positionBytes = Math.max(positionBytes, endBytes);
+  }
+  return segment.skipDamage(positionBytes);
 }
 
 /** Whether an earlier read at this position, of at least this size, found no complete batch. */
@@ -177,7 +200,7 @@ function coldSize(
   if (before !== undefined && before.positionBytes + before.wholeBytes === positionBytes) {
     sizeBytes = Math.max(sizeBytes, before.cutBatchBytes);
   }
-  return Math.min(sizeBytes, segment.writtenBytes - positionBytes);
+  return Math.min(sizeBytes, soundEndBytes(segment, positionBytes) - positionBytes);
 }
 
 function sliceBatches(

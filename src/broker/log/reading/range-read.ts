@@ -3,7 +3,8 @@
  * ends of the range come from the offset index and the batch headers that follow an index entry.
  *
  * This is only a fast path. If anything is unusual (a small read, a cold page cache, a sparse index, a damaged header),
- * there is no range, and `readLog` serves the read or reports the error.
+ * there is no range, and `readLog` serves the read or reports the error. A range holds only trusted bytes: those that this
+ * process has written or verified within `odradek.read.trust.ms`.
  */
 import type { FileRange } from '../../../protocol/file-range.ts';
 import {
@@ -51,7 +52,7 @@ export function readRange(
   const end = Math.min(endOffset, log.highWatermark, log.writtenEndOffset);
   if (offset < log.localLogStartOffset || offset >= end || log.tail.has(offset)) return null;
   const segment = log.segments.at(Math.max(0, log.segments.floorIndex(offset)))!;
-  if (!lentFiles.canLend(segment.file)) return null;
+  if (!lentFiles.canLend(segment.file) || segment.soundness.damage.length > 0) return null;
   const search = new RangeSearch(log, segment, lentFiles);
   let read: RangeRead | null = null;
   log.store.attempt(log.logDirectory, `reading ${segment.file.path}`, () => {
@@ -82,9 +83,10 @@ class RangeSearch {
     endOffset: number,
     atLeastOne: boolean,
   ): RangeRead | null {
-    const { file, offsetIndex, writtenBytes } = this.segment;
+    const { file, offsetIndex } = this.segment;
     const { sendfile } = this.lentFiles;
     const indexedBytes = offsetIndex.lookUp(offset);
+    const writtenBytes = this.trustedEndBytes(indexedBytes);
     const expectedBytes = Math.min(sizeBytesMax, writtenBytes - indexedBytes);
     if (expectedBytes < sendfile.rangeBytesMin || !sendfile.prepare(expectedBytes)) return null;
 
@@ -95,7 +97,8 @@ class RangeSearch {
     if (first === null || first.lastOffset >= endOffset) return null;
     const { startBytes } = first;
     const limitBytes = Math.min(startBytes + sizeBytesMax, writtenBytes);
-    if (first.endBytes > limitBytes && !atLeastOne) return null;
+    if (first.baseOffset > offset && !this.segment.soundness.hasGaps) return null;
+    if (first.endBytes > writtenBytes || (first.endBytes > limitBytes && !atLeastOne)) return null;
 
     // All batches before an index entry have lower offsets than the entry, so their headers need not be read.
     let endBytes = Math.max(first.endBytes, offsetIndex.lookUpBefore(endOffset, limitBytes));
@@ -115,6 +118,12 @@ class RangeSearch {
     if (sendfile.isCached(file, startBytes, sizeBytes) === false) return null;
     const range = this.lentFiles.lend(file, startBytes, endBytes);
     return { kind: 'range', range, sizeBytes, nextOffset };
+  }
+
+  private trustedEndBytes(startBytes: number): number {
+    const { soundness, writtenBytes } = this.segment;
+    if (!this.log.isVerified) return writtenBytes;
+    return Math.min(writtenBytes, soundness.trustedEndBytes(startBytes, this.log.store.nowMs));
   }
 
   /** Returns the batch at a file position, or null if its header is implausible or cannot be read cheaply. */

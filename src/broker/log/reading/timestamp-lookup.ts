@@ -6,9 +6,11 @@
  * Reads are synchronous. If timestamps increase with offsets, they cover one index interval and one batch. Otherwise
  * they may cover much of a segment, so the scan uses small windows and decodes only batches that reach the timestamp.
  *
- * An I/O error takes the directory offline, and the lookup returns null. A batch that cannot be decoded throws a
- * ProtocolError (CORRUPT_MESSAGE) and leaves the directory online.
+ * An I/O error takes the directory offline, and the lookup returns null. Damage that may hide the result throws
+ * a ProtocolError (CORRUPT_MESSAGE) and leaves the directory online. An index entry is compared with its batch before the
+ * lookup relies on it. At any sign of damage, the segment is verified and the lookup starts again.
  */
+
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import {
   baseOffset,
@@ -24,6 +26,10 @@ import {
 } from '../../../protocol/records/timestamp-search.ts';
 import type { LogState } from '../log-state.ts';
 import type { Segment } from '../segments/segment.ts';
+import { findFrameFault } from '../soundness/batch-frame.ts';
+import { isMaxTimestampRight, isTimeEntryRight } from '../soundness/read-check.ts';
+import { describeDamage } from '../soundness/segment-scan.ts';
+import { verifySegmentSync } from '../soundness/verify-segment.ts';
 
 export type FoundOffset = {
   readonly offset: number;
@@ -34,9 +40,64 @@ export type FoundOffset = {
 const TAIL_WINDOW_BYTES = 256 * 1024;
 const FILE_WINDOW_BYTES = 16 * 1024;
 
+/** Thrown at a sign of damage. */
+class Suspicion extends ProtocolError {
+  readonly segment: Segment;
+
+  constructor(segment: Segment, what: string) {
+    super(`${segment.file.path}: ${what}`);
+    this.segment = segment;
+  }
+}
+
 /** Returns the first record whose timestamp is at least `timestamp`, or null. */
 export function findOffsetByTimestamp(log: LogState, timestamp: number): FoundOffset | null {
-  if (log.isOffline) return null;
+  return verifying(log, () => searchTimestamp(log, timestamp));
+}
+
+/**
+ * Returns the first record with the log's largest timestamp (KIP-734). As in Kafka, it may be below the log start
+ * offset.
+ */
+export function findOffsetOfMaxTimestamp(log: LogState): FoundOffset | null {
+  return verifying(log, () => searchMaxTimestamp(log));
+}
+
+function verifying(log: LogState, search: () => FoundOffset | null): FoundOffset | null {
+  const verified = new Set<Segment>();
+  while (!log.isOffline) {
+    try {
+      return search();
+    } catch (error) {
+      if (!(error instanceof Suspicion) || verified.has(error.segment)) throw error;
+      const { segment } = error;
+      verified.add(segment);
+      attempt(log, segment, () => verifySegmentSync(log, segment));
+    }
+  }
+  return null;
+}
+
+/** Throws unless `isRight` confirms an index entry of the segment. */
+function confirm(log: LogState, segment: Segment, isRight: (segment: Segment) => boolean): void {
+  let isConfirmed = true;
+  attempt(log, segment, () => {
+    isConfirmed = !log.isVerified || segment.writtenBytes < segment.sizeBytes || isRight(segment);
+  });
+  if (!isConfirmed) throw new Suspicion(segment, 'the time index does not match the log');
+}
+
+/** Throws if the records just before `offset` are damaged, because the result could be among them. */
+function refuseAfterDamage(log: LogState, offset: number): void {
+  const segment = log.segments.at(log.segments.floorIndex(offset - 1));
+  if (segment === undefined || offset <= log.logStartOffset) return;
+  if (offset === log.logEndOffset || segment !== log.segments.at(log.segments.floorIndex(offset)))
+    confirm(log, segment, isMaxTimestampRight);
+  const damage = segment.soundness.damageAt(offset - 1);
+  if (damage) throw new ProtocolError(`${segment.file.path} has lost ${describeDamage(damage)}`);
+}
+
+function searchTimestamp(log: LogState, timestamp: number): FoundOffset | null {
   const { all } = log.segments;
   for (let i = 0; i < all.length; i++) {
     const segment = all[i]!;
@@ -47,24 +108,25 @@ export function findOffsetByTimestamp(log: LogState, timestamp: number): FoundOf
     });
     if (!isRead) return null;
     if (from < 0) continue;
+    const entry = segment.timeIndex.floorEntry(timestamp);
+    if (entry >= 0)
+      confirm(log, segment, (it) => isTimeEntryRight(it, it.timeIndex.timestampAt(entry), from));
+    else if (i > 0) confirm(log, all[i - 1]!, isMaxTimestampRight);
     const end = all[i + 1]?.baseOffset ?? Infinity;
     const batches = new BatchScan(log, segment, Math.max(from, log.logStartOffset), end, timestamp);
     while (batches.next()) {
       const { buffer, at } = batches;
       const record = findRecordByTimestamp(buffer, at, timestamp, log.logStartOffset);
       if (record === null) continue;
+      refuseAfterDamage(log, baseOffset(buffer, at));
       return { ...record, leaderEpoch: partitionLeaderEpoch(buffer, at) };
     }
   }
+  refuseAfterDamage(log, log.logEndOffset);
   return null;
 }
 
-/**
- * Returns the first record with the log's largest timestamp (KIP-734). As in Kafka, it may be below the log start
- * offset.
- */
-export function findOffsetOfMaxTimestamp(log: LogState): FoundOffset | null {
-  if (log.isOffline) return null;
+function searchMaxTimestamp(log: LogState): FoundOffset | null {
   let newest = log.segments.active;
   let timestamp = -1;
   let from = -1;
@@ -77,7 +139,9 @@ export function findOffsetOfMaxTimestamp(log: LogState): FoundOffset | null {
     });
     if (!isRead) return null;
   }
+  refuseAfterDamage(log, log.logEndOffset);
   if (timestamp < 0) return null;
+  confirm(log, newest, isMaxTimestampRight);
   // `from` is the last offset of the batch with the largest timestamp.
   const batches = new BatchScan(log, newest, from, from + 1, timestamp);
   if (!batches.next()) return null;
@@ -106,6 +170,8 @@ class BatchScan {
   private positionBytes: number;
   private windowStart: number;
   private windowBytes: number;
+  /** The offset after the last batch that was read from the file, or -1. */
+  private expectedOffset = -1;
 
   constructor(
     log: LogState,
@@ -170,13 +236,10 @@ class BatchScan {
   private nextInFile(): boolean {
     const { segment } = this;
     while (this.positionBytes + HEADER_SIZE_BYTES <= segment.writtenBytes) {
-      if (!this.ensure(HEADER_SIZE_BYTES)) return false;
+      if (this.expectedOffset >= this.endOffset) return false;
+      const sizeBytes = this.loadChecked();
       const at = this.positionBytes - this.windowStart;
-      if (baseOffset(this.buffer, at) >= this.endOffset) return false;
-      const sizeBytes = batchSizeBytes(this.buffer, at);
-      if (sizeBytes < HEADER_SIZE_BYTES || this.positionBytes + sizeBytes > segment.writtenBytes) {
-        throw new ProtocolError(`${segment.file.path}: no batch at byte ${this.positionBytes}`);
-      }
+      if (sizeBytes < 0 || baseOffset(this.buffer, at) >= this.endOffset) return false;
       const isWanted =
         lastOffset(this.buffer, at) >= this.nextOffset &&
         maxTimestamp(this.buffer, at) >= this.timestamp;
@@ -186,6 +249,31 @@ class BatchScan {
       if (isWanted) return true;
     }
     return false;
+  }
+
+  /** Loads the header at the read position, and checks its batch. Returns the batch's size, or -1 on an I/O error. */
+  private loadChecked(): number {
+    const { segment, log, positionBytes, expectedOffset } = this;
+    const { soundness } = segment;
+    const suspicion = (): Suspicion => new Suspicion(segment, `no batch at byte ${positionBytes}`);
+    const load = (sizeBytes: number): boolean => {
+      if (this.ensure(sizeBytes) || log.isOffline) return !log.isOffline;
+      throw suspicion();
+    };
+    if (!load(HEADER_SIZE_BYTES)) return -1;
+    const sizeBytes = batchSizeBytes(this.buffer, positionBytes - this.windowStart);
+    const endBytes = positionBytes + sizeBytes;
+    if (sizeBytes < HEADER_SIZE_BYTES || endBytes > segment.writtenBytes) throw suspicion();
+    if (!log.isVerified) return sizeBytes;
+    if (segment.skipDamage(positionBytes) > positionBytes) throw suspicion();
+    if (!load(sizeBytes)) return -1;
+    const at = positionBytes - this.windowStart;
+    if (findFrameFault(this.buffer, at, at + sizeBytes) !== null) throw suspicion();
+    const known = positionBytes === 0 ? segment.baseOffset : expectedOffset;
+    const isNext = known < 0 || baseOffset(this.buffer, at) === known;
+    if (!isNext && !(soundness.isChecked && soundness.hasGaps)) throw suspicion();
+    this.expectedOffset = lastOffset(this.buffer, at) + 1;
+    return sizeBytes;
   }
 
   /**

@@ -3,7 +3,14 @@ import type { FileInfo } from '../disk.ts';
 import { OFFSET_GAP_FILE, offsetOfName } from '../file-names.ts';
 import type { OffsetGap } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
-import { clipRanges, type KnownGaps, mergeRanges, readGaps, writeGaps } from '../offset-gaps.ts';
+import {
+  clipRanges,
+  covers,
+  type KnownGaps,
+  mergeRanges,
+  readGaps,
+  writeGaps,
+} from '../offset-gaps.ts';
 import type { Segments } from '../segments/segments.ts';
 
 export class GapFinder {
@@ -43,13 +50,20 @@ export class GapFinder {
    */
   check(startOffset: number, endOffset: number, wasCut: boolean): boolean {
     if (startOffset >= endOffset) return false;
-    const trusted = { startOffset: 0, endOffset: this.trustedEndOffset };
-    const isExpected = mergeRanges([trusted, ...this.saved.expected]).some(
-      (range) => range.startOffset <= startOffset && endOffset <= range.endOffset,
-    );
-    if (isExpected && !wasCut) return false;
+    if (!wasCut && this.isExpected(startOffset, endOffset, this.trustedEndOffset)) return false;
     this.found.push({ startOffset, endOffset });
     return true;
+  }
+
+  /** Returns whether the gap lies in the saved ranges that may have gaps, or below `trustedEndOffset`. */
+  isExpected(startOffset: number, endOffset: number, trustedEndOffset: number): boolean {
+    const trusted = { startOffset: 0, endOffset: trustedEndOffset };
+    return covers([trusted, ...this.saved.expected], startOffset, endOffset);
+  }
+
+  /** Returns whether an earlier startup has found this gap. */
+  isKnownLoss(startOffset: number, endOffset: number): boolean {
+    return covers(this.saved.lost, startOffset, endOffset);
   }
 
   /** The gaps that this startup has found, in offset order. */

@@ -2,6 +2,7 @@
  * Loads one partition directory at startup (Kafka's LogLoader). After a clean shutdown, only the end of the active
  * `.log` file is read. After an unclean shutdown, every segment from the recovery point on is recovered. Unlike Kafka,
  * the loader keeps the segments after one that has lost its end, and records the gap (`offset-gaps.ts`).
+ * `recovery.ts` describes what happens to invalid batches.
  *
  * Leftover `.deleted` and `.cleaned` files are removed, as are `.swap` files of an incomplete split (KAFKA-6264). Other
  * `.swap` files replace the segments that they were built from.
@@ -9,14 +10,12 @@
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import {
   baseOffset,
-  batchSizeBytes,
   HEADER_SIZE_BYTES,
   lastOffset,
   MAGIC_V2,
   magic,
-  partitionLeaderEpoch,
 } from '../../../protocol/records/record-batch.ts';
-import { parseEpochs, parsePartitionMetadata } from '../checkpoints.ts';
+import { parsePartitionMetadata } from '../checkpoints.ts';
 import type { FileInfo } from '../disk.ts';
 import {
   CLEANED_SUFFIX,
@@ -42,18 +41,16 @@ import { producersAt, rebuildProducers } from '../producers/producer-rebuild.ts'
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
 import { OFFSET_ENTRY_BYTES } from '../segments/offset-index.ts';
-import { findPositionSync, Segment } from '../segments/segment.ts';
+import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
 import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
 import type { CheckedBatches } from './batch-checks.ts';
+import { epochsOfFile, findOldEpochs } from './epoch-loader.ts';
 import { GapFinder } from './gap-finder.ts';
-import {
-  LEGACY_HEADER_BYTES,
-  legacyMessageBytes,
-  OldFormatError,
-} from './legacy-message-format.ts';
-import { recoverSegment } from './recovery.ts';
+import { readSegmentEnd, refuseOldFormat } from './log-end.ts';
+import { findLostSegments } from './lost-segments.ts';
+import { type RecoveredSegment, recoverSegment } from './recovery.ts';
 
 export type LoadRequest = {
   readonly directory: string;
@@ -102,6 +99,8 @@ class LogLoader {
   private snapshots: ProducerSnapshots;
   private recoveryPoint: number;
   private checked: CheckedBatches | null;
+  /** The log end offset after a clean shutdown, or -1 if there is no segment. */
+  private endOffset = -1;
 
   constructor(store: LogStore, request: LoadRequest) {
     this.store = store;
@@ -119,7 +118,9 @@ class LogLoader {
 
   load(): LogParts {
     const { request, segments, store } = this;
-    const files = this.cleanUp(this.list());
+    const listed = this.list();
+    const files = this.cleanUp(listed);
+    if (!request.endsAtGap) files.push(...findLostSegments(listed, files, request.logStartOffset));
     this.loadEpochs(files);
     this.gaps.load(files);
     const snapshotOffsets = files
@@ -129,7 +130,7 @@ class LogLoader {
     this.snapshots = new ProducerSnapshots(store.disk, request.directory, snapshotOffsets);
     this.loadSegments(files);
     const recovered = request.isClean ? null : this.recoverLog();
-    let logEndOffset = recovered?.endOffset ?? this.findEndOffset();
+    let logEndOffset = recovered?.endOffset ?? this.endOffset;
     if (logEndOffset < request.logStartOffset) {
       if (logEndOffset >= 0) this.dropAll(logEndOffset);
       this.addEmpty(request.logStartOffset);
@@ -140,7 +141,7 @@ class LogLoader {
     const { remoteStorageEnable } = request.config;
     const logStartOffset = remoteStorageEnable ? request.logStartOffset : localStartOffset;
     this.epochs.truncateFromEnd(logEndOffset);
-    if (!request.isClean) this.findOldEpochs(localStartOffset, logEndOffset);
+    findOldEpochs(this.epochs, segments, localStartOffset, logEndOffset);
     this.epochs.truncateFromStart(logStartOffset);
     this.snapshots.removeStray(segments.all.map((segment) => segment.baseOffset));
     const producers = this.producersAtEnd(
@@ -233,7 +234,7 @@ class LogLoader {
       segment.startEmpty();
       segment.file.path += SWAP_SUFFIX;
       from = Math.min(from, base);
-      end = Math.max(end, this.readNextOffset(segment));
+      end = Math.max(end, readSegmentEnd(this.store, segment).nextOffset);
       files.close(segment.file);
     }
     // Remove the segments that the `.swap` files replace. Also remove every index file with the base offset of a
@@ -258,34 +259,14 @@ class LogLoader {
     if (!files.some(({ name }) => name === LEADER_EPOCH_FILE)) return;
     const content = this.store.disk.readFile(`${this.request.directory}/${LEADER_EPOCH_FILE}`);
     if (content === null) return;
-    const entries = parseEpochs(content);
-    if (entries === null) {
-      this.warn('leader-epoch-checkpoint is malformed; rebuilding it from the batches');
-      this.recoveryPoint = 0;
-      this.epochs.markDirty();
+    const epochs = epochsOfFile(content);
+    if (epochs !== null) {
+      this.epochs = epochs;
       return;
     }
-    this.epochs = new LeaderEpochs(entries);
-  }
-
-  /**
-   * Rebuilds missing leader epochs from the batches. Epochs below the log start offset are dropped from the cache, but
-   * a crash can restore an older log start offset together with its records.
-   */
-  private findOldEpochs(logStartOffset: number, logEndOffset: number): void {
-    const endOffset = this.epochs.list()[0]?.startOffset ?? logEndOffset;
-    if (endOffset <= logStartOffset) return;
-    const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
-    const found = new LeaderEpochs([]);
-    for (const segment of this.segments.between(logStartOffset, endOffset)) {
-      let at = findPositionSync(segment, logStartOffset, null);
-      while (segment.readHeaderSync(at, header) && baseOffset(header, 0) < endOffset) {
-        const leaderEpoch = partitionLeaderEpoch(header, 0);
-        if (leaderEpoch > found.latestEpoch) found.assign(leaderEpoch, baseOffset(header, 0));
-        at += batchSizeBytes(header, 0);
-      }
-    }
-    if (found.latestEpoch >= 0) this.epochs.prepend(found.list());
+    this.warn('leader-epoch-checkpoint is malformed; rebuilding it from the batches');
+    this.recoveryPoint = 0;
+    this.epochs.markDirty();
   }
 
   private loadSegments(files: readonly FileInfo[]): void {
@@ -319,7 +300,24 @@ class LogLoader {
       segment.isFlushedWhole = !isActive;
       const isSane = this.hasSaneIndexes(segment, byName, isActive);
       if (!isSane || (isActive && !this.leadsToBatch(segment))) this.rebuildIndexes(segment, next);
+      else if (isActive) this.checkEnd(segment);
     }
+  }
+
+  /** Finds the log end offset after a clean shutdown. If anything contradicts the last headers, it reads the whole segment. */
+  private checkEnd(segment: Segment): void {
+    const { recoveryPoint, endsAtGap } = this.request;
+    const { nextOffset, isWhole, lastBaseOffset, lastEpoch } = readSegmentEnd(this.store, segment);
+    this.endOffset = nextOffset;
+    if (endsAtGap || segment.sizeBytes === 0) return;
+    const { txnIndex } = segment;
+    const cachedEpoch = this.epochs.epochForOffset(lastBaseOffset);
+    const isConsistent =
+      isWhole &&
+      (recoveryPoint === 0 || nextOffset === recoveryPoint) &&
+      (cachedEpoch < 0 || cachedEpoch === lastEpoch) &&
+      txnIndex.ceilingEntry(nextOffset) === txnIndex.count;
+    if (!isConsistent) this.recoverFlushed(segment, undefined);
   }
 
   /**
@@ -343,7 +341,7 @@ class LogLoader {
     if (times.sizeBytes % TIME_ENTRY_BYTES !== 0) return false;
     const abortedBytes = byName.get(name + TXN_INDEX_SUFFIX)?.sizeBytes ?? 0;
     if (abortedBytes % ABORTED_ENTRY_BYTES !== 0) return false;
-    if (segment.sizeBytes === 0) return true;
+    if (segment.sizeBytes === 0) return isActive || times.sizeBytes === 0;
     return isActive ? segment.areIndexesSane() : segment.areIndexEndsSane();
   }
 
@@ -355,7 +353,7 @@ class LogLoader {
   private leadsToBatch(segment: Segment): boolean {
     const { count, lastPositionBytes, lastOffset: entryOffset } = segment.offsetIndex;
     if (count === 0) return true;
-    this.refuseOldFormat(segment, lastPositionBytes);
+    refuseOldFormat(this.store, segment, lastPositionBytes);
     const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
     if (!segment.readHeaderSync(lastPositionBytes, header)) return false;
     const isInside = baseOffset(header, 0) >= segment.baseOffset;
@@ -368,13 +366,77 @@ class LogLoader {
         `the indexes of segment ${segment.baseOffset} are missing or corrupt; rebuilding them`,
       );
     }
+    this.recoverFlushed(segment, next);
+  }
+
+  /** Rebuilds the indexes of a segment that no power loss can have torn. */
+  private recoverFlushed(segment: Segment, next: FileInfo | undefined): void {
     const producers = this.producersAt(segment.baseOffset);
-    const { config } = this.request;
-    recoverSegment(this.store, segment, config, this.epochs, producers, (nextOffset) => {
-      if (next === undefined || this.request.endsAtGap) return;
-      this.gaps.check(nextOffset, offsetOfName(next.name), true);
+    const endOffset = next === undefined ? Infinity : offsetOfName(next.name);
+    const { nextOffset } = this.recover(segment, producers, endOffset, Infinity, () => {});
+    const { soundness } = segment;
+    // The producer state comes from a later snapshot.
+    soundness.wasReplayedDamaged = false;
+    // The index files of a damaged segment stay, because they may be the only sign that it has lost its end.
+    if (soundness.damage.length === 0) segment.replaceIndexFiles();
+    // This creates the file of a lost segment.
+    else this.store.files.use(segment.file);
+    if (next !== undefined) return;
+    this.endOffset = nextOffset;
+    segment.isFlushedWhole = this.rollAfterDamage(nextOffset);
+  }
+
+  /** Begins a new segment if the log ends with damage, because only its name can tell later where the damage ends. */
+  private rollAfterDamage(logEndOffset: number): boolean {
+    const { sizeBytes, soundness } = this.segments.active;
+    const endsWithDamage = soundness.damage.at(-1)?.endBytes === sizeBytes;
+    if (endsWithDamage) this.addEmpty(logEndOffset);
+    return endsWithDamage;
+  }
+
+  private recover(
+    segment: Segment,
+    producers: ProducerState,
+    endOffset: number,
+    flushedEndOffset: number,
+    beforeCut: () => void,
+  ): RecoveredSegment {
+    const { request, gaps } = this;
+    const { recoveryPoint, logStartOffset, cleanedEndOffset, endsAtGap } = request;
+    const { sizeBytes } = segment;
+    const isFlushed = flushedEndOffset === Infinity;
+    const result = recoverSegment(this.store, segment, {
+      config: request.config,
+      directory: request.directory,
+      epochs: this.epochs,
+      producers,
+      endOffset,
+      flushedEndOffset,
+      endsAtDamage: endsAtGap,
+      cleanEndOffset: request.isClean && !endsAtGap ? recoveryPoint : 0,
+      checked: isFlushed
+        ? undefined
+        : this.checked?.get(offsetName(segment.baseOffset) + LOG_SUFFIX),
+      isGapExpected: (start, end) =>
+        endsAtGap ||
+        start >= flushedEndOffset ||
+        end <= logStartOffset ||
+        gaps.isKnownLoss(start, end) ||
+        !segment.indexesRecordsFrom(start, end),
+      mayPrecedeLast: (start, end, nextOffset) =>
+        nextOffset === recoveryPoint ||
+        gaps.isExpected(start, end, Math.max(logStartOffset, cleanedEndOffset)),
+      beforeCut,
     });
-    segment.replaceIndexFiles();
+    const { cut, rest } = result;
+    if (cut !== null) {
+      const droppedBytes = rest.reduce((sum, it) => sum - it.sizeBytes, sizeBytes - cut.startBytes);
+      this.warn(
+        `segment ${segment.baseOffset} was truncated at byte ${cut.startBytes}, offset ` +
+          `${cut.startOffset}: invalid batch (${cut.reason}); ${droppedBytes} bytes are dropped`,
+      );
+    }
+    return result;
   }
 
   /** Recovers the unflushed segments. Returns null if there are none. */
@@ -383,29 +445,24 @@ class LogLoader {
     const unflushed = segments.count === 0 ? [] : segments.between(this.recoveryPoint, Infinity);
     if (unflushed.length === 0) return null;
     const producers = this.producersAt(unflushed[0]!.baseOffset);
-    const { config, endsAtGap } = request;
     let endOffset = -1;
     for (const [i, segment] of unflushed.entries()) {
-      const next = unflushed[i + 1];
-      const beforeCut = (nextOffset: number): void => {
+      const beforeCut = (): void => {
         // Flush older segments first, because a later segment must not become durable before them.
         for (const older of unflushed.slice(0, i)) {
           store.disk.flushSync(store.files.use(older.file));
         }
-        // A damaged base offset can make this segment overlap the next one.
-        if (next && (endsAtGap || nextOffset > next.baseOffset)) this.dropAfter(segment);
+        if (request.endsAtGap && segment !== segments.active) this.dropAfter(segment);
       };
-      const checked = this.checked?.get(offsetName(segment.baseOffset) + LOG_SUFFIX);
-      const { epochs } = this;
-      const result = recoverSegment(store, segment, config, epochs, producers, beforeCut, checked);
+      const bound = unflushed[i + 1]?.baseOffset ?? Infinity;
+      const result = this.recover(segment, producers, bound, request.recoveryPoint, beforeCut);
+      for (const part of result.rest) segments.add(part);
+      unflushed.splice(i + 1, 0, ...result.rest);
       endOffset = result.nextOffset;
-      const wasCut = result.truncatedBytes > 0;
-      if (wasCut) {
-        this.warn(
-          `segment ${segment.baseOffset} was truncated at byte ${segment.sizeBytes}, offset ` +
-            `${endOffset}: invalid batch (${result.reason}); ${result.truncatedBytes} bytes are dropped`,
-        );
-      }
+      const wasCut = result.cut !== null;
+      const next = unflushed[i + 1];
+      producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
+      if (next === undefined && this.rollAfterDamage(endOffset)) this.snapshots.take(producers);
       if (next === undefined || segment === segments.active) break;
       // After a loss, replace the next segment's snapshot, which describes batches that no longer exist.
       if (this.gaps.check(endOffset, next.baseOffset, wasCut))
@@ -449,7 +506,9 @@ class LogLoader {
     }
     const producers = new ProducerState(store.options.producerIdExpirationMs);
     const rebuild = { store, segments, snapshots, producers, logStartOffset };
-    rebuildProducers(rebuild, logEndOffset, request.isClean, request.wallMs);
+    // The metadata log has no producers, and the recording of an earlier release lacks the reads.
+    const mayLackSnapshots = request.endsAtGap || store.disk.replaysWithoutChecksums === true;
+    rebuildProducers(rebuild, logEndOffset, request.isClean && mayLackSnapshots, request.wallMs);
     return producers;
   }
 
@@ -458,32 +517,6 @@ class LogLoader {
     const { store, segments, snapshots } = this;
     const { logStartOffset, wallMs } = this.request;
     return producersAt({ store, segments, snapshots, logStartOffset }, baseOffset, wallMs);
-  }
-
-  /** Returns the log end offset, or -1 if there is no segment. */
-  private findEndOffset(): number {
-    return this.segments.count === 0 ? -1 : this.readNextOffset(this.segments.active);
-  }
-
-  /** Returns the offset after the last complete batch, by scanning headers from the last index entry. */
-  private readNextOffset(segment: Segment): number {
-    const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
-    let at = segment.offsetIndex.lastPositionBytes;
-    let nextOffset = segment.baseOffset;
-    this.refuseOldFormat(segment, at);
-    while (segment.readHeaderSync(at, header)) {
-      nextOffset = lastOffset(header, 0) + 1;
-      at += batchSizeBytes(header, 0);
-    }
-    return nextOffset;
-  }
-
-  private refuseOldFormat(segment: Segment, positionBytes: number): void {
-    if (segment.sizeBytes - positionBytes < LEGACY_HEADER_BYTES) return;
-    const header = Buffer.allocUnsafe(LEGACY_HEADER_BYTES);
-    this.store.disk.readSync(this.store.files.use(segment.file), positionBytes, header);
-    if (legacyMessageBytes(header, 0) < 0) return;
-    throw new OldFormatError(segment.file.path, positionBytes, magic(header, 0));
   }
 
   private dropAll(logEndOffset: number): void {

@@ -1,201 +1,247 @@
 /**
- * Recovers one segment after an unclean shutdown (Kafka's LogSegment.recover). Each batch is validated for size, magic,
- * CRC and offset order, and the file is truncated at the first invalid one. Indexes, leader epochs and producer state
- * are rebuilt from the valid batches.
+ * Recovers one segment after an unclean shutdown, or when its indexes are unusable (Kafka's LogSegment.recover). Indexes,
+ * leader epochs and producer state are rebuilt from the sound batches. Unlike Kafka, recovery keeps the batches after an
+ * invalid one:
+ *
+ * - What a power loss can have torn is removed. The batches after it become segments of their own, so that the missing
+ *   offsets are an offset gap (`offset-gaps.ts`).
+ * - Other damage stays in the segment, where readers get an error until a replica has supplied the records.
  */
-import { crc32c } from '../../../base/crc32c.ts';
 import {
   baseOffset,
   batchSizeBytes,
-  CRC_START,
-  crc,
-  HEADER_SIZE_BYTES,
+  isTransactional,
   lastOffset,
-  MAGIC_V2,
-  magic,
   maxTimestamp,
   partitionLeaderEpoch,
+  recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
+import { CLEANED_SUFFIX } from '../file-names.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogStore } from '../log-store.ts';
 import { ProducerAppend } from '../producers/producer-append.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
-import type { Segment } from '../segments/segment.ts';
+import { Segment } from '../segments/segment.ts';
+import { isOneBitOff } from '../soundness/batch-frame.ts';
+import { nextHeaderAt, type SegmentBounds } from '../soundness/batch-order.ts';
+import { runSync, WINDOW_BYTES } from '../soundness/file-window.ts';
+import { type Damage, SegmentScan, UNCONFIRMED_BYTES_MAX } from '../soundness/segment-scan.ts';
 import { checkedSizeBytes } from './batch-checks.ts';
-import {
-  isLegacyMessage,
-  LEGACY_HEADER_BYTES,
-  legacyMessageBytes,
-  OldFormatError,
-} from './legacy-message-format.ts';
+import { refuseOldFormat } from './log-end.ts';
 
-const WINDOW_BYTES = 256 * 1024;
+export type RecoveryRequest = {
+  readonly config: LogConfig;
+  readonly directory: string;
+  readonly epochs: LeaderEpochs;
+  readonly producers: ProducerState;
+  /** The base offset of the next segment, or Infinity. */
+  readonly endOffset: number;
+  /** A power loss cannot have changed the records below this offset. */
+  readonly flushedEndOffset: number;
+  /** Whether everything from the first invalid batch on is removed. */
+  readonly endsAtDamage: boolean;
+  /** Returns whether the offsets after the last batch may be missing without damage. */
+  readonly isGapExpected: SegmentBounds['isGapExpected'];
+  readonly mayPrecedeLast: NonNullable<SegmentBounds['mayPrecedeLast']>;
+  /** The log end offset that a clean shutdown has recorded, or 0. */
+  readonly cleanEndOffset: number;
+  /** The headers that a worker thread has validated. */
+  readonly checked?: Buffer | undefined;
+  readonly beforeCut: () => void;
+};
 
 export type RecoveredSegment = {
-  readonly truncatedBytes: number;
-  /** Why the segment was truncated, or null if it is intact. */
-  readonly reason: string | null;
+  /** The range at which the segment was truncated, or null. */
+  readonly cut: Damage | null;
+  /** The segments that hold the batches after the cut. They are not recovered yet. */
+  readonly rest: readonly Segment[];
   readonly nextOffset: number;
 };
 
 export function recoverSegment(
   store: LogStore,
   segment: Segment,
-  config: LogConfig,
-  epochs: LeaderEpochs,
-  producers: ProducerState,
-  beforeCut: (nextOffset: number) => void,
-  checked: Buffer = EMPTY_BYTES,
+  request: RecoveryRequest,
 ): RecoveredSegment {
-  segment.resetIndexes();
-  const append = new ProducerAppend();
-  const reader = new BatchReader(store, segment, checked);
-  let position = 0;
-  let nextOffset = segment.baseOffset;
-  let reason: string | null = null;
-  while (position < segment.sizeBytes) {
-    reason = reader.load(position);
-    if (reason !== null) break;
-    const { buffer, at } = reader;
-    if (lastOffset(buffer, at) < nextOffset || baseOffset(buffer, at) < nextOffset) {
-      reason = `offset ${baseOffset(buffer, at)} is not above ${nextOffset - 1}`;
-      break;
-    }
-    if (!segment.canHoldOffset(lastOffset(buffer, at))) {
-      reason = `offset ${lastOffset(buffer, at)} is out of range for the segment`;
-      break;
-    }
-    const sizeBytes = batchSizeBytes(buffer, at);
-    recoverBatch(segment, config, epochs, append, producers, buffer, at, position);
-    position += sizeBytes;
-    nextOffset = lastOffset(buffer, at) + 1;
-  }
-  store.recoveredBytes += position;
-  const truncatedBytes = segment.sizeBytes - position;
-  if (truncatedBytes > 0) {
-    beforeCut(nextOffset);
-    const handle = store.files.use(segment.file);
-    store.disk.truncate(handle, position);
-    // Without this fsync, the truncated bytes could reappear after newly appended ones.
-    store.disk.flushSync(handle);
-    segment.sizeBytes = position;
-    segment.writtenBytes = position;
-  }
-  // Append the largest timestamp to the time index, as a clean close of the segment would.
-  segment.onBecomeInactive();
-  segment.bytesSinceLastIndexEntry = 0;
-  return { truncatedBytes, reason, nextOffset };
+  return new SegmentRecovery(store, segment, request).run();
 }
 
-function recoverBatch(
-  segment: Segment,
-  config: LogConfig,
-  epochs: LeaderEpochs,
-  append: ProducerAppend,
-  producers: ProducerState,
-  buffer: Buffer,
-  at: number,
-  position: number,
-): void {
-  const sizeBytes = batchSizeBytes(buffer, at);
-  const last = lastOffset(buffer, at);
-  segment.indexBatch(config, last, maxTimestamp(buffer, at), position, sizeBytes);
-  const leaderEpoch = partitionLeaderEpoch(buffer, at);
-  if (leaderEpoch >= 0) epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
-  append.begin(producers, 'replication', 0);
-  append.check(buffer, at, baseOffset(buffer, at));
-  append.commit();
-  for (const completed of append.completed) {
-    if (completed.isAborted) {
-      const lastStableOffset = producers.lastStableOffsetAfter(completed);
-      segment.txnIndex.append({ lastStableOffset, ...completed });
-    }
-    producers.completeTransaction(completed);
-  }
-  producers.mapEndOffset = last + 1;
-}
-
-/**
- * Reads one batch at a time: first the headers that a worker thread has validated, then complete batches through a
- * sliding window over the file.
- */
-class BatchReader {
-  buffer: Buffer;
-  /** Position of the current batch in `buffer`. */
-  at: number;
+class SegmentRecovery {
   private readonly store: LogStore;
   private readonly segment: Segment;
-  private readonly checked: Buffer;
-  private checkedAt: number;
-  private window: Buffer;
-  private windowStart: number;
-  private windowBytes: number;
+  private readonly request: RecoveryRequest;
+  private readonly append: ProducerAppend = new ProducerAppend();
+  private readonly scan: SegmentScan;
+  private readonly kept: Damage[] = [];
+  private readonly undecidedOffsets: number[] = [];
+  private cut: Damage | null = null;
 
-  constructor(store: LogStore, segment: Segment, checked: Buffer) {
-    // All segments share one read buffer, because allocating one for each of thousands costs as much as reading them.
-    store.recoveryWindow ??= Buffer.allocUnsafeSlow(WINDOW_BYTES);
-    this.window = store.recoveryWindow;
-    this.buffer = this.window;
-    this.at = 0;
-    this.checked = checked;
-    this.checkedAt = 0;
+  constructor(store: LogStore, segment: Segment, request: RecoveryRequest) {
     this.store = store;
     this.segment = segment;
-    this.windowStart = 0;
-    this.windowBytes = 0;
+    this.request = request;
+    const bounds: SegmentBounds = {
+      baseOffset: segment.baseOffset,
+      sizeBytes: segment.sizeBytes,
+      endOffset: request.endOffset,
+      epochAt: (offset) => request.epochs.epochForOffset(offset),
+      areEpochsStale: true,
+      doubtsEpochs: false,
+      isGapExpected: request.isGapExpected,
+      mayPrecedeLast: request.mayPrecedeLast,
+    };
+    // All segments share one read buffer, because allocating one for each of thousands costs as much as reading them.
+    store.recoveryWindow ??= Buffer.allocUnsafeSlow(WINDOW_BYTES);
+    const visit = (buffer: Buffer, at: number, positionBytes: number): void => {
+      if (this.scan.damage.length > this.kept.length) this.judgeDamage();
+      if (this.cut === null) this.recoverBatch(buffer, at, positionBytes);
+    };
+    this.scan = new SegmentScan(bounds, visit, store.recoveryWindow);
   }
 
-  /** Loads the batch at this position. Returns null if it is valid, otherwise the reason why it is not. */
-  load(position: number): string | null {
-    if (this.checkedAt < this.checked.length) {
-      this.buffer = this.checked;
-      this.at = this.checkedAt;
-      this.checkedAt += checkedSizeBytes(this.checked, this.at);
-      return null;
+  run(): RecoveredSegment {
+    const { store, segment, scan, kept } = this;
+    segment.resetIndexes();
+    const checked = this.request.checked ?? EMPTY_BYTES;
+    for (let at = 0; at < checked.length; ) {
+      const nextAt = at + checkedSizeBytes(checked, at);
+      const next = nextAt < checked.length ? nextHeaderAt(checked, nextAt) : null;
+      if (!scan.offer(checked, at, next)) break;
+      at = nextAt;
     }
-    this.buffer = this.window;
-    this.refuseOldFormat(position);
-    if (!this.ensure(position, HEADER_SIZE_BYTES)) return 'it is shorter than a header';
-    const sizeBytes = batchSizeBytes(this.buffer, this.at);
-    if (magic(this.buffer, this.at) !== MAGIC_V2) {
-      return `its magic is ${magic(this.buffer, this.at)}`;
+    runSync(scan.run(), (positionBytes, target) => this.read(positionBytes, target));
+    for (const { startBytes } of scan.damage) refuseOldFormat(store, segment, startBytes);
+    if (scan.damage.length > kept.length) this.judgeDamage();
+    const { cut } = this;
+    const rest = cut === null ? [] : this.cutAt(cut);
+    store.recoveredBytes += segment.sizeBytes;
+    // Append the largest timestamp to the time index, as a clean close of the segment would.
+    segment.onBecomeInactive();
+    segment.bytesSinceLastIndexEntry = 0;
+    const { soundness } = segment;
+    soundness.hasGaps = scan.order.hasGaps;
+    if (kept.length > 0) {
+      soundness.damage = kept;
+      soundness.undecidedOffsets = this.undecidedOffsets;
+      soundness.wasReplayedDamaged = true;
+    } else {
+      soundness.trust(0, segment.sizeBytes, store.nowMs, store.options.trustMs);
     }
-    if (sizeBytes < HEADER_SIZE_BYTES) return `its length is ${sizeBytes}`;
-    if (position + sizeBytes > this.segment.sizeBytes) return 'it is incomplete';
-    if (!this.ensure(position, sizeBytes)) return 'it is incomplete';
-    const start = this.at + CRC_START;
-    const computed = crc32c(this.buffer, start, this.at + sizeBytes);
-    return computed === crc(this.buffer, this.at) ? null : 'its CRC is wrong';
+    const nextOffset =
+      cut?.startOffset ?? Math.max(scan.order.nextOffset, kept.at(-1)?.endOffset ?? 0);
+    return { cut, rest, nextOffset };
   }
 
-  private refuseOldFormat(position: number): void {
-    if (!this.ensure(position, LEGACY_HEADER_BYTES)) return;
-    const sizeBytes = legacyMessageBytes(this.buffer, this.at);
-    if (sizeBytes < 0 || !this.ensure(position, sizeBytes)) return;
-    if (!isLegacyMessage(this.buffer, this.at, sizeBytes)) return;
-    throw new OldFormatError(this.segment.file.path, position, magic(this.buffer, this.at));
+  private judgeDamage(): void {
+    if (this.cut !== null) return;
+    const found = this.scan.damage[this.kept.length]!;
+    const endOffset = found.endOffset === Infinity ? this.findLogEnd(found) : found.endOffset;
+    const damage = { ...found, endOffset };
+    if (this.isRemoved(damage)) {
+      this.cut = damage;
+      return;
+    }
+    this.kept.push(damage);
+    const { firstUndecidedOffset } = this.request.producers;
+    this.undecidedOffsets.push(firstUndecidedOffset < 0 ? Infinity : firstUndecidedOffset);
   }
 
-  private ensure(position: number, sizeBytes: number): boolean {
-    const isInside =
-      position >= this.windowStart && position + sizeBytes <= this.windowStart + this.windowBytes;
-    if (!isInside) {
-      if (position + sizeBytes > this.segment.sizeBytes) return false;
-      if (sizeBytes > this.window.length) this.window = Buffer.allocUnsafe(sizeBytes);
-      this.buffer = this.window;
-      const handle = this.store.files.use(this.segment.file);
-      const wantedBytes = Math.min(this.buffer.length, this.segment.sizeBytes - position);
-      this.windowStart = position;
-      this.windowBytes = this.store.disk.readSync(
-        handle,
-        position,
-        this.buffer.subarray(0, wantedBytes),
-      );
-      if (this.windowBytes < sizeBytes) return false;
+  /** Returns the offset at which damage at the end of the log ends, or Infinity if nothing tells. */
+  private findLogEnd(damage: Damage): number {
+    const { cleanEndOffset } = this.request;
+    if (damage.startOffset < cleanEndOffset) return cleanEndOffset;
+    const batch = this.readFlipped(damage);
+    if (batch === null || baseOffset(batch, 0) !== damage.startOffset) return Infinity;
+    // One flipped bit cannot change both fields.
+    const endOffset = lastOffset(batch, 0) + 1;
+    return endOffset === damage.startOffset + recordCount(batch, 0) ? endOffset : Infinity;
+  }
+
+  /** Returns the damaged bytes if they are one batch with one flipped bit, which a power loss does not cause. */
+  private readFlipped({ startBytes, endBytes }: Damage): Buffer | null {
+    if (endBytes - startBytes > UNCONFIRMED_BYTES_MAX) return null;
+    const bytes = Buffer.allocUnsafe(endBytes - startBytes);
+    return this.read(startBytes, bytes) === bytes.length && isOneBitOff(bytes) ? bytes : null;
+  }
+
+  private isRemoved(damage: Damage): boolean {
+    const { startOffset, endOffset } = damage;
+    const { endsAtDamage, flushedEndOffset } = this.request;
+    if (endsAtDamage || endOffset === Infinity) return true;
+    // In the second case, the rest of the segment could not get a name of its own.
+    if (startOffset < flushedEndOffset || endOffset === this.segment.baseOffset) return false;
+    return startOffset === endOffset || this.readFlipped(damage) === null;
+  }
+
+  /** Truncates the file at `cut`, after it has copied the sound batches that follow. */
+  private cutAt(cut: Damage): Segment[] {
+    const { store, segment, request } = this;
+    request.beforeCut();
+    const later = this.scan.damage.slice(this.kept.length);
+    const holes = request.endsAtDamage ? [] : later.filter((it) => this.isRemoved(it));
+    const rest: Segment[] = [];
+    // The last part is copied first, so that after a crash each file ends where the next one begins.
+    let endBytes = segment.sizeBytes;
+    for (const hole of holes.reverse()) {
+      if (hole.endBytes < endBytes)
+        rest.unshift(this.copy(hole.endOffset, hole.endBytes, endBytes));
+      endBytes = hole.startBytes;
     }
-    this.at = position - this.windowStart;
-    return true;
+    const handle = store.files.use(segment.file);
+    store.disk.truncate(handle, cut.startBytes);
+    // Without this fsync, the truncated bytes could reappear after newly appended ones.
+    store.disk.flushSync(handle);
+    segment.sizeBytes = cut.startBytes;
+    segment.writtenBytes = cut.startBytes;
+    return rest;
+  }
+
+  private copy(offset: number, startBytes: number, endBytes: number): Segment {
+    const { disk, files, recoveryWindow, wallMs } = this.store;
+    const { directory } = this.request;
+    const copy = new Segment(disk, files, directory, offset, endBytes - startBytes, wallMs);
+    copy.setFileSuffix(CLEANED_SUFFIX);
+    try {
+      for (let at = startBytes; at < endBytes; at += WINDOW_BYTES) {
+        const bytes = recoveryWindow!.subarray(0, Math.min(WINDOW_BYTES, endBytes - at));
+        this.read(at, bytes);
+        disk.writeSync(files.use(copy.file), at - startBytes, bytes);
+      }
+      disk.flushSync(files.use(copy.file));
+    } finally {
+      files.close(copy.file);
+    }
+    copy.renameFiles('');
+    disk.flushDirectorySync(directory);
+    return copy;
+  }
+
+  private recoverBatch(buffer: Buffer, at: number, positionBytes: number): void {
+    const { segment, append } = this;
+    const { config, epochs, producers } = this.request;
+    const sizeBytes = batchSizeBytes(buffer, at);
+    const last = lastOffset(buffer, at);
+    segment.indexBatch(config, last, maxTimestamp(buffer, at), positionBytes, sizeBytes);
+    if (isTransactional(buffer, at)) segment.soundness.hasTransactions = true;
+    const leaderEpoch = partitionLeaderEpoch(buffer, at);
+    if (leaderEpoch >= 0) epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
+    append.begin(producers, 'replication', 0);
+    append.check(buffer, at, baseOffset(buffer, at));
+    append.commit();
+    for (const completed of append.completed) {
+      if (completed.isAborted) {
+        const lastStableOffset = producers.lastStableOffsetAfter(completed);
+        segment.txnIndex.append({ lastStableOffset, ...completed });
+      }
+      producers.completeTransaction(completed);
+    }
+    producers.mapEndOffset = last + 1;
+  }
+
+  private read(positionBytes: number, target: Buffer): number {
+    const { disk, files } = this.store;
+    return disk.readSync(files.use(this.segment.file), positionBytes, target);
   }
 }

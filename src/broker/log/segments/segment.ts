@@ -5,6 +5,7 @@
  * `sizeBytes` includes queued bytes; `writtenBytes` counts only completed writes. Indexes are loaded lazily, and those
  * of an inactive segment can be unloaded again.
  */
+
 import { assert } from '../../../base/assert.ts';
 import {
   batchSizeBytes,
@@ -23,6 +24,7 @@ import {
 } from '../file-names.ts';
 import { type FilePool, LogFile } from '../file-pool.ts';
 import { type LogConfig, rollAfterMs } from '../log-config.ts';
+import { SegmentSoundness } from '../soundness/segment-soundness.ts';
 import type { IndexEntries } from './index-entries.ts';
 import { OFFSET_ENTRY_BYTES, OffsetIndex } from './offset-index.ts';
 import { TIME_ENTRY_BYTES, TimeIndex } from './time-index.ts';
@@ -59,6 +61,9 @@ export class Segment {
   isFlushedWhole: boolean;
   /** Whether `flushFirstSegmentNameLater` has made the name of the `.log` file durable. */
   isNameFlushed = false;
+  readonly soundness: SegmentSoundness = new SegmentSoundness();
+  /** The checksum of the transaction index when it was unloaded, or -1. */
+  private abortedCrc = -1;
   private readonly disk: Disk;
   private readonly files: FilePool;
   private directory: string;
@@ -104,6 +109,7 @@ export class Segment {
     this.offsets = new OffsetIndex(this.baseOffset, null);
     this.times = new TimeIndex(this.baseOffset, null);
     this.startWithoutAborted();
+    this.soundness.isChecked = true;
     this.maxTimestampSoFar = -1;
     this.offsetOfMaxTimestampSoFar = this.baseOffset;
     this.bytesSinceLastIndexEntry = 0;
@@ -171,6 +177,8 @@ export class Segment {
       this.aborted = new TransactionIndex(wholeEntries(content, ABORTED_ENTRY_BYTES));
       // A missing `.txnindex` file needs no rewrite: a segment without aborted transactions normally has none.
       if (content === null) this.aborted.entries.fileIsStale = false;
+      if (this.soundness.isChecked && this.aborted.crc !== this.abortedCrc)
+        this.soundness.isChecked = false;
     }
     return this.aborted;
   }
@@ -261,6 +269,17 @@ export class Segment {
     this.firstTimestamp = NOT_LOADED;
   }
 
+  /** Takes over the indexes that were rebuilt from this segment's batches. Their files must be written again. */
+  adoptIndexes(rebuilt: Segment): void {
+    this.offsets = rebuilt.offsetIndex;
+    this.times = rebuilt.timeIndex;
+    this.aborted = rebuilt.txnIndex;
+    this.aborted.entries.fileIsStale = true;
+    this.maxTimestampSoFar = NOT_LOADED;
+    this.firstTimestamp = rebuilt.firstTimestamp;
+    this.bytesSinceLastIndexEntry = 0;
+  }
+
   /**
    * Truncates the indexes and the size at `offset`, whose batch starts at `positionBytes`. The caller truncates the
    * file.
@@ -270,6 +289,7 @@ export class Segment {
     this.timeIndex.truncateTo(offset);
     this.txnIndex.truncateTo(offset);
     this.sizeBytes = Math.min(this.sizeBytes, positionBytes);
+    this.soundness.truncateTo(positionBytes);
     this.bytesSinceLastIndexEntry = 0;
     this.maxTimestampSoFar = NOT_LOADED;
     if (positionBytes === 0) this.firstTimestamp = NOT_LOADED;
@@ -306,6 +326,23 @@ export class Segment {
       const bytes = this.readHeaderSync(at, header) ? header : EMPTY_BYTES;
       if (this.offsetIndex.confirm(at, bytes)) return at;
     }
+  }
+
+  /** Returns the end of the known damage at this position, or the position if there is none. */
+  skipDamage(positionBytes: number): number {
+    for (const { startBytes, endBytes } of this.soundness.damage) {
+      if (startBytes <= positionBytes && positionBytes < endBytes) return endBytes;
+    }
+    return positionBytes;
+  }
+
+  /** Returns whether the offset index is loaded and has exactly this entry. */
+  hasIndexEntry(offset: number, positionBytes: number): boolean {
+    const entry = this.offsets?.floorEntry(offset) ?? -1;
+    if (entry < 0) return false;
+    return (
+      this.offsets!.offsetAt(entry) === offset && this.offsets!.positionAt(entry) === positionBytes
+    );
   }
 
   /** Like `OffsetIndex.confirm`, but without I/O: an index that is not loaded is not checked. */
@@ -405,6 +442,7 @@ export class Segment {
   dropIndexes(): void {
     assert(this.areIndexesPersisted);
     this.loadMaxTimestamp();
+    this.abortedCrc = this.aborted?.crc ?? this.abortedCrc;
     this.offsets = null;
     this.times = null;
     this.aborted = null;
@@ -484,7 +522,8 @@ export class Segment {
 
 /**
  * Returns the position of the first batch whose last offset is at least `offset`, or the end of the written batches if
- * there is none. Scans headers from the nearest index entry and calls `onPassed` for each skipped batch.
+ * there is none. Scans headers from the nearest index entry and calls `onPassed` for each skipped batch. For a damaged
+ * offset, it returns the start of the damage.
  */
 export function findPositionSync(
   segment: Segment,
@@ -492,14 +531,16 @@ export function findPositionSync(
   onPassed: ((lastOffset: number, maxTimestamp: number) => void) | null,
 ): number {
   const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
-  let at = segment.findStartSync(offset);
-  while (segment.readHeaderSync(at, header)) {
+  const damaged = segment.soundness.damageAt(offset);
+  const endBytes = damaged?.startBytes ?? segment.writtenBytes;
+  let at = segment.skipDamage(segment.findStartSync(damaged ? damaged.startOffset - 1 : offset));
+  while (at < endBytes && segment.readHeaderSync(at, header)) {
     const last = lastOffset(header, 0);
     if (last >= offset) return at;
     onPassed?.(last, maxTimestamp(header, 0));
-    at += batchSizeBytes(header, 0);
+    at = segment.skipDamage(at + batchSizeBytes(header, 0));
   }
-  return Math.min(at, segment.writtenBytes);
+  return Math.min(at, endBytes);
 }
 
 /**

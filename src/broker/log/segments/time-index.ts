@@ -49,10 +49,15 @@ export class TimeIndex {
     this.entries.buffer.writeInt32BE(offset - this.baseOffset, at + 8);
   }
 
+  /** Returns the index of the last entry whose timestamp is at most `timestamp`, or -1 if there is none. */
+  floorEntry(timestamp: number): number {
+    return partitionPoint(0, this.count, (i) => this.timestampAt(i) <= timestamp) - 1;
+  }
+
   /** Returns the offset from which to scan for the first record at or after `timestamp`. */
   lookUp(timestamp: number): number {
-    const index = partitionPoint(0, this.count, (i) => this.timestampAt(i) <= timestamp);
-    return index === 0 ? this.baseOffset : this.offsetAt(index - 1);
+    const entry = this.floorEntry(timestamp);
+    return entry < 0 ? this.baseOffset : this.offsetAt(entry);
   }
 
   /** Keeps the entries whose offset is below `offset`. */

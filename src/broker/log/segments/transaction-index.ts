@@ -4,7 +4,9 @@
  *
  * A read_committed consumer skips these producers' records between the first and last offset of each entry.
  */
+
 import { partitionPoint } from '../../../base/collections/binary-search.ts';
+import { crc32c } from '../../../base/crc32c.ts';
 import { readInt64, writeInt64 } from '../../../protocol/records/int64.ts';
 import { IndexEntries } from './index-entries.ts';
 
@@ -31,6 +33,10 @@ export class TransactionIndex {
 
   get count(): number {
     return this.entries.count;
+  }
+
+  get crc(): number {
+    return this.count === 0 ? 0 : crc32c(this.entries.buffer, 0, this.entries.sizeBytes);
   }
 
   append(entry: AbortedEntry): void {

@@ -12,7 +12,7 @@ import { LogFile } from '../file-pool.ts';
 import type { Log } from '../log.ts';
 import { flushFileSync } from '../log-flush.ts';
 import type { QueuedFlush } from '../log-store.ts';
-import { truncateFully, truncateLog } from '../log-truncation.ts';
+import { soundTruncationOffset, truncateFully, truncateLog } from '../log-truncation.ts';
 import { forgetGapsFrom } from '../offset-gaps.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import {
@@ -125,11 +125,15 @@ export class PreservingTruncation implements QueuedFlush {
   private *run(wantedOffset: number): Generator<void, TruncationOutcome> {
     const { log } = this;
     const { segments, store } = log;
+    this.startOffset = soundTruncationOffset(log, this.startOffset);
     const cut = segments.at(Math.max(0, segments.floorIndex(this.startOffset)))!;
     const positionBytes = findPositionSync(cut, this.startOffset, null);
     const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
     // A leader with another history can name an offset inside a batch, which is removed whole.
-    if (cut.readHeaderSync(positionBytes, header)) {
+    if (
+      cut.skipDamage(positionBytes) === positionBytes &&
+      cut.readHeaderSync(positionBytes, header)
+    ) {
       this.startOffset = Math.min(this.startOffset, baseOffset(header, 0));
     }
     const offset = Math.min(wantedOffset, this.startOffset);

@@ -19,6 +19,8 @@ export type SegmentBounds = {
   readonly endOffset: number;
   /** Returns the leader epoch that the cache has for an offset, or -1. */
   epochAt(offset: number): number;
+  /** Whether the cache may lack the newest epochs, as after a power loss. */
+  readonly areEpochsStale?: boolean;
   /**
    * Whether a batch is damaged if only the cache contradicts its epoch. Either could be wrong, so this is useful only if
    * another replica can decide.
@@ -26,6 +28,8 @@ export type SegmentBounds = {
   readonly doubtsEpochs: boolean;
   /** Returns whether the segment may end at `startOffset` although the next one begins at `endOffset`. */
   isGapExpected(startOffset: number, endOffset: number): boolean;
+  /** Returns whether this gap may precede the last batch of a segment without a known end. That batch ends at `nextOffset`. */
+  mayPrecedeLast?(startOffset: number, endOffset: number, nextOffset: number): boolean;
 };
 
 /** The fields of the following header. That batch has not been checked. */
@@ -46,10 +50,12 @@ export function nextHeaderAt(buffer: Buffer, at: number): NextHeader {
 export class BatchOrder {
   /** The offset after the last accepted batch. */
   nextOffset: number;
-  /** Whether an accepted batch began after `nextOffset`. */
+  /** Whether there was a gap before an accepted batch, other than damage. */
   hasGaps = false;
   /** Whether the cache contradicts the epoch of an accepted batch. */
   hasWrongEpochs = false;
+  /** Whether batches were rejected since the last accepted one, which explains a gap. */
+  followsDamage = false;
   private readonly bounds: SegmentBounds;
   private readonly endOffset: number;
   private leaderEpoch: number;
@@ -59,7 +65,7 @@ export class BatchOrder {
     this.bounds = bounds;
     this.nextOffset = nextOffset;
     this.endOffset = Math.min(bounds.endOffset, bounds.baseOffset + RELATIVE_OFFSET_MAX + 1);
-    this.leaderEpoch = bounds.epochAt(nextOffset - 1);
+    this.leaderEpoch = bounds.areEpochsStale ? -1 : bounds.epochAt(nextOffset - 1);
   }
 
   /** Returns whether a batch could begin at this offset. */
@@ -91,6 +97,9 @@ export class BatchOrder {
       const reason = `its offsets ${first} to ${last} overlap the next batch`;
       return { reason, includesNext: next.baseOffset > earliestEnd };
     }
+    if (next === null && this.hasLastBatchMoved(first, last)) {
+      return { reason: `it starts at offset ${first}, not at ${nextOffset}`, includesNext: false };
+    }
     const leaderEpoch = partitionLeaderEpoch(buffer, at);
     if (!this.isEpochWrong(leaderEpoch, first, last, next)) return null;
     return { reason: `its leader epoch is ${leaderEpoch}`, includesNext: false };
@@ -98,13 +107,22 @@ export class BatchOrder {
 
   accept(buffer: Buffer, at: number): void {
     const first = baseOffset(buffer, at);
-    if (first > this.nextOffset) this.hasGaps = true;
+    if (first > this.nextOffset && !this.followsDamage) this.hasGaps = true;
+    this.followsDamage = false;
     this.nextOffset = lastOffset(buffer, at) + 1;
     this.leaderEpoch = partitionLeaderEpoch(buffer, at);
     // The cache begins at the log start offset, which may be inside a batch.
     const cached = this.bounds.epochAt(first);
     this.agreesWithCache = cached < 0 || cached === this.leaderEpoch || this.leaderEpoch < 0;
     if (!this.agreesWithCache) this.hasWrongEpochs = true;
+  }
+
+  /** The last batch of a log has nothing to overlap, so an unexplained gap of one bit before it counts as damage. */
+  private hasLastBatchMoved(first: number, last: number): boolean {
+    const { bounds, nextOffset } = this;
+    if (bounds.endOffset !== Infinity || this.hasGaps || this.followsDamage) return false;
+    const isOneBit = Number.isInteger(Math.log2(first - nextOffset));
+    return isOneBit && bounds.mayPrecedeLast?.(nextOffset, first, last + 1) === false;
   }
 
   private isEpochWrong(
@@ -117,7 +135,7 @@ export class BatchOrder {
     const cached = bounds.epochAt(first);
     if (leaderEpoch === cached) return false;
     const cachedAfter = bounds.epochAt(Math.max(last + 1, next?.baseOffset ?? 0));
-    const after = next?.leaderEpoch ?? cachedAfter;
+    const after = next?.leaderEpoch ?? (bounds.areEpochsStale ? -1 : cachedAfter);
     if (leaderEpoch < -1) return true;
     // A leader whose metadata was rolled back writes lower epochs, so a step down alone proves nothing.
     const isOutOfOrder = leaderEpoch < before || leaderEpoch > after;

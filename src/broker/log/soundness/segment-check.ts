@@ -1,6 +1,6 @@
 /**
  * Decides whether a segment of a loaded log is sound: its batches, and its three indexes against them. The check changes
- * nothing. It covers the bytes that were written when it began.
+ * nothing, except that it rebuilds an unusable producer snapshot. It covers the bytes that were written when it began.
  */
 import {
   baseOffset,
@@ -12,8 +12,8 @@ import {
 import type { EpochEntry } from '../checkpoints.ts';
 import { INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
 import type { LogState } from '../log-state.ts';
-import { mergeRanges } from '../offset-gaps.ts';
-import { producerSnapshotAt } from '../producers/producer-rebuild.ts';
+import { covers } from '../offset-gaps.ts';
+import { producersAt } from '../producers/producer-rebuild.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { Segment } from '../segments/segment.ts';
 import {
@@ -73,12 +73,10 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
     isGapExpected(startOffset: number, endOffset: number): boolean {
       // A truncation into a gap leaves the log end offset beyond the last batch.
       if (!isClosed || endOffset <= log.logStartOffset) return true;
-      const covers = (range: { startOffset: number; endOffset: number }): boolean =>
-        range.startOffset <= startOffset && endOffset <= range.endOffset;
-      if (log.gaps.some(covers)) return true;
+      if (covers(log.gaps, startOffset, endOffset)) return true;
       if (segment.indexesRecordsFrom(startOffset, endOffset)) return false;
-      const cleaned = { startOffset: 0, endOffset: log.cleanedEndOffset };
-      return log.config.cleanupCompact || mergeRanges([cleaned, ...log.expectedGaps]).some(covers);
+      const known = [{ startOffset: 0, endOffset: log.cleanedEndOffset }, ...log.expectedGaps];
+      return log.config.cleanupCompact || covers(known, startOffset, endOffset);
     },
   };
 }
@@ -105,7 +103,12 @@ export function* checkSegment(
   const rebuilt = new Segment(store.disk, store.files, log.directory, segment.baseOffset, 0, 0);
   rebuilt.startEmpty();
   const stored = new StoredIndexes(log, segment, bounds);
-  const transactions = new TransactionScan(openTransactionsAt(log, segment), rebuilt.txnIndex);
+  const { open, isComplete } = openTransactionsAt(log, segment);
+  const transactions = new TransactionScan(
+    open,
+    rebuilt.txnIndex,
+    isComplete ? null : segment.txnIndex,
+  );
   const undecidedOffsets: number[] = [];
   const epochs: EpochEntry[] = [];
   const noteDamage = (): void => {
@@ -129,7 +132,7 @@ export function* checkSegment(
   rebuilt.onBecomeInactive();
   const { hasGaps, hasWrongEpochs } = scan.order;
   const abortFault = stored.findAbortFault(rebuilt.txnIndex);
-  const isExact = !hasGaps && !mayBeCompacted(log, segment.baseOffset);
+  const isExact = isComplete && !hasGaps && !mayBeCompacted(log, segment.baseOffset);
   return {
     bounds,
     damage,
@@ -214,24 +217,30 @@ class StoredIndexes {
   }
 }
 
-/** Returns the transactions that are open where a segment begins. */
-function openTransactionsAt(log: LogState, segment: Segment): AbortedTransaction[] {
+/** Returns the transactions that are open where a segment begins, and whether they are all known. */
+function openTransactionsAt(
+  log: LogState,
+  segment: Segment,
+): { open: AbortedTransaction[]; isComplete: boolean } {
   const { baseOffset: offset, txnIndex } = segment;
-  if (offset === 0 || log.isMetadataLog) return [];
-  const saved = log.store.disk.readFile(log.snapshots.pathOf(offset));
-  let producers = saved === null ? null : parseProducerSnapshot(saved);
-  const open: AbortedTransaction[] = [];
-  if (producers === null) {
-    producers = parseProducerSnapshot(producerSnapshotAt(log, offset, log.store.wallMs))!;
-    // Only the index knows of the transactions that began in segments that are gone.
-    for (let i = 0; i < txnIndex.count; i++) {
-      const entry = txnIndex.entryAt(i);
-      if (entry.firstOffset < log.localLogStartOffset) open.push(entry);
-    }
+  if (offset === 0 || log.isMetadataLog) return { open: [], isComplete: true };
+  const content = log.store.disk.readFile(log.snapshots.pathOf(offset));
+  const saved = content === null ? null : parseProducerSnapshot(content);
+  const producers = saved ?? producersAt(log, offset, log.store.wallMs).activeProducers();
+  const isComplete = saved !== null || log.localLogStartOffset === 0;
+  const firstOffsets = new Map<number, number>();
+  for (const { producerId, currentTxnFirstOffset } of producers) {
+    if (currentTxnFirstOffset >= 0) firstOffsets.set(producerId, currentTxnFirstOffset);
   }
-  for (const { producerId, currentTxnFirstOffset: firstOffset } of producers) {
-    const isKnown = open.some((it) => it.producerId === producerId);
-    if (firstOffset >= 0 && !isKnown) open.push({ producerId, firstOffset });
+  // Only the index knows of the transactions that began in records that are gone.
+  for (let i = 0; i < txnIndex.count && !isComplete; i++) {
+    const { producerId, firstOffset } = txnIndex.entryAt(i);
+    if (firstOffset < Math.min(offset, log.localLogStartOffset))
+      firstOffsets.set(producerId, firstOffset);
   }
-  return open;
+  const open = Array.from(firstOffsets, ([producerId, firstOffset]) => ({
+    producerId,
+    firstOffset,
+  }));
+  return { open, isComplete };
 }

@@ -34,7 +34,7 @@ export type Damage = {
 export type BatchVisitor = (buffer: Buffer, at: number, positionBytes: number) => void;
 
 /** A larger batch is read only if a header follows it, so that a damaged length does not allocate a gigabyte. */
-const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
+export const UNCONFIRMED_BYTES_MAX: number = 16 * 1024 * 1024;
 /** A chain of headers of this length cannot lie inside a batch of the default `max.message.bytes`. */
 const CHAIN_BYTES = 2 * 1024 * 1024;
 const ZEROS = Buffer.alloc(MAGIC_POSITION + 1);
@@ -148,6 +148,7 @@ export class SegmentScan {
 
   private reject(reason: string, resumeBytes: number): void {
     this.open ??= { startBytes: this.positionBytes, startOffset: this.order.nextOffset, reason };
+    this.order.followsDamage = true;
     this.positionBytes = resumeBytes;
   }
 

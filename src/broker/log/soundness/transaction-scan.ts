@@ -14,10 +14,19 @@ export class TransactionScan {
   private readonly index: TransactionIndex;
   /** The first offset of each producer's open transaction, in offset order. */
   private readonly open: Map<number, number> = new Map();
+  private readonly stored: TransactionIndex | null;
 
-  /** `open` are the transactions that began before the segment. The aborted ones are appended to `index`. */
-  constructor(open: readonly AbortedTransaction[], index: TransactionIndex) {
+  /**
+   * `open` are the transactions that began before the segment. The aborted ones are appended to `index`. If `open` may be
+   * incomplete, the lower last stable offsets of `stored` are kept, which is always safe.
+   */
+  constructor(
+    open: readonly AbortedTransaction[],
+    index: TransactionIndex,
+    stored: TransactionIndex | null,
+  ) {
     this.index = index;
+    this.stored = stored;
     for (const it of [...open].sort((a, b) => a.firstOffset - b.firstOffset)) {
       this.open.set(it.producerId, it.firstOffset);
     }
@@ -42,7 +51,11 @@ export class TransactionScan {
     // Compaction empties a marker only after it has removed the transaction's records.
     this.open.delete(id);
     if (readEndTxnMarker(buffer, at)?.isAbort !== true) return;
-    const lastStableOffset = Math.min(this.firstOpenOffset, offset + 1);
+    const { stored } = this;
+    const entry = stored?.ceilingEntry(offset) ?? 0;
+    const storedOffset =
+      stored && entry < stored.count ? stored.entryAt(entry).lastStableOffset : Infinity;
+    const lastStableOffset = Math.min(this.firstOpenOffset, offset + 1, storedOffset);
     this.index.append({ producerId: id, firstOffset, lastOffset: offset, lastStableOffset });
   }
 }

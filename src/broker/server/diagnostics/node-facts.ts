@@ -75,6 +75,7 @@ export function factsPage(
     directoryErrors: failed.map(({ path, error }) => `${path}: ${error}`),
     ...(hasNodeState &&
       broker.lifecycle?.isControllerSilent && { isControllerSilent: true as const }),
+    ...(isFirst && scrubFacts(broker)),
     clients: isFirst ? findClients(broker, nowMs) : [],
     deliveries: isFirst ? deliveryFacts(broker, nowMs) : [],
     groups,
@@ -84,6 +85,12 @@ export function factsPage(
     next: page.next,
   };
   return visibility === EVERYTHING ? facts : withoutHiddenNames(facts, visibility);
+}
+
+function scrubFacts({ logs, nowMs }: RequestPorts): Pick<FactsPage, 'scrub'> {
+  const { ratio, endedAtMs } = logs.soundness.scrubber.progress;
+  if (ratio === null && endedAtMs === null) return {};
+  return { scrub: { ratio, endedAgoMs: endedAtMs === null ? null : nowMs - endedAtMs } };
 }
 
 function findingsOn(page: Page, { findings }: RequestPorts, visibility: Visibility): NodeFinding[] {

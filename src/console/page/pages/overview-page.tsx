@@ -3,7 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import type { BrokerSummary, HistoryPoint, Overview } from '../../monitor/overview-types.ts';
 import { get } from '../api-client.ts';
 import { ErrorMessage, PageHeader, State, Table } from '../components.tsx';
-import { formatCount, formatNumber, formatSize } from '../format.ts';
+import { formatCount, formatDuration, formatNumber, formatSize } from '../format.ts';
 import { GroupState } from '../groups/group-state.tsx';
 import type { Sample } from '../groups/lag-history.ts';
 import { Chart } from '../groups/trend.tsx';
@@ -147,6 +147,7 @@ function Charts({ history }: Pick<Overview, 'history'>): JSX.Element {
 
 export function Brokers({ brokers, controllerId }: Overview): JSX.Element {
   const hasRacks = brokers.some(({ rack }) => rack !== null);
+  const hasScrubs = brokers.some(({ scrub }) => scrub !== null);
   return (
     <Table
       label="Brokers"
@@ -159,6 +160,7 @@ export function Brokers({ brokers, controllerId }: Overview): JSX.Element {
         Replicas: 'number',
         Size: 'number',
         Volume: 'text',
+        ...(hasScrubs && { Scrub: 'text' }),
       }}
     >
       {brokers.map((it) => (
@@ -175,6 +177,7 @@ export function Brokers({ brokers, controllerId }: Overview): JSX.Element {
           <td class="number">{formatNumber(it.replicas)}</td>
           <td class="number">{formatSize(it.sizeBytes)}</td>
           <Volume {...it} />
+          {hasScrubs && <Scrub {...it} />}
         </tr>
       ))}
     </Table>
@@ -187,6 +190,16 @@ function Volume({ totalBytes, usableBytes }: BrokerSummary): JSX.Element {
   return (
     <td class={used >= DISK_WARNING ? 'id bad' : 'id'}>
       <progress value={used} aria-label="Used space" /> {formatSize(usableBytes)} free
+    </td>
+  );
+}
+
+function Scrub({ scrub }: BrokerSummary): JSX.Element {
+  if (scrub === null) return <td class="dim">–</td>;
+  if (scrub.ratio === null) return <td>finished {formatDuration(scrub.endedAgoMs)} ago</td>;
+  return (
+    <td class="id">
+      <progress value={scrub.ratio} aria-label="Scrubbed" /> {Math.floor(scrub.ratio * 100)} %
     </td>
   );
 }

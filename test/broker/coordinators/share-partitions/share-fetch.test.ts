@@ -296,6 +296,10 @@ describe('a gap in the offsets of a log', () => {
       );
       sim.disk.writeFileAtomic(path, Buffer.concat(kept), true);
     }
+    if (segments.flat().includes(COMPACTED)) {
+      const checkpoint = `0\n1\nt 0 ${log.segments.active.baseOffset}\n`;
+      sim.disk.writeFileAtomic('/data/cleaner-offset-checkpoint', Buffer.from(checkpoint), true);
+    }
     sim.restart('process');
     sim.runFor(1000);
     const member = new Member(bench, 'a');
@@ -314,10 +318,10 @@ describe('a gap in the offsets of a log', () => {
   it.each([
     ['raised in the first batch of the log', [[4, 3, 6]], 1, []],
     ['raised in the only batch of a read', [[0, 5, 6]], 1, ['0-2']],
-    ['raised in the last batch of a read', [[0, 5, 6]], 2, []],
+    ['raised in the last batch of a read', [[0, 5, 6]], 2, ['0-2']],
     ['raised in the last batch of a segment', [[0, 5], [6]], 1, ['0-2']],
     ['lowered below the fetch offset', [[0, 0, 6]], 1, ['0-2']],
-    ['lowered in the middle of a read', [[0, 0, 6]], 3, []],
+    ['lowered in the middle of a read', [[0, 0, 6]], 3, ['0-2']],
     ['lowered in the last batch of a segment', [[0, 0], [6]], 1, ['0-2']],
     ['lowered in the first batch of a segment', [[0], [0, 6]], 1, ['0-2']],
   ])('a ShareFetch returns CORRUPT_MESSAGE if a base offset is %s', (_, segments, count, taken) => {

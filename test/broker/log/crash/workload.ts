@@ -571,5 +571,6 @@ function foundBatch(bytes: Buffer): FoundBatch {
 }
 
 function topicIdOf(index: number): Uuid {
-  return `topic${index}`.padEnd(22, 'A');
+  // Ids that differ in one character would count as one id and a damaged copy of it.
+  return `topic${index}-${index}`.padEnd(22, 'A');
 }

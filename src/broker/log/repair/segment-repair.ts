@@ -1,0 +1,296 @@
+/**
+ * Repairs a damaged segment with batches from other replicas. It writes a new file with the sound bytes and the fetched
+ * ones, verifies it, and only then replaces the segment. Until that rename is durable, a crash leaves the old file and a
+ * `.cleaned` file, which startup removes.
+ *
+ * Replicas of a compacted log differ, and a range of one cannot be mixed into another: the other replica may have removed a
+ * tombstone or an abort marker whose records this log still has, or the reverse. Such a range is therefore taken only if it
+ * has the size of the damaged bytes, or if neither log has compacted it. Otherwise the whole compacted part of the log is
+ * replaced with one replica's version.
+ */
+import { type CleanerIo, type CleanerSteps, run } from '../cleaner/cleaner-io.ts';
+import {
+  discardCleaned,
+  flushCleaned,
+  newCleanedSegment,
+  swapIn,
+} from '../cleaner/segment-swap.ts';
+import { SlicePacer } from '../cleaner/slice-pacer.ts';
+import { INDEX_SUFFIX } from '../file-names.ts';
+import type { Log } from '../log.ts';
+import { reloadProducers } from '../log-truncation.ts';
+import { expectGaps } from '../offset-gaps.ts';
+import { RELATIVE_OFFSET_MAX, type Segment } from '../segments/segment.ts';
+import { WINDOW_BYTES } from '../soundness/file-window.ts';
+import {
+  boundsOf,
+  checkSegment,
+  endOffsetOf,
+  mayBeCompacted,
+  type SegmentVerdict,
+} from '../soundness/segment-check.ts';
+import type { Damage } from '../soundness/segment-scan.ts';
+import { applyVerdict, readInSlices } from '../soundness/verify-segment.ts';
+import { RangeFetch } from './range-fetch.ts';
+
+/** Positions in a segment are 32-bit integers. */
+const SEGMENT_BYTES_MAX = 0x7fff_ffff;
+
+export class SegmentRepair {
+  readonly log: Log;
+  readonly segment: Segment;
+  /** The range that the repair is fetching, or null. Its owner must supply it while it `isWaiting`. */
+  fetch: RangeFetch | null = null;
+  /** The ranges that the log has again. */
+  repaired: readonly Damage[] = [];
+  /** Why a range stays damaged although a replica may have it, or null. */
+  obstacle: string | null = null;
+  private readonly io: CleanerIo;
+  private isReplaced = false;
+  /** The position in the old file up to which the new one is complete. */
+  private copiedBytes = 0;
+  private hasOtherVersion = false;
+
+  constructor(log: Log, segment: Segment, io: CleanerIo) {
+    this.log = log;
+    this.segment = segment;
+    this.io = io;
+  }
+
+  get isStale(): boolean {
+    return this.segment.file.isRetired && !this.isReplaced;
+  }
+
+  *run(): CleanerSteps<void> {
+    const { log, segment } = this;
+    log.isBeingCleaned = true;
+    try {
+      yield* this.close(segment);
+      yield* this.writeNew([segment], (copy) => this.replaceRanges(copy));
+      if (!this.hasOtherVersion || this.isReplaced) return;
+      const group = this.compactedSegments();
+      yield* this.close(group.at(-1)!);
+      yield* this.writeNew(group, (copy) => this.replaceAll(copy, group));
+    } finally {
+      log.isBeingCleaned = false;
+    }
+  }
+
+  private *close(segment: Segment): CleanerSteps<void> {
+    const { log } = this;
+    if (segment === log.segments.active) log.roll(log.store.wallMs);
+    while (segment.writtenBytes < segment.sizeBytes) yield 'slice';
+  }
+
+  /** Runs `fill` on a new segment, and removes that segment unless `fill` has put it into the log. */
+  private *writeNew(
+    old: readonly Segment[],
+    fill: (copy: Segment) => CleanerSteps<void>,
+  ): CleanerSteps<void> {
+    const { log } = this;
+    const { store, logDirectory } = log;
+    const sizeBytes = old.reduce((sum, it) => sum + it.sizeBytes, 0);
+    const usableBytes = run(() => store.disk.usableSpaceBytes(logDirectory.path));
+    if (usableBytes >= 0 && usableBytes < 2 * sizeBytes) {
+      this.obstacle = `the repair needs ${2 * sizeBytes} bytes of free space`;
+      return;
+    }
+    const copy = newCleanedSegment(log, old[0]!.baseOffset, old.at(-1)!.createdAtMs);
+    copy.modifiedAtMs = old.at(-1)!.modifiedAtMs;
+    try {
+      yield* fill(copy);
+    } finally {
+      if (!this.isReplaced) store.files.retire(copy.file);
+      if (!log.isOffline) {
+        store.attempt(logDirectory, `repairing ${log.directory}`, () => {
+          if (this.isReplaced) log.endSwapSync?.();
+          else discardCleaned(log, copy);
+        });
+      }
+      log.endSwapSync = null;
+    }
+  }
+
+  private *replaceRanges(copy: Segment): CleanerSteps<void> {
+    const { log, segment } = this;
+    const { damage } = segment.soundness;
+    const repaired: Damage[] = [];
+    for (const range of damage) if (yield* this.replaceRange(copy, range)) repaired.push(range);
+    if (repaired.length === 0) return;
+    yield* this.copyUpTo(copy, segment.sizeBytes);
+    const endOffset = endOffsetOf(log, segment);
+    const lacksEnd = damage.some((it) => it.endOffset === endOffset && !repaired.includes(it));
+    const verdict = yield* this.check(copy, endOffset, !lacksEnd);
+    if (verdict.damage.length > damage.length - repaired.length) {
+      // More of the old file has been damaged since its check.
+      log.requestCheck(segment, false);
+      return;
+    }
+    yield* this.io.flush(copy.file);
+    run(() => this.replaceFile(copy, verdict));
+    this.repaired = repaired;
+  }
+
+  /** Writes the new file up to the end of this range. Returns false, and leaves the range to copy, if no replica has it. */
+  private *replaceRange(copy: Segment, range: Damage): CleanerSteps<boolean> {
+    const { log, segment } = this;
+    const { startBytes, endBytes, startOffset, endOffset } = range;
+    const allowsGaps = segment.soundness.hasGaps || mayBeCompacted(log, startOffset);
+    const fetch = new RangeFetch(log, startOffset, endOffset, allowsGaps);
+    // The old bytes are copied only once a replica has responded, so that a futile attempt is cheap.
+    let batches = yield* this.take(fetch);
+    if (batches === null) return false;
+    yield* this.copyUpTo(copy, startBytes);
+    const positionBytes = copy.sizeBytes;
+    for (; batches !== null && batches.length > 0; batches = yield* this.take(fetch)) {
+      yield* this.write(copy, batches);
+    }
+    const hasSameSize = copy.sizeBytes - positionBytes === endBytes - startBytes;
+    const isUncompacted = fetch.isDense && this.compactedEndOffset() <= startOffset;
+    const fits =
+      !allowsGaps || fetch.wasEmpty || isUncompacted || (hasSameSize && endBytes > startBytes);
+    if (batches !== null && fits) {
+      this.copiedBytes = endBytes;
+      return true;
+    }
+    this.hasOtherVersion ||= batches !== null;
+    const { disk, files } = log.store;
+    run(() => disk.truncate(files.use(copy.file), positionBytes));
+    copy.sizeBytes = copy.writtenBytes = positionBytes;
+    return false;
+  }
+
+  private *replaceAll(copy: Segment, group: readonly Segment[]): CleanerSteps<void> {
+    const { log, io } = this;
+    const endOffset = endOffsetOf(log, group.at(-1)!);
+    const fetch = new RangeFetch(log, copy.baseOffset, endOffset, true);
+    for (
+      let batches = yield* this.take(fetch);
+      batches?.length !== 0;
+      batches = yield* this.take(fetch)
+    ) {
+      if (batches === null) return;
+      const isTooLong = endOffset - copy.baseOffset > RELATIVE_OFFSET_MAX;
+      if (isTooLong || copy.sizeBytes + batches.length > SEGMENT_BYTES_MAX) {
+        this.obstacle =
+          'the replicas are compacted differently, and the log is too large to replace';
+        return;
+      }
+      yield* this.write(copy, batches);
+    }
+    const verdict = yield* this.check(copy, endOffset, true);
+    if (verdict.damage.length > 0) return;
+    copy.adoptIndexes(verdict.rebuilt);
+    yield* flushCleaned(log, copy, io);
+    run(() => expectGaps(log, 0, endOffset));
+    const damage = group.flatMap(({ soundness }) => soundness.damage);
+    yield* swapIn(
+      log,
+      copy,
+      group,
+      endOffset,
+      io,
+      new SlicePacer(),
+      () => false,
+      () => {
+        this.isReplaced = true;
+        this.repaired = damage;
+        run(() =>
+          this.onReplaced(copy, group, { ...verdict, indexFaults: [], hasOtherAborts: false }),
+        );
+      },
+    );
+  }
+
+  /** Returns the next batches of the range: none at its end, and null if no replica can supply them. */
+  private *take(fetch: RangeFetch): CleanerSteps<Buffer | null> {
+    this.fetch = fetch;
+    fetch.ask();
+    while (fetch.isWaiting) yield 'io';
+    return fetch.batches;
+  }
+
+  private *write(copy: Segment, bytes: Buffer): CleanerSteps<void> {
+    yield* this.io.write(copy.file, copy.sizeBytes, bytes);
+    copy.sizeBytes += bytes.length;
+    copy.writtenBytes = copy.sizeBytes;
+    yield 'slice';
+  }
+
+  private *copyUpTo(copy: Segment, endBytes: number): CleanerSteps<void> {
+    const buffer = Buffer.allocUnsafeSlow(Math.min(WINDOW_BYTES, endBytes - this.copiedBytes));
+    while (this.copiedBytes < endBytes) {
+      const bytes = buffer.subarray(0, endBytes - this.copiedBytes);
+      // The check of the new file finds what a short read has left out.
+      bytes.fill(0, yield* this.io.read(this.segment.file, this.copiedBytes, bytes));
+      yield* this.write(copy, bytes);
+      this.copiedBytes += bytes.length;
+    }
+  }
+
+  private *check(
+    copy: Segment,
+    endOffset: number,
+    mayEndEarly: boolean,
+  ): CleanerSteps<SegmentVerdict> {
+    const isGapExpected = (): boolean => mayEndEarly;
+    const { log } = this;
+    const bounds = { ...boundsOf(log, copy), endOffset, doubtsEpochs: false, isGapExpected };
+    const verdict = yield* readInSlices(checkSegment(log, copy, null, bounds), copy, this.io);
+    return { ...verdict, indexFaults: [] };
+  }
+
+  /**
+   * Renames the new file over the old one. The offset index is missing meanwhile, so that a startup after a crash rebuilds
+   * all indexes from whichever file it finds.
+   */
+  private replaceFile(copy: Segment, verdict: SegmentVerdict): void {
+    const { log, segment } = this;
+    const { disk, files, coldReads } = log.store;
+    const indexPath = segment.pathOf(INDEX_SUFFIX);
+    if (disk.exists(indexPath)) disk.remove(indexPath);
+    disk.flushDirectorySync(log.directory);
+    files.retire(segment.file);
+    files.close(copy.file);
+    copy.renameFiles('');
+    this.isReplaced = true;
+    log.segments.add(copy);
+    disk.flushDirectorySync(log.directory);
+    copy.adoptIndexes(verdict.rebuilt);
+    copy.replaceIndexFiles();
+    copy.isFlushedWhole = segment.isFlushedWhole;
+    log.tail.forgetBefore(verdict.bounds.endOffset);
+    coldReads.forget(log);
+    this.onReplaced(copy, [segment], { ...verdict, hasOtherAborts: false });
+  }
+
+  private onReplaced(copy: Segment, old: readonly Segment[], verdict: SegmentVerdict): void {
+    const { log } = this;
+    applyVerdict(log, copy, verdict, false);
+    log.store.damagedLogs.add(log);
+    // A restart forgets the flag, but the damage of a crash lies in the last segments.
+    const isRecent = log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
+    if (!isRecent && !old.some(({ soundness }) => soundness.wasReplayedDamaged)) return;
+    // Everything that was derived from the producer state may lack the repaired batches.
+    log.snapshots.removeOutside(-1, copy.baseOffset);
+    reloadProducers(log, log.store.wallMs);
+    log.producers.onHighWatermark(log.highWatermark);
+    for (const later of log.segments.between(verdict.bounds.endOffset, Infinity)) {
+      if (later.soundness.hasTransactions) later.soundness.isChecked = false;
+    }
+    log.loadedEndOffset = log.logEndOffset;
+  }
+
+  /** Returns the offset below which this log has been compacted, by its own cleaner or by a leader's. */
+  private compactedEndOffset(): number {
+    const { log } = this;
+    const last = log.segments.all.findLast(({ soundness }) => soundness.hasGaps);
+    const copiedEndOffset = last === undefined ? 0 : endOffsetOf(log, last);
+    return Math.max(log.cleanedEndOffset, log.expectedGaps.at(-1)?.endOffset ?? 0, copiedEndOffset);
+  }
+
+  private compactedSegments(): Segment[] {
+    const { log, segment } = this;
+    return log.segments.between(0, Math.max(this.compactedEndOffset(), segment.baseOffset + 1));
+  }
+}

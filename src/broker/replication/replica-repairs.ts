@@ -1,0 +1,321 @@
+/**
+ * Reports the damage of local replicas, and repairs it from the other replicas, one segment at a time. It reads them as a
+ * consumer does, so any replica can supply committed records, including a follower on Apache Kafka.
+ *
+ * A leader repairs its log while it keeps leading. It yields only if an in-sync follower cannot copy the damaged records:
+ * they are then uncommitted, and no replica serves those.
+ */
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../protocol/first-versions.ts';
+import { type FetchResponse, fetch } from '../../protocol/generated/fetch.ts';
+import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
+import type { PartitionImage } from '../core/metadata/image.ts';
+import type { Log } from '../log/log.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
+import type { RangeFetch } from '../log/repair/range-fetch.ts';
+import { SegmentRepair } from '../log/repair/segment-repair.ts';
+import { describeDamage } from '../log/soundness/segment-scan.ts';
+import { findPeer } from '../node/metadata-view.ts';
+import type { NodeView } from '../node/node-view.ts';
+import { consumerFetchRequest } from '../peers/log-requests.ts';
+import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
+import type { Partition } from './partition.ts';
+import type { PartitionTable } from './partition-table.ts';
+import type { ReplicaManager } from './replica-manager.ts';
+
+export type RepairTag = { readonly kind: 'repair'; readonly attempt: Attempt };
+
+type DamagedReplica = {
+  readonly partition: Partition;
+  failureCount: number;
+  retryAtMs: number;
+  /** The base offset from which the current round looks for a damaged segment. */
+  nextOffset: number;
+  /** Why the last attempt failed. */
+  obstacles: string[];
+};
+
+type Attempt = {
+  readonly replica: DamagedReplica;
+  readonly repair: SegmentRepair;
+  /** The range that `candidates` belong to. */
+  fetch: RangeFetch | null;
+  /** The brokers that have not failed to supply the next batches. The first is asked. */
+  candidates: number[];
+  isInFlight: boolean;
+  readonly suppliers: Set<number>;
+  readonly refusals: Map<number, string>;
+};
+
+const BACKOFF_MS_MIN = 500;
+const BACKOFF_MS_MAX = 30_000;
+/** Retention and truncations remove damage without notice. */
+const CHECK_INTERVAL_MS = 1000;
+/** A follower learns of a commit with its next fetch, so the first attempts can fail although it has the records. */
+const FAILURES_BEFORE_ERRORS = 3;
+const RANGES_NAMED_MAX = 3;
+const SLICES_PER_TICK = 4;
+
+export class ReplicaRepairs {
+  repairedRangeCount = 0;
+  private readonly node: NodeView;
+  private readonly logs: LogManager;
+  private readonly partitions: PartitionTable;
+  private readonly replicas: ReplicaManager;
+  private readonly peers: PeerSender<RepairTag>;
+  private readonly damaged: Map<Partition, DamagedReplica> = new Map();
+  private attempt: Attempt | null = null;
+  private checkAtMs = 0;
+
+  constructor(
+    node: NodeView,
+    logs: LogManager,
+    partitions: PartitionTable,
+    replicas: ReplicaManager,
+    peers: PeerSender<RepairTag>,
+  ) {
+    this.node = node;
+    this.logs = logs;
+    this.partitions = partitions;
+    this.replicas = replicas;
+    this.peers = peers;
+  }
+
+  get damagedRangeCount(): number {
+    let count = 0;
+    for (const { log } of this.damaged.keys()) count += log?.damage.length ?? 0;
+    return count;
+  }
+
+  nextDeadlineMs(): number {
+    const { store, soundness } = this.logs;
+    if (store.isClosing) return Infinity;
+    if (store.damagedLogs.size > 0) return 0;
+    if (this.attempt !== null && !this.attempt.isInFlight && !soundness.repair.io.isPending)
+      return 0;
+    return this.damaged.size > 0 ? this.checkAtMs : Infinity;
+  }
+
+  /** Must run in each tick once the broker knows its partitions. */
+  advance(): void {
+    const { damagedLogs, isClosing } = this.logs.store;
+    if ((damagedLogs.size === 0 && this.damaged.size === 0 && this.attempt === null) || isClosing)
+      return;
+    for (const { topic, partition: index } of damagedLogs) {
+      const partition = this.partitions.find(topic, index);
+      if (partition === undefined) continue;
+      const known = this.damaged.get(partition);
+      const replica = known ?? {
+        partition,
+        failureCount: 0,
+        retryAtMs: 0,
+        nextOffset: 0,
+        obstacles: [],
+      };
+      this.damaged.set(partition, replica);
+      this.checkAtMs = 0;
+    }
+    damagedLogs.clear();
+    if (this.node.nowMs >= this.checkAtMs) this.checkReplicas();
+    for (let slice = 0; slice < SLICES_PER_TICK && this.attempt?.isInFlight === false; slice++) {
+      this.step(this.attempt);
+    }
+  }
+
+  onOutcome({ attempt }: RepairTag, outcome: PeerOutcome<unknown>): void {
+    attempt.isInFlight = false;
+    const brokerId = attempt.candidates[0]!;
+    const refusal =
+      outcome.kind === 'failed'
+        ? 'does not respond'
+        : this.take(attempt, brokerId, outcome.response as FetchResponse);
+    if (refusal !== null) {
+      this.refuse(attempt, refusal);
+      return;
+    }
+    attempt.suppliers.add(brokerId);
+    // A replica that lacked the last batches may have the next ones.
+    const others = this.peersOf(attempt.replica).filter((id) => id !== brokerId);
+    attempt.candidates = attempt.fetch!.allowsGaps ? [brokerId] : [brokerId, ...others];
+  }
+
+  /** Returns why the response is of no use, or null. */
+  private take(attempt: Attempt, brokerId: number, response: FetchResponse): string | null {
+    const result = response.responses[0]?.partitions[0];
+    const errorCode = response.errorCode || (result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+    if (result === undefined || errorCode !== ErrorCode.NONE)
+      return `returns ${errorName(errorCode)}`;
+    // Such a response has no records, which would look like a gap.
+    if (result.preferredReadReplica >= 0) return 'redirects readers';
+    const isr = this.imageOf(attempt.replica.partition)?.isr ?? [];
+    const isAccepted = attempt.fetch!.offer({
+      records: (result.records as Buffer | null) ?? EMPTY_BYTES,
+      highWatermark: result.highWatermark,
+      isInSync: isr.includes(brokerId) && isr.includes(this.node.nodeId),
+    });
+    return isAccepted ? null : 'has no good copy';
+  }
+
+  private refuse(attempt: Attempt, refusal: string): void {
+    attempt.refusals.set(attempt.candidates.shift()!, refusal);
+  }
+
+  private checkReplicas(): void {
+    const { nowMs } = this.node;
+    this.checkAtMs = nowMs + CHECK_INTERVAL_MS;
+    for (const replica of this.damaged.values()) {
+      const { log } = replica.partition;
+      if (log === null || log.isOffline || log.damage.length === 0) {
+        this.forget(replica);
+        continue;
+      }
+      this.report(replica, log);
+      if (replica.retryAtMs > nowMs) this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
+      else if (this.attempt === null && !log.isBeingCleaned) this.begin(replica, log);
+    }
+  }
+
+  private forget({ partition }: DamagedReplica): void {
+    this.damaged.delete(partition);
+    if (partition.log !== null) partition.log.hasRepairFailed = false;
+    this.node.findings.clear(subjectOf(partition), 'recordsDamaged');
+  }
+
+  /** Begins to repair the round's next segment, or ends the round. */
+  private begin(replica: DamagedReplica, log: Log): void {
+    const hasPeers = this.peersOf(replica).length > 0;
+    const next = log.damage.find(
+      ({ segment, range }) =>
+        segment.baseOffset >= replica.nextOffset &&
+        (hasPeers || range.startOffset === range.endOffset),
+    );
+    if (next === undefined) {
+      this.endRound(replica, log);
+      return;
+    }
+    replica.nextOffset = next.segment.baseOffset + 1;
+    const task = this.logs.soundness.repair;
+    const repair = new SegmentRepair(log, next.segment, task.io);
+    task.start(log, repair.run(), () => repair.isStale);
+    const [suppliers, refusals] = [new Set<number>(), new Map<number, string>()];
+    this.attempt = {
+      replica,
+      repair,
+      fetch: null,
+      candidates: [],
+      isInFlight: false,
+      suppliers,
+      refusals,
+    };
+  }
+
+  private endRound(replica: DamagedReplica, log: Log): void {
+    const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** replica.failureCount++);
+    replica.retryAtMs = this.node.nowMs + backoffMs;
+    replica.nextOffset = 0;
+    this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
+    if (replica.failureCount < FAILURES_BEFORE_ERRORS) return;
+    log.hasRepairFailed = true;
+    const { partition } = replica;
+    const stopsFollower = log.damage.some(({ range: { startOffset, endOffset } }) =>
+      partition.leader?.inSyncFollowersAt(startOffset).some((it) => it.logEndOffset < endOffset),
+    );
+    if (stopsFollower) this.replicas.yieldLeadership(partition);
+  }
+
+  private step(attempt: Attempt): void {
+    const task = this.logs.soundness.repair;
+    task.step();
+    const { fetch: wanted } = attempt.repair;
+    if (!task.isRunning) this.finish(attempt);
+    else if (wanted?.isWaiting) this.ask(attempt, wanted);
+  }
+
+  private ask(attempt: Attempt, wanted: RangeFetch): void {
+    const { node } = this;
+    if (attempt.fetch !== wanted) attempt.candidates = this.peersOf(attempt.replica);
+    attempt.fetch = wanted;
+    const [brokerId] = attempt.candidates;
+    if (brokerId === undefined) {
+      wanted.giveUp();
+      return;
+    }
+    const address = findPeer(node, brokerId);
+    if (address === undefined || node.image.brokers.get(brokerId)?.fenced !== false) {
+      this.refuse(attempt, 'is down');
+      return;
+    }
+    const { topicId, partitionIndex } = attempt.replica.partition;
+    const position = { partition: partitionIndex, fetchOffset: wanted.fetchOffset };
+    attempt.isInFlight = true;
+    this.peers.send(
+      {
+        address,
+        role: 'broker',
+        lane: 'repair',
+        api: fetch,
+        request: consumerFetchRequest(topicId, [position], 0),
+        minVersion: FIRST_FETCH_WITH_TOPIC_IDS,
+        timeoutMs: node.config.int('request.timeout.ms'),
+        tag: { kind: 'repair', attempt },
+      },
+      node.nowMs,
+    );
+  }
+
+  private finish({ replica, repair, suppliers, refusals }: Attempt): void {
+    this.attempt = null;
+    this.checkAtMs = 0;
+    const { repaired, segment, obstacle } = repair;
+    replica.obstacles = [...refusals]
+      .sort(([a], [b]) => a - b)
+      .map(([id, why]) => `broker ${id} ${why}`);
+    if (obstacle !== null) replica.obstacles = [obstacle];
+    if (repaired.length === 0) return;
+    replica.obstacles = [];
+    this.repairedRangeCount += repaired.length;
+    this.partitions.touch(replica.partition);
+    const source = suppliers.size === 0 ? '' : ` from broker ${[...suppliers].join(' and ')}`;
+    this.node.logger.warn(
+      `Repaired ${segment.file.path}${source}: ${repaired.map(describeDamage).join(', ')}.`,
+    );
+  }
+
+  /** Returns the other replicas. Each round begins with another one, because a range with gaps must come from one. */
+  private peersOf({ partition, failureCount }: DamagedReplica): number[] {
+    const others = this.imageOf(partition)?.replicas.filter((id) => id !== this.node.nodeId) ?? [];
+    return others.map((_, i) => others[(i + failureCount) % others.length]!);
+  }
+
+  private imageOf({ topicId, partitionIndex }: Partition): PartitionImage | undefined {
+    return this.node.image.topicsById.get(topicId)?.partitions[partitionIndex];
+  }
+
+  private report({ partition, obstacles }: DamagedReplica, log: Log): void {
+    const { damage } = log;
+    const places = damage
+      .slice(0, RANGES_NAMED_MAX)
+      .map(({ segment, range }) => `${segment.file.path}, ${describeDamage(range)}`);
+    if (damage.length > places.length) places.push(`and ${damage.length - places.length} more`);
+    let remedy = 'It is fetching them from another replica.';
+    if (!log.hasPeers || log.hasRepairFailed) {
+      const why = log.hasPeers ? obstacles.join(', ') : 'the partition has no other replica';
+      remedy =
+        `Readers get an error at these offsets, because ${why || 'the repair has failed'}. ` +
+        'See docs/operating/disk-damage.md.';
+    }
+    const { topic, partitionIndex } = partition;
+    const sentence =
+      `Broker ${this.node.nodeId} has damaged records of ${topic}-${partitionIndex} ` +
+      `in ${places.join('; ')}. ${remedy}`;
+    this.node.findings.raise(
+      subjectOf(partition),
+      { cause: 'recordsDamaged', sentence, topic },
+      'error',
+    );
+  }
+}
+
+function subjectOf({ topicId, partitionIndex }: Partition): string {
+  return `${topicId}-${partitionIndex}`;
+}

@@ -1,0 +1,171 @@
+/** What a log verifies before it relies on a file, and the scrubber. */
+import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../../src/base/prng.ts';
+import type { Log } from '../../../../src/broker/log/log.ts';
+import type { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
+import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
+import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
+import { batchPositions, flipBits } from '../../../simulator/file-damage.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
+import { SimDisk } from '../../../simulator/sim-disk.ts';
+import { fetch } from '../../../simulator/topics.ts';
+import { take } from '../../replication/damage/damage-cluster.ts';
+import { archivedFiles } from '../golden.ts';
+import {
+  batchOf,
+  newManager,
+  openLog,
+  readValues,
+  settle,
+  smallConfig,
+  WALL_MS,
+} from '../store.ts';
+
+const config = smallConfig({ segmentBytes: 1000, indexIntervalBytes: 100 });
+const FIRST = '/data/topic-0/00000000000000000000';
+
+function written(batchCount: number, options: Partial<LogManagerOptions> = {}, logConfig = config) {
+  const disk = new MemoryDisk();
+  const { manager, logger } = newManager(disk, options, logConfig);
+  const log = openLog(manager, logConfig);
+  for (let i = 0; i < batchCount; i++)
+    log.appendAsLeader(batchOf([`value ${i}`], {}, WALL_MS + i), 0, WALL_MS);
+  settle(disk, manager);
+  log.updateHighWatermark(log.logEndOffset);
+  return { disk, manager, logger, log };
+}
+
+function reopen(disk: MemoryDisk, logConfig = config): { manager: LogManager; log: Log } {
+  const { manager } = newManager(disk, {}, logConfig);
+  return { manager, log: openLog(manager, logConfig) };
+}
+
+const positionOf = (disk: MemoryDisk, batch: number): number =>
+  batchPositions(disk.readFile(`${FIRST}.log`)!)[batch]!;
+const rangesOf = (log: Log): number[][] =>
+  log.damage.map(({ range }) => [range.startOffset, range.endOffset]);
+
+describe('recovery', () => {
+  it('recovery keeps the batches after a flipped bit, and the damaged batch fails', () => {
+    const { disk } = written(10);
+    flipBits(disk, `${FIRST}.log`, positionOf(disk, 3) + 70, 1);
+    const { manager, log } = reopen(disk);
+    expect(rangesOf(log)).toEqual([[3, 4]]);
+    expect([...readValues(disk, manager, log, 4).keys()]).toEqual([4, 5, 6, 7, 8, 9]);
+    expect(() => readValues(disk, manager, log)).toThrow('read at 3: failed');
+  });
+
+  it.each([8, 9])(
+    'recovery keeps the log end offset if batch %i of 10 has a flipped bit',
+    (batch) => {
+      const { disk } = written(10);
+      flipBits(disk, `${FIRST}.log`, positionOf(disk, batch) + 70, 1);
+      for (const { log } of [reopen(disk), reopen(disk)]) {
+        expect([log.logEndOffset, rangesOf(log)]).toEqual([10, [[batch, batch + 1]]]);
+      }
+    },
+  );
+
+  it('recovery keeps the batches after the holes of a power loss, which become offset gaps', () => {
+    const { disk } = written(10);
+    const content = disk.readFile(`${FIRST}.log`)!;
+    for (const batch of [2, 6])
+      content.fill(0, positionOf(disk, batch) + 30, positionOf(disk, batch + 1));
+    disk.writeFileAtomic(`${FIRST}.log`, content, true);
+    const { manager, log } = reopen(disk);
+    expect(log.gaps.map(({ startOffset }) => startOffset)).toEqual([2, 6]);
+    expect([...readValues(disk, manager, log).keys()]).toEqual([0, 1, 3, 4, 5, 7, 8, 9]);
+  });
+
+  it('the rebuild of a missing index keeps the batches after a damaged one', () => {
+    const { disk, manager } = written(30);
+    manager.closeCleanly();
+    flipBits(disk, `${FIRST}.log`, positionOf(disk, 3) + 9, 1);
+    disk.remove(`${FIRST}.index`);
+    const opened = reopen(disk);
+    expect(rangesOf(opened.log)).toEqual([[3, 4]]);
+    expect(readValues(disk, opened.manager, opened.log, 4).size).toBe(26);
+  });
+});
+
+describe('a check before use', () => {
+  it('retention does not delete a segment by a damaged time index', () => {
+    const { disk, manager } = written(30);
+    manager.closeCleanly();
+    disk.writeFileAtomic(
+      `${FIRST}.timeindex`,
+      disk.readFile(`${FIRST}.timeindex`)!.subarray(0, 12),
+      true,
+    );
+    const opened = reopen(disk, { ...config, retentionMs: 1000 });
+    for (let run = 0; run < 2; run++) {
+      opened.manager.cleanUp(WALL_MS + 1005);
+      settle(disk, opened.manager);
+    }
+    expect(opened.log.logStartOffset).toBe(0);
+    opened.manager.cleanUp(WALL_MS + 1015);
+    expect(opened.log.logStartOffset).toBeGreaterThan(0);
+  });
+
+  it('a damaged base offset does not move the place of a truncation', () => {
+    const { disk, manager, log } = written(10);
+    flipBits(disk, `${FIRST}.log`, positionOf(disk, 5) + 7, 0x40);
+    log.truncateTo(6, WALL_MS);
+    settle(disk, manager);
+    expect([log.logEndOffset, batchPositions(disk.readFile(`${FIRST}.log`)!).length]).toEqual([
+      5, 5,
+    ]);
+  });
+
+  it('a wrong transaction index that an earlier release wrote is rebuilt before the first read_committed fetch', () => {
+    const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 0 });
+    const files = archivedFiles('odradek-c0b0c03-wrong-txnindex.tar.gz', 'data/');
+    for (const [name, content] of files) {
+      disk.makeDirectory(`/data/${name}`.replace(/\/[^/]*$/, ''));
+      disk.writeFileAtomic(`/data/${name}`, content, true);
+    }
+    const nodeId = /node\.id=(\d+)/.exec(String(files.get('meta.properties')))![1]!;
+    const sim = new SimBroker({ disk, properties: { 'node.id': nodeId } });
+    const connection = sim.connect();
+    const values = new Map<number, string>();
+    for (let offset = 0; offset < 600; ) {
+      offset = take(
+        fetch(sim, connection, 't', 0, offset, { isolationLevel: 1, maxBytes: 65_536 }),
+        offset,
+        values,
+      );
+    }
+    const committed = Array.from({ length: 100 }, (_, i) => `committed-${i}`);
+    expect([...values.values()].map((it) => it.trim())).toEqual(committed);
+    expect(sim.linesWith('.txnindex is damaged')).toHaveLength(1);
+  });
+});
+
+describe('the scrubber', () => {
+  it('the scrubber reads nothing for ten minutes, keeps to its rate, and finds damage that no reader has met', () => {
+    const scrub = { bytesPerSecond: 1024 * 1024, intervalMs: 3_600_000 };
+    const { disk, manager, log } = written(0, { scrub }, smallConfig({ segmentBytes: 1 << 30 }));
+    for (let i = 0; i < 40; i++) log.appendAsLeader(batchOf(['x'.repeat(100_000)]), 0, WALL_MS);
+    settle(disk, manager);
+    flipBits(disk, `${FIRST}.log`, positionOf(disk, 30) + 500, 1);
+    const { scrubber } = manager.soundness;
+    const ratios: (number | null)[] = [];
+    let nowMs = 0;
+    for (
+      ;
+      scrubber.progress.passCount === 0;
+      nowMs = Math.max(nowMs + 1, scrubber.nextDeadlineMs())
+    ) {
+      manager.advance(nowMs, WALL_MS);
+      settle(disk, manager);
+      const { readBytes, ratio } = scrubber.progress;
+      const allowedBytes =
+        nowMs < 600_000 ? 0 : ((nowMs - 600_000) / 1000 + 0.25) * scrub.bytesPerSecond;
+      expect(readBytes).toBeLessThanOrEqual(allowedBytes);
+      ratios.push(ratio);
+    }
+    expect(rangesOf(log)).toEqual([[30, 31]]);
+    expect(ratios.some((it) => it !== null && it > 0.3 && it < 0.7)).toBe(true);
+    expect(nowMs).toBe(600_000 + scrub.intervalMs);
+  });
+});

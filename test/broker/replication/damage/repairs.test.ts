@@ -1,0 +1,208 @@
+/** How replicas repair damaged records from each other, and what readers get meanwhile. */
+import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../../src/base/prng.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
+import { damageFile } from '../../../simulator/file-damage.ts';
+import type { SimDisk } from '../../../simulator/sim-disk.ts';
+import { byTier } from '../../../support/tier.ts';
+import { logFilesIn } from '../replica-cluster.ts';
+import { DamageCluster, DIRECTORY, SCRUBBING } from './damage-cluster.ts';
+
+function filled(
+  nodes = 3,
+  properties: Record<string, string> = SCRUBBING,
+  seed = 1,
+): DamageCluster {
+  const cluster = new DamageCluster(nodes, properties, {}, seed);
+  cluster.fill(6);
+  return cluster;
+}
+
+describe('a repair', () => {
+  it('replicas that are damaged in different places repair each other without a truncation or an election', () => {
+    const cluster = filled();
+    const whole = cluster.bytesOf(1);
+    const damaged: [number, number][] = [
+      [1, 2],
+      [1, 14],
+      [2, 2],
+      [2, 26],
+      [3, 14],
+      [3, 26],
+    ];
+    for (const [nodeId, offset] of damaged) cluster.flipAt(nodeId, offset);
+    for (const nodeId of [1, 2, 3]) cluster.scrub(nodeId);
+    for (const nodeId of [1, 2, 3]) {
+      cluster.awaitRepairs(nodeId);
+      expect(cluster.bytesOf(nodeId)).toBe(whole);
+      expect(cluster.log(nodeId).layoutVersion).toBe(0);
+      expect(cluster.node(nodeId).sim.broker.repairs.repairedRangeCount).toBe(2);
+    }
+    expect(cluster.log(1).latestEpoch).toBe(0);
+  });
+
+  it('without a good copy, only the damaged offsets fail, and a finding names them until a replica returns', () => {
+    const cluster = filled();
+    cluster.stopCleanly(3);
+    const path = cluster.flipAt(1, 2);
+    cluster.flipAt(2, 2);
+    cluster.flipAt(1, 14);
+    const { values, failed } = cluster.consume(1);
+    expect(failed).toEqual([2, 3]);
+    expect(values).toEqual(new Map([...cluster.expected()].filter(([it]) => !failed.includes(it))));
+    cluster.runFor(1000);
+    expect(cluster.findings(1).filter((it) => it.startsWith('recordsDamaged'))).toEqual([
+      expect.stringMatching(`${path}, offsets 2 to 3 .* broker 2 returns \\w+, broker 3 is down`),
+    ]);
+    expect(cluster.leaderId).toBe(1);
+    cluster.fill(1);
+    cluster.restart(3);
+    cluster.awaitRepairs(1);
+    cluster.expectComplete(1);
+  });
+
+  it('a transaction whose marker is damaged is not shown to a read_committed consumer', () => {
+    const cluster = new DamageCluster(1);
+    cluster.append(7);
+    cluster.end(7, false);
+    cluster.append();
+    cluster.awaitInSync();
+    cluster.kill(1);
+    cluster.flipAt(1, 2, 65);
+    cluster.restart(1);
+    cluster.start();
+    cluster.end(7, true);
+    cluster.awaitInSync();
+    expect(cluster.fetchFrom(1, 0, 1).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
+  });
+
+  it("a replica that catches up does not copy the leader's damaged base offset", () => {
+    const cluster = new DamageCluster(3);
+    cluster.stopCleanly(3);
+    cluster.fill(6);
+    cluster.flipAt(1, 14, 7, 0x01);
+    cluster.restart(3);
+    cluster.start().awaitInSync();
+    expect(cluster.bytesOf(3)).toBe(cluster.bytesOf(2));
+    expect(cluster.bytesOf(1)).toBe(cluster.bytesOf(2));
+  });
+
+  it('a leader whose uncommitted records are damaged yields to an in-sync follower, and rejoins the ISR', () => {
+    const cluster = filled(3, {});
+    const { logEndOffset } = cluster.log(1);
+    cluster.partitionOneWay(1, true);
+    cluster.partition([1]);
+    cluster.append();
+    cluster.append();
+    cluster.runFor(50);
+    cluster.flipAt(1, logEndOffset + 2);
+    cluster.heal();
+    cluster.runUntil(() => cluster.leaderId > 1, 'another leader');
+    cluster.awaitInSync();
+    expect(cluster.log(1).logEndOffset).toBe(logEndOffset + 2);
+    expect(cluster.bytesOf(1)).toBe(cluster.bytesOf(2));
+    cluster.awaitRepairs(1);
+  });
+
+  it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
+    for (let changeCount = 0; ; changeCount += byTier(4, 1)) {
+      const cluster = filled(3, SCRUBBING, changeCount + 1);
+      const whole = cluster.bytesOf(3);
+      cluster.flipAt(3, 14);
+      (cluster.disk(3) as SimDisk).stopAfter(changeCount);
+      const { broker } = cluster.node(3).sim;
+      cluster.fetchFrom(3, 14);
+      const isStopped = (): boolean => (cluster.disk(3) as SimDisk).isStopped;
+      try {
+        cluster.runUntil(() => isStopped() || broker.repairs.repairedRangeCount > 0, 'the repair');
+      } catch (error) {
+        // The node halts, because its metadata log is on the same disk.
+        if (!isStopped()) throw error;
+      }
+      const wasInterrupted = isStopped();
+      cluster.kill(3, 'power');
+      cluster.restart(3);
+      cluster.start().awaitInSync();
+      cluster.expectComplete(3);
+      expect(cluster.bytesOf(3), `after ${changeCount} changes`).toBe(whole);
+      if (wasInterrupted) continue;
+      expect(changeCount).toBeGreaterThan(8);
+      return;
+    }
+  });
+});
+
+describe('a repair of a compacted log', () => {
+  const configs = {
+    'cleanup.policy': 'compact',
+    'delete.retention.ms': '0',
+    'min.cleanable.dirty.ratio': '0',
+  };
+
+  /** Returns the keys that a consumer of this replica's files would end up with. */
+  function liveKeys(cluster: DamageCluster, nodeId: number): string[] {
+    const disk = cluster.disk(nodeId);
+    const keys = new Set<string>();
+    for (const { records } of logFilesIn(disk, DIRECTORY).flatMap((it) =>
+      decodeBatches(disk.readFile(it)!),
+    )) {
+      for (const { key, value } of records) {
+        if (value === null) keys.delete(String(key));
+        else keys.add(String(key));
+      }
+    }
+    return [...keys].sort();
+  }
+
+  it('a lost tombstone that the other replicas have already removed does not revive its key', () => {
+    const cluster = new DamageCluster(
+      3,
+      { 'log.cleaner.backoff.ms': '100', ...SCRUBBING },
+      configs,
+    );
+    cluster.stopCleanly(3);
+    cluster.restart(3, { 'log.cleaner.threads': '0' });
+    cluster.start().awaitInSync();
+    const appendOthers = (from: number): void => {
+      for (let i = from; i < from + 20; i++) cluster.append(-1, `other ${i}`);
+      cluster.awaitInSync();
+    };
+    cluster.append(-1, 'deleted');
+    appendOthers(0);
+    const tombstoneOffset = cluster.log(1).logEndOffset;
+    cluster.append(-1, 'deleted', true);
+    for (
+      let from = 20;
+      [1, 2].some((id) => Buffer.from(cluster.bytesOf(id), 'base64').includes('deleted'));
+      from += 20
+    ) {
+      appendOthers(from);
+      cluster.runFor(500);
+    }
+    cluster.flipAt(3, tombstoneOffset);
+    cluster.scrub(3);
+    cluster.awaitRepairs(3);
+    cluster.runFor(100);
+    expect(cluster.node(3).sim.broker.repairs.repairedRangeCount).toBe(1);
+    expect(liveKeys(cluster, 3)).not.toContain('deleted');
+    expect(liveKeys(cluster, 3)).toEqual(liveKeys(cluster, 1));
+  });
+
+  it('the cleaner does not compact by a damaged key, and a lost segment is not taken for its work', () => {
+    const cluster = new DamageCluster(1, { 'log.cleaner.threads': '0' }, configs);
+    for (let i = 0; i < 60; i++) cluster.append(-1, `key ${i}`);
+    cluster.stopCleanly(1);
+    const before = logFilesIn(cluster.disk(1), DIRECTORY);
+    damageFile(cluster.disk(1), before[0]!, 'remove', new Prng(1));
+    const path = cluster.flipAt(1, 60, 70);
+    const bytes = cluster.bytesOf(1);
+    cluster.restart(1, { 'log.cleaner.threads': '1', 'log.cleaner.backoff.ms': '100' });
+    cluster.start().runFor(1000);
+    expect(cluster.findings(1).join()).toContain(`${before[0]}, offsets 0 to`);
+    expect(cluster.consume(1).failed).toEqual(expect.arrayContaining([0, 60]));
+    cluster.runFor(1000);
+    expect(cluster.findings(1).join()).toContain(`${path}, offsets 60 to 61`);
+    expect(cluster.bytesOf(1)).toBe(bytes);
+  });
+});
