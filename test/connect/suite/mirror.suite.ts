@@ -243,7 +243,9 @@ it('--verify finds one changed, missing or duplicated record among a million, in
     await startKafka(server),
   ];
   const [probe, peakFile] = [join(server.directory, 'peak.cjs'), join(server.directory, 'peak')];
-  const peak = 'String(process.resourceUsage().maxRSS)';
+  // `maxRSS` would include the size of this process, which a child inherits at its fork.
+  const peak =
+    "/VmHWM:\\s*(\\d+)/.exec(require('node:fs').readFileSync('/proc/self/status', 'utf8'))[1]";
   writeFileSync(
     probe,
     `process.on('exit', () => require('node:fs').writeFileSync(${JSON.stringify(peakFile)}, ${peak}));`,
