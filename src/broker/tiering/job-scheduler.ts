@@ -165,7 +165,9 @@ export class JobScheduler {
     updateUploadedEnd(remote, log);
     const startOffset = retainedStartOffset(remote.segments, viewOf(log), {
       bytesMax: retentionBytes,
-      localOnlyBytes: localOnlySegments(log).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+      localOnlyBytes: localOnlySegments(log)
+        .filter(({ baseOffset }) => baseOffset >= log.uploadedEndOffset)
+        .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
       isExpired: (timestamp) =>
         retentionMs >= 0 && ageMs(timestamp, wallMs, log.store.snapshotPeriods) > retentionMs,
     });

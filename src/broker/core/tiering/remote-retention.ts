@@ -16,7 +16,7 @@ export type TieredLogView = Lineage & {
 export type Retention = {
   /** `retention.bytes`, or -1 for no limit. */
   readonly bytesMax: number;
-  /** The size of the local segments that are not uploaded. */
+  /** The size of the local segments of which no record is uploaded. */
   readonly localOnlyBytes: number;
   /** Returns whether a segment with this largest timestamp is past `retention.ms`. */
   readonly isExpired: (timestamp: number) => boolean;
@@ -50,13 +50,13 @@ export function retainedStartOffset(
   const isTooLarge = (): boolean => {
     const remoteBytesMax = bytesMax - localOnlyBytes + removedBytes;
     if (bytesMax < 0 || segments.readableBytes < remoteBytesMax) return false;
-    chainBytes ??= [...chainOf(segments, log)].reduce((sum, it) => sum + it.segment.sizeBytes, 0);
+    chainBytes ??= [...chainOf(segments, log)].reduce((sum, it) => sum + it.newBytes, 0);
     return chainBytes >= remoteBytesMax;
   };
-  for (const { segment, endOffset } of chainOf(segments, log)) {
+  for (const { segment, endOffset, newBytes } of chainOf(segments, log)) {
     // Local records that were not uploaded have an age of their own, so retention must not pass over them.
     if (segment.startOffset > Math.max(startOffset, log.localStartOffset)) break;
-    removedBytes += segment.sizeBytes;
+    removedBytes += newBytes;
     if (!isExpired(segment.maxTimestamp) && !isTooLarge()) break;
     startOffset = endOffset;
   }
@@ -64,13 +64,23 @@ export function retainedStartOffset(
   return startOffset;
 }
 
-/** Yields the segments that have the log's remote records, oldest first. */
-function* chainOf(segments: RemoteSegments, log: TieredLogView): Generator<SharedSegment> {
-  for (let offset = log.startOffset; ; ) {
+/**
+ * Yields the segments that have the log's remote records, oldest first. Leaders roll at different offsets, so a segment
+ * may repeat the end of its predecessor. `newBytes` is a lower bound for the rest, so that retention never keeps too little.
+ */
+function* chainOf(
+  segments: RemoteSegments,
+  log: TieredLogView,
+): Generator<SharedSegment & { readonly newBytes: number }> {
+  for (let [offset, previousBytes] = [log.startOffset, 0]; ; ) {
     const next = segments.find(segments.firstOffsetFrom(offset, log), log);
     if (next === undefined) return;
-    yield next;
-    offset = next.endOffset;
+    const { startOffset, sizeBytes } = next.segment;
+    yield {
+      ...next,
+      newBytes: Math.max(0, sizeBytes - (startOffset < offset ? previousBytes : 0)),
+    };
+    [offset, previousBytes] = [next.endOffset, sizeBytes];
   }
 }
 

@@ -114,6 +114,29 @@ it('retention counts overlapping segments once, and looks at only the oldest whi
   expect([150, 105, 104, 100].map(startWith)).toEqual([0, 0, 10, 50]);
 });
 
+it('retention keeps retention.bytes of records, also if the segments of two leaders overlap', () => {
+  const segments = new RemoteSegments();
+  // Each offset has one byte.
+  for (const [startOffset, endOffset] of [
+    [0, 10],
+    [5, 20],
+    [20, 30],
+  ] as const) {
+    const range = {
+      startOffset,
+      endOffset,
+      sizeBytes: endOffset - startOffset,
+      epochs: epochsOf([0, startOffset]),
+    };
+    for (const state of [SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED])
+      segments.apply({ ...segment, ...range, id: String(startOffset), state });
+  }
+  const log = { epochs: epochsOf([0, 0]), startOffset: 0, localStartOffset: 30, endOffset: 30 };
+  const startWith = (bytesMax: number) =>
+    retainedStartOffset(segments, log, { bytesMax, localOnlyBytes: 0, isExpired: () => false });
+  expect([21, 15, 10].map(startWith)).toEqual([0, 10, 20]);
+});
+
 describe('the settings of tiered storage', () => {
   const settingsOf = (tier: string, properties = {}, environment = {}) => {
     const overrides = new Map<string, string>(Object.entries(properties));
