@@ -83,10 +83,11 @@ export class Faults {
   private strike(fault: Fault): void {
     const { stage } = this;
     const { machines, prng } = stage;
-    const nodeId = stage.pick(stage.world.nodeIds);
     const leadMs = prng.below(BURST_MS);
     this.workload.burst(leadMs + BURST_MS / 4, stage.pick([0.2, 0.5, 1]));
     stage.runFor(leadMs);
+    const activeId = prng.chance(0.5) ? stage.awaitAnyEvent(1000) : undefined;
+    const nodeId = activeId ?? stage.pick(stage.world.nodeIds);
     const { isUp, sim } = machines.node(nodeId);
     switch (fault) {
       case 'kill':

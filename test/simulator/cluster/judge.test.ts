@@ -6,7 +6,7 @@ import { Disks } from './judge/disks.ts';
 import { Judge, type JudgedTopic } from './judge/judge.ts';
 import type { Transaction } from './judge/transactions.ts';
 
-const PLACE = { topic: 't', topicId: 'id', index: 0 };
+const PLACE = { topic: 't', topicId: 'id', index: 0, nodeIds: [1, 2], startOffset: 0 };
 
 /** Returns a segment. A letter is a record of the key `k`, a capital one is in a transaction, `+` commits, and `_` is a gap. */
 function segment(text: string): Buffer {
@@ -68,7 +68,7 @@ function judgeOf(ids: string, rules: Omit<JudgedTopic, 'name'> = {}) {
   const check =
     (...logs: string[]) =>
     () =>
-      judge.checkReplicas(disks(...logs), PLACE, [1, 2]);
+      judge.checkReplicas(disks(...logs), PLACE);
   return { judge, ledger, transaction, clock, check };
 }
 

@@ -2,9 +2,9 @@
 import type { Broker } from '../../../src/broker/broker.ts';
 import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { askAny } from './clients/admin.ts';
+import { askAny, deleteRemoteRecords } from './clients/admin.ts';
 import type { Agent, Script } from './clients/agent.ts';
-import { CoordinatorRoute, type Route } from './clients/routing.ts';
+import { CoordinatorRoute, Route } from './clients/routing.ts';
 import { SHARE_GROUP, SHARE_TOPIC } from './clients/share-member.ts';
 import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
@@ -80,6 +80,7 @@ export class Operator {
   recover(): void {
     const { stage } = this;
     let electAtMs = stage.nowMs + PATIENCE_MS;
+    if (stage.judge.isTierLost) this.skipLostTier();
     stage.waitFor(() => {
       for (const { nodeId, isUp } of stage.machines.nodes) if (!isUp) this.start(nodeId);
       if (stage.nowMs >= electAtMs) {
@@ -120,6 +121,16 @@ export class Operator {
       }
     }
     return undefined;
+  }
+
+  /** "A consumer cannot read past an object that remains missing", until the partition's start has moved past it. */
+  private skipLostTier(): void {
+    for (const { name, partitionCount, configs } of this.stage.world.topics) {
+      for (let index = 0; 'remote.storage.enable' in configs && index < partitionCount; index++)
+        this.workload.spawn('the deletion', (it) =>
+          deleteRemoteRecords(it, new Route(it, name, index)),
+        );
+    }
   }
 
   /** A partition "stays offline if all its replicas are empty and in replaced log directories". */

@@ -13,6 +13,8 @@ import { type ReportedSituation, situationsIn } from './situations.ts';
 import { drawWorld, type World } from './world.ts';
 
 const CONDITION_INTERVAL_MS = 50;
+const KIND_CHARS = 25;
+const RECENT_MS = 1500;
 /** A check after every tick takes a tenth of a seed's time. */
 const TICKS_BETWEEN_CHECKS = 7;
 /** A node that is not cut off learns of its successor within this time. */
@@ -37,6 +39,8 @@ export class Stage extends Choices {
   /** When the last burst of requests began. */
   burstAtMs = 0;
   private readonly leaderships: Leaderships = new Leaderships();
+  /** The last log line of each kind. The kind of a line is its beginning, without digits. */
+  private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
   private lastId = 0;
 
   constructor(seed: number) {
@@ -103,6 +107,22 @@ export class Stage extends Choices {
     }
   }
 
+  /**
+   * Picks a kind of message that the nodes have logged lately, such as that of a compaction, and runs until one logs it
+   * again. Returns that node, so that a fault can follow the event at once. Returns undefined after `limitMs`.
+   */
+  awaitAnyEvent(limitMs: number): number | undefined {
+    const recent = [...this.lastLogged].filter(([, { atMs }]) => this.nowMs - atMs < RECENT_MS);
+    if (recent.length === 0) return undefined;
+    const [kind, earlier] = this.pick(recent);
+    const endMs = this.nowMs + limitMs;
+    while (this.lastLogged.get(kind) === earlier) {
+      if (this.nowMs >= endMs) return undefined;
+      this.machines.step();
+    }
+    return this.lastLogged.get(kind)!.nodeId;
+  }
+
   readDisks(): Disks {
     const { machines, directories } = this;
     const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
@@ -137,6 +157,10 @@ export class Stage extends Choices {
         LOGGED,
         `node ${nodeId} ${level}: ${message}${details.join('')}`,
       );
+      this.lastLogged.set(message.replace(/\d/g, '').slice(0, KIND_CHARS), {
+        nodeId,
+        atMs: this.nowMs,
+      });
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
     if (!node.isUp) return;

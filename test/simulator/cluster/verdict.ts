@@ -1,10 +1,11 @@
 /** The last part of a seed: the cluster has recovered, the clients have stopped, and everything is read back. */
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { EARLIEST_TIMESTAMP } from '../../../src/protocol/list-offsets-timestamps.ts';
 import { isHidden } from './clients/admin.ts';
 import type { Agent, Script } from './clients/agent.ts';
 import { Consumer } from './clients/consumer.ts';
 import { readOffset } from './clients/group-members.ts';
-import { CoordinatorRoute, describeTopic, Route } from './clients/routing.ts';
+import { CoordinatorRoute, describeTopic, listOffset, Route } from './clients/routing.ts';
 import { SHARE_TOPIC, ShareMember } from './clients/share-member.ts';
 import { abortHanging, type Operator, resetShareOffsets } from './operator.ts';
 import type { Stage } from './stage.ts';
@@ -38,11 +39,28 @@ export function readBack(stage: Stage, workload: Workload, operator: Operator): 
   if (world.work.has('shareGroup')) drainQueue(stage, workload, operator);
   workload.stop();
   awaitRest(stage, operator);
+  compareReplicas(stage, workload, operator);
+}
+
+function compareReplicas(stage: Stage, workload: Workload, operator: Operator): void {
   const disks = stage.readDisks();
-  for (const { name: topic, topicId, partitions } of operator.image.topicsById.values()) {
-    for (const [index, { replicas }] of partitions.entries())
-      judge.checkReplicas(disks, { topic, topicId, index }, replicas);
-  }
+  const partitions = [...operator.image.topicsById.values()].flatMap(
+    ({ name, topicId, partitions }) =>
+      partitions.map(({ replicas }, index) => ({ topic: name, topicId, index, nodeIds: replicas })),
+  );
+  const scripts = partitions.map(
+    (partition) =>
+      function* (agent: Agent): Script {
+        const route = new Route(agent, partition.topic, partition.index);
+        for (; ; yield* route.retry()) {
+          const startOffset = yield* listOffset(agent, route, EARLIEST_TIMESTAMP);
+          if (startOffset === null) continue;
+          stage.judge.checkReplicas(disks, { ...partition, startOffset });
+          return;
+        }
+      },
+  );
+  workload.complete('the comparison of the replicas', ...scripts);
 }
 
 /** Waits until the cluster is whole, and every replica has written and committed its leader's log. */

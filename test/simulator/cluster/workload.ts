@@ -141,7 +141,9 @@ export class Workload {
           (it) => script(it, new Route(it, name, index)),
           isLocal,
         );
-      spawn('producer', produce);
+      const hasTransactions =
+        stage.world.work.has('transactions') && TRANSACTIONAL_TOPICS.includes(name);
+      if (!hasTransactions || stage.prng.chance(0.5)) spawn('producer', produce);
       if (stage.prng.chance(0.2)) spawn('careless producer', produceCarelessly);
       const options = {
         isReadCommitted: stage.prng.chance(0.7),

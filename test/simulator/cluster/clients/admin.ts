@@ -1,9 +1,10 @@
 /** Clients that change topics and ACLs. They never time out: a broker must respond or close the connection. */
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { EARLIEST_LOCAL_TIMESTAMP } from '../../../../src/protocol/list-offsets-timestamps.ts';
 import type { ApiName, PartialRequest, ResponseOf } from '../../messages.ts';
 import type { Topic } from '../world.ts';
 import type { Agent, Script } from './agent.ts';
-import { anyBroker, describeTopic, findTopic, type Route } from './routing.ts';
+import { anyBroker, describeTopic, findTopic, listOffset, type Route } from './routing.ts';
 
 const TIMEOUT_MS = 3000;
 const PAUSE_MS_MAX = 5000;
@@ -79,16 +80,29 @@ export function* recreate(agent: Agent, topic: Topic): Script {
   }
 }
 
+/** Returns whether the deletion was acknowledged. */
+function* deleteBefore(agent: Agent, route: Route, offset: number): Script<boolean> {
+  const { nodeId, ledger } = yield* route.find();
+  ledger.onDeletingRecords(offset);
+  const topics = [{ name: route.topic, partitions: [{ partitionIndex: route.index, offset }] }];
+  const request = { topics, timeoutMs: TIMEOUT_MS };
+  const response = yield* agent.ask(nodeId, 'DeleteRecords', 2, request, Infinity);
+  return response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE;
+}
+
 export function* deleteRecords(agent: Agent, route: Route): Script {
   for (;;) {
-    const { nodeId, ledger } = yield* route.find();
+    const { ledger } = yield* route.find();
     const offset = Math.max(0, ledger.toldEndOffset - agent.stage.prng.below(20));
-    ledger.onDeletingRecords(offset);
-    const topics = [{ name: route.topic, partitions: [{ partitionIndex: route.index, offset }] }];
-    const request = { topics, timeoutMs: TIMEOUT_MS };
-    const response = yield* agent.ask(nodeId, 'DeleteRecords', 2, request, Infinity);
-    if (response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE) yield* rest(agent);
+    if (yield* deleteBefore(agent, route, offset)) yield* rest(agent);
     else yield* route.retry();
+  }
+}
+
+export function* deleteRemoteRecords(agent: Agent, route: Route): Script {
+  for (; ; yield* route.retry()) {
+    const offset = yield* listOffset(agent, route, EARLIEST_LOCAL_TIMESTAMP);
+    if (offset !== null && (yield* deleteBefore(agent, route, offset))) return;
   }
 }
 

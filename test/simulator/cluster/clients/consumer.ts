@@ -1,13 +1,12 @@
 /** A consumer that reads one partition from its start, and shows the judge every record that it gets or misses. */
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { EARLIEST_TIMESTAMP } from '../../../../src/protocol/list-offsets-timestamps.ts';
 import type { FetchedPartition } from '../../topics.ts';
 import { type Batch, isPartialBatch, readBatches } from '../judge/batches.ts';
 import type { Ledger } from '../judge/ledger.ts';
 import { Violation } from '../judge/violation.ts';
 import type { Agent, Script } from './agent.ts';
-import { checkErrorCode, type Leader, type Route } from './routing.ts';
-
-const EARLIEST = -2;
+import { checkErrorCode, type Leader, listOffset, type Route } from './routing.ts';
 
 export type ConsumerOptions = {
   readonly isReadCommitted: boolean;
@@ -49,7 +48,8 @@ export class Consumer {
       if (options.stopsAtEnd === true && this.position >= leader.ledger.toldEndOffset) return;
       const nodeId = this.nearId < 0 ? leader.nodeId : this.nearId;
       const data = yield* this.fetch(leader, nodeId);
-      checkErrorCode(leader.ledger.name, nodeId, data?.errorCode);
+      if (!agent.stage.judge.isTierLost)
+        checkErrorCode(leader.ledger.name, nodeId, data?.errorCode);
       if (data?.errorCode === ErrorCode.NONE) {
         this.take(leader, nodeId, data);
         yield agent.pause(options.pauseMsMax);
@@ -111,16 +111,11 @@ export class Consumer {
   }
 
   /** Moves to the start of the log, as with `auto.offset.reset=earliest`. */
-  private *reset({ ledger, nodeId, leaderEpoch }: Leader): Script {
+  private *reset({ ledger, nodeId }: Leader): Script {
     const { agent, route, position } = this;
     ledger.onOutOfRange(position, nodeId);
-    const partitions = [
-      { partitionIndex: route.index, currentLeaderEpoch: leaderEpoch, timestamp: EARLIEST },
-    ];
-    const request = { replicaId: -1, topics: [{ name: route.topic, partitions }] };
-    const response = yield* agent.ask(nodeId, 'ListOffsets', 7, request);
-    const { errorCode, offset = 0 } = response?.topics[0]?.partitions[0] ?? {};
-    if (errorCode === ErrorCode.NONE) {
+    const offset = yield* listOffset(agent, route, EARLIEST_TIMESTAMP);
+    if (offset !== null) {
       ledger.onSkipped(position, offset, nodeId);
       this.position = offset;
       agent.stage.reached.add(

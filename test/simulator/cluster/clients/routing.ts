@@ -71,6 +71,15 @@ export class Route {
   }
 }
 
+/** Asks the partition's leader for an offset. Returns null without one. */
+export function* listOffset(agent: Agent, route: Route, timestamp: number): Script<number | null> {
+  const { nodeId, leaderEpoch } = yield* route.find();
+  const partitions = [{ partitionIndex: route.index, currentLeaderEpoch: leaderEpoch, timestamp }];
+  const request = { replicaId: -1, topics: [{ name: route.topic, partitions }] };
+  const found = (yield* agent.ask(nodeId, 'ListOffsets', 8, request))?.topics[0]?.partitions[0];
+  return found?.errorCode === ErrorCode.NONE ? found.offset : null;
+}
+
 export const KeyType = { GROUP: 0, TRANSACTION: 1 } as const;
 
 /** Remembers the coordinator of a group or a transactional id. */

@@ -16,9 +16,20 @@ export type JudgedTopic = TopicRules & {
   readonly hasShareGroup?: boolean;
 };
 
+export type PartitionAtRest = {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly index: number;
+  readonly nodeIds: readonly number[];
+  /** The earliest offset, as the leader returns it. */
+  readonly startOffset: number;
+};
+
 export class Judge {
   /** "A cluster that has lost the last records of that partition needs a takeover" of its tier. */
   mayNeedTakeover = false;
+  /** Set once a wipe has removed the metadata of remote segments. Reads of their records then fail. */
+  isTierLost = false;
   readonly transactions: Transactions;
   readonly groups: Groups;
   readonly deliveries: Deliveries;
@@ -74,6 +85,7 @@ export class Judge {
     for (const [name, excuse] of excuses) excuse(after.of(name));
     if ([...rewound.keys()].some((name) => name.startsWith('__remote_log_metadata'))) {
       this.mayNeedTakeover = true;
+      this.isTierLost ||= isWipe;
       for (const it of isWipe ? this.liveLedgers() : []) it.onTierLost(after.of(it.name));
     }
     this.audit(after);
@@ -99,19 +111,21 @@ export class Judge {
   /** Checks a partition of a cluster that has recovered: its replicas are equal, and each one keeps the promise. */
   checkReplicas(
     disks: Disks,
-    { topic, topicId, index }: { topic: string; topicId: string; index: number },
-    nodeIds: readonly number[],
+    { topic, topicId, index, nodeIds, startOffset }: PartitionAtRest,
   ): void {
     const name = `${topic}-${index}`;
     const stored = disks.of(name);
     const replicas = nodeIds.map((nodeId) => {
       const copies = stored.copies.filter((copy) => copy.nodeId === nodeId);
       if (copies.length > 1) throw new Violation(name, `node ${nodeId} has two directories`);
-      return copies[0] ?? new Copy(nodeId, '', []);
+      // A follower does not compare the part of its first segment that lies before the log start offset.
+      const batches = copies[0]?.batches.filter(({ lastOffset }) => lastOffset >= startOffset);
+      return new Copy(nodeId, name, batches ?? []);
     });
     const isCompacted =
       topic.startsWith('__') || this.topics.some((it) => it.name === topic && it.isCompacted);
     for (const a of replicas) for (const b of replicas) checkEqual(name, a, b, isCompacted);
+    if (topic.startsWith('__')) return;
     this.ledgers.get(`${topicId} ${index}`)?.checkReplicas(stored, replicas);
   }
 
@@ -153,6 +167,10 @@ function checkEqual(name: string, a: Copy, b: Copy, isCompacted: boolean): void 
             return twin ? twin.key === it.key && twin.value === it.value : isCompacted;
           });
     if (isEqual) continue;
-    throw new Violation(name, `nodes ${a.nodeId} and ${b.nodeId} differ at offset ${baseOffset}`);
+    const theirs = other === undefined ? 'nothing' : `another batch, of epoch ${other.leaderEpoch}`;
+    throw new Violation(
+      name,
+      `nodes ${a.nodeId} and ${b.nodeId} differ at offset ${baseOffset}: a batch of epoch ${leaderEpoch}, and ${theirs}`,
+    );
   }
 }

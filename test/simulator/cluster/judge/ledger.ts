@@ -213,8 +213,9 @@ export class Ledger {
     for (const other of [known, earlier]) {
       if (other === undefined) continue;
       if (this.rules.allowsUncleanElection === true) this.strand(other);
-      // A broker forgets a producer with the last of its records.
-      else if (other === earlier && this.mayBeDeleted(other)) this.forget(other);
+      // Faults no longer excuse records of a topic that is being deleted, and a producer is forgotten with its records.
+      else if (this.isDeleted || (other === earlier && this.mayBeDeleted(other)))
+        this.forget(other);
       else this.fail(`${id} is at ${offset}, but ${other.record.id} was at ${other.offset}`);
     }
     this.told.set(offset, { record, offset, atMs: this.court.nowMs() });
