@@ -226,7 +226,11 @@ class SegmentRecovery {
     segment.indexBatch(config, last, maxTimestamp(buffer, at), positionBytes, sizeBytes);
     if (isTransactional(buffer, at)) segment.soundness.hasTransactions = true;
     const leaderEpoch = partitionLeaderEpoch(buffer, at);
-    if (leaderEpoch >= 0) epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
+    const isLastFlushed =
+      positionBytes + sizeBytes === segment.sizeBytes && last < this.request.flushedEndOffset;
+    const isDoubted = isLastFlushed && isRaisedEpoch(leaderEpoch, epochs.epochForOffset(last));
+    if (leaderEpoch >= 0 && !isDoubted)
+      epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
     append.begin(producers, 'replication', 0);
     append.check(buffer, at, baseOffset(buffer, at));
     append.commit();
@@ -244,4 +248,17 @@ class SegmentRecovery {
     const { disk, files } = this.store;
     return disk.readSync(files.use(this.segment.file), positionBytes, target);
   }
+}
+
+/**
+ * Returns whether one bit separates a batch's epoch from the cached one, and no digit of the checkpoint could. No later
+ * batch contradicts a segment's last one, and a leader that had adopted its epoch would make its followers truncate.
+ */
+function isRaisedEpoch(leaderEpoch: number, cached: number): boolean {
+  if (cached < 0 || !Number.isInteger(Math.log2(leaderEpoch - cached))) return false;
+  const [text, cachedText] = [String(leaderEpoch), String(cached)];
+  return (
+    text.length !== cachedText.length ||
+    [...text].filter((digit, i) => digit !== cachedText[i]).length > 1
+  );
 }
