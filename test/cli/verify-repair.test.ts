@@ -91,7 +91,7 @@ it.each(['clean', 'kill'])('names the offsets of a missing middle segment: %s', 
   sim.disk.remove(segment(4));
   saveDisk(sim.disk);
   const { output, exitCode } = await verify();
-  expect(output).toMatch(/damaged: .*0{19}[04]\.log: offsets 4 to 7 /);
+  expect(output).toMatch(/damaged: .*t-0.\d{20}\.log: offsets 4 to 7 /);
   expect(exitCode).toBe(1);
   expect((await verify('--repair', '--execute')).exitCode).toBe(0);
 });

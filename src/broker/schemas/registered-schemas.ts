@@ -18,6 +18,8 @@ import { type SchemaRules, schemaRulesOf } from '../../schema-registry/core/sche
 import type { Coordinator } from '../coordinators/shards/coordinator.ts';
 import type { MetadataDeltaView } from '../core/metadata/delta.ts';
 import { configsOf, type MetadataImageView } from '../core/metadata/image.ts';
+import type { Log } from '../log/log.ts';
+import { DamagedBatchError, suspectOffset } from '../log/soundness/loaded-batches.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
@@ -247,18 +249,19 @@ export class RegisteredSchemas implements Coordinator {
     const { highWatermark } = log;
     if (this.copy.nextOffset < highWatermark) {
       const read = log.read(this.copy.nextOffset, SLICE_BYTES, highWatermark, true);
+      if (read.kind === 'failed') this.backOff(errorName(read.errorCode), RETRY_MS);
       // No data yet. If a disk read is pending, the tick in which it completes calls this method again.
       if (read.kind !== 'data') return false;
       const { chunks } = read;
       const batches = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-      if (!this.read(batches, highWatermark)) return false;
+      if (!this.read(batches, highWatermark, log)) return false;
     }
     this.caughtUpAtMs = this.node.nowMs;
     return true;
   }
 
   /** Applies batches to the copy. Returns whether the copy has reached the high watermark. */
-  private read(batches: Buffer | null, highWatermark: number): boolean {
+  private read(batches: Buffer | null, highWatermark: number, log: Log | null = null): boolean {
     const { copy } = this;
     try {
       // An empty read means that compaction removed the remaining records, so skip to the high watermark.
@@ -266,6 +269,7 @@ export class RegisteredSchemas implements Coordinator {
       else copy.read(batches);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      if (error instanceof DamagedBatchError && log !== null) suspectOffset(log, copy.nextOffset);
       this.backOff(error.message, TIMEOUT_MS);
       return false;
     }

@@ -2,6 +2,9 @@
  * Decides which uploads and deletions start (Kafka's RLMCopyTask and RLMExpirationTask). Every
  * `remote.log.manager.task.interval.ms`, each log joins a queue for either kind of job. After a successful job it joins
  * again at the end, so partitions take turns, and a backlog does not wait for the next interval.
+ *
+ * Every replica deletes its copy of an uploaded segment, so the leader checks its batches and indexes just before the
+ * upload. A damaged segment waits for its repair.
  */
 import { ageMs } from '../../base/data-age.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
@@ -12,7 +15,13 @@ import { findObsoleteSegments, retainedStartOffset } from '../core/tiering/remot
 import type { RemoteSegment } from '../core/tiering/segment-event.ts';
 import type { TierSettings } from '../core/tiering/tier-settings.ts';
 import type { Log } from '../log/log.ts';
-import { findUploadSource, planUpload, type Upload } from './job-steps.ts';
+import {
+  findUploadSource,
+  isUnchanged,
+  planUpload,
+  type Upload,
+  type UploadSource,
+} from './job-steps.ts';
 import type { MetadataReader } from './metadata-reader.ts';
 import { type RemoteLog, viewOf } from './remote-log.ts';
 import type { TierHost } from './remote-tier.ts';
@@ -40,6 +49,8 @@ export class JobScheduler {
     upload: new Set(),
     deletion: new Set(),
   };
+  /** The segments whose check was requested. Each takes the place of an upload. */
+  private readonly checking: Map<RemoteLog, UploadSource> = new Map();
   private nextPassAtMs = 0;
   /** Whether logs wait for their retention check only because the last call had used up its budget. */
   private hasBacklog = false;
@@ -61,6 +72,11 @@ export class JobScheduler {
 
   enqueue(kind: JobKind, remote: RemoteLog): void {
     this.queues[kind].add(remote);
+  }
+
+  get hasEndedChecks(): boolean {
+    for (const source of this.checking.values()) if (!isBeingChecked(source)) return true;
+    return false;
   }
 
   passNow(): void {
@@ -94,12 +110,20 @@ export class JobScheduler {
       queues.deletion.delete(remote);
       if (this.mayStart('deletion', remote)) this.startDeletion(remote);
     }
+    for (const [remote, source] of this.checking) {
+      if (isBeingChecked(source)) continue;
+      this.checking.delete(remote);
+      if (!isAllowed.upload) queues.upload.add(remote);
+      else if (this.mayStart('upload', remote)) this.startUpload(remote, nowMs, source);
+    }
     for (const remote of isAllowed.upload ? queues.upload : []) {
-      if (jobs.count('upload') >= config.int('remote.log.manager.copier.thread.pool.size')) break;
+      const uploadCount = jobs.count('upload') + this.checking.size;
+      if (uploadCount >= config.int('remote.log.manager.copier.thread.pool.size')) break;
       this.throttledUntilMs = nowMs + this.quota.throttleTimeMs(nowMs);
       if (this.throttledUntilMs > nowMs) break;
       queues.upload.delete(remote);
-      if (this.mayStart('upload', remote)) this.startUpload(remote, nowMs);
+      if (this.mayStart('upload', remote) && !this.checking.has(remote))
+        this.startUpload(remote, nowMs, null);
     }
   }
 
@@ -130,13 +154,21 @@ export class JobScheduler {
     return this.metadata.isLoaded(remote) && !this.jobs.has(kind, remote);
   }
 
-  private startUpload(remote: RemoteLog, nowMs: number): void {
+  /** Starts the upload if its segment is the one that was just `checked`, and otherwise starts the check. */
+  private startUpload(remote: RemoteLog, nowMs: number, checked: UploadSource | null): void {
     const log = this.ledLog(remote);
     if (log === null || log.config.remoteLogCopyDisable || remote.isPurging) return;
     updateUploadedEnd(remote, log);
     const source = findUploadSource(log);
-    if (source === null) return;
-    this.quota.record(source.local.sizeBytes, nowMs);
+    if (source === null || !isUnchanged(source)) return;
+    const { local } = source;
+    if (checked === null) this.quota.record(local.sizeBytes, nowMs);
+    const isChecked = checked?.local === local && isUnchanged(checked) && local.soundness.isChecked;
+    if (log.isVerified && !isChecked) {
+      log.requestCheck(local, false);
+      this.checking.set(remote, source);
+      return;
+    }
     let upload: Upload | undefined;
     log.store.attempt(log.logDirectory, `reading ${source.local.file.path}`, () => {
       upload = planUpload(this.host, this.settings, remote, source);
@@ -191,6 +223,10 @@ export class JobScheduler {
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = parseTopicConfig(overrides, config);
     return !remoteStorageEnable && remoteLogDeleteOnDisable;
   }
+}
+
+function isBeingChecked({ log, local }: UploadSource): boolean {
+  return log.store.wantedChecks.has(local);
 }
 
 /** Tells the log how far local retention may delete. Nothing counts as uploaded while a purge may still delete it. */

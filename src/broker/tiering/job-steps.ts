@@ -61,7 +61,8 @@ export function findUploadSource(log: Log): UploadSource | null {
 /** Returns whether the file that an upload reads still has the records that it had when the upload began. */
 export function isUnchanged({ log, local, layoutVersion }: UploadSource): boolean {
   const isInLog = log.segments.at(log.segments.floorIndex(local.baseOffset)) === local;
-  return isInLog && !log.isOffline && log.layoutVersion === layoutVersion;
+  const isSound = local.soundness.damage.length === 0;
+  return isInLog && isSound && !log.isOffline && log.layoutVersion === layoutVersion;
 }
 
 /** Reads the segment's indexes. Throws on an I/O error. */

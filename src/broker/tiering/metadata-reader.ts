@@ -23,6 +23,11 @@ import {
   metadataPartitionOf,
   type TopicIdPartition,
 } from '../core/tiering/segment-event.ts';
+import {
+  DamagedBatchError,
+  requireIntactBatches,
+  suspectOffset,
+} from '../log/soundness/loaded-batches.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import { CONSUMER_REPLICA_ID, consumerFetchRequest, offsetRequest } from '../peers/log-requests.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
@@ -321,6 +326,7 @@ export class MetadataReader {
 
   private replay(position: Position, chunks: readonly Buffer[], endOffset: number): void {
     try {
+      for (const chunk of chunks) requireIntactBatches(chunk);
       for (const { records, lastOffset, isControlBatch } of chunks.flatMap(decodeBatches)) {
         for (const record of isControlBatch ? [] : records) {
           if (record.offset >= position.fetchOffset) this.apply(position, record);
@@ -329,6 +335,9 @@ export class MetadataReader {
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      const { log, leaderId } = position.source;
+      if (error instanceof DamagedBatchError && log !== null && leaderId === this.host.node.nodeId)
+        suspectOffset(log, position.fetchOffset);
       this.warn(position, error.message);
       position.notBeforeMs = this.host.node.nowMs + TIMEOUT_MS;
     }

@@ -72,7 +72,7 @@ export function checkLog(log: Log): CheckedSegment[] {
   const checked: CheckedSegment[] = [];
   for (const segment of log.segments.all) {
     // A partition that has never been written to has no segment file.
-    if (segment.sizeBytes === 0 && !log.store.disk.exists(segment.file.path)) continue;
+    if (segment.sizeBytes === 0 && segment.baseOffset === log.logEndOffset) continue;
     const verdict = checkSegmentSync(log, segment);
     if (verdict.damage.length + verdict.indexFaults.length > 0)
       checked.push({ log, segment, verdict });

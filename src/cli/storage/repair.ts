@@ -191,7 +191,8 @@ function splitSegment(
 /** Writes `target` atomically and durably. Startup removes the temporary file of an interrupted copy. */
 function copy(disk: Disk, source: string, parts: Piece['parts'], target: string): void {
   const temporary = target + CLEANED_SUFFIX;
-  const [from, to] = [disk.open(source, false), disk.open(temporary, true)];
+  // A segment whose file was removed has no bytes to copy.
+  const [from, to] = [disk.open(source, true), disk.open(temporary, true)];
   let sizeBytes = 0;
   const append = (bytes: Buffer): void => {
     disk.writeSync(to, sizeBytes, bytes);

@@ -117,6 +117,8 @@ export function verifyDirectory(path: string): VerificationResult {
   const metadata = attempt(directory, problems, () => checkMetadata(disk, directory, true));
   if (metadata !== null) {
     problems.push(...problemsOf(metadata));
+    if (metadata.lostEnd !== null)
+      logger.warn('metadata is lost, so a node without other controllers does not start');
     repairMetadata(disk, metadata);
   }
   const { manager, losses } = loadLogs(disk, directory, logger);

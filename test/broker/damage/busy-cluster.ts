@@ -27,6 +27,7 @@ export const VALUES: string[] = Array.from({ length: 12 }, (_, i) => `value ${i}
 export const START_OFFSET = 5;
 export const COMMITTED_OFFSET = 3000;
 export const SHARE_START_OFFSET = 7;
+const HEALTHY_WITHIN_MS = 60_000;
 const TOPICS = ['plain', 'compacted', 'tiered', 'transactional', 'last'];
 
 export type Stop = 'clean' | 'kill';
@@ -35,6 +36,7 @@ export type Stop = 'clean' | 'kill';
 export type Observed = {
   readonly topics: readonly string[];
   readonly plain: readonly string[];
+  readonly compacted: readonly string[];
   readonly tiered: readonly string[];
   readonly committedOffset: number | 'error';
   readonly transactionState: string;
@@ -44,6 +46,7 @@ export type Observed = {
 export const EXPECTED: Observed = {
   topics: TOPICS,
   plain: VALUES.slice(START_OFFSET),
+  compacted: VALUES.slice(7),
   tiered: VALUES,
   committedOffset: COMMITTED_OFFSET,
   transactionState: 'CompleteAbort',
@@ -54,6 +57,8 @@ export class BusyCluster {
   readonly store: SimObjectStore = new SimObjectStore();
   readonly cluster: SimCluster;
   readonly ids: number[];
+  /** The leader of each topic when the disks were saved. */
+  readonly savedLeaders: Map<string, number> = new Map();
   private plainId = '';
   private readonly saved: Map<Stop, { disks: MemoryDisk[]; objects: Map<string, Buffer>[] }> =
     new Map();
@@ -73,6 +78,7 @@ export class BusyCluster {
       'share.coordinator.state.topic.min.isr': '1',
       'metadata.log.max.record.bytes.between.snapshots': '3000',
       'log.cleaner.backoff.ms': '200',
+      'odradek.tier.verify': 'false',
     };
     this.cluster = new SimCluster({ nodes, properties, objectStore: this.store }).start();
     this.ids = this.cluster.nodes.map(({ nodeId }) => nodeId);
@@ -86,6 +92,8 @@ export class BusyCluster {
     this.createTopic('last');
     this.cluster.runFor(5000);
     expect(this.observe()).toEqual(EXPECTED);
+    for (const topic of this.broker(1).image.topicsByName.keys())
+      this.savedLeaders.set(topic, this.leaderOf(topic));
     this.save('kill');
     this.stop('clean');
     this.save('clean');
@@ -124,8 +132,8 @@ export class BusyCluster {
     }
   }
 
-  restart(ids: readonly number[] = this.ids): void {
-    for (const id of ids) {
+  restart(): void {
+    for (const id of this.ids) {
       this.disk(id).handOver(() => {});
       this.cluster.restart(id);
     }
@@ -142,7 +150,11 @@ export class BusyCluster {
       );
       return isReady && quorum.missingVote === null && isInSync;
     };
-    cluster.runUntil(() => ids.every(isHealthy), 'a healthy cluster');
+    const endMs = cluster.clock.nowMs + HEALTHY_WITHIN_MS;
+    cluster.runUntil(() => ids.every(isHealthy) || cluster.clock.nowMs > endMs, 'the time');
+    if (ids.every(isHealthy)) return;
+    const warnings = ids.flatMap((id) => this.warnings(id).map((it) => `node ${id}: ${it}`));
+    throw new Error(`the cluster is not healthy:\n${[...new Set(warnings)].join('\n')}`);
   }
 
   /** Asks each coordinator and reads each topic, and repeats a request that fails for up to `retryMs`. */
@@ -170,6 +182,7 @@ export class BusyCluster {
     return {
       topics: TOPICS.filter((name) => topicsByName.has(name)),
       plain: read('plain'),
+      compacted: read('compacted'),
       tiered: read('tiered'),
       committedOffset: retrying(() => this.fetchOffset()),
       transactionState: retrying(() => this.describeTransaction()),
@@ -262,7 +275,7 @@ export class BusyCluster {
     const { cluster, ids } = this;
     const kept = { 'retention.ms': '-1' };
     this.plainId = this.createTopic('plain', kept);
-    this.createTopic('compacted', { 'cleanup.policy': 'compact' });
+    this.createTopic('compacted', { 'cleanup.policy': 'compact', 'internal.segment.bytes': '330' });
     this.createTopic('tiered', { ...TIERED_TOPIC, ...kept });
     for (const [i, value] of VALUES.entries()) {
       for (const topic of ['plain', 'compacted', 'tiered']) {
@@ -276,7 +289,7 @@ export class BusyCluster {
       const { logs } = this.broker(id);
       return (
         logs.findLog('tiered', 0)!.segments.count === 1 &&
-        logs.findLog('compacted', 0)!.cleanedEndOffset > 0
+        logs.findLog('compacted', 0)!.cleanedEndOffset === 8
       );
     };
     cluster.runUntil(() => ids.every(isDone), 'uploads and a compaction');
@@ -357,6 +370,14 @@ export class BusyCluster {
     const objects = [new Map(this.store.objects), new Map(this.store.claims)];
     this.saved.set(stop, { disks: this.ids.map((id) => this.disk(id).fork()), objects });
   }
+}
+
+const shared = new Map<number, BusyCluster>();
+
+/** Returns a cluster that the tests of one process share. Each test must begin with `restore`. */
+export function busyCluster(nodes: number): BusyCluster {
+  if (!shared.has(nodes)) shared.set(nodes, new BusyCluster(nodes));
+  return shared.get(nodes)!;
 }
 
 /** Returns the paths of all files below a directory. */

@@ -9,6 +9,7 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { createSimClusterTopic, createSimTopic } from '../../support/create-topic.ts';
+import { byTier } from '../../support/tier.ts';
 import { filesOf, METADATA } from './busy-cluster.ts';
 
 const LOG = `${METADATA}/00000000000000000000.log`;
@@ -19,6 +20,10 @@ const brokerOf = (cluster: SimCluster, id: number) => cluster.node(id).sim.broke
 const diskOf = (cluster: SimCluster, id: number) => cluster.node(id).sim.disk as MemoryDisk;
 const hasTopic = (cluster: SimCluster, id: number) =>
   brokerOf(cluster, id).image.topicsByName.has('precious');
+
+function firstOrAll<Case>(cases: readonly Case[]): readonly Case[] {
+  return byTier(cases.slice(0, 1), cases);
+}
 
 function positionOf(disk: SimBroker['disk'], text: string): number {
   const content = disk.readFile(LOG)!;
@@ -43,14 +48,16 @@ function committedOnTwo(): { cluster: SimCluster; a: number; b: number; behind: 
 }
 
 describe('a voter that has lost committed records', () => {
-  it.each([
-    ['a flipped bit', (disk: MemoryDisk, at: number) => flipBits(disk, LOG, at + 70, 1)],
-    [
-      'a truncation between batches',
-      (disk: MemoryDisk, at: number) => disk.truncate(disk.open(LOG, false), at),
-    ],
-    ['a removal', (disk: MemoryDisk) => disk.remove(LOG)],
-  ])('to %s elects no leader with a voter that never had them', (_, damage) => {
+  it.each(
+    firstOrAll<[string, (disk: MemoryDisk, at: number) => void]>([
+      ['a flipped bit', (disk: MemoryDisk, at: number) => flipBits(disk, LOG, at + 70, 1)],
+      [
+        'a truncation between batches',
+        (disk: MemoryDisk, at: number) => disk.truncate(disk.open(LOG, false), at),
+      ],
+      ['a removal', (disk: MemoryDisk) => disk.remove(LOG)],
+    ]),
+  )('to %s elects no leader with a voter that never had them', (_, damage) => {
     const { cluster, a, b, behind } = committedOnTwo();
     damage(diskOf(cluster, b), positionOf(diskOf(cluster, b), 'precious'));
     for (const id of [b, behind]) cluster.restart(id);
@@ -118,7 +125,7 @@ describe('a running leader', () => {
     expect(others).toEqual([]);
   }
 
-  it.each(['flip', 'truncate', 'remove'] as const)(
+  it.each(firstOrAll(['flip', 'truncate', 'remove'] as const))(
     'writes a damaged snapshot again for a new node: %s',
     (kind) => {
       const cluster = new SimCluster({ properties: { ...SNAPSHOTS, ...QUIET } }).start();
@@ -131,11 +138,13 @@ describe('a running leader', () => {
     },
   );
 
-  it.each([
-    ['a record', 70],
-    ['a base offset', 7],
-    ['a leader epoch', 15],
-  ])('replaces a log in which %s is damaged with a snapshot', (_, at) => {
+  it.each(
+    firstOrAll<[string, number]>([
+      ['a record', 70],
+      ['a base offset', 7],
+      ['a leader epoch', 15],
+    ]),
+  )('replaces a log in which %s is damaged with a snapshot', (_, at) => {
     const cluster = new SimCluster({ properties: QUIET }).start();
     createSimClusterTopic(cluster, 1, 'precious', { replicas: [[1, 2, 3]] });
     // After a restart, the leader reads its log from the disk.

@@ -14,7 +14,16 @@ import {
   type HeaderField,
 } from '../../simulator/file-damage.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
-import { BusyCluster, EXPECTED, filesOf, kindOf, type Stop, VALUES } from './busy-cluster.ts';
+import { FILES as PARTITION_FILES } from '../replication/damage/damage-cluster.ts';
+import {
+  type BusyCluster,
+  busyCluster,
+  EXPECTED,
+  filesOf,
+  kindOf,
+  type Stop,
+  VALUES,
+} from './busy-cluster.ts';
 
 const METADATA_LOG = '__cluster_metadata-0/*.log';
 const STATE_FILES = [
@@ -26,6 +35,7 @@ const STATE_FILES = [
   'recovery-point-offset-checkpoint',
   'replication-offset-checkpoint',
   'topic-id-checkpoint',
+  'PARTITION/offset-gap-checkpoint',
   METADATA_LOG,
   ...[
     '*.checkpoint',
@@ -94,12 +104,24 @@ function runCase(busy: BusyCluster, { file, kind, field, stop }: Case, prng: Prn
   expect(checkMetadata(disk, '/data', true)!.lostEnd, what).toBeNull();
 }
 
+it('this sweep or that of the partitions covers every kind of file, and this one names no other', () => {
+  const busy = busyCluster(3);
+  busy.restore('clean');
+  const kinds = new Set(busy.ids.flatMap((id) => filesOf(busy.disk(id)).map(kindOf)));
+  const others = PARTITION_FILES.map((it) => `PARTITION/${it.replace(/^(closed|active) /, '*')}`);
+  // The broker never reads the files of deleted segments, or the records that it has set aside.
+  const unread = /\.(deleted|unconfirmed\.log)$/;
+  const rest = [...kinds].filter((it) => !others.includes(it) && !unread.test(it));
+  expect(rest.sort()).toEqual(STATE_FILES.toSorted());
+});
+
 describe.each([3, 1])('damaged state files on one of %i nodes', (nodes) => {
-  let busy: BusyCluster | undefined;
+  const files =
+    IS_FULL_TIER || nodes === 1 ? STATE_FILES : [METADATA_LOG, 'log-start-offset-checkpoint'];
   const seeds = IS_FULL_TIER ? [1, 2] : [1];
 
   it('a sound directory has no problems', () => {
-    busy ??= new BusyCluster(nodes);
+    const busy = busyCluster(nodes);
     for (const stop of ['clean', 'kill'] as const) {
       busy.restore(stop);
       for (const id of busy.ids)
@@ -110,10 +132,10 @@ describe.each([3, 1])('damaged state files on one of %i nodes', (nodes) => {
     }
   });
 
-  it.each(seeds.flatMap((seed) => STATE_FILES.map((file) => [file, seed] as const)))(
+  it.each(seeds.flatMap((seed) => files.map((file) => [file, seed] as const)))(
     '%s, seed %i',
     (file, seed) => {
-      busy ??= new BusyCluster(nodes);
+      const busy = busyCluster(nodes);
       const prng = new Prng(1000 * seed + STATE_FILES.indexOf(file));
       const cases = CASES.filter((it) => it.file === file);
       // The short form runs one case of each file.

@@ -25,6 +25,7 @@ import {
 } from '../../../protocol/records/record-batch-builder.ts';
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts';
 import type { EncodedRecord } from '../../core/outbox.ts';
+import { requireIntactBatches } from '../../log/soundness/loaded-batches.ts';
 
 /**
  * The batch options, by compression type. Apache Kafka's coordinators write base sequence 0 even without a producer.
@@ -76,8 +77,11 @@ export interface RecordReader {
 
 /**
  * Passes the records of all complete batches to `reader`, starting at `fromOffset`. Returns the next offset to read.
+ *
+ * @throws {DamagedBatchError} Before it has passed any record.
  */
 export function readBatches(bytes: Buffer, fromOffset: number, reader: RecordReader): number {
+  requireIntactBatches(bytes);
   let nextOffset = fromOffset;
   let position = 0;
   while (hasWholeBatch(bytes, position, bytes.length)) {

@@ -4,9 +4,9 @@
  * responses are released when the high watermark has passed everything appended before them. A read-only request waits
  * for that at most half a second.
  *
- * A shard loads its log in slices before it serves requests. If it loses the log (a leader change, a failed append),
- * its state is discarded and every pending request gets NOT_COORDINATOR. The host tracks those tickets itself, because
- * the tickets in the core's state are discarded with it.
+ * A shard loads its log in slices before it serves requests, and waits at a damaged batch until it is repaired. If
+ * it loses the log (a leader change, a failed append), its state is discarded and every pending request gets
+ * NOT_COORDINATOR. The host tracks those tickets itself, because the tickets in the core's state are discarded with it.
  *
  * Records are appended with acks=all semantics (CoordinatorRuntime): the append is rejected below
  * `min.insync.replicas`, and the wait for the commit has a timeout. Records that time out may still commit, so they
@@ -19,6 +19,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
 import type { Log, LogAppendInfo } from '../../log/log.ts';
+import { DamagedBatchError, suspectOffset } from '../../log/soundness/loaded-batches.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { buildBatches, readBatches, type ShardProducer } from './shard-batches.ts';
 import type { ShardCore, ShardOutbox } from './shard-core.ts';
@@ -53,10 +54,17 @@ type Appended =
   /** The append failed. The shard must reload its state from the log. */
   | { readonly kind: 'failed' };
 
+const ERROR_BY_STATE = {
+  loading: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  damaged: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  failed: ErrorCode.NOT_COORDINATOR,
+} as const;
+
 const APPENDED: Appended = { kind: 'appended' };
 const FAILED: Appended = { kind: 'failed' };
 
 const LOAD_SLICE_BYTES = 1024 * 1024;
+const DAMAGE_RETRY_MS = 200;
 /**
  * The longest time that a read-only request waits for earlier records to commit. It is then served from uncommitted
  * state.
@@ -78,7 +86,11 @@ export class ShardHost<
   private readonly newCore: () => Core;
   private readonly ports: ShardPorts;
   private core: Core;
-  private state: 'loading' | 'active' | 'failed';
+  private state: 'loading' | 'damaged' | 'active' | 'failed';
+  /** When a `damaged` shard reads its log again. */
+  private retryAtMs = 0;
+  /** The offset at which loading last met damage, or -1. */
+  private damagedOffset = -1;
   private loadOffset: number;
   private loadEndOffset: number;
   /** Whether loading waits for a disk read, which completes in a later tick. */
@@ -159,17 +171,14 @@ export class ShardHost<
     if (this.state === 'active') {
       return Math.min(this.core.nextDeadlineMs(), this.parked.nextDeadlineMs());
     }
+    if (this.state === 'damaged') return this.retryAtMs;
     return this.state === 'loading' && !this.isReadPending ? nowMs : Infinity;
   }
 
   /** Handles a request. Its ticket gets exactly one response, immediately or later. */
   submit(ticket: number, command: Command, nowMs: number, wallMs: number): void {
     if (this.state !== 'active') {
-      const errorCode =
-        this.state === 'loading'
-          ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
-          : ErrorCode.NOT_COORDINATOR;
-      this.ports.reply(ticket, this.core.errorResponse(command, errorCode));
+      this.ports.reply(ticket, this.core.errorResponse(command, ERROR_BY_STATE[this.state]));
       return;
     }
     assert(!this.openCommands.has(ticket), 'a ticket was submitted twice');
@@ -183,6 +192,10 @@ export class ShardHost<
   }
 
   onDeadline(nowMs: number, wallMs: number): void {
+    if (this.state === 'damaged') {
+      this.state = 'loading';
+      this.load(nowMs, wallMs);
+    }
     for (let i = 0; i < TIMERS_PER_TICK_MAX; i++) {
       if (this.state !== 'active' || this.core.nextDeadlineMs() > nowMs) return;
       const outcome = this.decide(this.core.deadline, nowMs, wallMs);
@@ -273,7 +286,7 @@ export class ShardHost<
         this.isReadPending = true;
         return 0;
       case 'data':
-        if (read.sizeBytes > 0) return this.loadSlice(read.chunks);
+        if (read.sizeBytes > 0) return this.loadSlice(log, read.chunks, nowMs);
         // An empty read before the end offset means that the records were compacted away, or are not written yet.
         if (this.loadOffset < Math.min(this.loadEndOffset, log.writtenEndOffset)) {
           this.loadOffset = this.loadEndOffset;
@@ -286,7 +299,8 @@ export class ShardHost<
         else this.loadOffset = this.loadEndOffset;
         return 0;
       default:
-        this.fail('the log cannot be read');
+        if (log.isOffline) this.fail('the log cannot be read');
+        else this.awaitRepair(nowMs);
         return 0;
     }
   }
@@ -307,13 +321,30 @@ export class ShardHost<
     this.decide(this.core.activated, nowMs, wallMs);
   }
 
-  private loadSlice(chunks: readonly Buffer[]): number {
+  private awaitRepair(nowMs: number): void {
+    this.state = 'damaged';
+    this.retryAtMs = nowMs + DAMAGE_RETRY_MS;
+    if (this.damagedOffset === this.loadOffset) return;
+    this.damagedOffset = this.loadOffset;
+    const { topic, partitionIndex } = this.partition;
+    this.ports.logger.warn(
+      `the coordinator of ${topic}-${partitionIndex} is unavailable until the damage at or after ` +
+        `offset ${this.loadOffset} is repaired`,
+    );
+  }
+
+  private loadSlice(log: Log, chunks: readonly Buffer[], nowMs: number): number {
     const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
     try {
       this.loadOffset = readBatches(bytes, this.loadOffset, this.core);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.fail(`the log contains an invalid record: ${error.message}`);
+      if (error instanceof DamagedBatchError) {
+        suspectOffset(log, this.loadOffset);
+        this.awaitRepair(nowMs);
+      } else {
+        this.fail(`the log contains an invalid record: ${error.message}`);
+      }
     }
     return bytes.length;
   }

@@ -32,6 +32,17 @@ export type Consumed = {
 
 export const DIRECTORY = '/data/t-0';
 export const SCRUBBING: Configs = { 'odradek.scrub.interval.ms': '1000' };
+export const LOGS: string[] = ['closed .log', 'active .log'];
+/** The files of a partition's directory that the sweep damages. */
+export const FILES: string[] = [
+  ...LOGS,
+  ...['.index', '.timeindex', '.txnindex', '.snapshot'].flatMap((it) => [
+    `closed ${it}`,
+    `active ${it}`,
+  ]),
+  'leader-epoch-checkpoint',
+  'partition.metadata',
+];
 const TRANSIENT: readonly number[] = [
   ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,

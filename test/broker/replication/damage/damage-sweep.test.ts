@@ -18,22 +18,12 @@ import {
 import { requestNode } from '../../../simulator/request-node.ts';
 import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { IS_FULL_TIER } from '../../../support/tier.ts';
-import { DamageCluster, DIRECTORY, SCRUBBING } from './damage-cluster.ts';
+import { DamageCluster, DIRECTORY, FILES, LOGS, SCRUBBING } from './damage-cluster.ts';
 
 type Target = { readonly file: string; readonly kind: DamageKind; readonly field?: HeaderField };
 type Role = 'leader' | 'follower' | 'only replica';
 type Moment = 'running' | 'stopped' | 'killed';
 
-const LOGS = ['closed .log', 'active .log'];
-const FILES = [
-  ...LOGS,
-  ...['.index', '.timeindex', '.txnindex', '.snapshot'].flatMap((it) => [
-    `closed ${it}`,
-    `active ${it}`,
-  ]),
-  'leader-epoch-checkpoint',
-  'partition.metadata',
-];
 const TARGETS: readonly Target[] = [
   ...FILES.flatMap((file) => DAMAGE_KINDS.map((kind) => ({ file, kind }))),
   ...LOGS.flatMap((file) =>
