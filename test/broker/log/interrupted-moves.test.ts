@@ -1,5 +1,5 @@
 /** What becomes of a future log when its move is cancelled, overtaken by a truncation, or interrupted by a restart. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { defaultLogConfig } from '../../../src/broker/log/log-config.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { batchOf, newManager, readValues, settle, WALL_MS } from './store.ts';
@@ -97,6 +97,16 @@ describe('a move that has caught up', () => {
     log.deleteRecordsBefore(2);
     finishMove();
     expect(content()).toBe('/b/t-0 z');
+  });
+
+  it('ends with an error if the log cannot be read', () => {
+    const { manager, log, logger, content, finishMove } = caughtUp();
+    log.appendAsLeader(batchOf(['p']), 0, WALL_MS);
+    vi.spyOn(log, 'read').mockReturnValueOnce({ kind: 'outOfRange' });
+    finishMove();
+    expect(manager.moves.find(log)).toBeUndefined();
+    expect(logger.lines).toContainEqual(expect.stringMatching(/^error .a.t-0 was not moved/));
+    expect(content()).toBe('/a/t-0 xyzp');
   });
 
   it.each(['/a', '/b'])('keeps the records if a rename in %s fails', (path) => {

@@ -64,6 +64,18 @@ describe('sequences', () => {
     expect(retry).toMatchObject({ isDuplicate: true, logAppendTimeMs: WALL_MS });
   });
 
+  it.each([
+    ['no index entry', [], 0],
+    ['an entry in the window', [100, 950], 950],
+    ['entries only before the window', [100, 200], 200],
+    ['entries only after the window', [1000], 0],
+  ])('the search for an old duplicate starts at a batch if there is %s', (_, entries, start) => {
+    const { log } = newLog();
+    const { offsetIndex } = log.segments.active;
+    for (const positionBytes of entries) offsetIndex.append(positionBytes, positionBytes);
+    expect(offsetIndex.startOfWindow(1000, 100)).toBe(start);
+  });
+
   it('producer sequences must be contiguous', () => {
     const { log } = newLog();
     expect(append(log, 0, 3)).toBe('ok 0-2');

@@ -1,8 +1,17 @@
 /** Replication quotas (KIP-73) limit how fast replicas catch up. The tests use virtual time. */
 import { describe, expect, it } from 'vitest';
+import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
-import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import {
+  batchOf,
+  fetch,
+  PRODUCE_BY_NAME,
+  produce,
+  produceRequest,
+  valuesOf,
+} from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
 
 const BROKER = 4;
@@ -61,4 +70,15 @@ describe.each(['leader', 'follower'] as const)('a %s with a throttled rate', (ro
     expect(catchUpMs(role, RATE, '')).toBeLessThan(1000);
     expect(catchUpMs(role, RATE, '1:1,1:2,1:3')).toBeLessThan(1000);
   });
+});
+
+it('a leader with a throttled rate does not throttle consumers', () => {
+  const sim = new SimBroker();
+  const connection = sim.connect();
+  createSimTopic(sim, connection, 't', 1, { 'leader.replication.throttled.replicas': '*' });
+  const configs = [{ name: 'leader.replication.throttled.rate', configOperation: 0, value: '1' }];
+  const resources = [{ resourceType: BROKER, resourceName: '', configs }];
+  sim.request(connection, 'IncrementalAlterConfigs', 1, { resources });
+  produce(sim, connection, 't', 0, batchOf(['a']));
+  for (let i = 0; i < 3; i++) expect(valuesOf(fetch(sim, connection, 't', 0, 0))).toEqual(['a']);
 });

@@ -70,6 +70,7 @@ it('a new leader returns no end offset until its high watermark has reached its 
   cluster.runUntil(() => cluster.log(2).logEndOffset === 2, 'the record on broker 2');
   cluster.stopCleanly(1);
   cluster.runUntil(() => cluster.replica(2)!.leaderId === 2, 'the new leader');
+  for (const { sim } of cluster.nodes) expect(sim.broker.controller.uncleanElectionCount).toBe(0);
   const list = (version: number, timestamp: number, replicaId = -1) => {
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp }] }];
     const response = requestNode(cluster, 2, 'ListOffsets', version, { replicaId, topics });

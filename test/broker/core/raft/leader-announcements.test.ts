@@ -1,6 +1,7 @@
 /** How a replica handles BeginQuorumEpoch and EndQuorumEpoch, and messages from another metadata history. */
 import { describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
+import { markBefore } from '../../../../src/broker/core/raft/history/fork.ts';
 import { localStamp } from '../../../../src/broker/core/raft/history/origin.ts';
 import type { ReplicaStamp } from '../../../../src/broker/core/raft/history/replica-stamp.ts';
 import type { RaftRequest } from '../../../../src/broker/core/raft/raft-message.ts';
@@ -142,4 +143,12 @@ describe('a replica that hears of another metadata history', () => {
     effectsOf(q, q.follower, stamped(q.follower, { committed, last: null }));
     expect(knownLeaderId(q.follower.raft!) === 9).toBe(isAccepted);
   });
+});
+
+it('a snapshot identifies its last record, and no earlier one', () => {
+  const { follower } = quorum();
+  follower.takeSnapshot();
+  follower.trimLog();
+  expect(markBefore(follower.raft!, 3)).toEqual({ offset: 2, epoch: 1, fingerprint: null });
+  expect(markBefore(follower.raft!, 2)).toBeNull();
 });

@@ -36,6 +36,17 @@ describe('a leader', () => {
     expect(advance(leader)).toBe(105);
   });
 
+  it('a follower stays in the ISR while each fetch reaches the log end of its previous fetch', () => {
+    const leader = newLeader({ ...STATE, isr: [1, 2] });
+    const follower = leader.find(2)!;
+    for (let i = 0; i <= 4; i++)
+      leader.onFollowerFetch(follower, 100 + i, 0, 9, 101 + i, i * LAG_MS);
+    expect(leader.proposeShrink(105, LAG_MS, 4 * LAG_MS)).toBeNull();
+    expect(leader.proposeShrink(105, LAG_MS, 4 * LAG_MS + 1)).toMatchObject({
+      isr: [{ brokerId: 1 }],
+    });
+  });
+
   it('the leader commits nothing with fewer in-sync replicas than the minimum', () => {
     const leader = newLeader({ ...STATE, isr: [1] });
     expect(advance(leader, 2, LAG_MS + 1)).toBe(50);

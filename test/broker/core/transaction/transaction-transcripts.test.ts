@@ -196,7 +196,15 @@ class Player {
 }
 
 describe('transaction coordinator', () => {
-  for (const name of ['init', 'end', 'end-without-bump', 'states', 'failover', 'admin']) {
+  for (const name of [
+    'init',
+    'end',
+    'end-without-bump',
+    'rotation',
+    'states',
+    'failover',
+    'admin',
+  ]) {
     it(`transcript ${name}`, () => {
       const player = new Player();
       runTranscript(
