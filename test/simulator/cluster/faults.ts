@@ -4,6 +4,7 @@
  */
 import type { Agent } from './clients/agent.ts';
 import { changeVoter } from './clients/movers.ts';
+import { damageFiles, untilRepaired } from './damage.ts';
 import { readTree, removeTree, settledTree, type Tree, writeTree } from './files.ts';
 import type { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';
@@ -12,6 +13,10 @@ import { type Fault, LONG_RETENTION_MS } from './world.ts';
 
 const BURST_MS = 120;
 const SKEWS_MS = [-600_000, -3000, 3000, 2 * LONG_RETENTION_MS, 2 * LONG_RETENTION_MS];
+
+/** The faults that remove nothing from a disk. */
+const HARMLESS: readonly Fault[] = ['kill', 'shutdown', 'pause', 'partition', 'oneWayPartition'];
+const TOPIC_IDS = /(?<!__cluster_metadata-0)\/(partition\.metadata|topic-id-checkpoint)$/;
 
 type Backup = {
   readonly atMs: number;
@@ -44,6 +49,10 @@ export class Faults {
     const first = stage.pick(world.faults);
     if (first === 'backup') {
       this.useBackup();
+      return;
+    }
+    if (first === 'damage') {
+      this.damage();
       return;
     }
     const isCareful = world.faults.includes('wipe') && prng.chance(0.4);
@@ -99,7 +108,8 @@ export class Faults {
         this.crashTogether();
         break;
       case 'wipe':
-        this.wipe(nodeId);
+        if (prng.chance(0.2)) this.loseTopicIds(nodeId);
+        else this.wipe(nodeId);
         break;
       case 'diskError':
         if (isUp) this.breakDisk(nodeId);
@@ -117,7 +127,9 @@ export class Faults {
       case 'oneWayPartition':
         this.cutOff(nodeId, fault === 'oneWayPartition');
         break;
+      // These have rounds of their own.
       case 'backup':
+      case 'damage':
         break;
     }
   }
@@ -208,6 +220,41 @@ export class Faults {
     if (!roots.includes(world.metadataLogDir) || !world.controllerIds.includes(nodeId)) return;
     this.mayLoseMetadata = false;
     stage.reached.add('a voter loses its metadata');
+  }
+
+  /** Removes the topic ids of a node's partitions, which turns their directories into stray ones. */
+  private loseTopicIds(nodeId: number): void {
+    const { stage } = this;
+    const { machines, directories } = stage;
+    stage.note(`node ${nodeId} loses its topic ids`);
+    const fault = (): void => {
+      machines.kill(nodeId);
+      const tree = settledTree(machines.disk(nodeId), directories);
+      this.replaceFiles(nodeId, new Map([...tree].filter(([path]) => !TOPIC_IDS.test(path))));
+    };
+    stage.destroy('flushed', fault, nodeId);
+  }
+
+  /** Damages files of one node of a whole cluster. The judge excuses nothing, because the other replicas are sound. */
+  private damage(): void {
+    const { stage, operator } = this;
+    const { prng, world } = stage;
+    this.settle();
+    this.mayLoseMetadata = true;
+    const nodeId = stage.pick(world.nodeIds);
+    const moment = stage.pick(['running', 'kill', 'shutdown'] as const);
+    if (moment !== 'running') this.stop(nodeId, moment);
+    stage.isDamaged = true;
+    damageFiles(stage, nodeId, { moment, mayLoseMetadata: this.mayLoseMetadataOf(nodeId) });
+    this.mayLoseMetadata = false;
+    const harmless = world.faults.filter((it) => HARMLESS.includes(it));
+    if (harmless.length > 0 && prng.chance(0.5)) this.strike(stage.pick(harmless));
+    stage.runFor(prng.below(stage.pick([300, 4000])));
+    this.end();
+    operator.recover();
+    stage.waitFor(untilRepaired(stage, nodeId), RECOVERY_MS);
+    stage.isDamaged = false;
+    operator.recover();
   }
 
   private mayLoseMetadataOf(nodeId: number): boolean {

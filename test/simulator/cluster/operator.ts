@@ -90,6 +90,17 @@ export class Operator {
       return this.findUnhealthy();
     }, RECOVERY_MS);
     stage.isolated.clear();
+    if (!stage.isDamaged) this.inspectRecreated();
+  }
+
+  /** The recreated topic may be gone before the last checks, so the judge sees its replicas after each recovery. */
+  private inspectRecreated(): void {
+    const { stage } = this;
+    const topic = this.image.topicsByName.get('recreated');
+    if (topic === undefined) return;
+    const ledger = stage.judge.ledger(topic.name, topic.topicId, 0);
+    for (const copy of stage.readDisks().of(ledger.name).copies)
+      if (topic.partitions[0]!.isr.includes(copy.nodeId)) ledger.checkOwnership(copy);
   }
 
   findUnhealthy(): string | undefined {

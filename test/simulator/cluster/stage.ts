@@ -36,6 +36,8 @@ export class Stage extends Choices {
   readonly isolated: Set<number> = new Set();
   /** The nodes whose disks have returned an error since they started. Only these may halt. */
   readonly failing: Set<number> = new Set();
+  /** Whether a node has damaged files that it may not have repaired yet. */
+  isDamaged = false;
   /** When the last burst of requests began. */
   burstAtMs = 0;
   private readonly leaderships: Leaderships = new Leaderships();
@@ -123,20 +125,21 @@ export class Stage extends Choices {
     return this.lastLogged.get(kind)!.nodeId;
   }
 
-  readDisks(): Disks {
+  /** The directories of the node `unidentifiedId` have lost their topic ids. */
+  readDisks(unidentifiedId = -1): Disks {
     const { machines, directories } = this;
     const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
     const byNode = new Map(this.world.brokerIds.map((nodeId) => [nodeId, files(nodeId)]));
-    return new Disks(byNode, machines.store?.objects ?? new Map());
+    return new Disks(byNode, machines.store?.objects ?? new Map(), unidentifiedId);
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */
-  destroy(kind: 'unflushed' | 'flushed', fault: () => void): void {
+  destroy(kind: 'unflushed' | 'flushed', fault: () => void, unidentifiedId = -1): void {
     // The clients first take the responses that the brokers have sent.
     this.machines.deliverDue();
     const before = this.readDisks();
     fault();
-    const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
+    const rewound = this.judge.onFault(before, this.readDisks(unidentifiedId), kind === 'flushed');
     for (const name of rewound)
       this.reached.add(name.startsWith('__') ? 'internal state is lost' : 'records are lost');
   }

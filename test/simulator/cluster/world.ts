@@ -36,6 +36,7 @@ const FAULTS = [
   'clockJump',
   'partition',
   'oneWayPartition',
+  'damage',
 ] as const;
 
 export type Work = (typeof WORK)[number];
@@ -122,6 +123,9 @@ const GROUP_TIMEOUTS: Properties = {
   ),
 };
 
+/** The simulated disk has no page cache that would hide damage from a reader. */
+const SCRUBBING: Properties = { 'odradek.scrub.interval.ms': '3000', 'odradek.read.trust.ms': '0' };
+
 const AUTHORIZER: Properties = {
   ...SECURE_NODES,
   'connections.max.reauth.ms': '0',
@@ -138,8 +142,9 @@ export function drawWorld(prng: Prng): World {
   const controllerIds = nodeIds.filter((id) => roles[id - 1]!.includes('c'));
   const work = new Set(choices.some(WORK));
   if (controllerIds.length === 1) work.delete('voterChanges');
-  const faults = choices.some(FAULTS);
   const replicationFactor = Math.min(brokerIds.length, choices.pick([1, 2, 2, 3, 3, 3]));
+  // Without a second replica, damaged records stay unreadable until an operator gives them up.
+  const faults = choices.some(FAULTS).filter((it) => it !== 'damage' || replicationFactor > 1);
   const logDirs = ['/data', '/data2', '/data3'].slice(0, choices.pick([1, 1, 2, 3]));
   const world = {
     nodeIds,
@@ -153,7 +158,7 @@ export function drawWorld(prng: Prng): World {
     hasTier: prng.chance(0.25),
     hasTinySegments: prng.chance(0.85),
     work,
-    faults: faults.length > 0 ? faults : [choices.pick(FAULTS)],
+    faults: faults.length > 0 ? faults : ['outage' as const],
   };
   return { ...world, topics: drawTopics(prng, world), properties: drawProperties(prng, world) };
 }
@@ -213,6 +218,7 @@ function drawProperties(prng: Prng, world: Outline): Properties {
       ? { ...TIERED_BROKER, ...internal('rlmm.config.remote.log.metadata.topic') }
       : {}),
     ...(world.work.has('acls') ? AUTHORIZER : {}),
+    ...(world.faults.includes('damage') ? SCRUBBING : {}),
     ...sometimes(0.9, SHORT_TIMEOUTS),
     ...sometimes(0.15, SECURE_NODES),
     ...sometimes(0.2, { 'odradek.flush.before.ack': 'true' }),

@@ -48,7 +48,8 @@ export class Consumer {
       if (options.stopsAtEnd === true && this.position >= leader.ledger.toldEndOffset) return;
       const nodeId = this.nearId < 0 ? leader.nodeId : this.nearId;
       const data = yield* this.fetch(leader, nodeId);
-      if (!agent.stage.judge.isTierLost)
+      const { judge, isDamaged } = agent.stage;
+      if (!judge.isTierLost && !(isDamaged && data?.errorCode === ErrorCode.CORRUPT_MESSAGE))
         checkErrorCode(leader.ledger.name, nodeId, data?.errorCode);
       if (data?.errorCode === ErrorCode.NONE) {
         this.take(leader, nodeId, data);

@@ -52,8 +52,10 @@ const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
 export class Disks {
   private readonly byName: Map<string, Stored> = new Map();
 
-  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files) {
-    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files);
+  /** "Any other directory with records but no topic id becomes stray", as do those of the node `unidentifiedId`. */
+  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files, unidentifiedId = -1) {
+    for (const [nodeId, files] of filesByNode)
+      this.addNode(nodeId, files, nodeId !== unidentifiedId);
     for (const [key, bytes] of objects) {
       const [, topic, index] = OBJECT.exec(key) ?? [];
       // The manifest is uploaded last.
@@ -77,17 +79,17 @@ export class Disks {
     return stored;
   }
 
-  private addNode(nodeId: number, files: Files): void {
+  private addNode(nodeId: number, files: Files, hasTopicIds: boolean): void {
     const directories = new Map<string, { name: string; batches: Batch[] }>();
     for (const [path, bytes] of files) {
       const [, directory, name] = SEGMENT.exec(path) ?? [];
-      if (directory !== undefined && name !== undefined) {
-        if (name.startsWith('__cluster_metadata')) continue;
+      if (name?.startsWith('__cluster_metadata')) continue;
+      if (hasTopicIds && directory !== undefined && name !== undefined) {
         if (!directories.has(directory)) directories.set(directory, { name, batches: [] });
         directories.get(directory)!.batches.push(...readBatches(bytes).batches);
         continue;
       }
-      const [, asideName] = SET_ASIDE.exec(path) ?? OTHER_DIRECTORY.exec(path) ?? [];
+      const [, asideName = name] = SET_ASIDE.exec(path) ?? OTHER_DIRECTORY.exec(path) ?? [];
       if (asideName === undefined) continue;
       for (const { records } of readBatches(bytes).batches)
         for (const { id } of records) this.of(asideName).aside.add(id);

@@ -183,6 +183,7 @@ export class Ledger {
         if (isKept(told) || this.mayBeDeleted(told) || this.mayBeCleaned(told)) continue;
         this.fail(`node ${copy.nodeId} lacks ${told.record.id} at ${told.offset}`);
       }
+      this.checkOwnership(replica);
       this.checkOrder(replica);
     }
     // The files of a replica that a reassignment has removed are deleted, whatever they hold.
@@ -194,11 +195,16 @@ export class Ledger {
     }
   }
 
+  /** Checks that a replica holds no record of an earlier topic of the same name. */
+  checkOwnership({ batches, nodeId }: Copy): void {
+    for (const { id } of batches.flatMap(({ records }) => records))
+      if (!this.sent.has(id)) this.fail(`node ${nodeId} holds the foreign record ${id}`);
+  }
+
   private checkOrder({ batches, nodeId }: Copy): void {
     const lastOrders = new Map<object, number>();
     for (const { id, offset } of batches.flatMap(({ records }) => records)) {
-      const record =
-        this.sent.get(id) ?? this.fail(`node ${nodeId} holds the foreign record ${id}`);
+      const record = this.sent.get(id)!;
       if (record.order <= (lastOrders.get(record.session) ?? -1))
         this.fail(`node ${nodeId} holds ${id} at ${offset} twice, or after a later record`);
       lastOrders.set(record.session, record.order);

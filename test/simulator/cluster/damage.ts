@@ -1,0 +1,58 @@
+/** Damages the files of one node, in the ways that the manual promises to detect (docs/operating/disk-damage.md). */
+import { DAMAGE_KINDS, damageFile, HEADER_FIELDS, type HeaderField } from '../file-damage.ts';
+import { filesOf, readTree } from './files.ts';
+import type { Stage } from './stage.ts';
+
+const PARTITION = String.raw`^/[^/]+/(?!__cluster_metadata)[^/.]+-\d+/`;
+const IN_PARTITIONS = [
+  ...Array(3).fill(String.raw`\d+\.log`),
+  ...['index', 'timeindex', 'txnindex', 'snapshot'].map((suffix) => String.raw`\d+\.${suffix}`),
+  'leader-epoch-checkpoint',
+  'partition.metadata',
+].map((name) => new RegExp(`${PARTITION}${name}$`));
+const CHECKPOINTS = /^\/[^/]+\/([\w-]+-checkpoint|\.kafka_cleanshutdown)$/;
+const METADATA = /\/__cluster_metadata-0\/[^/]+$/;
+const COMPACTED = /\/(compacted|__\w+)-\d+\//;
+
+export type DamageScope = {
+  /** A node reads its checkpoints and its metadata only at startup, so a running one would keep their damage. */
+  readonly moment: 'running' | 'kill' | 'shutdown';
+  readonly mayLoseMetadata: boolean;
+};
+
+/** Damages one file, or all files of one kind. */
+export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): void {
+  const disk = stage.machines.disk(nodeId);
+  const paths = [...filesOf(readTree(disk, stage.directories)).keys()];
+  const atStartup = scope.mayLoseMetadata ? [CHECKPOINTS, METADATA, METADATA] : [CHECKPOINTS];
+  const pattern = stage.pick([...IN_PARTITIONS, ...(scope.moment === 'running' ? [] : atStartup)]);
+  const candidates = stage.shuffled(paths.filter((path) => pattern.test(path)));
+  const isWidespread = pattern !== METADATA && stage.prng.chance(0.3);
+  for (const path of candidates.slice(0, isWidespread ? Infinity : 1)) {
+    const field = path.endsWith('.log') ? pickField(stage, path, scope) : undefined;
+    const what = damageFile(disk, path, stage.pick(DAMAGE_KINDS), stage.prng, field);
+    if (what !== null) stage.note(`node ${nodeId}: ${what}`);
+  }
+}
+
+/** Leaves out the two fields whose damage the manual lists as undetectable in some logs. */
+function pickField(stage: Stage, path: string, { moment }: DamageScope): HeaderField {
+  const fields = (Object.keys(HEADER_FIELDS) as HeaderField[]).filter(
+    (field) =>
+      (field !== 'baseOffset' || !COMPACTED.test(path)) &&
+      (field !== 'leaderEpoch' || moment === 'shutdown'),
+  );
+  return stage.pick(fields);
+}
+
+/** Returns a condition for `waitFor`: the node has scrubbed all its logs since this call, and has repaired them. */
+export function untilRepaired(stage: Stage, nodeId: number): () => string | undefined {
+  const { broker } = stage.machines.node(nodeId).sim;
+  const { scrubber } = broker.logs.soundness;
+  const passCount = scrubber.progress.passCount + (scrubber.progress.ratio === null ? 1 : 2);
+  return () => {
+    if (stage.world.brokerIds.includes(nodeId) && scrubber.progress.passCount < passCount)
+      return `node ${nodeId} has not scrubbed its logs`;
+    return [...broker.findings.values()].find(({ cause }) => cause === 'recordsDamaged')?.sentence;
+  };
+}
