@@ -332,3 +332,13 @@ it('a deleted topic does not make a shutdown unclean, even if Apache Kafka has l
   sim.revive();
   expect(sim.linesWith(UNCLEAN)).toEqual([]);
 });
+
+it('a leader serves the records around an accepted gap, although an old index file describes the gap', () => {
+  const sim = soleReplica();
+  sim.runUntil(() => logOf(sim).flush.isIdle);
+  cutSegment(sim.disk, 1);
+  sim.restart('process', { 'odradek.read.trust.ms': '0', 'odradek.scrub.interval.ms': '100' });
+  sim.runFor(1000);
+  expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 1))).toEqual(['c']);
+  expect(causesOf(sim)).toEqual(['recordsMissing']);
+});

@@ -74,7 +74,9 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
       // A truncation into a gap leaves the log end offset beyond the last batch.
       if (!isClosed || endOffset <= log.logStartOffset) return true;
       if (covers(log.gaps, startOffset, endOffset)) return true;
-      if (segment.indexesRecordsFrom(startOffset, endOffset)) return false;
+      // Until the segment is flushed, its index files may still describe what recovery has removed.
+      if (segment.isFlushedWhole && segment.indexesRecordsFrom(startOffset, endOffset))
+        return false;
       const known = [{ startOffset: 0, endOffset: log.cleanedEndOffset }, ...log.expectedGaps];
       return log.config.cleanupCompact || covers(known, startOffset, endOffset);
     },
