@@ -177,7 +177,7 @@ export class SimCluster {
     for (const node of this.nodes) {
       if (!node.isUp) continue;
       const deadlineMs = node.sim.tick();
-      nextMs = Math.min(nextMs, Math.max(deadlineMs, clock.nowMs + 1));
+      nextMs = Math.min(nextMs, Math.max(Math.ceil(deadlineMs), clock.nowMs + 1));
     }
     clock.nowMs = Math.min(nextMs, Math.max(this.events.nextAtMs, clock.nowMs + 1));
   }

@@ -9,7 +9,8 @@ import type { SharePartitionState } from '../../../src/broker/core/share-partiti
 import type { Log } from '../../../src/broker/log/log.ts';
 import { checkGroupInvariants } from './group-invariants.ts';
 
-export function checkStateInvariants(broker: Broker): void {
+/** `areGroupsWhole` is false if `__consumer_offsets` may have an offset gap, which can leave any state behind. */
+export function checkStateInvariants(broker: Broker, areGroupsWhole = true): void {
   for (const { log } of broker.partitions.values()) {
     if (log === null || log.isOffline) continue;
     try {
@@ -22,7 +23,8 @@ export function checkStateInvariants(broker: Broker): void {
   for (const { state } of broker.sharePartitions.values())
     if (state !== null) checkDeliveries(state);
   for (const { activeCore } of broker.groups['shards'].all())
-    if (activeCore !== null) checkGroupInvariants(activeCore['hard'], activeCore['soft']);
+    if (activeCore !== null && areGroupsWhole)
+      checkGroupInvariants(activeCore['hard'], activeCore['soft']);
 }
 
 /** This runs for every log after every tick, so it builds no array or message unless a check fails. */

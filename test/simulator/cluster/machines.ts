@@ -110,7 +110,7 @@ export class Machines extends SimCluster {
       const deadlineMs = sim.tick();
       const idleMs = sim.net.hasUnsent ? 1 : IDLE_MS_MAX;
       const diskMs = this.disk(nodeId).nextDueAt;
-      this.dueAtMs[nodeId] = Math.min(deadlineMs, diskMs, this.clock.nowMs + idleMs);
+      this.dueAtMs[nodeId] = Math.min(Math.ceil(deadlineMs), diskMs, this.clock.nowMs + idleMs);
     } catch (error) {
       if (!(error instanceof HaltError)) throw error;
       this.kill(nodeId);

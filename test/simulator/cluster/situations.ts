@@ -13,6 +13,7 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'recovery drops a torn batch': /^Loading .*was truncated at byte/,
   'a partition is in two log directories': /has the name of a log in another log directory/,
   'a follower starts from the tier': /^replicating from the end of a remote segment/,
+  'damaged records are fetched from another replica': /^Repaired \S+\.log/,
   'a damaged index is rebuilt': /is damaged: .*rebuilding it/,
   'a directory becomes stray': /marking it as stray/,
 };

@@ -167,7 +167,8 @@ export class Stage extends Choices {
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
     if (!node.isUp) return;
-    if (this.machines.clock.ticks % TICKS_BETWEEN_CHECKS === 0) checkStateInvariants(sim.broker);
+    if (this.machines.clock.ticks % TICKS_BETWEEN_CHECKS === 0)
+      checkStateInvariants(sim.broker, this.judge.groups.isWhole);
     this.leaderships.check(node);
     if (sim.skewMs <= 0) return;
     for (const { topic, topicId, partitionIndex, leaderId } of sim.broker.partitions.values()) {

@@ -26,6 +26,8 @@ export type OffsetRead = {
 export const tagOf = (offset: number): string => `<commit ${offset}>`;
 
 export class Groups {
+  /** False once every replica has lost records of `__consumer_offsets`. */
+  isWhole = true;
   private readonly court: Court;
   private readonly transactions: Transactions;
   /** By group and partition. */
@@ -103,6 +105,7 @@ export class Groups {
           .filter((record) => record.offset < endOffset)
           .flatMap(({ value }) => value?.match(/<commit \d+>/) ?? []),
       );
+    this.isWhole = false;
     const [held, left] = [tagsIn(before, Infinity), tagsIn(after, offset)];
     for (const commits of this.commits.values()) {
       if (!commits.some((it) => held.has(tagOf(it.offset)))) continue;
