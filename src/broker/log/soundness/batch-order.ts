@@ -42,6 +42,8 @@ export type OrderFault = {
 };
 
 const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
+/** No rollback of the metadata undoes this many elections of one partition. */
+const EPOCH_STEP_MAX = 0xffff;
 
 export function nextHeaderAt(buffer: Buffer, at: number): NextHeader {
   return { baseOffset: baseOffset(buffer, at), leaderEpoch: partitionLeaderEpoch(buffer, at) };
@@ -137,10 +139,15 @@ export class BatchOrder {
     const cachedAfter = bounds.epochAt(Math.max(last + 1, next?.baseOffset ?? 0));
     const after = next?.leaderEpoch ?? (bounds.areEpochsStale ? -1 : cachedAfter);
     if (leaderEpoch < -1) return true;
-    // A leader whose metadata was rolled back writes lower epochs, so a step down alone proves nothing.
+    // A leader whose metadata was rolled back writes lower epochs, and drops the higher ones from the cache. A batch that is
+    // out of order must therefore also have sound neighbors, and an epoch that a flipped bit or garbage explains.
     const isOutOfOrder = leaderEpoch < before || leaderEpoch > after;
-    const areNeighborsRight = cached < 0 ? before === after : after === cachedAfter;
-    if (isOutOfOrder && areNeighborsRight && before <= after && after >= 0) return true;
+    const areNeighborsRight =
+      cached < 0 ? before === after : this.agreesWithCache && after === cachedAfter;
+    const flipped = leaderEpoch ^ (cached < 0 ? after : cached);
+    const isExplained = (flipped & (flipped - 1)) === 0 || leaderEpoch - after > EPOCH_STEP_MAX;
+    if (isOutOfOrder && areNeighborsRight && isExplained && before <= after && after >= 0)
+      return true;
     if (!bounds.doubtsEpochs || cached < 0 || leaderEpoch === -1) return false;
     return this.agreesWithCache && after === cachedAfter && bounds.epochAt(last) === cached;
   }

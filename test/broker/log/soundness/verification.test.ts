@@ -1,10 +1,15 @@
 /** What a log verifies before it relies on a file, and the scrubber. */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
+import {
+  setBaseOffset,
+  setPartitionLeaderEpoch,
+} from '../../../../src/protocol/records/record-batch.ts';
 import { batchPositions, flipBits } from '../../../simulator/file-damage.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
@@ -77,6 +82,19 @@ describe('recovery', () => {
     expect([...readValues(disk, manager, log).keys()]).toEqual([0, 1, 3, 4, 5, 7, 8, 9]);
   });
 
+  it('recovery tells a gap that a follower has copied from a damaged base offset of the last batch', () => {
+    const { disk, manager, log } = written(4);
+    const batch = batchOf(['after a gap']);
+    setBaseOffset(batch, 0, 6);
+    setPartitionLeaderEpoch(batch, 0, 0);
+    log.appendAsFollower(batch, WALL_MS);
+    settle(disk, manager);
+    expect(reopen(disk).log.logEndOffset).toBe(7);
+    const damaged = written(5).disk;
+    flipBits(damaged, `${FIRST}.log`, positionOf(damaged, 4) + 7, 2);
+    expect(reopen(damaged).log.logEndOffset).toBe(4);
+  });
+
   it('the rebuild of a missing index keeps the batches after a damaged one', () => {
     const { disk, manager } = written(30);
     manager.closeCleanly();
@@ -106,6 +124,17 @@ describe('a check before use', () => {
     opened.manager.cleanUp(WALL_MS + 1015);
     expect(opened.log.logStartOffset).toBeGreaterThan(0);
   });
+
+  it.each([[[0, 1, 2, 3, 4, 3, 3]], [[1, 1, 4, 2, 2]]])(
+    'the epochs %j of a metadata rollback are not damage',
+    (epochs) => {
+      const { disk, manager, log } = written(0);
+      for (const epoch of epochs) log.appendAsLeader(batchOf(['value']), epoch, WALL_MS);
+      settle(disk, manager);
+      log.tail.clear();
+      expect(readValues(disk, manager, log).size).toBe(epochs.length);
+    },
+  );
 
   it('a damaged base offset does not move the place of a truncation', () => {
     const { disk, manager, log } = written(10);

@@ -1,6 +1,9 @@
 /** How replicas repair damaged records from each other, and what readers get meanwhile. */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
+import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { damageFile } from '../../../simulator/file-damage.ts';
@@ -60,6 +63,17 @@ describe('a repair', () => {
     cluster.restart(3);
     cluster.awaitRepairs(1);
     cluster.expectComplete(1);
+  });
+
+  it("a broker's facts have the scrubber's progress, and the damage that it has found", () => {
+    const cluster = filled(1);
+    const { broker } = cluster.node(1).sim;
+    const factsOf = () => factsPage(broker, FIRST_PAGE, broker.nowMs, broker.wallMs);
+    cluster.flipAt(1, 2);
+    cluster.runUntil(() => (factsOf().scrub?.ratio ?? 0) > 0, 'a pass in progress');
+    cluster.scrub(1);
+    expect(factsOf().scrub).toEqual({ ratio: null, endedAgoMs: 0 });
+    expect(factsOf().findings).toMatchObject([{ cause: 'recordsDamaged', topic: 't' }]);
   });
 
   it('a transaction whose marker is damaged is not shown to a read_committed consumer', () => {
