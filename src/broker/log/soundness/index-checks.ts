@@ -55,14 +55,14 @@ export class TimeIndexCheck {
     this.maxTimestamp = Math.max(this.maxTimestamp, maxTimestamp);
   }
 
-  /** Returns the first wrong one of the first `count` entries, or null. A closed segment's last entry is its maximum. */
-  findFault(count: number, isClosed: boolean): string | null {
+  /** Returns the first wrong one of the first `count` entries, or null. `knownMax` is the segment's largest timestamp. */
+  findFault(count: number, knownMax: number): string | null {
     const { index, entry, maxTimestamp } = this;
     if (entry < count) {
       const [timestamp, offset] = [index.timestampAt(entry), index.offsetAt(entry)];
       return `time index entry ${entry} has timestamp ${timestamp} for offset ${offset}, which does not match the log`;
     }
-    return isClosed && index.lastTimestamp !== maxTimestamp
+    return knownMax < maxTimestamp
       ? `the time index lacks the largest timestamp, ${maxTimestamp}`
       : null;
   }

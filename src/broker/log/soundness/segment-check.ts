@@ -154,7 +154,7 @@ class StoredIndexes {
   readonly offsets: OffsetIndexCheck;
   readonly times: TimeIndexCheck;
   private readonly aborted: TransactionIndex;
-  private readonly isClosed: boolean;
+  private readonly maxTimestamp: number;
   private readonly counts: { offsets: number; times: number; aborted: number };
   private readonly unordered: IndexFault[] = [];
 
@@ -164,7 +164,9 @@ class StoredIndexes {
     this.times = new TimeIndexCheck(timeIndex);
     this.aborted = txnIndex;
     const isWritten = sizeBytes === segment.sizeBytes;
-    this.isClosed = isWritten && segment !== log.segments.active;
+    const isClosed = isWritten && segment !== log.segments.active;
+    // The index gets the largest timestamp only when the segment is closed.
+    this.maxTimestamp = isClosed ? timeIndex.lastTimestamp : segment.maxTimestamp;
     const counts = { offsets: offsetIndex.count, times: timeIndex.count, aborted: txnIndex.count };
     this.counts = counts;
     if (!isWritten) {
@@ -173,7 +175,7 @@ class StoredIndexes {
       while (counts.times > 0 && timeIndex.offsetAt(counts.times - 1) >= endOffset) counts.times--;
     }
     // Loading an index drops its entries from the first one that is out of order.
-    if (!segment.isFlushedWhole || !this.isClosed || sizeBytes === 0) return;
+    if (!segment.isFlushedWhole || !isClosed || sizeBytes === 0) return;
     const what = 'is missing or not greater than the previous entry';
     if (offsetIndex.entries.fileIsStale)
       this.unordered.push({
@@ -209,7 +211,7 @@ class StoredIndexes {
     const { counts } = this;
     const reasons: [string, string | null][] = [
       [INDEX_SUFFIX, this.offsets.findFault(counts.offsets)],
-      [TIME_INDEX_SUFFIX, this.times.findFault(counts.times, this.isClosed)],
+      [TIME_INDEX_SUFFIX, this.times.findFault(counts.times, this.maxTimestamp)],
       [TXN_INDEX_SUFFIX, abortFault],
     ];
     return reasons.flatMap(([suffix, reason]) => {

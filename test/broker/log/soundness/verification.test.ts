@@ -136,6 +136,17 @@ describe('a check before use', () => {
     },
   );
 
+  it("a search by time finds the newest record although the active segment's time index has lost its end", () => {
+    const { disk, manager } = written(10);
+    manager.closeCleanly();
+    disk.writeFileAtomic(
+      `${FIRST}.timeindex`,
+      disk.readFile(`${FIRST}.timeindex`)!.subarray(0, 12),
+      true,
+    );
+    expect(reopen(disk).log.findOffsetByTimestamp(WALL_MS + 9)).toMatchObject({ offset: 9 });
+  });
+
   it('a damaged base offset does not move the place of a truncation', () => {
     const { disk, manager, log } = written(10);
     flipBits(disk, `${FIRST}.log`, positionOf(disk, 5) + 7, 0x40);
