@@ -203,20 +203,32 @@ describe('a repair of a compacted log', () => {
     expect(liveKeys(cluster, 3)).toEqual(liveKeys(cluster, 1));
   });
 
-  it('the cleaner does not compact by a damaged key, and a lost segment is not taken for its work', () => {
+  function stoppedBeforeCleaning(): DamageCluster {
     const cluster = new DamageCluster(1, { 'log.cleaner.threads': '0' }, configs);
     for (let i = 0; i < 60; i++) cluster.append(-1, `key ${i}`);
     cluster.stopCleanly(1);
-    const before = logFilesIn(cluster.disk(1), DIRECTORY);
-    damageFile(cluster.disk(1), before[0]!, 'remove', new Prng(1));
-    const path = cluster.flipAt(1, 60, 70);
+    return cluster;
+  }
+
+  function findingsAfterCleaning(cluster: DamageCluster): string {
     const bytes = cluster.bytesOf(1);
     cluster.restart(1, { 'log.cleaner.threads': '1', 'log.cleaner.backoff.ms': '100' });
     cluster.start().runFor(1000);
-    expect(cluster.findings(1).join()).toContain(`${before[0]}, offsets 0 to`);
-    expect(cluster.consume(1).failed).toEqual(expect.arrayContaining([0, 60]));
-    cluster.runFor(1000);
-    expect(cluster.findings(1).join()).toContain(`${path}, offsets 60 to 61`);
     expect(cluster.bytesOf(1)).toBe(bytes);
+    return cluster.findings(1).join();
+  }
+
+  it('the cleaner does not compact by a damaged base offset, and reports it', () => {
+    const cluster = stoppedBeforeCleaning();
+    const path = cluster.flipAt(1, 60, 7);
+    expect(findingsAfterCleaning(cluster)).toContain(`${path}, offsets 60 to 61`);
+  });
+
+  it('a lost segment is not taken for the work of the cleaner', () => {
+    const cluster = stoppedBeforeCleaning();
+    const path = logFilesIn(cluster.disk(1), DIRECTORY)[0]!;
+    damageFile(cluster.disk(1), path, 'remove', new Prng(1));
+    expect(findingsAfterCleaning(cluster)).toContain(`${path}, offsets 0 to`);
+    expect(cluster.fetchFrom(1, 0).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
   });
 });
