@@ -5,7 +5,7 @@ import type {
   ExplanationKind,
   Reason,
 } from '../../broker/core/why/explanation.ts';
-import type { ScrubFacts } from '../../broker/core/why/node-facts.ts';
+import type { ScrubFacts } from '../../broker/core/why/scrub-facts.ts';
 
 /** An explanation of `odradek why`, or one that the console has derived from Kafka's or Connect's standard APIs. */
 export type Finding = Pick<Explanation, 'name' | 'sentence' | 'about'> & {

@@ -3,6 +3,7 @@ import type { DiagnosticsRequest } from '../../../protocol/describe-diagnostics.
 import type { DescribeQuorumResponsePartitionData } from '../../../protocol/generated/describe-quorum.ts';
 import type { GroupStatus } from '../group/group-status.ts';
 import type { Cause } from './explanation.ts';
+import type { ScrubFacts } from './scrub-facts.ts';
 import type { ClientFacts, DeliveryFacts, PartitionFacts, TransactionFacts } from './why-view.ts';
 
 export type TopicFacts = {
@@ -25,13 +26,6 @@ export type NodeFinding = {
   readonly topic?: string;
   /** The node that has the problem. In a page, only the quorum leader's findings about other voters have it. */
   readonly nodeId?: number;
-};
-
-export type ScrubFacts = {
-  /** The part of the running pass that is done, from 0 to 1. Null between passes. */
-  readonly ratio: number | null;
-  /** The time since the last pass ended, or null if none has. */
-  readonly endedAgoMs: number | null;
 };
 
 export type NodeFacts = {
