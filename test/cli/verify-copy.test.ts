@@ -16,6 +16,11 @@ type Cluster = { kafka: TestBroker; client: Client; admin: Admin };
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.now();
+const COMPACTION = [
+  ['cleanup.policy', 'compact'],
+  ['segment.ms', '1000'],
+  ['min.cleanable.dirty.ratio', '0'],
+] as const;
 let source: Cluster;
 let target: Cluster;
 
@@ -63,6 +68,13 @@ describe('a copy', () => {
     await target.admin.topics.createOne({ name: 'existing', partitions: 1 });
     expect(await mirror('existing')).toMatch(
       /^warning: your topic existing has retention.ms=604800000, .* keeps with retention.ms=-1/,
+    );
+  });
+
+  it('names the target in its advice to delete a topic, because the default broker may be the source', async () => {
+    for (const cluster of [source, target]) await write(cluster, 'twice', 'a=1');
+    await expect(mirror('twice')).rejects.toThrow(
+      `odradek topics delete twice -b ${target.kafka.bootstrapServers}`,
     );
   });
 
@@ -193,16 +205,46 @@ describe('mirror --verify', () => {
     );
   });
 
+  it.each([[[]], [['--repartition']]])(
+    'ignores what is written to the target after a copy with %j, but not a lost record',
+    async (options) => {
+      const name = `live${options.length}`;
+      await write(source, name, 'a=1 b=2 c=3 d=4 e=5 f=6');
+      await target.admin.topics.createOne({ name, partitions: 3 });
+      await mirror(name, ...options);
+      await write(target, name, 'a=7 b=7 c=7 d=7 e=7 f=7');
+      expect(await mirror(name, '--verify')).toBe(
+        `your topic ${name} was written after the copy, and those records are not compared\n` +
+          `verified 6 records of ${name}\n`,
+      );
+      const { partition } = (await target.kafka.records(name)).find((it) => it.key === 'a')!;
+      const { leaderId } = (await target.client.getTopic(name, false)).partitions[0]!;
+      await target.admin.offsets.deleteRecords([
+        { topic: name, partition, leaderId, beforeOffset: 1 },
+      ]);
+      await expect(mirror(name, '--verify')).rejects.toThrow(
+        `offset 0 of the source's ${name}-0 is missing in your copy`,
+      );
+    },
+  );
+
+  it('allows compaction to remove a copied record whose key the target has received again', async () => {
+    const name = 'overwritten';
+    await source.admin.topics.createOne({ name, partitions: 1, configs: [...COMPACTION] });
+    await write(source, name, 'a=1 b=1');
+    await mirror(name);
+    await write(target, name, 'b=2', NOW_MS + 2000);
+    await write(target, name, 'z=1', NOW_MS + 4000);
+    await target.kafka.time.advance('10m');
+    expect((await target.kafka.records(name)).map((it) => it.offset)).toEqual([0, 2, 3]);
+    expect(await mirror(name, '--verify')).toContain(`verified 2 records of ${name}`);
+  });
+
   it('allows for compaction, also with more keys than fit in memory', async () => {
-    const configs = [
-      ['cleanup.policy', 'compact'],
-      ['segment.ms', '1000'],
-      ['min.cleanable.dirty.ratio', '0'],
-    ] as const;
     const keys = [...'abcdefghijklmnop'];
     const entries = [1, 2].flatMap((value) => keys.map((key) => `${key}=${value}`)).join(' ');
     for (const name of ['compacted', 'stale']) {
-      await source.admin.topics.createOne({ name, partitions: 1, configs: [...configs] });
+      await source.admin.topics.createOne({ name, partitions: 1, configs: [...COMPACTION] });
       await write(source, name, entries);
     }
     await mirror('compacted');
@@ -233,7 +275,12 @@ describe('mirror --verify', () => {
       readSource,
       readCopy: (range: Range) => new RangeReader(target.client, copy!, [range]),
     };
-    const outcome = await compareByKey(comparison, { later: [], hasDeletions: false, keysMax: 2 });
+    const outcome = await compareByKey(comparison, {
+      later: [],
+      laterCopies: [],
+      hasDeletions: false,
+      keysMax: 2,
+    });
     expect(outcome?.difference).toBe(stale);
     expect(readSource.mock.calls.length).toBeGreaterThan(1);
   });

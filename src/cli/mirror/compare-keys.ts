@@ -17,6 +17,8 @@ import type { Range } from './topic-ranges.ts';
 export type KeyOptions = {
   /** The source's records after the copied ranges. They let compaction remove the copied records of their keys. */
   readonly later: readonly Range[];
+  /** The same for the target's records after the copy. */
+  readonly laterCopies: readonly Range[];
   /** Whether retention has deleted copied records from the source, so that the copy may have more keys. */
   readonly hasDeletions: boolean;
   readonly keysMax?: number;
@@ -24,7 +26,8 @@ export type KeyOptions = {
 
 /** The last record of a key. `content` is a digest of its value and headers, or null for a tombstone. */
 type Latest = Place & { readonly content: string | null };
-type KeyState = { readonly hash: number; source?: Latest; copy?: Latest; later?: Latest };
+type Side = 'source' | 'copy' | 'later' | 'laterCopy';
+type KeyState = { readonly hash: number } & Partial<Record<Side, Latest>>;
 
 /** The keys whose hash leaves this remainder. */
 type Share = { readonly modulus: number; readonly remainder: number };
@@ -42,16 +45,18 @@ export async function compareByKey(
     ['source', sources],
     ['copy', copies],
     ['later', options.later],
+    ['laterCopy', options.laterCopies],
   ] as const;
   const shares: Share[] = [{ modulus: 1, remainder: 0 }];
   for (;;) {
     const table = new KeyTable(shares, options.keysMax ?? KEYS_MAX);
     let [count, hasGaps] = [0, false];
     for (const [side, ranges] of sides) {
+      const isTarget = side === 'copy' || side === 'laterCopy';
       for (const range of ranges) {
-        const reader = side === 'copy' ? readCopy(range) : readSource(range);
+        const reader = isTarget ? readCopy(range) : readSource(range);
         for await (const record of reader.records()) {
-          table.add(side, record, side === 'copy' ? record : await mapper.map(record));
+          table.add(side, record, isTarget ? record : await mapper.map(record));
           if (side === 'source') count++;
         }
         hasGaps ||= reader.hasGaps;
@@ -76,7 +81,7 @@ class KeyTable {
     this.keysMax = keysMax;
   }
 
-  add(side: 'source' | 'copy' | 'later', record: FetchedRecord, mapped: MappedRecord): void {
+  add(side: Side, record: FetchedRecord, mapped: MappedRecord): void {
     // Compaction drops a record without a key.
     if (mapped.key === null) return;
     const keyDigest = digest('sha256', mapped.key);
@@ -90,8 +95,9 @@ class KeyTable {
   }
 
   findDifference(hasDeletions: boolean): string | null {
-    for (const { source, copy, later } of this.states.values()) {
+    for (const { source, copy, later, laterCopy } of this.states.values()) {
       if ((source?.content ?? null) === (copy?.content ?? null)) continue;
+      if (copy === undefined && laterCopy !== undefined) continue;
       if (copy === undefined) return `${sourceText(source!)} is missing in your copy`;
       if (source !== undefined)
         return `${copyText(copy)} differs from ${sourceText(source)}, the last record of its key`;

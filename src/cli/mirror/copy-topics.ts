@@ -84,7 +84,7 @@ export function copyTopics(words: readonly string[], options: CopyOptions): Prom
         waitMs,
         repartitions: options.repartition === true,
       };
-      for (const topic of topics) await checkTarget(target, topic, options.verify === true);
+      for (const topic of topics) await checkTarget(target, topic, options);
       await (options.verify === true ? verifyAll(job, topics) : copyAll(job, topics));
     }),
   );
@@ -144,7 +144,7 @@ function newSchemaCopier(options: CopyOptions): SchemaCopier | null {
 async function checkTarget(
   target: Client,
   original: MetadataResponseTopic,
-  verifies: boolean,
+  { verify: verifies, bootstrapServer, commandConfig }: CopyOptions,
 ): Promise<void> {
   const name = original.name!;
   const existing = (await target.fetchMetadata([name])).topics[0]!;
@@ -161,8 +161,12 @@ async function checkTarget(
   const partitions = existing.partitions.map(({ partitionIndex }) => partitionIndex);
   const { start, end } = await new Admin(target).offsets.bounds(existing, partitions);
   if (partitions.every((partition) => start.get(partition) === end.get(partition))) return;
+  // Without these options, the command would delete the topic of the default broker, which may be the source.
+  const cluster =
+    (bootstrapServer === undefined ? '' : ` -b ${bootstrapServer}`) +
+    (commandConfig === undefined ? '' : ` --command-config ${commandConfig}`);
   throw new UserError(
-    `your topic ${name} already has records: to replace them, first run odradek topics delete ${name}`,
+    `your topic ${name} already has records: to replace them, first run odradek topics delete ${name}${cluster}`,
   );
 }
 
@@ -189,12 +193,8 @@ async function copyTopic(job: MirrorJob, original: MetadataResponseTopic): Promi
     if (!(error instanceof KafkaError)) throw error;
     throw new UserError(`the copy of ${name} is incomplete: ${error.message}`);
   });
-  if (heldBack === null)
-    await writeReceipt(target, {
-      sourceTopicId: original.topicId,
-      isRepartitioned: repartitions,
-      ranges,
-    });
+  const receipt = { sourceTopicId: original.topicId, isRepartitioned: repartitions, ranges };
+  if (heldBack === null) await writeReceipt(target, receipt, targetPartitionCount);
   printLine(`copied ${counted(count, 'record')} of ${name}`);
   if (mapper.misplacedCount > 0) {
     const cause =

@@ -24,7 +24,7 @@ export async function runMirrorMaker(
   const [other] = Object.keys(others);
   if (paths.length > 1 || other !== undefined) {
     throw new UserError(
-      'to copy topics, name their cluster with --from; a properties file takes only --clusters and --log-level',
+      'to copy or verify topics, name their cluster with --from; a properties file takes only --clusters and --log-level',
     );
   }
   const path = paths[0]!;

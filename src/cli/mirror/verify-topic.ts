@@ -27,6 +27,9 @@ export type MirrorJob = {
 /** What is left of a copied range after retention has deleted `deletedCount` offsets, and the range that follows it. */
 type SourceRange = Range & { readonly deletedCount: number; readonly later: Range };
 
+/** A partition of the target: what the copy wrote, and what others have written since. */
+type CopyRange = Range & { readonly later: Range };
+
 /** The fetched bytes that the readers of a repartitioned copy share. */
 const FETCH_BYTES = 32 * 1024 * 1024;
 const PARTITION_BYTES_MAX = 1024 * 1024;
@@ -41,7 +44,7 @@ export async function verifyTopic(
   const own = await target.getTopic(name, false);
   const receipt = await readReceipt(target, name);
   const sources = await findSourceRanges(job, original, receipt);
-  const copies = await findStableRanges(target, own, EARLIEST_TIMESTAMP, job.waitMs);
+  const copies = await findCopyRanges(job, own, receipt);
   const repartitions = receipt?.isRepartitioned ?? job.repartitions;
   if (repartitions && sources.some((it) => it.deletedCount > 0))
     throw new UserError(
@@ -68,7 +71,7 @@ export async function verifyTopic(
       });
   let total = 0;
   for (const group of groups) {
-    const { count, difference } = await compare({ ...parts, ...group }, group.sources, isCompacted);
+    const { count, difference } = await compare({ ...parts, ...group }, isCompacted);
     if (difference !== null) throw new UserError(difference);
     total += count;
   }
@@ -76,10 +79,13 @@ export async function verifyTopic(
 }
 
 async function compare(
-  comparison: Comparison,
-  sources: readonly SourceRange[],
+  comparison: Omit<Comparison, 'sources' | 'copies'> & {
+    readonly sources: readonly SourceRange[];
+    readonly copies: readonly CopyRange[];
+  },
   isCompacted: boolean,
 ): Promise<Outcome> {
+  const { sources, copies } = comparison;
   const deleted = sources.find((it) => it.deletedCount > 0);
   let skipCount = 0;
   if (deleted !== undefined) {
@@ -93,10 +99,12 @@ async function compare(
   }
   const inOrder = await compareInOrder(comparison, skipCount);
   if (inOrder.difference === null || !isCompacted) return inOrder;
-  const later = sources.map((it) => it.later);
-  return (
-    (await compareByKey(comparison, { later, hasDeletions: deleted !== undefined })) ?? inOrder
-  );
+  const byKey = await compareByKey(comparison, {
+    later: sources.map((it) => it.later),
+    laterCopies: copies.map((it) => it.later),
+    hasDeletions: deleted !== undefined,
+  });
+  return byKey ?? inOrder;
 }
 
 async function countRecords(reader: RangeReader): Promise<number> {
@@ -138,6 +146,27 @@ async function findSourceRanges(
       later: { ...log, start: Math.max(copied.end, log.start) },
     };
   });
+}
+
+async function findCopyRanges(
+  { target, waitMs }: MirrorJob,
+  own: MetadataResponseTopic,
+  receipt: Receipt | null,
+): Promise<CopyRange[]> {
+  if (receipt === null) {
+    const ranges = await findStableRanges(target, own, EARLIEST_TIMESTAMP, waitMs);
+    return ranges.map((it) => ({ ...it, later: { ...it, start: it.end } }));
+  }
+  const { ranges } = await findRanges(target, own, EARLIEST_TIMESTAMP, 0);
+  const copies = ranges.map((log): CopyRange => {
+    const end = Math.max(log.start, Math.min(log.end, receipt.copyEnds[log.partition] ?? 0));
+    return { ...log, end, later: { ...log, start: end } };
+  });
+  if (copies.some(({ later }) => later.start < later.end))
+    printNote(
+      `your topic ${own.name} was written after the copy, and those records are not compared`,
+    );
+  return copies.slice(0, receipt.copyEnds.length);
 }
 
 async function findStableRanges(
