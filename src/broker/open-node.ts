@@ -110,12 +110,8 @@ export function openNode(
 
 function checkIds(disk: Disk, config: KafkaConfig, logger: BrokerLogger): void {
   for (const logDir of new Set([config.metadataLogDir, ...config.logDirs])) {
-    try {
-      const warning = checkMetaProperties(disk, logDir, config.nodeId);
-      if (warning !== null) logger.warn(warning);
-    } catch {
-      // `openStorage` reads the file again, and reports a directory that cannot be used.
-    }
+    const warning = checkMetaProperties(disk, logDir, config.nodeId);
+    if (warning !== null) logger.warn(warning);
   }
 }
 

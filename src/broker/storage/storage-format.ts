@@ -267,7 +267,12 @@ export function readMetaProperties(disk: Disk, logDir: string): MetaProperties |
  */
 export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number): string | null {
   const path = `${logDir}/${META_PROPERTIES_FILE}`;
-  const content = disk.readFile(path);
+  let content: Buffer | null = null;
+  try {
+    content = disk.readFile(path);
+  } catch {
+    // `openStorage` reads the file again, and reports a directory that cannot be used.
+  }
   if (content === null || matchesChecksum(String(content))) return null;
   const corrected = correctFlippedBit(content);
   if (corrected === null || parseMetaProperties(String(corrected))?.nodeId !== nodeId)
