@@ -122,9 +122,10 @@ export class Judge {
       const batches = copies[0]?.batches.filter(({ lastOffset }) => lastOffset >= startOffset);
       return new Copy(nodeId, name, batches ?? []);
     });
-    const isCompacted =
-      topic.startsWith('__') || this.topics.some((it) => it.name === topic && it.isCompacted);
-    for (const a of replicas) for (const b of replicas) checkEqual(name, a, b, isCompacted);
+    const rules: TopicRules = this.topics.find((it) => it.name === topic) ?? { isCompacted: true };
+    // An unclean election may choose a replica with an offset gap, whose followers keep their records in that gap.
+    const mayHaveGaps = rules.isCompacted === true || rules.allowsUncleanElection === true;
+    for (const a of replicas) for (const b of replicas) checkEqual(name, a, b, mayHaveGaps);
     if (topic.startsWith('__')) return;
     this.ledgers.get(`${topicId} ${index}`)?.checkReplicas(stored, replicas);
   }
@@ -153,18 +154,18 @@ export class Judge {
 }
 
 /** Checks that `b` has what `a` has, apart from what it may have deleted at its start, or cleaned. */
-function checkEqual(name: string, a: Copy, b: Copy, isCompacted: boolean): void {
+function checkEqual(name: string, a: Copy, b: Copy, mayHaveGaps: boolean): void {
   const others = new Map(b.batches.map((batch) => [batch.baseOffset, batch]));
   const startOffset = b.batches[0]?.baseOffset ?? Infinity;
   for (const { baseOffset, leaderEpoch, records } of a.batches) {
     const other = others.get(baseOffset);
     const isEqual =
       other === undefined
-        ? baseOffset < startOffset || (isCompacted && baseOffset < b.endOffset)
+        ? baseOffset < startOffset || (mayHaveGaps && baseOffset < b.endOffset)
         : other.leaderEpoch === leaderEpoch &&
           records.every((it) => {
             const twin = b.records.get(it.offset);
-            return twin ? twin.key === it.key && twin.value === it.value : isCompacted;
+            return twin ? twin.key === it.key && twin.value === it.value : mayHaveGaps;
           });
     if (isEqual) continue;
     const theirs = other === undefined ? 'nothing' : `another batch, of epoch ${other.leaderEpoch}`;

@@ -179,7 +179,7 @@ export class Ledger {
       const remote = stored.tier.filter(({ baseOffset }) => baseOffset < firstLocal);
       const copy = new Copy(replica.nodeId, replica.directory, [...remote, ...replica.batches]);
       const isKept = this.keptBy([copy]);
-      for (const told of this.told.values()) {
+      for (const told of this.rules.allowsUncleanElection === true ? [] : this.told.values()) {
         if (isKept(told) || this.mayBeDeleted(told) || this.mayBeCleaned(told)) continue;
         this.fail(`node ${copy.nodeId} lacks ${told.record.id} at ${told.offset}`);
       }
