@@ -227,12 +227,11 @@ export class Faults {
     const { stage } = this;
     const { machines, directories } = stage;
     stage.note(`node ${nodeId} loses its topic ids`);
-    const fault = (): void => {
+    stage.destroy('flushed', () => {
       machines.kill(nodeId);
       const tree = settledTree(machines.disk(nodeId), directories);
       this.replaceFiles(nodeId, new Map([...tree].filter(([path]) => !TOPIC_IDS.test(path))));
-    };
-    stage.destroy('flushed', fault, nodeId);
+    });
   }
 
   /** Damages files of one node of a whole cluster. The judge excuses nothing, because the other replicas are sound. */

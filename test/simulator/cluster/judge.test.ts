@@ -34,6 +34,7 @@ function disks(...logs: string[]): Disks {
     const [log = '', aside = ''] = text.split(' ');
     const entries = {
       '/data/t-0/0.log': segment(log),
+      '/data/t-0/partition.metadata': Buffer.of(),
       '/data/0.t-0.id.1.committed.log': segment(aside),
     };
     return [i + 1, new Map(Object.entries(entries))] as const;

@@ -125,21 +125,20 @@ export class Stage extends Choices {
     return this.lastLogged.get(kind)!.nodeId;
   }
 
-  /** The directories of the node `unidentifiedId` have lost their topic ids. */
-  readDisks(unidentifiedId = -1): Disks {
+  readDisks(): Disks {
     const { machines, directories } = this;
     const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
     const byNode = new Map(this.world.brokerIds.map((nodeId) => [nodeId, files(nodeId)]));
-    return new Disks(byNode, machines.store?.objects ?? new Map(), unidentifiedId);
+    return new Disks(byNode, machines.store?.objects ?? new Map());
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */
-  destroy(kind: 'unflushed' | 'flushed', fault: () => void, unidentifiedId = -1): void {
+  destroy(kind: 'unflushed' | 'flushed', fault: () => void): void {
     // The clients first take the responses that the brokers have sent.
     this.machines.deliverDue();
     const before = this.readDisks();
     fault();
-    const rewound = this.judge.onFault(before, this.readDisks(unidentifiedId), kind === 'flushed');
+    const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
     for (const name of rewound)
       this.reached.add(name.startsWith('__') ? 'internal state is lost' : 'records are lost');
   }

@@ -52,10 +52,8 @@ const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
 export class Disks {
   private readonly byName: Map<string, Stored> = new Map();
 
-  /** "Any other directory with records but no topic id becomes stray", as do those of the node `unidentifiedId`. */
-  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files, unidentifiedId = -1) {
-    for (const [nodeId, files] of filesByNode)
-      this.addNode(nodeId, files, nodeId !== unidentifiedId);
+  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files) {
+    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files);
     for (const [key, bytes] of objects) {
       const [, topic, index] = OBJECT.exec(key) ?? [];
       // The manifest is uploaded last.
@@ -79,12 +77,17 @@ export class Disks {
     return stored;
   }
 
-  private addNode(nodeId: number, files: Files, hasTopicIds: boolean): void {
+  private addNode(nodeId: number, files: Files): void {
     const directories = new Map<string, { name: string; batches: Batch[] }>();
     for (const [path, bytes] of files) {
       const [, directory, name] = SEGMENT.exec(path) ?? [];
       if (name?.startsWith('__cluster_metadata')) continue;
-      if (hasTopicIds && directory !== undefined && name !== undefined) {
+      // "Any other directory with records but no topic id becomes stray."
+      if (
+        directory !== undefined &&
+        name !== undefined &&
+        files.has(`${directory}/partition.metadata`)
+      ) {
         if (!directories.has(directory)) directories.set(directory, { name, batches: [] });
         directories.get(directory)!.batches.push(...readBatches(bytes).batches);
         continue;
