@@ -356,6 +356,11 @@ export class SimDisk implements Disk {
     return file === undefined ? null : Buffer.from(file.bytes());
   }
 
+  /** Returns the content of a file that is certain to survive a power loss. */
+  readFlushed(path: string): Buffer {
+    return this.files.get(path)!.durable;
+  }
+
   writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
     this.spendChange();
     const error = this.takeFailure('write');

@@ -42,10 +42,14 @@ export function removeTree(disk: Disk, roots: readonly string[]): void {
   }
 }
 
+export function hasPendingChanges(disk: Disk, roots: readonly string[]): boolean {
+  return roots.some((root) => disk.exists(`${root}/.pending-changes`));
+}
+
 /** Returns the tree with the renames and removals applied that Windows has refused so far. */
 export function settledTree(disk: Disk, roots: readonly string[]): Tree {
   const tree = readTree(disk, roots);
-  if (!roots.some((root) => tree.has(`${root}/.pending-changes`))) return tree;
+  if (!hasPendingChanges(disk, roots)) return tree;
   const copy = new MemoryDisk();
   writeTree(copy, tree);
   return readTree(withPendingChanges(copy, roots), roots);

@@ -3,9 +3,9 @@ import { Prng } from '../../../src/base/prng.ts';
 import { checkStateInvariants } from '../checkers/state-invariants.ts';
 import { Choices } from '../choices.ts';
 import type { SimNode } from '../sim-cluster.ts';
-import { filesOf, settledTree } from './files.ts';
+import { filesOf, hasPendingChanges, readTree, settledTree } from './files.ts';
 import { EVERYTHING, History, LOGGED } from './history.ts';
-import { Disks } from './judge/disks.ts';
+import { Disks, type Files } from './judge/disks.ts';
 import { Judge } from './judge/judge.ts';
 import { Leaderships } from './leaderships.ts';
 import { Machines } from './machines.ts';
@@ -13,6 +13,7 @@ import { type ReportedSituation, situationsIn } from './situations.ts';
 import { drawWorld, type World } from './world.ts';
 
 const CONDITION_INTERVAL_MS = 50;
+const AUDIT_INTERVAL_MS = 700;
 const KIND_CHARS = 25;
 const RECENT_MS = 1500;
 /** A check after every tick takes a tenth of a seed's time. */
@@ -130,6 +131,22 @@ export class Stage extends Choices {
     const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
     const byNode = new Map(this.world.brokerIds.map((nodeId) => [nodeId, files(nodeId)]));
     return new Disks(byNode, machines.store?.objects ?? new Map());
+  }
+
+  /** Every so often, shows the judge what a power loss would leave of a compacted topic. That costs less than having one. */
+  auditFlushed(topic: string): void {
+    const { machines, world } = this;
+    machines.events.add(this.nowMs + AUDIT_INTERVAL_MS, () => this.auditFlushed(topic));
+    const disks = world.brokerIds.map((nodeId) => machines.disk(nodeId));
+    if (this.isDamaged || disks.some((disk) => hasPendingChanges(disk, world.logDirs))) return;
+    const roots = world.logDirs.map((logDir) => `${logDir}/${topic}-0`);
+    const written = disks.map((disk) => filesOf(readTree(disk, roots)));
+    const flushed = written.map(
+      (files, i) => new Map([...files.keys()].map((path) => [path, disks[i]!.readFlushed(path)])),
+    );
+    const disksOf = (files: Files[]): Disks =>
+      new Disks(new Map(files.map((it, i) => [world.brokerIds[i]!, it])), new Map());
+    this.judge.auditFlushed(`${topic}-0`, disksOf(written), disksOf(flushed));
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */

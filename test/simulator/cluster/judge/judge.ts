@@ -101,6 +101,12 @@ export class Judge {
     for (const ledger of this.liveLedgers()) ledger.audit(disks.of(ledger.name));
   }
 
+  /** Checks that compaction has relied only on what is flushed. */
+  auditFlushed(name: string, written: Disks, flushed: Disks): void {
+    for (const ledger of this.liveLedgers())
+      if (ledger.name === name) ledger.audit(written.of(name), flushed.of(name));
+  }
+
   onRestored(backupAtMs: number): void {
     for (const it of [...this.ledgers.values(), this.groups, this.metadata])
       it.onRestored(backupAtMs);

@@ -124,16 +124,21 @@ export class Ledger {
 
   // --- what the disks hold ---
 
-  /** Checks that every record is on some disk, or was removed for a reason that the promise names. */
-  audit(stored: Stored): void {
-    const copies = withTier(stored);
-    const isKept = this.keptBy(copies);
+  /**
+   * Checks that every record is on some disk, or was removed for a reason that the promise names. `flushed` is what a
+   * power loss at this moment is certain to leave.
+   */
+  audit(stored: Stored, flushed: Stored = stored): void {
+    const isKept = this.keptBy(withTier(stored), flushed.copies);
     for (const told of this.told.values()) {
       if (isKept(told)) continue;
       const { record, offset } = told;
       if (this.rules.allowsUncleanElection === true) this.strand(told);
       else if (this.mayBeDeleted(told) || this.mayBeCleaned(told)) this.forget(told);
-      else this.fail(`no disk holds ${record.id} at ${offset}, or a committed successor of it`);
+      else
+        this.fail(
+          `no disk holds ${record.id} at ${offset}, or a committed and flushed successor of it`,
+        );
     }
   }
 
@@ -144,11 +149,12 @@ export class Ledger {
   beforeFault(before: Stored, isWipe: boolean): (after: Stored) => void {
     const safeBefore = [...this.told.values()].map((it) => [it, this.safety(it, before)] as const);
     return (after) => {
-      const isKept = this.keptBy(withTier(after));
+      const copies = withTier(after);
       for (const [told, wasSafe] of safeBefore) {
         const isSafe = this.safety(told, after);
         if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told);
-        else if (isWipe && !wasSafe.includes(true) && !isKept(told)) this.forget(told);
+        else if (isWipe && !copies.some((it) => it.holds(told.offset, told.record.id)))
+          this.forget(told);
       }
       const [wasHeld, isHeld] = [heldIn(before), heldIn(after)];
       const count = this.stranded.length;
@@ -247,9 +253,12 @@ export class Ledger {
   }
 
   /** "Compaction removes a record only after its successor, and the marker that decides a transaction, are flushed." */
-  private keptBy(copies: readonly Copy[]): (told: Told) => boolean {
+  private keptBy(
+    copies: readonly Copy[],
+    flushed: readonly Copy[] = copies,
+  ): (told: Told) => boolean {
     const newest = new Map<string, number>();
-    for (const { batches } of this.rules.isCompacted === true ? copies : []) {
+    for (const { batches } of this.rules.isCompacted === true ? flushed : []) {
       for (const { key, offset } of committedRecords(batches))
         newest.set(key, Math.max(offset, newest.get(key) ?? -1));
     }
