@@ -25,7 +25,7 @@ export interface SaslClient {
   onOutcome(outcome: SaslOutcome): ClientStep;
 }
 
-/** A client that sends a single token: PLAIN, and OAUTHBEARER unless the server sends an error challenge. */
+/** A client that sends a single token. */
 class OneTokenClient implements SaslClient {
   private readonly token: Buffer;
 
@@ -47,6 +47,19 @@ class OneTokenClient implements SaslClient {
   }
 }
 
+/** Acknowledges an error challenge (RFC 7628, 3.2.3). Only then does a broker fail the exchange, and log its reason. */
+class BearerClient extends OneTokenClient {
+  private refusal: ClientStep | null = null;
+
+  override onToken(token: Buffer): ClientStep {
+    if (this.refusal !== null) return this.refusal;
+    const step = super.onToken(token);
+    if (step.kind !== 'failed') return step;
+    this.refusal = step;
+    return { kind: 'send', token: Buffer.of(1) };
+  }
+}
+
 export function plainClient(name: string, password: string): SaslClient {
   return new OneTokenClient(Buffer.from(`\0${name}\0${password}`));
 }
@@ -54,7 +67,7 @@ export function plainClient(name: string, password: string): SaslClient {
 /** Returns an OAUTHBEARER client that presents the token (RFC 7628) and the SASL extensions (KIP-342). */
 export function bearerClient(token: string, extensions: ReadonlyMap<string, string>): SaslClient {
   const pairs = [...extensions].map(([name, value]) => `${name}=${value}\x01`).join('');
-  return new OneTokenClient(Buffer.from(`n,,\x01auth=Bearer ${token}\x01${pairs}\x01`));
+  return new BearerClient(Buffer.from(`n,,\x01auth=Bearer ${token}\x01${pairs}\x01`));
 }
 
 /** A GSSAPI client. Its caller produces every token, with code that is loaded on demand (`platform/kerberos`). */

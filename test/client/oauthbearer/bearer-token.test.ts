@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { Client } from '../../../src/client/client.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { configDefinitions } from '../../../src/protocol/config/config-definitions.ts';
+import { bearerClient } from '../../../src/protocol/sasl/sasl-client.ts';
 import { mockServer } from '../../connect/connectors/sinks/sink-harness.ts';
 import { until } from '../../support/until.js';
 
@@ -124,6 +125,13 @@ it('the connections of clients with the same settings share a token, also after 
   expect(issuer.requests).toBe(2);
   await brokerCount(`${options} clientId="other"`, issuer.settings);
   expect(issuer.requests).toBe(3);
+});
+
+it('the client acknowledges an error challenge, because only then does the broker record its reason', () => {
+  const client = bearerClient('token', new Map());
+  const challenge = '{"status":"invalid_token"}';
+  expect(client.onToken(Buffer.from(challenge))).toEqual({ kind: 'send', token: Buffer.of(1) });
+  expect(client.onToken(Buffer.alloc(0))).toEqual({ kind: 'failed', reason: challenge });
 });
 
 it('a cached token that the broker refuses is replaced once', async () => {
