@@ -145,12 +145,10 @@ export class ReplicaRepairs {
     const errorCode = response.errorCode || (result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
     if (result === undefined || errorCode !== ErrorCode.NONE)
       return `returns ${errorName(errorCode)}`;
-    // Such a response has no records, which would look like a gap.
     if (result.preferredReadReplica >= 0) return 'redirects readers';
     const isr = this.imageOf(attempt.replica.partition)?.isr ?? [];
     const isAccepted = attempt.fetch!.offer({
       records: (result.records as Buffer | null) ?? EMPTY_BYTES,
-      highWatermark: result.highWatermark,
       isInSync: isr.includes(brokerId) && isr.includes(this.node.nodeId),
     });
     return isAccepted ? null : 'has no good copy';

@@ -13,7 +13,6 @@ import { findFrameFault } from '../soundness/batch-frame.ts';
 
 export type PeerRecords = {
   readonly records: Buffer;
-  readonly highWatermark: number;
   /** Whether both replicas are in the ISR, so that their logs agree below the high watermark. */
   readonly isInSync: boolean;
 };
@@ -56,10 +55,11 @@ export class RangeFetch {
   }
 
   /** Takes a response to a Fetch at `fetchOffset`. Returns false if it does not bring the range closer to its end. */
-  offer({ records, highWatermark, isInSync }: PeerRecords): boolean {
+  offer({ records, isInSync }: PeerRecords): boolean {
     const { allowsGaps, endOffset } = this;
     const before = this.fetchOffset;
-    let isOver = records.length === 0 && highWatermark >= endOffset;
+    // Only a later batch proves a gap. A broker may respond without records that it has, for example when it is short of memory.
+    let isOver = false;
     let at = 0;
     while (this.nextOffset < endOffset && findFrameFault(records, at, records.length) === null) {
       isOver = baseOffset(records, at) >= endOffset;

@@ -183,6 +183,10 @@ export class SegmentRepair {
     copy.adoptIndexes(verdict.rebuilt);
     yield* flushCleaned(log, copy, io);
     run(() => expectGaps(log, 0, endOffset));
+    // The other replica may have records that this log's cleaner had removed. They must go again before their tombstones do.
+    log.cleanedEndOffset = Math.min(log.cleanedEndOffset, copy.baseOffset);
+    log.store.saveMovedBack();
+    if (log.isOffline) return;
     const damage = group.flatMap(({ soundness }) => soundness.damage);
     yield* swapIn(
       log,

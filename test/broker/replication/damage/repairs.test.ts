@@ -1,6 +1,6 @@
 /** How replicas repair damaged records from each other, and what readers get meanwhile. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
@@ -201,6 +201,53 @@ describe('a repair of a compacted log', () => {
     expect(cluster.node(3).sim.broker.repairs.repairedRangeCount).toBe(1);
     expect(liveKeys(cluster, 3)).not.toContain('deleted');
     expect(liveKeys(cluster, 3)).toEqual(liveKeys(cluster, 1));
+  });
+
+  it('a deleted key does not return after the log has been replaced with a less compacted one', () => {
+    const hour = { ...configs, 'delete.retention.ms': '3600000' };
+    const cluster = new DamageCluster(2, { 'log.cleaner.backoff.ms': '100', ...SCRUBBING }, hour);
+    cluster.stopCleanly(2);
+    cluster.restart(2, { 'log.cleaner.threads': '0' });
+    cluster.start().awaitInSync();
+    cluster.append(-1, 'deleted');
+    const keptOffset = cluster.log(1).logEndOffset;
+    cluster.append(-1, 'kept');
+    cluster.append(-1, 'deleted', true);
+    for (let i = 0; i < 30; i++) cluster.append(-1, `other ${i}`);
+    cluster.awaitInSync();
+    const hasValue = (): boolean =>
+      Buffer.from(cluster.bytesOf(1), 'base64').includes(cluster.produced.get(0)!.value);
+    cluster.runUntil(() => !hasValue() && !cluster.log(1).isBeingCleaned, 'the first cleaning');
+    cluster.flipAt(1, keptOffset);
+    cluster.scrub(1);
+    cluster.awaitRepairs(1);
+    for (let i = 30; i < 60; i++) cluster.append(-1, `other ${i}`);
+    cluster.runFor(1000);
+    // The cleaner removes the tombstone later, whether or not the value is still there.
+    expect(hasValue()).toBe(false);
+    expect(liveKeys(cluster, 1)).toEqual(liveKeys(cluster, 2));
+  });
+
+  it('a response without records is not taken for a range that compaction has emptied', () => {
+    const cluster = new DamageCluster(2, SCRUBBING, configs);
+    for (let i = 0; i < 5; i++) cluster.append(-1, `key ${i}`);
+    cluster.awaitInSync();
+    const whole = cluster.bytesOf(1);
+    const empty = {
+      kind: 'data' as const,
+      chunks: [],
+      sizeBytes: 0,
+      firstOffset: 0,
+      nextOffset: 0,
+    };
+    const busy = vi.spyOn(cluster.log(2), 'readToSend').mockReturnValue(empty);
+    cluster.flipAt(1, 2);
+    cluster.scrub(1);
+    cluster.runUntil(() => busy.mock.calls.length > 0, 'a fetch of the repair');
+    cluster.runFor(200);
+    busy.mockRestore();
+    cluster.awaitRepairs(1);
+    expect(cluster.bytesOf(1)).toBe(whole);
   });
 
   function stoppedBeforeCleaning(): DamageCluster {
