@@ -16,7 +16,7 @@ import type { Segment } from '../segments/segment.ts';
 import { findPositionSync } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
 import { runSync } from '../soundness/file-window.ts';
-import { SegmentScan } from '../soundness/segment-scan.ts';
+import { type BatchVisitor, type Damage, SegmentScan } from '../soundness/segment-scan.ts';
 import { ProducerAppend } from './producer-append.ts';
 import { formatProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerSnapshots } from './producer-snapshots.ts';
@@ -126,14 +126,22 @@ function replaySoundBatches(
     doubtsEpochs: false,
     isGapExpected: () => true,
   };
-  const scan = new SegmentScan(bounds, (buffer, at) => {
+  const scanFrom = (startBytes: number, visit: BatchVisitor): readonly Damage[] => {
+    const scan = new SegmentScan(bounds, visit);
+    scan.positionBytes = startBytes;
+    return runSync(scan.run(), (positionBytes, target) =>
+      store.disk.readSync(store.files.use(segment.file), positionBytes, target),
+    );
+  };
+  const { soundness } = segment;
+  const isSound = soundness.damage.length === 0;
+  const startBytes = isSound && from > segment.baseOffset ? segment.findStartSync(from - 1) : 0;
+  const damage = scanFrom(startBytes, (buffer, at) => {
     if (lastOffset(buffer, at) >= from) replayBatch(append, producers, buffer, at);
   });
-  const damage = runSync(scan.run(), (positionBytes, target) =>
-    store.disk.readSync(store.files.use(segment.file), positionBytes, target),
-  );
-  const { soundness } = segment;
-  if (soundness.damage.length === 0) soundness.damage = damage;
+  // Only a scan of the whole segment knows at which offset the damage begins.
+  if (isSound && damage.length > 0)
+    soundness.damage = startBytes === 0 ? damage : scanFrom(0, () => {});
   soundness.wasReplayedDamaged ||= soundness.damage.length > 0;
 }
 

@@ -28,6 +28,7 @@ import type { LogState } from '../log-state.ts';
 import type { Segment } from '../segments/segment.ts';
 import { findFrameFault } from '../soundness/batch-frame.ts';
 import { isMaxTimestampRight, isTimeEntryRight } from '../soundness/read-check.ts';
+import { endOffsetOf, mayBeCompacted } from '../soundness/segment-check.ts';
 import { describeDamage } from '../soundness/segment-scan.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
 
@@ -271,8 +272,16 @@ class BatchScan {
     if (findFrameFault(this.buffer, at, at + sizeBytes) !== null) throw suspicion();
     const known = positionBytes === 0 ? segment.baseOffset : expectedOffset;
     const isNext = known < 0 || baseOffset(this.buffer, at) === known;
-    if (!isNext && !(soundness.isChecked && soundness.hasGaps)) throw suspicion();
     this.expectedOffset = lastOffset(this.buffer, at) + 1;
+    if (isNext || (soundness.isChecked && soundness.hasGaps)) return sizeBytes;
+    if (baseOffset(this.buffer, at) < known || !mayBeCompacted(log, known)) throw suspicion();
+    // Compaction explains the gap, unless the batch overlaps what follows it.
+    const isLast = endBytes === segment.writtenBytes;
+    if (!isLast && !load(sizeBytes + HEADER_SIZE_BYTES)) return -1;
+    const followingOffset = isLast
+      ? endOffsetOf(log, segment)
+      : baseOffset(this.buffer, endBytes - this.windowStart);
+    if (this.expectedOffset > followingOffset) throw suspicion();
     return sizeBytes;
   }
 

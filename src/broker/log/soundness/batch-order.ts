@@ -26,8 +26,11 @@ export type SegmentBounds = {
    * another replica can decide.
    */
   readonly doubtsEpochs: boolean;
-  /** Returns whether the segment may end at `startOffset` although the next one begins at `endOffset`. */
-  isGapExpected(startOffset: number, endOffset: number): boolean;
+  /**
+   * Returns whether the segment may end at `startOffset` although the next one begins at `endOffset`. `hasGaps` means that
+   * there are gaps between its sound batches.
+   */
+  isGapExpected(startOffset: number, endOffset: number, hasGaps: boolean): boolean;
   /** Returns whether this gap may precede the last batch of a segment without a known end. That batch ends at `nextOffset`. */
   mayPrecedeLast?(startOffset: number, endOffset: number, nextOffset: number): boolean;
 };

@@ -70,7 +70,7 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
     endOffset: endOffsetOf(log, segment),
     epochAt: (offset) => log.epochs.epochForOffset(offset),
     doubtsEpochs: log.hasPeers,
-    isGapExpected(startOffset: number, endOffset: number): boolean {
+    isGapExpected(startOffset: number, endOffset: number, hasGaps: boolean): boolean {
       // A truncation into a gap leaves the log end offset beyond the last batch.
       if (!isClosed || endOffset <= log.logStartOffset) return true;
       if (covers(log.gaps, startOffset, endOffset)) return true;
@@ -78,7 +78,8 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
       if (segment.isFlushedWhole && segment.indexesRecordsFrom(startOffset, endOffset))
         return false;
       const known = [{ startOffset: 0, endOffset: log.cleanedEndOffset }, ...log.expectedGaps];
-      return log.config.cleanupCompact || covers(known, startOffset, endOffset);
+      // Nothing else tells that a follower on Apache Kafka has copied a topic that was once compacted.
+      return hasGaps || log.config.cleanupCompact || covers(known, startOffset, endOffset);
     },
   };
 }

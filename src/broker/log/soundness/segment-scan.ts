@@ -92,7 +92,7 @@ export class SegmentScan {
     const lacksEnd = nextOffset < endOffset && endOffset !== Infinity;
     if (
       window.sizeBytes < sizeBytes ||
-      (lacksEnd && !bounds.isGapExpected(nextOffset, endOffset))
+      (lacksEnd && !bounds.isGapExpected(nextOffset, endOffset, order.hasGaps))
     ) {
       this.reject('it is missing', sizeBytes);
     }
