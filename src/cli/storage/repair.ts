@@ -22,6 +22,8 @@ import type { Log } from '../../broker/log/log.ts';
 import type { OffsetGap } from '../../broker/log/log-state.ts';
 import type { LogManager } from '../../broker/log/manager/log-manager.ts';
 import { mergeRanges, writeGaps } from '../../broker/log/offset-gaps.ts';
+import { OldFormatError } from '../../broker/log/recovery/legacy-message-format.ts';
+import { refuseOldFormat } from '../../broker/log/recovery/log-end.ts';
 import {
   ABORTED_ENTRY_BYTES,
   type AbortedEntry,
@@ -116,6 +118,13 @@ type LogPlan = {
 
 function planLog(log: Log): LogPlan {
   const segments = checkLog(log);
+  try {
+    for (const { segment, verdict } of segments)
+      for (const { startBytes } of verdict.damage) refuseOldFormat(log.store, segment, startBytes);
+  } catch (error) {
+    if (!(error instanceof OldFormatError)) throw error;
+    throw new UserError(`${error.message}. A repair would drop records that are not damaged`);
+  }
   const damage = segments.flatMap(({ verdict }) => verdict.damage);
   const markers = damage.length === 0 ? new Map() : findLostMarkers(log, damage, storedAborts(log));
   return { log, segments, markers };

@@ -6,6 +6,7 @@ import { crc32c } from '../../../src/base/crc32c.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { repairFiles } from '../../../src/cli/storage/repair.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts';
@@ -177,6 +178,16 @@ describe('a log in the format before Kafka 0.11', () => {
       expect(newManager(disk).manager.findLog('topic', 0)!.logEndOffset).toBe(1);
     },
   );
+
+  it('an offline repair does not drop a legacy-format segment that precedes newer ones', () => {
+    const { disk, manager, log } = newStore();
+    const { path } = log.segments.first.file;
+    manager.closeCleanly();
+    const content = oldMessage(1, 'x'.repeat(2000));
+    disk.writeFileAtomic(path, content, true);
+    expect(() => repairFiles(disk, ROOT)).toThrow('has a message of format 1');
+    expect(disk.readFile(path)).toEqual(content);
+  });
 });
 
 describe('a clean shutdown', () => {
