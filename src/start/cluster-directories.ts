@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { readMetaProperties, StorageError } from '../broker/storage/storage-format.ts';
-import { makeDirectories } from '../platform/files/make-directories.ts';
+import { makeDurableDirectories } from '../platform/files/make-directories.ts';
 import { directoryError } from '../platform/start-errors.ts';
 
 export type ClusterDirectories = {
@@ -80,7 +80,7 @@ function checkLayout(
 export function makeClusterDirectories({ dataDirs }: ClusterDirectories): void {
   for (const directory of dataDirs) {
     try {
-      makeDirectories(directory);
+      makeDurableDirectories(directory);
     } catch (error) {
       throw directoryError('log.dirs', [directory], error);
     }

@@ -31,7 +31,7 @@ import {
   takeKernelLock,
   visibleHolder,
 } from './lock-holder.ts';
-import { makeDirectories } from './make-directories.ts';
+import { makeDurableDirectories } from './make-directories.ts';
 import { retrySharingViolations } from './sharing-violation.ts';
 
 const LOCK_FILE = '.lock';
@@ -243,7 +243,7 @@ class HeldLock {
 }
 
 async function lock(directory: string, options: LockOptions): Promise<HeldLock> {
-  makeDirectories(directory);
+  makeDurableDirectories(directory);
   const path = join(directory, LOCK_FILE);
   const watch = new LockWatch(path);
   for (;;) {

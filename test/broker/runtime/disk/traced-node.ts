@@ -1,7 +1,7 @@
 /** Runs `odradek start` on a real directory, and traces its calls: those of node:fs, or with TRACER=strace the kernel's. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -29,7 +29,7 @@ export type Traced<Response> = {
 
 export class TracedNode {
   private readonly directory: string = realpathSync.native(mkdtempSync(join(tmpdir(), 'odradek-')));
-  readonly logDir: string = join(this.directory, 'data');
+  readonly logDir: string = join(this.directory, 'new', 'data');
   private readonly traceFile: string = join(this.directory, 'trace');
   private readonly child: ChildProcess;
   private readonly exited: Promise<unknown>;
@@ -39,7 +39,6 @@ export class TracedNode {
   private lastCorrelationId = 1_000_000;
 
   constructor(properties: Readonly<Record<string, string>>) {
-    mkdirSync(this.logDir);
     const configFile = join(this.directory, 'server.properties');
     const all = { ...properties, 'log.dirs': this.logDir.replaceAll('\\', '/') };
     writeFileSync(
