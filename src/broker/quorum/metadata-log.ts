@@ -45,7 +45,7 @@ export function openMetadataLog(
     metadataLogDir,
   );
   const { disk } = logs.store;
-  if (disk.replaysEarlierRelease) return log;
+  if (disk.replaysWithoutChecksums) return log;
   writeOrHalt('the metadata log', () => {
     for (const directory of [log.directory, metadataLogDir]) disk.flushDirectorySync(directory);
   });

@@ -44,7 +44,7 @@ export type DiskTraits = {
   readonly caseInsensitiveDirs?: readonly string[];
   /** Missing in recordings of releases that had no topic id and offset gap checkpoints. */
   readonly hasRecoveryCheckpoints?: boolean;
-  /** Missing in recordings of releases that wrote no checksums into their text files. */
+  /** Missing in recordings of releases that wrote no checksums into their text files, and did not verify their logs. */
   readonly hasChecksums?: boolean;
 };
 

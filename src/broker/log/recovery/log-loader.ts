@@ -422,6 +422,7 @@ class LogLoader {
         start >= flushedEndOffset ||
         end <= logStartOffset ||
         gaps.isKnownLoss(start, end) ||
+        this.store.disk.replaysWithoutChecksums === true ||
         !segment.indexesRecordsFrom(start, end),
       mayPrecedeLast: (start, end, nextOffset) =>
         nextOffset === recoveryPoint ||
@@ -461,7 +462,8 @@ class LogLoader {
       endOffset = result.nextOffset;
       const wasCut = result.cut !== null;
       const next = unflushed[i + 1];
-      producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
+      if (!store.disk.replaysWithoutChecksums)
+        producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
       if (next === undefined && this.rollAfterDamage(endOffset)) this.snapshots.take(producers);
       if (next === undefined || segment === segments.active) break;
       // After a loss, replace the next segment's snapshot, which describes batches that no longer exist.
