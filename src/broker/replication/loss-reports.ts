@@ -70,6 +70,16 @@ export class LossReports {
     this.shortLeaders.set(partition, sentence);
   }
 
+  /** Reports a second log of the partition that has become stray, if it may hold records that the current one lacks. */
+  onDuplicateSetAside(partition: Partition, stray: Log): void {
+    const { topic, topicId, partitionIndex, log } = partition;
+    if (stray.topicId !== topicId || stray.logEndOffset <= (log?.logEndOffset ?? 0)) return;
+    const sentence =
+      `Broker ${this.node.nodeId} has a second, longer log of ${topic}-${partitionIndex} in ${stray.directory}, which is not ` +
+      'in the assigned log directory: see "Stray directories" in docs/operating/durability.md.';
+    this.raise(partition, 'second log', 'recordsSetAside', sentence);
+  }
+
   /** Reports logs that have become stray on a broker that started without metadata, so that no deletion may explain them. */
   onStrayWithoutMetadata(logs: readonly Log[]): void {
     const [first] = logs;

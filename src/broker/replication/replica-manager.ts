@@ -157,7 +157,11 @@ export class ReplicaManager {
       (log) => !log.isMetadataLog && this.partitions.find(log.topic, log.partition)?.log !== log,
     );
     for (const log of stray) this.logs.markStray(log);
-    this.logs.namesakes.setAside();
+    for (const log of this.logs.duplicates.setAside()) {
+      const partition = this.partitions.find(log.topic, log.partition);
+      if (partition === undefined) stray.push(log);
+      else this.losses.onDuplicateSetAside(partition, log);
+    }
     if (!store.hasFoundMetadata)
       this.losses.onStrayWithoutMetadata(stray.filter(({ sizeBytes }) => sizeBytes > 0));
     this.retryColliding(image);
@@ -333,7 +337,7 @@ export class ReplicaManager {
   private openLog(partition: Partition, image: PartitionImage, isNew: boolean): void {
     const { topic, partitionIndex, topicId, config } = partition;
     const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
-    this.logs.namesakes.choose(topic, partitionIndex, topicId, directoryId);
+    this.logs.duplicates.choose(topic, partitionIndex, topicId, directoryId);
     if (this.logs.findCaseCollision(topic, partitionIndex, topicId) !== undefined) {
       if (!this.colliding.has(partition)) this.colliding.set(partition, { isReported: false });
       return;

@@ -66,6 +66,23 @@ it.each(['/a', '/b'])(
   },
 );
 
+it('a longer log of a partition that returns with its log directory is reported', () => {
+  const properties = (logDirs: string) => ({
+    'log.dirs': logDirs,
+    'metadata.log.dir': '/metadata',
+  });
+  const sim = new SimBroker({ properties: properties('/a') });
+  createSimTopic(sim, sim.connect(), 't');
+  produce(sim, sim.connect(), 't', 0, batchOf(['old', 'old']));
+  sim.restart('clean', properties('/b'));
+  sim.runFor(3000);
+  produce(sim, sim.connect(), 't', 0, batchOf(['new']));
+  sim.restart('clean', properties('/a,/b'));
+
+  expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 0))).toEqual(['new']);
+  expect(sim.linesWith('has a second, longer log of t-0 in /a/t-0.')).toHaveLength(1);
+});
+
 describe('DescribeLogDirs', () => {
   it('responds even when the disk space of one directory cannot be read', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });

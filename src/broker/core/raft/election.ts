@@ -6,7 +6,7 @@
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { endCatchUp, mayBootstrap, mayVoteFor, voteRequest } from './history/empty-voter.ts';
-import { lacksCommittedOrigin } from './history/origin.ts';
+import { committedEndOffsetOf, lacksCommittedOrigin } from './history/origin.ts';
 import { becomeLeader } from './leader.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { compareEpochOffset } from './log-position.ts';
@@ -133,9 +133,9 @@ function isLastVoterLeft(raft: Raft, request: VoteRequest): boolean {
   if (voters.length !== 1 || !isVoterIn(voters, candidate)) return false;
   if (previous.voters.length !== 2 || !isVoterIn(previous.voters, localKey(raft))) return false;
   // A candidate whose disk was emptied or rolled back may lack committed records.
-  const committedEndOffset = Math.max(raft.highWatermark, raft.committedEndOffsetAtStart);
-  const endOffsetMin = Math.max(committedEndOffset, previous.offset + 1);
-  return request.stamp?.isCatchingUp !== true && request.lastOffset >= endOffsetMin;
+  if (request.stamp?.isCatchingUp === true || request.lastOffsetEpoch !== raft.log.lastEpoch)
+    return false;
+  return request.lastOffset >= Math.max(committedEndOffsetOf(raft), previous.offset + 1);
 }
 
 /**

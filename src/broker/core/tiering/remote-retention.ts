@@ -75,10 +75,12 @@ function* chainOf(
   for (let [offset, previousBytes] = [log.startOffset, 0]; ; ) {
     const next = segments.find(segments.firstOffsetFrom(offset, log), log);
     if (next === undefined) return;
-    const { startOffset, sizeBytes } = next.segment;
+    const { startOffset, endOffset, sizeBytes } = next.segment;
+    // An unclean election can leave only the beginning of a segment in the log.
+    const wholeBytes = next.endOffset < endOffset ? 0 : sizeBytes;
     yield {
       ...next,
-      newBytes: Math.max(0, sizeBytes - (startOffset < offset ? previousBytes : 0)),
+      newBytes: Math.max(0, wholeBytes - (startOffset < offset ? previousBytes : 0)),
     };
     [offset, previousBytes] = [next.endOffset, sizeBytes];
   }

@@ -28,6 +28,7 @@ import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
 import { Checkpointer } from './checkpointer.ts';
+import { DuplicateLogs } from './duplicate-logs.ts';
 import { closeLogs } from './log-close.ts';
 import { emptiestDirectory, makeEmptyLog } from './log-creation.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
@@ -38,7 +39,6 @@ import {
   setUnloadableAside,
   whyStray,
 } from './log-removal.ts';
-import { Namesakes } from './namesakes.ts';
 
 export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
 
@@ -58,7 +58,7 @@ const RETENTION_RETRY_MS = 1000;
 export class LogManager {
   readonly directories: readonly LogDirectory[];
   readonly moves: LogMoves;
-  readonly namesakes: Namesakes;
+  readonly duplicates: DuplicateLogs;
   readonly soundness: SoundnessTasks;
   private readonly caseVariants: CaseVariants;
   readonly store: LogStore;
@@ -97,7 +97,7 @@ export class LogManager {
     this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
     this.logsByName = new Map();
     this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
-    this.namesakes = new Namesakes(this.store, this.logsByName);
+    this.duplicates = new DuplicateLogs(this.store, this.logsByName);
     this.soundness = new SoundnessTasks(this.store, this.logsByName, options.scrub);
     this.cleaner = new LogCleaner(
       this.store,
@@ -517,9 +517,9 @@ export class LogManager {
   /** Returns all current and future logs. Callers must use only the values, because future logs are keyed by path. */
   private logsAndFutures(): ReadonlyMap<string, Log> {
     const { found, moves } = this.moves;
-    if (found.size + moves.size + this.namesakes.logs.size === 0) return this.logsByName;
+    if (found.size + moves.size + this.duplicates.logs.size === 0) return this.logsByName;
     const all = new Map(this.logsByName);
-    for (const log of [...found.values(), ...this.namesakes.logs]) all.set(log.directory, log);
+    for (const log of [...found.values(), ...this.duplicates.logs]) all.set(log.directory, log);
     for (const { future } of moves.values()) all.set(future.directory, future);
     return all;
   }
@@ -527,7 +527,7 @@ export class LogManager {
   private addLoaded(log: Log): void {
     const name = `${log.topic}-${log.partition}`;
     if (this.logsByName.has(name)) {
-      this.namesakes.logs.add(log);
+      this.duplicates.logs.add(log);
       return;
     }
     this.logsByName.set(name, log);

@@ -7,7 +7,7 @@ import type { Log } from '../log.ts';
 import type { LogStore } from '../log-store.ts';
 import { removeLogDirectory } from './log-removal.ts';
 
-export class Namesakes {
+export class DuplicateLogs {
   /** The loaded logs whose names another log had already taken. */
   readonly logs: Set<Log> = new Set();
   private readonly store: LogStore;
@@ -33,15 +33,17 @@ export class Namesakes {
     }
   }
 
-  /** Marks the logs that no partition has chosen as stray. */
-  setAside(): void {
-    for (const log of this.logs) {
+  /** Marks the logs that no partition has chosen as stray, and returns them. */
+  setAside(): Log[] {
+    const logs = [...this.logs];
+    this.logs.clear();
+    for (const log of logs) {
       this.store.logger.warn(
         `${log.directory} has the name of a log in another log directory, and is not the current one; marking it as stray.`,
       );
       this.store.checkpointsAreStale = true;
       removeLogDirectory(this.store, log, 'stray');
     }
-    this.logs.clear();
+    return logs;
   }
 }
