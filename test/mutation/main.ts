@@ -65,7 +65,10 @@ async function measureTests(): Promise<Map<string, TestRun[]>> {
   const byFile = new Map<string, TestRun[]>();
   for (const file of files) {
     const { passed, failure } = await worker.run({ kind: 'run', file, mutant: -1 }, 300_000);
-    if (failure !== undefined) console.log(`${file} fails without a mutant: ${oneLine(failure)}`);
+    if (failure !== undefined) {
+      console.log(`${file} fails without a mutant: ${oneLine(failure)}`);
+      process.exitCode = 1;
+    }
     byFile.set(file, passed);
   }
   console.log(`${files.length} test files ran in ${Math.round(worker.cpuMs / 1000)} s of CPU time`);

@@ -51,7 +51,7 @@ function judgeOf(ids: string, rules: Omit<JudgedTopic, 'name'> = {}) {
     2,
   );
   const ledger = judge.ledger('t', 'id', 0);
-  const transaction: Transaction = judge.transactions.begin('tx', 1, 0);
+  const transaction: Transaction = judge.transactions.begin('tx', 1);
   const session = {};
   for (const [offset, id] of [...ids].entries()) {
     const own = id === id.toUpperCase() ? transaction : null;
@@ -150,7 +150,7 @@ describe('the judge', () => {
     const { judge, clock } = judgeOf('');
     for (const _ of [1, 2]) {
       clock.nowMs++;
-      judge.groups.onCommitAnswered('g', judge.groups.beginCommit('g', 1), true);
+      judge.groups.onCommitResponse('g', judge.groups.beginCommit('g', 1), true);
     }
     const read = (offset: number, nodeId: number, freshUpToMs: number) => () =>
       judge.groups.onOffsetRead('g', { offset, nodeId, freshUpToMs, startedAtMs: 2000 });
@@ -158,6 +158,6 @@ describe('the judge', () => {
     expect(read(1, 2, -Infinity)).not.toThrow();
     expect(read(1, 2, 2000)).toThrow('returned 1, after 2');
     expect(read(1, 1, -Infinity)).toThrow('returned 1, after 2');
-    expect(read(7, 1, 2000)).toThrow('which nobody committed');
+    expect(read(7, 1, 2000)).toThrow('which no client committed');
   });
 });

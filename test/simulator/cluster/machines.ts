@@ -39,7 +39,7 @@ export class Machines extends SimCluster {
     const store = world.hasTier ? new SimObjectStore(seed) : undefined;
     const voters = world.controllerIds.map((id) => voterOf(id, randomUuid(prng)));
     // A slow fsync widens the time after a roll in which a power loss leaves a gap.
-    const timing = { clock: { nowMs: 0 }, flushMsMax: choices.pick([2, 20, 150]) };
+    const timing = { clock: { nowMs: 0 }, flushMsMax: choices.pick([2, 20, 150, 300]) };
     const diskOptions = {
       writeLaterProbability: choices.pick([0.02, 0.3]),
       readLaterProbability: choices.pick([0, 0.5]),

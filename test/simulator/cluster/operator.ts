@@ -10,7 +10,7 @@ import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
 
 /** How long the operator watches an offline partition before it gives up its records. */
-const PATIENCE_MS = 8000;
+const UNCLEAN_ELECTION_DELAY_MS = 8000;
 const UNCLEAN = 1;
 
 export class Operator {
@@ -79,12 +79,12 @@ export class Operator {
   /** Waits until every node runs, and every replica is in sync. */
   recover(): void {
     const { stage } = this;
-    let electAtMs = stage.nowMs + PATIENCE_MS;
+    let electAtMs = stage.nowMs + UNCLEAN_ELECTION_DELAY_MS;
     if (stage.judge.isTierLost) this.skipLostTier();
     stage.waitFor(() => {
       for (const { nodeId, isUp } of stage.machines.nodes) if (!isUp) this.start(nodeId);
       if (stage.nowMs >= electAtMs) {
-        electAtMs = stage.nowMs + PATIENCE_MS;
+        electAtMs = stage.nowMs + UNCLEAN_ELECTION_DELAY_MS;
         this.electReplaced();
       }
       return this.findUnhealthy();

@@ -21,9 +21,6 @@ const TICKS_BETWEEN_CHECKS = 7;
 /** A node that is not cut off learns of its successor within this time. */
 const HANDOVER_MS = 1000;
 
-/** The cluster has not done something within the simulated time that it is allowed. */
-export class Timeout extends Error {}
-
 export class Stage extends Choices {
   declare readonly prng: Prng;
   readonly world: World;
@@ -55,11 +52,11 @@ export class Stage extends Choices {
       onHalted: (nodeId, reason) => this.onHalted(nodeId, reason),
     });
     const { clock } = this.machines;
-    const court = {
+    const context = {
       nowMs: () => clock.wallMs,
       note: (subject: string, text: string) => this.history.add(clock.nowMs, subject, text),
     };
-    this.judge = new Judge(court, world.topics, world.minIsr);
+    this.judge = new Judge(context, world.topics, world.minIsr);
   }
 
   get nowMs(): number {
@@ -105,7 +102,7 @@ export class Stage extends Choices {
   waitFor(findMissing: () => string | undefined, limitMs: number): void {
     const endMs = this.nowMs + limitMs;
     for (let missing = findMissing(); missing !== undefined; missing = findMissing()) {
-      if (this.nowMs > endMs) throw new Timeout(`after ${limitMs / 1000} s, ${missing}`);
+      if (this.nowMs > endMs) throw new Error(`after ${limitMs / 1000} s, ${missing}`);
       this.runFor(CONDITION_INTERVAL_MS);
     }
   }

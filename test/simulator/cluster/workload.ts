@@ -15,7 +15,7 @@ import { Agent, type Script } from './clients/agent.ts';
 import { Consumer } from './clients/consumer.ts';
 import { beClassicMember, beConsumerMember, commitAlone } from './clients/group-members.ts';
 import { moveReplicas } from './clients/movers.ts';
-import { produce, produceCarelessly } from './clients/producer.ts';
+import { produce, produceWithAcksOne } from './clients/producer.ts';
 import { CoordinatorRoute, KeyType, Route } from './clients/routing.ts';
 import { SHARE_GROUP, ShareMember } from './clients/share-member.ts';
 import { transact } from './clients/transactor.ts';
@@ -144,7 +144,7 @@ export class Workload {
       const hasTransactions =
         stage.world.work.has('transactions') && TRANSACTIONAL_TOPICS.includes(name);
       if (!hasTransactions || stage.prng.chance(0.5)) spawn('producer', produce);
-      if (stage.prng.chance(0.2)) spawn('careless producer', produceCarelessly);
+      if (stage.prng.chance(0.2)) spawn('acks=1 producer', produceWithAcksOne);
       const options = {
         isReadCommitted: stage.prng.chance(0.7),
         rackId: stage.prng.chance(0.4) ? rackOf(stage.pick(stage.world.brokerIds)) : '',

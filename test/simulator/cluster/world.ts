@@ -88,7 +88,6 @@ const TOPOLOGIES = [
 const FREQUENT_TASKS: Properties = {
   'log.initial.task.delay.ms': '0',
   'log.retention.check.interval.ms': '300',
-  'log.cleaner.backoff.ms': '150',
   'log.cleaner.min.cleanable.ratio': '0.01',
   'log.cleaner.dedupe.buffer.size': '2000000',
   'log.cleaner.io.buffer.size': '8192',
@@ -173,8 +172,10 @@ function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): To
       'retention.ms': String(retentionMs),
       'retention.bytes': String(retentionBytes),
       'unclean.leader.election.enable': String(rules.allowsUncleanElection === true),
-      ...(isCompacted && prng.chance(0.5) ? { 'delete.retention.ms': '3000' } : {}),
-      ...(hasTinySegments ? { 'internal.segment.bytes': String(400 + prng.below(800)) } : {}),
+      ...(rules.removesTombstones === true ? { 'delete.retention.ms': '3000' } : {}),
+      ...(hasTinySegments
+        ? { 'internal.segment.bytes': String(200 + prng.below(prng.chance(0.5) ? 200 : 1000)) }
+        : {}),
       ...(hasTier && !isCompacted && prng.chance(0.7) ? TIERED_TOPIC : {}),
     };
     return { ...rules, partitionCount, configs };
@@ -182,7 +183,7 @@ function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): To
   const expiry = prng.chance(0.5) ? { retentionMs: 4000 } : { retentionBytes: 2000 };
   const byWork: Partial<Record<Work, JudgedTopic>> = {
     retention: { name: 'expiring', ...expiry },
-    compaction: { name: 'compacted', isCompacted: true },
+    compaction: { name: 'compacted', isCompacted: true, removesTombstones: prng.chance(0.5) },
     deleteRecords: { name: 'trimmed' },
     recreation: { name: 'recreated' },
     uncleanElections: { name: 'unclean', allowsUncleanElection: true },
@@ -213,6 +214,7 @@ function drawProperties(prng: Prng, world: Outline): Properties {
     ...internal('transaction.state.log'),
     ...internal('share.coordinator.state.topic'),
     ...FREQUENT_TASKS,
+    'log.cleaner.backoff.ms': String(new Choices(prng).pick([150, 800, 2000])),
     ...GROUP_TIMEOUTS,
     ...(world.hasTier
       ? { ...TIERED_BROKER, ...internal('rlmm.config.remote.log.metadata.topic') }

@@ -21,10 +21,10 @@ export function askAny<A extends ApiName>(
   return agent.ask(anyBroker(agent), apiName, apiVersion, body, Infinity);
 }
 
-/** Sleeps for a time that bursts do not shorten, because these operations are expensive. */
+/** Sleeps for a long time, because these operations are expensive. A burst ends only the current sleep. */
 export function* rest(agent: Agent): Script {
   agent.successes++;
-  yield { sleepMs: agent.stage.prng.below(PAUSE_MS_MAX), isPause: false };
+  yield { sleepMs: agent.stage.prng.below(PAUSE_MS_MAX), isPause: true };
 }
 
 export function* createTopic(agent: Agent, { name, partitionCount, configs }: Topic): Script {

@@ -49,8 +49,11 @@ export class Consumer {
       const nodeId = this.nearId < 0 ? leader.nodeId : this.nearId;
       const data = yield* this.fetch(leader, nodeId);
       const { judge, isDamaged } = agent.stage;
-      if (!judge.isTierLost && !(isDamaged && data?.errorCode === ErrorCode.CORRUPT_MESSAGE))
-        checkErrorCode(leader.ledger.name, nodeId, data?.errorCode);
+      const errorCode = data?.errorCode;
+      const isExcused =
+        (judge.isTierLost && errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) ||
+        (isDamaged && errorCode === ErrorCode.CORRUPT_MESSAGE);
+      if (!isExcused) checkErrorCode(leader.ledger.name, nodeId, data?.errorCode);
       if (data?.errorCode === ErrorCode.NONE) {
         this.take(leader, nodeId, data);
         yield agent.pause(options.pauseMsMax);

@@ -57,7 +57,7 @@ function* work(agent: Agent, coordinator: CoordinatorRoute, member: Membership):
   const errorCode = response?.topics[0]?.partitions[0]?.errorCode;
   checkErrorCode(subject, nodeId, errorCode);
   if (response !== null)
-    stage.judge.groups.onCommitAnswered(subject, commit, errorCode === ErrorCode.NONE);
+    stage.judge.groups.onCommitResponse(subject, commit, errorCode === ErrorCode.NONE);
   if (errorCode === ErrorCode.NONE) agent.successes++;
   else yield* coordinator.retry();
 }

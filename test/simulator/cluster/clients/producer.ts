@@ -134,7 +134,7 @@ function* initProducer(agent: Agent): Script<ResponseOf<'InitProducerId'>> {
 }
 
 /** Writes with `acks=1` and never retries. Nothing is promised for these records, which give leaders longer tails. */
-export function* produceCarelessly(agent: Agent, route: Route): Script {
+export function* produceWithAcksOne(agent: Agent, route: Route): Script {
   for (;;) {
     const leader = yield* route.find();
     const request = produceRequest(route, leader, newBatch(agent.stage, leader.ledger, {}, {}));

@@ -44,11 +44,7 @@ class Transactor {
     if (!(yield* this.initialize())) return;
     while (this.isCurrent) {
       const name = stage.unique(`${this.producer.transactionalId}#`);
-      const transaction = stage.judge.transactions.begin(
-        name,
-        this.producer.producerId,
-        this.generation,
-      );
+      const transaction = stage.judge.transactions.begin(name, this.producer.producerId);
       this.added.clear();
       do {
         if (!(yield* this.produce(stage.pick(this.routes), transaction))) return;
@@ -159,7 +155,7 @@ class Transactor {
       const request = { ...producer, groupId, topics: [{ name: 'plain', partitions }] };
       const response = yield* agent.ask(nodeId, 'TxnOffsetCommit', isVersion2 ? 5 : 3, request);
       const errorCode = response?.topics[0]?.partitions[0]?.errorCode;
-      if (response !== null) groups.onCommitAnswered(subject, commit, errorCode === ErrorCode.NONE);
+      if (response !== null) groups.onCommitResponse(subject, commit, errorCode === ErrorCode.NONE);
       return errorCode;
     });
   }

@@ -1,37 +1,39 @@
 /** A share group delivers every record, and does not deliver one again after it was accepted. */
 import type { Ledger } from './ledger.ts';
-import { type Court, Violation } from './violation.ts';
+import { type JudgeContext, Violation } from './violation.ts';
 
 export const DELIVERY_COUNT_LIMIT = 10;
 
 export class Deliveries {
   /** Set once the share state is lost, or refers to offsets that were assigned again. */
   isExempt = false;
-  private readonly court: Court;
+  private readonly context: JudgeContext;
   private readonly delivered: Set<string> = new Set();
-  private readonly acceptedAtMs: Map<string, number> = new Map();
-  private lostResponses = 0;
+  private readonly accepted: Map<string, { nodeId: number; atMs: number }> = new Map();
+  private readonly lostAtMs: number[] = [];
 
-  constructor(court: Court) {
-    this.court = court;
+  constructor(context: JudgeContext) {
+    this.context = context;
   }
 
   /** `freshUpToMs` is as in `OffsetRead`: a deposed leader does not know what its successor has accepted. */
   onDelivered(ledger: Ledger, id: string, nodeId: number, freshUpToMs: number): void {
-    this.court.note(ledger.name, `node ${nodeId} delivered ${id} to the share group`);
+    this.context.note(ledger.name, `node ${nodeId} delivered ${id} to the share group`);
     this.delivered.add(id);
-    if (this.isExempt || (this.acceptedAtMs.get(id) ?? Infinity) >= freshUpToMs) return;
+    const accepted = this.accepted.get(id);
+    if (this.isExempt || accepted === undefined) return;
+    if (accepted.nodeId !== nodeId && accepted.atMs >= freshUpToMs) return;
     throw new Violation(ledger.name, `node ${nodeId} delivered ${id}, which was accepted before`);
   }
 
   onAccepted(ledger: Ledger, ids: readonly string[], nodeId: number): void {
-    this.court.note(ledger.name, `node ${nodeId} stored the acceptance of ${ids}`);
-    for (const id of ids) this.acceptedAtMs.set(id, this.court.nowMs());
+    this.context.note(ledger.name, `node ${nodeId} stored the acceptance of ${ids}`);
+    for (const id of ids) this.accepted.set(id, { nodeId, atMs: this.context.nowMs() });
   }
 
   /** A fetch whose response was lost may have used up one delivery of any record. */
   onResponseLost(): void {
-    this.lostResponses++;
+    this.lostAtMs.push(this.context.nowMs());
   }
 
   /** Every fetch then fails, until the operator has reset the group's offsets. */
@@ -41,8 +43,10 @@ export class Deliveries {
 
   /** Returns a record that the group has not received yet, and must. */
   findUndelivered(ledger: Ledger): string | undefined {
-    if (this.isExempt || this.lostResponses >= DELIVERY_COUNT_LIMIT) return undefined;
-    for (const [, { id }] of ledger.promised()) if (!this.delivered.has(id)) return id;
+    for (const [, { id, timestamp }] of this.isExempt ? [] : ledger.promised()) {
+      const lostCount = this.lostAtMs.filter((atMs) => atMs >= timestamp).length;
+      if (!this.delivered.has(id) && lostCount < DELIVERY_COUNT_LIMIT) return id;
+    }
     return undefined;
   }
 }

@@ -2,7 +2,7 @@
 import { committedRecords } from './batches.ts';
 import type { Copy } from './disks.ts';
 import { isCommitted, type Transaction, type Transactions } from './transactions.ts';
-import { type Court, Violation } from './violation.ts';
+import { type JudgeContext, Violation } from './violation.ts';
 
 export type Commit = {
   /** Unique among all commits. The commit's metadata is `tagOf(offset)`, so that it can be found on disk. */
@@ -28,15 +28,15 @@ export const tagOf = (offset: number): string => `<commit ${offset}>`;
 export class Groups {
   /** False once every replica has lost records of `__consumer_offsets`. */
   isWhole = true;
-  private readonly court: Court;
+  private readonly context: JudgeContext;
   private readonly transactions: Transactions;
   /** By group and partition. */
   private readonly commits: Map<string, Commit[]> = new Map();
   private readonly owners: Map<string, string> = new Map();
   private lastOffset = 0;
 
-  constructor(court: Court, transactions: Transactions) {
-    this.court = court;
+  constructor(context: JudgeContext, transactions: Transactions) {
+    this.context = context;
     this.transactions = transactions;
   }
 
@@ -54,7 +54,7 @@ export class Groups {
       offset: ++this.lastOffset,
       transaction,
       nodeId,
-      startedAtMs: this.court.nowMs(),
+      startedAtMs: this.context.nowMs(),
       endedAtMs: Infinity,
       isAcknowledged: false,
     };
@@ -63,10 +63,10 @@ export class Groups {
     return commit;
   }
 
-  onCommitAnswered(subject: string, commit: Commit, isAcknowledged: boolean): void {
+  onCommitResponse(subject: string, commit: Commit, isAcknowledged: boolean): void {
     const outcome = isAcknowledged ? 'acknowledged' : 'rejected';
-    this.court.note(subject, `node ${commit.nodeId} ${outcome} the offset ${commit.offset}`);
-    commit.endedAtMs = this.court.nowMs();
+    this.context.note(subject, `node ${commit.nodeId} ${outcome} the offset ${commit.offset}`);
+    commit.endedAtMs = this.context.nowMs();
     commit.isAcknowledged = isAcknowledged;
   }
 
@@ -74,7 +74,7 @@ export class Groups {
     const commits = this.commits.get(subject) ?? [];
     const read = commits.find((it) => it.offset === offset);
     if (read === undefined && offset !== -1)
-      throw new Violation(subject, `node ${nodeId} returned ${offset}, which nobody committed`);
+      throw new Violation(subject, `node ${nodeId} returned ${offset}, which no client committed`);
     if (read?.transaction) this.transactions.onSeen(read.transaction, 'visible', 'its offset');
     const newer = commits.findLast(
       (it) =>

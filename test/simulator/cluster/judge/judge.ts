@@ -9,7 +9,7 @@ import { Groups } from './groups.ts';
 import { Ledger, type TopicRules } from './ledger.ts';
 import { Metadata } from './metadata.ts';
 import { Transactions } from './transactions.ts';
-import { type Court, Violation } from './violation.ts';
+import { type JudgeContext, Violation } from './violation.ts';
 
 export type JudgedTopic = TopicRules & {
   readonly name: string;
@@ -25,6 +25,8 @@ export type PartitionAtRest = {
   readonly startOffset: number;
 };
 
+const COMPACTED_INTERNAL = ['__consumer_offsets', '__transaction_state'];
+
 export class Judge {
   /** "A cluster that has lost the last records of that partition needs a takeover" of its tier. */
   mayNeedTakeover = false;
@@ -34,7 +36,7 @@ export class Judge {
   readonly groups: Groups;
   readonly deliveries: Deliveries;
   readonly metadata: Metadata;
-  private readonly court: Court;
+  private readonly context: JudgeContext;
   private readonly topics: readonly JudgedTopic[];
   /** The number of disks that hold a batch before it is committed: the smaller of the minimum ISR and the replicas. */
   private readonly commitCopies: number;
@@ -42,14 +44,14 @@ export class Judge {
   /** By topic id and partition. */
   private readonly ledgers: Map<string, Ledger> = new Map();
 
-  constructor(court: Court, topics: readonly JudgedTopic[], commitCopies: number) {
-    this.court = court;
+  constructor(context: JudgeContext, topics: readonly JudgedTopic[], commitCopies: number) {
+    this.context = context;
     this.topics = topics;
     this.commitCopies = commitCopies;
-    this.transactions = new Transactions(court);
-    this.groups = new Groups(court, this.transactions);
-    this.deliveries = new Deliveries(court);
-    this.metadata = new Metadata(court);
+    this.transactions = new Transactions(context);
+    this.groups = new Groups(context, this.transactions);
+    this.deliveries = new Deliveries(context);
+    this.metadata = new Metadata(context);
   }
 
   ledger(topic: string, topicId: string, index: number): Ledger {
@@ -58,7 +60,7 @@ export class Judge {
     if (ledger === undefined) {
       const name = `${topic}-${index}`;
       const rules = this.topics.find((it) => it.name === topic) ?? {};
-      ledger = new Ledger(name, rules, this.historyOf(name), this.court);
+      ledger = new Ledger(name, rules, this.historyOf(name), this.context);
       this.ledgers.set(key, ledger);
     }
     return ledger;
@@ -79,7 +81,11 @@ export class Judge {
     const rewound = new Map<string, number>();
     for (const name of before.names()) {
       const copies = [before.of(name).copies, after.of(name).copies] as const;
-      const offset = this.historyOf(name).onFault(...copies, this.commitCopies, this.court.nowMs());
+      const offset = this.historyOf(name).onFault(
+        ...copies,
+        this.commitCopies,
+        this.context.nowMs(),
+      );
       if (offset < Infinity) rewound.set(name, offset);
     }
     for (const [name, excuse] of excuses) excuse(after.of(name));
@@ -90,7 +96,7 @@ export class Judge {
     }
     this.audit(after);
     for (const [name, offset] of rewound) {
-      this.court.note(name, `no copy is complete beyond offset ${offset}`);
+      this.context.note(name, `no copy is complete beyond offset ${offset}`);
       this.onRewound(name, before.of(name).copies, after.of(name).copies, offset);
     }
     return [...rewound.keys()];
@@ -110,7 +116,7 @@ export class Judge {
   onRestored(backupAtMs: number): void {
     for (const it of [...this.ledgers.values(), this.groups, this.metadata])
       it.onRestored(backupAtMs);
-    this.transactions.exemptAll();
+    this.transactions.exempt();
     this.deliveries.isExempt = true;
   }
 
@@ -128,10 +134,12 @@ export class Judge {
       const batches = copies[0]?.batches.filter(({ lastOffset }) => lastOffset >= startOffset);
       return new Copy(nodeId, name, batches ?? []);
     });
-    const rules: TopicRules = this.topics.find((it) => it.name === topic) ?? { isCompacted: true };
+    const rules = this.topics.find((it) => it.name === topic);
+    const isCompacted = rules?.isCompacted ?? COMPACTED_INTERNAL.includes(topic);
     // An unclean election may choose a replica with an offset gap, whose followers keep their records in that gap.
-    const mayHaveGaps = rules.isCompacted === true || rules.allowsUncleanElection === true;
-    for (const a of replicas) for (const b of replicas) checkEqual(name, a, b, mayHaveGaps);
+    const mayHaveGaps = isCompacted || rules?.allowsUncleanElection === true;
+    for (const a of replicas)
+      for (const b of replicas) checkEqual(name, a, b, mayHaveGaps, !isCompacted);
     if (topic.startsWith('__')) return;
     this.ledgers.get(`${topicId} ${index}`)?.checkReplicas(stored, replicas);
   }
@@ -152,17 +160,24 @@ export class Judge {
     // The group coordinator initializes the share state again if it has forgotten doing so.
     if (topic?.hasShareGroup || ['__share_group_state', '__consumer_offsets'].includes(topicName))
       this.deliveries.isExempt = true;
-    const hasLostTransactional = before.some(({ batches }) =>
-      batches.some((it) => it.isTransactional && it.lastOffset >= offset),
-    );
-    if (topicName === '__transaction_state' || hasLostTransactional) this.transactions.exemptAll();
+    const lost = before
+      .flatMap(({ batches }) => batches)
+      .filter((it) => it.isTransactional && it.lastOffset >= offset);
+    if (topicName === '__transaction_state') this.transactions.exempt();
+    else if (lost.length > 0) this.transactions.exempt(lost.map(({ producerId }) => producerId));
   }
 }
 
 /** Checks that `b` has what `a` has, apart from what it may have deleted at its start, or cleaned. */
-function checkEqual(name: string, a: Copy, b: Copy, mayHaveGaps: boolean): void {
+function checkEqual(
+  name: string,
+  a: Copy,
+  b: Copy,
+  mayHaveGaps: boolean,
+  mayBeTrimmed: boolean,
+): void {
   const others = new Map(b.batches.map((batch) => [batch.baseOffset, batch]));
-  const startOffset = b.batches[0]?.baseOffset ?? Infinity;
+  const startOffset = mayBeTrimmed ? (b.batches[0]?.baseOffset ?? Infinity) : 0;
   for (const { baseOffset, leaderEpoch, records } of a.batches) {
     const other = others.get(baseOffset);
     const isEqual =

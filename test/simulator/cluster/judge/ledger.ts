@@ -7,10 +7,12 @@ import { type Batch, committedRecords, type StoredRecord } from './batches.ts';
 import type { CopyHistory } from './copy-history.ts';
 import { Copy, type Stored } from './disks.ts';
 import { isCommitted, type Transaction } from './transactions.ts';
-import { type Court, Violation } from './violation.ts';
+import { type JudgeContext, Violation } from './violation.ts';
 
 export type TopicRules = {
   readonly isCompacted?: boolean;
+  /** Whether `delete.retention.ms` is short enough to end within a seed. */
+  readonly removesTombstones?: boolean;
   readonly retentionMs?: number;
   readonly retentionBytes?: number;
   readonly allowsUncleanElection?: boolean;
@@ -31,15 +33,19 @@ export type SentRecord = {
 /** A record whose offset a client was told. */
 type Told = { readonly record: SentRecord; readonly offset: number; readonly atMs: number };
 
+/** A record whose offset no client has learned by this time after it was sent is no longer on its way. */
+const IN_FLIGHT_MS_MAX = 30_000;
+
 export class Ledger {
   readonly name: string;
   /** Set once a client has asked to delete the topic. */
   isDeleted = false;
-  private readonly court: Court;
+  private readonly context: JudgeContext;
   private readonly rules: TopicRules;
   private readonly history: CopyHistory;
   private readonly sent: Map<string, SentRecord & { readonly order: number }> = new Map();
   private readonly told: Map<number, Told> = new Map();
+  /** The last offset that a client was told for each record. */
   private readonly toldOffsets: Map<string, number> = new Map();
   /** Records that only incomplete copies hold. They must stay in the log, or be set aside. */
   private stranded: Told[] = [];
@@ -47,11 +53,11 @@ export class Ledger {
   private deletedBefore = 0;
   private expiredUpToMs = -Infinity;
 
-  constructor(name: string, rules: TopicRules, history: CopyHistory, court: Court) {
+  constructor(name: string, rules: TopicRules, history: CopyHistory, context: JudgeContext) {
     this.name = name;
     this.rules = rules;
     this.history = history;
-    this.court = court;
+    this.context = context;
   }
 
   /** The offset after the last record that must survive. */
@@ -72,7 +78,7 @@ export class Ledger {
   // --- what clients did, and what they were told ---
 
   note(text: string): void {
-    this.court.note(this.name, text);
+    this.context.note(this.name, text);
   }
 
   onSent(record: SentRecord): void {
@@ -118,7 +124,7 @@ export class Ledger {
 
   /** "A leader whose clock is ahead expires records early, on all replicas." */
   onLeaderClock(wallMs: number): void {
-    const expiredMs = Math.min(this.court.nowMs(), wallMs - (this.rules.retentionMs ?? Infinity));
+    const expiredMs = Math.min(this.context.nowMs(), wallMs - (this.rules.retentionMs ?? Infinity));
     this.expiredUpToMs = Math.max(this.expiredUpToMs, expiredMs);
   }
 
@@ -221,7 +227,8 @@ export class Ledger {
     const record = this.sent.get(id) ?? this.fail(`${id} at ${offset} was not sent to this topic`);
     const known = this.told.get(offset);
     if (known?.record === record) return record;
-    const earlier = this.told.get(this.toldOffsets.get(id) ?? -1);
+    const former = this.told.get(this.toldOffsets.get(id) ?? -1);
+    const earlier = former?.record === record ? former : undefined;
     for (const other of [known, earlier]) {
       if (other === undefined) continue;
       if (this.rules.allowsUncleanElection === true) this.strand(other);
@@ -230,14 +237,13 @@ export class Ledger {
         this.forget(other);
       else this.fail(`${id} is at ${offset}, but ${other.record.id} was at ${other.offset}`);
     }
-    this.told.set(offset, { record, offset, atMs: this.court.nowMs() });
+    this.told.set(offset, { record, offset, atMs: this.context.nowMs() });
     this.toldOffsets.set(id, offset);
     return record;
   }
 
-  private forget({ record, offset }: Told): void {
+  private forget({ offset }: Told): void {
     this.told.delete(offset);
-    this.toldOffsets.delete(record.id);
   }
 
   private strand(told: Told): void {
@@ -268,7 +274,7 @@ export class Ledger {
 
   private mayBeDeleted({ record, offset }: Told): boolean {
     const { retentionMs = Infinity, retentionBytes = Infinity } = this.rules;
-    const expiredMs = Math.max(this.expiredUpToMs, this.court.nowMs() - retentionMs);
+    const expiredMs = Math.max(this.expiredUpToMs, this.context.nowMs() - retentionMs);
     if (this.isDeleted || offset < this.deletedBefore || record.timestamp <= expiredMs) return true;
     if (this.sentBytes < retentionBytes) return false;
     let laterBytes = this.sentBytes;
@@ -280,15 +286,17 @@ export class Ledger {
   private mayBeCleaned({ record }: Told): boolean {
     if (this.rules.isCompacted !== true) return false;
     if (record.transaction !== null && !isCommitted(record.transaction)) return true;
+    if (this.rules.removesTombstones !== true) return false;
     return record.isTombstone || this.hasSentSuccessor(record, true);
   }
 
   /** A record that was sent earlier, by another producer, may still have been appended later. */
-  private hasSentSuccessor({ id, key }: SentRecord, isTombstone = false): boolean {
+  private hasSentSuccessor({ id, key, timestamp }: SentRecord, isTombstone = false): boolean {
     const offset = this.toldOffsets.get(id)!;
     for (const other of this.sent.values()) {
       if (other.key !== key || (isTombstone && !other.isTombstone)) continue;
-      if ((this.toldOffsets.get(other.id) ?? Infinity) > offset) return true;
+      const mayBeInFlight = other.timestamp > timestamp - IN_FLIGHT_MS_MAX;
+      if ((this.toldOffsets.get(other.id) ?? (mayBeInFlight ? Infinity : -1)) > offset) return true;
     }
     return false;
   }

@@ -1,20 +1,20 @@
-/** A topic or an ACL exists on every broker from its acknowledged creation until somebody asks to delete it. */
-import { type Court, Violation } from './violation.ts';
+/** A topic or an ACL exists on every broker from its acknowledged creation until a client asks to delete it. */
+import { type JudgeContext, Violation } from './violation.ts';
 
 type Entry = { state: 'present' | 'absent' | 'unknown'; changedAtMs: number };
 
 export class Metadata {
-  private readonly court: Court;
+  private readonly context: JudgeContext;
   private readonly entries: Map<string, Entry> = new Map();
 
-  constructor(court: Court) {
-    this.court = court;
+  constructor(context: JudgeContext) {
+    this.context = context;
   }
 
   /** The name, such as `topic orders ID`, is never used again after a deletion. */
   set(name: string, state: Entry['state']): void {
-    this.court.note(name, state);
-    this.entries.set(name, { state, changedAtMs: this.court.nowMs() });
+    this.context.note(name, state);
+    this.entries.set(name, { state, changedAtMs: this.context.nowMs() });
   }
 
   names(): string[] {

@@ -1,8 +1,9 @@
 /** A `read_committed` consumer receives all records of a committed transaction, and none of any other. */
-import { type Court, Violation } from './violation.ts';
+import { type JudgeContext, Violation } from './violation.ts';
 
 export type Transaction = {
   readonly name: string;
+  readonly producerId: number;
   /** `committing` means that the producer has asked for a commit, and was not told that it succeeded. */
   state: 'open' | 'committing' | 'committed' | 'aborted';
   /** What consumers got of its records. */
@@ -18,46 +19,48 @@ export function isCommitted({ state, seenAs, isExempt }: Transaction): boolean {
 export class Transactions {
   /** Rises when earlier transactions become exempt. The producers then continue under new transactional ids. */
   generation = 0;
-  private readonly court: Court;
-  private readonly current: Transaction[] = [];
-  /** The generation in which each producer id last began a transaction. */
-  private readonly generations: Map<number, number> = new Map();
+  private readonly context: JudgeContext;
+  private readonly all: Transaction[] = [];
 
-  constructor(court: Court) {
-    this.court = court;
+  constructor(context: JudgeContext) {
+    this.context = context;
   }
 
   mayHang(producerId: number): boolean {
-    return this.generations.get(producerId)! < this.generation;
+    return this.all.findLast((it) => it.producerId === producerId)?.isExempt === true;
   }
 
-  begin(name: string, producerId: number, generation: number): Transaction {
-    this.generations.set(producerId, generation);
-    const isExempt = generation < this.generation;
-    const transaction: Transaction = { name, state: 'open', seenAs: null, isExempt };
-    this.current.push(transaction);
+  begin(name: string, producerId: number): Transaction {
+    const transaction: Transaction = {
+      name,
+      producerId,
+      state: 'open',
+      seenAs: null,
+      isExempt: false,
+    };
+    this.all.push(transaction);
     return transaction;
   }
 
   onState(transaction: Transaction, state: Transaction['state']): void {
-    this.court.note(transaction.name, state);
+    this.context.note(transaction.name, state);
     transaction.state = state;
     check(transaction);
   }
 
   onSeen(transaction: Transaction, seenAs: 'visible' | 'hidden', what: string): void {
     if (transaction.isExempt || transaction.seenAs === seenAs) return;
-    this.court.note(transaction.name, `${what} is ${seenAs}`);
+    this.context.note(transaction.name, `${what} is ${seenAs}`);
     if (transaction.seenAs !== null)
       throw new Violation(transaction.name, `${what} is ${seenAs}, unlike what was read before`);
     transaction.seenAs = seenAs;
     check(transaction);
   }
 
-  /** "If no replica can supply a lost transaction marker, the producer's next marker decides it." */
-  exemptAll(): void {
+  /** "If no replica can supply a lost transaction marker, the producer's next marker decides it." Default: all producers. */
+  exempt(producerIds?: readonly number[]): void {
     this.generation++;
-    for (const transaction of this.current.splice(0)) transaction.isExempt = true;
+    for (const it of this.all) it.isExempt ||= producerIds?.includes(it.producerId) ?? true;
   }
 }
 

@@ -11,7 +11,7 @@ export class Violation extends Error {
 }
 
 /** What the parts of the judge share. */
-export type Court = {
+export type JudgeContext = {
   /** The true wall clock. */
   readonly nowMs: () => number;
   /** Adds a line to the history that a failing seed prints. */
