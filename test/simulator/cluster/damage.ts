@@ -30,6 +30,7 @@ export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): v
   const isWidespread = pattern !== METADATA && stage.prng.chance(0.3);
   for (const path of candidates.slice(0, isWidespread ? Infinity : 1)) {
     const field = path.endsWith('.log') ? pickField(stage, path, scope) : undefined;
+    stage.damagedSizes.set(`${nodeId} ${path}`, disk.readFile(path)!.length);
     const what = damageFile(disk, path, stage.pick(DAMAGE_KINDS), stage.prng, field);
     if (what !== null) stage.note(`node ${nodeId}: ${what}`);
   }

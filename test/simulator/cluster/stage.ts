@@ -36,6 +36,7 @@ export class Stage extends Choices {
   readonly failing: Set<number> = new Set();
   /** Whether a node has damaged files that it may not have repaired yet. */
   isDamaged = false;
+  readonly damagedSizes: Map<string, number> = new Map();
   /** When the last burst of requests began. */
   burstAtMs = 0;
   private readonly leaderships: Leaderships = new Leaderships();
@@ -127,7 +128,7 @@ export class Stage extends Choices {
     const { machines, directories } = this;
     const files = (nodeId: number) => filesOf(settledTree(machines.disk(nodeId), directories));
     const byNode = new Map(this.world.brokerIds.map((nodeId) => [nodeId, files(nodeId)]));
-    return new Disks(byNode, machines.store?.objects ?? new Map());
+    return new Disks(byNode, machines.store?.objects ?? new Map(), this.damagedSizes);
   }
 
   /** Every so often, shows the judge what a power loss would leave of a compacted topic. That costs less than having one. */

@@ -54,6 +54,17 @@ export function readBatches(bytes: Buffer): { batches: Batch[]; endPosition: num
   return { batches, endPosition: at };
 }
 
+/** Returns the batches of a file, and passes over damage that lies before `damagedEnd`. */
+export function readAround(bytes: Buffer, damagedEnd: number): Batch[] {
+  const all: Batch[] = [];
+  for (let at = 0; at <= damagedEnd; at++) {
+    const { batches, endPosition } = readBatches(bytes.subarray(at));
+    all.push(...batches);
+    at += endPosition;
+  }
+  return all;
+}
+
 /** Returns whether the bytes from `position` on are the beginning of a batch, with which a fetch response may end. */
 export function isPartialBatch(bytes: Buffer, position: number): boolean {
   const left = bytes.length - position;

@@ -1,8 +1,11 @@
 /** Finds the copies of each partition in the files of all nodes and in the object store. */
-import { type Batch, readBatches, type StoredRecord } from './batches.ts';
+import { type Batch, readAround, readBatches, type StoredRecord } from './batches.ts';
 
 /** The content of one node's files, by path. */
 export type Files = ReadonlyMap<string, Buffer>;
+
+/** The size of each file when a fault damaged it, by node id and path. Damage before the log start offset stays. */
+export type DamagedSizes = ReadonlyMap<string, number>;
 
 /** The segments in one directory of a partition. */
 export class Copy {
@@ -52,8 +55,12 @@ const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
 export class Disks {
   private readonly byName: Map<string, Stored> = new Map();
 
-  constructor(filesByNode: ReadonlyMap<number, Files>, objects: Files) {
-    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files);
+  constructor(
+    filesByNode: ReadonlyMap<number, Files>,
+    objects: Files,
+    damaged: DamagedSizes = new Map(),
+  ) {
+    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files, damaged);
     for (const [key, bytes] of objects) {
       const [, topic, index] = OBJECT.exec(key) ?? [];
       // The manifest is uploaded last.
@@ -77,7 +84,7 @@ export class Disks {
     return stored;
   }
 
-  private addNode(nodeId: number, files: Files): void {
+  private addNode(nodeId: number, files: Files, damaged: DamagedSizes): void {
     const directories = new Map<string, { name: string; batches: Batch[] }>();
     for (const [path, bytes] of files) {
       const [, directory, name] = SEGMENT.exec(path) ?? [];
@@ -89,7 +96,8 @@ export class Disks {
         files.has(`${directory}/partition.metadata`)
       ) {
         if (!directories.has(directory)) directories.set(directory, { name, batches: [] });
-        directories.get(directory)!.batches.push(...readBatches(bytes).batches);
+        const batches = readAround(bytes, damaged.get(`${nodeId} ${path}`) ?? 0);
+        directories.get(directory)!.batches.push(...batches);
         continue;
       }
       const [, asideName = name] = SET_ASIDE.exec(path) ?? OTHER_DIRECTORY.exec(path) ?? [];
