@@ -5,8 +5,8 @@
 import type { Credentials } from '../http/basic-authentication.ts';
 import type { Framed } from '../schema/core/schema-id.ts';
 
-/** How long the proxy trusts what it has looked up. A registry that is restored or recreated assigns its ids again. */
-export const SCHEMA_MAX_AGE_MS = 1000;
+/** How often the proxy checks a schema that is in use. Its requests run concurrently, so a check holds up few of them. */
+export const SCHEMA_CHECK_INTERVAL_MS = 1000;
 
 export type SchemaFormat = 'avro' | 'jsonschema' | 'protobuf';
 

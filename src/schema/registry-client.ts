@@ -9,6 +9,7 @@ import type { SchemaId } from './core/schema-id.ts';
 import { contextOf, DEFAULT_CONTEXT } from './core/subject-name.ts';
 import {
   type FoundSchema,
+  isNotFound,
   RegistryResponseError,
   type SchemaSource,
   type SchemaVersion,
@@ -84,8 +85,18 @@ export class RegistryClient implements SchemaSource {
     return this.request('GET', `${subjectPath(subject)}/versions/${version}${query}`);
   }
 
-  lookUp(subject: string, schema: StoredSchema, normalizes = false): Promise<SchemaVersion> {
-    return this.request('POST', subjectPath(subject) + normalizeQuery(normalizes), schema);
+  lookUp(
+    subject: string,
+    schema: StoredSchema,
+    normalizes = false,
+    includesDeleted = false,
+  ): Promise<SchemaVersion> {
+    const deleted = includesDeleted ? `${normalizes ? '&' : '?'}deleted=true` : '';
+    return this.request(
+      'POST',
+      subjectPath(subject) + normalizeQuery(normalizes) + deleted,
+      schema,
+    );
   }
 
   async register(subject: string, schema: StoredSchema, normalizes = false): Promise<number> {
@@ -108,8 +119,7 @@ export class RegistryClient implements SchemaSource {
     try {
       return await get({ ...query, subject });
     } catch (error) {
-      const isMissing = error instanceof RegistryResponseError && error.status === 404;
-      if (!isMissing || contextOf(subject) !== DEFAULT_CONTEXT) throw error;
+      if (!isNotFound(error) || contextOf(subject) !== DEFAULT_CONTEXT) throw error;
       return get(query);
     }
   }

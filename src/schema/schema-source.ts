@@ -22,8 +22,13 @@ export interface SchemaSource {
     version: number | 'latest',
     includesDeleted?: boolean,
   ): Promise<SchemaVersion>;
-  /** Returns the version under which a subject has this schema. */
-  lookUp(subject: string, schema: StoredSchema, normalizes?: boolean): Promise<SchemaVersion>;
+  /** Returns the version under which a subject has this schema. With `includesDeleted`, it may be soft-deleted. */
+  lookUp(
+    subject: string,
+    schema: StoredSchema,
+    normalizes?: boolean,
+    includesDeleted?: boolean,
+  ): Promise<SchemaVersion>;
   /** Registers a schema unless the subject has it already, and returns its id. */
   register(subject: string, schema: StoredSchema, normalizes?: boolean): Promise<number>;
 }
@@ -42,6 +47,10 @@ export class RegistryResponseError extends UserError {
     this.status = status;
     this.code = code;
   }
+}
+
+export function isNotFound(error: unknown): error is RegistryResponseError {
+  return error instanceof RegistryResponseError && error.status === 404;
 }
 
 export function isSubjectMissing(error: unknown): boolean {

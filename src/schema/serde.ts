@@ -2,10 +2,11 @@
  * The serde of all products: it finds the schemas with which records are written and read, in any registry.
  *
  * A `RegisteredSchema` converts data synchronously, so only finding one is asynchronous. A lookup by id returns a promise
- * only while the schema is not cached, which keeps promises out of the loops that handle each record.
+ * only while the schema is loaded or checked, which keeps promises out of the loops that handle each record.
  *
  * Each context of a registry has its own ids, so a lookup by id also takes the subject for which the id is meant.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
@@ -13,10 +14,14 @@ import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts
 import { type SchemaId, schemaKey } from './core/schema-id.ts';
 import { resolveSubjectName } from './core/subject-name.ts';
 import { SchemaCache } from './schema-cache.ts';
-import { type FoundSchema, RegistryResponseError, type SchemaSource } from './schema-source.ts';
+import type { SchemaChecks } from './schema-checks.ts';
+import { type FoundSchema, isNotFound, type SchemaSource } from './schema-source.ts';
 
 /** The schema that a record names, or the reason why it cannot be used: the registry lacks it, or it is invalid. */
 export type WriterSchema = RegisteredSchema | string;
+
+/** What the registry now has under the id of a schema that was loaded earlier. */
+export type IdStatus = 'same' | 'changed' | 'missing';
 
 type Missing = { readonly reason: string; readonly untilMs: number };
 
@@ -28,6 +33,7 @@ const MISSING_MS = 60_000;
 const MISSING_BYTES_MAX = 4 * 1024 * 1024;
 const MISSING_ENTRY_BYTES = 256;
 const ID_MAX = 2 ** 31 - 1;
+const BEYOND_ID_MAX = 'no schema has such an id';
 
 export class Serde<Source extends SchemaSource = SchemaSource> {
   readonly source: Source;
@@ -42,9 +48,16 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     this.schemas = schemas;
   }
 
-  /** Returns the schema with this id. Rejects like the source, also if there is none. */
+  get checks(): SchemaChecks {
+    return this.schemas.checks;
+  }
+
+  /**
+   * Returns the schema with this id. Rejects like the source, also if there is none. A cached schema outlasts its
+   * deletion from the registry, until the id is given to another schema.
+   */
   byId(id: SchemaId, subject: string): RegisteredSchema | Promise<RegisteredSchema> {
-    return this.schemas.get(this.keyOf(id, subject), async () =>
+    return this.cached(id, subject, async () =>
       this.resolve(typeof id === 'number' ? id : null, await this.source.schemaOf(id, subject)),
     );
   }
@@ -52,7 +65,27 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   /** Returns a version of a subject. The result is not cached, because a subject can change. */
   async byVersion(subject: string, version: number | 'latest'): Promise<RegisteredSchema> {
     const found = await this.source.versionOf(subject, version);
-    return this.schemas.get(this.keyOf(found.id, subject), () => this.resolve(found.id, found));
+    return this.cached(found.id, subject, () => this.resolve(found.id, found));
+  }
+
+  /** Compares a schema with the registry. Rejects if the registry fails. */
+  async statusOf(schema: RegisteredSchema, subject: string, normalizes = false): Promise<IdStatus> {
+    const { id, stored, references } = schema;
+    // A GUID is a hash of its schema.
+    if (id === null) return 'same';
+    const found = await this.source.schemaOf(id, subject).catch(nullIfMissing);
+    if (found === null) return 'missing';
+    if (!isDeepStrictEqual((await this.resolve(id, found)).references, references))
+      return 'changed';
+    if (found.schema === stored.schema) return 'same';
+    // A registry may format a schema differently than it was registered, or than another route returns it.
+    const own = await this.source.lookUp(subject, stored, normalizes, true).catch(nullIfMissing);
+    return own?.id === id ? 'same' : 'changed';
+  }
+
+  /** Removes a schema from the cache. */
+  forget(id: SchemaId, subject: string): void {
+    this.schemas.delete(this.keyOf(id, subject));
   }
 
   /** Registers a schema unless the subject has it already. */
@@ -63,12 +96,14 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   /** Returns the schema that a record names. Rejects only if the registry fails, which is not the record's fault. */
   writerOf(id: SchemaId, subject: string): WriterSchema | Promise<WriterSchema> {
     const key = this.keyOf(id, subject);
-    const known = this.cachedWriterOf(id, subject);
-    const hasExpired =
-      typeof known === 'string' && (this.missing.get(key)?.untilMs ?? Infinity) <= nowMs();
-    if (known !== undefined && !hasExpired) return known;
-    return Promise.resolve(this.byId(id, subject)).then(usable, (error: unknown) => {
-      if (!(error instanceof RegistryResponseError && error.status === 404)) throw error;
+    const missing = this.missing.get(key);
+    if (missing !== undefined && nowMs() < missing.untilMs && this.schemas.peek(key) === undefined)
+      return missing.reason;
+    if (typeof id === 'number' && id > ID_MAX) return BEYOND_ID_MAX;
+    const found = this.byId(id, subject);
+    if (!(found instanceof Promise)) return usable(found);
+    return found.then(usable, (error: unknown) => {
+      if (!isNotFound(error)) throw error;
       const reason = error.message;
       this.missing.set(
         key,
@@ -84,9 +119,19 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     const key = this.keyOf(id, subject);
     const schema = this.schemas.peek(key);
     if (schema !== undefined) return usable(schema);
-    return typeof id === 'number' && id > ID_MAX
-      ? 'no schema has such an id'
-      : this.missing.get(key)?.reason;
+    return typeof id === 'number' && id > ID_MAX ? BEYOND_ID_MAX : this.missing.get(key)?.reason;
+  }
+
+  private cached(
+    id: SchemaId,
+    subject: string,
+    load: () => Promise<RegisteredSchema>,
+  ): RegisteredSchema | Promise<RegisteredSchema> {
+    return this.schemas.get(
+      this.keyOf(id, subject),
+      load,
+      async (schema) => (await this.statusOf(schema, subject)) !== 'changed',
+    );
   }
 
   private keyOf(id: SchemaId, subject: string): SchemaId {
@@ -110,6 +155,11 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     await collect(stored);
     return new RegisteredSchema(id, stored, references);
   }
+}
+
+function nullIfMissing(error: unknown): null {
+  if (isNotFound(error)) return null;
+  throw error;
 }
 
 function usable(schema: RegisteredSchema): WriterSchema {

@@ -6,6 +6,9 @@ import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { SchemaReference } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
+import type { RegisteredSchema } from '../../src/schema/core/registered-schema.ts';
+import { SchemaCache } from '../../src/schema/schema-cache.ts';
+import { SchemaChecks } from '../../src/schema/schema-checks.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
 setFlagsFromString('--expose-gc');
@@ -30,7 +33,8 @@ async function openSchemas(schema = '"string"') {
   onTestFinished(() => void registry.close());
   const { port } = registry.address() as AddressInfo;
   const count = (path: string): number => paths.filter((each) => each === path).length;
-  return { schemas: new RegistrySchemas({ url: `http://127.0.0.1:${port}` }), count };
+  const cache = new SchemaCache<RegisteredSchema>({ checks: new SchemaChecks({ now: () => 0 }) });
+  return { schemas: new RegistrySchemas({ url: `http://127.0.0.1:${port}` }, cache), count };
 }
 
 function reference(topic: string, schema: string): SchemaReference {

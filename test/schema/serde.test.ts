@@ -35,6 +35,19 @@ it('the serde remembers why a missing or invalid schema cannot be used', async (
   expect(requests).toHaveBeenCalledTimes(2);
 });
 
+it('the serde tells a reassigned id from a lost one, and from another format of its schema', async () => {
+  const { serde, requests } = await open('"int"');
+  const schema = await serde.byId(1, 's');
+  const statusOf = () => serde.statusOf(schema, 's');
+  requests.mockRejectedValueOnce(new RegistryResponseError('not found', 404, undefined));
+  expect([await statusOf(), await statusOf()]).toEqual(['missing', 'same']);
+  requests.mockResolvedValue({ schema: '{"type": "int"}' });
+  const lookUp = vi.spyOn(serde.source, 'lookUp');
+  const version = { ...schema.stored, subject: 's', version: 1 };
+  lookUp.mockResolvedValueOnce({ ...version, id: 1 }).mockResolvedValueOnce({ ...version, id: 2 });
+  expect([await statusOf(), await statusOf()]).toEqual(['same', 'changed']);
+});
+
 it('the serde does not blame a record for a failure of the registry', async () => {
   const { serde, requests } = await open('"int"');
   requests.mockRejectedValueOnce(new RegistryResponseError('overloaded', 503, undefined));

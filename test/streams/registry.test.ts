@@ -93,6 +93,27 @@ if (IS_FULL_TIER) {
     expect(test.skipped[0]?.message).toMatch(/schema 100 cannot be used/);
   });
 
+  it('stops, whatever onError says, if the registry loses the schema that it writes', async () => {
+    const { kafka, registry } = await startRegistry();
+    const app = streams('app', { onError: { deadLetter: 'failed' } });
+    app
+      .stream(topic('orders', { key: text, value: json<{ id: number }>() }))
+      .to(topic('out', { key: text, value: await registry.codec('out-value', avro(id)) }));
+    const logger = { info: () => {}, warn: () => {} };
+    const running = await app.start({ bootstrapServers: kafka.bootstrapServers, logger });
+    onTestFinished(() => running.close().catch(() => {}));
+    let failure = '';
+    running.closed.catch((error: Error) => {
+      failure = error.message;
+    });
+    for (const query of ['', '?permanent=true'])
+      await fetch(`${kafka.schemaRegistryUrl}/subjects/out-value${query}`, { method: 'DELETE' });
+    const send = () => kafka.produce('orders', { key: 'k', value: { id: 1 } }).then(() => failure);
+    await expect
+      .poll(send, { interval: 500, timeout: 60_000 })
+      .toContain('the registry has no schema with the id 1 of subject "out-value"');
+  }, 90_000);
+
   it('reads a schema GUID from a header, and does not pass the header on', async () => {
     const { kafka, registry } = await startRegistry();
     const value = await registry.codec('orders-value', avro(id));

@@ -1,4 +1,5 @@
 /** The proxy's use of the serde: it selects schemas as a request says, and turns failures into the proxy's errors. */
+import { isDeepStrictEqual } from 'node:util';
 import { digest } from '../../base/hash.ts';
 import { UserError } from '../../base/user-error.ts';
 import {
@@ -15,11 +16,12 @@ import {
 } from '../../schema/core/subject-strategy.ts';
 import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
+import { SchemaChecks } from '../../schema/schema-checks.ts';
 import { RegistryResponseError, type SchemaVersion } from '../../schema/schema-source.ts';
 import { Serde } from '../../schema/serde.ts';
 import { badRequest, KAFKA_ERROR, RestError, UNAUTHORIZED } from '../rest-error.ts';
 import {
-  SCHEMA_MAX_AGE_MS,
+  SCHEMA_CHECK_INTERVAL_MS,
   type SchemaFormat,
   type SchemaPort,
   type SchemaReference,
@@ -58,7 +60,10 @@ export class RegistrySchemas implements SchemaPort {
   private readonly selections: SchemaCache<{
     readonly textChars: 0;
     readonly found: SelectedSchema;
-  }> = new SchemaCache({ bytesMax: SELECTIONS_BYTES_MAX, maxAgeMs: SCHEMA_MAX_AGE_MS });
+  }> = new SchemaCache({
+    bytesMax: SELECTIONS_BYTES_MAX,
+    checks: new SchemaChecks({ intervalMsMax: SCHEMA_CHECK_INTERVAL_MS }),
+  });
 
   /** Creates the serializer for one caller. Callers with the same permission to read schemas may share `cache`. */
   constructor(options: RegistryOptions, cache?: SchemaCache<RegisteredSchema>) {
@@ -73,7 +78,7 @@ export class RegistrySchemas implements SchemaPort {
     // A lookup by schema text or id is cached, because every record of a stream repeats it.
     const { found } = await (schema === null && schemaId === null
       ? select()
-      : this.selections.get(hashOf(reference), select));
+      : this.selections.get(hashOf(reference), select, (it) => this.selects(reference, it.found)));
     if (format === null || format === found.format) return found;
     throw badRequest(`schema ${found.schemaId} has the format ${found.format}, not ${format}`);
   }
@@ -94,6 +99,16 @@ export class RegistrySchemas implements SchemaPort {
     const found = FORMAT_BY_TYPE[type];
     if (found !== format) throw recordError(`a record has the format ${found}, not ${format}`);
     return converting(KAFKA_ERROR, () => codec.decode(framed.payload, 'encoded'));
+  }
+
+  /** Returns whether a reference still selects this schema. Rejects if the registry fails. */
+  private async selects(reference: SchemaReference, earlier: SelectedSchema): Promise<boolean> {
+    try {
+      return isDeepStrictEqual(await this.select(reference), earlier);
+    } catch (error) {
+      if (error instanceof RestError && error.errorCode !== LOOK_UP_FAILED) return false;
+      throw error;
+    }
   }
 
   private async select(reference: SchemaReference): Promise<SelectedSchema> {

@@ -5,7 +5,8 @@ import { openRestApp, type RestAppOptions } from '../../rest/rest-routes.ts';
 import type { RegistryOptions } from '../../rest/schemas/registry-schemas.ts';
 import type { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
-import { SCHEMA_MAX_AGE_MS } from '../schema-port.ts';
+import { SchemaChecks } from '../../schema/schema-checks.ts';
+import { SCHEMA_CHECK_INTERVAL_MS } from '../schema-port.ts';
 
 export type RestSettings = Omit<RestAppOptions, 'openSchemas' | 'onFailure'> & {
   /**
@@ -20,7 +21,9 @@ export function openRestService(
   logger: BrokerLogger,
 ): Promise<FastifyInstance> {
   // Every authenticated user may read every schema, so the callers share one cache.
-  const cache = new SchemaCache<RegisteredSchema>({ maxAgeMs: SCHEMA_MAX_AGE_MS });
+  const cache = new SchemaCache<RegisteredSchema>({
+    checks: new SchemaChecks({ intervalMsMax: SCHEMA_CHECK_INTERVAL_MS }),
+  });
   return openRestApp({
     ...options,
     openSchemas:

@@ -14,6 +14,7 @@ import { Serde } from '../../schema/serde.ts';
 import type { InternalCodec } from '../core/codec.ts';
 import { CodecNotReadyError, StreamsError, TopologyError } from '../core/errors.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
+import { OwnSchemaWatch } from './own-schema-watch.ts';
 
 /**
  * The registries of `mock://` URLs, which Confluent's serializers use for the same purpose. The codecs of one URL share
@@ -104,7 +105,9 @@ function registryCodec(
   own: RegisteredSchema,
   view: NaturalView,
 ): InternalCodec {
+  const watch = new OwnSchemaWatch(serde, subject, own);
   const decode = (bytes: Buffer, header: Buffer | null): unknown => {
+    watch.check('decode');
     const framed = unframe(bytes, header);
     if (framed === null) throw new TypeError('the bytes do not start with a schema id');
     const id = framed.schemaId;
@@ -118,13 +121,17 @@ function registryCodec(
     return own.deserializeValue(framed, writer, view);
   };
   return {
-    encode: (value) => own.serializeValue(value, view),
+    encode(value) {
+      watch.check('encode');
+      return own.serializeValue(value, view);
+    },
     decode: (bytes) => decode(bytes, null),
     decodeWithHeader: decode,
     prepare(bytes, header) {
       const id = findSchemaId(bytes, header);
       const writer = id === null || id === own.id ? null : serde.writerOf(id, subject);
-      return writer instanceof Promise ? writer.then(() => {}) : null;
+      const checking = watch.renew();
+      return writer instanceof Promise ? writer.then(() => checking ?? undefined) : checking;
     },
   };
 }

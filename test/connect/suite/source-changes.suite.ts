@@ -9,6 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { POLL_OPTIONS } from '../worker/tasks/task-fixture.ts';
 import { sqliteDriverProject } from './servers/install.js';
 import * as components from './source-changes/components.ts';
+import * as schemaUsers from './source-changes/schema-users.ts';
 import type { Change } from './source-changes/sources.ts';
 
 // The connectors look for their driver in the project of the working directory.
@@ -29,6 +30,7 @@ const OTHER_CONTENT = /in has other content before the offset 6: reading it from
 const OTHER_ROW = /the row 3 of the table orders has changed after it was read/;
 const OTHER_OBJECT = /FAILED: .*The object topics\/orders\/\S+ has other records/s;
 const OTHER_RECORD = /FAILED: .*orders-0 has another record at offset 2 than the sink has stored/s;
+const OTHER_SCHEMA = /the registry has another schema with the id 3 of subject "c"/;
 const MISMATCH = /does not match its changelogs, and is restored from the start/;
 const TOO_OLD = /older than delete.retention.ms .* is restored from the start/;
 
@@ -50,6 +52,15 @@ const STATE: Row = {
   restored: ['a vwxyz', MISMATCH],
   'recreated while running':
     'a running task only writes its changelog, so its next start is the column "recreated"',
+};
+
+const SCHEMA_CACHE: Row = {
+  recreated: 'the cache is in memory, so a stopped process has none',
+  renamed: NO_RENAME,
+  truncated: 'a broker deletes no records of _schemas',
+  compacted: 'compaction gives no id another schema',
+  restored: ['a vwxyz'],
+  'recreated while running': ['vwxyz'],
 };
 
 const TABLE: readonly (readonly [
@@ -182,16 +193,15 @@ const TABLE: readonly (readonly [
       'recreated while running': ['abc vwxyz'],
     },
   ],
+  ['REST proxy, the schema cache', components.restSchemaCache, SCHEMA_CACHE],
+  ["Connect, a converter's schema cache", schemaUsers.readingConverter, SCHEMA_CACHE],
   [
-    'REST proxy, the schema cache',
-    components.restSchemaCache,
+    "Streams, a codec's schema cache",
+    schemaUsers.streamsCodecs,
     {
-      recreated: 'the cache is in memory, so a stopped proxy has none',
-      renamed: NO_RENAME,
-      truncated: 'a broker deletes no records of _schemas',
-      compacted: 'compaction gives no id another schema',
-      restored: ['a vwxyz'],
-      'recreated while running': ['vwxyz'],
+      ...SCHEMA_CACHE,
+      restored: ['a', OTHER_SCHEMA],
+      'recreated while running': ['', OTHER_SCHEMA],
     },
   ],
 ];
@@ -241,4 +251,12 @@ describe.each(TABLE)('%s', (_, open, row) => {
         'anyOf' in cell ? cell.anyOf : [cell],
       ));
   }
+});
+
+it("Connect's converter registers its schema again in a recreated registry", async () => {
+  const { source, registry, writtenSchema } = await schemaUsers.writingConverter();
+  expect(await writtenSchema()).toBe('"string"');
+  await source.recreated!();
+  await expect.poll(() => registry.request('GET', '/subjects'), POLL_OPTIONS).toEqual([...'vwxyz']);
+  await expect.poll(writtenSchema, POLL_OPTIONS).toBe('"string"');
 });

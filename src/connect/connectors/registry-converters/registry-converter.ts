@@ -1,6 +1,6 @@
 /**
  * A converter for Confluent's wire format. The serde finds the schemas and frames the records, and a `DataFormat` maps
- * their payloads to Connect's data. The converter returns a promise only while it waits for a schema that is not cached.
+ * their payloads to Connect's data. The converter returns a promise only while it loads or checks a schema.
  */
 import { digest } from '../../../base/hash.ts';
 import { toBuffer } from '../../../base/to-buffer.ts';
@@ -34,6 +34,7 @@ import type { RegistrySettings } from './registry-settings.ts';
 /** A registered schema, and its mapping to Connect's data. */
 type Mapping = {
   readonly schema: RegisteredSchema;
+  readonly subject: string;
   readonly codec: FormatCodec;
   readonly textChars: number;
 };
@@ -73,7 +74,11 @@ export class RegistryConverter implements Converter {
       data.schema === null ? this.#print(null) : this.#printed(data.schema),
     );
     return whenFound(
-      this.#mappings.get(`${topic} ${hash}`, () => this.#findWriter(topic, text)),
+      this.#mappings.get(
+        `${topic} ${hash}`,
+        () => this.#findWriter(topic, text),
+        (it) => this.#confirm(it, 'write'),
+      ),
       ({ schema, codec }) => schema.frame(codec.encode(data)),
     );
   }
@@ -92,9 +97,21 @@ export class RegistryConverter implements Converter {
     }
     const [id, subject] = [framed.schemaId, topicSubject(topic, this.#part)];
     return whenFound(
-      this.#mappings.get(schemaKey(id, subject), () => this.#findReader(id, subject)),
+      this.#mappings.get(
+        schemaKey(id, subject),
+        () => this.#findReader(id, subject),
+        (it) => this.#confirm(it, 'read'),
+      ),
       ({ codec }) => codec.decode(framed.payload),
     );
+  }
+
+  /** A reader can keep a schema that the registry has lost, but nobody could read what is written with it. */
+  async #confirm({ schema, subject }: Mapping, use: 'read' | 'write'): Promise<boolean> {
+    const status = await this.#serde.statusOf(schema, subject, this.#settings['normalize.schemas']);
+    if (status === 'same' || (status === 'missing' && use === 'read')) return true;
+    this.#serde.forget(schema.id!, subject);
+    return false;
   }
 
   #print(schema: Schema | null): Printed {
@@ -108,33 +125,38 @@ export class RegistryConverter implements Converter {
     const subject = this.#subjectOf(topic, codec);
     const registers = settings['auto.register.schemas'];
     const fixedId = settings['use.schema.id'];
-    if (!registers && fixedId >= 0) return this.#map(await serde.byId(fixedId, subject));
+    if (!registers && fixedId >= 0) return this.#map(await serde.byId(fixedId, subject), subject);
     if (!registers && settings['use.latest.version'])
-      return this.#map(await serde.byVersion(subject, 'latest'));
+      return this.#map(await serde.byVersion(subject, 'latest'), subject);
     const stored = { schemaType: this.#format.type, schema: text };
     const normalizes = settings['normalize.schemas'];
     const id = registers
       ? await serde.source.register(subject, stored, normalizes)
       : (await serde.source.lookUp(subject, stored, normalizes)).id;
-    return { schema: new RegisteredSchema(id, stored, []), codec, textChars: text.length };
+    return { schema: new RegisteredSchema(id, stored, []), subject, codec, textChars: text.length };
   }
 
   async #findReader(id: SchemaId, subject: string): Promise<Mapping> {
     const schema = await this.#serde.byId(id, subject);
-    if (schema.id === null) return this.#map(schema);
+    if (schema.id === null) return this.#map(schema, subject);
     const uses = await this.#serde.source.usesOf(schema.id, subject).catch((error: unknown) => {
       // The version is optional, and some registries lack this route or restrict it.
       if (error instanceof RegistryResponseError && error.status < 500) return [];
       throw error;
     });
     const own = uses.find((it) => parseSubject(it.subject).subject === subject) ?? uses[0];
-    return this.#map(schema, own?.version);
+    return this.#map(schema, subject, own?.version);
   }
 
-  #map(schema: RegisteredSchema, version?: number): Mapping {
+  #map(schema: RegisteredSchema, subject: string, version?: number): Mapping {
     const { type, stored, references, textChars } = schema;
     if (type === this.#format.type) {
-      return { schema, codec: this.#format.open(stored.schema, references, version), textChars };
+      return {
+        schema,
+        subject,
+        codec: this.#format.open(stored.schema, references, version),
+        textChars,
+      };
     }
     throw new DataError(
       `The registered schema has the type ${type}, but this converter is for ${this.#format.type}`,

@@ -260,7 +260,7 @@ export async function streamsTable(kind: 'input' | 'changelog' | 'global'): Prom
 }
 
 /** A name is a subject, and its schema is an enum with that symbol. */
-function schemasSource(kafka: TestBroker): Promise<Source> {
+export function schemasSource(kafka: TestBroker): Promise<Source> {
   const recordOf = (subject: string, id: number) => {
     const schema = JSON.stringify({ type: 'enum', name: 'Name', symbols: [subject] });
     return {
