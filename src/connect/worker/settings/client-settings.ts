@@ -10,8 +10,10 @@ import {
 } from '../../../client/client-properties.ts';
 import type { ConsumerOptions } from '../../../client/consumer/consumer-options.ts';
 import { cooperativeStickyAssignor } from '../../../client/group/sticky-assignor.ts';
+import { URL_KEY } from '../../../client/oauthbearer/token-endpoint.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import { findCompressionType } from '../../../protocol/compression/compression.ts';
+import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import {
   atLeast,
   defineConfig,
@@ -29,6 +31,9 @@ export type ClientKind = 'producer' | 'consumer' | 'admin';
 const MIB = 1024 * 1024;
 /** The producer sends only with unexpired metadata. Java's also refreshes it at most every `retry.backoff.ms`. */
 const METADATA_AGE_MIN_MS = 100;
+const ISSUER_CREDENTIAL = /^sasl\.oauthbearer\.(?:client\.credentials|assertion)\./;
+const BARE_LOGIN_MODULE =
+  'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;';
 const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
 
 /** A shorter `request.timeout.ms` would make a task give up every connection to a busy broker. */
@@ -143,7 +148,7 @@ export class ClientSettings {
     const clientId = raw['client.id'] ?? defaultClientId;
     const timeoutMs = raw['request.timeout.ms'];
     return {
-      ...this.connection(raw),
+      ...this.connection(kind, raw),
       clientId,
       ...(timeoutMs && { responseTimeoutMs: Math.max(Number(timeoutMs), RESPONSE_TIMEOUT_MIN_MS) }),
     };
@@ -199,21 +204,42 @@ export class ClientSettings {
     };
   }
 
-  /** A client inherits the worker's credentials only for the worker's own cluster. */
-  private connection(raw: Record<string, string>): ClientOptions {
+  /** A client inherits the worker's credentials only for the worker's own cluster and token endpoint. */
+  private connection(kind: ClientKind, raw: Record<string, string>): ClientOptions {
     const own = this.worker.client;
     const bootstrapServers = raw['bootstrap.servers']?.trim() || own.bootstrapServers;
     const security = Object.entries(raw).filter(([name]) => SECURITY_PROPERTY.test(name));
-    if (bootstrapServers !== own.bootstrapServers)
-      return { bootstrapServers, properties: foreignClusterSecurity(security) };
-    const properties = new Map([...(own.properties ?? []), ...security]);
+    const isOwn = bootstrapServers === own.bootstrapServers;
+    const properties = new Map([...((isOwn && own.properties) || []), ...security]);
+    const workerUrl = this.worker[kind].get(URL_KEY) ?? own.properties?.get(URL_KEY);
+    if (usesOtherIssuer(properties, workerUrl))
+      removeInheritedLogin(properties, this.overrides(kind));
+    if (!isOwn) return { bootstrapServers, properties: foreignClusterSecurity(properties) };
     return { ...own, properties: properties.size === 0 ? undefined : properties };
   }
 
   private raw(kind: ClientKind): Record<string, string> {
-    const overrides = propertiesWithPrefix(this.connectorConfig, `${kind}.override.`);
-    return Object.fromEntries([...this.worker[kind], ...overrides]);
+    return Object.fromEntries([...this.worker[kind], ...this.overrides(kind)]);
   }
+
+  private overrides(kind: ClientKind): Properties {
+    return propertiesWithPrefix(this.connectorConfig, `${kind}.override.`);
+  }
+}
+
+/** Returns whether a client requests its tokens from another URL than the worker does. A file receives no credentials. */
+function usesOtherIssuer(properties: Properties, workerUrl: string | undefined): boolean {
+  const url = properties.get(URL_KEY)?.trim() ?? '';
+  const isRequested = url !== '' && !url.startsWith('file:');
+  const usesTokens = properties.get('sasl.mechanism')?.trim() === OAUTHBEARER;
+  return usesTokens && isRequested && url !== workerUrl?.trim();
+}
+
+/** A login module without options stands in for the worker's, so that its JAAS file is not read either. */
+function removeInheritedLogin(properties: Map<string, string>, overrides: Properties): void {
+  for (const name of properties.keys())
+    if (ISSUER_CREDENTIAL.test(name) && !overrides.has(name)) properties.delete(name);
+  if (!overrides.has('sasl.jaas.config')) properties.set('sasl.jaas.config', BARE_LOGIN_MODULE);
 }
 
 /** Returns the client overrides of a connector that are invalid, or that the worker's policy forbids. */

@@ -90,6 +90,40 @@ describe('client settings', () => {
     expect(client.properties?.get('sasl.jaas.config')).toBe('');
   });
 
+  describe('with OAUTHBEARER', () => {
+    const URL = 'sasl.oauthbearer.token.endpoint.url';
+    const SECRET = 'sasl.oauthbearer.client.credentials.client.secret';
+    const login = mapOf({
+      'sasl.mechanism': 'OAUTHBEARER',
+      [URL]: 'https://own/token',
+      [SECRET]: 'hidden',
+      'sasl.oauthbearer.assertion.file': 'hidden',
+      'sasl.jaas.config': 'OAuthBearerLoginModule required clientSecret=hidden;',
+    });
+    const own = defaultWorkerSettings({ bootstrapServers: 'own:9092', properties: login });
+    const propertiesOf = (base: typeof own, overrides: Record<string, string>) => {
+      const config = Object.entries(overrides).map(([k, v]) => [`admin.override.${k}`, v] as const);
+      return new ClientSettings(base, new Map(config)).client('admin', 'id').properties!;
+    };
+
+    it.each([
+      ['own settings', own, {}],
+      ['settings for clients', { ...worker, admin: login }, {}],
+      ['settings for clients', { ...worker, admin: login }, { 'bootstrap.servers': 'other:9092' }],
+    ])("another token endpoint gets no credentials from the worker's %s", (_, base, more) => {
+      const overrides = { ...more, [URL]: 'https://other/token' };
+      expect(Object.fromEntries(propertiesOf(base, overrides))).toMatchObject({
+        'sasl.jaas.config': expect.stringMatching(/LoginModule required;$/),
+      });
+      expect([...propertiesOf(base, overrides).values()].join()).not.toContain('hidden');
+      expect(propertiesOf(base, { ...overrides, [SECRET]: 'mine' }).get(SECRET)).toBe('mine');
+    });
+
+    it("the worker's token endpoint gets the worker's credentials", () => {
+      expect(propertiesOf(own, { [URL]: 'https://own/token' })).toEqual(login);
+    });
+  });
+
   it("warns of the worker's client settings that are unknown", () => {
     const producer = mapOf({ acks: '1', ack: '1', 'max.request.size': '9', 'ssl.protocol': 'TLS' });
     expect(findIgnoredClientSettings({ ...worker, producer })).toEqual([
