@@ -12,6 +12,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
@@ -166,6 +167,19 @@ export const executableCases = {
       symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
       assert.match(await workspace.run(workspace.executable, args, { cwd }), /^42$/m);
     });
+  },
+
+  async "install loads npm's libraries, and asks the registry of .npmrc"(workspace) {
+    const registry = createServer((_, response) => response.end('other')).listen(0, '127.0.0.1');
+    await once(registry, 'listening');
+    const cwd = temporaryDirectory('project');
+    const npmrc = `registry=http://127.0.0.1:${registry.address().port}/\nnoproxy=127.0.0.1`;
+    writeFileSync(join(cwd, 'npmrc'), `\ufeff${npmrc}`, 'utf16le');
+    const env = { NPM_CONFIG_USERCONFIG: join(cwd, 'npmrc') };
+    const output = await workspace
+      .run(workspace.executable, ['install', 'aws4fetch'], { cwd, env, exitCode: 1 })
+      .finally(() => registry.close());
+    assert.match(output, /127\.0\.0\.1.*does not have the expected checksum/);
   },
 
   'a child process runs Connect'(workspace) {

@@ -108,6 +108,19 @@ it('the bundled command reads .npmrc, reports a retry, and shows no password', a
   expect(requests[0]).toBe(`/aws4fetch/-/aws4fetch-1.0.20.tgz Basic ${btoa('a:hidden')}`);
 });
 
+it('the bundled command reads an .npmrc in UTF-16, and a proxy variable without a scheme', async () => {
+  const { requests, home, environment } = await setUp((_, it) => it.end('other'), 'HOST');
+  // The registry's server is its proxy too, and receives absolute URLs as such.
+  const host = readFileSync(join(home, '.npmrc'), 'utf8');
+  writeFileSync(join(home, '.npmrc'), `\ufeffnoproxy=other\r\n//${host}/:_authToken=t`, 'utf16le');
+  const args = [join(import.meta.dirname, '../../../bin/odradek.js'), 'install', 'aws4fetch'];
+  const env = { ...environment, HTTP_PROXY: host };
+  await expect(promisify(execFile)(process.execPath, args, { cwd: home, env })).rejects.toThrow(
+    'does not have the expected checksum',
+  );
+  expect(requests[0]).toBe(`http://${host}/aws4fetch/-/aws4fetch-1.0.20.tgz Bearer t`);
+});
+
 it('names the command for a missing library, and then loads it from the cache', async () => {
   const versions = TESTED_VERSIONS as Map<string, string>;
   versions.set(LOCKED.name, LOCKED.version);

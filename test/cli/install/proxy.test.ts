@@ -78,12 +78,16 @@ const BROKEN = await listen(createServer().on('connection', (it) => it.destroy()
 const addresses: Record<string, string> = { PLAIN, SECURE, TLS_PROXY, GET_PROXY, PROXY, BROKEN };
 const fill = (text: string) => text.replace(/<(\w+)>/g, (_, name) => addresses[name]!);
 
-async function download(npmrc: string, variables: object = {}) {
+async function download(
+  npmrc: string,
+  variables: object = {},
+  encode = (it: string) => Buffer.from(it),
+) {
   // A case without a proxy must not use this machine's.
-  const exempt = npmrc.includes('proxy=http') ? 'other' : '127.0.0.1';
+  const exempt = /proxy=(?:http|<)/.test(npmrc) ? 'other' : '127.0.0.1';
   const defaults = `registry=https://<SECURE>\nca=${CA}\nfetch-retries=0\nnoproxy=${exempt}`;
   writeFileSync(join(home, 'user'), fill(defaults));
-  writeFileSync(join(home, '.npmrc'), fill(npmrc));
+  writeFileSync(join(home, '.npmrc'), encode(fill(npmrc)));
   const environment = {
     ...isolatedEnvironment(home),
     ...JSON.parse(fill(JSON.stringify(variables))),
@@ -98,6 +102,10 @@ async function download(npmrc: string, variables: object = {}) {
 it.each<[string, object, string?]>([
   ['https-proxy=http://<PROXY>\nproxy=http://<BROKEN>', {}, 'proxy CONNECT'],
   ['proxy=http://<PROXY>', {}, 'proxy CONNECT'],
+  ['https-proxy=<PROXY>', {}, 'proxy CONNECT'],
+  ['proxy=a:b@<PROXY>\nnoproxy=other', {}, 'proxy CONNECT a:b'],
+  ['proxy=http://<PROXY>\nnoproxy=*', {}],
+  ['proxy=http://<PROXY>\nnoproxy=other *.0.0.1', {}],
   ['proxy=https://a:p%40ss@<TLS_PROXY>', {}, 'proxy CONNECT a:p@ss'],
   ['https-proxy=http://<BROKEN>', { npm_config_https_proxy: 'http://<PROXY>' }, 'proxy CONNECT'],
   ['registry=http://<PLAIN>\nproxy=http://<GET_PROXY>', {}, 'proxy GET'],
@@ -110,11 +118,23 @@ it.each<[string, object, string?]>([
 
 it.each([
   ['cafile', `ca=null\ncafile=${CA_FILE}`],
+  ['cafile=null', 'cafile=null'],
+  ['cafile=false', 'cafile=false'],
   ['the array ca', `ca[]=${CA}\nca[]=""`],
   ['strict-ssl=false', 'ca=null\nstrict-ssl=false'],
 ])('trusts a private CA with %s', async (_, npmrc) => {
   expect(await download(npmrc)).toBe('tarball');
 });
+
+it.each(['utf8', 'utf16le'] as const)(
+  'reads an .npmrc in %s with a byte-order mark',
+  async (encoding) => {
+    const npmrc = `registry=http://<PLAIN>\r\n//\${HOST}/:_authToken=\${TOKEN}\r\n`;
+    const encode = (text: string) => Buffer.from(`\ufeff${text}`, encoding);
+    expect(await download(npmrc, { HOST: '<PLAIN>', TOKEN: 't' }, encode)).toBe('tarball');
+    expect(seen).toEqual(['registry Bearer t undefined']);
+  },
+);
 
 it("follows a redirect, and sends credentials only to the registry's host", async () => {
   const npmrc =
@@ -126,6 +146,7 @@ it("follows a redirect, and sends credentials only to the registry's host", asyn
 it.each<[string, string | RegExp]>([
   ['ca=null', /certificate[\s\S]*cafile/],
   ['ca=null\nproxy=http://<PROXY>', 'certificate'],
+  ['cafile=missing.pem', 'missing.pem'],
   ['proxy=http://refused@<PROXY>', 'HTTP 407'],
   ['proxy=http://a:secret@<BROKEN>', /^(?!.*secret)cannot download/s],
   ['proxy=http://silent@<PROXY>\nfetch-timeout=50', 'no response within 0.1 s'],
