@@ -83,6 +83,8 @@ export type SourcePlugin<Config = unknown> = ConnectorBase<'source', Config> & {
 };
 
 export type SinkContext = TaskContext & {
+  /** Whether the connector has a dead letter queue, which keeps the records that the sink rejects. */
+  readonly hasDeadLetterQueue?: boolean;
   /**
    * Makes the worker continue a partition at this offset. It may be called from `assigned` and `put`.
    *

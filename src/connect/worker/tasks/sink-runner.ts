@@ -11,12 +11,13 @@ import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
 import type { Client } from '../../../client/client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
 import { gapWarning } from '../../../client/consumer/consumer-errors.ts';
+import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { fetchRecordsAt } from '../../../client/consumer/records-at.ts';
 import { isMissingTopic, KafkaError } from '../../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../../platform/timers.ts';
-import { ConnectError, RetriableError } from '../../data/errors.ts';
+import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
 import { removeStaleMembers } from '../remove-stale-members.ts';
@@ -115,6 +116,7 @@ export class SinkRunner {
     });
     return {
       ...this.control.pluginContext(this.pluginAbort.signal),
+      hasDeadLetterQueue: this.deadLetters !== null,
       seek: (next, lastTimestamp) =>
         void this.seeks.set(topicPartitionKey(next), { ...next, lastTimestamp }),
       reject: (record, error) =>
@@ -280,12 +282,26 @@ export class SinkRunner {
       .flatMap((it) => this.seeks.get(topicPartitionKey(it)) ?? [])
       .filter(({ lastTimestamp }) => lastTimestamp !== undefined)
       .map((it) => ({ ...it, offset: it.offset - 1 }));
-    for (const [name, { offset, timestamp }] of await fetchRecordsAt(this.client, checked)) {
-      if (timestamp === this.seeks.get(name)!.lastTimestamp) continue;
+    for (const [name, fetched] of await fetchRecordsAt(this.client, checked)) {
+      const { lastTimestamp } = this.seeks.get(name)!;
+      if (fetched.timestamp === lastTimestamp) continue;
+      if ((await this.transformedTimestampOf(fetched)) === lastTimestamp) continue;
       throw new ConnectError(
-        `${name} has another record at offset ${offset} than the sink has stored, so its topic was recreated or ` +
+        `${name} has another record at offset ${fetched.offset} than the sink has stored, so its topic was recreated or ` +
           "restored. Move the sink's data of that topic away, or write to another place",
       );
+    }
+  }
+
+  /** A transform may change the timestamp that the plug-in receives. Returns null for a record that would not reach it. */
+  private async transformedTimestampOf(fetched: FetchedRecord): Promise<number | null> {
+    const { topic, partition, offset } = fetched;
+    try {
+      const record = await this.parts.pipeline.decode(fetched, { topic, partition, offset });
+      return record?.timestamp ?? null;
+    } catch (error) {
+      if (error instanceof DataError) return null;
+      throw error;
     }
   }
 

@@ -84,13 +84,14 @@ export async function startSource(
 export async function startSink(
   plugin: SinkPlugin,
   config: Config,
-  tolerates: boolean = false,
+  tolerates: boolean | 'with a queue' = false,
 ): Promise<RunningSink> {
   const rejected: [number, string][] = [];
   const omitted: [number, string][] = [];
   const warnings: string[] = [];
   const task = await plugin.create(plugin.config.parse(config), {
     ...contextOf(new AbortController(), warnings),
+    hasDeadLetterQueue: tolerates === 'with a queue',
     seek() {},
     omit(records, reason) {
       for (const { origin } of records) omitted.push([origin.offset, reason]);

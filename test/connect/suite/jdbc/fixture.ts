@@ -72,7 +72,10 @@ const NO_RETRIES = { 'max.retries': '0' };
 export const sql: TestDatabase['sql'] = (text) => current.sql(text);
 export const items = async (): Promise<string[]> =>
   (await sql('select id, name from items order by id')).map((it) => `${it['id']} ${it['name']}`);
-export const sink = (config: object, tolerates = false): Promise<RunningSink> =>
+export const sink = (
+  config: object,
+  tolerates: boolean | 'with a queue' = false,
+): Promise<RunningSink> =>
   startSink(confluentJdbcSink, { ...current.connection, ...NO_RETRIES, ...config }, tolerates);
 export const debeziumSink = (config: object): Promise<RunningSink> =>
   startSink(debeziumJdbcSink, {

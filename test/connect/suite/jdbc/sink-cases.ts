@@ -173,6 +173,21 @@ export function stopsForTableFaults(): void {
     }
   });
 
+  it('sends the records to a dead letter queue for a fault of the table, and writes the others', async () => {
+    for (const [fault, statements, reason] of TABLE_FAULTS) {
+      const statement = statements[current.kind] ?? statements.any;
+      if (statement === undefined) continue;
+      await sql(`drop table if exists items; create table items (id int, name text);
+        drop table if exists parents; create table parents (id int)`);
+      const writer = await sink({}, 'with a queue');
+      await writer.put(item(1, 'a'));
+      await sql(statement);
+      await writer.put(item(2, '2'), parent(1));
+      expect(writer.rejected, fault).toEqual([[1, expect.stringMatching(reason)]]);
+      expect(await sql('select id from parents'), fault).toHaveLength(1);
+    }
+  });
+
   it('adds a column again that was dropped while it ran, if it may', async () => {
     const writer = await sink({ ...BY_KEY, 'auto.evolve': 'true' });
     await writer.put(item(1, 'a'));

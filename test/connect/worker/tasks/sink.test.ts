@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
 import { Client } from '../../../../src/client/client.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
-import { DataError, RetriableError } from '../../../../src/connect/index.ts';
+import { DataError, defineTransform, RetriableError } from '../../../../src/connect/index.ts';
 import { IS_FULL_TIER } from '../../../support/tier.ts';
 import {
   broker,
@@ -185,6 +185,42 @@ describe('a sink task', () => {
     host.start({ ...SINK, topics: '', 'topics.regex': '(?!x)i.' });
     await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([4]);
     expect(sink.values).toEqual(['r2', 'r3']);
+  });
+
+  it.each([
+    [1005, 'RUNNING'],
+    [1006, 'FAILED'],
+  ])(
+    'compares the timestamp %i of a seek with the transformed record: %s',
+    async (stored, state) => {
+      const kafka = await broker({ topics: { in: {} } });
+      await kafka.produce('in', { value: 'r0', timestamp: 1000 });
+      const later = defineTransform({
+        className: 'Later',
+        create: () => (record) => ({ ...record, timestamp: record.timestamp! + 5 }),
+      });
+      const sink = listSink((context) => ({
+        assigned: async ([first]) => context.seek({ ...first!, offset: 1 }, stored),
+      }));
+      const host = await worker(kafka, [sink.plugin, later]);
+      const task = host.start({ ...SINK, transforms: 'a', 'transforms.a.type': 'Later' });
+      await kafka.produce('in', { value: 'r1' });
+      const hasEnded = () => sink.values.length > 0 || task.states.includes('FAILED');
+      await expect.poll(hasEnded, POLL_OPTIONS).toBe(true);
+      expect(task.states.at(-1)).toBe(state);
+    },
+  );
+
+  it('tells the plug-in whether there is a dead letter queue', async () => {
+    const seen: unknown[] = [];
+    const sink = listSink((context) => {
+      seen.push(context.hasDeadLetterQueue);
+      return {};
+    });
+    const host = await worker(await withRecords(['r0']), [sink.plugin]);
+    host.start({ ...SINK, 'errors.log.enable': 'true' });
+    host.start({ ...SINK, ...DEAD_LETTERS, name: 'other' });
+    await expect.poll(() => seen.toSorted(), POLL_OPTIONS).toEqual([false, true]);
   });
 
   it('hands partitions to a second task without a duplicate, also while it is paused', async () => {

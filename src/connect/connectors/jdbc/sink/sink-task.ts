@@ -157,7 +157,8 @@ class JdbcSinkTask implements SinkTask {
         if (names === null) continue;
         namesByShape.set(shape, names);
         changes.push(change);
-      } catch (error) {
+      } catch (cause) {
+        const error = this.asRefusal(cause);
         if (!(error instanceof DataError)) throw error;
         rejections.push([record, error]);
       }
@@ -204,7 +205,16 @@ class JdbcSinkTask implements SinkTask {
           .catch((error) => Promise.reject(blameTable(error, names)));
       }
     };
-    return { batches, apply };
+    return {
+      batches,
+      apply: (changes) => apply(changes).catch((error) => Promise.reject(this.asRefusal(error))),
+    };
+  }
+
+  /** A dead letter queue keeps the records, so with one a fault of the table counts as their refusal. */
+  private asRefusal(error: unknown): unknown {
+    if (!(error instanceof TableError && this.context.hasDeadLetterQueue)) return error;
+    return new DataError(error.message, { cause: error.cause });
   }
 
   private shown<E extends Error>(error: E): E {
