@@ -39,7 +39,8 @@ export class OwnSchemaWatch {
     if (isValid && (use === 'decode' || this.missingCount < MISSING_CHECKS_MAX)) return;
     throw new StreamsError(
       `the registry has ${isValid ? 'no' : 'another'} schema with the id ${this.own.id} of subject "${this.subject}": ` +
-        'the registry was restored or recreated, or the schema was deleted. Import the schema with that id, or reset the application',
+        'the registry was restored or recreated, or the schema was deleted. ' +
+        'Import the schema with that id, or reset the application',
     );
   }
 

@@ -8,7 +8,7 @@ export const NETWORK_CODE: RegExp = /^E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_
 /** The database refuses a row because of other rows, as with a foreign key or a trigger. It may accept the row later. */
 export class ConflictError extends DataError {}
 
-/** The table does not fit the statement, whatever the values are. This is no bad record, so only a dead letter queue may take it. */
+/** The table does not fit the statement, whatever the values are. Only a dead letter queue may take such records. */
 export class TableError extends ConnectError {}
 
 export type RetrySettings = {
