@@ -69,7 +69,11 @@ export async function streamsCodecs(): Promise<Component> {
 }
 
 /** Returns a function that encodes a string, and returns the schema that the registry now has under the record's id. */
-export async function writingConverter() {
+export async function writingConverter(): Promise<{
+  source: Component['source'];
+  registry: RegistryClient;
+  writtenSchema(): Promise<string>;
+}> {
   const { url, source, registry } = await openRegistry();
   const converter = avroConverter(url);
   const data = { schema: primitiveSchema('string'), value: 'text' };
