@@ -185,7 +185,8 @@ function guarded<T>(path: string, action: () => T): T {
     if (/^SQLITE_(BUSY|LOCKED|FULL)/.test(code)) throw new RetriableError(text, { cause });
     if (/^SQLITE_CONSTRAINT_(FOREIGNKEY|PRIMARYKEY|TRIGGER|UNIQUE)/.test(code))
       throw new ConflictError(text, { cause });
-    if (/no such (table|column)|has no column/.test(message)) throw new TableError(text, { cause });
+    if (/no such (table|column)|has no column|cannot \w+ (into )?generated column/.test(message))
+      throw new TableError(text, { cause });
     const isData = /^SQLITE_(CONSTRAINT|MISMATCH|TOOBIG)/.test(code);
     throw new (isData ? DataError : ConnectError)(text, { cause });
   }
