@@ -201,11 +201,13 @@ export class LogState {
     return !this.isMetadataLog && this.store.disk.replaysWithoutChecksums !== true;
   }
 
-  /** The known damage, in offset order, except that of deleted records. */
+  /** The known damage, in offset order. That of deleted records counts only if the tier or the cleaner must copy its segment. */
   get damage(): { readonly segment: Segment; readonly range: Damage }[] {
+    const { remoteStorageEnable, cleanupCompact } = this.config;
+    const from = remoteStorageEnable || cleanupCompact ? 0 : this.logStartOffset;
     return this.segments.all.flatMap((segment) =>
       segment.soundness.damage
-        .filter((it) => it.endOffset > this.logStartOffset || it.startOffset >= this.logStartOffset)
+        .filter((it) => it.endOffset > from || it.startOffset >= from)
         .map((range) => ({ segment, range })),
     );
   }

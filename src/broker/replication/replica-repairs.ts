@@ -185,7 +185,7 @@ export class ReplicaRepairs {
     const next = log.damage.find(
       ({ segment, range }) =>
         segment.baseOffset >= replica.nextOffset &&
-        (hasPeers || range.startOffset === range.endOffset),
+        (hasPeers || range.endOffset <= Math.max(range.startOffset, log.logStartOffset)),
     );
     if (next === undefined) {
       this.endRound(replica, log);

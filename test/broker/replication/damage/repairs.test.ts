@@ -250,6 +250,20 @@ describe('a repair of a compacted log', () => {
     expect(cluster.bytesOf(1)).toBe(whole);
   });
 
+  it('damage below the log start offset is dropped, so that it does not stop the cleaner', () => {
+    const properties = { 'log.cleaner.backoff.ms': '100', ...SCRUBBING };
+    const cluster = new DamageCluster(1, properties, configs);
+    for (let i = 0; i < 5; i++) cluster.append(-1, 'key');
+    cluster.awaitInSync();
+    cluster.flipAt(1, 2, 10);
+    cluster.log(1).moveLogStartOffset(6);
+    cluster.scrub(1);
+    for (let i = 0; i < 30; i++) cluster.append(-1, 'key');
+    cluster.runFor(2000);
+    expect(cluster.log(1).cleanedEndOffset).toBeGreaterThan(10);
+    expect(cluster.log(1).segments.all.flatMap((it) => it.soundness.damage)).toEqual([]);
+  });
+
   function stoppedBeforeCleaning(): DamageCluster {
     const cluster = new DamageCluster(1, { 'log.cleaner.threads': '0' }, configs);
     for (let i = 0; i < 60; i++) cluster.append(-1, `key ${i}`);
