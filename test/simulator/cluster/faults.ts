@@ -46,6 +46,7 @@ export class Faults {
   runRound(): void {
     const { stage, operator } = this;
     const { prng, world } = stage;
+    if (world.work.has('lulls')) this.workload.lull();
     const first = stage.pick(world.faults);
     if (first === 'backup') {
       this.useBackup();

@@ -13,7 +13,7 @@ import { type ReportedSituation, situationsIn } from './situations.ts';
 import { drawWorld, type World } from './world.ts';
 
 const CONDITION_INTERVAL_MS = 50;
-const AUDIT_INTERVAL_MS = 700;
+const AUDIT_INTERVAL_MS = 400;
 const KIND_CHARS = 25;
 const RECENT_MS = 1500;
 /** A check after every tick takes a tenth of a seed's time. */
@@ -39,9 +39,13 @@ export class Stage extends Choices {
   readonly damagedSizes: Map<string, number> = new Map();
   /** When the last burst of requests began. */
   burstAtMs = 0;
+  /** Until this time, a client that pauses does not continue. */
+  quietUntilMs = 0;
   private readonly leaderships: Leaderships = new Leaderships();
   /** The last log line of each kind. The kind of a line is its beginning, without digits. */
   private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
+  /** The compacted topic at the last audit, unless a fault has changed a disk since. */
+  private audited: Disks | null = null;
   private lastId = 0;
 
   constructor(seed: number) {
@@ -136,6 +140,8 @@ export class Stage extends Choices {
     const { machines, world } = this;
     machines.events.add(this.nowMs + AUDIT_INTERVAL_MS, () => this.auditFlushed(topic));
     const disks = world.brokerIds.map((nodeId) => machines.disk(nodeId));
+    const earlier = this.audited;
+    this.audited = null;
     if (this.isDamaged || disks.some((disk) => hasPendingChanges(disk, world.logDirs))) return;
     const roots = world.logDirs.map((logDir) => `${logDir}/${topic}-0`);
     const written = disks.map((disk) => filesOf(readTree(disk, roots)));
@@ -144,7 +150,9 @@ export class Stage extends Choices {
     );
     const disksOf = (files: Files[]): Disks =>
       new Disks(new Map(files.map((it, i) => [world.brokerIds[i]!, it])), new Map());
-    this.judge.auditFlushed(`${topic}-0`, disksOf(written), disksOf(flushed));
+    this.audited = disksOf(written);
+    if (earlier !== null)
+      this.judge.auditCompaction(`${topic}-0`, earlier, this.audited, disksOf(flushed));
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */
@@ -152,6 +160,7 @@ export class Stage extends Choices {
     // The clients first take the responses that the brokers have sent.
     this.machines.deliverDue();
     const before = this.readDisks();
+    this.audited = null;
     fault();
     const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
     for (const name of rewound)
@@ -161,6 +170,7 @@ export class Stage extends Choices {
   /** Forgets the leader epochs, which a cluster that was restored from a backup uses again. */
   onRestored(backupAtMs: number): void {
     this.leaderships.clear();
+    this.audited = null;
     this.judge.onRestored(backupAtMs);
   }
 

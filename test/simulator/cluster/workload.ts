@@ -116,6 +116,16 @@ export class Workload {
     for (const agent of this.stage.some(this.agents, part)) agent.hurry(ms);
   }
 
+  /** Follows a burst with silence, in which flushes, compaction and retention end without new writes behind them. */
+  lull(): void {
+    const { stage } = this;
+    const [burstMs, quietMs] = [30 + stage.prng.below(70), 1000 + stage.prng.below(2500)];
+    this.burst(burstMs, 0.7);
+    stage.runFor(burstMs);
+    stage.quietUntilMs = stage.nowMs + quietMs;
+    stage.runFor(quietMs);
+  }
+
   /** Checks that no client hangs: each one must complete another operation. */
   demandProgress(): void {
     const goals = new Map(this.agents.map((agent) => [agent, agent.successes + 1]));

@@ -22,6 +22,7 @@ const WORK = [
   'reassignment',
   'voterChanges',
   'acls',
+  'lulls',
 ] as const;
 
 const FAULTS = [
@@ -214,7 +215,7 @@ function drawProperties(prng: Prng, world: Outline): Properties {
     ...internal('transaction.state.log'),
     ...internal('share.coordinator.state.topic'),
     ...FREQUENT_TASKS,
-    'log.cleaner.backoff.ms': String(new Choices(prng).pick([150, 800, 2000])),
+    'log.cleaner.backoff.ms': String(new Choices(prng).pick([150, 1000, 2000])),
     ...GROUP_TIMEOUTS,
     ...(world.hasTier
       ? { ...TIERED_BROKER, ...internal('rlmm.config.remote.log.metadata.topic') }

@@ -111,7 +111,9 @@ export class Agent {
 
   /** Traffic determines the cost of a seed, so clients pause between operations, except in the bursts around faults. */
   pause(usualMsMax = 1000, msMax: number = Infinity): Wish {
-    const sleepMs = this.stage.prng.below(Math.min(msMax, usualMsMax * this.slowness));
+    const { prng, nowMs, quietUntilMs } = this.stage;
+    const sleepMs =
+      Math.max(0, quietUntilMs - nowMs) + prng.below(Math.min(msMax, usualMsMax * this.slowness));
     return { sleepMs, isPause: true };
   }
 

@@ -16,11 +16,16 @@ export class CopyHistory {
   /** The replicas before and after each reassignment. Any of these sets may be the only one that remains. */
   private readonly assignments: (readonly number[])[] = [];
   private readonly holes: Map<string, Hole[]> = new Map();
+  private readonly holedNodeIds: Set<number> = new Set();
   /** When each batch was first seen on as many disks as a commit needs. */
   private readonly replicatedAtMs: Map<string, number> = new Map();
 
   get isReassigned(): boolean {
     return this.assignments.length > 0;
+  }
+
+  hasHadHole({ nodeId }: Copy): boolean {
+    return this.holedNodeIds.has(nodeId);
   }
 
   onReassigning(from: readonly number[], to: readonly number[]): void {
@@ -58,11 +63,12 @@ export class CopyHistory {
     this.noteReplicated(before, commitCopies, nowMs);
     const completeBefore = this.replicaSets(before).map((it) => this.completeBatches(it, nowMs));
     for (const old of before) {
-      const copy = after.find((it) => keyOf(it) === keyOf(old));
+      const copy = after.find((it) => it.isSameAs(old));
       const lost = old.batches.filter(
         ({ baseOffset }) => copy && baseOffset < copy.endOffset && !copy.hasBatchAt(baseOffset),
       );
       const holes = lost.map(({ baseOffset }) => ({ offset: baseOffset, atMs: nowMs }));
+      if (holes.length > 0) this.holedNodeIds.add(old.nodeId);
       this.holes.set(keyOf(old), [...(this.holes.get(keyOf(old)) ?? []), ...holes]);
     }
     let rewoundTo = Infinity;

@@ -30,6 +30,10 @@ export class Copy {
     return (this.batches.at(-1)?.lastOffset ?? -1) + 1;
   }
 
+  isSameAs({ nodeId, directory }: Copy): boolean {
+    return nodeId === this.nodeId && directory === this.directory;
+  }
+
   hasBatchAt(baseOffset: number): boolean {
     return this.offsets.has(baseOffset);
   }

@@ -107,10 +107,19 @@ export class Judge {
     for (const ledger of this.liveLedgers()) ledger.audit(disks.of(ledger.name));
   }
 
-  /** Checks that compaction has relied only on what is flushed. */
-  auditFlushed(name: string, written: Disks, flushed: Disks): void {
-    for (const ledger of this.liveLedgers())
-      if (ledger.name === name) ledger.audit(written.of(name), flushed.of(name));
+  /**
+   * Checks that compaction has relied only on what is flushed. A copy with a hole is left out, because it fetches
+   * records again that its leader may have compacted.
+   */
+  auditCompaction(name: string, earlier: Disks, written: Disks, flushed: Disks): void {
+    const ledger = this.liveLedgers().find((it) => it.name === name);
+    for (const copy of written.of(name).copies) {
+      const [old, durable] = [earlier, flushed].map((disks) =>
+        disks.of(name).copies.find((it) => it.isSameAs(copy)),
+      );
+      if (old && durable && !this.historyOf(name).hasHadHole(copy))
+        ledger?.auditCompaction(old, copy, durable);
+    }
   }
 
   onRestored(backupAtMs: number): void {

@@ -130,21 +130,27 @@ export class Ledger {
 
   // --- what the disks hold ---
 
-  /**
-   * Checks that every record is on some disk, or was removed for a reason that the promise names. `flushed` is what a
-   * power loss at this moment is certain to leave.
-   */
-  audit(stored: Stored, flushed: Stored = stored): void {
-    const isKept = this.keptBy(withTier(stored), flushed.copies);
+  /** Checks that every record is on some disk, or was removed for a reason that the promise names. */
+  audit(stored: Stored): void {
+    const isKept = this.keptBy(withTier(stored));
     for (const told of this.told.values()) {
       if (isKept(told)) continue;
       const { record, offset } = told;
       if (this.rules.allowsUncleanElection === true) this.strand(told);
       else if (this.mayBeDeleted(told) || this.mayBeCleaned(told)) this.forget(told);
-      else
-        this.fail(
-          `no disk holds ${record.id} at ${offset}, or a committed and flushed successor of it`,
-        );
+      else this.fail(`no disk holds ${record.id} at ${offset}, or a committed successor of it`);
+    }
+  }
+
+  /** Checks that a copy has removed records since `earlier` only for successors that a power loss is certain to leave. */
+  auditCompaction(earlier: Copy, written: Copy, flushed: Copy): void {
+    const isKept = this.keptBy([written], [flushed]);
+    for (const told of this.told.values()) {
+      const { record, offset } = told;
+      if (!earlier.holds(offset, record.id) || isKept(told) || this.mayBeCleaned(told)) continue;
+      this.fail(
+        `node ${written.nodeId} has removed ${record.id} at ${offset} without a flushed, committed successor`,
+      );
     }
   }
 
