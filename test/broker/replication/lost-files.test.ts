@@ -342,3 +342,19 @@ it('a leader serves the records around an accepted gap, although an old index fi
   expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 1))).toEqual(['c']);
   expect(causesOf(sim)).toEqual(['recordsMissing']);
 });
+
+it('a leader accepts a gap that begins before its log start offset', () => {
+  const sim = new SimBroker();
+  createSimTopic(sim, sim.connect(), 't');
+  for (const values of [['a', 'b'], ['c']]) {
+    logOf(sim).roll(sim.clock.wallMs);
+    produce(sim, sim.connect(), 't', 0, batchOf(values));
+  }
+  sim.requestOnce('DeleteRecords', 2, { topics: [{ name: 't', partitions: [{ offset: 1 }] }] });
+  sim.disk.writeFileAtomic('/data/log-start-offset-checkpoint', Buffer.from('0\n1\nt 0 1\n'), true);
+  cutSegment(sim.disk, 0);
+  sim.restart('process', { 'odradek.read.trust.ms': '0', 'odradek.scrub.interval.ms': '100' });
+  sim.runFor(1000);
+  expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 1))).toEqual(['c']);
+  expect(causesOf(sim)).toEqual(['recordsMissing']);
+});

@@ -70,7 +70,9 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
     endOffset: endOffsetOf(log, segment),
     epochAt: (offset) => log.epochs.epochForOffset(offset),
     doubtsEpochs: log.hasPeers,
-    isGapExpected(startOffset: number, endOffset: number, hasGaps: boolean): boolean {
+    isGapExpected(gapStartOffset: number, endOffset: number, hasGaps: boolean): boolean {
+      // The known gaps begin at the log start offset.
+      const startOffset = Math.max(gapStartOffset, log.logStartOffset);
       // A truncation into a gap leaves the log end offset beyond the last batch.
       if (!isClosed || endOffset <= log.logStartOffset) return true;
       if (covers(log.gaps, startOffset, endOffset)) return true;
