@@ -12,6 +12,8 @@ import { RECOVERY_MS, type Workload } from './workload.ts';
 /** How long the operator watches an offline partition before it gives up its records. */
 const UNCLEAN_ELECTION_DELAY_MS = 8000;
 const UNCLEAN = 1;
+/** A process also stops waiting for its disk, which replication can keep busy. */
+const DRAIN_MS_MAX = 5000;
 
 export class Operator {
   /** The nodes that have lost a log directory, or had one replaced by a backup. */
@@ -61,9 +63,10 @@ export class Operator {
       (it) => it.beginControlledShutdown(stopsWholeCluster),
       (it) => it.isControlledShutdownDone,
     );
+    const drainEndMs = stage.nowMs + DRAIN_MS_MAX;
     phase(
       (it) => it.beginStop(),
-      (it) => it.isDrained,
+      (it) => it.isDrained || stage.nowMs > drainEndMs,
     );
     for (const { sim } of running()) sim.net.cutClients();
     phase(

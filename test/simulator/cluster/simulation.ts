@@ -45,7 +45,7 @@ function run(stage: Stage): void {
   if (stage.world.work.has('compaction')) stage.auditFlushed('compacted');
   workload.burst(100, 1);
   stage.runFor(200 + stage.prng.below(1500));
-  for (let rounds = 2 + stage.prng.below(3); rounds > 0; rounds--) faults.runRound();
+  for (let rounds = 1 + stage.prng.below(4); rounds > 0; rounds--) faults.runRound();
   operator.recover();
   workload.spawn('the search for hanging transactions', function* (agent) {
     for (; ; yield* rest(agent)) yield* abortHanging(agent, workload.transactionalRoutes(agent));

@@ -24,6 +24,7 @@ import type { Topic } from './world.ts';
 
 /** The simulated time in which the cluster must recover, or a client must complete an operation. */
 export const RECOVERY_MS = 120_000;
+const HURRY_INTERVAL_MS = 1000;
 
 /** The topics whose transactions the promise covers whatever leaders do. */
 const TRANSACTIONAL_TOPICS = ['plain', 'compacted', 'trimmed'];
@@ -129,11 +130,17 @@ export class Workload {
   /** Checks that no client hangs: each one must complete another operation. */
   demandProgress(): void {
     const goals = new Map(this.agents.map((agent) => [agent, agent.successes + 1]));
+    const { stage } = this;
+    let hurryAtMs = stage.nowMs + HURRY_INTERVAL_MS;
     this.burst(1, 1);
-    this.stage.waitFor(() => {
-      for (const [agent, goal] of goals)
-        if (!agent.isDone && agent.successes < goal) return `${agent.name} makes no progress`;
-      return undefined;
+    stage.waitFor(() => {
+      const late = [...goals.keys()].filter((it) => !it.isDone && it.successes < goals.get(it)!);
+      // A slow consumer may otherwise find every record deleted.
+      if (stage.nowMs >= hurryAtMs) {
+        hurryAtMs = stage.nowMs + HURRY_INTERVAL_MS;
+        for (const agent of late) agent.hurry(HURRY_INTERVAL_MS / 2);
+      }
+      return late[0] && `${late[0].name} makes no progress`;
     }, RECOVERY_MS);
   }
 
