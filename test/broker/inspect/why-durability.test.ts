@@ -1,6 +1,7 @@
 /** Tests how the findings of nodes, and the voters that do not count, reach the explanations. */
 import { expect, it } from 'vitest';
 import type { Uuid } from '../../../src/base/uuid.ts';
+import { explanation } from '../../../src/broker/core/why/explanation.ts';
 import { FINDINGS_PAGE } from '../../../src/broker/core/why/node-facts.ts';
 import { explainAll, explanationsAbout, localFacts } from '../../../src/broker/inspect/why.ts';
 import { factsPage } from '../../../src/broker/server/diagnostics/node-facts.ts';
@@ -24,6 +25,17 @@ it('splits findings into pages, and hides those of topics that the caller may no
   expect(explanationsAbout(explainAll({ nodes: [page], missing: [] }), 'zones')).toMatchObject([
     { kind: 'broker', sentence: 'zones-0' },
   ]);
+});
+
+it.each([
+  ['__consumer_offsets', 'recordsDamaged', 1],
+  ['__transaction_state', 'recordsDamaged', 1],
+  ['__consumer_offsets', 'noLeader', 1],
+  ['__consumer_offsets', 'recordsMissing', 0],
+  ['orders', 'recordsDamaged', 0],
+] as const)('an unknown name, while %s has %s, gets %i explanations', (topic, cause, count) => {
+  const all = [explanation('topic', topic, [{ cause, sentence: cause }], '', [])];
+  expect(explanationsAbout(all, 'billing')).toHaveLength(count);
 });
 
 it('tells a voter with a replaced disk from one that is down', () => {

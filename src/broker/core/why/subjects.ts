@@ -1,4 +1,8 @@
 /** Lists the subjects that `odradek why` can explain, and selects those that concern a name. */
+import {
+  GROUP_METADATA_TOPIC_NAME,
+  TRANSACTION_STATE_TOPIC_NAME,
+} from '../../../base/internal-topics.ts';
 import { ClusterView } from './cluster-view.ts';
 import { isObserver } from './console-client.ts';
 import type { Explanation, ExplanationKind } from './explanation.ts';
@@ -68,7 +72,7 @@ export function relatedSubjects(
 
 /**
  * Returns the explanations for `name`: its own first, then related subjects that report a problem, then the other
- * related ones.
+ * related ones. An unknown name may belong to a coordinator that cannot load its state, so it gets the reasons for that.
  */
 export function explanationsAbout(all: readonly Explanation[], name: string): Explanation[] {
   const own = all.filter((it) => it.name === name);
@@ -78,6 +82,14 @@ export function explanationsAbout(all: readonly Explanation[], name: string): Ex
     if (it.about.includes(name)) return true;
     return named.has(it.name) && (it.kind === 'client' || it.reasons.length > 0);
   });
+  if (own.length + others.length === 0) return all.filter(isUnreadableState);
   const isStuck = ({ reasons }: Explanation): boolean => reasons.length > 0;
   return [...own, ...others.filter(isStuck), ...others.filter((it) => !isStuck(it))];
+}
+
+function isUnreadableState({ name, reasons }: Explanation): boolean {
+  return (
+    (name === GROUP_METADATA_TOPIC_NAME || name === TRANSACTION_STATE_TOPIC_NAME) &&
+    reasons.some(({ cause }) => cause === 'recordsDamaged' || cause === 'noLeader')
+  );
 }

@@ -18,6 +18,9 @@ import type {
   WhyView,
 } from './why-view.ts';
 
+/** The client ids with which a broker reads another one's logs as a consumer. It may leave records unread. */
+const BROKER_READER_PATTERN = /^odradek-\d+-(repair|log-ends|schemas|tier-events)$/;
+
 /** Returns the client id, or the host of a client that has sent no id. */
 export function clientName({ clientId, host }: ClientFacts): string {
   return clientId === '' ? host : clientId;
@@ -30,6 +33,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const retried = view
     .redeliveredTo(client.clientId)
     .flatMap((place) => retriedRecord(view, client.clientId, reader, place) ?? []);
+  const canStall = retried.length === 0 && !BROKER_READER_PATTERN.test(client.clientId);
   const reasons = [
     ...stuckRecordReasons(who, retried),
     ...closings.map((closing) => closedReason(who, client, closing)),
@@ -37,7 +41,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
     ...produces.flatMap((produce) => produceReasons(view, who, produce)),
     client.throttledMs > 0 ? quotaReason(client) : null,
-    retried.length > 0 ? null : busyReason(view, who, reader, reader.fetchByPartition.values()),
+    canStall ? busyReason(view, who, reader, reader.fetchByPartition.values()) : null,
     ...refusals.map((refusal) => (refusal.isOver ? null : errorCodeReason(view, who, refusal))),
   ];
   const about = [

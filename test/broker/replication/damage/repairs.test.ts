@@ -3,6 +3,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
+import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
@@ -74,6 +75,19 @@ describe('a repair', () => {
     cluster.scrub(1);
     expect(factsOf().scrub).toEqual({ ratio: null, endedAgoMs: 0 });
     expect(factsOf().findings).toMatchObject([{ cause: 'recordsDamaged', topic: 't' }]);
+  });
+
+  it('a broker that has repaired its log is not reported as a stalled consumer', () => {
+    const cluster = filled(2);
+    cluster.flipAt(2, 2);
+    cluster.scrub(2);
+    cluster.awaitRepairs(2);
+    cluster.runFor(6000);
+    const { broker } = cluster.node(1).sim;
+    const nodes = [factsPage(broker, FIRST_PAGE, broker.nowMs, broker.wallMs)];
+    expect(explainAll({ nodes, missing: [] })).toContainEqual(
+      expect.objectContaining({ name: 'odradek-2-repair', reasons: [] }),
+    );
   });
 
   it('a transaction whose marker is damaged is not shown to a read_committed consumer', () => {
