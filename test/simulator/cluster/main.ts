@@ -1,11 +1,4 @@
-/**
- * `npm run simulate`: runs seeds of the cluster simulation, one after another in this process.
- *
- *   --seed N      the first seed. Default: a fresh one
- *   --seeds N     the number of seeds. Default: 1 with --seed, and otherwise 1000
- *   --minutes N   start no seed after this time
- *   --history     print everything that happens
- */
+/** `npm run simulate`: runs seeds of the cluster simulation, one after another in this process. */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { simulateCluster } from './simulation.ts';
@@ -14,19 +7,39 @@ import { SITUATIONS } from './situations.ts';
 /** A run of this many seeds must reach every situation. */
 const COVERING_SEEDS = 1000;
 
-const { values } = parseArgs({
-  options: {
-    seed: { type: 'string' },
-    seeds: { type: 'string' },
-    minutes: { type: 'string', default: 'Infinity' },
-    history: { type: 'boolean', default: false },
-  },
-});
+const USAGE = `Usage: npm run simulate -- [options]
+
+  --seed N      the first seed. Default: a fresh one
+  --seeds N     the number of seeds. Default: 1 with --seed, and otherwise ${COVERING_SEEDS}
+  --minutes N   start no seed after this time
+  --history     print everything that happens`;
+
+function refuse(reason: string): never {
+  console.error(`${reason}\n\n${USAGE}`);
+  process.exit(1);
+}
+
+function parseOptions() {
+  try {
+    return parseArgs({
+      options: {
+        seed: { type: 'string' },
+        seeds: { type: 'string' },
+        minutes: { type: 'string', default: 'Infinity' },
+        history: { type: 'boolean', default: false },
+      },
+    }).values;
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
+}
+
+const values = parseOptions();
 const firstSeed = Number(values.seed ?? randomInt(1000, 2 ** 31));
 const seedsMax = Number(values.seeds ?? (values.seed === undefined ? COVERING_SEEDS : 1));
 const endMs = Number(values.minutes) * 60_000;
 if (!(Number.isInteger(firstSeed) && seedsMax > 0 && endMs > 0))
-  throw new Error('--seed takes an integer, and --seeds and --minutes take positive numbers');
+  refuse('--seed takes an integer, and --seeds and --minutes take positive numbers');
 
 const counts = new Map(SITUATIONS.map((situation) => [situation, 0]));
 let [passed, failed] = [0, 0];
@@ -44,6 +57,7 @@ for (let seed = firstSeed; seed < firstSeed + seedsMax && performance.now() < en
 
 const seeds = passed + failed;
 const { user, system } = process.cpuUsage();
+if (seeds > 1) console.log(' SEEDS  SITUATION');
 for (const [situation, count] of seeds > 1 ? counts : []) {
   const isMissed = count === 0 && seeds >= COVERING_SEEDS;
   console.log(
