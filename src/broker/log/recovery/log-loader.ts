@@ -158,7 +158,7 @@ class LogLoader {
       : Math.min(this.recoveryPoint, logEndOffset);
     const { lost: gaps, expected } = this.gaps.save(segments, localStartOffset, logEndOffset);
     if (gaps.length > 0) {
-      this.warn(`${describeGaps(gaps)} are missing; a power loss may have removed them`);
+      this.warn(`${describeGaps(gaps)} are missing; a power loss or disk damage has removed them`);
     }
     return {
       segments,
