@@ -207,7 +207,8 @@ export class LogState {
     const from = remoteStorageEnable || cleanupCompact ? 0 : this.logStartOffset;
     return this.segments.all.flatMap((segment) =>
       segment.soundness.damage
-        .filter((it) => it.endOffset > from || it.startOffset >= from)
+        // A range without offsets, such as a removed file, concerns the whole segment.
+        .filter((it) => it.endOffset > from || it.startOffset === it.endOffset)
         .map((range) => ({ segment, range })),
     );
   }

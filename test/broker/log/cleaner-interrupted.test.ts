@@ -1,6 +1,7 @@
-/** Deletes or fully truncates a log after each step of the cleaner. */
+/** Deletes a log, truncates it fully, or begins a truncation, after each step of the cleaner. */
 import { expect, it } from 'vitest';
 import { defaultCleanerOptions } from '../../../src/broker/log/cleaner/log-cleaner.ts';
+import { offsetName } from '../../../src/broker/log/file-names.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
@@ -40,13 +41,19 @@ function interrupt(step: number, action: (manager: LogManager, log: Log) => void
   if (log.isDeleted) return true;
   const names = disk.list(log.directory).map(({ name }) => name);
   const logs = names.filter((name) => /\.log(\.cleaned|\.swap)?$/.test(name));
-  expect(logs).toEqual(['00000000000000000100.log']);
+  const { all } = log.segments;
+  expect(logs).toEqual(all.map(({ baseOffset }) => `${offsetName(baseOffset)}.log`));
+  expect(all.map(({ file }) => disk.readFile(file.path)?.length)).toEqual(
+    all.map((it) => it.sizeBytes),
+  );
+  if (log.logStartOffset > 0) expect(logs).toEqual(['00000000000000000100.log']);
   return true;
 }
 
 it.each<[string, (manager: LogManager, log: Log) => void]>([
   ['deleted', (manager, log) => manager.deleteLog(log)],
   ['emptied', (_manager, log) => log.truncateFullyAndStartAt(100, WALL_MS)],
+  ['prepared for a truncation', (_manager, log) => log.endSwapSync?.()],
 ])('a log can be %s at any step of a compaction round', (_name, action) => {
   let step = 0;
   while (interrupt(step, action)) step++;

@@ -83,10 +83,12 @@ export function* swapIn(
   onReplaced: () => void,
 ): CleanerSteps<boolean> {
   const { store } = log;
-  log.endSwapSync = () => discardCleaned(log, segment);
+  const rollBack = (): void => discardCleaned(log, segment);
+  log.endSwapSync = rollBack;
   run(() => segment.renameFiles(SWAP_SUFFIX));
   yield* io.flushDirectory(log.directory);
-  if (isStale()) return false;
+  // A truncation that sets records aside rolls the swap back some ticks before it changes the log.
+  if (isStale() || log.endSwapSync !== rollBack) return false;
   log.endSwapSync = () => finishSwapSync(log, segment, old);
   log.segments.add(segment);
   for (const replaced of old) {

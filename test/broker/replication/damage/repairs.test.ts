@@ -24,6 +24,17 @@ function filled(
 }
 
 describe('a repair', () => {
+  it('a removed file is written again, also if its first records are deleted', () => {
+    const cluster = filled(1, SCRUBBING);
+    const whole = cluster.bytesOf(1);
+    const topics = [{ name: 't', partitions: [{ offset: 2 }] }];
+    cluster.node(1).sim.requestOnce('DeleteRecords', 2, { topics });
+    cluster.disk(1).remove(cluster.log(1).segments.first.file.path);
+    cluster.scrub(1);
+    cluster.awaitRepairs(1);
+    expect(cluster.bytesOf(1)).toBe(whole);
+  });
+
   it('replicas that are damaged in different places repair each other without a truncation or an election', () => {
     const cluster = filled();
     const whole = cluster.bytesOf(1);
