@@ -109,7 +109,7 @@ export class Faults {
         this.crashTogether();
         break;
       case 'wipe':
-        if (prng.chance(0.2)) this.loseTopicIds(nodeId);
+        if (prng.chance(0.3)) this.loseTopicIds(nodeId);
         else this.wipe(nodeId);
         break;
       case 'diskError':
@@ -233,6 +233,8 @@ export class Faults {
       const tree = settledTree(machines.disk(nodeId), directories);
       this.replaceFiles(nodeId, new Map([...tree].filter(([path]) => !TOPIC_IDS.test(path))));
     });
+    // The ids matter if the topics change before the node returns.
+    stage.runFor(stage.prng.below(5000));
   }
 
   /** Damages files of one node of a whole cluster. The judge excuses nothing, because the other replicas are sound. */

@@ -101,7 +101,7 @@ describe('the judge', () => {
     expect(() => ledger.onAcknowledged(['b'], 0, 1)).toThrow('b is at 0, but a was at 0');
     expect(() => ledger.onAcknowledged(['b'], 5, 1)).toThrow('b is at 5, but b was at 1');
     expect(() => ledger.onSkipped(1, 2, 1)).toThrow('skip b at 1');
-    expect(() => ledger.onOutOfRange(2, 1)).toThrow('ends before b at 1');
+    expect(() => ledger.onOutOfRange(2, 1, 2000)).toThrow('ends before b at 1');
   });
 
   it('excuses only the records that a fault has removed from every disk', () => {

@@ -93,17 +93,6 @@ export class Operator {
       return this.findUnhealthy();
     }, RECOVERY_MS);
     stage.isolated.clear();
-    if (!stage.isDamaged) this.inspectRecreated();
-  }
-
-  /** The recreated topic may be gone before the last checks, so the judge sees its replicas after each recovery. */
-  private inspectRecreated(): void {
-    const { stage } = this;
-    const topic = this.image.topicsByName.get('recreated');
-    if (topic === undefined) return;
-    const ledger = stage.judge.ledger(topic.name, topic.topicId, 0);
-    for (const copy of stage.readDisks().of(ledger.name).copies)
-      if (topic.partitions[0]!.isr.includes(copy.nodeId)) ledger.checkOwnership(copy);
   }
 
   findUnhealthy(): string | undefined {
@@ -205,6 +194,9 @@ export function* resetShareOffsets(agent: Agent): Script {
       0,
       request,
     );
-    if (response?.responses[0]?.partitions[0]?.errorCode === ErrorCode.NONE) return;
+    const errorCode = response?.responses[0]?.partitions[0]?.errorCode;
+    if (errorCode === ErrorCode.NONE) return;
+    if (errorCode === ErrorCode.FENCED_STATE_EPOCH)
+      yield* agent.ask(yield* coordinator.find(), 'DeleteGroups', 2, { groupsNames: [SHARE_GROUP] });
   }
 }

@@ -42,7 +42,7 @@ function run(stage: Stage): void {
   workload.setUp();
   operator.recover();
   workload.start();
-  if (stage.world.work.has('compaction')) stage.auditFlushed('compacted');
+  stage.auditRegularly();
   workload.burst(100, 1);
   stage.runFor(200 + stage.prng.below(1500));
   for (let rounds = 1 + stage.prng.below(4); rounds > 0; rounds--) faults.runRound();

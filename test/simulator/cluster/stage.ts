@@ -135,24 +135,33 @@ export class Stage extends Choices {
     return new Disks(byNode, machines.store?.objects ?? new Map(), this.damagedSizes);
   }
 
-  /** Every so often, shows the judge what a power loss would leave of a compacted topic. That costs less than having one. */
-  auditFlushed(topic: string): void {
-    const { machines, world } = this;
-    machines.events.add(this.nowMs + AUDIT_INTERVAL_MS, () => this.auditFlushed(topic));
-    const disks = world.brokerIds.map((nodeId) => machines.disk(nodeId));
-    const earlier = this.audited;
+  /** Every so often, shows the judge the topics whose faults would not last until the end of the seed. */
+  auditRegularly(): void {
+    const { machines, world, judge, audited: earlier } = this;
+    machines.events.add(this.nowMs + AUDIT_INTERVAL_MS, () => this.auditRegularly());
     this.audited = null;
-    if (this.isDamaged || disks.some((disk) => hasPendingChanges(disk, world.logDirs))) return;
-    const roots = world.logDirs.map((logDir) => `${logDir}/${topic}-0`);
-    const written = disks.map((disk) => filesOf(readTree(disk, roots)));
-    const flushed = written.map(
-      (files, i) => new Map([...files.keys()].map((path) => [path, disks[i]!.readFlushed(path)])),
-    );
-    const disksOf = (files: Files[]): Disks =>
-      new Disks(new Map(files.map((it, i) => [world.brokerIds[i]!, it])), new Map());
-    this.audited = disksOf(written);
+    const isPending = (nodeId: number): boolean =>
+      hasPendingChanges(machines.disk(nodeId), world.logDirs);
+    if (this.isDamaged || world.brokerIds.some(isPending)) return;
+    if (world.work.has('recreation'))
+      judge.auditOwnership('recreated-0', this.readPartition('recreated-0'));
+    if (!world.work.has('compaction')) return;
+    const name = 'compacted-0';
+    this.audited = this.readPartition(name);
     if (earlier !== null)
-      this.judge.auditCompaction(`${topic}-0`, earlier, this.audited, disksOf(flushed));
+      judge.auditCompaction(name, earlier, this.audited, this.readPartition(name, true));
+  }
+
+  /** With `isFlushed`, returns only what a power loss is certain to leave. */
+  private readPartition(name: string, isFlushed = false): Disks {
+    const roots = this.world.logDirs.map((logDir) => `${logDir}/${name}`);
+    const byNode = this.world.brokerIds.map((nodeId): [number, Files] => {
+      const disk = this.machines.disk(nodeId);
+      const files = filesOf(readTree(disk, roots));
+      if (!isFlushed) return [nodeId, files];
+      return [nodeId, new Map([...files.keys()].map((path) => [path, disk.readFlushed(path)]))];
+    });
+    return new Disks(new Map(byNode), new Map());
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */

@@ -71,8 +71,14 @@ export const LONG_RETENTION_MS = 3_600_000;
 
 /** The roles of each node: `b` is a broker, `c` a controller. */
 const TOPOLOGIES = [
+  // Small clusters are the most frequent, because a seed's cost grows with the square of its brokers.
   'bc',
   'bc',
+  'bc',
+  'bc',
+  'bc',
+  'bc bc',
+  'bc bc',
   'bc bc',
   'c b b',
   'bc bc bc',
@@ -222,7 +228,7 @@ function drawProperties(prng: Prng, world: Outline): Properties {
       : {}),
     ...(world.work.has('acls') ? AUTHORIZER : {}),
     ...(world.faults.includes('damage') ? SCRUBBING : {}),
-    ...sometimes(0.9, SHORT_TIMEOUTS),
+    ...sometimes(0.95, SHORT_TIMEOUTS),
     ...sometimes(0.15, SECURE_NODES),
     ...sometimes(0.2, { 'odradek.flush.before.ack': 'true' }),
     ...sometimes(0.5, { 'log.segment.delete.delay.ms': '500' }),

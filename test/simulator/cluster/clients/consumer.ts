@@ -47,6 +47,7 @@ export class Consumer {
       this.ledger = leader.ledger;
       if (options.stopsAtEnd === true && this.position >= leader.ledger.toldEndOffset) return;
       const nodeId = this.nearId < 0 ? leader.nodeId : this.nearId;
+      const askedAtMs = agent.stage.wallMs;
       const data = yield* this.fetch(leader, nodeId);
       const { judge, isDamaged } = agent.stage;
       const errorCode = data?.errorCode;
@@ -62,7 +63,7 @@ export class Consumer {
       this.nearId = -1;
       // A follower may not have the offset yet, but the leader must.
       if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && nodeId === leader.nodeId)
-        yield* this.reset(leader);
+        yield* this.reset(leader, askedAtMs);
       else yield* route.retry();
     }
   }
@@ -115,9 +116,9 @@ export class Consumer {
   }
 
   /** Moves to the start of the log, as with `auto.offset.reset=earliest`. */
-  private *reset({ ledger, nodeId }: Leader): Script {
+  private *reset({ ledger, nodeId }: Leader, askedAtMs: number): Script {
     const { agent, route, position } = this;
-    ledger.onOutOfRange(position, nodeId);
+    ledger.onOutOfRange(position, nodeId, askedAtMs);
     const offset = yield* listOffset(agent, route, EARLIEST_TIMESTAMP);
     if (offset !== null) {
       ledger.onSkipped(position, offset, nodeId);

@@ -90,8 +90,7 @@ function* produceWithOneId(agent: Agent, route: Route): Script {
     }
     const [oldest] = inFlight as [Pending];
     yield* sendAll(agent, route, leader, inFlight);
-    if (oldest.errorCode !== null && isFatal(stage, leader, oldest.errorCode, session.startedAtMs))
-      return;
+    if (isFatal(stage, leader, oldest, session.startedAtMs)) return;
     while (inFlight[0]?.errorCode === ErrorCode.NONE) inFlight.shift();
     if (inFlight.length > 0) yield* route.retry();
     else yield agent.pause();
@@ -115,10 +114,16 @@ function* sendAll(agent: Agent, route: Route, leader: Leader, inFlight: Pending[
 }
 
 /** Returns whether the error of the oldest batch ends the session. Throws if the promise does not allow it. */
-function isFatal(stage: Stage, leader: Leader, errorCode: number, sinceMs: number): boolean {
-  if (errorCode === ErrorCode.NONE || isRetriable(errorCode)) return false;
+function isFatal(
+  stage: Stage,
+  leader: Leader,
+  { errorCode, ids }: Pending,
+  sinceMs: number,
+): boolean {
+  if (errorCode === null || errorCode === ErrorCode.NONE || isRetriable(errorCode)) return false;
   const { ledger, nodeId } = leader;
-  if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && ledger.mayHaveRewoundSince(sinceMs)) {
+  const mayBeUnknown = ledger.mayHaveRewoundSince(sinceMs) || ledger.mayHaveDeleted(ids[0]!);
+  if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && mayBeUnknown) {
     stage.reached.add('a producer finds a gap in its sequence');
     return true;
   }

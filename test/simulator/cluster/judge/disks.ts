@@ -49,6 +49,8 @@ export type Stored = {
   /** The ids of the records in set-aside files, and in stray or future directories. */
   readonly aside: Set<string>;
   readonly tier: Batch[];
+  /** The topic id in each copy's `partition.metadata`. */
+  readonly topicIds: Map<Copy, string>;
 };
 
 const SEGMENT = /^(\/[^/]+\/([^/]+-\d+))\/\d+\.log(?:\.swap)?$/;
@@ -82,7 +84,7 @@ export class Disks {
   of(name: string): Stored {
     let stored = this.byName.get(name);
     if (stored === undefined) {
-      stored = { copies: [], aside: new Set(), tier: [] };
+      stored = { copies: [], aside: new Set(), tier: [], topicIds: new Map() };
       this.byName.set(name, stored);
     }
     return stored;
@@ -109,7 +111,12 @@ export class Disks {
       for (const { records } of readBatches(bytes).batches)
         for (const { id } of records) this.of(asideName).aside.add(id);
     }
-    for (const [directory, { name, batches }] of directories)
-      this.of(name).copies.push(new Copy(nodeId, directory, batches));
+    for (const [directory, { name, batches }] of directories) {
+      const copy = new Copy(nodeId, directory, batches);
+      const [, topicId = ''] =
+        /topic_id: (.*)/.exec(String(files.get(`${directory}/partition.metadata`))) ?? [];
+      this.of(name).copies.push(copy);
+      this.of(name).topicIds.set(copy, topicId);
+    }
   }
 }

@@ -122,6 +122,12 @@ export class Judge {
     }
   }
 
+  /** Checks that no directory of a topic's first partition holds records of an earlier topic of that name. */
+  auditOwnership(name: string, disks: Disks): void {
+    for (const [copy, topicId] of disks.of(name).topicIds)
+      this.ledgers.get(`${topicId} 0`)?.checkOwnership(copy);
+  }
+
   onRestored(backupAtMs: number): void {
     for (const it of [...this.ledgers.values(), this.groups, this.metadata])
       it.onRestored(backupAtMs);

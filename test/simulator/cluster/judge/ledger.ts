@@ -70,6 +70,13 @@ export class Ledger {
     return this.rules.allowsUncleanElection === true || this.history.shortenedAtMs >= sinceMs;
   }
 
+  /** Whether retention or a deletion may have removed the record, and with it the proof that a retry is a duplicate. */
+  mayHaveDeleted(id: string): boolean {
+    const { retentionBytes } = this.rules;
+    if (retentionBytes !== undefined || this.deletedBefore > 0) return true;
+    return this.mayBeDeleted({ record: this.sent.get(id)!, offset: Infinity, atMs: 0 });
+  }
+
   /** Returns the records that must survive, by offset. */
   *promised(): Generator<[number, SentRecord]> {
     for (const it of this.told.values()) if (!this.mayBeDeleted(it)) yield [it.offset, it.record];
@@ -111,9 +118,15 @@ export class Ledger {
   }
 
   /** The leader has rejected a consumer's position. That is wrong if the record before it must survive. */
-  onOutOfRange(offset: number, nodeId: number): void {
+  onOutOfRange(offset: number, nodeId: number, askedAtMs: number): void {
     const last = this.told.get(offset - 1);
-    if (last === undefined || this.mayBeDeleted(last) || this.rules.allowsUncleanElection) return;
+    if (
+      last === undefined ||
+      last.atMs >= askedAtMs ||
+      this.mayBeDeleted(last) ||
+      this.rules.allowsUncleanElection
+    )
+      return;
     this.fail(`the log of node ${nodeId} ends before ${last.record.id} at ${last.offset}`);
   }
 
@@ -147,6 +160,8 @@ export class Ledger {
     const isKept = this.keptBy([written], [flushed]);
     for (const told of this.told.values()) {
       const { record, offset } = told;
+      // A follower may have truncated the record, and not have fetched it again yet.
+      if (offset >= flushed.endOffset) continue;
       if (!earlier.holds(offset, record.id) || isKept(told) || this.mayBeCleaned(told)) continue;
       this.fail(
         `node ${written.nodeId} has removed ${record.id} at ${offset} without a flushed, committed successor`,
