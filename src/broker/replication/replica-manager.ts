@@ -157,11 +157,7 @@ export class ReplicaManager {
       (log) => !log.isMetadataLog && this.partitions.find(log.topic, log.partition)?.log !== log,
     );
     for (const log of stray) this.logs.markStray(log);
-    for (const log of this.logs.duplicates.setAside()) {
-      const partition = this.partitions.find(log.topic, log.partition);
-      if (partition === undefined) stray.push(log);
-      else this.losses.onDuplicateSetAside(partition, log);
-    }
+    stray.push(...this.logs.duplicates.setAside());
     if (!store.hasFoundMetadata)
       this.losses.onStrayWithoutMetadata(stray.filter(({ sizeBytes }) => sizeBytes > 0));
     this.retryColliding(image);
@@ -337,7 +333,7 @@ export class ReplicaManager {
   private openLog(partition: Partition, image: PartitionImage, isNew: boolean): void {
     const { topic, partitionIndex, topicId, config } = partition;
     const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
-    this.logs.duplicates.choose(topic, partitionIndex, topicId, directoryId);
+    const duplicates = this.logs.duplicates.choose(topic, partitionIndex, topicId, directoryId);
     if (this.logs.findCaseCollision(topic, partitionIndex, topicId) !== undefined) {
       if (!this.colliding.has(partition)) this.colliding.set(partition, { isReported: false });
       return;
@@ -351,6 +347,7 @@ export class ReplicaManager {
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
     partition.log = log;
+    for (const stray of duplicates) this.losses.onDuplicateSetAside(partition, stray);
     this.partitions.touch(partition);
   }
 

@@ -66,6 +66,27 @@ it.each(['/a', '/b'])(
   },
 );
 
+it('a new log does not take the path of a second log of a deleted topic', () => {
+  const properties = (logDirs: string) => ({
+    'log.dirs': logDirs,
+    'metadata.log.dir': '/metadata',
+  });
+  const sim = new SimBroker({ properties: properties('/a') });
+  // This log makes /b the emptier directory.
+  createSimTopic(sim, sim.connect(), 'other');
+  for (const next of ['/b', '/c', '/a,/b']) {
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'] });
+    createSimTopic(sim, sim.connect(), 't');
+    produce(sim, sim.connect(), 't', 0, batchOf(['old']));
+    sim.restart('clean', properties(next));
+  }
+  sim.runFor(3000);
+  produce(sim, sim.connect(), 't', 0, batchOf(['new']));
+  sim.restart('clean');
+
+  expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 0))).toEqual(['new']);
+});
+
 it('a longer log of a partition that returns with its log directory is reported', () => {
   const properties = (logDirs: string) => ({
     'log.dirs': logDirs,

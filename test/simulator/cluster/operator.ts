@@ -197,6 +197,8 @@ export function* resetShareOffsets(agent: Agent): Script {
     const errorCode = response?.responses[0]?.partitions[0]?.errorCode;
     if (errorCode === ErrorCode.NONE) return;
     if (errorCode === ErrorCode.FENCED_STATE_EPOCH)
-      yield* agent.ask(yield* coordinator.find(), 'DeleteGroups', 2, { groupsNames: [SHARE_GROUP] });
+      yield* agent.ask(yield* coordinator.find(), 'DeleteGroups', 2, {
+        groupsNames: [SHARE_GROUP],
+      });
   }
 }

@@ -18,26 +18,28 @@ export class DuplicateLogs {
     this.logsByName = logsByName;
   }
 
-  /** Gives the partition the log that has its topic id, and among those the one in its assigned directory. */
-  choose(topic: string, partition: number, topicId: Uuid, directoryId: Uuid | undefined): void {
+  /**
+   * Gives the partition the log that has its topic id, and among those the one in its assigned directory. Marks the
+   * others as stray, before a new log can take one of their paths, and returns them.
+   */
+  choose(topic: string, partition: number, topicId: Uuid, directoryId: Uuid | undefined): Log[] {
+    const others = [...this.logs].filter((it) => it.topic === topic && it.partition === partition);
+    if (others.length === 0) return others;
     const name = `${topic}-${partition}`;
     const rank = (log: Log): number =>
       (log.topicId === topicId ? 2 : 0) + (log.logDirectory.directoryId === directoryId ? 1 : 0);
-    for (const other of [...this.logs]) {
-      if (other.topic !== topic || other.partition !== partition) continue;
-      const current = this.logsByName.get(name)!;
-      if ((rank(other) - rank(current) || other.logEndOffset - current.logEndOffset) <= 0) continue;
-      this.logsByName.set(name, other);
-      this.logs.delete(other);
-      this.logs.add(current);
-    }
+    const [best, ...rest] = [this.logsByName.get(name)!, ...others].sort(
+      (a, b) => rank(b) - rank(a) || b.logEndOffset - a.logEndOffset,
+    );
+    this.logsByName.set(name, best!);
+    this.logs.delete(best!);
+    return this.setAside(rest);
   }
 
-  /** Marks the logs that no partition has chosen as stray, and returns them. */
-  setAside(): Log[] {
-    const logs = [...this.logs];
-    this.logs.clear();
+  /** Marks these logs as stray, and returns them. By default, they are those that no partition has claimed. */
+  setAside(logs: Log[] = [...this.logs]): Log[] {
     for (const log of logs) {
+      this.logs.delete(log);
       this.store.logger.warn(
         `${log.directory} has the name of a log in another log directory, and is not the current one; marking it as stray.`,
       );
