@@ -1,6 +1,12 @@
 /** ListOffsets and OffsetForLeaderEpoch. Numbers in titles refer to the list of client behaviours. */
 import { describe, expect, it } from 'vitest';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
+import {
+  batchSizeBytes,
+  CRC_START,
+  setCrc,
+} from '../../../../src/protocol/records/record-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
 import { batchOf, produce } from '../../../simulator/topics.ts';
@@ -152,8 +158,12 @@ describe('ListOffsets', () => {
     const { disk, broker } = listing.sim;
     const { log } = broker.partitions.find('t', 0)!;
     log!.tail.clear();
-    const file = disk.open(`${log!.directory}/00000000000000000000.log`, false);
-    disk.writeSync(file, 61, Buffer.alloc(10, 0xff));
+    const path = `${log!.directory}/00000000000000000000.log`;
+    const bytes = Buffer.from(disk.readFile(path)!).fill(0xff, 61, 71);
+    // With a wrong CRC, the batch's timestamp could not be trusted either.
+    setCrc(bytes, 0, crc32c(bytes, CRC_START, batchSizeBytes(bytes, 0)));
+    const file = disk.open(path, false);
+    disk.writeSync(file, 0, bytes);
     disk.close(file);
     expect(listing.find(T)).toMatchObject({ errorCode: 2, offset: -1 });
     expect(listing.find(T + 20)).toMatchObject({ errorCode: 0, offset: 2 });

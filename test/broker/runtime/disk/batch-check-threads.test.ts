@@ -134,6 +134,7 @@ function describeLogs(manager: LogManager): unknown[] {
     name: `${log.topic}-${log.partition}`,
     ends: [log.logStartOffset, log.logEndOffset, log.sizeBytes, log.producers.firstUnstableOffset],
     epochs: log.epochs.list(),
+    damage: log.damage.map(({ range }) => range),
     producers: [...log.producers.activeProducers()],
     aborted: log.findAbortedTransactions(0, log.logEndOffset),
     segments: log.segments.all.map((one) => [
@@ -156,8 +157,10 @@ it('recovers the same logs with worker threads as without', async () => {
   expect(describeLogs(manager)).toEqual(describeLogs(expected));
   expect(lines.lines.map((line) => line.replaceAll(copy, root))).toEqual(expectedLines.lines);
   expect(expectedLines.lines.filter((line) => line.includes('was truncated at byte')).length).toBe(
-    2,
+    1,
   );
+  // One flipped bit is no torn write, so the batches after it stay.
+  expect(expected.findLog('small', 3)!.damage).toHaveLength(1);
   expect(disk.helpedCount > 0).toBe(availableParallelism() > 1);
   await alone.abandon();
   await disk.abandon();
