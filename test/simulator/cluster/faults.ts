@@ -109,8 +109,10 @@ export class Faults {
         this.crashTogether();
         break;
       case 'wipe':
-        if (prng.chance(0.3)) this.loseTopicIds(nodeId);
-        else this.wipe(nodeId);
+        this.wipe(nodeId);
+        break;
+      case 'lostTopicIds':
+        this.loseTopicIds(stage.pick(stage.world.brokerIds));
         break;
       case 'diskError':
         if (isUp) this.breakDisk(nodeId);

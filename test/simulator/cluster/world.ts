@@ -31,6 +31,7 @@ const FAULTS = [
   'powerLoss',
   'outage',
   'wipe',
+  'lostTopicIds',
   'backup',
   'diskError',
   'pause',
