@@ -62,13 +62,18 @@ it('manages a connector from its creation to its deletion', async () => {
 
   await expect
     .poll(() => run('offsets', 'a/b'), POLL_OPTIONS)
-    .toMatch(/^PARTITION +OFFSET\n{"filename":.* {"position":8}\n$/);
+    .toMatch(/^PARTITION +OFFSET\n{"filename":.* {"checksum":"8:\d+","position":8}\n$/);
   await expect(run('offsets', 'a/b', '--reset')).rejects.toThrow('a/b must be stopped');
   expect(await run('stop', 'a/b', '--wait')).toBe('a/b: stopped\n');
   const edited = (await run('offsets', 'a/b', '--json')).replace('"position":8', '"position":4');
   expect(
     await run('offsets', 'a/b', '--set', write('offsets.json', `\ufeff${edited}`), '--json'),
   ).toBe(edited);
+  const { length } = await kafka.records('lines');
+  await run('resume', 'a/b', '--wait');
+  const records = await kafka.records('lines', { count: length + 1 });
+  expect(JSON.stringify(records[length]!.value)).toContain('two');
+  await run('stop', 'a/b', '--wait');
   expect(await run('offsets', 'a/b', '--reset')).toBe('no offsets\n');
   expect(await run('delete', 'a/b')).toBe('a/b: deleted\n');
   await expect(run('status', 'a/b')).rejects.toThrow('No status found for connector a/b');

@@ -66,7 +66,7 @@ it('shows a failed task with its trace, and restarts it', async () => {
 it("shows a source's offsets, and pauses and resumes it", async () => {
   await ui.page.getByRole('link', { name: 'Connect' }).first().click();
   await ui.page.getByRole('link', { name: ODD_NAME }).click();
-  await ui.row(/filename.*orders\.txt position:? 6$/).waitFor();
+  await ui.row(/filename.*orders\.txt .*position:? 6\b/).waitFor();
   expect(await ui.page.locator('img').count()).toBe(0);
   await ui.click('Pause');
   await ui.row(/^0 Paused/).waitFor();

@@ -104,7 +104,10 @@ describe('the FileStream connectors', () => {
     await kafka.records('lines', { count: 1 });
     await first.stop();
     expect(await runtime.readOffsets(connectorOf(source))).toEqual([
-      { partition: { filename: input }, offset: { position: 7, checksum: expect.any(Number) } },
+      {
+        partition: { filename: input },
+        offset: { position: 7, checksum: expect.stringMatching(/^7:\d+$/) },
+      },
     ]);
     appendFileSync(input, 'shed\n');
     start(source);

@@ -149,12 +149,14 @@ class FileSourceTask implements SourceTask {
     const bytes = await this.input.read(readPosition - sizeBytes, sizeBytes);
     if (bytes.length < sizeBytes) return true;
     this.recent = bytes;
-    return storedChecksum === null || storedChecksum === this.checksumAt(readPosition);
+    // An operator who edits the position leaves the checksum of the former one.
+    const isChecked = String(storedChecksum).startsWith(`${readPosition}:`);
+    return !isChecked || storedChecksum === this.checksumAt(readPosition);
   }
 
-  private checksumAt(position: number): number {
+  private checksumAt(position: number): string {
     const end = this.recent.length - Math.max(0, this.readPosition - position);
-    return crc32c(this.recent, Math.max(0, end - CHECKED_BYTES), end);
+    return `${position}:${crc32c(this.recent, Math.max(0, end - CHECKED_BYTES), end)}`;
   }
 
   private startOver(): SourceRecord[] {

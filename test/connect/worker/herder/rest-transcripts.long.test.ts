@@ -180,7 +180,7 @@ class Player {
 
 /** The offsets of the FileStream source have a checksum besides Java's position. */
 function withoutChecksums(text: string): string {
-  return text.replace(/"checksum":\d+,|,"checksum":\d+/g, '');
+  return text.replace(/"checksum":"[\d:]+",|,"checksum":"[\d:]+"/g, '');
 }
 
 /** Java prints a map in the order of its hash table. */
