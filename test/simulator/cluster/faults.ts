@@ -50,6 +50,8 @@ export class Faults {
     const first = stage.pick(world.faults);
     if (first === 'backup') {
       this.useBackup();
+      // Few seeds would otherwise draw this fault twice, and restore what they have backed up.
+      if (this.backup !== null && prng.chance(0.5)) this.useBackup();
       return;
     }
     if (first === 'damage') {

@@ -11,7 +11,6 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'a log is compacted': /^Cleaned \S+compacted/,
   'a tiered segment is deleted locally': /due to local\.retention/,
   'recovery drops a torn batch': /^Loading .*was truncated at byte/,
-  'a partition is in two log directories': /has the name of a log in another log directory/,
   'a follower starts from the tier': /^replicating from the end of a remote segment/,
   'damaged records are fetched from another replica': /^Repaired \S+\.log/,
   'a damaged index is rebuilt': /is damaged: .*rebuilding it/,
