@@ -83,19 +83,22 @@ export class Operator {
   recover(): void {
     const { stage } = this;
     let electAtMs = stage.nowMs + UNCLEAN_ELECTION_DELAY_MS;
+    // A node with a slow disk may trail the quorum for ever. After a while, a recent offset is enough.
+    let [wantedOffset, recentOffset] = [Infinity, Infinity];
     if (stage.judge.isTierLost) this.skipLostTier();
     stage.waitFor(() => {
       for (const { nodeId, isUp } of stage.machines.nodes) if (!isUp) this.start(nodeId);
       if (stage.nowMs >= electAtMs) {
         electAtMs = stage.nowMs + UNCLEAN_ELECTION_DELAY_MS;
+        [wantedOffset, recentOffset] = [recentOffset, this.image.metadataOffset];
         this.electReplaced();
       }
-      return this.findUnhealthy();
+      return this.findUnhealthy(wantedOffset);
     }, RECOVERY_MS);
     stage.isolated.clear();
   }
 
-  findUnhealthy(): string | undefined {
+  findUnhealthy(wantedOffset: number = Infinity): string | undefined {
     const { image } = this;
     const { machines, world } = this.stage;
     if (machines.findController() === undefined) return 'no controller is active';
@@ -105,7 +108,10 @@ export class Operator {
       const isRegistered = registration?.brokerEpoch === broker.brokerEpoch && !registration.fenced;
       if (!broker.isReady || (world.brokerIds.includes(nodeId) && !isRegistered))
         return `node ${nodeId} is not ready`;
-      if (!broker.quorum.hasLiveLeader || broker.image.metadataOffset < image.metadataOffset)
+      if (
+        !broker.quorum.hasLiveLeader ||
+        broker.image.metadataOffset < Math.min(wantedOffset, image.metadataOffset)
+      )
         return `node ${nodeId} has not caught up with the quorum`;
       for (const { cause, sentence } of broker.findings.values()) {
         if (cause === 'notVoter') return sentence;
