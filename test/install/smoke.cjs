@@ -13,12 +13,16 @@ const launcher = join(dirname(require.resolve('odradek/package.json')), 'bin', '
 async function startAndStop() {
   const child = spawn(process.execPath, [launcher, 'start', '--port', '0', '--memory']);
   const ended = once(child, 'exit');
+  let errors = '';
+  child.stderr.on('data', (chunk) => {
+    errors += chunk;
+  });
   const [line] = await Promise.race([once(child.stdout, 'data'), ended]);
   // After child.kill(), Deno reports the signal in place of the exit code.
   process.kill(child.pid, 'SIGTERM');
   const [exitCode] = await ended;
   if (!String(line).startsWith('odradek: serving on') || exitCode !== 0) {
-    throw new Error(`odradek start said ${line} and ended with ${exitCode}`);
+    throw new Error(`odradek start said ${line} and ended with ${exitCode}: ${errors}`);
   }
 }
 
