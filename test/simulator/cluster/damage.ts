@@ -31,7 +31,16 @@ export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): v
   for (const path of candidates.slice(0, isWidespread ? Infinity : 1)) {
     const field = path.endsWith('.log') ? pickField(stage, path, scope) : undefined;
     stage.damagedSizes.set(`${nodeId} ${path}`, disk.readFile(path)!.length);
-    const what = damageFile(disk, path, stage.pick(DAMAGE_KINDS), stage.prng, field);
+    // The manual lists the removal of a segment that has no indexes as undetectable.
+    const hasIndex = paths.includes(path.replace(/\.log$/, '.timeindex'));
+    const kind = stage.pick(DAMAGE_KINDS);
+    const what = damageFile(
+      disk,
+      path,
+      kind === 'remove' && !hasIndex ? 'truncate' : kind,
+      stage.prng,
+      field,
+    );
     if (what !== null) stage.note(`node ${nodeId}: ${what}`);
   }
 }
