@@ -358,3 +358,15 @@ it('a leader accepts a gap that begins before its log start offset', () => {
   expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 1))).toEqual(['c']);
   expect(causesOf(sim)).toEqual(['recordsMissing']);
 });
+
+it('a removed first segment is noticed after a clean shutdown, although a compaction has left its old file', () => {
+  const sim = soleReplica();
+  sim.stop();
+  const path = `/data/t-0/${offsetName(0)}.log`;
+  sim.disk.rename(path, `${path}.deleted`);
+  sim.restart('process');
+  expect(logOf(sim).logStartOffset).toBe(0);
+  expect(fetch(sim, sim.connect(), 't', 0, 0, { maxWaitMs: 10_000 }).errorCode).toBe(
+    ErrorCode.CORRUPT_MESSAGE,
+  );
+});

@@ -31,13 +31,14 @@ export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): v
   for (const path of candidates.slice(0, isWidespread ? Infinity : 1)) {
     const field = path.endsWith('.log') ? pickField(stage, path, scope) : undefined;
     stage.damagedSizes.set(`${nodeId} ${path}`, disk.readFile(path)!.length);
-    // The manual lists the removal of a segment that has no indexes as undetectable.
+    // The manual lists the removal of a segment as undetectable if it has no indexes, or at a crash just after its compaction.
     const hasIndex = paths.includes(path.replace(/\.log$/, '.timeindex'));
+    const hasLeftover = scope.moment !== 'shutdown' && paths.includes(`${path}.deleted`);
     const kind = stage.pick(DAMAGE_KINDS);
     const what = damageFile(
       disk,
       path,
-      kind === 'remove' && !hasIndex ? 'truncate' : kind,
+      kind === 'remove' && (!hasIndex || hasLeftover) ? 'truncate' : kind,
       stage.prng,
       field,
     );

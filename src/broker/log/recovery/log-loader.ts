@@ -120,7 +120,8 @@ class LogLoader {
     const { request, segments, store } = this;
     const listed = this.list();
     const files = this.cleanUp(listed);
-    if (!request.endsAtGap) files.push(...findLostSegments(listed, files, request.logStartOffset));
+    const traces = request.isClean ? files : listed;
+    if (!request.endsAtGap) files.push(...findLostSegments(traces, files, request.logStartOffset));
     this.loadEpochs(files);
     this.gaps.load(files);
     const snapshotOffsets = files

@@ -17,7 +17,8 @@ const FINAL_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPS
 
 /**
  * Returns an empty `.log` file for each lost segment, which recovery then finds incomplete. `listed` are the files before the
- * cleanup of leftovers: any leftover of a segment shows that the broker was deleting or replacing it.
+ * cleanup of leftovers: any leftover of a segment shows that the broker was deleting or replacing it. A clean shutdown
+ * interrupts neither, so the caller then omits the leftovers.
  */
 export function findLostSegments(
   listed: readonly FileInfo[],
