@@ -224,6 +224,9 @@ export class Ledger {
     const isHeld = heldIn(stored);
     for (const told of this.stranded) {
       if (isHeld(told) || this.mayBeDeleted(told) || this.rules.isCompacted === true) continue;
+      // Local retention removes a follower's records once an uncleanly elected leader has uploaded their range.
+      const isUploaded = stored.tier.some(({ baseOffset }) => baseOffset > told.offset);
+      if (isUploaded && this.rules.allowsUncleanElection === true) continue;
       this.fail(`${told.record.id} at ${told.offset} was truncated without being set aside`);
     }
   }
