@@ -90,9 +90,9 @@ it('shows a killed broker on the overview, and on every other page', async () =>
   await ui.review('cluster-overview');
   await ui.page.getByRole('link', { name: 'Topics', exact: true }).click();
   await ui.row(/^orders 1 under-replicated/).waitFor();
-  expect(await banner.textContent()).toContain(
-    `The cluster is unhealthy. Broker ${spare} is down, 3 partitions are under-replicated.`,
-  );
+  // The banner polls by itself, so it can be one answer behind the page.
+  const text = `The cluster is unhealthy. Broker ${spare} is down, 3 partitions are under-replicated.`;
+  await banner.filter({ hasText: text }).waitFor();
 });
 
 it('says that its data is stale while its server accepts requests but never responds', async () => {

@@ -328,8 +328,8 @@ export class ShardHost<
     this.damagedOffset = this.loadOffset;
     const { topic, partitionIndex } = this.partition;
     this.ports.logger.warn(
-      `the coordinator of ${topic}-${partitionIndex} is unavailable until the damage at or after ` +
-        `offset ${this.loadOffset} is repaired`,
+      `the coordinator of ${topic}-${partitionIndex} ` +
+        `is unavailable until the damage at or after offset ${this.loadOffset} is repaired`,
     );
   }
 
