@@ -135,7 +135,7 @@ it('without --, the options after the name of the command belong to the command'
   writeFileSync(script, 'console.log(...process.argv.slice(2))');
   onTestFinished(() => rmSync(script));
   const run = new Run(['--topic', 'orders', process.execPath, script, ...words]);
-  expect([await run.closed, run.output]).toEqual([0, `${words.join(' ')}\n`]);
+  expect([await run.closed, run.output.split('\n')[0]]).toEqual([0, words.join(' ')]);
 });
 
 const FAILURES: [string[], number, string][] = [
@@ -151,3 +151,22 @@ it.each(FAILURES)('odradek run %j exits with %i and the reason', async (words, c
   expect(await run.closed).toBe(code);
   expect(run.output).toContain(message);
 });
+
+it.each([[[]], [['--brokers', '3']], [['--brokers', '3', '--testing']]])(
+  'with %j, says so if no client of the command has connected',
+  async (more) => {
+    const options = ['--topic', 'orders', ...more];
+    const idle = Run.script('', options);
+    expect(await idle.closed).toBe(0);
+    expect(idle.output).toMatch(/no Kafka client connected .*--env NAME.*--port 9092/);
+    const code = `
+      const { Kafka } = require(${KAFKAJS});
+      const brokers = process.env.KAFKA_BROKER.split(',');
+      const admin = new Kafka({ brokers, logLevel: 0, connectionTimeout: 60000 }).admin();
+      admin.connect().then(() => admin.disconnect()).then(() => console.log(process.env.KAFKA_BOOTSTRAP));`;
+    const used = Run.script(code, options, { KAFKA_BOOTSTRAP: 'mine' });
+    expect(await used.closed).toBe(0);
+    expect(used.output).toBe('mine\n');
+  },
+  120_000,
+);

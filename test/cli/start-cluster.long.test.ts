@@ -1,8 +1,11 @@
 /** `odradek start --brokers` with topics, services and security, and what a local start prints. */
 
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -111,3 +114,42 @@ it.each([[[]], [['--user', 'alice:secret']]])(
     expect(await program.stop()).toBe(0);
   },
 );
+
+const PATIENT = { timeout: 60_000 };
+
+function membersOf({ child }: Program): number[] {
+  const pids = execFileSync('pgrep', ['-P', String(child.pid)], { encoding: 'utf8' });
+  return pids.trim().split('\n').map(Number);
+}
+
+it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails with the last', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-failover-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const options = ['--port', '0', '--brokers', '3', '--topic', 'orders', '-d', dataDir];
+  const program = new Program(['start', ...options]);
+  const target = ['-b', (await program.serving()).join()];
+  await runCommand(['produce', 'orders', 'before', ...target]);
+  process.kill(membersOf(program)[0]!, 'SIGKILL');
+  await expect.poll(() => program.output, PATIENT).toContain('and 2 of 3 brokers keep running');
+  await runCommand(['produce', 'orders', 'after', ...target]);
+  program.signal('SIGUSR2');
+  await expect.poll(() => program.output, PATIENT).toMatch(/broker \d is running again/);
+  const read = await runCommand(['consume', 'orders', '--from-beginning', '--exit', ...target]);
+  expect(read.stdout.toString()).toBe('before\nafter\n');
+  for (const pid of membersOf(program)) process.kill(pid, 'SIGKILL');
+  expect(await program.ended).toBe(1);
+}, 180_000);
+
+it('odradek testing brokers stops, kills and restarts a broker', async () => {
+  const program = new Program([...START, '--brokers', '3', '--testing']);
+  await program.serving();
+  const admin = /admin on (\S+)/.exec(program.output)![1]!;
+  const brokers = async (...words: string[]): Promise<string> =>
+    (await runCommand(['testing', 'brokers', ...words, '--admin', admin])).stdout.toString();
+  for (const action of ['kill', 'stop']) {
+    expect(await brokers(action, '2')).toBe('broker 2 is down\n');
+    expect(await brokers('list')).toMatch(/^ 1 .* running\n 2 .* down\n 3 .* running$/m);
+    expect(await brokers('restart', '2')).toBe('broker 2 is running\n');
+  }
+  await expect(brokers('kill', '7')).rejects.toThrow('there is no broker 7');
+}, 180_000);

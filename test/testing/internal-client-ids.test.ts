@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isClientRequest } from '../../src/testing/faults/fault-rule.ts';
+import { isClientRequest } from '../../src/broker/connections/internal-clients.ts';
 
 it.each([
   ['orders', true],

@@ -20,6 +20,7 @@ import {
   type ReplySlot,
   trackBootstrap,
 } from './connection.ts';
+import { isClientRequest } from './internal-clients.ts';
 import { RejectedConnections } from './rejected-connections.ts';
 import type { ConnectionInfo, Transport } from './transport.ts';
 
@@ -68,6 +69,8 @@ export class Connections {
   /** The total size of the encoded responses, whether sent yet or not. */
   repliedBytes = 0;
   openedCount = 0;
+  /** Whether a request has arrived from a client other than Odradek's own. */
+  hasServedClient = false;
   /** The number of connections that were closed as idle (`connections.max.idle.ms`). */
   expiredCount = 0;
   /** The connections that have queued frames, in arrival order. */
@@ -227,7 +230,10 @@ export class Connections {
       chunks: null,
     };
     if (clientId !== null) connection.requester.clientId = clientId;
-    if (!connection.isBootstrapped) trackBootstrap(connection, apiKey);
+    if (!connection.isBootstrapped) {
+      trackBootstrap(connection, apiKey);
+      this.hasServedClient ||= isClientRequest(clientId);
+    }
     connection.slots.push(slot);
     connection.unansweredCount++;
     if (apiKey === ApiKey.Produce) {

@@ -9,6 +9,7 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
 import { type DirectoryLocks, lockDirectories } from '../../platform/files/directory-lock.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
+import { noteClient } from '../../platform/process/first-client.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
 import { randomBytes } from '../../platform/random-bytes.ts';
@@ -389,6 +390,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.tls.reconfigure(broker.config);
     }
     this.conditions.check();
+    if (broker.connections.hasServedClient) noteClient();
     if (this.recorder?.isPartFull === true) this.turnOver();
     return deadlineMs;
   }

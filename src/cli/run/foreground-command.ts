@@ -24,7 +24,7 @@ export const TERMINATION_SIGNALS: readonly ExitStatus[] = [
 ];
 /** The exit codes of a shell for a command that it cannot execute or find. */
 const EXIT_CODE_NOT_EXECUTABLE = 126;
-const EXIT_CODE_NOT_FOUND = 127;
+export const EXIT_CODE_NOT_FOUND = 127;
 /** Matches a whole command line in one argument, or an assignment such as `CI=1`. */
 const SHELL_SYNTAX = /\s|^\w+=/;
 const SHELL_ADVICE =

@@ -14,10 +14,14 @@ const BOOTSTRAP_VARIABLES: readonly string[] = [
   'ODRADEK_BOOTSTRAP_SERVERS',
 ];
 
+/** Names that projects also use for other things, such as a broker's id, so an inherited value stays. */
+const DEFAULT_VARIABLES: readonly string[] = ['KAFKA_BROKER', 'KAFKA_BOOTSTRAP'];
+
 /** Returns the variables to add. A service that is not running sets none, so an inherited value stays. */
 export function brokerVariables(
   announcement: Announcement,
   more: readonly Variable[],
+  inherited: NodeJS.ProcessEnv,
 ): Record<string, string> {
   const { schemaRegistryUrl, restUrl, connectUrl, caFile, adminUrl, memberAdminUrls } =
     announcement;
@@ -34,10 +38,20 @@ export function brokerVariables(
   });
   return Object.fromEntries([
     ...BOOTSTRAP_VARIABLES.map((name) => [name, servers]),
+    ...DEFAULT_VARIABLES.map((name) => [name, inherited[name] ?? servers]),
     ...ofServices.filter(([, value]) => value !== undefined),
     ...more.map(([name, template]) => [
       name,
       template.replace(/\{(servers|host|port)\}/g, (_, key: string) => placeholders[key]!),
     ]),
   ]);
+}
+
+/** Returns the note for a command that never used the broker. Its tests may have passed against another one. */
+export function unusedBrokerNote({ brokers }: Announcement): string {
+  return (
+    `odradek: no Kafka client connected to this broker (${bootstrapServersOf(brokers)}). ` +
+    'If the command reads the address from a variable other than KAFKA_BOOTSTRAP_SERVERS, add --env NAME. ' +
+    'If it expects localhost:9092, add --port 9092.'
+  );
 }

@@ -4,8 +4,13 @@ import { messageOf } from '../../base/error-message.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { printNote } from '../output.ts';
 import { type Announcement, bootstrapServersOf } from '../start/announce.ts';
-import { exitLike, runInForeground, TERMINATION_SIGNALS } from './foreground-command.ts';
-import { brokerVariables, type Variable } from './run-environment.ts';
+import {
+  EXIT_CODE_NOT_FOUND,
+  exitLike,
+  runInForeground,
+  TERMINATION_SIGNALS,
+} from './foreground-command.ts';
+import { brokerVariables, unusedBrokerNote, type Variable } from './run-environment.ts';
 import { TemporaryBroker } from './temporary-broker.ts';
 
 export type RunSettings = {
@@ -26,7 +31,7 @@ export async function runWithBroker(
   const announcement = await broker.ready();
   if (!showsLog) for (const warning of announcement.warnings) printNote(`odradek: ${warning}`);
   if (announcement.consoleUrl !== null) printNote(`odradek: console on ${announcement.consoleUrl}`);
-  const env = { ...process.env, ...brokerVariables(announcement, variables) };
+  const env = { ...process.env, ...brokerVariables(announcement, variables, process.env) };
   const status = await runInForeground(command, env);
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
@@ -35,6 +40,9 @@ export async function runWithBroker(
   await broker.stop();
   if ((hasFailed || hasDied) && broker.log !== '') {
     printNote(`odradek: the broker's log ends with:\n${broker.log.trimEnd()}`);
+  }
+  if (!broker.hasServedClient && !hasDied && status !== EXIT_CODE_NOT_FOUND) {
+    printNote(unusedBrokerNote(announcement));
   }
   exitLike(status);
 }

@@ -5,11 +5,13 @@
 import type { ChildProcess } from 'node:child_process';
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
+import { printNote } from '../output.ts';
 import type { Announcement } from '../start/announce.ts';
 import { runsConnect } from '../start/broker-options.ts';
 import {
   announcementOf,
   exitText,
+  onChildEvent,
   spawnStart,
   withoutKafkaVariables,
 } from '../start/spawn-start.ts';
@@ -21,6 +23,8 @@ export class TemporaryBroker {
   readonly ended: Promise<string>;
   /** The last lines of the log. Empty if the log goes to standard error. */
   log: string = '';
+  /** Whether a client has sent a request. The value is final once `ended` has resolved. */
+  hasServedClient: boolean = false;
   private readonly child: ChildProcess;
 
   constructor(options: OptionValues, showsLog: boolean) {
@@ -34,6 +38,10 @@ export class TemporaryBroker {
     this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       const all = this.log + text;
       this.log = all.length <= LOG_CHARS_MAX ? all : all.slice(-LOG_CHARS_MAX).replace(/^.*\n/, '');
+    });
+    onChildEvent(this.child, (it) => {
+      if (it.event === 'client') this.hasServedClient = true;
+      else if (!showsLog) printNote(`odradek: ${it.text}`);
     });
     this.ended = new Promise((resolve) => {
       this.child.once('close', (code, signal) => resolve(exitText(code, signal)));

@@ -16,8 +16,7 @@ const PARTITIONS = wholeNumber(1, 2 ** 31 - 1);
 /** Adds the options. With `isTemporary`, their help describes a broker in memory whose servers use free ports. */
 export function addBrokerOptions(command: Command, isTemporary: boolean): Command {
   const portOr = (usual: number): number => (isTemporary ? 0 : usual);
-  const dataDir = isTemporary ? 'none, so data stays in memory' : './odradek-data';
-  return command
+  command
     .option(
       '-p, --port <port>',
       `client port; 0 picks a free port (default: ${portOr(9092)})`,
@@ -48,7 +47,14 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
       'load Connect plug-ins from this module; may be repeated',
       collect,
       [],
-    )
+    );
+  return addNodeOptions(command, isTemporary);
+}
+
+/** Adds the options for a broker's data and behavior. */
+function addNodeOptions(command: Command, isTemporary: boolean): Command {
+  const dataDir = isTemporary ? 'none, so data stays in memory' : './odradek-data';
+  return command
     .option('-d, --data-dir <dir>', `data directory (default: ${dataDir})`)
     .option('--tier <location>', 'move closed segments to s3://bucket/prefix or to a directory')
     .option('--memory', 'keep all data in memory and write nothing to disk')
@@ -57,6 +63,10 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
       '--topic <name[:partitions]>',
       'create this topic unless it exists; may be repeated',
       collectTopic,
+    )
+    .option(
+      '--topics <file>',
+      'create the topics of this JSON file, with their configs and records',
     )
     .option('-c, --config <file>', 'read configs from a server.properties file')
     .option(

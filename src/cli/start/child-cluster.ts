@@ -1,4 +1,7 @@
-/** The processes of a local cluster. Their logs are forwarded, and all shut down as soon as one of them exits. */
+/**
+ * The processes of a local cluster, whose logs are forwarded. If one exits during the startup, all shut down. Later the
+ * others keep running, so that users can watch a failover.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
@@ -6,36 +9,53 @@ import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import type { Announcement } from './announce.ts';
 import type { ClusterMessage } from './shutdown.ts';
-import { announcementOf, exitText, spawnStart, withoutKafkaVariables } from './spawn-start.ts';
+import {
+  announcementOf,
+  exitText,
+  onChildEvent,
+  spawnStart,
+  tellParent,
+  withoutKafkaVariables,
+} from './spawn-start.ts';
 import type { StartOptions } from './start.ts';
+
+/** The signal that starts the brokers that have exited. Windows has no such signal. */
+const RESTART_SIGNAL = process.platform === 'win32' ? null : 'SIGUSR2';
 
 export class ChildCluster {
   /** Resolves to the brokers' announcements once all are ready, or to null if the cluster stops before that. */
   readonly serving: Promise<readonly Announcement[] | null>;
-  /** Settles when all brokers have exited. Rejects with a `UserError` if one exited unexpectedly. */
+  /** Settles when all brokers have exited. Rejects with a `UserError` unless the cluster was asked to stop. */
   readonly closed: Promise<void>;
-  private readonly children: readonly ChildProcess[];
+  private readonly configs: readonly KafkaConfig[];
+  private readonly options: StartOptions;
+  /** The processes that have not exited, by node id. */
+  private readonly children: Map<number, ChildProcess> = new Map();
   private readonly log: NonBlockingOutput = new NonBlockingOutput(2);
+  private isServing: boolean = false;
   private isStopping: boolean = false;
-  /** Describes the first broker that exited unexpectedly. Null if none has. */
+  /** Describes the exit that has stopped the cluster. Null if there was none. */
   private lost: string | null = null;
+  private onClosed: () => void = () => {};
 
   constructor(configs: readonly KafkaConfig[], options: StartOptions) {
-    this.children = configs.map((config) => spawnMember(config, options));
-    const announcing = this.children.map((child) => announcementOf(child).catch(() => null));
-    this.serving = Promise.all(announcing).then((all) =>
-      !this.isStopping && all.every((it) => it !== null) ? all : null,
-    );
-    const exits = this.children.map((child, at) => this.follow(configs[at]!.nodeId, child));
-    this.closed = Promise.all(exits).then(() => {
+    this.configs = configs;
+    this.options = options;
+    this.closed = new Promise<void>((resolve) => (this.onClosed = resolve)).then(() => {
       if (this.lost !== null) throw new UserError(`the cluster has stopped: ${this.lost}`);
     });
     // A broker can exit while the services start, before the caller waits for `closed`.
     this.closed.catch(() => {});
+    this.serving = Promise.all(configs.map((config) => this.spawn(config))).then((all) =>
+      !this.isStopping && all.every((it) => it !== null) ? all : null,
+    );
   }
 
+  /** Ends the startup. From now on, the cluster outlives the exit of a broker. */
   tellReady(): void {
+    this.isServing = true;
     this.tellAll('ready');
+    if (RESTART_SIGNAL !== null) process.on(RESTART_SIGNAL, () => this.restartExited());
   }
 
   stop(): void {
@@ -46,27 +66,60 @@ export class ChildCluster {
 
   kill(): void {
     this.isStopping = true;
-    for (const child of this.children) child.kill('SIGKILL');
+    for (const child of this.children.values()) child.kill('SIGKILL');
+  }
+
+  private restartExited(): void {
+    if (this.isStopping) return;
+    for (const config of this.configs.filter(({ nodeId }) => !this.children.has(nodeId))) {
+      void this.spawn(config).then((announcement) => {
+        if (announcement === null) return;
+        this.tellAll('ready');
+        this.log.write(`odradek: broker ${config.nodeId} is running again\n`);
+      });
+    }
   }
 
   private tellAll(message: ClusterMessage): void {
     // The callback takes the error of a broker that has just exited.
-    for (const child of this.children) child.send(message, () => {});
+    for (const child of this.children.values()) child.send(message, () => {});
   }
 
-  /** Forwards the broker's log, and resolves when it has exited. */
-  private async follow(brokerId: number, child: ChildProcess): Promise<void> {
+  /** Starts a broker and forwards its log. Resolves to its announcement, or to null if it exits before that. */
+  private spawn(config: KafkaConfig): Promise<Announcement | null> {
+    const { nodeId } = config;
+    const child = spawnMember(config, this.options);
+    this.children.set(nodeId, child);
     createInterface({ input: child.stderr! }).on('line', (line) => {
-      this.log.write(`broker ${brokerId} | ${line}\n`);
+      this.log.write(`broker ${nodeId} | ${line}\n`);
     });
-    const how = await new Promise<string>((resolve) => {
+    onChildEvent(child, tellParent);
+    const exiting = new Promise<string>((resolve) => {
       child.on('error', ({ message }) => resolve(message));
       child.once('close', (code, signal) => resolve(exitText(code, signal)));
     });
-    if (this.isStopping) return;
-    this.lost = `broker ${brokerId} exited (${how})`;
-    this.log.write(`odradek: ${this.lost}: shutting down the other brokers\n`);
-    this.stop();
+    void exiting.then((how) => this.onExit(nodeId, `broker ${nodeId} exited (${how})`));
+    return announcementOf(child).catch(() => null);
+  }
+
+  private onExit(nodeId: number, text: string): void {
+    this.children.delete(nodeId);
+    const isLast = this.children.size === 0;
+    if (this.isServing && !this.isStopping && !isLast) this.reportExit(text);
+    else if (!this.isStopping) {
+      this.lost = text;
+      if (!isLast) this.log.write(`odradek: ${text}: shutting down the other brokers\n`);
+      this.stop();
+    }
+    if (isLast) this.onClosed();
+  }
+
+  private reportExit(exit: string): void {
+    const left = `${this.children.size} of ${this.configs.length} brokers keep running`;
+    const restart = RESTART_SIGNAL === null ? '' : `. To start it again: kill -USR2 ${process.pid}`;
+    const text = `${exit}, and ${left}${restart}`;
+    this.log.write(`odradek: ${text}\n`);
+    tellParent({ event: 'brokerExit', text });
   }
 }
 

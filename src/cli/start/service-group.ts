@@ -36,13 +36,14 @@ export type RunningService = {
   close(): Promise<void>;
 };
 
+/** Starts a service. A startup step that leaves nothing running and nothing to announce resolves to null. */
 export type ServiceStarter = (
   embedding: Embedding,
   /** The URLs of the services that are already running. */
   others: ServiceUrls,
   /** Returns how many snapshots the broker has restored. */
   restoreCount: () => number,
-) => Promise<RunningService>;
+) => Promise<RunningService | null>;
 
 /** A broker and its embedded services, which shut down together. */
 export class ServiceGroup {
@@ -78,7 +79,8 @@ export class ServiceGroup {
       for (const start of starts) {
         const { listeners, clusterServers } = this.broker;
         const embedding = { broker: { config, listeners, clusterServers }, logger };
-        this.services.push(await start(embedding, this.urls, () => this.broker.restoreCount ?? 0));
+        const service = await start(embedding, this.urls, () => this.broker.restoreCount ?? 0);
+        if (service !== null) this.services.push(service);
       }
     } catch (error) {
       await this.stop();

@@ -9,6 +9,16 @@ import type { Announcement } from './announce.ts';
 
 const OPTIONS_VARIABLE = 'ODRADEK_INHERITED_OPTIONS';
 
+/** What a child tells its parent besides the announcement. */
+export type ChildEvent =
+  /** An application's client has sent its first request. */
+  | { readonly event: 'client' }
+  /** A broker of a local cluster has exited, and the others keep running. */
+  | { readonly event: 'brokerExit'; readonly text: string };
+
+/** Whether `spawnStart` has started this process. A user's program may have opened an IPC channel to it too. */
+let hasParent = false;
+
 export type ChildSettings = {
   /** The parsed options of `odradek start`. */
   readonly options: OptionValues;
@@ -36,6 +46,7 @@ export function spawnStart({ options, args = [], env, stdio }: ChildSettings): C
 export function takeInheritedOptions(): OptionValues | null {
   const text = process.env[OPTIONS_VARIABLE];
   delete process.env[OPTIONS_VARIABLE];
+  hasParent = text !== undefined;
   return text === undefined ? null : JSON.parse(text);
 }
 
@@ -51,10 +62,23 @@ export function announceToParent(announcement: Announcement, onLost: () => void 
   });
 }
 
+export function tellParent(event: ChildEvent): void {
+  // The callback takes the error if the parent has disconnected, as that of `--detach` does.
+  if (hasParent) process.send!(event, () => {});
+}
+
+export function onChildEvent(child: ChildProcess, listener: (event: ChildEvent) => void): void {
+  child.on('message', (message: Announcement | ChildEvent) => {
+    if ('event' in message) listener(message);
+  });
+}
+
 /** Resolves to the child's announcement, or to null if the child exits without one. */
 export function announcementOf(child: ChildProcess): Promise<Announcement | null> {
   return new Promise((resolve, reject) => {
-    child.once('message', (message) => resolve(message as Announcement));
+    child.on('message', (message: Announcement | ChildEvent) => {
+      if (!('event' in message)) resolve(message);
+    });
     child.once('close', () => resolve(null));
     child.on('error', reject);
   });

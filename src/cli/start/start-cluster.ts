@@ -22,7 +22,7 @@ import { startupWarnings, toUserError } from './node-config.ts';
 import { isForegroundScript, onOwnerExit, onPackageManagerExit } from './parent-exit.ts';
 import { ServiceGroup } from './service-group.ts';
 import { onStopSignal } from './signals.ts';
-import { announceWith, checkServicePorts, clusterStartersOf, type StartOptions } from './start.ts';
+import { announceWith, checkServicePorts, type StartOptions, startersOf } from './start.ts';
 
 /** The exit code after a second signal, the same as for a single broker. */
 const EXIT_CODE_INTERRUPTED = 130;
@@ -48,7 +48,7 @@ export async function startCluster(options: StartOptions, brokers: number): Prom
   try {
     const members = await cluster.serving;
     if (members !== null) {
-      const lines = await group.start(await clusterStartersOf(options), config, logger);
+      const lines = await group.start(await startersOf(options, null), config, logger);
       const memberAdminUrls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
       announceWith(options, {
         ...group.urls,

@@ -2,6 +2,7 @@
 
 import { type Command, Option, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
+import { onFirstClient } from '../../platform/process/first-client.ts';
 import { BROKERS_MAX, findPortsError } from '../../start/cluster-size.ts';
 import type { NodeOptions } from '../../start/node-properties.ts';
 import { type Announcer, printAnnouncement } from './announce.ts';
@@ -13,9 +14,10 @@ import {
 } from './broker-options.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { ServiceStarter } from './service-group.ts';
-import { announceToParent, takeInheritedOptions } from './spawn-start.ts';
+import { announceToParent, takeInheritedOptions, tellParent } from './spawn-start.ts';
 import type { StartOptions } from './start.ts';
 import type { SecuredStart } from './start-security.ts';
+import type { TopicsFile } from './topics-file.ts';
 
 export function addStart(program: Command): void {
   const start = program
@@ -43,6 +45,7 @@ export function addStart(program: Command): void {
     .action(async (settings: string[], _, command: Command) => {
       const inherited = takeInheritedOptions();
       const options = { ...parsedOptionsOf(command), ...inherited };
+      if (inherited !== null) onFirstClient(() => tellParent({ event: 'client' }));
       if (inherited === null && options['detach'] === true) {
         await (await import('../detached/detach.ts')).startDetached(settings, options);
       } else {
@@ -76,7 +79,9 @@ async function runStart(
   const given = startOptionsOf(options, (options['override'] as string[]).map(splitKeyValue));
   const secured = await secure(given, { user: options['user'], tls: options['tls'], brokers });
   const services = await servicesOf(options, secured);
-  const startOptions = { ...given, ...secured, services, announce, from: snapshot?.broker };
+  const topicsFile = await findTopicsFile(options);
+  const from = snapshot?.broker;
+  const startOptions = { ...given, ...secured, services, topicsFile, announce, from };
   if (options['container'] === true || options['printConfig'] === true || settings.length > 0) {
     const { runContainer } = await import('./container.ts');
     await runContainer(startOptions, settings, { ...options, brokers });
@@ -121,6 +126,19 @@ async function findSnapshot(options: OptionValues): Promise<LoadedSnapshot | nul
     );
   }
   return (await import('./from-snapshot.ts')).loadSnapshot(from, brokers);
+}
+
+/** A container also takes the file from a variable, because its command line usually belongs to another image. */
+async function findTopicsFile(options: OptionValues): Promise<TopicsFile | undefined> {
+  const inContainer = options['container'] === true ? process.env['ODRADEK_TOPICS_FILE'] : '';
+  const path: string | undefined = options['topics'] ?? (inContainer || undefined);
+  if (path === undefined) return undefined;
+  const file = (await import('./topics-file.ts')).readTopicsFile(path);
+  const twice = Object.keys(options['topic'] ?? {}).find((name) =>
+    Object.hasOwn(file.topics, name),
+  );
+  if (twice !== undefined) throw new UserError(`topic ${twice} is in both --topic and ${path}`);
+  return file;
 }
 
 async function servicesOf(

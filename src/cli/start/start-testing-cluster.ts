@@ -10,7 +10,7 @@ import { startTestingCluster, type TestingCluster } from '../../testing/http/tes
 import { startupWarnings, toUserError, unusedDataDirWarnings } from './node-config.ts';
 import { ServiceGroup } from './service-group.ts';
 import { stopOnSignals, stopWithOwner } from './shutdown.ts';
-import { announceWith, clusterStartersOf, type StartOptions } from './start.ts';
+import { announceWith, type StartOptions, startersOf } from './start.ts';
 
 export async function runTestingCluster(
   options: StartOptions,
@@ -26,7 +26,7 @@ export async function runTestingCluster(
   const starting = launch(options, { brokers, dataDir, from, findRegistry, findConnect }).then(
     async (cluster) => {
       group = new ServiceGroup(cluster);
-      const lines = await group.start(await clusterStartersOf(options), cluster.config, logger);
+      const lines = await group.start(await startersOf(options, null), cluster.config, logger);
       return { cluster, lines, services: group };
     },
   );

@@ -28,6 +28,7 @@ import type { Ownership } from './parent-exit.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
 import { followCluster, stopOnSignals, stopWithOwner } from './shutdown.ts';
 import type { SecuredStart } from './start-security.ts';
+import type { TopicsFile } from './topics-file.ts';
 
 export type StartOptions = NodeOptions &
   RecordingOptions &
@@ -37,6 +38,7 @@ export type StartOptions = NodeOptions &
     /** The log level of a standalone broker or a local cluster until it is ready. Default: `logLevel`. */
     readonly startupLogLevel?: LogLevel | undefined;
     readonly topics?: InitialTopics | undefined;
+    readonly topicsFile?: TopicsFile | undefined;
     /** The client port of each broker of a cluster. It takes precedence over `port`. */
     readonly ports?: readonly number[] | undefined;
     /** Returns an example client command, which is printed after the broker's address. */
@@ -119,22 +121,14 @@ export async function start(options: StartOptions): Promise<void> {
   }
 }
 
-async function startersOf(
-  { topics, services = [] }: StartOptions,
-  broker: BrokerProcess,
+/** Returns the steps that follow the startup of `broker`, or of a local cluster if that is null. */
+export async function startersOf(
+  options: StartOptions,
+  broker: BrokerProcess | null,
 ): Promise<readonly ServiceStarter[]> {
-  if (topics === undefined) return services;
-  return [(await import('./initial-topics.ts')).topicsOfBroker(topics, broker), ...services];
-}
-
-/** Returns the topics and services to start beside a local cluster. */
-export async function clusterStartersOf(options: StartOptions): Promise<readonly ServiceStarter[]> {
-  const { topics, clusterSecurity, services = [] } = options;
-  if (topics === undefined) return services;
-  return [
-    (await import('./initial-topics.ts')).topicsOfCluster(topics, clusterSecurity),
-    ...services,
-  ];
+  const { topics, topicsFile, services = [] } = options;
+  if (topics === undefined && topicsFile === undefined) return services;
+  return (await import('./initial-topics.ts')).withTopics(services, options, broker);
 }
 
 /** Completes the announcement with what `options` determines, and passes it on. */

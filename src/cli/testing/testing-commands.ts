@@ -1,6 +1,13 @@
 /** Defines `odradek testing` and `odradek snapshot`, which call the HTTP API of `odradek start --testing`. */
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../client-command.ts';
+import type { BrokerAction } from './brokers.ts';
+
+const BROKER_ACTIONS: readonly (readonly [BrokerAction, description: string])[] = [
+  ['stop', 'Shut a broker down gracefully: its partitions get new leaders first.'],
+  ['kill', 'Kill a broker, as a crash would.'],
+  ['restart', 'Start a broker again. A running broker shuts down first.'],
+];
 
 export function addTesting(program: Command): void {
   const testing = program
@@ -30,6 +37,7 @@ export function addTesting(program: Command): void {
     'requests [fields...]',
     'List received requests, with optional filters such as api=Produce topic=orders',
   ).action(async (fields, options) => (await load()).listRequests(fields, options));
+  addBrokers(testing);
   testingCommand(
     program,
     'snapshot <directory>',
@@ -42,6 +50,26 @@ export function addTesting(program: Command): void {
     .action(async (directory, options) => {
       await (await import('./snapshot.ts')).saveSnapshot(directory, options);
     });
+}
+
+function addBrokers(testing: Command): void {
+  const brokers = testing
+    .command('brokers')
+    .description('Stop, kill and restart the brokers of a cluster.')
+    .addHelpText(
+      'after',
+      '\nStart the cluster with: odradek start --brokers 3 --testing --admin-port 9644',
+    );
+  testingCommand(brokers, 'list', 'List the brokers and whether they are running.').action(
+    async (options) => (await import('./brokers.ts')).listBrokers(options),
+  );
+  for (const [action, description] of BROKER_ACTIONS) {
+    testingCommand(brokers, action, description)
+      .argument('<id>', "the broker's node id", wholeNumber(0))
+      .action(async (nodeId, options) => {
+        await (await import('./brokers.ts')).controlBroker(action, nodeId, options);
+      });
+  }
 }
 
 function load(): Promise<typeof import('./testing.ts')> {

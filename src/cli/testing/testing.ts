@@ -105,7 +105,7 @@ export async function request(
   if (answer.ok) return answer;
   const { status } = answer;
   const text = await answer.text();
-  if (status === 404 && !text.includes('no fault')) {
+  if (status === 404 && !/no (?:fault|broker)/.test(text)) {
     throw new UserError(`the broker at ${admin} was not started with --testing`);
   }
   throw new UserError(adminErrorOf({ status, text }));

@@ -2,7 +2,9 @@
  * The runtime state of one fault: which requests it matches, how many it has hit, and which response field carries its
  * error.
  */
+
 import { Prng } from '../../base/prng.ts';
+import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import type { RequestContext } from '../../broker/connections/request-context.ts';
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -17,13 +19,6 @@ export type VersionErrorLocation = {
   readonly place: ErrorLocation;
   readonly asked: readonly FieldShape[] | null;
 };
-
-/** The client ids of inter-broker connections (`odradek-1-replica`), of the test helpers and of the console. */
-const INTERNAL_CLIENT_ID = /^odradek-(?:\d+(?:-[\w-]+)?|testing|console|diagnostics)$/;
-
-export function isClientRequest(clientId: string | null): boolean {
-  return clientId === null || !INTERNAL_CLIENT_ID.test(clientId);
-}
 
 export class FaultRule {
   readonly id: number;

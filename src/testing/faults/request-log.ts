@@ -1,5 +1,6 @@
 /** The log of client requests, in a bounded ring buffer. Requests are decoded lazily, when they are listed. */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
+import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
@@ -17,7 +18,6 @@ import {
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { type ErrorLocation, errorLocations, errorsAt } from './error-location.ts';
 import { shapesOf } from './fault-options.ts';
-import { isClientRequest } from './fault-rule.ts';
 import { type Fields, type ResourceIds, resourceIdsIn, type TopicNames } from './resource-ids.ts';
 import type { ErrorName, SentRequest } from './types.ts';
 

@@ -4,7 +4,6 @@
  * broker's thread has verified.
  */
 import type { FastifyInstance } from 'fastify';
-import { JsonText } from '../../base/json/exact-json.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { sendErrorsAsJson } from '../../broker/admin/json-errors.ts';
 import { asCaller, type CallerAccess, callerClient } from '../../client/caller-authorization.ts';
@@ -22,7 +21,13 @@ import type { TestTopic } from '../topics/topic-types.ts';
 import { SEED_TIMEOUT_MS } from '../wait.ts';
 import { acceptJsonBodies, bodyText } from './json-bodies.ts';
 import { objectOf } from './json-object.ts';
-import { memberTexts, recordFromJson, recordsFromJson, recordToJson } from './json-records.ts';
+import {
+  recordFromJson,
+  recordsFromJson,
+  recordToJson,
+  SCHEMA_FIELDS,
+  topicFromJson,
+} from './json-records.ts';
 import { timeoutOf, withHttpErrors } from './waits.ts';
 
 /** The functions in the broker's thread that the worker thread of the `/testing` routes can call. */
@@ -44,7 +49,6 @@ type WithContext = <Result>(
 
 /** The maximum total size of the records in one HTTP request or response. */
 const RECORDS_BYTES_MAX = 16 * 1024 * 1024;
-const SCHEMA_FIELDS = ['keySchema', 'valueSchema'] as const;
 const TOPIC_FIELDS: readonly string[] = [
   'name',
   'partitions',
@@ -140,21 +144,6 @@ function addGroupRoutes(app: FastifyInstance, withContext: WithContext, host: Da
     await withContext(request, (context) => groupOf(context, request).reset(options));
     return reply.code(204).send();
   });
-}
-
-/** Replaces the parts of a topic whose digits matter with their source text. `json` is the topic's source text. */
-function topicFromJson(topic: TestTopic, json: string): TestTopic {
-  const texts = memberTexts(json);
-  const exact = { ...topic };
-  const { records } = topic;
-  if (Array.isArray(records)) exact.records = recordsFromJson(records, texts.get('records')!);
-  for (const field of SCHEMA_FIELDS) {
-    const given = topic[field];
-    if (typeof given?.schema !== 'object') continue;
-    const schema = new JsonText(memberTexts(texts.get(field)!).get('schema')!);
-    exact[field] = { ...given, schema };
-  }
-  return exact;
 }
 
 /**

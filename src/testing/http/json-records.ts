@@ -9,15 +9,43 @@ import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
 import { parseJson, printJson } from '../../base/json/lossless-json.ts';
 import type { NewRecord } from '../topics/record-types.ts';
 import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
+import type { TestTopic } from '../topics/topic-types.ts';
 
 type Fields = { [name: string]: unknown };
+
+export const SCHEMA_FIELDS = ['keySchema', 'valueSchema'] as const;
 
 /** Matches base64 in the standard or the URL-safe alphabet. Node's decoder would skip other characters silently. */
 const BASE64 = /^[\w+/-]*={0,2}$/;
 
 /** Returns the source text of each member of a JSON object. As in `JSON.parse`, the last of duplicate names counts. */
-export function memberTexts(json: string): Map<string, string> {
+function memberTexts(json: string): Map<string, string> {
   return new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
+}
+
+/** Replaces the parts of a topic whose digits matter with their source text. `json` is the topic's source text. */
+export function topicFromJson(topic: TestTopic, json: string): TestTopic {
+  const texts = memberTexts(json);
+  const exact = { ...topic };
+  const { records, config } = topic;
+  if (isObject(config)) {
+    const values = memberTexts(texts.get('config')!);
+    const entries = Object.entries(config).map(([key, value]) => {
+      return [
+        key,
+        Number.isInteger(value) && !Number.isSafeInteger(value) ? values.get(key) : value,
+      ];
+    });
+    exact.config = Object.fromEntries(entries);
+  }
+  if (Array.isArray(records)) exact.records = recordsFromJson(records, texts.get('records')!);
+  for (const field of SCHEMA_FIELDS) {
+    const given = topic[field];
+    if (typeof given?.schema !== 'object') continue;
+    const schema = new JsonText(memberTexts(texts.get(field)!).get('schema')!);
+    exact[field] = { ...given, schema };
+  }
+  return exact;
 }
 
 /** Converts a JSON array of records. `json` is its source text. */

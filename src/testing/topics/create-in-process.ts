@@ -6,10 +6,14 @@ import { overridesFrom } from '../../start/node-properties.ts';
 import { SEED_TIMEOUT_MS, waitFor } from '../wait.ts';
 import type { TopicOptions } from './topics.ts';
 
-/** Creates the topics that do not exist yet, and resolves when the broker knows the leaders of all. */
+/**
+ * Creates the topics that do not exist yet, and resolves when the broker knows the leaders of all. Adds the new ones to
+ * `created`.
+ */
 export async function createTopicsInProcess(
   process: BrokerProcess,
   topics: Readonly<Record<string, TopicOptions>>,
+  created?: Set<string>,
 ): Promise<void> {
   const names = Object.keys(topics);
   if (names.length === 0) return;
@@ -27,6 +31,7 @@ export async function createTopicsInProcess(
   for (const { name, errorCode, errorMessage } of response.topics) {
     if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
     checkResponse(`creating topic ${name}`, errorCode, errorMessage);
+    created?.add(name);
   }
   const isLed = (name: string): boolean =>
     process.broker!.image.topicsByName.get(name)?.partitions.every(({ leader }) => leader >= 0) ??

@@ -125,7 +125,8 @@ export async function read(
   return readRecords(context.client, topic, options, decode, bytesMax);
 }
 
-async function prepareRecords(
+/** Registers a topic's schemas, and returns its initial records, encoded and validated. */
+export async function prepareRecords(
   context: TopicContext,
   name: string,
   topic: TestTopic,

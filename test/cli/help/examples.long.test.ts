@@ -23,6 +23,7 @@ const env: NodeJS.ProcessEnv = {
 /** An npm registry that has no package. */
 const npmRegistry = createServer((_, response) => response.writeHead(404).end());
 let secureServers = '';
+let clusterAdmin = '';
 
 const timestamp = { type: 'long', logicalType: 'timestamp-millis' };
 const FILES = {
@@ -110,6 +111,7 @@ beforeAll(async () => {
     '--user alice:secret --override delegation.token.secret.key=key',
   );
   secureServers = secure['bootstrapServers']!;
+  clusterAdmin = (await startBroker('--testing --brokers 3'))['adminUrl']!;
   Object.assign(env, {
     PROD: (await startBroker('--testing'))['bootstrapServers'],
     ODRADEK_BOOTSTRAP_SERVERS: main['bootstrapServers'],
@@ -138,6 +140,7 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
         .replace('localhost:9092', env['ODRADEK_BOOTSTRAP_SERVERS']!)
         .replace('prod:9092', env['PROD']!)
         .replace('localhost:8081', new URL(env['SCHEMA_REGISTRY_URL']!).host)
+        .replace(/^odradek testing brokers .*/, `$& --admin ${clusterAdmin}`)
         .replace('--user alice', `--user alice -b ${secureServers}`);
       if (/^odradek (?:start|console|schema-registry|rest|connect(?! check)) /.test(line)) {
         await serve(line);

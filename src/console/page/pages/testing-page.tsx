@@ -1,4 +1,4 @@
-/** The page for a broker with `--testing`: faults, virtual time, snapshots and the request log. */
+/** The page for a broker with `--testing`: faults, brokers, virtual time, snapshots and the request log. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { callApi, get } from '../api-client.ts';
@@ -19,6 +19,7 @@ import { usePolling } from '../use-polling.ts';
 const EVERY_MS = 2000;
 const TABS = [
   ['', 'Faults'],
+  ['brokers', 'Brokers'],
   ['time', 'Time'],
   ['snapshots', 'Snapshots'],
   ['requests', 'Requests'],
@@ -40,6 +41,7 @@ export function TestingPage({ tab }: { readonly tab: string }): JSX.Element {
         linkOf={(it) => linkTo('testing', it === '' ? null : it)}
       />
       {tab === '' && <Faults />}
+      {tab === 'brokers' && <Brokers />}
       {tab === 'time' && <Clock />}
       {tab === 'snapshots' && <Snapshots />}
       {tab === 'requests' && <Requests />}
@@ -95,6 +97,56 @@ function Faults(): JSX.Element {
               <button type="button" onClick={() => run(callApi('DELETE', `/testing/faults/${id}`))}>
                 Remove
               </button>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+type Broker = {
+  readonly nodeId: number;
+  readonly bootstrapServers: string;
+  readonly isRunning: boolean;
+};
+
+const BROKER_ACTIONS = [
+  ['stop', 'Stop'],
+  ['kill', 'Kill'],
+  ['restart', 'Restart'],
+] as const;
+
+function Brokers(): JSX.Element {
+  const load = (): Promise<Items<Broker>> => get('/testing/brokers');
+  const { answer, problem, reload } = usePolling('brokers', load, EVERY_MS);
+  const [run, refusal] = useAction(reload);
+  return (
+    <>
+      <ErrorMessage text={refusal ?? problem} />
+      <Table
+        label="Brokers"
+        columns={{ Broker: 'text', Address: 'text', State: 'text', Actions: 'text' }}
+        empty="No brokers."
+      >
+        {(answer?.items ?? []).map(({ nodeId, bootstrapServers, isRunning }) => (
+          <tr key={nodeId}>
+            <td class="name">{nodeId}</td>
+            <td>{bootstrapServers}</td>
+            <td>{isRunning ? 'Running' : 'Down'}</td>
+            <td>
+              {BROKER_ACTIONS.map(([action, label]) => (
+                <span key={action}>
+                  <button
+                    type="button"
+                    aria-label={`${label} broker ${nodeId}`}
+                    disabled={!isRunning && action !== 'restart'}
+                    onClick={() => run(callApi('POST', `/testing/brokers/${nodeId}/${action}`))}
+                  >
+                    {label}
+                  </button>{' '}
+                </span>
+              ))}
             </td>
           </tr>
         ))}

@@ -1,0 +1,150 @@
+/**
+ * The last step of `--topics`, after the topics have been created and the services have started. It registers schemas,
+ * produces the seed records, and warns about existing topics that differ from the file. It never alters a topic: more
+ * partitions would move keys, and a shorter retention would delete records.
+ */
+import { messageOf } from '../../base/error-message.ts';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { UserError } from '../../base/user-error.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import { Client } from '../../client/client.ts';
+import { checkResponse } from '../../client/kafka-error.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import { chooseClientListener } from '../../services/client-listener.ts';
+import { ownConnection } from '../../services/embedded-service.ts';
+import { overridesFrom } from '../../start/node-properties.ts';
+import { CLIENT_ID } from '../../testing/client-id.ts';
+import {
+  prepareRecords,
+  type TopicContext,
+  TopicState,
+} from '../../testing/topics/topic-helpers.ts';
+import type { TestTopic } from '../../testing/topics/topic-types.ts';
+import { produceInto } from '../../testing/topics/topics.ts';
+import { SEED_TIMEOUT_MS, withinTimeout } from '../../testing/wait.ts';
+import { parseUser } from '../access/user-argument.ts';
+import type { ServiceStarter } from './service-group.ts';
+import type { SecuredStart } from './start-security.ts';
+import type { TopicsFile } from './topics-file.ts';
+
+type Seeding = TopicContext & {
+  readonly warn: BrokerLogger['warn'];
+  /** Whether other nodes may be applying the same file at this moment. */
+  readonly isShared: boolean;
+};
+
+/** `created` has the topics that this startup has created, by the time that the step runs. */
+export function seedTopics(
+  { path, topics }: TopicsFile,
+  created: ReadonlySet<string>,
+  { connection, certificate }: Partial<Pick<SecuredStart, 'certificate' | 'connection'>>,
+): ServiceStarter {
+  return async ({ broker, logger }, { schemaRegistryUrl: url }) => {
+    const warn = (text: string): void => logger.warn(`${path}: ${text}`);
+    const due = Object.entries(topics).filter(([name, it]) => hasSeed(it) || !created.has(name));
+    if (due.length === 0) return null;
+    const login = connection?.user === undefined ? null : parseUser(connection.user, process.env);
+    const own = ownConnection(broker, chooseClientListener(broker.config, undefined), login);
+    if (own === null) {
+      if (!due.some(([, topic]) => hasSeed(topic))) return null;
+      throw new UserError(`${path}: records and schemas need --user or a plaintext listener`);
+    }
+    const client = new Client({ ...(await own.clientOptions()), clientId: CLIENT_ID });
+    const registry =
+      url === undefined ? null : { url, ca: certificate?.ca, login: login ?? undefined };
+    try {
+      const isOnlyOwner = broker.clusterServers !== undefined;
+      const isShared = !isOnlyOwner && (await client.fetchMetadata([])).brokers.length > 1;
+      const seeding = {
+        client,
+        registry,
+        state: new TopicState(),
+        wallMs: Date.now,
+        warn,
+        isShared,
+      };
+      for (const [name, topic] of due) await applyTopic(seeding, name, topic, created.has(name));
+    } catch (error) {
+      throw new UserError(`${path}: ${messageOf(error)}`);
+    } finally {
+      await client.close();
+    }
+    return null;
+  };
+}
+
+function hasSeed({ records = [], keySchema, valueSchema }: TestTopic): boolean {
+  return records.length > 0 || keySchema !== undefined || valueSchema !== undefined;
+}
+
+async function applyTopic(
+  seeding: Seeding,
+  name: string,
+  topic: TestTopic,
+  isCreated: boolean,
+): Promise<void> {
+  if (!isCreated) {
+    const differences = await findDifferences(seeding.client, name, topic).catch(
+      (error: unknown) => [`cannot be compared with the file: ${messageOf(error)}`],
+    );
+    for (const text of differences) seeding.warn(`the existing topic ${name} ${text}`);
+  }
+  if (hasSeed(topic)) await seedTopic(seeding, name, topic, isCreated);
+}
+
+async function findDifferences(client: Client, name: string, topic: TestTopic): Promise<string[]> {
+  const found: string[] = [];
+  const count = (await client.getTopic(name, false)).partitions.length;
+  if (count !== (topic.partitions ?? count)) {
+    found.push(`keeps its ${count} partition(s), not ${topic.partitions}`);
+  }
+  const wanted = overridesFrom(topic.config ?? {});
+  if (wanted.size === 0) return found;
+  const resource = { type: ConfigResourceType.TOPIC, name };
+  const { errorCode, errorMessage, configs } = await new Admin(client).configs.describeOne(
+    resource,
+  );
+  checkResponse(`describing topic ${name}`, errorCode, errorMessage);
+  for (const [key, value] of wanted) {
+    const actual = configs.find((it) => it.name === key)?.value ?? '';
+    if (!isSameValue(actual, value)) found.push(`keeps ${key}=${actual}, not ${value}`);
+  }
+  return found;
+}
+
+/** The broker describes a value in its normal form: `0.50` as `0.5`, and a list without spaces. */
+function isSameValue(described: string, given: string): boolean {
+  const normal = given.replace(/\s/g, '').toLowerCase();
+  const isFraction = /[.e]/.test(described) && Number(described) === Number(normal);
+  return isFraction || described.toLowerCase() === normal;
+}
+
+/** Produces the seed records unless the topic has ever had a record, so that a restart does not repeat them. */
+async function seedTopic(
+  seeding: Seeding,
+  name: string,
+  topic: TestTopic,
+  isCreated: boolean,
+): Promise<void> {
+  const { client, state, warn, isShared } = seeding;
+  const metadata = await client.getTopic(name, false);
+  const indexes = metadata.partitions.map(({ partitionIndex }) => partitionIndex);
+  const ends = isCreated
+    ? []
+    : (await new Admin(client).offsets.endsOfTopic(name, indexes)).values();
+  const written = [...ends].reduce((sum, end) => sum + end, 0);
+  const count = topic.records?.length ?? 0;
+  if (written > 0 || (isShared && !isCreated)) {
+    if (written >= count) return;
+    const reason = isShared
+      ? 'only the node that creates a topic seeds it'
+      : 'delete it to seed it again';
+    warn(`the existing topic ${name} has received ${written} of ${count} records: ${reason}`);
+    return;
+  }
+  await withinTimeout(`the records of topic ${name}`, SEED_TIMEOUT_MS, async (deadline) => {
+    const records = await prepareRecords(seeding, name, topic);
+    const writing = { turns: state.turns, wallMs: seeding.wallMs(), deadline };
+    await produceInto(client, metadata, records, writing, {});
+  });
+}

@@ -1,0 +1,54 @@
+/** Reads the file of `--topics`: a JSON object in the format of the test libraries' `topics` option. */
+import { messageOf } from '../../base/error-message.ts';
+import { isObject } from '../../base/json/is-object.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
+import { UserError } from '../../base/user-error.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
+import { overridesFrom } from '../../start/node-properties.ts';
+import { topicFromJson } from '../../testing/http/json-records.ts';
+import type { NewRecord } from '../../testing/topics/record-types.ts';
+import { checkRecord } from '../../testing/topics/records.ts';
+import { checkTopic } from '../../testing/topics/topic-helpers.ts';
+import type { TestTopic } from '../../testing/topics/topic-types.ts';
+
+export type TopicsFile = {
+  readonly path: string;
+  readonly topics: Readonly<Record<string, TestTopic>>;
+};
+
+/** Validates all that needs no broker, so that a bad file fails before a data directory is formatted. */
+export function readTopicsFile(path: string): TopicsFile {
+  const json = readUserText(path);
+  try {
+    return { path, topics: Object.fromEntries(topicsOf(json)) };
+  } catch (error) {
+    const isSyntax = error instanceof SyntaxError;
+    throw new UserError(`${path}${isSyntax ? ' is not JSON' : ''}: ${messageOf(error)}`);
+  }
+}
+
+function topicsOf(json: string): Map<string, TestTopic> {
+  if (!isObject(JSON.parse(json))) {
+    throw new TypeError('expected an object of topics, such as { "orders": { "partitions": 3 } }');
+  }
+  const topics = new Map<string, TestTopic>();
+  for (const { name, text } of jsonMembers(json)) {
+    if (topics.has(name)) throw new TypeError(`topic ${name} is listed twice`);
+    const given: TestTopic = JSON.parse(text);
+    checkTopic(name, given);
+    try {
+      topics.set(name, checked(topicFromJson(given, text)));
+    } catch (error) {
+      throw new TypeError(`topic ${name}: ${messageOf(error)}`);
+    }
+  }
+  return topics;
+}
+
+function checked(topic: TestTopic): TestTopic {
+  overridesFrom(topic.config ?? {});
+  // Records with a schema are checked when the schema registry is running.
+  if (topic.keySchema !== undefined || topic.valueSchema !== undefined) return topic;
+  for (const record of topic.records ?? []) checkRecord(record as NewRecord);
+  return topic;
+}

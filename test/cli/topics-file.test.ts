@@ -1,0 +1,40 @@
+/** The file of `--topics`, as people write and save it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { readTopicsFile } from '../../src/cli/start/topics-file.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'odradek-topics-'));
+const path = join(directory, 'topics.json');
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function read(content: string | Buffer) {
+  writeFileSync(path, content);
+  return readTopicsFile(path).topics;
+}
+
+it('gives the same topics with a BOM, CRLF or UTF-16', () => {
+  const text = '{\n  "orders": { "partitions": 3, "records": [{ "value": "é" }] }\n}\n';
+  const clean = read(text);
+  expect(clean).toMatchObject({ orders: { partitions: 3, records: [{ value: 'é' }] } });
+  expect(read(`\ufeff${text.replaceAll('\n', '\r\n')}`)).toEqual(clean);
+  expect(read(Buffer.from(`\ufeff${text}`, 'utf16le'))).toEqual(clean);
+});
+
+it('keeps every digit of a config', () => {
+  const { orders } = read('{ "orders": { "config": { "retention.ms": 9223372036854775807 } } }');
+  expect(orders!.config).toEqual({ 'retention.ms': '9223372036854775807' });
+});
+
+it.each([
+  ['orders:\n  partitions: 3', 'topics.json is not JSON'],
+  ['[{ "name": "orders" }]', 'expected an object of topics'],
+  ['{ "a": {}, "a": {} }', 'topic a is listed twice'],
+  ['{ "a": 3 }', 'topic a must be an object'],
+  ['{ "a": { "partition": 3 } }', 'partition'],
+  ['{ "a": { "config": { "cleanup.policy": ["compact"] } } }', 'topic a: cleanup.policy must be'],
+  ['{ "a": { "records": [{ "vlaue": 1 }] } }', 'vlaue'],
+])('refuses %s', (text, message) => {
+  expect(() => read(text)).toThrow(message);
+});
