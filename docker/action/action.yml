@@ -7,10 +7,37 @@ inputs:
   config:
     description: Kafka broker configs, one per line, such as num.partitions=3
     default: ""
+  topics:
+    description: A JSON file of topics with their partitions, configs and seed records
+    default: ""
+  schema-registry:
+    description: true to run a schema registry on a free port, or its port
+    default: "false"
+  rest:
+    description: true to run a REST proxy on a free port, or its port
+    default: "false"
+  connect:
+    description: true to run Kafka Connect with its REST API on a free port, or that port
+    default: "false"
+  strict:
+    description: true to use Apache Kafka's behaviour and defaults where Odradek is more lenient
+    default: "false"
+  kafka-version:
+    description: The Kafka release whose APIs the broker offers, in quotes, such as "3.6"
+    default: ""
 outputs:
   bootstrap-servers:
     description: host:port of the broker, also in the variable KAFKA_BOOTSTRAP_SERVERS
     value: ${{ steps.start.outputs.bootstrap-servers }}
+  schema-registry-url:
+    description: The URL of the schema registry, also in the variable SCHEMA_REGISTRY_URL
+    value: ${{ steps.start.outputs.schema-registry-url }}
+  rest-url:
+    description: The URL of the REST proxy, also in the variable KAFKA_REST_URL
+    value: ${{ steps.start.outputs.rest-url }}
+  connect-url:
+    description: The URL of Connect's REST API, also in the variable KAFKA_CONNECT_URL
+    value: ${{ steps.start.outputs.connect-url }}
   pid:
     description: The process id of the broker, which exits when the job ends
     value: ${{ steps.start.outputs.pid }}
@@ -23,3 +50,9 @@ runs:
       env:
         ODRADEK_PORT: ${{ inputs.port }}
         ODRADEK_CONFIG: ${{ inputs.config }}
+        INPUT_TOPICS: ${{ inputs.topics }}
+        INPUT_SCHEMA_REGISTRY: ${{ inputs.schema-registry }}
+        INPUT_REST: ${{ inputs.rest }}
+        INPUT_CONNECT: ${{ inputs.connect }}
+        INPUT_STRICT: ${{ inputs.strict }}
+        INPUT_KAFKA_VERSION: ${{ inputs.kafka-version }}

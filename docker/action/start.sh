@@ -1,28 +1,67 @@
 #!/usr/bin/env bash
-# The step of action.yml: builds Odradek if necessary, starts it, and publishes its address as a step output.
+# The step of action.yml: builds Odradek if necessary, starts it, and publishes its addresses as step outputs.
 set -euo pipefail
 root=$GITHUB_ACTION_PATH/../..
 # A job may have several brokers.
 directory=$RUNNER_TEMP/odradek-$$
 mkdir "$directory"
 log=$directory/odradek.log
-node "$root/config/build/set-up.js"
+addresses=$directory/addresses.json
 
-options=(--port "$ODRADEK_PORT" --data-dir "$directory/data")
+refuse() {
+  echo "odradek: the input $1 must be $2, not \"$3\"" >&2
+  exit 1
+}
+
+# Adds the option of a service whose input is true, for a free port, or a port.
+add_service() {
+  case $3 in
+    '' | false) ;;
+    true) options+=("$2" 0) ;;
+    *[!0-9]*) refuse "$1" 'true, false or a port' "$3" ;;
+    *) options+=("$2" "$3") ;;
+  esac
+}
+
+options=(--json --port "$ODRADEK_PORT" --data-dir "$directory/data")
 while IFS= read -r line; do
   line=${line%$'\r'}
   if [ -n "${line// /}" ]; then options+=(--override "$line"); fi
 done <<<"$ODRADEK_CONFIG"
-nohup node "$root/bin/odradek.js" start "${options[@]}" </dev/null >"$log" 2>&1 &
-pid=$!
+add_service schema-registry --schema-registry "${INPUT_SCHEMA_REGISTRY:-}"
+add_service rest --rest "${INPUT_REST:-}"
+add_service connect --connect-port "${INPUT_CONNECT:-}"
+case ${INPUT_STRICT:-} in
+  '' | false) ;;
+  true) options+=(--strict) ;;
+  *) refuse strict 'true or false' "$INPUT_STRICT" ;;
+esac
+if [ -n "${INPUT_TOPICS:-}" ]; then options+=(--topics "$INPUT_TOPICS"); fi
+if [ -n "${INPUT_KAFKA_VERSION:-}" ]; then options+=(--kafka-version "$INPUT_KAFKA_VERSION"); fi
 
-until address=$(sed -n 's/^odradek: serving on \([^ ]*\).*/\1/p' "$log") && [ -n "$address" ]; do
+node "$root/config/build/set-up.js"
+nohup node "$root/bin/odradek.js" start "${options[@]}" </dev/null >"$addresses" 2>"$log" &
+pid=$!
+until grep -qs '}$' "$addresses"; do
   if ! kill -0 $pid 2>/dev/null; then
     cat "$log" >&2
     exit 1
   fi
   sleep 0.1
 done
-echo "odradek is listening on $address"
-printf '%s\n' "bootstrap-servers=$address" "pid=$pid" >>"$GITHUB_OUTPUT"
-echo "KAFKA_BOOTSTRAP_SERVERS=$address" >>"$GITHUB_ENV"
+grep '"level":"warn"' "$log" >&2 || true
+
+# Sets a step output and a variable to a field of the addresses, unless the field is null.
+publish() {
+  value=$(sed -n "s/^{[^{]*\"$1\":\"\([^\"]*\)\".*/\1/p" "$addresses")
+  if [ -z "$value" ]; then return; fi
+  echo "$2=$value" >>"$GITHUB_OUTPUT"
+  echo "$3=$value" >>"$GITHUB_ENV"
+}
+
+publish bootstrapServers bootstrap-servers KAFKA_BOOTSTRAP_SERVERS
+echo "odradek is listening on $value"
+echo "pid=$pid" >>"$GITHUB_OUTPUT"
+publish schemaRegistryUrl schema-registry-url SCHEMA_REGISTRY_URL
+publish restUrl rest-url KAFKA_REST_URL
+publish connectUrl connect-url KAFKA_CONNECT_URL

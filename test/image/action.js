@@ -10,15 +10,24 @@ const directory = fileURLToPath(new URL('../../docker/action/', import.meta.url)
 
 export const actionCases = [{ name: 'the GitHub Action', run: runStep }];
 
+const WITH_SERVICES = {
+  INPUT_TOPICS: 'topics.json',
+  INPUT_SCHEMA_REGISTRY: 'true',
+  INPUT_REST: 'true',
+  INPUT_CONNECT: 'false',
+  INPUT_STRICT: 'false',
+};
+
 async function runStep() {
   const temporary = mkdtempSync(join(tmpdir(), 'odradek-action-'));
   const [output, environment] = ['output', 'environment'].map((name) => join(temporary, name));
   const pids = [];
   try {
     // One job can start two brokers.
-    for (let i = 0; i < 2; i++) {
+    writeFileSync(join(temporary, 'topics.json'), '{ "seeded": { "partitions": 2 } }');
+    for (const inputs of [{}, WITH_SERVICES]) {
       for (const path of [output, environment]) writeFileSync(path, '');
-      await startBroker(temporary, output, environment, pids);
+      await startBroker({ temporary, output, environment }, inputs, pids);
     }
   } finally {
     for (const pid of pids) process.kill(pid, 'SIGKILL');
@@ -26,9 +35,11 @@ async function runStep() {
   }
 }
 
-async function startBroker(temporary, output, environment, pids) {
+async function startBroker({ temporary, output, environment }, inputs, pids) {
   await run(join(directory, 'start.sh'), [], {
+    cwd: temporary,
     env: {
+      ...inputs,
       GITHUB_ACTION_PATH: directory,
       GITHUB_OUTPUT: output,
       GITHUB_ENV: environment,
@@ -45,10 +56,17 @@ async function startBroker(temporary, output, environment, pids) {
   );
   pids.push(Number(outputs['pid']));
   const address = outputs['bootstrap-servers'];
+  const { 'schema-registry-url': registry, 'rest-url': rest } = outputs;
+  const hasServices = inputs === WITH_SERVICES;
+  const urls = hasServices ? `SCHEMA_REGISTRY_URL=${registry}\nKAFKA_REST_URL=${rest}\n` : '';
   expectEqual(
     'environment',
     readFileSync(environment, 'utf8'),
-    `KAFKA_BOOTSTRAP_SERVERS=${address}\n`,
+    `KAFKA_BOOTSTRAP_SERVERS=${address}\n${urls}`,
   );
+  if (hasServices) {
+    const { partitions } = await (await fetch(`${rest}/topics/seeded`)).json();
+    expectEqual('partitions', partitions.length, 2);
+  }
   await checkClient(address);
 }
