@@ -7,6 +7,7 @@ import type { SnapshotPeriod } from '../base/data-age.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
 import { type CreateTopicsRequest, createTopics } from '../protocol/generated/create-topics.ts';
 import type { StateSeenByClients } from './core/controller/bump-after-restore.ts';
+import type { GroupEvent } from './core/group/group-command.ts';
 import { NO_TICKET } from './node/response-queue.ts';
 import type { Parts } from './parts.ts';
 
@@ -20,6 +21,21 @@ export type Intervention =
   | { readonly kind: 'closeConnections' }
   /** Closes the connections on which fault injection has stopped all requests and responses. */
   | { readonly kind: 'closeSilent' }
+  /** Lets the broker handle the requests of a connection that fault injection holds. */
+  | { readonly kind: 'releaseRequests'; readonly connectionId: number }
+  /** Evicts a member of a group that this broker coordinates, or makes the group rebalance. */
+  | {
+      readonly kind: 'groupEvent';
+      readonly event: GroupEvent;
+      readonly nowMs: number;
+      readonly wallMs: number;
+    }
+  /** Makes the coordinator of a group or transactional id load its state from the log, as a new coordinator does. */
+  | {
+      readonly kind: 'reloadCoordinator';
+      readonly coordinator: 'groups' | 'transactions';
+      readonly key: string;
+    }
   | { readonly kind: 'takeRequests'; readonly takesRequests: boolean }
   /** Raises leader epochs and the next producer id above the values that clients saw before a snapshot was restored. */
   | { readonly kind: 'goAbove'; readonly remembered: StateSeenByClients }
@@ -68,6 +84,15 @@ export function intervene(broker: Parts, intervention: Intervention): void {
         if (connection.isSilent) connections.closeAtOnce(connection);
       }
       return;
+    case 'releaseRequests':
+      releaseRequests(broker, intervention.connectionId);
+      return;
+    case 'groupEvent':
+      groups.onEvent(intervention.event, intervention.nowMs, intervention.wallMs);
+      return;
+    case 'reloadCoordinator':
+      broker[intervention.coordinator].reload(intervention.key);
+      return;
     case 'takeRequests':
       broker.takesRequests = intervention.takesRequests;
       return;
@@ -107,6 +132,11 @@ function forgetProducers({ logs }: Parts): void {
   for (const log of logs.logs()) {
     if (!isInternalTopic(log.topic)) log.producers.removeExpired(Infinity);
   }
+}
+
+function releaseRequests({ connections }: Parts, connectionId: number): void {
+  const connection = connections.find(connectionId);
+  if (connection !== undefined) connection.isHeld = false;
 }
 
 function createOwnTopics({ channel, tickets }: Parts, request: CreateTopicsRequest): void {

@@ -16,7 +16,7 @@ import { applyCommitted } from './publish-metadata.ts';
 import { onRaftOutcome } from './quorum/quorum-ports.ts';
 import type { ParkedFetch } from './replication/produce-fetch-purgatory.ts';
 import { deliver, deliverDue, nextDueMs } from './server/deliver-responses.ts';
-import { dispatchFrame } from './server/dispatch.ts';
+import { dispatchFrame, holdForFault } from './server/dispatch.ts';
 
 const FRAMES_PER_CONNECTION_MAX = 64;
 /**
@@ -221,6 +221,7 @@ function takeFramesOf(
     connections.holdsProduce = broker.logs.isBehind;
     if (!connections.canTakeFrame(connection)) break;
     if (connections.repliedBytes >= repliedBytesMax && isFetchNext(connection)) break;
+    if (holdForFault(broker, connection)) break;
     const frame = connections.takeFrame(connection);
     connection.lastActiveAtMs = broker.nowMs;
     budget.frames--;

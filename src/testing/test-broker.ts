@@ -218,6 +218,7 @@ function launch(
     const storage = { diskFaults: faults.disk, storeFaults: faults.storeFaults(process.config) };
     const started = new TestProcess({ ...process, ...storage, newFaultPort, from });
     await started.start();
+    faults.events.attach({ running: () => [started] });
     return started;
   });
 }

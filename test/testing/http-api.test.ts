@@ -355,6 +355,14 @@ describe('odradek testing', () => {
     );
   });
 
+  it('reads flags and the fields of an event', async () => {
+    const words = ['api=Fetch', 'hasRecords=true', 'nth=2', 'event=evict', '--json'];
+    const added = JSON.parse(await run('faults', 'add', ...words));
+    expect(added).toMatchObject({ hasRecords: true, nth: 2, event: 'evict', hits: 0 });
+    await expect(run('faults', 'add', 'hasRecords=yes')).rejects.toThrow('must be true or false');
+    await expect(run('faults', 'add', 'event=evict', 'group=none')).rejects.toThrow('no member');
+  });
+
   it('reports invalid arguments', async () => {
     await expect(run('faults', 'add', 'api=Produce', 'eror=X')).rejects.toThrow(
       'did you mean error?',

@@ -62,6 +62,8 @@ export class Connection {
   throttledUntilMs = 0;
   /** Set by fault injection: the connection stays open, but no request is read and no response is sent. */
   isSilent = false;
+  /** Set by fault injection: no request is handled until an event, such as an eviction, has happened. */
+  isHeld = false;
   isPaused = false;
   isClosing = false;
   /**

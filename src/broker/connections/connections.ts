@@ -154,7 +154,7 @@ export class Connections {
   /** Returns whether the connection has a queued request that may be handled now. */
   canTakeFrame(connection: Connection): boolean {
     if (connection.frames.size === 0 || connection.isClosing) return false;
-    if (connection.throttledUntilMs > 0) return false;
+    if (connection.throttledUntilMs > 0 || connection.isHeld) return false;
     if (this.holdsProduce && isProduceNext(connection)) return false;
     // The client has disconnected, so its remaining requests need not wait for earlier responses: none will be sent.
     if (connection.isGone) return true;

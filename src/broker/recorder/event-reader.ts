@@ -63,6 +63,11 @@ export class EventReader {
     return this.fill() ? this.block[this.at++]! : 0;
   }
 
+  /** Like `byte`, but leaves the byte to be read again. */
+  peek(): number {
+    return this.fill() ? this.block[this.at]! : 0;
+  }
+
   number(): number {
     let code = 0;
     let scale = 1;

@@ -93,6 +93,13 @@ export class RecordingTape implements Tape {
     return value;
   }
 
+  flag(answer: PortResultCode, ask: () => boolean): boolean {
+    if (!this.isInside) return ask();
+    if (!this.asked(answer, ask)) return false;
+    this.number(answer, () => 1);
+    return true;
+  }
+
   value<Value>(answer: PortResultCode, ask: () => Value, hide?: (value: Value) => Value): Value {
     if (!this.isInside) return ask();
     const value = this.asked(answer, ask);

@@ -87,6 +87,12 @@ export class ReplayTape implements Tape {
     return this.answered(answer, () => this.reader.number());
   }
 
+  flag(answer: PortResultCode, ask: () => boolean): boolean {
+    if (!this.isInside) return ask();
+    const code = this.trying(() => this.reader.peek());
+    return (code & ~THREW) === answer && this.number(answer, () => 1) === 1;
+  }
+
   value<Value>(answer: PortResultCode, ask: () => Value): Value {
     if (!this.isInside) return ask();
     return this.answered(answer, () => this.reader.value<Value>());

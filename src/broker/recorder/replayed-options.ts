@@ -22,6 +22,7 @@ import { type WrittenBytes, WrittenFiles } from './written-files.ts';
 const IDLE_WORKER: SaslWorker = { start: () => {}, hasDone: false, takeDone: () => [] };
 /** A fault injector that does nothing, because a replay reads the effects of injected faults from the recording. */
 const SILENT_FAULTS: FaultPort = {
+  holds: () => false,
   onRequest: ({ request }) => request,
   onAnswer: (_slot, answer) => ({ answer, arrives: 'whole' }),
   takeDue: () => [],

@@ -85,6 +85,8 @@ export const PortResult = {
   areEqual: 59,
   /** The result of validating a listener's key stores. */
   keyStores: 60,
+  /** Fault injection holds a request. Nothing is recorded for a request that it does not hold. */
+  faultHolds: 61,
 } as const;
 
 /** Event codes for the broker's outputs, such as sending bytes or writing a file. A replay compares them. */
@@ -131,6 +133,11 @@ export interface Tape {
    * instead. Errors from `ask` are recorded and rethrown in both cases, as they are by `value` and `read`.
    */
   number(answer: PortResultCode, ask: () => number): number;
+  /**
+   * Like `number`, for a condition that is rarely true. Only true is recorded, so a recording from before the call was
+   * introduced replays as false.
+   */
+  flag(answer: PortResultCode, ask: () => boolean): boolean;
   /**
    * Like `number`, for a result that is a string, a buffer, or an array, map or object of such values. `hide` redacts
    * the recorded copy.

@@ -16,7 +16,12 @@ import {
 } from '../security/authentication/redact-requests.ts';
 import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
 import type { Secrets } from '../security/authentication/secrets.ts';
-import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
+import type {
+  FaultPort,
+  ResponseDelivery,
+  TakenRequest,
+  WaitingRequest,
+} from '../server/fault-port.ts';
 import { Action, PortResult, type Tape, tapedBoolean } from './tape.ts';
 import { type DiskTraits, TapedDisk } from './taped-disk.ts';
 import type { WrittenFiles } from './written-files.ts';
@@ -183,6 +188,10 @@ class TapedFaultPort implements FaultPort {
     this.tape = tape;
     this.port = port;
     this.secretTickets = new Set();
+  }
+
+  holds(waiting: WaitingRequest): boolean {
+    return this.tape.flag(PortResult.faultHolds, () => this.port.holds(waiting));
   }
 
   onRequest(taken: TakenRequest): object | null {

@@ -1,7 +1,12 @@
 /** Lets a caller observe requests and responses during a replay without changing them. */
 import type { ReplySlot } from '../../broker/connections/connection.ts';
 import type { QueuedResponse } from '../node/response-queue.ts';
-import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
+import type {
+  FaultPort,
+  ResponseDelivery,
+  TakenRequest,
+  WaitingRequest,
+} from '../server/fault-port.ts';
 
 export type ReplayWatcher = {
   readonly onRequest?: (taken: TakenRequest) => void;
@@ -27,6 +32,10 @@ export class WatchedFaultPort implements FaultPort {
     this.watcher = watcher;
     this.port = port;
     this.keptSlots = new Map();
+  }
+
+  holds(waiting: WaitingRequest): boolean {
+    return this.port?.holds(waiting) ?? false;
   }
 
   onRequest(taken: TakenRequest): object | null {

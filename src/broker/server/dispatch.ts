@@ -24,6 +24,22 @@ import { forwardRequest } from './forwarder.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';
 
+/** Asks fault injection whether the connection's next request must wait, and holds the connection if so. */
+export function holdForFault(broker: RequestPorts, connection: Connection): boolean {
+  const { faultPort } = broker;
+  if (faultPort === null || connection.session?.isAuthenticated === false) return false;
+  const { requester } = connection;
+  const frame = connection.frames.at(0)!;
+  if (frame.length < HEADER_PREFIX_BYTES) return false;
+  const api = broker.apis.findAt(
+    frame.readInt16BE(0),
+    frame.readInt16BE(2),
+    requester.isController,
+  );
+  connection.isHeld = api !== undefined && faultPort.holds({ node: broker, api, frame, requester });
+  return connection.isHeld;
+}
+
 export function dispatchFrame(broker: RequestPorts, connection: Connection, frame: Buffer): void {
   const { session } = connection;
   if (session !== null && !admitFrame(broker, connection, session, frame)) {

@@ -4,7 +4,7 @@
  */
 import type { Api } from '../../protocol/api.ts';
 import type { ReplySlot } from '../connections/connection.ts';
-import type { RequestContext } from '../connections/request-context.ts';
+import type { RequestContext, Requester } from '../connections/request-context.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { QueuedResponse } from '../node/response-queue.ts';
 
@@ -32,7 +32,17 @@ export type TakenRequest = {
   readonly isForwarded: boolean;
 };
 
+/** The next request of a connection, which has not been decoded. */
+export type WaitingRequest = Pick<TakenRequest, 'node' | 'api' | 'frame'> & {
+  readonly requester: Requester;
+};
+
 export interface FaultPort {
+  /**
+   * Returns whether a request must wait, together with all later ones of its connection, for the intervention
+   * `releaseRequests`. The port is then asked again. After false, the broker takes the request at once.
+   */
+  holds(waiting: WaitingRequest): boolean;
   /**
    * Inspects a request before its handler runs, and returns the request to handle, usually the original. Null skips the
    * handler: `onAnswer` then receives an answer of kind `none`, and replaces it with the response for the client.

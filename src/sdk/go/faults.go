@@ -10,7 +10,7 @@ import (
 )
 
 // Fault describes which requests a fault selects, and what happens to them. A request must match every selector that
-// is set. One of Error, Delay, Connection, Disk and Tier is required.
+// is set. One of Error, Delay, Connection, Event, Disk and Tier is required.
 type Fault struct {
 	// API selects requests of a Kafka API, such as "Produce".
 	API             string `json:"api,omitempty"`
@@ -21,8 +21,12 @@ type Fault struct {
 	Group           string `json:"group,omitempty"`
 	TransactionalID string `json:"transactionalId,omitempty"`
 	ClientID        string `json:"clientId,omitempty"`
+	// HasRecords selects a Fetch or ShareFetch only if its response contains records.
+	HasRecords bool `json:"hasRecords,omitempty"`
 
-	// Times is the number of requests to hit. By default, the fault stays until it is removed.
+	// Nth is the first matching request to hit, counted from 1.
+	Nth int `json:"nth,omitempty"`
+	// Times is the number of requests to hit. It is 1 by default with Nth or Event, and otherwise unlimited.
 	Times int `json:"times,omitempty"`
 	// Probability is the chance that a matching request is hit. The same Seed hits the same requests.
 	Probability float64 `json:"probability,omitempty"`
@@ -36,7 +40,10 @@ type Fault struct {
 	Delay time.Duration `json:"-"`
 	// Connection breaks the connection: "close", "cut" (in the middle of the response) or "silent".
 	Connection string `json:"connection,omitempty"`
+	// Event is "evict", "rebalance" or "moveCoordinator". It really happens: at a request of API, or at once without API.
+	Event string `json:"event,omitempty"`
 	// When is "before" if the request has no effect, and "after" if it takes effect but the client does not learn that.
+	// An Event happens before the broker handles the request, or after it has responded.
 	When string `json:"when,omitempty"`
 	// Disk makes the disk of a single broker "full", "failing" or "slow". It takes no request selectors.
 	Disk string `json:"disk,omitempty"`

@@ -55,6 +55,10 @@ export async function launchTestCluster<Values extends TopicValues>(
     properties: settings.security?.nodeClient,
     clientId: CLIENT_ID,
   });
+  faults.events.attach({
+    running: () => members.running(),
+    moveLeader: (...move) => moveLeader(client, ...move),
+  });
   const wallMs = (): number => members.clock.nowMs();
   const context = { client, state: new TopicState(), registry: null, wallMs };
   const connect = new OptionalConnect();

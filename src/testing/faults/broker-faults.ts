@@ -5,21 +5,30 @@
 import { mapBuffers } from '../../base/map-buffers.ts';
 import type { ReplySlot } from '../../broker/connections/connection.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
-import type { FaultPort, ResponseDelivery, TakenRequest } from '../../broker/server/fault-port.ts';
+import type {
+  FaultPort,
+  ResponseDelivery,
+  TakenRequest,
+  WaitingRequest,
+} from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { FetchResponse } from '../../protocol/generated/fetch.ts';
+import type { Triggers } from '../events/triggers.ts';
 import type { PositionTracker, ResponseListener } from '../groups/position-tracker.ts';
 import { editResponse, emptyMessage, mergeResponses, splitRequest } from './error-response.ts';
 import { shapesOf } from './fault-options.ts';
-import type { FaultRule, VersionErrorLocation } from './fault-rule.ts';
+import { type FaultRule, isIncremental, isRead } from './fault-rule.ts';
 import type { LoggedRequest, RequestLog } from './request-log.ts';
+import { type Fields, isSelected, type ResourceIds, resourceIdsOf } from './resource-ids.ts';
 import {
-  type Fields,
-  isSelected,
-  type ResourceIds,
-  resourceIdsOf,
-  type TopicNames,
-} from './resource-ids.ts';
+  type FetchedPartition,
+  fetchedPartitions,
+  type SeenRequest,
+  seenRequestOf,
+  topicNamesOf,
+  withoutRecords,
+} from './seen-request.ts';
 
 /** Applies a fault to a response. Returns null if the response contains nothing that the fault selects. */
 type Change = (answer: QueuedResponse) => ResponseDelivery | null;
@@ -38,12 +47,6 @@ type Plan = {
 };
 
 /**
- * Matches the names of read-only APIs. Their responses may contain items that the request does not name, so a fault
- * edits the finished response instead of the request.
- */
-const READS =
-  /^(Describe|List|Get)|Describe$|^(Metadata|ApiVersions|FindCoordinator|OffsetFetch|OffsetForLeaderEpoch|ShareFetch)$/;
-/**
  * The session fields of a Fetch request without a fetch session (FetchMetadata.INVALID_SESSION_ID and FINAL_EPOCH). A
  * client without a session lists all its partitions in every fetch.
  */
@@ -56,10 +59,19 @@ export class BrokerFaults implements FaultPort {
   private readonly planByTicket: Map<number, Plan>;
   /** The request log entries that have no response yet, by ticket (the broker's id for an in-flight request). */
   private readonly pendingByTicket: Map<number, PendingRequest>;
+  /** All requests that have no response yet, including those of other brokers. */
+  private readonly seenByTicket: Map<number, SeenRequest> = new Map();
+  private readonly triggers: Triggers;
   private kept: { readonly leaving: ResponseDelivery; readonly dueAtMs: number }[];
 
   /** Creates the fault port. `rules` is not copied, so faults that the caller adds later apply too. */
-  constructor(rules: readonly FaultRule[], sent: RequestLog, positions: PositionTracker) {
+  constructor(
+    rules: readonly FaultRule[],
+    sent: RequestLog,
+    positions: PositionTracker,
+    triggers: Triggers,
+  ) {
+    this.triggers = triggers;
     this.rules = rules;
     this.sent = sent;
     this.positions = positions;
@@ -68,51 +80,73 @@ export class BrokerFaults implements FaultPort {
     this.kept = [];
   }
 
+  holds(waiting: WaitingRequest): boolean {
+    return this.triggers.holds(waiting);
+  }
+
   onRequest(taken: TakenRequest): object | null {
-    const { node, context } = taken;
+    const { context } = taken;
     const sent = this.sent.recordRequest(taken);
     if (sent !== null) {
       const listener = this.positions.observe(taken);
       this.pendingByTicket.set(context.ticket, { sent, listener });
     }
-    let request = taken.request as Fields;
+    const seen = seenRequestOf(taken);
+    this.seenByTicket.set(context.ticket, seen);
+    // Every fault counts the request, whichever of them hits it.
+    const due = this.rules.filter(
+      (it) => changesResponses(it) && it.matchesRequest(seen) && it.countMatch(),
+    );
+    let { request } = seen;
     for (const rule of this.rules) {
-      if (rule.isExhausted || !rule.matchesContext(node.nodeId, context)) continue;
-      if (context.apiKey === ApiKey.Fetch && isAboutPartitions(rule, context.apiVersion)) {
-        if ((request['sessionEpoch'] as number) > 0) {
+      if (rule.isExhausted || !rule.matchesContext(seen)) continue;
+      if (rule.needsFullFetch(seen)) {
+        if (isIncremental(seen)) {
           const plan = { rule: null, change: endSession, isDone: false };
           this.planByTicket.set(context.ticket, plan);
           return null;
         }
         request = { ...request, ...NO_SESSION };
       }
-      const handled = this.meet(rule, { ...taken, request }, request);
-      if (handled !== undefined) return handled;
+      if (due.includes(rule) && rule.passesProbability()) {
+        return this.meet(rule, { ...seen, request }, context.ticket, taken.isForwarded);
+      }
     }
     return request;
   }
 
-  /**
-   * Applies a fault to a request. Returns the request for the broker to handle, null to skip the handler, or undefined
-   * if the fault does not match.
-   */
-  private meet(rule: FaultRule, taken: TakenRequest, request: Fields): object | null | undefined {
-    const { node, api, context, isForwarded } = taken;
-    const { ticket, apiVersion: version } = context;
+  /** Plans the change to a response with records, if a fault with `hasRecords` hits it. */
+  private meetRecords(
+    seen: SeenRequest,
+    ticket: number,
+    fetched: readonly FetchedPartition[],
+  ): void {
+    const rule = this.rules
+      .filter(
+        (it) =>
+          changesResponses(it) && it.selectRecords(seen, fetched).length > 0 && it.countMatch(),
+      )
+      .find((it) => it.passesProbability());
+    if (rule !== undefined) this.meet(rule, seen, ticket, false);
+  }
+
+  /** Applies a fault to a request. Returns the request for the broker to handle, or null to skip the handler. */
+  private meet(
+    rule: FaultRule,
+    seen: SeenRequest,
+    ticket: number,
+    isForwarded: boolean,
+  ): object | null {
+    const { api, apiVersion: version, request } = seen;
     const shapes = shapesOf(api.key);
-    const topicNames: TopicNames = (topicId) => node.image.topicsById.get(topicId)?.name;
+    const topicNames = topicNamesOf(seen);
     const at = rule.errorLocationAt(api.key, version);
-    const isRead = READS.test(api.name);
-    const mayAskForAll = isRead && at !== null && listsNoItems(request, at);
-    if (!mayAskForAll && !rule.matchesResources(shapes, request, version, topicNames))
-      return undefined;
-    if (!rule.passesProbability()) return undefined;
     rule.takenCount++;
     const plan = (isDone: boolean, change: Change): void => {
       this.planByTicket.set(ticket, { rule, change, isDone });
     };
     if (at === null) {
-      plan(rule.isAfter, endOf(rule));
+      plan(rule.isAfter, rule.withholdsRecords ? withhold(seen, rule) : endOf(rule));
       return rule.isAfter ? request : null;
     }
     const around = resourceIdsOf(shapes.request, request, {}, version);
@@ -121,7 +155,7 @@ export class BrokerFaults implements FaultPort {
       isForwarded || isSelected(rule.options, { ...around, ...subject }, topicNames);
     const { place, asked } = at;
     const walk = { place, errorCode: rule.errorCode, version, isTargeted };
-    const isDone = rule.isAfter || isRead || asked === null;
+    const isDone = rule.isAfter || isRead(seen) || asked === null;
     if (isDone && !isForwarded) {
       plan(true, (answer) => {
         if (answer.kind !== 'response') return refused(answer);
@@ -146,6 +180,14 @@ export class BrokerFaults implements FaultPort {
   }
 
   onAnswer({ ticket }: ReplySlot, answer: QueuedResponse, nowMs: number): ResponseDelivery | null {
+    const seen = this.seenByTicket.get(ticket);
+    if (seen !== undefined) {
+      this.seenByTicket.delete(ticket);
+      const fetched = fetchedPartitions(seen, answer);
+      this.triggers.beforeResponse(seen, fetched);
+      if (fetched.length > 0 && !this.planByTicket.has(ticket))
+        this.meetRecords(seen, ticket, fetched);
+    }
     const plan = this.planByTicket.get(ticket);
     if (plan === undefined) {
       this.noteAnswer(ticket, answer);
@@ -191,6 +233,7 @@ export class BrokerFaults implements FaultPort {
     if (rule != null) rule.takenCount--;
     this.planByTicket.delete(ticket);
     this.pendingByTicket.delete(ticket);
+    this.seenByTicket.delete(ticket);
   }
 
   nextDeadlineMs(): number {
@@ -198,6 +241,17 @@ export class BrokerFaults implements FaultPort {
     for (const { dueAtMs } of this.kept) deadlineMs = Math.min(deadlineMs, dueAtMs);
     return deadlineMs;
   }
+}
+
+function changesResponses({ options, isExhausted }: FaultRule): boolean {
+  return options.event === undefined && !isExhausted;
+}
+
+function withhold(seen: SeenRequest, { options }: FaultRule): Change {
+  return (answer) => {
+    const response = withoutRecords(seen, answer.response as FetchResponse, options.topic!);
+    return completeDelivery({ ...answer, response });
+  };
 }
 
 function completeDelivery(answer: QueuedResponse): ResponseDelivery {
@@ -237,18 +291,4 @@ function endSession(answer: QueuedResponse): ResponseDelivery {
     kind: 'response',
     response: { ...emptyMessage(response), errorCode },
   });
-}
-
-function isAboutPartitions(rule: FaultRule, version: number): boolean {
-  return (
-    rule.hasResourceSelector ||
-    rule.errorLocationAt(ApiKey.Fetch, version)?.place.level === 'partition'
-  );
-}
-
-function listsNoItems(request: Fields, { asked }: VersionErrorLocation): boolean {
-  const [first] = asked ?? [];
-  if (first === undefined) return asked === null;
-  const items = request[first.name] as readonly unknown[] | null;
-  return items === null || items.length === 0;
 }

@@ -26,7 +26,7 @@ const FORMER_ERRORS: ReadonlyMap<string, keyof typeof ErrorCode> = new Map([
 ]);
 
 /** The type of a field. An array lists the allowed values. */
-type FieldKind = 'text' | 'number' | 'whole number' | readonly string[];
+type FieldKind = 'text' | 'number' | 'whole number' | 'flag' | readonly string[];
 
 export type FieldRule = { readonly kind: FieldKind; readonly meaning: string };
 export type FieldRules = { readonly [name: string]: FieldRule };
@@ -48,7 +48,15 @@ export const REQUEST_FIELDS: FieldRules = {
 
 export const FAULT_FIELDS: FieldRules = {
   ...REQUEST_FIELDS,
-  times: { kind: 'whole number', meaning: 'number of requests to hit; unlimited by default' },
+  hasRecords: {
+    kind: 'flag',
+    meaning: 'match a Fetch or ShareFetch only if its response contains records',
+  },
+  nth: { kind: 'whole number', meaning: 'first matching request to hit, counted from 1' },
+  times: {
+    kind: 'whole number',
+    meaning: 'number of requests to hit; by default 1 with nth or event, and otherwise unlimited',
+  },
   probability: {
     kind: 'number',
     meaning: 'chance that a matching request is hit: above 0, at most 1',
@@ -81,6 +89,10 @@ export const FAULT_FIELDS: FieldRules = {
     meaning:
       'close the connection instead of responding, cut it mid-response, or keep it open and silent',
   },
+  event: {
+    kind: ['evict', 'rebalance', 'moveCoordinator'],
+    meaning: 'real event in the cluster: at a request of api, or at once without api',
+  },
   when: {
     kind: ['before', 'after'],
     meaning: 'whether the fault strikes before or after the request takes effect',
@@ -110,7 +122,7 @@ export function checkFields(what: string, given: unknown, rules: FieldRules): ob
   return Object.fromEntries(fields);
 }
 
-/** Converts fields from a URL or a command line, where numbers arrive as strings. */
+/** Converts fields from a URL or a command line, where numbers and flags arrive as strings. */
 export function fieldsFromText(
   what: string,
   texts: Readonly<Record<string, unknown>>,
@@ -119,6 +131,7 @@ export function fieldsFromText(
   return Object.fromEntries(
     Object.entries(texts).map(([name, text]) => {
       const { kind } = ruleOf(what, name, rules);
+      if (kind === 'flag' && (text === 'true' || text === 'false')) return [name, text === 'true'];
       const isNumber = kind === 'number' || kind === 'whole number';
       return [name, isNumber && /^\d+(\.\d+)?$/.test(String(text)) ? Number(text) : text];
     }),
@@ -134,6 +147,9 @@ function ruleOf(what: string, name: string, rules: FieldRules): FieldRule {
 function checkValue(name: string, value: unknown, kind: FieldKind): void {
   if (kind === 'text') {
     if (typeof value === 'string') return;
+  } else if (kind === 'flag') {
+    if (typeof value === 'boolean') return;
+    throw new FaultError(`${name} must be true or false, not ${JSON.stringify(value)}`);
   } else if (typeof kind === 'object') {
     if (typeof value === 'string' && kind.includes(value)) return;
     throw new FaultError(`invalid ${name} ${JSON.stringify(value)}${didYouMean(value, kind)}`);

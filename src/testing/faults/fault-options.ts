@@ -2,7 +2,7 @@
  * Validates the options of `faults.add` against what each API can express, so that no option is accepted and then
  * ignored.
  */
-import { type ApiName, apis, findApi } from '../../protocol/api-keys.ts';
+import { ApiKey, type ApiName, apis, findApi } from '../../protocol/api-keys.ts';
 import { apiShapes } from '../../protocol/generated/api-shapes.ts';
 import type { ApiShape } from '../../protocol/message-shape.ts';
 import {
@@ -24,8 +24,18 @@ const ERRORS_AFTER_HANDLING: readonly string[] = [
   'NETWORK_EXCEPTION',
 ];
 
-export function appliesAfterHandling({ when, error, connection }: FaultOptions): boolean {
+/** The fields of an event that happens at once. */
+const IMMEDIATE_EVENT_FIELDS: Readonly<Record<NonNullable<FaultOptions['event']>, string[]>> = {
+  evict: ['group', 'clientId'],
+  rebalance: ['group'],
+  moveCoordinator: ['group', 'transactionalId'],
+};
+
+export function appliesAfterHandling(fault: FaultOptions): boolean {
+  const { when, error, connection, event, hasRecords } = fault;
   if (when !== undefined) return when === 'after';
+  if (hasRecords === true) return true;
+  if (event !== undefined) return false;
   if (error !== undefined) return ERRORS_AFTER_HANDLING.includes(error);
   return connection === undefined || connection === 'cut';
 }
@@ -35,6 +45,7 @@ export function checkFault(options: unknown): FaultOptions {
   const fault = checkFields('a fault', options, FAULT_FIELDS) as FaultOptions;
   const { api, error, delayMs, connection, probability, level, when, times } = fault;
   if (times === 0) throw new FaultError('times must be at least 1');
+  if (fault.nth === 0) throw new FaultError('nth must be at least 1');
   if (probability !== undefined && (probability === 0 || probability > 1)) {
     throw new FaultError('probability must be above 0 and at most 1');
   }
@@ -42,8 +53,13 @@ export function checkFault(options: unknown): FaultOptions {
     checkStorageFault(fault, fault.disk === undefined ? 'tier' : 'disk');
     return fault;
   }
+  if (fault.hasRecords === true) checkHasRecords(fault);
+  if (fault.event !== undefined) {
+    checkEvent(fault, fault.event);
+    return fault;
+  }
   if (error === undefined && delayMs === undefined && connection === undefined) {
-    throw new FaultError('a fault requires one of error, delayMs, connection, disk or tier');
+    throw new FaultError('a fault requires one of error, delayMs, connection, event, disk or tier');
   }
   if (error !== undefined && connection !== undefined) {
     throw new FaultError(
@@ -68,6 +84,62 @@ export function checkFault(options: unknown): FaultOptions {
   }
   if (api !== undefined) checkApi(fault, api);
   return fault;
+}
+
+function checkHasRecords({ api, when }: FaultOptions): void {
+  if (api !== 'Fetch' && api !== 'ShareFetch') {
+    throw new FaultError('hasRecords requires api Fetch or ShareFetch');
+  }
+  if (when === 'before') {
+    throw new FaultError(
+      "hasRecords cannot be combined with when 'before': it depends on the response",
+    );
+  }
+}
+
+function checkEvent(fault: FaultOptions, event: NonNullable<FaultOptions['event']>): void {
+  const effect = ['error', 'level', 'delayMs', 'connection'].find((name) => name in fault);
+  if (effect !== undefined) {
+    throw new FaultError(`event cannot be combined with ${effect}: add two faults`);
+  }
+  const { api, group, transactionalId } = fault;
+  const isMove = event === 'moveCoordinator';
+  const targets = isMove ? 'group or transactionalId' : 'group';
+  const hasTarget = group !== undefined || (isMove && transactionalId !== undefined);
+  if (isMove && group !== undefined && transactionalId !== undefined) {
+    throw new FaultError(`${event} takes either ${targets}, not both`);
+  }
+  if (api === undefined) {
+    const fields = ['event', ...IMMEDIATE_EVENT_FIELDS[event]];
+    const other = Object.keys(fault).find((name) => !fields.includes(name));
+    if (other !== undefined) {
+      throw new FaultError(`${event} with ${other} requires api: without api, it happens at once`);
+    }
+    if (!hasTarget) throw new FaultError(`${event} requires ${targets}`);
+    return;
+  }
+  checkApi(fault, api);
+  const named = selectorsOf(api);
+  if (hasTarget || api === 'Fetch') return;
+  if (api !== 'FindCoordinator' && (named.group || (isMove && named.transactionalId))) return;
+  throw new FaultError(`${event} at a ${api} request requires ${targets}`);
+}
+
+/**
+ * Returns the selectors that a request must match. If the requests of an event's API cannot contain its group or
+ * transactional id, that id names only the target of the event.
+ */
+export function resourceSelectorOf(fault: FaultOptions): ResourceSelector {
+  const { api, event, topic, partition, group, transactionalId } = fault;
+  if (event === undefined || api === undefined) return fault;
+  const named = selectorsOf(api);
+  const isTarget = event === 'moveCoordinator' && !named.transactionalId;
+  return {
+    topic,
+    partition,
+    group: named.group ? group : undefined,
+    transactionalId: isTarget ? undefined : transactionalId,
+  };
 }
 
 function checkStorageFault(fault: FaultOptions, kind: 'disk' | 'tier'): void {
@@ -96,7 +168,7 @@ function checkApi(fault: FaultOptions, api: ApiName): void {
     throw new FaultError(`${api} supports versions ${info.minVersion} to ${info.maxVersion}`);
   }
   const shapes = shapesOf(info.key);
-  checkSelectors(fault, api, shapes);
+  checkSelectors(resourceSelectorOf(fault), api);
   if (error === undefined) return;
   const versions = version === undefined ? versionsOf(info.key) : [version];
   if (versions.some((it) => errorLocationOf(fault, info.key, it) !== undefined)) return;
@@ -117,15 +189,20 @@ function versionsOf(apiKey: number): number[] {
   return Array.from({ length: maxVersion - minVersion + 1 }, (_, index) => minVersion + index);
 }
 
-function checkSelectors(fault: ResourceSelector, api: string, shapes: ApiShape): void {
-  const roles = rolesIn(shapes.request);
+/** Returns which selectors the requests of an API can match. */
+function selectorsOf(api: ApiName): Record<keyof ResourceSelector, boolean> {
+  const roles = rolesIn(shapesOf(ApiKey[api]).request);
   const isKey = roles.has('coordinatorKey');
-  const names = {
+  return {
     topic: roles.has('topic') || roles.has('topicId'),
     partition: roles.has('partition'),
     group: roles.has('group') || isKey,
     transactionalId: roles.has('transactionalId') || isKey,
   };
+}
+
+function checkSelectors(fault: ResourceSelector, api: ApiName): void {
+  const names = selectorsOf(api);
   for (const [name, isNamed] of Object.entries(names)) {
     if (isNamed || fault[name as keyof ResourceSelector] === undefined) continue;
     const known = Object.entries(names).flatMap(([it, isThere]) => (isThere ? [it] : []));

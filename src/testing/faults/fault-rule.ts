@@ -5,13 +5,23 @@
 
 import { Prng } from '../../base/prng.ts';
 import { isClientRequest } from '../../broker/connections/internal-clients.ts';
-import type { RequestContext } from '../../broker/connections/request-context.ts';
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { ApiShape, FieldShape } from '../../protocol/message-shape.ts';
+import type { FieldShape } from '../../protocol/message-shape.ts';
 import { type ErrorLocation, requestArraysFor } from './error-location.ts';
-import { appliesAfterHandling, errorLocationOf, shapesOf } from './fault-options.ts';
-import { type Fields, isSelected, resourceIdsIn, type TopicNames } from './resource-ids.ts';
+import {
+  appliesAfterHandling,
+  errorLocationOf,
+  resourceSelectorOf,
+  shapesOf,
+} from './fault-options.ts';
+import { type Fields, isSelected, type ResourceSelector } from './resource-ids.ts';
+import {
+  type FetchedPartition,
+  resourcesOf,
+  type SeenRequest,
+  topicNamesOf,
+} from './seen-request.ts';
 import type { FaultOptions } from './types.ts';
 
 /** The response field that carries a fault's error in one API version, and the corresponding arrays of the request. */
@@ -19,6 +29,20 @@ export type VersionErrorLocation = {
   readonly place: ErrorLocation;
   readonly asked: readonly FieldShape[] | null;
 };
+
+/**
+ * Matches the names of read-only APIs. Their responses may contain items that the request does not name, so a fault
+ * edits the finished response instead of the request.
+ */
+const READS =
+  /^(Describe|List|Get)|Describe$|^(Metadata|ApiVersions|FindCoordinator|OffsetFetch|OffsetForLeaderEpoch|ShareFetch)$/;
+
+export function isRead({ api }: SeenRequest): boolean {
+  return READS.test(api.name);
+}
+
+/** The id of the faults that no test has added, and that a test can neither list nor remove. */
+export const UNLISTED_ID = 0;
 
 export class FaultRule {
   readonly id: number;
@@ -37,10 +61,19 @@ export class FaultRule {
    * normal response.
    */
   isRemoved: boolean;
+  /** Why the fault's event could not happen, or null. */
+  failure: string | null = null;
+  /** The number of requests that the fault may hit. */
+  readonly times: number;
+  /** Whether the fault delivers a Fetch response without the selected records. Only chaos sets this. */
+  withholdsRecords = false;
+  /** The number of requests that have matched, which `nth` refers to. */
+  private matchCount = 0;
+  private readonly selector: ResourceSelector;
   private readonly prng: Prng;
   private readonly places: Map<string, VersionErrorLocation | null>;
 
-  constructor(options: FaultOptions, id: number) {
+  constructor(options: FaultOptions, id: number = UNLISTED_ID) {
     this.id = id;
     this.options = options;
     this.isAfter = appliesAfterHandling(options);
@@ -49,46 +82,72 @@ export class FaultRule {
     this.takenCount = 0;
     this.hitCount = 0;
     this.isRemoved = false;
+    const isOnce = options.nth !== undefined || options.event !== undefined;
+    this.times = options.times ?? (isOnce ? 1 : Infinity);
+    this.selector = resourceSelectorOf(options);
     this.prng = new Prng(options.seed ?? 1);
     this.places = new Map();
   }
 
   get isExhausted(): boolean {
-    return this.takenCount >= (this.options.times ?? Infinity);
+    return this.takenCount >= this.times;
   }
 
   /**
    * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk or
-   * tier fault, and if this API version cannot carry the fault's error. `matchesResources` checks topics and groups.
+   * tier fault, and if this API version cannot carry the fault's error. `matchesRequest` also checks topics and groups.
    */
-  matchesContext(nodeId: number, { apiKey, apiVersion, clientId }: RequestContext): boolean {
+  matchesContext({ node, api, apiVersion, clientId }: SeenRequest): boolean {
+    const apiKey = api.key;
     const { version, broker, clientId: wantedClientId, error, disk, tier } = this.options;
     if (disk !== undefined || tier !== undefined) return false;
     if (this.apiKey !== undefined && apiKey !== this.apiKey) return false;
     if (version !== undefined && apiVersion !== version) return false;
-    if (broker !== undefined && nodeId !== broker) return false;
+    if (broker !== undefined && node.nodeId !== broker) return false;
     if (wantedClientId === undefined ? !isClientRequest(clientId) : clientId !== wantedClientId) {
       return false;
     }
     return error === undefined || this.errorLocationAt(apiKey, apiVersion) !== null;
   }
 
-  get hasResourceSelector(): boolean {
-    const { topic, partition, group, transactionalId } = this.options;
+  private get hasResourceSelector(): boolean {
+    const { topic, partition, group, transactionalId } = this.selector;
     return [topic, partition, group, transactionalId].some((it) => it !== undefined);
   }
 
-  matchesResources(
-    shapes: ApiShape,
-    request: Fields,
-    version: number,
-    topicNames: TopicNames,
-  ): boolean {
+  /** Returns whether the request is a Fetch that must list all its partitions, which an incremental fetch does not. */
+  needsFullFetch({ api, apiVersion }: SeenRequest): boolean {
+    if (api.key !== ApiKey.Fetch || this.options.hasRecords === true) return false;
+    return (
+      this.hasResourceSelector ||
+      this.errorLocationAt(ApiKey.Fetch, apiVersion)?.place.level === 'partition'
+    );
+  }
+
+  /** Returns whether the request matches all selectors. Always false for a fault with `hasRecords`. */
+  matchesRequest(seen: SeenRequest): boolean {
+    if (this.options.hasRecords === true || !this.matchesContext(seen)) return false;
+    if (this.needsFullFetch(seen) && isIncremental(seen)) return false;
     if (!this.hasResourceSelector) return true;
-    for (const subject of resourceIdsIn(shapes.request, request, version)) {
-      if (isSelected(this.options, subject, topicNames)) return true;
+    const at = this.errorLocationAt(seen.api.key, seen.apiVersion);
+    if (at !== null && isRead(seen) && listsNoItems(seen.request, at)) return true;
+    const topicNames = topicNamesOf(seen);
+    for (const subject of resourcesOf(seen)) {
+      if (isSelected(this.selector, subject, topicNames)) return true;
     }
     return false;
+  }
+
+  /** Returns those of the partitions with records that a fault with `hasRecords` selects. */
+  selectRecords(seen: SeenRequest, fetched: readonly FetchedPartition[]): FetchedPartition[] {
+    if (this.options.hasRecords !== true || !this.matchesContext(seen)) return [];
+    const group = seen.request['groupId'] as string;
+    return fetched.filter((it) => isSelected(this.selector, { ...it, group }, topicNamesOf(seen)));
+  }
+
+  /** Counts a matching request. Returns whether the fault has reached its `nth` request. */
+  countMatch(): boolean {
+    return ++this.matchCount >= (this.options.nth ?? 1);
   }
 
   passesProbability(): boolean {
@@ -112,4 +171,15 @@ export class FaultRule {
     this.places.set(key, found);
     return found;
   }
+}
+
+export function isIncremental({ request }: SeenRequest): boolean {
+  return (request['sessionEpoch'] as number) > 0;
+}
+
+function listsNoItems(request: Fields, { asked }: VersionErrorLocation): boolean {
+  const [first] = asked ?? [];
+  if (first === undefined) return asked === null;
+  const items = request[first.name] as readonly unknown[] | null;
+  return items === null || items.length === 0;
 }

@@ -5,13 +5,16 @@ import { usesTieredStorage } from '../../broker/core/config/tiered-storage-confi
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
+import { ClusterEvents } from '../events/cluster-events.ts';
+import { EventFaults } from '../events/event-faults.ts';
+import { Triggers } from '../events/triggers.ts';
 import { PositionTracker } from '../groups/position-tracker.ts';
 import { checkCount, WAIT_TIMEOUT_MS, waitFor } from '../wait.ts';
 import { BrokerFaults } from './broker-faults.ts';
 import { DiskFaultInjector } from './disk-faults.ts';
 import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
-import { FaultRule } from './fault-rule.ts';
+import { FaultRule, UNLISTED_ID } from './fault-rule.ts';
 import { RequestLog } from './request-log.ts';
 import { TierFaultInjector } from './tier-faults.ts';
 import type {
@@ -38,6 +41,10 @@ export class TestFaults implements Faults {
   private hasTier = false;
   /** The positions of group members, which the fault ports derive from the requests that they see. */
   readonly positions: PositionTracker = new PositionTracker();
+  /** Makes events happen, once the owner of the brokers has attached them. */
+  readonly events: ClusterEvents = new ClusterEvents();
+  readonly triggers: Triggers = new Triggers(this.events);
+  private readonly eventFaults: EventFaults;
   private readonly isInMemory: boolean;
   private readonly sent: RequestLog;
   private readonly timeoutMs: number;
@@ -53,6 +60,8 @@ export class TestFaults implements Faults {
     this.rules = [];
     this.disk = new DiskFaultInjector(this.rules);
     this.tier = new TierFaultInjector(this.rules);
+    this.eventFaults = new EventFaults(this.rules, this.events);
+    this.triggers.add(this.eventFaults);
     this.isInMemory = isInMemory;
     this.sent = new RequestLog();
     this.timeoutMs = timeoutMs;
@@ -65,7 +74,7 @@ export class TestFaults implements Faults {
    */
   newPort(nodeId?: number): FaultPort {
     if (nodeId !== undefined) this.brokers.add(nodeId);
-    return new BrokerFaults(this.rules, this.sent, this.positions);
+    return new BrokerFaults(this.rules, this.sent, this.positions, this.triggers);
   }
 
   /** Returns the hook for the object store of a broker with this config. */
@@ -105,6 +114,8 @@ export class TestFaults implements Faults {
     }
     this.checkBroker(rule.options);
     if (this.rules.length >= FAULTS_MAX) this.dropFinished();
+    const { event, api } = rule.options;
+    if (event !== undefined && api === undefined) this.eventFaults.startNow(rule);
     this.rules.push(rule);
     return rule;
   }
@@ -142,11 +153,15 @@ export class TestFaults implements Faults {
   }
 
   clear(): void {
-    for (const rule of [...this.rules]) this.end(rule);
+    for (const rule of this.addedRules()) this.end(rule);
   }
 
   list(): ListedFault[] {
-    return this.rules.map(({ id, options, hitCount }) => ({ id, ...options, hits: hitCount }));
+    return this.addedRules().map(({ id, options, hitCount }) => ({
+      id,
+      ...options,
+      hits: hitCount,
+    }));
   }
 
   /** Removes a fault. Returns false if it does not exist. */
@@ -173,15 +188,15 @@ export class TestFaults implements Faults {
     timeoutMs: number,
     isRemoved: () => boolean = () => false,
   ): Promise<void> {
-    const { times = Infinity } = rule.options;
+    const { times } = rule;
     if (count > times)
       throw new FaultError(`cannot wait for ${count} hits: the fault has times: ${times}`);
     const wanted = `${count} ${count === 1 ? 'hit' : 'hits'} of ${JSON.stringify(rule.options)}`;
-    return waitFor(wanted, timeoutMs, async () =>
-      rule.hitCount >= count || isRemoved()
-        ? { found: undefined }
-        : { instead: this.describeSent(rule) },
-    );
+    return waitFor(wanted, timeoutMs, async () => {
+      if (rule.hitCount >= count || isRemoved()) return { found: undefined };
+      if (rule.failure !== null) throw new FaultError(rule.failure);
+      return { instead: this.describeSent(rule) };
+    });
   }
 
   requests(filter: unknown = {}): SentRequest[] {
@@ -214,9 +229,17 @@ export class TestFaults implements Faults {
    * called.
    */
   refuseClients(): () => void {
-    const rule = new FaultRule({ connection: 'close' }, 0);
+    return this.insert(new FaultRule({ connection: 'close' }));
+  }
+
+  /** Applies an unlisted fault ahead of all others, until the returned function is called. */
+  insert(rule: FaultRule): () => void {
     this.rules.unshift(rule);
     return () => this.drop(rule);
+  }
+
+  private addedRules(): FaultRule[] {
+    return this.rules.filter(({ id }) => id !== UNLISTED_ID);
   }
 
   private end(rule: FaultRule): void {

@@ -9,8 +9,8 @@ export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>;
 
 /**
  * Describes a fault: which requests it selects, and what happens to them. A request must match every selector that is
- * set. One of `error`, `delayMs`, `connection`, `disk` and `tier` is required. If several faults match a request, the
- * oldest applies.
+ * set. One of `error`, `delayMs`, `connection`, `event`, `disk` and `tier` is required. If several faults match a
+ * request, the oldest applies. Events happen in addition.
  */
 export type FaultOptions = {
   /** Selects requests of this Kafka API, such as `Produce`. */
@@ -29,7 +29,17 @@ export type FaultOptions = {
   readonly transactionalId?: string;
   /** Selects requests with this client id. */
   readonly clientId?: string;
-  /** The number of requests to hit, after which the fault ends. Default: it stays until it is removed. */
+  /**
+   * Selects a Fetch or ShareFetch only if its response contains records, of `topic` and `partition` if they are set.
+   * Requires `api`. Default: false.
+   */
+  readonly hasRecords?: boolean;
+  /** The first matching request to hit, counted from 1 since the fault was added. Default: 1. */
+  readonly nth?: number;
+  /**
+   * The number of requests to hit, after which the fault ends. Default: 1 with `nth` or `event`. Any other fault stays
+   * until it is removed.
+   */
   readonly times?: number;
   /** The probability that a matching request is hit: above 0, at most 1. Default: 1. */
   readonly probability?: number;
@@ -60,9 +70,21 @@ export type FaultOptions = {
    */
   readonly connection?: 'close' | 'cut' | 'silent';
   /**
-   * With `before`, the request has no effect. With `after`, it takes effect, but the client does not learn that.
+   * Makes a real event happen: at a request of `api`, or at once without `api`.
    *
-   * Default: `after` for `connection: 'cut'`, for a plain delay, and for REQUEST_TIMED_OUT,
+   * `evict` removes a member from its group, as a session timeout does. `rebalance` starts a rebalance of the group.
+   * `moveCoordinator` moves the coordinator of the group or transactional id to another broker; a single broker loads
+   * its state from the log again.
+   *
+   * The event concerns the sender of the request. `group` or `transactionalId` is required if there is no request, or
+   * if it names neither and is not a Fetch.
+   */
+  readonly event?: 'evict' | 'rebalance' | 'moveCoordinator';
+  /**
+   * With `before`, the request has no effect. With `after`, it takes effect, but the client does not learn that. An
+   * `event` happens before the broker handles the request, or after it has responded.
+   *
+   * Default: `after` for `hasRecords`, for `connection: 'cut'`, for a plain delay, and for REQUEST_TIMED_OUT,
    * NOT_ENOUGH_REPLICAS_AFTER_APPEND and NETWORK_EXCEPTION. Otherwise `before`.
    */
   readonly when?: 'before' | 'after';
@@ -79,7 +101,7 @@ export type Fault = {
    * Waits until the fault has been hit `count` times (default: 1).
    *
    * @throws {WaitError} On timeout. The message lists the requests that clients have sent.
-   * @throws {FaultError} If `count` exceeds the fault's `times`.
+   * @throws {FaultError} If `count` exceeds the fault's `times`, or if its event has failed.
    */
   hit(options?: HitOptions): Promise<void>;
   /** Removes the fault. Responses that are already being delayed are still sent when their delay ends. */
@@ -95,6 +117,7 @@ export type Faults = {
    * Adds a fault, which applies immediately.
    *
    * @throws {FaultError} If the fault is invalid. For a misspelled name, the message suggests the nearest valid one.
+   *   An event without `api` is invalid if its member, group or coordinator does not exist.
    * @example
    * ```ts
    * const fault = kafka.faults.add({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', times: 1 });

@@ -34,6 +34,7 @@ export function propertiesOf(rules: FieldRules): Properties {
 
 function schemaOf({ kind, meaning: description }: FieldRule): Schema {
   if (typeof kind === 'object') return { type: 'string', enum: kind, description };
+  if (kind === 'flag') return described(FLAG, description);
   if (kind === 'text') return { type: 'string', description };
   return { type: kind === 'number' ? 'number' : 'integer', minimum: 0, description };
 }

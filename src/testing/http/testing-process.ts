@@ -24,6 +24,7 @@ export function newTestingProcess(options: TestingProcessOptions): BrokerProcess
     storeFaults: faults.storeFaults(config),
     startAdmin: (_view, host, port) => listenLazily(host, port, () => newTestingApp(target, host)),
   });
+  faults.events.attach({ running: () => [process] });
   const target: TestTarget = {
     view: process,
     faults,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/odradektest"
@@ -88,6 +89,14 @@ func TestBrokerControl(t *testing.T) {
 		kafka.ClearFaults()
 		request := kafka.Requests("Produce")[0]
 		equal(t, []any{request.ClientID, request.Acks, request.Topics[0].Topic}, []any{"kgo", int16(-1), "orders"})
+	})
+
+	t.Run("evicts the member that fetches records", func(t *testing.T) {
+		kafka := shared.For(t)
+		kafka.Produce("orders", odradektest.Record{Value: "a"})
+		fault := kafka.AddFault(odradektest.Fault{API: "Fetch", HasRecords: true, Nth: 1, Event: "evict"})
+		connect(t, kafka, kgo.ConsumerGroup("evicted"), kgo.ConsumeTopics("orders"))
+		equal(t, fault.AwaitHits(1), 1)
 	})
 
 	t.Run("fails the uploads to a remote tier", func(t *testing.T) {

@@ -97,6 +97,17 @@ def test_faults_hit_and_requests_are_listed(shared):
         fault.hit()
 
 
+def test_a_fetch_with_records_evicts_its_member(shared):
+    shared.produce("evicting", "one")
+    fault = shared.faults.add(api="Fetch", topic="evicting", has_records=True, nth=1, event="evict")
+    consumer = new_consumer(shared, "evicted")
+    consumer.subscribe(["evicting"])
+    assert consumer.poll(60).value() == b"one"
+    fault.hit()
+    fault.remove()
+    consumer.close()
+
+
 def test_tier_faults_hit_the_uploads(tmp_path):
     config = {
         "odradek.tier": str(tmp_path),

@@ -14,6 +14,7 @@ import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
   GroupCommand,
+  GroupEvent,
   GroupRequest,
   ListGroupsCommand,
 } from '../../core/group/group-command.ts';
@@ -30,11 +31,12 @@ import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { Access } from '../../security/authorization/access.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import { InternalTopic } from '../shards/internal-topic.ts';
-import type { TransactionMarker } from '../shards/shard-host.ts';
+import type { ShardHost, TransactionMarker } from '../shards/shard-host.ts';
 import { ShardTable } from '../shards/shard-table.ts';
 import { GroupClusterView } from './group-cluster-view.ts';
 import { GroupCore, groupErrorResponse } from './group-shard.ts';
 
+type GroupShard = ShardHost<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
 
 export class GroupHost implements Coordinator {
@@ -83,10 +85,8 @@ export class GroupHost implements Coordinator {
 
   /** Routes a request about one group to its shard. The ticket gets exactly one response. */
   submit(groupId: string, command: GroupRequest): void {
-    const { topic } = this;
     const { nowMs, wallMs } = this.node;
-    const shard =
-      topic.partitionCount === 0 ? undefined : this.shards.find(topic.partitionFor(groupId));
+    const shard = this.findShard(groupId);
     if (shard === undefined) {
       const { NOT_COORDINATOR } = ErrorCode;
       this.answers.put(command.ticket, groupErrorResponse(command, NOT_COORDINATOR));
@@ -156,6 +156,16 @@ export class GroupHost implements Coordinator {
     this.shards.notifyAll({ kind: 'connectionClosed', connectionId }, nowMs, wallMs);
   }
 
+  /** Applies an event that a test has injected. It has no effect unless this broker has loaded the group. */
+  onEvent(event: GroupEvent, nowMs: number, wallMs: number): void {
+    this.findShard(event.groupId)?.notify(event, nowMs, wallMs);
+  }
+
+  /** Reloads the shard of a group, if this broker leads it. */
+  reload(groupId: string): void {
+    this.findShard(groupId)?.reload();
+  }
+
   /** Counts the groups in the shards that this broker leads and has loaded. */
   count(): GroupCounts {
     const counts = newGroupCounts();
@@ -173,9 +183,7 @@ export class GroupHost implements Coordinator {
    * has no loaded coordinator shard for it.
    */
   statusOf(groupId: string, nowMs: number, wallMs: number): GroupStatus | undefined {
-    if (this.topic.partitionCount === 0) return undefined;
-    const shard = this.shards.find(this.topic.partitionFor(groupId));
-    return shard?.activeCore?.status(groupId, nowMs, wallMs);
+    return this.findShard(groupId)?.activeCore?.status(groupId, nowMs, wallMs);
   }
 
   notePlaces(note: NotePlace): void {
@@ -201,6 +209,11 @@ export class GroupHost implements Coordinator {
   dropAll(): void {
     this.shards.dropAll();
     this.topic.wakeAll();
+  }
+
+  private findShard(groupId: string): GroupShard | undefined {
+    if (this.topic.partitionCount === 0) return undefined;
+    return this.shards.find(this.topic.partitionFor(groupId));
   }
 
   private currentConfig(): GroupConfig {

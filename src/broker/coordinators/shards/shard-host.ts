@@ -267,6 +267,12 @@ export class ShardHost<
     this.core = this.newCore();
   }
 
+  /** Discards the shard's state and loads it from the log again. */
+  reload(): void {
+    this.drop();
+    this.startLoading();
+  }
+
   /** Loads the next slice of the log. Returns the number of bytes read. */
   load(nowMs: number, wallMs: number): number {
     const { log } = this.partition;

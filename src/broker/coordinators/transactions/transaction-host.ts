@@ -207,6 +207,14 @@ export class TransactionHost implements Coordinator {
     return byState;
   }
 
+  /**
+   * Reloads the shard of a transactional id, if this broker leads it. No markers may be in flight: the leader epoch
+   * stays the same, so nothing would fence them.
+   */
+  reload(transactionalId: string): void {
+    this.findShard(transactionalId)?.reload();
+  }
+
   /** Yields the metadata of each transactional id in the shards that this broker leads and has loaded. */
   *metadata(): Generator<[transactionalId: string, metadata: TransactionMetadata], void> {
     for (const { activeCore } of this.shards.all()) yield* activeCore?.metadataById ?? [];

@@ -201,8 +201,16 @@ export type GroupRequest =
   | ShareRequest
   | StreamsRequest;
 
+/** An event that a test injects. */
+export type GroupEvent =
+  /** Removes a member as if its session had expired. */
+  | { readonly kind: 'evict'; readonly groupId: string; readonly memberId: string }
+  /** Starts a rebalance as if a subscription had changed. */
+  | { readonly kind: 'rebalance'; readonly groupId: string };
+
 export type GroupCommand =
   | GroupRequest
+  | GroupEvent
   /** This broker has become the coordinator and has replayed the whole log. */
   | { readonly kind: 'activated' }
   /** A test has changed the clock: run the periodic cleanup now. */

@@ -36,6 +36,7 @@ import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
 import { cleanUp, skipCleanUp } from './group-cleanup.ts';
 import type { GroupCommand } from './group-command.ts';
+import { evictMember, forceRebalance } from './group-events.ts';
 import {
   type GroupHardView,
   type GroupRecord,
@@ -163,6 +164,12 @@ export function decide(
         d,
         command.topics.map(({ topicId }) => topicId),
       );
+      return;
+    case 'evict':
+      evictMember(d, command.groupId, command.memberId);
+      return;
+    case 'rebalance':
+      forceRebalance(d, command.groupId);
       return;
     case 'connectionClosed':
       onConnectionClosed(d, command.connectionId);

@@ -43,6 +43,8 @@ class Faults:
         group: str | None = None,
         transactional_id: str | None = None,
         client_id: str | None = None,
+        has_records: bool | None = None,
+        nth: int | None = None,
         times: int | None = None,
         probability: float | None = None,
         seed: int | None = None,
@@ -50,13 +52,16 @@ class Faults:
         level: Literal["response", "group", "transaction", "topic", "partition", "item"] | None = None,
         delay_ms: int | None = None,
         connection: Literal["close", "cut", "silent"] | None = None,
+        event: Literal["evict", "rebalance", "moveCoordinator"] | None = None,
         when: Literal["before", "after"] | None = None,
         disk: Literal["full", "failing", "slow"] | None = None,
         tier: Literal["down", "denied", "slow"] | None = None,
     ) -> Fault:
-        """Adds a fault for the requests that match all of the arguments from `api` to `client_id`.
+        """Adds a fault for the requests that match all of the arguments from `api` to `has_records`.
 
-        One of `error`, `delay_ms`, `connection`, `disk` and `tier` is required.
+        One of `error`, `delay_ms`, `connection`, `event`, `disk` and `tier` is required.
+        An `event` really happens: at a request of `api`, or at once without `api`.
+        The fault begins with the `nth` matching request. With `nth` or `event`, `times` is 1 by default.
         An invalid fault raises `OdradekError`.
 
         >>> kafka.faults.add(api="Produce", topic="orders", error="NOT_LEADER_OR_FOLLOWER", times=2)
@@ -70,6 +75,8 @@ class Faults:
             group=group,
             transactionalId=transactional_id,
             clientId=client_id,
+            hasRecords=has_records,
+            nth=nth,
             times=times,
             probability=probability,
             seed=seed,
@@ -77,6 +84,7 @@ class Faults:
             level=level,
             delayMs=delay_ms,
             connection=connection,
+            event=event,
             when=when,
             disk=disk,
             tier=tier,

@@ -116,15 +116,19 @@ export function isSameMetadata(a: StreamsMemberMetadata, b: StreamsMemberMetadat
 }
 
 export function fenceStreamsMember(d: Decision, group: StreamsGroupView, memberId: string): void {
-  const { groupId, metadataHash, validatedTopologyEpoch, assignmentConfigs } = group;
-  const { records } = d.out;
-  records.push(...memberTombstones('streams', groupId, memberId));
-  const groupEpoch = group.groupEpoch + 1;
-  const value = { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs };
-  records.push({ kind: 'streamsGroup', groupId, value });
+  const { groupId } = group;
+  d.out.records.push(...memberTombstones('streams', groupId, memberId));
+  bumpStreamsEpoch(d, group);
   cancelMemberTimers(d, groupId, memberId);
   // The last member is leaving, so clear the shutdown request: the next member is a new run of the application.
   if (group.memberById.size === 1) streamsSoftOf(d.soft, groupId).shutdownMemberId = null;
+}
+
+export function bumpStreamsEpoch(d: Decision, group: StreamsGroupView): void {
+  const { groupId, metadataHash, validatedTopologyEpoch, assignmentConfigs } = group;
+  const groupEpoch = group.groupEpoch + 1;
+  const value = { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs };
+  d.out.records.push({ kind: 'streamsGroup', groupId, value });
 }
 
 /** Fences a member whose session or rebalance timeout has expired. */

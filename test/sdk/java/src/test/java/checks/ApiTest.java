@@ -124,6 +124,16 @@ class ApiTest {
     }
 
     @Test
+    void eventsReachTheBroker() {
+        kafka.createTopic(Topic.named("moving"));
+        kafka.group("moving").resetToEarliest("moving");
+        kafka.faults().add(Fault.now().group("moving").moveCoordinator()).awaitHits(1);
+        kafka.faults().add(Fault.on("Fetch").hasRecords().nth(2).evict()).remove();
+        assertThatThrownBy(() -> kafka.faults().add(Fault.now().group("moving").rebalance()))
+            .hasMessageContaining("group moving has no member");
+    }
+
+    @Test
     void tierFaultsHitTheUploads(@TempDir Path tier) {
         var options = TestBroker.options()
             .config("odradek.tier", tier.toString())

@@ -31,6 +31,11 @@ public final class Fault {
         return new Fault();
     }
 
+    /** Begins an event that happens at once, such as {@code Fault.now().group("billing").evict()}. */
+    public static Fault now() {
+        return new Fault();
+    }
+
     /** Delays every write, fsync and read of a single broker. */
     public static Fault slowDisk(Duration delay) {
         return new Fault().with("disk", "slow").delay(delay);
@@ -96,7 +101,17 @@ public final class Fault {
         return with("clientId", id);
     }
 
-    /** Ends the fault after this many requests. */
+    /** Selects a Fetch or ShareFetch only if its response contains records. */
+    public Fault hasRecords() {
+        return with("hasRecords", true);
+    }
+
+    /** Begins the fault with this matching request, counted from 1. */
+    public Fault nth(int position) {
+        return with("nth", position);
+    }
+
+    /** Ends the fault after this many requests. The default is 1 with {@link #nth} or an event, and otherwise unlimited. */
     public Fault times(int count) {
         return with("times", count);
     }
@@ -141,12 +156,27 @@ public final class Fault {
         return with("connection", "silent");
     }
 
-    /** Makes the broker skip the request. */
+    /** Removes a member from its group, as a session timeout does: the sender of the request, if there is one. */
+    public Fault evict() {
+        return with("event", "evict");
+    }
+
+    /** Starts a rebalance of the group. */
+    public Fault rebalance() {
+        return with("event", "rebalance");
+    }
+
+    /** Moves the coordinator of the group or transactional id to another broker. A single broker reloads it. */
+    public Fault moveCoordinator() {
+        return with("event", "moveCoordinator");
+    }
+
+    /** Makes the broker skip the request, or handle it after the event. */
     public Fault beforeRequest() {
         return with("when", "before");
     }
 
-    /** Makes the broker execute the request, although the client does not learn that it succeeded. */
+    /** Makes the broker execute the request, although the client does not learn that it succeeded. An event follows it. */
     public Fault afterRequest() {
         return with("when", "after");
     }
