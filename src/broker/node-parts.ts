@@ -193,7 +193,8 @@ export class NodeParts implements NodeView {
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
     const { quorum } = this;
     const bootstrapRecords = config.isController
-      ? readBootstrapRecords(disk, this.storage.metadataLogDir, quorum.hasMetadata ? logger : null)
+      ? (quorum.bootstrapRecords ??
+        readBootstrapRecords(disk, this.storage.metadataLogDir, quorum.hasMetadata ? logger : null))
       : [];
     this.authenticator = new Authenticator(
       this,

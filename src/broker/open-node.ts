@@ -23,6 +23,7 @@ import { epochToClaim } from './log/recovery/suspected-losses.ts';
 import type { ScrubOptions } from './log/soundness/scrubber.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
+import { checkMetadata, findUnsupported, type MetadataCheck } from './storage/metadata-check.ts';
 import { recoverMetadata } from './storage/metadata-repair.ts';
 import {
   checkMetaProperties,
@@ -57,6 +58,7 @@ export function openNode(
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
   const checksFiles = disk.replaysWithoutChecksums !== true;
+  const check = checksFiles ? checkSupportedMetadata(disk, config) : null;
   if (checksFiles) checkIds(disk, config, logger);
   const storage = openStorage(
     disk,
@@ -75,7 +77,7 @@ export function openNode(
     const place = config.boolean('odradek.memory') ? 'memory' : logDir;
     logger.info(`formatted ${place} for cluster ${storage.clusterId}`);
   }
-  if (checksFiles) recoverMetadata(disk, storage.metadataLogDir, config.isAlone, logger);
+  if (check !== null) recoverMetadata(disk, storage.metadataLogDir, check, config.isAlone, logger);
   const logs = openLogs(disk, config, storage, prng.split(), logger, memory);
   // The clean shutdown markers must be read first, because loading the logs removes them.
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
@@ -106,6 +108,16 @@ export function openNode(
     maxRetentionMs: config.long('metadata.max.retention.ms'),
   };
   return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch };
+}
+
+/** Runs before the first write, so that the release that wrote unsupported metadata finds its directories unchanged. */
+function checkSupportedMetadata(disk: Disk, config: KafkaConfig): MetadataCheck | null {
+  const check = checkMetadata(disk, config.metadataLogDir, false);
+  const unsupported = findUnsupported(disk, config.metadataLogDir, check, config.isController);
+  if (unsupported === null) return check;
+  throw new StorageError(
+    `${unsupported}. No data was changed: run the release that wrote it, or a newer Odradek.`,
+  );
 }
 
 function checkIds(disk: Disk, config: KafkaConfig, logger: BrokerLogger): void {

@@ -85,7 +85,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     updateDynamicConfig(broker, image);
     broker.replicas.loadAll(image);
     broker.logEnds.loadAll();
-    broker.idleConfigs.warnAboutResources(image.configs.values());
+    broker.idleConfigs.warnAboutResources([...image.configs.values()]);
     if (broker.tier === null && broker.config.boolean('remote.log.storage.system.enable')) {
       const reason = 'remote.log.storage.manager.class.name is not set, so logs stay in log.dirs';
       broker.idleConfigs.warnOnce('remote.log.storage.system.enable', reason);

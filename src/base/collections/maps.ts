@@ -7,3 +7,13 @@ export function hasSameEntries<Key, Value>(
   for (const [key, value] of a) if (b.get(key) !== value) return false;
   return true;
 }
+
+/** Returns the key's value. If the map has none, it stores and returns the result of `make`. */
+export function getOrMake<K, V>(map: Map<K, V>, key: K, make: () => V): V {
+  let value = map.get(key);
+  if (value === undefined) {
+    value = make();
+    map.set(key, value);
+  }
+  return value;
+}

@@ -1,10 +1,21 @@
 /**
- * Warns, once per config, about dynamic configs that have no effect. The startup code warns about those in the
- * properties file.
+ * Warns, once per config, about dynamic configs that have no effect, and once per resource about those that this release
+ * does not know or accept. The startup code warns about those in the properties file.
  */
+
+import { inBatches } from '../../base/collections/batches.ts';
+import { getOrMake } from '../../base/collections/maps.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { findIneffectiveConfigs, ineffectiveConfigsText } from '../core/config/config-effects.ts';
+import {
+  findIneffectiveConfigs,
+  findUnusableConfigs,
+  ineffectiveConfigsText,
+  resourceKindOf,
+} from '../core/config/config-effects.ts';
 import type { ConfigResourceView } from '../core/metadata/image.ts';
+
+/** An upgraded cluster can have the same removed config on thousands of topics. */
+const NAMES_PER_WARNING = 100;
 
 export class IneffectiveConfigs {
   private readonly logger: BrokerLogger;
@@ -15,7 +26,8 @@ export class IneffectiveConfigs {
     this.loggedKeys = new Set();
   }
 
-  warnAboutResources(resources: Iterable<ConfigResourceView>): void {
+  warnAboutResources(resources: readonly ConfigResourceView[]): void {
+    this.warnOfUnusable(resources);
     const news = new Map<string, string>();
     for (const { resourceType, values } of resources) {
       if (values.size === 0) continue;
@@ -29,6 +41,23 @@ export class IneffectiveConfigs {
   /** Warns once about a setting that has no effect because of another config. */
   warnOnce(name: string, reason: string): void {
     if (!this.loggedKeys.has(name)) this.warnOf(new Map([[name, reason]]));
+  }
+
+  private warnOfUnusable(resources: readonly ConfigResourceView[]): void {
+    const resourcesByWarning = new Map<string, string[]>();
+    for (const { resourceType, resourceName, values } of resources) {
+      for (const [name, reason] of findUnusableConfigs(resourceType, values)) {
+        const warning = `cannot apply the stored ${resourceKindOf(resourceType)} config ${name}: ${reason}`;
+        const key = `${warning} ${resourceName}`;
+        if (this.loggedKeys.has(key)) continue;
+        this.loggedKeys.add(key);
+        getOrMake(resourcesByWarning, warning, () => []).push(resourceName || '<default>');
+      }
+    }
+    for (const [warning, names] of resourcesByWarning) {
+      for (const some of inBatches(names, NAMES_PER_WARNING))
+        this.logger.warn(`${warning}. It is set on ${some.join(', ')}`);
+    }
   }
 
   private warnOf(news: ReadonlyMap<string, string>): void {

@@ -155,6 +155,14 @@ export class MetadataLogTail {
     return this.undecided.find(({ quorumEpoch }) => quorumEpoch === epoch)?.baseOffset ?? 0;
   }
 
+  /** Whether the first metadata record is not one with which a controller begins a log. The tail must start at offset 0. */
+  get lacksBootstrapRecords(): boolean {
+    const [first] = this.records();
+    return (
+      first !== undefined && !['BeginTransactionRecord', 'FeatureLevelRecord'].includes(first.kind)
+    );
+  }
+
   splitsBatch(offset: number): boolean {
     return this.undecided.some((batch) => batch.baseOffset < offset && offset <= batch.lastOffset);
   }

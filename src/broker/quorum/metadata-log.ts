@@ -9,6 +9,7 @@ import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
 import type { Log } from '../log/log.ts';
 import { defaultLogConfig, type LogConfig, NEVER } from '../log/log-config.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
+import { MetadataSupport } from '../storage/metadata-support.ts';
 
 /** Returns the log config for `metadata.log.segment.bytes` and `metadata.log.segment.ms`, with retention disabled. */
 export function metadataLogConfig(segmentBytes: number, segmentMs: number): LogConfig {
@@ -62,6 +63,18 @@ export function writeOrHalt(what: string, write: () => void): void {
   } catch (error) {
     throw new HaltError(`${what} cannot be written: ${(error as Error).message}`);
   }
+}
+
+/**
+ * Throws a `HaltError` if batches from the quorum's leader are beyond this release. The node must not store them, or it
+ * could not start again. Nor may it keep running without them, on metadata that grows stale.
+ */
+export function haltIfUnsupported(batches: Buffer): void {
+  const { problem } = new MetadataSupport().addAll(batches);
+  if (problem === null) return;
+  throw new HaltError(
+    `the quorum's metadata has ${problem}. The other nodes continue without this one: upgrade it.`,
+  );
 }
 
 /**

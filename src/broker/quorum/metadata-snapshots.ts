@@ -18,6 +18,7 @@ import {
   snapshotTimestampMs,
 } from '../storage/snapshot-file.ts';
 import { StorageError } from '../storage/storage-format.ts';
+import { haltIfUnsupported } from './metadata-log.ts';
 
 /** Matches the files that a crash of Odradek or Kafka can leave while it writes or deletes a snapshot. */
 const LEFTOVER = /^\d{20}-\d{10}\.checkpoint\.(part|deleted|tmp)$/;
@@ -155,10 +156,14 @@ export class MetadataSnapshots {
     this.disk.close(handle);
   }
 
-  /** Durably installs a snapshot fetched from the leader. If it is corrupt, removes it and returns null. */
+  /**
+   * Durably installs a snapshot fetched from the leader. If it is corrupt, removes it and returns null. Throws a
+   * `HaltError` if a newer release has written it.
+   */
   install(id: RaftSnapshotId): LoadedSnapshot | null {
     const path = this.partPathOf(id);
     const content = this.disk.readFile(path);
+    if (content !== null) haltIfUnsupported(content);
     const snapshot = content === null ? null : decodeSnapshot(content);
     if (content === null || snapshot === null) {
       if (content !== null) this.disk.remove(path);

@@ -90,6 +90,8 @@ export class QuorumHost {
   /** The number of batches and snapshots from the leader that could not be decoded. */
   loadErrorCount: number;
   readonly latencies: QuorumLatencies;
+  /** The records for an empty log that Apache Kafka 4.4's storage tool puts into snapshot 0 (KIP-1170), or null. */
+  bootstrapRecords: readonly MetadataRecord[] | null = null;
 
   private readonly disk: Disk;
   private readonly log: Log;
@@ -158,6 +160,7 @@ export class QuorumHost {
     this.installedSnapshot = this.loadSnapshot();
     this.committedEndOffset = this.installedSnapshot?.endOffset ?? log.logStartOffset;
     const controls = this.tail.loadFrom(this.committedEndOffset, disk);
+    this.separateBootstrapRecords();
     this.view = new QuorumLogView(log, this.tail, this.snapshots);
     this.reportedFlushedEndOffset = this.view.flushedEndOffset;
     const start = this.loadStart(controls);
@@ -285,7 +288,10 @@ export class QuorumHost {
 
   /** Handles the response to, or the failure of, a request that was passed to `ports.send`. */
   onOutcome(command: RaftCommand): void {
-    if (command.kind === 'requestFailed' && command.reason === 'malformed') this.loadErrorCount++;
+    if (command.kind === 'requestFailed' && command.reason === 'malformed') {
+      this.loadErrorCount++;
+      this.reporter.onMalformedResponse(this.nowMs);
+    }
     this.run(command);
   }
 
@@ -417,6 +423,21 @@ export class QuorumHost {
       this.snapshots.deleteAllButLatest();
     }
     return snapshot;
+  }
+
+  /**
+   * The records of snapshot 0 are not committed: the first leader appends them. Earlier releases of Odradek applied them
+   * instead, and began the log without them. Apache Kafka cannot read such a log, so a snapshot replaces it.
+   */
+  private separateBootstrapRecords(): void {
+    const snapshot = this.installedSnapshot;
+    if (snapshot?.endOffset !== 0 || snapshot.records.length === 0) return;
+    if (this.tail.lacksBootstrapRecords) {
+      this.schedule.requestReplacement(this.log.logEndOffset - 1);
+    } else if (!this.disk.replaysWithoutChecksums) {
+      this.bootstrapRecords = snapshot.records;
+      this.installedSnapshot = { ...snapshot, records: [] };
+    }
   }
 
   // --- core/raft's effects ---

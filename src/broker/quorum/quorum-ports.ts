@@ -14,6 +14,7 @@ import type { ResponseQueue } from '../node/response-queue.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import { decodeMetadataBatch } from '../storage/metadata-batch.ts';
+import { haltIfUnsupported } from './metadata-log.ts';
 import type { FetchedBatch } from './metadata-log-tail.ts';
 import type { QuorumHost, QuorumPorts } from './quorum-host.ts';
 
@@ -84,12 +85,13 @@ export function onRaftOutcome(
 
 /**
  * Decodes the batches of a Fetch response up to the first incomplete or corrupt one. Returns null if none is valid or a
- * record is malformed.
+ * record is malformed. Throws a `HaltError` if a newer release has written them.
  */
 function decodeBatches(request: RaftRequest, response: object): RaftBatch[] | null {
   if (request.kind !== 'Fetch') return [];
   const records = (response as FetchResponse).responses[0]?.partitions[0]?.records ?? null;
   if (records === null || !Buffer.isBuffer(records)) return [];
+  haltIfUnsupported(records);
   const batches: RaftBatch[] = [];
   let at = 0;
   while (at < records.length) {

@@ -40,6 +40,7 @@ export class QuorumReporter {
   private readonly tail: MetadataLogTail;
   /** The time at which this node, with an empty disk, learned that the cluster exists. */
   private catchingUpSinceMs = Infinity;
+  private nextMalformedWarningMs = 0;
 
   constructor(node: ReportingNode, raft: Raft, tail: MetadataLogTail, nowMs: number) {
     this.deadlineMs = hasLiveLeader(raft, nowMs) ? Infinity : nowMs + QUIET_MS;
@@ -62,6 +63,14 @@ export class QuorumReporter {
     this.report('own vote', 'notVoter', this.describeOwnVote(nowMs));
     this.report('bootstrap', 'voterMissing', this.describeAbsentVoters());
     this.report('history', 'voterMissing', this.describeForeignVoters(nowMs));
+  }
+
+  onMalformedResponse(nowMs: number): void {
+    if (nowMs < this.nextMalformedWarningMs) return;
+    this.nextMalformedWarningMs = nowMs + REPEAT_MS;
+    this.node.logger.warn(
+      `cannot decode a response of the metadata quorum, so the metadata log may stay at offset ${this.raft.log.endOffset}`,
+    );
   }
 
   private report(subject: string, cause: Cause, sentence: string | null): void {

@@ -30,9 +30,10 @@ import { OFFSET_ENTRY_BYTES, OffsetIndex } from '../log/segments/offset-index.ts
 import { OffsetIndexCheck } from '../log/soundness/index-checks.ts';
 import { readFlushedEnd } from './flushed-offset.ts';
 import { MetadataScan, type Run, type SegmentFile } from './metadata-scan.ts';
+import { MetadataSupport } from './metadata-support.ts';
 import { QUORUM_STATE_FILE, readQuorumState } from './quorum-state.ts';
-import { isSoundSnapshot, parseSnapshotFileName } from './snapshot-file.ts';
-import { METADATA_PARTITION_DIRECTORY } from './storage-format.ts';
+import { isSoundSnapshot, parseSnapshotFileName, snapshotFileName } from './snapshot-file.ts';
+import { BOOTSTRAP_CHECKPOINT_FILE, METADATA_PARTITION_DIRECTORY } from './storage-format.ts';
 
 export type FileProblem = { readonly path: string; readonly problem: string };
 
@@ -58,15 +59,22 @@ export type MetadataCheck = {
   readonly end: EpochEndOffset;
   /** A position that the log had reached if it now ends earlier, and otherwise null. */
   readonly lostEnd: EpochEndOffset | null;
+  /** Whether this release can read the sound metadata. The bootstrap records do not count. */
+  readonly support: MetadataSupport;
 };
 
 type Snapshots = {
   readonly newest: EpochEndOffset;
+  readonly newestContent: Buffer | null;
   readonly endOffsets: number[];
   readonly damaged: (FileProblem & EpochEndOffset)[];
 };
 
-type Scanned = { readonly runs: readonly Run[]; readonly wrongIndexes: DerivedFile[] };
+type Scanned = {
+  readonly runs: readonly Run[];
+  readonly wrongIndexes: DerivedFile[];
+  readonly support: MetadataSupport;
+};
 
 const START: EpochEndOffset = { endOffset: 0, epoch: 0 };
 
@@ -94,7 +102,7 @@ export function checkMetadata(
   const scan = (skipsStart: boolean): Scanned =>
     scanLog(disk, segments, snapshots, flushedEnd, isClean, skipsStart);
   const quick = isClean && !isThorough ? scan(true) : null;
-  const { runs, wrongIndexes } =
+  const { runs, wrongIndexes, support } =
     quick !== null && isFlawless(quick, snapshots.newest.endOffset) ? quick : scan(false);
   const verdict = judgeLog(directory, runs, snapshots, flushedEnd, isClean);
   const { kept, end, damagedSegments } = verdict;
@@ -111,6 +119,7 @@ export function checkMetadata(
     ],
     lostVotes: checkVotes(disk, directory, end),
     snapshotEndOffset: snapshots.newest.endOffset,
+    support,
     ...verdict,
   };
 }
@@ -122,6 +131,7 @@ function checkSnapshots(
   isThorough: boolean,
 ): Snapshots {
   let newest: EpochEndOffset | null = null;
+  let newestContent: Buffer | null = null;
   const endOffsets: number[] = [];
   const damaged: Snapshots['damaged'] = [];
   for (const name of names.toReversed()) {
@@ -129,28 +139,33 @@ function checkSnapshots(
     if (id === null) continue;
     const position = { endOffset: id.endOffset, epoch: id.quorumEpoch };
     const path = `${directory}/${name}`;
-    if ((newest === null || isThorough) && !isSoundSnapshot(disk.readFile(path))) {
+    const isChecked: boolean = newest === null || isThorough;
+    const content: Buffer | null = isChecked ? disk.readFile(path) : null;
+    if (isChecked && !isSoundSnapshot(content)) {
       const problem = `the snapshot of the metadata before offset ${id.endOffset} is incomplete or has a wrong CRC`;
       damaged.push({ path, problem, ...position });
     } else {
       newest ??= position;
+      newestContent ??= content;
     }
     if (newest !== null) endOffsets.push(id.endOffset);
   }
-  return { newest: newest ?? START, endOffsets, damaged };
+  return { newest: newest ?? START, newestContent, endOffsets, damaged };
 }
 
 /** With `skipsStart`, the scan begins at the last index entry before the snapshot's end offset. */
 function scanLog(
   disk: Disk,
   segments: readonly SegmentFile[],
-  { newest: { endOffset }, endOffsets }: Snapshots,
+  { newest: { endOffset }, newestContent, endOffsets }: Snapshots,
   flushedEnd: EpochEndOffset,
   hasIndexes: boolean,
   skipsStart: boolean,
 ): Scanned {
   const scan = new MetadataScan(disk, endOffset, endOffsets);
   const wrongIndexes: DerivedFile[] = [];
+  const support = new MetadataSupport();
+  if (endOffset > 0) support.addAll(newestContent!);
   const first = skipsStart ? segments.findLastIndex((it) => it.baseOffset <= endOffset) : 0;
   for (const file of segments.slice(Math.max(0, first))) {
     const path = file.path.slice(0, -LOG_SUFFIX.length) + INDEX_SUFFIX;
@@ -164,12 +179,13 @@ function scanLog(
     const startBytes = entry < 0 ? 0 : Math.max(0, whole.positionAt(entry));
     scan.add(file, startBytes, (buffer, at, positionBytes) => {
       check.see(lastOffset(buffer, at), positionBytes);
+      if (lastOffset(buffer, at) >= endOffset) support.add(buffer, at);
     });
     const problem = check.findFault(index.count);
     if (problem !== null) wrongIndexes.push({ path, problem, content: null });
   }
   scan.confirmEnd(flushedEnd);
-  return { runs: scan.runs, wrongIndexes };
+  return { runs: scan.runs, wrongIndexes, support };
 }
 
 function isFlawless({ runs: [run], wrongIndexes }: Scanned, snapshotEndOffset: number): boolean {
@@ -254,6 +270,30 @@ function checkVotes(disk: Disk, directory: string, end: EpochEndOffset): FilePro
   return state === 'missing' && end.endOffset > 0
     ? { path, problem: 'it is missing or empty' }
     : null;
+}
+
+/**
+ * Returns a sentence about metadata in `logDir` that this release does not support, or null. The bootstrap records count
+ * while the log has no feature levels. A node that is no controller never reads `bootstrap.checkpoint`.
+ */
+export function findUnsupported(
+  disk: Disk,
+  logDir: string,
+  check: MetadataCheck | null,
+  isController: boolean,
+): string | null {
+  const directory = `${logDir}/${METADATA_PARTITION_DIRECTORY}`;
+  if (check?.support.problem != null) return `${directory} has ${check.support.problem}`;
+  if (check?.support.hasLevels === true) return null;
+  const paths = [`${directory}/${snapshotFileName(0, 0)}`];
+  if (isController) paths.push(`${logDir}/${BOOTSTRAP_CHECKPOINT_FILE}`);
+  for (const path of paths) {
+    const content = disk.exists(path) ? disk.readFile(path) : null;
+    const { problem, hasLevels } = new MetadataSupport().addAll(content ?? Buffer.alloc(0));
+    if (problem !== null) return `${path} has ${problem}`;
+    if (hasLevels) break;
+  }
+  return null;
 }
 
 export function problemsOf(check: MetadataCheck): FileProblem[] {

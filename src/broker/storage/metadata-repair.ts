@@ -16,7 +16,7 @@ import {
   TIME_INDEX_SUFFIX,
 } from '../log/file-names.ts';
 import { writeFlushedEnd } from './flushed-offset.ts';
-import { checkMetadata, type MetadataCheck, problemsOf } from './metadata-check.ts';
+import { type MetadataCheck, problemsOf } from './metadata-check.ts';
 import type { Run, SegmentFile } from './metadata-scan.ts';
 import { amendQuorumState, readQuorumState } from './quorum-state.ts';
 import { StorageError } from './storage-format.ts';
@@ -24,17 +24,16 @@ import { StorageError } from './storage-format.ts';
 export const DAMAGED_SUFFIX = '.damaged';
 
 /**
- * Checks and repairs the metadata at startup. Throws a `StorageError`, and changes
+ * Repairs the metadata at startup. Throws a `StorageError`, and changes
  * nothing, if records are lost and the node `isAlone`, so that no quorum can supply them.
  */
 export function recoverMetadata(
   disk: Disk,
   logDir: string,
+  check: MetadataCheck,
   isAlone: boolean,
   logger: BrokerLogger,
 ): void {
-  const check = checkMetadata(disk, logDir, false);
-  if (check === null) return;
   const sentences = problemsOf(check).map(({ path, problem }) => `${path} is damaged: ${problem}.`);
   if (sentences.length === 0) return;
   const lost = `The metadata from offset ${check.end.endOffset} on`;

@@ -31,6 +31,7 @@ import {
   decodeSnapshot,
   encodeBootstrapCheckpoint,
   encodeSnapshot,
+  isSoundSnapshot,
   snapshotFileName,
 } from './snapshot-file.ts';
 
@@ -219,7 +220,9 @@ export function readBootstrapRecords(
       `${path} is damaged. Copy it from another controller, or empty the directory and format it again.`,
     );
   }
-  logger.warn(`${path} is damaged. Only a new cluster needs the file, so you can remove it.`);
+  // An intact file has records of a newer release.
+  if (!isSoundSnapshot(content))
+    logger.warn(`${path} is damaged. Only a new cluster needs the file, so you can remove it.`);
   return [];
 }
 

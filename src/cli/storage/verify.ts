@@ -23,7 +23,7 @@ import { describeDamage } from '../../broker/log/soundness/segment-scan.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
-import { checkMetadata, problemsOf } from '../../broker/storage/metadata-check.ts';
+import { checkMetadata, findUnsupported, problemsOf } from '../../broker/storage/metadata-check.ts';
 import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
@@ -116,6 +116,8 @@ export function verifyDirectory(path: string): VerificationResult {
   const cleanEpoch = parseCleanShutdown(disk.readFile(join(directory, CLEAN_SHUTDOWN_FILE))) ?? -1;
   const metadata = attempt(directory, problems, () => checkMetadata(disk, directory, true));
   if (metadata !== null) {
+    const unsupported = findUnsupported(disk, directory, metadata, false);
+    if (unsupported !== null) throw new UserError(`cannot verify ${path}: ${unsupported}`);
     problems.push(...problemsOf(metadata));
     if (metadata.lostEnd !== null)
       logger.warn('metadata is lost, so a node without other controllers does not start');

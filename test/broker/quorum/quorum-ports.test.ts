@@ -59,3 +59,8 @@ it.each([
 ] as const)('the failure %s reaches the core as %s', (reason, expected) => {
   expect(commandFor({ kind: 'failed', tag, reason })).toMatchObject({ reason: expected });
 });
+
+it('a record of an unknown type halts the node instead of being fetched again', () => {
+  const newer = batch(1, Buffer.from([1, 99, 0, 0]));
+  expect(() => fetched([batch(0), newer])).toThrow('has a metadata record of unknown type 99');
+});

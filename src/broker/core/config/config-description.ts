@@ -16,7 +16,11 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import type { KafkaConfig } from './kafka-config.ts';
-import { brokerConfigByTopicConfig, effectiveTopicValues } from './topic-config.ts';
+import {
+  brokerConfigByTopicConfig,
+  effectiveTopicValues,
+  parseTopicOverride,
+} from './topic-config.ts';
 
 /** The wire id of each config type (DescribeConfigsResponse.ConfigType). */
 const CONFIG_TYPE_IDS: { readonly [type: string]: number } = {
@@ -93,12 +97,13 @@ export function describeTopicConfigs(
     const { name } = definition;
     if (!isWanted(names, name)) continue;
     const own = overrides.get(name);
+    const isOwn = own !== undefined && parseTopicOverride(definition, own) !== null;
     // An internal config is listed only if the topic overrides it.
-    if (definition.internal && own === undefined) continue;
+    if (definition.internal && !isOwn) continue;
     const brokerName = brokerConfigByTopicConfig.get(name);
     const synonyms = brokerName === undefined ? [] : brokerSynonyms(broker, brokerName);
     const value = values.get(name)!.text;
-    if (own !== undefined) {
+    if (isOwn) {
       synonyms.unshift({ name, value, source: ConfigSource.DYNAMIC_TOPIC_CONFIG });
     }
     described.push(describe(name, definition, value, false, synonyms));

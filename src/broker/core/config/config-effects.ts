@@ -6,10 +6,15 @@ import {
   configDefinitions,
   findBrokerDefinition,
 } from '../../../protocol/config/config-definitions.ts';
-import { defaultConfigValue } from '../../../protocol/config/config-value.ts';
+import {
+  ConfigError,
+  defaultConfigValue,
+  parseConfigValue,
+} from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { assignorNames } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
+import { KEEPS_RECORDS } from './topic-config.ts';
 
 const SET_BY_RESOURCE_TYPE: { readonly [resourceType: number]: ConfigSet } = {
   [ConfigResourceType.TOPIC]: 'topic',
@@ -67,6 +72,37 @@ export function findIneffectiveConfigs(
     reasonByName.set(name, definition.reason);
   }
   return reasonByName;
+}
+
+/**
+ * Returns the stored configs of a resource that another release has accepted, but this one cannot apply. Each comes with
+ * the reason. A broker reports its own invalid values when it applies them.
+ */
+export function findUnusableConfigs(
+  resourceType: number,
+  values: ReadonlyMap<string, string>,
+): Map<string, string> {
+  const textByName = new Map<string, string>();
+  for (const [name, text] of values) {
+    const definition = findDefinition(resourceType, name);
+    try {
+      if (definition === undefined) textByName.set(name, 'this release does not know it');
+      else if (resourceType !== ConfigResourceType.BROKER) parseConfigValue(definition, text);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      const keeps = resourceType === ConfigResourceType.TOPIC && KEEPS_RECORDS.has(name);
+      const advice = keeps
+        ? 'It deletes no records until you set a valid value'
+        : 'Set a valid value, or delete it';
+      textByName.set(name, `${error.message.replace(/\.$/, '')}. ${advice}`);
+    }
+  }
+  return textByName;
+}
+
+/** Returns the name of a config resource's type for a message, such as `topic`. */
+export function resourceKindOf(resourceType: number): string {
+  return SET_BY_RESOURCE_TYPE[resourceType] ?? 'broker';
 }
 
 function findDefinition(resourceType: number, name: string): ConfigDefinition | undefined {

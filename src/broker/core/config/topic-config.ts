@@ -129,8 +129,8 @@ function parsedNumber(value: number, exactText: string | null): ParsedConfig {
 }
 
 /**
- * Returns a topic's effective configs: its overrides, with the broker's defaults for the rest. An override that this
- * version does not know or cannot parse, because a newer version wrote it, is ignored.
+ * Returns a topic's effective configs: its overrides, with the broker's defaults for the rest. Another release may have
+ * stored an override that this one does not know or accept. It is ignored, and `findUnusableConfigs` reports it.
  */
 export function parseTopicConfig(
   overrides: ReadonlyMap<string, string>,
@@ -147,18 +147,30 @@ export function effectiveTopicValues(
   const parsedByName = new Map<string, ParsedConfig>();
   for (const definition of configDefinitions('topic').values()) {
     const text = overrides.get(definition.name);
-    const own = text === undefined ? null : parseOrNull(definition, text);
+    const own = text === undefined ? null : parseTopicOverride(definition, text);
     parsedByName.set(definition.name, own ?? topicConfigDefault(definition, broker));
   }
   return parsedByName;
 }
 
-function parseOrNull(definition: ConfigDefinition, text: string): ParsedConfig | null {
+/** The values that replace an invalid override, because the default could delete records that the override keeps. */
+export const KEEPS_RECORDS: ReadonlyMap<string, string> = new Map([
+  ['cleanup.policy', ''],
+  ['retention.bytes', '-1'],
+  ['retention.ms', '-1'],
+]);
+
+/** Returns the value that a stored override has on this broker, or null if the default applies instead. */
+export function parseTopicOverride(
+  definition: ConfigDefinition,
+  text: string,
+): ParsedConfig | null {
   try {
     return parseConfigValue(definition, text);
   } catch (error) {
-    if (error instanceof ConfigError) return null;
-    throw error;
+    if (!(error instanceof ConfigError)) throw error;
+    const substitute = KEEPS_RECORDS.get(definition.name);
+    return substitute === undefined ? null : parseConfigValue(definition, substitute);
   }
 }
 

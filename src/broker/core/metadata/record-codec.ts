@@ -54,6 +54,14 @@ export function encodeMetadataRecord(record: MetadataRecord, metadataVersion: nu
   return w.toBuffer();
 }
 
+/** A record whose type or version only a newer release knows. */
+export class UnknownRecordError extends ProtocolError {}
+
+/** Returns the API key of a record value without decoding its body. Throws an `UnknownRecordError` like decoding does. */
+export function metadataRecordKey(value: Buffer): number {
+  return MetadataRecordKey[readType(new WireReader(value)).kind];
+}
+
 /** Decodes the record value in `buffer` from `positionBytes` to `endBytes`. */
 export function decodeMetadataRecord(
   buffer: Buffer,
@@ -61,21 +69,26 @@ export function decodeMetadataRecord(
   endBytes: number,
 ): MetadataRecord {
   const r = new WireReader(buffer, positionBytes, endBytes, Number.POSITIVE_INFINITY);
-  const frameVersion = r.unsignedVarint();
-  if (frameVersion !== FRAME_VERSION) {
-    throw new ProtocolError(`metadata record with frame version ${frameVersion}`);
-  }
-  const apiKey = r.unsignedVarint();
-  const version = r.unsignedVarint();
-  const kind = KIND_BY_KEY[apiKey];
-  if (kind === undefined || version > MetadataRecordMaxVersion[kind]) {
-    throw new ProtocolError(`metadata record of unknown type ${apiKey} version ${version}`);
-  }
+  const { kind, version } = readType(r);
   const fields = CODECS[kind].read(r, version);
   if (r.position !== r.end) {
     throw new ProtocolError(`${r.end - r.position} bytes follow a ${kind}`);
   }
   return { kind, ...fields } as MetadataRecord;
+}
+
+function readType(r: WireReader): { kind: MetadataRecord['kind']; version: number } {
+  const frameVersion = r.unsignedVarint();
+  if (frameVersion !== FRAME_VERSION) {
+    throw new UnknownRecordError(`metadata record with frame version ${frameVersion}`);
+  }
+  const apiKey = r.unsignedVarint();
+  const version = r.unsignedVarint();
+  const kind = KIND_BY_KEY[apiKey];
+  if (kind === undefined || version > MetadataRecordMaxVersion[kind]) {
+    throw new UnknownRecordError(`metadata record of unknown type ${apiKey} version ${version}`);
+  }
+  return { kind, version };
 }
 
 type Codec<Fields> = {
