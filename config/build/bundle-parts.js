@@ -128,6 +128,6 @@ export function reachedFrom(modules, importsOf) {
   return reached;
 }
 
-export function readPackage(directory) {
+function readPackage(directory) {
   return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
 }

@@ -4,7 +4,7 @@
 //
 // Packages are bundled too, so that users install few other packages and get the tested versions. Only the packages
 // with native binaries, the `dependencies`, are installed separately.
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
 import {
@@ -16,13 +16,13 @@ import {
   moduleGroup,
   output,
   reachedFrom,
-  readPackage,
   root,
   starters,
   takeBuiltins,
 } from './bundle-parts.js';
 import { cacheChunks } from './cached-chunks.js';
 import { constantExports } from './constant-exports.js';
+import { licenseEntry } from './license-entry.js';
 
 /**
  * The CLI's modules, from which the chunk groups are derived. By default the bundler emits a chunk for each set of
@@ -161,11 +161,6 @@ function licensesOf(chunks) {
     const found = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id);
     if (found !== null) directories.add(found[0]);
   }
-  const texts = [...directories].sort().map((directory) => {
-    const { name, version, license } = readPackage(directory);
-    const file = readdirSync(directory).find((it) => /^licen[cs]e/i.test(it));
-    const text = file === undefined ? '' : readFileSync(join(directory, file), 'utf8').trim();
-    return `${name} ${version} (${license})\n\n${text}\n`;
-  });
+  const texts = [...directories].sort().map(licenseEntry);
   return texts.join(`\n${'-'.repeat(80)}\n\n`);
 }

@@ -1,7 +1,8 @@
 // Assembles what every Node-free form of Odradek contains: Node, the npm package with the native addons of one
 // platform, and the licences of both.
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { licenseEntry } from '../build/license-entry.js';
 import { below, readTree, root, run, version } from './files.js';
 import { nodeBuild } from './node-build.js';
 import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
@@ -32,7 +33,7 @@ export async function buildRuntime(platform, packedFile, work) {
     `Node.js ${NODE_VERSION} (MIT)\n\n${readFileSync(join(hostNode.directory, 'LICENSE'), 'utf8')}`,
     ...app
       .filter(({ path }) => /^node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
-      .map(({ path }) => licenseOf(join(directory, path, '..'))),
+      .map(({ path }) => licenseEntry(join(directory, path, '..'))),
     readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
   ];
   return {
@@ -65,19 +66,4 @@ async function install({ name, os, cpu }, packedFile, directory) {
       throw new Error(`npm did not install ${path} for ${name}`);
     }
   }
-}
-
-/**
- * Returns a package's name and licence. The package of a prebuilt addon has no licence file: its parent package has it.
- * @param {string} directory
- */
-function licenseOf(directory) {
-  const { name, version, license } = JSON.parse(
-    readFileSync(join(directory, 'package.json'), 'utf8'),
-  );
-  // koffi's parent package is not installed.
-  const folder = name.startsWith('@koromix/') ? join(root, 'config/release/koffi') : directory;
-  const file = readdirSync(folder).find((it) => /^licen[cs]e/i.test(it));
-  const text = file === undefined ? '' : `\n${readFileSync(join(folder, file), 'utf8')}`;
-  return `${name} ${version} (${license})\n${text}`;
 }
