@@ -191,3 +191,30 @@ it.each([
   const query = `select min(typeof(a)) as type, max(a)::varchar as a, bool_and(a = b[1]) as same from ${topic}`;
   expect(JSON.parse(await sql(query, '--json'))).toEqual({ type, a: largest, same: true });
 });
+
+it('runs a query that uses dates as text, with the text as it was written', async () => {
+  const days = [
+    '{"day":"2026-01-31","by":{"at":"2026-01-31T10:00:00+02:00"}}',
+    '{"day":"2025-12-01","by":{"at":"2025-12-01T00:00:00Z"}}',
+  ];
+  await odradek('produce', 'days', ...days);
+  const found = '{"day":"2026-01-31"}\n';
+  for (const condition of [
+    "day like '2026%'",
+    "substr(day, 1, 4) = '2026'",
+    "day >= '2026-01'",
+    `"by".at like '%T10:00:00+02:00'`,
+    "day like '2026%' and exists (from orders)",
+  ]) {
+    const { out, notes } = await odradek(
+      'sql',
+      `select day from days where ${condition}`,
+      '--json',
+    );
+    expect([condition, out]).toEqual([condition, found]);
+    expect(notes).toContain('read as VARCHAR');
+  }
+  const asDate = await odradek('sql', 'select day from days where year(day) = 2026', '--json');
+  expect(asDate).toEqual({ out: found, notes: '' });
+  await expect(sql('select sum(day) from days')).rejects.toThrow('sum(DATE)');
+});

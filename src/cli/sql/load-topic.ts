@@ -25,13 +25,18 @@ export type LoadOptions = {
 /** A poll can return so many small records that the garbage collector would copy them while they wait. */
 const SLICE_RECORDS = 1000;
 
+export type LoadedTopic = {
+  /** Defines the view again, with dates and timestamps as text. Resolves to false if it has none. */
+  keepTimesAsText(): Promise<boolean>;
+};
+
 export async function loadTopic(
   client: Client,
   connection: DuckDBConnection,
   topic: string,
   directory: string,
   reading: LoadOptions,
-): Promise<void> {
+): Promise<LoadedTopic> {
   const { start, isCommittedOnly, schemas } = reading;
   const partitions = partitionsWithLeaders(await client.getTopic(topic, false));
   const bounds = await findBounds(client, partitions, start, isCommittedOnly);
@@ -70,6 +75,13 @@ export async function loadTopic(
     ([from, to]) => `the values have a field ${from}, so the other column of that name is ${to}`,
   );
   for (const note of [...file.notes(), ...renames]) printNote(`${topic}: ${printableText(note)}`);
+  return {
+    keepTimesAsText: async () => {
+      const hasTimes = file.shape.keepTimesAsText();
+      if (hasTimes) await connection.run(topicViewSql(topic, path, file.shape).sql);
+      return hasTimes;
+    },
+  };
 }
 
 function appendTo(path: string, bytes: Buffer): void {

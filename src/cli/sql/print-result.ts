@@ -17,7 +17,12 @@ const NUMBER_TYPE =
 /** A table's column widths are those of its first rows. A longer cell in a later row shifts the rest of its line. */
 const FIRST_ROWS = 1000;
 
-export async function printResult(result: DuckDBResult, format: ResultFormat): Promise<void> {
+/** Calls `onOutput` before each write, after which the query cannot be repeated. */
+export async function printResult(
+  result: DuckDBResult,
+  format: ResultFormat,
+  onOutput: () => void,
+): Promise<void> {
   const isPlan = result.columnNames().join() === 'explain_key,explain_value';
   const formatter = {
     table: isPlan ? planFormatter : tableFormatter,
@@ -31,6 +36,7 @@ export async function printResult(result: DuckDBResult, format: ResultFormat): P
     const lines = linesOf(held, isFirst);
     held = [];
     isFirst = false;
+    onOutput();
     clearProgress();
     if (lines.length > 0) await writeOut(Buffer.from(`${lines.join('\n')}\n`));
   };

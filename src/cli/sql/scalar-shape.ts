@@ -52,6 +52,13 @@ export class ScalarShape {
             : 'VARCHAR';
   }
 
+  /** Gives dates and timestamps the type of the text that they were written as. Returns false if there are none. */
+  keepTimesAsText(): boolean {
+    const isTime = ['DATE', 'TIME', 'LOCAL', 'UTC'].includes(this.kind ?? '');
+    if (isTime) this.kind = 'VARCHAR';
+    return isTime;
+  }
+
   get isText(): boolean {
     return this.kind === 'VARCHAR';
   }

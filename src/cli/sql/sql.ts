@@ -14,13 +14,13 @@ import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { loadOptionalPackage } from '../../platform/optional-package.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
-import type { OutputOptions } from '../output.ts';
+import { type OutputOptions, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { parseStart } from '../records/consume-start.ts';
 import type { Encoding } from '../records/record-text.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
-import { type LoadOptions, loadTopic } from './load-topic.ts';
+import { type LoadedTopic, type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
 
 type SqlOptions = OutputOptions &
@@ -37,6 +37,8 @@ const MISSING_TABLE =
   /^(?:Failed to extract statements: )?Catalog Error: Table with name "?(.+?)"? does not exist/;
 /** DuckDB treats a table name such as `orders.json` as a file if no table has that name. */
 const MISSING_FILE = /^IO Error: No files found that match the pattern "([\w.-]+)"/;
+/** The errors of a query that passes a date to a function for text, or compares it with a part of a date. */
+const TIME_AS_TEXT = /^(?:Binder|Conversion) Error.*\b(?:date|time|timestamp|timestamp_ns)\b/i;
 /** Each thread of DuckDB needs about this much memory to work when the data does not fit. */
 const MEMORY_MB_PER_THREAD = 128;
 const SHOW_TABLES = /^\s*show\s+tables[\s;]*$/i;
@@ -60,12 +62,19 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
       const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
       const statements = SHOW_TABLES.test(query) ? await topicListQuery(client) : query;
-      await withTopics(
-        client,
-        query,
-        queryRunner(duckDb, connection, statements, format),
-        (topic) => loadTopic(client, connection, topic, directory, reading),
-      );
+      const runner = queryRunner(duckDb, connection, statements, format);
+      const loaded: LoadedTopic[] = [];
+      let hasTextTimes = false;
+      const load = async (topic: string): Promise<void> => {
+        loaded.push(await loadTopic(client, connection, topic, directory, reading));
+        if (hasTextTimes) await loaded.at(-1)!.keepTimesAsText();
+      };
+      const run = (): Promise<void> => withTopics(client, query, runner.run, load);
+      await run().catch((error: Error) => {
+        if (runner.hasPrinted() || !TIME_AS_TEXT.test(error.message)) throw error;
+        hasTextTimes = true;
+        return runWithTextTimes(loaded, run, error);
+      });
     } catch (error) {
       throw toUserError(error, query);
     } finally {
@@ -76,6 +85,21 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
   });
 }
 
+/** Runs a query again that uses a date as text, such as `day like '2026%'`. If that fails too, it throws `cause`. */
+async function runWithTextTimes(
+  topics: readonly LoadedTopic[],
+  run: () => Promise<void>,
+  cause: Error,
+): Promise<void> {
+  let hasTimes = false;
+  for (const topic of topics) hasTimes = (await topic.keepTimesAsText()) || hasTimes;
+  if (!hasTimes) throw cause;
+  await run().catch((error: Error) => {
+    throw /^(?:Binder|Conversion) Error/.test(error.message) ? cause : error;
+  });
+  printNote('the query uses a date or timestamp as text, so all such fields were read as VARCHAR');
+}
+
 /** Returns the replacement for `show tables`, which in DuckDB would list only the topics that are already loaded. */
 async function topicListQuery(client: Client): Promise<string> {
   const names = await new Admin(client).topics.names();
@@ -84,7 +108,7 @@ async function topicListQuery(client: Client): Promise<string> {
 }
 
 /**
- * Returns a function that runs the statements of `query` and prints the result of the last. If it is called again after a
+ * Returns `run`, which runs the statements of `query` and prints the result of the last. If it is called again after a
  * failure, it resumes at the statement that failed.
  */
 function queryRunner(
@@ -92,9 +116,10 @@ function queryRunner(
   connection: DuckDb.DuckDBConnection,
   query: string,
   format: ResultFormat,
-): () => Promise<void> {
+): { run(): Promise<void>; hasPrinted(): boolean } {
   let next = 0;
-  return async () => {
+  let hasPrinted = false;
+  const run = async (): Promise<void> => {
     // An extracted statement can be prepared only once, even if that fails.
     const statements = await connection.extractStatements(query);
     for (; next < statements.count; next++) {
@@ -104,10 +129,11 @@ function queryRunner(
       }
       await withProgress(connection, async () => {
         if (next < statements.count - 1) await statement.run();
-        else await printResult(await statement.stream(), format);
+        else await printResult(await statement.stream(), format, () => (hasPrinted = true));
       });
     }
   };
+  return { run, hasPrinted: () => hasPrinted };
 }
 
 async function loadOptionsOf(options: SqlOptions): Promise<LoadOptions> {

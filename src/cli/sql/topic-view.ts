@@ -36,7 +36,7 @@ export function topicViewSql(
   const glob = quoteText(path.replace(/[*?[]/g, '[$&]'));
   const table = `read_parquet(${glob}, hive_partitioning = false)`;
   return {
-    sql: `CREATE VIEW ${quoteName(topic)} AS SELECT ${columns.join(', ')} FROM ${table} r`,
+    sql: `CREATE OR REPLACE VIEW ${quoteName(topic)} AS SELECT ${columns.join(', ')} FROM ${table} r`,
     renamed,
   };
 }

@@ -54,6 +54,12 @@ export class ValueShape {
     if (this.type === 'JSON') this.fields.clear();
   }
 
+  /** Gives the dates and timestamps of all levels the type VARCHAR. Returns false if there are none. */
+  keepTimesAsText(): boolean {
+    const below = [...this.fields.values(), ...(this.element === null ? [] : [this.element])];
+    return [this.scalars, ...below].map((it) => it.keepTimesAsText()).includes(true);
+  }
+
   /** The structure as which the values are extracted from JSON. */
   get structure(): Structure {
     if (this.type === 'LIST') return [this.element!.structure];
