@@ -30,7 +30,7 @@ export const MetadataRecordKey = {
 } as const;
 export type MetadataRecordKey = (typeof MetadataRecordKey)[keyof typeof MetadataRecordKey];
 
-/** The newest version of each record that Kafka 4.3.1 knows. */
+/** The newest version of each record that Apache Kafka knows. */
 export const MetadataRecordMaxVersion = {
   RegisterBrokerRecord: 4,
   UnregisterBrokerRecord: 0,

@@ -77,17 +77,17 @@ const OTHER_SETS: readonly (readonly [set: string, heading: string])[] = [
 const GENERATED =
   '<!-- Generated from the tables in src/protocol/schema by `npm run generate`. -->';
 
-const ABOUT_OTHER_SETS = `# Topic and group configs
+const aboutOtherSets = (version: string): string => `# Topic and group configs
 
-These are Apache Kafka 4.3.1's configs of topics, groups and client metrics. \`odradek configs alter\` changes them at run time.
+These are Apache Kafka ${version}'s configs of topics, groups and client metrics. \`odradek configs alter\` changes them at run time.
 [Configs](configs.md) explains the effects, and has the configs of brokers and Odradek's own.
 
 ${GENERATED}
 `;
 
-const ABOUT = `# Configs
+const about = (version: string): string => `# Configs
 
-This page lists every broker config of Apache Kafka 4.3.1 and how Odradek handles a non-default value. Most configs are applied.
+This page lists every broker config of Apache Kafka ${version} and how Odradek handles a non-default value. Most configs are applied.
 [Topics, groups and client metrics](topic-configs.md) have their own page.
 An **ignored** config causes one warning at startup, with the reason. A **refused** config fails startup, because ignoring it
 would weaken security.
@@ -109,15 +109,19 @@ For the last two, change the static config and restart the broker. A change to a
 `;
 
 /** Returns the text of each page, by its path. `ownTable` is the text of `schema/own-configs.table`. */
-export function generateConfigPages(table: ConfigTable, ownTable: string): Map<string, string> {
+export function generateConfigPages(
+  table: ConfigTable,
+  ownTable: string,
+  version: string,
+): Map<string, string> {
   const brokers = [
     ownSection(table, ownTable),
     section(table, 'broker', 'Brokers and controllers'),
   ];
   const others = OTHER_SETS.map(([set, heading]) => section(table, set, heading));
   return new Map([
-    ['docs/reference/configs.md', [ABOUT, ...brokers].join('\n')],
-    ['docs/reference/topic-configs.md', [ABOUT_OTHER_SETS, ...others].join('\n')],
+    ['docs/reference/configs.md', [about(version), ...brokers].join('\n')],
+    ['docs/reference/topic-configs.md', [aboutOtherSets(version), ...others].join('\n')],
   ]);
 }
 

@@ -11,7 +11,7 @@ export function variableOf(apiName: string): string {
 }
 
 export function emitApi(row: ApiRow, request: Message, response: Message): string[] {
-  const { key, name, minVersion, maxVersion } = row;
+  const { key, name, minVersion, implementedVersion: maxVersion } = row;
   const facts = `  key: ${key}, name: '${name}', minVersion: ${minVersion}, maxVersion: ${maxVersion},`;
   const emitSide = (side: string, incoming: string, outgoing: string, more: string[]): string[] => [
     `export const ${variableOf(name)}${side} = {`,

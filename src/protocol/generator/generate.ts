@@ -12,6 +12,7 @@ import { emitErrorPaths } from './emit-error-paths.ts';
 import { emitReaders } from './emit-reader.ts';
 import { emitType, messageAsStruct, structsOf } from './emit-types.ts';
 import { emitWriters } from './emit-writer.ts';
+import { emitFeatureRows, emitKafkaVersion } from './feature-rows.ts';
 import { type Message, parseSchema } from './parse-schema.ts';
 import { type ApiRow, emitApis, emitErrors, parseApis, parseErrors } from './tables.ts';
 
@@ -79,7 +80,7 @@ function emitKeys(name: string, messages: readonly Message[], suffix: RegExp): s
 function emitMetadataRecordKeys(records: readonly Message[]): string {
   const out = [...header('metadata-records.schema'), ''];
   out.push(...emitKeys('MetadataRecordKey', records, /$/));
-  out.push('/** The newest version of each record that Kafka 4.3.1 knows. */');
+  out.push('/** The newest version of each record that Apache Kafka knows. */');
   out.push('export const MetadataRecordMaxVersion = {');
   for (const record of records) out.push(`  ${record.name}: ${record.versions.lastVersion},`);
   out.push('} as const;', '');
@@ -168,7 +169,11 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
   files.set(`${OUTPUT}/coordinator-record-keys.ts`, emitCoordinatorRecordKeys(messagesByFile));
   const configs = parseConfigTable(table('configs.table'));
   files.set(`${OUTPUT}/config-rows.ts`, generateConfigRows(configs));
-  for (const page of generateConfigPages(configs, table('own-configs.table'))) files.set(...page);
+  const version = table('kafka-version').trim();
+  const pages = generateConfigPages(configs, table('own-configs.table'), version);
+  for (const page of pages) files.set(...page);
+  files.set(`${OUTPUT}/kafka-version.ts`, emitKafkaVersion(version));
+  files.set(`${OUTPUT}/feature-rows.ts`, emitFeatureRows(table('features.table')));
   const messages = [...messagesByFile.values()].flat();
   files.set(`${OUTPUT}/error-paths.ts`, emitErrorPaths(messages));
   files.set(`${OUTPUT}/api-shapes.ts`, emitApiShapes(messages));

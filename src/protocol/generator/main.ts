@@ -6,18 +6,17 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateAll, packageRoot } from './generate.ts';
 
-const root = process.argv[2] ?? packageRoot;
-const files = generateAll(root);
+const files = generateAll();
 let written = 0;
 for (const [path, content] of files) {
-  const target = join(root, path);
+  const target = join(packageRoot, path);
   if (contentOf(target) === content) continue;
   writeFileSync(target, content);
   written++;
 }
 const folder = 'src/protocol/generated';
-for (const name of readdirSync(join(root, folder))) {
-  if (!files.has(`${folder}/${name}`)) rmSync(join(root, folder, name));
+for (const name of readdirSync(join(packageRoot, folder))) {
+  if (!files.has(`${folder}/${name}`)) rmSync(join(packageRoot, folder, name));
 }
 console.log(`${files.size} generated files, ${written} written`);
 

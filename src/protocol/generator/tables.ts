@@ -10,10 +10,12 @@ export type ApiRow = {
   minVersion: number;
   /** The latest version, or -1 if the API has a key but no supported version. */
   maxVersion: number;
+  /** The latest version that Odradek sends and serves. It is below `maxVersion` only while code is missing. */
+  implementedVersion: number;
   forwardable: boolean;
 };
 
-function tableLines(text: string): string[][] {
+export function tableLines(text: string): string[][] {
   const lines = text.split('\n').map((line) => line.replace(/#.*/, '').trim());
   return lines.filter((line) => line !== '').map((line) => line.split(/\s+/));
 }
@@ -29,11 +31,13 @@ export function parseErrors(text: string): ErrorRow[] {
 export function parseApis(text: string): ApiRow[] {
   return tableLines(text).map((words) => {
     const [min, max] = words[2] === 'none' ? [0, -1] : words[2]!.split('-').map(Number);
+    const mark = words.indexOf('implemented');
     return {
       key: Number(words[0]),
       name: words[1]!,
       minVersion: min!,
       maxVersion: max ?? min!,
+      implementedVersion: mark < 0 ? (max ?? min!) : Number(words[mark + 1]),
       forwardable: words.includes('forwardable'),
     };
   });

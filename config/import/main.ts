@@ -1,0 +1,75 @@
+/**
+ * `npm run import:kafka -- 4.4.0`: reads the jars of an Apache Kafka release from Maven Central, rewrites the tables in
+ * `src/protocol/schema` and the files that are generated from them, and prints what needs code. It needs Java 17 and
+ * Maven. `CLIENTS_CACHE` sets the folder for the jars.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { packageRoot, schemaFolder } from '../../src/protocol/generator/generate.ts';
+import { FACTS_FOLDER, factFiles, readFacts } from './facts.ts';
+import { countUndecidedConfigs, reportWork } from './report.ts';
+import { printTables, UNDECIDED } from './tables.ts';
+
+const here = join(packageRoot, 'config/import');
+const cache = process.env['CLIENTS_CACHE'] ?? join(homedir(), '.cache/odradek-clients');
+
+/** Downloads an artifact with its dependencies once, and returns their folder. */
+function fetchJars(artifact: string, version: string): string {
+  const folder = join(cache, 'import', `${artifact}-${version}`);
+  const marker = join(folder, '.complete');
+  if (existsSync(marker)) return folder;
+  const properties = [`-Dkafka.artifact=${artifact}`, `-Dkafka.version=${version}`];
+  const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}`];
+  execFileSync('mvn', ['-B', '-q', '-f', join(here, 'pom.xml'), ...properties, ...goal], {
+    stdio: 'inherit',
+  });
+  writeFileSync(marker, '');
+  return folder;
+}
+
+function runJava(program: string, jars: string): string {
+  const options = ['-XX:TieredStopAtLevel=1', '-cp', join(jars, '*')];
+  return execFileSync('java', [...options, join(here, program), jars], {
+    encoding: 'utf8',
+    maxBuffer: 64 * 1024 * 1024,
+    stdio: 'pipe',
+  });
+}
+
+function importRelease(version: string): void {
+  const output = runJava('Definitions.java', fetchJars('kafka_2.13', version));
+  for (const [file, text] of factFiles(output)) {
+    writeFileSync(join(packageRoot, FACTS_FOLDER, file), text);
+  }
+  const folder = schemaFolder();
+  const before = new Map(
+    readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), 'utf8')]),
+  );
+  const after = printTables(readFacts(packageRoot), before).set('kafka-version', `${version}\n`);
+  for (const [file, text] of after) writeFileSync(join(folder, file), text);
+  for (const file of before.keys()) {
+    if (file.endsWith('.schema') && !after.has(file)) rmSync(join(folder, file));
+  }
+  const work = reportWork(before, after);
+  console.log(work.length === 0 ? `The tables match Apache Kafka ${version}.` : work.join('\n'));
+  const undecided = countUndecidedConfigs(after);
+  if (undecided > 0) {
+    const remedy = `Replace "${UNDECIDED}" in configs.table, then run this command again.`;
+    throw new Error(`${undecided} new configs have no effect yet. ${remedy}`);
+  }
+}
+
+const [version = '', ...rest] = process.argv.slice(2);
+if (!/^\d+\.\d+\.\d+$/.test(version) || rest.length > 0) {
+  console.error('usage: npm run import:kafka -- MAJOR.MINOR.PATCH');
+  process.exit(2);
+}
+try {
+  importRelease(version);
+} catch (error) {
+  console.error(`cannot finish the import of Apache Kafka ${version}: ${(error as Error).message}`);
+  process.exit(1);
+}
+await import('../../src/protocol/generator/main.ts');

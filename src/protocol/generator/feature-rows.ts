@@ -1,0 +1,58 @@
+/** Generates TypeScript from `schema/features.table` and `schema/kafka-version`. */
+import { tableLines } from './tables.ts';
+
+export function emitKafkaVersion(version: string): string {
+  return `// Generated from ../schema/kafka-version by ../generator, do not edit.
+
+/** The release of Apache Kafka that the tables were imported from, and that Odradek implements. */
+export const KAFKA_VERSION = '${version}';
+/** \`KAFKA_VERSION\` without its patch number. */
+export const KAFKA_RELEASE = '${version.replace(/\.\d+$/, '')}';
+`;
+}
+
+export function emitFeatureRows(table: string): string {
+  const levels: string[] = [];
+  const features: string[] = [];
+  for (const [name, level, ...rest] of tableLines(table)) {
+    if (name === 'metadata.version') {
+      const changesMetadata = rest.includes('changesMetadata');
+      levels.push(
+        `  { level: ${level}, name: '${rest[0]}', changesMetadata: ${changesMetadata} },`,
+      );
+      continue;
+    }
+    const needs = rest
+      .filter((word) => word.includes('='))
+      .map((word) => word.replace(/(.*)=(.*)/, "['$1', $2]"));
+    const row = `name: '${name}', level: ${level}, defaultFrom: ${rest[1]}`;
+    features.push(`  { ${row}, needs: [${needs.join(', ')}] },`);
+  }
+  return `// Generated from ../schema/features.table by ../generator, do not edit.
+
+export type MetadataVersionRow = {
+  readonly level: number;
+  readonly name: string;
+  /** Whether the level added records or fields. */
+  readonly changesMetadata: boolean;
+};
+
+export type FeatureRow = {
+  readonly name: string;
+  readonly level: number;
+  /** The lowest \`metadata.version\` at which a new cluster gets this level. */
+  readonly defaultFrom: number;
+  readonly needs: readonly (readonly [feature: string, level: number])[];
+};
+
+/** The levels of \`metadata.version\`, ascending. */
+export const metadataVersionRows: readonly MetadataVersionRow[] = [
+${levels.join('\n')}
+];
+
+/** The levels above 0 of the other features, by name and then ascending. */
+export const featureRows: readonly FeatureRow[] = [
+${features.join('\n')}
+];
+`;
+}
