@@ -8,7 +8,12 @@ import type { OffsetFetchRequest } from '../protocol/generated/offset-fetch.ts';
 const SOFTWARE_NAME = 'odradek';
 
 export function apiVersionsRequest(): ApiVersionsRequest {
-  return { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: VERSION };
+  return {
+    clientSoftwareName: SOFTWARE_NAME,
+    clientSoftwareVersion: VERSION,
+    clusterId: null,
+    nodeId: -1,
+  };
 }
 
 /** Builds a LeaveGroup request. Versions before 3 carry only the member id of the first member. */

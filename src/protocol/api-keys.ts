@@ -7,7 +7,7 @@ export { ApiKey, apis } from './generated/api-keys.ts';
 /** Size of the API key, version and correlation id, which precede the client id in every request. */
 export const HEADER_PREFIX_BYTES = 8;
 
-/** Returns the API with this key, or `undefined` if Kafka 4.3.1 does not define it. */
+/** Returns the API with this key, or `undefined` if Apache Kafka does not define it. */
 export function findApi(apiKey: number): ApiInfo | undefined {
   return apis[apiKey];
 }

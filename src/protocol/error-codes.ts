@@ -7,7 +7,7 @@ const errorNameByCode: ReadonlyMap<number, string> = new Map(
   Object.entries(ErrorCode).map(([name, code]) => [code, name]),
 );
 
-/** Returns the name of an error code, or `ERROR_<code>` if Kafka 4.3.1 does not define it. */
+/** Returns the name of an error code, or `ERROR_<code>` if Apache Kafka does not define it. */
 export function errorName(code: number): string {
   return errorNameByCode.get(code) ?? `ERROR_${code}`;
 }

@@ -113,7 +113,7 @@ function newValueOf(name: string): string {
   if (type === 'DOUBLE') return '0.25';
   if (!['SHORT', 'INT', 'LONG'].includes(type)) return 'other';
   const current = Number(defaultValue ?? -1);
-  return String(current < 0 || current >= 0x7fff_ffff ? 1_000_000 : current + 1);
+  return String(current < 0 || current >= 2_000_000_000 ? 1_000_000 : current + 1);
 }
 
 function alterRequest(

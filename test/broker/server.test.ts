@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { ApiKey } from '../../src/protocol/api-keys.ts';
+import { schemaFolder } from '../../src/protocol/generator/generate.ts';
+import { parseApis } from '../../src/protocol/generator/tables.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimDisk } from '../simulator/sim-disk.ts';
 import {
@@ -19,10 +21,12 @@ const factsUrl = new URL('../fixtures/apiversions-broker.txt', import.meta.url);
 
 function factRanges(): Map<string, string> {
   const ranges = new Map<string, string>();
+  const rows = parseApis(readFileSync(`${schemaFolder()}/apis.table`, 'utf8'));
   for (const [, name, key, from, to] of readFileSync(factsUrl, 'utf8').matchAll(
     /^\t(\w+)\((\d+)\): (\d+)(?: to (\d+))?/gm,
   )) {
-    ranges.set(key!, `${name} ${from}-${to ?? from}`);
+    const latest = Math.min(Number(to ?? from), rows[Number(key)]!.implementedVersion);
+    ranges.set(key!, `${name} ${from}-${latest}`);
   }
   return ranges;
 }
@@ -104,7 +108,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it.each([{ apiVersion: 5 }, { apiVersion: 99 }, { apiVersion: -1 }])(
+  it.each([{ apiVersion: 6 }, { apiVersion: 99 }, { apiVersion: -1 }])(
     'responds to version $apiVersion in version 0 with its range, and keeps the connection (1, 2, 3)',
     ({ apiVersion }) => {
       const sim = new SimBroker();
@@ -118,7 +122,7 @@ describe('ApiVersions', () => {
       sim.settle();
       expect(connection.takeReply('ApiVersions')).toMatchObject({
         errorCode: 35,
-        apiKeys: [{ apiKey: ApiKey.ApiVersions, minVersion: 0, maxVersion: 4 }],
+        apiKeys: [{ apiKey: ApiKey.ApiVersions, minVersion: 0, maxVersion: 5 }],
       });
       expect(sim.request(connection, 'ApiVersions', 0, {}).errorCode).toBe(0);
     },

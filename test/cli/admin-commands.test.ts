@@ -119,8 +119,8 @@ describe('administration', () => {
 
   it('describes features, and changes them as far as the cluster allows', async () => {
     expect(await run('features describe')).toContain('metadata.version');
-    expect(await run('features upgrade --release-version 4.3 --dry-run')).toContain(
-      'metadata.version can be set to 30 (4.3-IV0)\n',
+    expect(await run('features upgrade --release-version 4.4 --dry-run')).toContain(
+      'metadata.version can be set to 33 (4.4-IV2)\n',
     );
     expect(await run('features disable --feature share.version')).toBe(
       'share.version is now at 0\n',

@@ -1,8 +1,10 @@
 // Tests consumers that keep running while topics and partitions are added and brokers restart.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { initProducerId } from '../../src/client/apis.ts';
 import { Client } from '../../src/client/client.ts';
@@ -115,13 +117,17 @@ async function holdOffset(
     ({ errorCode }) => errorCode,
   );
   const producer = { transactionalId, producerId, producerEpoch };
-  const member = { groupId, generationId: -1, memberId: '', groupInstanceId: null };
+  const member = { groupId, generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null };
   const place = { partitionIndex: 0, committedLeaderEpoch: -1, committedMetadata: null };
-  const topics = [{ name: topic, partitions: [{ ...place, committedOffset }] }];
+  const topics = [{ name: topic, topicId: ZERO_UUID, partitions: [{ ...place, committedOffset }] }];
   const groupCoordinatorId = await client.findGroupCoordinator(groupId);
   const held = await retry(
     () =>
-      client.requestFrom(groupCoordinatorId, txnOffsetCommit, { ...producer, ...member, topics }),
+      client.requestFrom(
+        groupCoordinatorId,
+        { ...txnOffsetCommit, maxVersion: 5 },
+        { ...producer, ...member, topics },
+      ),
     (response) => response.topics[0]!.partitions[0]!.errorCode,
   );
   expect(held.topics[0]!.partitions[0]!.errorCode).toBe(0);

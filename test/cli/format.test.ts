@@ -64,7 +64,7 @@ describe('odradek format', () => {
     writeConfig();
     const credential =
       'SCRAM-SHA-256=[name=alice,iterations=8192,salt="N3E=",saltedpassword="YCE="]';
-    const said = await format('-I', VOTERS, '-S', credential, '-f', 'group.version=0');
+    const said = await format('-r', '4.3', '-I', VOTERS, '-S', credential, '-f', 'group.version=0');
     expect(said).toEqual([
       `Formatting dynamic metadata voter directory ${root}/a with metadata.version 4.3-IV0.`,
       `Formatting data directory ${root}/b with metadata.version 4.3-IV0.`,
@@ -138,7 +138,7 @@ describe('odradek format', () => {
     expect(await format('-s', '-g')).toEqual(['All of the log directories are already formatted.']);
     rmSync(join(root, 'b'), { recursive: true });
     expect(await format('-s', '-g')).toEqual([
-      `Formatting data directory ${root}/b with metadata.version 4.3-IV0.`,
+      `Formatting data directory ${root}/b with metadata.version 4.4-IV2.`,
     ]);
     expect(readFileSync(join(root, 'a/meta.properties'))).toEqual(before);
   });

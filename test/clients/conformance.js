@@ -11,7 +11,12 @@ const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
 const conversations = [
   { name: 'produce', test: 'produce-conformance' },
   { name: 'fetch', test: 'fetch-conformance' },
-  { name: 'dynamic-configs', test: 'dynamic-configs-conformance' },
+  {
+    name: 'dynamic-configs',
+    test: 'dynamic-configs-conformance',
+    configs: { 'odradek.strict': 'true' },
+  },
+  { name: 'release', test: 'release-conformance' },
   {
     name: 'coordination',
     test: 'coordination-conformance',

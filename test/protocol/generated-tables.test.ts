@@ -131,7 +131,7 @@ describe('the message tables', () => {
   const alive = all.filter((fact) => fact.validVersions !== 'none');
 
   it('the message tables hold exactly the messages that Kafka has', () => {
-    expect(all.length).toBe(198 + 26 + 50 + 6);
+    expect(all.length).toBe(203 + 27 + 50 + 6);
     expect([...messageByName.keys()].sort()).toEqual(alive.map((fact) => fact.name).sort());
   });
 

@@ -39,7 +39,7 @@ type Precheck<Ports, Request> = (
 
 /**
  * Builds the entry for one API in a table of served APIs. ApiVersions advertises a listed API in every version that
- * Apache Kafka 4.3.1 advertises, so add an API only when its handler supports them all.
+ * `protocol/schema/apis.table` has as implemented, so add an API only when its handler supports them all.
  *
  * An API that has a cluster rule or is forwardable needs an error response. The overloads require `errorResponse` if none
  * is generated. Pass it also if Apache Kafka's differs from the generated one, as when it echoes the request's topics.

@@ -210,7 +210,12 @@ export class Peers<Tag> implements PeerSender<Tag> {
     const connection = new PeerConnection<Tag>(key, connectionId, peerRequest, this.clientId);
     this.byKey.set(key, connection);
     this.byId.set(connectionId, connection);
-    const request = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0' };
+    const request = {
+      clientSoftwareName: 'odradek',
+      clientSoftwareVersion: '0',
+      clusterId: null,
+      nodeId: -1,
+    };
     this.enqueueOwn(connection, apiVersions, API_VERSIONS_VERSION, request);
     return connection;
   }

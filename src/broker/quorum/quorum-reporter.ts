@@ -133,6 +133,7 @@ export class QuorumReporter {
     );
     for (const record of this.tail.records()) {
       if (record.kind === 'RegisterControllerRecord') byId.set(record.controllerId, record);
+      if (record.kind === 'UnregisterControllerRecord') byId.delete(record.controllerId);
     }
     return [...byId]
       .sort(([a], [b]) => a - b)

@@ -48,6 +48,11 @@ export function handleApiVersions(
     context.requester.clientSoftwareName = clientSoftwareName;
     context.requester.clientSoftwareVersion = clientSoftwareVersion;
   }
+  const misrouted = destinationError(broker, context, request);
+  if (misrouted !== ErrorCode.NONE) {
+    broker.reply(context.ticket, emptyResponse(misrouted));
+    return;
+  }
   const { features, metadataOffset } = broker.image;
   const response = emptyResponse(ErrorCode.NONE);
   const asksForMetrics = broker.config.boolean('odradek.client.metrics');
@@ -81,6 +86,21 @@ export function handleApiVersions(
     });
   }
   broker.reply(context.ticket, response);
+}
+
+/**
+ * Checks the cluster and the node that the client expects at this address, which it names both or not at all
+ * (KIP-1242). As in Apache Kafka, controllers do not compare them.
+ */
+function destinationError(
+  broker: RequestPorts,
+  { requester }: RequestContext,
+  { clusterId, nodeId }: ApiVersionsRequest,
+): ErrorCode {
+  if ((clusterId === null) !== (nodeId === -1)) return ErrorCode.INVALID_REQUEST;
+  if (clusterId === null || requester.isController) return ErrorCode.NONE;
+  const isThisNode = clusterId === broker.quorum.clusterId && nodeId === broker.nodeId;
+  return isThisNode ? ErrorCode.NONE : ErrorCode.REBOOTSTRAP_REQUIRED;
 }
 
 /** Builds the response to an unsupported ApiVersions version. It is always encoded as version 0. */

@@ -4,16 +4,13 @@
  */
 import type { Uuid } from '../../base/uuid.ts';
 import {
+  defaultFeatureLevels,
   KRAFT_VERSION_FEATURE,
   METADATA_VERSION_FEATURE,
   MetadataVersion,
 } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
-import {
-  defaultFeatureLevels,
-  featureLevelError,
-  metadataVersionName,
-} from '../core/metadata/release-versions.ts';
+import { featureLevelError, metadataVersionName } from '../core/metadata/release-versions.ts';
 import { hasVotersInLog, type Voter } from '../core/raft/voters/voter-set.ts';
 import type { Disk } from '../log/disk.ts';
 import { formatLogDirs, type LogDirFormat, StorageError } from './storage-format.ts';

@@ -11,7 +11,7 @@ import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import { isUuid, randomUuid, type Uuid } from '../../base/uuid.ts';
-import { BOOTSTRAP_FEATURE_LEVELS } from '../core/metadata/features.ts';
+import { bootstrapFeatureLevels, MetadataVersion } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import {
   SUPPORTED_KRAFT_VERSIONS,
@@ -193,8 +193,10 @@ export function newVoter(voterId: number, voterDirectoryId: Uuid, endpoint: Vote
 }
 
 /** Returns the records that the storage tool writes to the `bootstrap.checkpoint` of a new cluster. */
-export function bootstrapRecords(): MetadataRecord[] {
-  return BOOTSTRAP_FEATURE_LEVELS.map(([name, featureLevel]) => ({
+export function bootstrapRecords(
+  metadataVersion: number = MetadataVersion.LATEST,
+): MetadataRecord[] {
+  return bootstrapFeatureLevels(metadataVersion).map(([name, featureLevel]) => ({
     kind: 'FeatureLevelRecord',
     name,
     featureLevel,

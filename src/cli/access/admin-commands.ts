@@ -1,7 +1,9 @@
 /**
  * Defines `odradek acls`, `quotas`, `users`, `tokens` and `features`. Options have the same names as in Kafka's tools.
  */
+
 import { type Command, Option } from 'commander';
+import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
 import { SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../protocol/sasl/scram-mechanism.ts';
 import { clientCommand, collect, wholeNumber, withAdmin } from '../client-command.ts';
 import { duration } from '../option-values.ts';
@@ -230,7 +232,7 @@ export function addFeatures(program: Command): void {
     if (change !== 'disable')
       command.option(
         '--release-version <version>',
-        'use the feature levels of a Kafka release, such as 4.3',
+        `use the feature levels of a Kafka release, such as ${KAFKA_RELEASE}`,
       );
     if (change !== 'upgrade') command.option('--unsafe', 'allow a downgrade that loses metadata');
     command.action(async (options) => {
@@ -241,7 +243,7 @@ export function addFeatures(program: Command): void {
   features
     .command('version-mapping')
     .description('Show the feature levels of an Apache Kafka release.')
-    .option('--release-version <version>', 'Kafka release', '4.3')
+    .option('--release-version <version>', 'Kafka release', KAFKA_RELEASE)
     .option('--json', 'print JSON')
     .action(async (options) => {
       const { printVersionMapping } = await import('../cluster/features.ts');

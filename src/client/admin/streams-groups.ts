@@ -47,6 +47,7 @@ export class StreamsGroupAdmin {
       const { groups } = await connection.request(streamsGroupDescribe, {
         groupIds: [groupId],
         includeAuthorizedOperations: false,
+        includeTopologyDescription: false,
       });
       return { ...groups[0]!, coordinatorId };
     });

@@ -6,6 +6,7 @@
  * do that, and every transaction ends with a new epoch. Brokers infer the protocol from the API
  * versions, so version 1 must not use the newest ones.
  */
+import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import { addOffsetsToTxn } from '../../protocol/generated/add-offsets-to-txn.ts';
@@ -39,7 +40,12 @@ const VERSION_1_APIS = {
   txnOffsetCommit: { ...txnOffsetCommit, maxVersion: 4 },
   endTxn: { ...endTxn, maxVersion: 4 },
 };
-const VERSION_2_APIS: typeof VERSION_1_APIS = { produce, txnOffsetCommit, endTxn };
+const VERSION_2_APIS: typeof VERSION_1_APIS = {
+  produce,
+  // Later versions identify topics by id.
+  txnOffsetCommit: { ...txnOffsetCommit, maxVersion: 5 },
+  endTxn,
+};
 const FENCED_ERRORS: readonly (number | null)[] = [
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -215,6 +221,7 @@ export class Transactions {
     this.coordinatorByGroup.set(groupId, coordinator);
     const topics = [...groupByTopic(offsets)].map(([name, ofTopic]) => ({
       name,
+      topicId: ZERO_UUID,
       partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
         partitionIndex: partition,
         committedOffset: offset,
@@ -222,7 +229,14 @@ export class Transactions {
         committedMetadata: metadata,
       })),
     }));
-    const request = { ...this.ids(), groupId, memberId, generationId, groupInstanceId, topics };
+    const request = {
+      ...this.ids(),
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch: generationId,
+      groupInstanceId,
+      topics,
+    };
     return this.retrying(async () => {
       const response = await coordinator.request(this.apis.txnOffsetCommit, request);
       const errorCodes = response.topics.flatMap((it) => it.partitions.map((p) => p.errorCode));

@@ -6,6 +6,8 @@ import type { WireWriter } from '../wire-writer.ts';
 export type ApiVersionsRequest = {
   clientSoftwareName: string;
   clientSoftwareVersion: string;
+  clusterId: string | null;
+  nodeId: number;
 };
 
 export type ApiVersionsResponse = {
@@ -40,14 +42,18 @@ export function readApiVersionsRequest(r: WireReader, version: number): ApiVersi
   const flexible = version >= 3;
   const clientSoftwareName = version >= 3 ? r.compactString() : '';
   const clientSoftwareVersion = version >= 3 ? r.compactString() : '';
+  const clusterId = version >= 5 ? r.compactNullableString() : null;
+  const nodeId = version >= 5 ? r.int32() : -1;
   if (flexible) r.skipTaggedFields();
-  return { clientSoftwareName, clientSoftwareVersion };
+  return { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId };
 }
 
 export function writeApiVersionsRequest(w: WireWriter, m: ApiVersionsRequest, version: number): void {
   const flexible = version >= 3;
   if (version >= 3) w.compactString(m.clientSoftwareName);
   if (version >= 3) w.compactString(m.clientSoftwareVersion);
+  if (version >= 5) w.compactNullableString(m.clusterId);
+  if (version >= 5) w.int32(m.nodeId);
   if (flexible) w.unsignedVarint(0);
 }
 
@@ -193,12 +199,12 @@ export function writeApiVersionsResponse(w: WireWriter, m: ApiVersionsResponse, 
 }
 
 export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> & WithErrorResponse<ApiVersionsResponse> = {
-  key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 4,
+  key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 5,
   read: readApiVersionsRequest, write: writeApiVersionsResponse,
   errorResponse: (e) => ({ errorCode: e.errorCode, apiKeys: [], throttleTimeMs: 0, supportedFeatures: [], finalizedFeaturesEpoch: -1, finalizedFeatures: [], zkMigrationReady: false }),
 };
 
 export const apiVersions: Api<ApiVersionsResponse, ApiVersionsRequest> = {
-  key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 4,
+  key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 5,
   read: readApiVersionsResponse, write: writeApiVersionsRequest,
 };

@@ -15,6 +15,7 @@ export type DeleteGroupsResponse = {
 export type DeleteGroupsResponseDeletableGroupResult = {
   groupId: string;
   errorCode: number;
+  errorMessage: string | null;
 };
 
 export function readDeleteGroupsRequest(r: WireReader, version: number): DeleteGroupsRequest {
@@ -37,8 +38,9 @@ function readDeleteGroupsResponseDeletableGroupResult(r: WireReader, version: nu
   const flexible = version >= 2;
   const groupId = flexible ? r.compactString() : r.string();
   const errorCode = r.int16();
+  const errorMessage = version >= 3 ? r.compactNullableString() : null;
   if (flexible) r.skipTaggedFields();
-  return { groupId, errorCode };
+  return { groupId, errorCode, errorMessage };
 }
 
 function readDeleteGroupsResponseDeletableGroupResultArray(r: WireReader, version: number, count: number): DeleteGroupsResponseDeletableGroupResult[] {
@@ -52,7 +54,7 @@ export function readDeleteGroupsResponse(r: WireReader, version: number): Delete
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 2;
   const throttleTimeMs = r.int32();
-  const results: DeleteGroupsResponseDeletableGroupResult[] = readDeleteGroupsResponseDeletableGroupResultArray(r, version, flexible ? r.compactArrayCount(4, 48) : r.arrayCount(4, 48));
+  const results: DeleteGroupsResponseDeletableGroupResult[] = readDeleteGroupsResponseDeletableGroupResultArray(r, version, flexible ? r.compactArrayCount(4, 56) : r.arrayCount(4, 56));
   if (flexible) r.skipTaggedFields();
   return { throttleTimeMs, results };
 }
@@ -62,6 +64,7 @@ function writeDeleteGroupsResponseDeletableGroupResult(w: WireWriter, m: DeleteG
   if (flexible) w.compactString(m.groupId);
   else w.string(m.groupId);
   w.int16(m.errorCode);
+  if (version >= 3) w.compactNullableString(m.errorMessage);
   if (flexible) w.unsignedVarint(0);
 }
 
@@ -75,11 +78,11 @@ export function writeDeleteGroupsResponse(w: WireWriter, m: DeleteGroupsResponse
 }
 
 export const deleteGroupsApi: Api<DeleteGroupsRequest, DeleteGroupsResponse> = {
-  key: 42, name: 'DeleteGroups', minVersion: 0, maxVersion: 2,
+  key: 42, name: 'DeleteGroups', minVersion: 0, maxVersion: 3,
   read: readDeleteGroupsRequest, write: writeDeleteGroupsResponse,
 };
 
 export const deleteGroups: Api<DeleteGroupsResponse, DeleteGroupsRequest> = {
-  key: 42, name: 'DeleteGroups', minVersion: 0, maxVersion: 2,
+  key: 42, name: 'DeleteGroups', minVersion: 0, maxVersion: 3,
   read: readDeleteGroupsResponse, write: writeDeleteGroupsRequest,
 };

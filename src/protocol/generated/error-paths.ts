@@ -92,4 +92,6 @@ export const errorPathsByApiKey: ReadonlyMap<number, readonly (readonly string[]
     [90, [['groups', 'topics', 'partitions', 'errorCode'], ['groups', 'errorCode']]],
     [91, [['errorCode'], ['responses', 'partitions', 'errorCode']]],
     [92, [['errorCode'], ['responses', 'errorCode']]],
+    [93, [['errorCode']]],
+    [94, [['errorCode']]],
   ]);

@@ -41,6 +41,9 @@ export const metadataVersionRows: readonly MetadataVersionRow[] = [
   { level: 28, name: '4.2-IV0', changesMetadata: false },
   { level: 29, name: '4.2-IV1', changesMetadata: false },
   { level: 30, name: '4.3-IV0', changesMetadata: true },
+  { level: 31, name: '4.4-IV0', changesMetadata: false },
+  { level: 32, name: '4.4-IV1', changesMetadata: true },
+  { level: 33, name: '4.4-IV2', changesMetadata: true },
 ];
 
 /** The levels above 0 of the other features, by name and then ascending. */
@@ -49,6 +52,7 @@ export const featureRows: readonly FeatureRow[] = [
   { name: 'group.version', level: 1, defaultFrom: 22, needs: [] },
   { name: 'kraft.version', level: 1, defaultFrom: 21, needs: [] },
   { name: 'share.version', level: 1, defaultFrom: 28, needs: [] },
+  { name: 'share.version', level: 2, defaultFrom: 31, needs: [] },
   { name: 'streams.version', level: 1, defaultFrom: 29, needs: [] },
   { name: 'transaction.version', level: 1, defaultFrom: 24, needs: [] },
   { name: 'transaction.version', level: 2, defaultFrom: 24, needs: [] },

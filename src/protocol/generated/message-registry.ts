@@ -1,5 +1,9 @@
 // Generated from ../schema/*.schema by ../generator, do not edit.
 import {
+  readAbortedTxn,
+  writeAbortedTxn,
+} from './aborted-txn.ts';
+import {
   readAddOffsetsToTxnRequest,
   writeAddOffsetsToTxnRequest,
   readAddOffsetsToTxnResponse,
@@ -496,6 +500,8 @@ import {
   writeRegisterControllerRecord,
   readClearElrRecord,
   writeClearElrRecord,
+  readUnregisterControllerRecord,
+  writeUnregisterControllerRecord,
 } from './metadata-records.ts';
 import {
   readMetadataRequest,
@@ -696,6 +702,12 @@ import {
   writeStreamsGroupTopologyValue,
 } from './streams-group-records.ts';
 import {
+  readStreamsGroupTopologyDescriptionUpdateRequest,
+  writeStreamsGroupTopologyDescriptionUpdateRequest,
+  readStreamsGroupTopologyDescriptionUpdateResponse,
+  writeStreamsGroupTopologyDescriptionUpdateResponse,
+} from './streams-group-topology-description-update.ts';
+import {
   readSyncGroupRequest,
   writeSyncGroupRequest,
   readSyncGroupResponse,
@@ -719,6 +731,12 @@ import {
   readUnregisterBrokerResponse,
   writeUnregisterBrokerResponse,
 } from './unregister-broker.ts';
+import {
+  readUnregisterControllerRequest,
+  writeUnregisterControllerRequest,
+  readUnregisterControllerResponse,
+  writeUnregisterControllerResponse,
+} from './unregister-controller.ts';
 import {
   readUpdateFeaturesRequest,
   writeUpdateFeaturesRequest,
@@ -761,6 +779,7 @@ export type MessageCodec = {
 
 /** All codecs, for tools and tests. The broker avoids this module, which imports every message. */
 export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
+  ['AbortedTxn', { minVersion: 0, maxVersion: 0, read: readAbortedTxn, write: writeAbortedTxn } as MessageCodec],
   ['AddOffsetsToTxnRequest', { minVersion: 0, maxVersion: 4, read: readAddOffsetsToTxnRequest, write: writeAddOffsetsToTxnRequest } as MessageCodec],
   ['AddOffsetsToTxnResponse', { minVersion: 0, maxVersion: 4, read: readAddOffsetsToTxnResponse, write: writeAddOffsetsToTxnResponse } as MessageCodec],
   ['AddPartitionsToTxnRequest', { minVersion: 0, maxVersion: 5, read: readAddPartitionsToTxnRequest, write: writeAddPartitionsToTxnRequest } as MessageCodec],
@@ -783,8 +802,8 @@ export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
   ['AlterShareGroupOffsetsResponse', { minVersion: 0, maxVersion: 0, read: readAlterShareGroupOffsetsResponse, write: writeAlterShareGroupOffsetsResponse } as MessageCodec],
   ['AlterUserScramCredentialsRequest', { minVersion: 0, maxVersion: 0, read: readAlterUserScramCredentialsRequest, write: writeAlterUserScramCredentialsRequest } as MessageCodec],
   ['AlterUserScramCredentialsResponse', { minVersion: 0, maxVersion: 0, read: readAlterUserScramCredentialsResponse, write: writeAlterUserScramCredentialsResponse } as MessageCodec],
-  ['ApiVersionsRequest', { minVersion: 0, maxVersion: 4, read: readApiVersionsRequest, write: writeApiVersionsRequest } as MessageCodec],
-  ['ApiVersionsResponse', { minVersion: 0, maxVersion: 4, read: readApiVersionsResponse, write: writeApiVersionsResponse } as MessageCodec],
+  ['ApiVersionsRequest', { minVersion: 0, maxVersion: 5, read: readApiVersionsRequest, write: writeApiVersionsRequest } as MessageCodec],
+  ['ApiVersionsResponse', { minVersion: 0, maxVersion: 5, read: readApiVersionsResponse, write: writeApiVersionsResponse } as MessageCodec],
   ['AssignReplicasToDirsRequest', { minVersion: 0, maxVersion: 0, read: readAssignReplicasToDirsRequest, write: writeAssignReplicasToDirsRequest } as MessageCodec],
   ['AssignReplicasToDirsResponse', { minVersion: 0, maxVersion: 0, read: readAssignReplicasToDirsResponse, write: writeAssignReplicasToDirsResponse } as MessageCodec],
   ['BeginQuorumEpochRequest', { minVersion: 0, maxVersion: 1, read: readBeginQuorumEpochRequest, write: writeBeginQuorumEpochRequest } as MessageCodec],
@@ -838,8 +857,8 @@ export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
   ['CreateTopicsResponse', { minVersion: 2, maxVersion: 7, read: readCreateTopicsResponse, write: writeCreateTopicsResponse } as MessageCodec],
   ['DeleteAclsRequest', { minVersion: 1, maxVersion: 3, read: readDeleteAclsRequest, write: writeDeleteAclsRequest } as MessageCodec],
   ['DeleteAclsResponse', { minVersion: 1, maxVersion: 3, read: readDeleteAclsResponse, write: writeDeleteAclsResponse } as MessageCodec],
-  ['DeleteGroupsRequest', { minVersion: 0, maxVersion: 2, read: readDeleteGroupsRequest, write: writeDeleteGroupsRequest } as MessageCodec],
-  ['DeleteGroupsResponse', { minVersion: 0, maxVersion: 2, read: readDeleteGroupsResponse, write: writeDeleteGroupsResponse } as MessageCodec],
+  ['DeleteGroupsRequest', { minVersion: 0, maxVersion: 3, read: readDeleteGroupsRequest, write: writeDeleteGroupsRequest } as MessageCodec],
+  ['DeleteGroupsResponse', { minVersion: 0, maxVersion: 3, read: readDeleteGroupsResponse, write: writeDeleteGroupsResponse } as MessageCodec],
   ['DeleteRecordsRequest', { minVersion: 0, maxVersion: 2, read: readDeleteRecordsRequest, write: writeDeleteRecordsRequest } as MessageCodec],
   ['DeleteRecordsResponse', { minVersion: 0, maxVersion: 2, read: readDeleteRecordsResponse, write: writeDeleteRecordsResponse } as MessageCodec],
   ['DeleteShareGroupOffsetsRequest', { minVersion: 0, maxVersion: 0, read: readDeleteShareGroupOffsetsRequest, write: writeDeleteShareGroupOffsetsRequest } as MessageCodec],
@@ -942,6 +961,7 @@ export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
   ['RemoveDelegationTokenRecord', { minVersion: 0, maxVersion: 0, read: readRemoveDelegationTokenRecord, write: writeRemoveDelegationTokenRecord } as MessageCodec],
   ['RegisterControllerRecord', { minVersion: 0, maxVersion: 0, read: readRegisterControllerRecord, write: writeRegisterControllerRecord } as MessageCodec],
   ['ClearElrRecord', { minVersion: 0, maxVersion: 0, read: readClearElrRecord, write: writeClearElrRecord } as MessageCodec],
+  ['UnregisterControllerRecord', { minVersion: 0, maxVersion: 0, read: readUnregisterControllerRecord, write: writeUnregisterControllerRecord } as MessageCodec],
   ['MetadataRequest', { minVersion: 0, maxVersion: 13, read: readMetadataRequest, write: writeMetadataRequest } as MessageCodec],
   ['MetadataResponse', { minVersion: 0, maxVersion: 13, read: readMetadataResponse, write: writeMetadataResponse } as MessageCodec],
   ['OffsetCommitRequest', { minVersion: 2, maxVersion: 10, read: readOffsetCommitRequest, write: writeOffsetCommitRequest } as MessageCodec],
@@ -999,10 +1019,10 @@ export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
   ['ShareSnapshotValue', { minVersion: 0, maxVersion: 0, read: readShareSnapshotValue, write: writeShareSnapshotValue } as MessageCodec],
   ['ShareUpdateKey', { minVersion: 0, maxVersion: 0, read: readShareUpdateKey, write: writeShareUpdateKey } as MessageCodec],
   ['ShareUpdateValue', { minVersion: 0, maxVersion: 0, read: readShareUpdateValue, write: writeShareUpdateValue } as MessageCodec],
-  ['StreamsGroupDescribeRequest', { minVersion: 0, maxVersion: 0, read: readStreamsGroupDescribeRequest, write: writeStreamsGroupDescribeRequest } as MessageCodec],
-  ['StreamsGroupDescribeResponse', { minVersion: 0, maxVersion: 0, read: readStreamsGroupDescribeResponse, write: writeStreamsGroupDescribeResponse } as MessageCodec],
-  ['StreamsGroupHeartbeatRequest', { minVersion: 0, maxVersion: 0, read: readStreamsGroupHeartbeatRequest, write: writeStreamsGroupHeartbeatRequest } as MessageCodec],
-  ['StreamsGroupHeartbeatResponse', { minVersion: 0, maxVersion: 0, read: readStreamsGroupHeartbeatResponse, write: writeStreamsGroupHeartbeatResponse } as MessageCodec],
+  ['StreamsGroupDescribeRequest', { minVersion: 0, maxVersion: 1, read: readStreamsGroupDescribeRequest, write: writeStreamsGroupDescribeRequest } as MessageCodec],
+  ['StreamsGroupDescribeResponse', { minVersion: 0, maxVersion: 1, read: readStreamsGroupDescribeResponse, write: writeStreamsGroupDescribeResponse } as MessageCodec],
+  ['StreamsGroupHeartbeatRequest', { minVersion: 0, maxVersion: 1, read: readStreamsGroupHeartbeatRequest, write: writeStreamsGroupHeartbeatRequest } as MessageCodec],
+  ['StreamsGroupHeartbeatResponse', { minVersion: 0, maxVersion: 1, read: readStreamsGroupHeartbeatResponse, write: writeStreamsGroupHeartbeatResponse } as MessageCodec],
   ['StreamsGroupMetadataKey', { minVersion: 0, maxVersion: 0, read: readStreamsGroupMetadataKey, write: writeStreamsGroupMetadataKey } as MessageCodec],
   ['StreamsGroupMetadataValue', { minVersion: 0, maxVersion: 0, read: readStreamsGroupMetadataValue, write: writeStreamsGroupMetadataValue } as MessageCodec],
   ['StreamsGroupMemberMetadataKey', { minVersion: 0, maxVersion: 0, read: readStreamsGroupMemberMetadataKey, write: writeStreamsGroupMemberMetadataKey } as MessageCodec],
@@ -1015,14 +1035,18 @@ export const messageRegistry: ReadonlyMap<string, MessageCodec> = new Map([
   ['StreamsGroupCurrentMemberAssignmentValue', { minVersion: 0, maxVersion: 0, read: readStreamsGroupCurrentMemberAssignmentValue, write: writeStreamsGroupCurrentMemberAssignmentValue } as MessageCodec],
   ['StreamsGroupTopologyKey', { minVersion: 0, maxVersion: 0, read: readStreamsGroupTopologyKey, write: writeStreamsGroupTopologyKey } as MessageCodec],
   ['StreamsGroupTopologyValue', { minVersion: 0, maxVersion: 0, read: readStreamsGroupTopologyValue, write: writeStreamsGroupTopologyValue } as MessageCodec],
+  ['StreamsGroupTopologyDescriptionUpdateRequest', { minVersion: 0, maxVersion: 0, read: readStreamsGroupTopologyDescriptionUpdateRequest, write: writeStreamsGroupTopologyDescriptionUpdateRequest } as MessageCodec],
+  ['StreamsGroupTopologyDescriptionUpdateResponse', { minVersion: 0, maxVersion: 0, read: readStreamsGroupTopologyDescriptionUpdateResponse, write: writeStreamsGroupTopologyDescriptionUpdateResponse } as MessageCodec],
   ['SyncGroupRequest', { minVersion: 0, maxVersion: 5, read: readSyncGroupRequest, write: writeSyncGroupRequest } as MessageCodec],
   ['SyncGroupResponse', { minVersion: 0, maxVersion: 5, read: readSyncGroupResponse, write: writeSyncGroupResponse } as MessageCodec],
   ['TransactionLogKey', { minVersion: 0, maxVersion: 0, read: readTransactionLogKey, write: writeTransactionLogKey } as MessageCodec],
   ['TransactionLogValue', { minVersion: 0, maxVersion: 1, read: readTransactionLogValue, write: writeTransactionLogValue } as MessageCodec],
-  ['TxnOffsetCommitRequest', { minVersion: 0, maxVersion: 5, read: readTxnOffsetCommitRequest, write: writeTxnOffsetCommitRequest } as MessageCodec],
-  ['TxnOffsetCommitResponse', { minVersion: 0, maxVersion: 5, read: readTxnOffsetCommitResponse, write: writeTxnOffsetCommitResponse } as MessageCodec],
+  ['TxnOffsetCommitRequest', { minVersion: 0, maxVersion: 6, read: readTxnOffsetCommitRequest, write: writeTxnOffsetCommitRequest } as MessageCodec],
+  ['TxnOffsetCommitResponse', { minVersion: 0, maxVersion: 6, read: readTxnOffsetCommitResponse, write: writeTxnOffsetCommitResponse } as MessageCodec],
   ['UnregisterBrokerRequest', { minVersion: 0, maxVersion: 0, read: readUnregisterBrokerRequest, write: writeUnregisterBrokerRequest } as MessageCodec],
   ['UnregisterBrokerResponse', { minVersion: 0, maxVersion: 0, read: readUnregisterBrokerResponse, write: writeUnregisterBrokerResponse } as MessageCodec],
+  ['UnregisterControllerRequest', { minVersion: 0, maxVersion: 0, read: readUnregisterControllerRequest, write: writeUnregisterControllerRequest } as MessageCodec],
+  ['UnregisterControllerResponse', { minVersion: 0, maxVersion: 0, read: readUnregisterControllerResponse, write: writeUnregisterControllerResponse } as MessageCodec],
   ['UpdateFeaturesRequest', { minVersion: 0, maxVersion: 2, read: readUpdateFeaturesRequest, write: writeUpdateFeaturesRequest } as MessageCodec],
   ['UpdateFeaturesResponse', { minVersion: 0, maxVersion: 2, read: readUpdateFeaturesResponse, write: writeUpdateFeaturesResponse } as MessageCodec],
   ['UpdateRaftVoterRequest', { minVersion: 0, maxVersion: 0, read: readUpdateRaftVoterRequest, write: writeUpdateRaftVoterRequest } as MessageCodec],

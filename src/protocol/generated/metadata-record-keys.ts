@@ -27,6 +27,7 @@ export const MetadataRecordKey = {
   RemoveDelegationTokenRecord: 26,
   RegisterControllerRecord: 27,
   ClearElrRecord: 28,
+  UnregisterControllerRecord: 29,
 } as const;
 export type MetadataRecordKey = (typeof MetadataRecordKey)[keyof typeof MetadataRecordKey];
 
@@ -58,4 +59,5 @@ export const MetadataRecordMaxVersion = {
   RemoveDelegationTokenRecord: 0,
   RegisterControllerRecord: 0,
   ClearElrRecord: 0,
+  UnregisterControllerRecord: 0,
 } as const;

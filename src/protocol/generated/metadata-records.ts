@@ -206,6 +206,10 @@ export type ClearElrRecord = {
   topicName: string;
 };
 
+export type UnregisterControllerRecord = {
+  controllerId: number;
+};
+
 function readRegisterBrokerRecordBrokerEndpoint(r: WireReader): RegisterBrokerRecordBrokerEndpoint {
   const name = r.compactString();
   const host = r.compactString();
@@ -992,5 +996,16 @@ export function readClearElrRecord(r: WireReader, _version: number): ClearElrRec
 
 export function writeClearElrRecord(w: WireWriter, m: ClearElrRecord, _version: number): void {
   w.compactString(m.topicName);
+  w.unsignedVarint(0);
+}
+
+export function readUnregisterControllerRecord(r: WireReader, _version: number): UnregisterControllerRecord {
+  const controllerId = r.int32();
+  r.skipTaggedFields();
+  return { controllerId };
+}
+
+export function writeUnregisterControllerRecord(w: WireWriter, m: UnregisterControllerRecord, _version: number): void {
+  w.int32(m.controllerId);
   w.unsignedVarint(0);
 }

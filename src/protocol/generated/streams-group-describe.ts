@@ -6,6 +6,7 @@ import type { WireWriter } from '../wire-writer.ts';
 export type StreamsGroupDescribeRequest = {
   groupIds: string[];
   includeAuthorizedOperations: boolean;
+  includeTopologyDescription: boolean;
 };
 
 export type StreamsGroupDescribeResponse = {
@@ -23,6 +24,33 @@ export type StreamsGroupDescribeResponseDescribedGroup = {
   topology: StreamsGroupDescribeResponseTopology | null;
   members: StreamsGroupDescribeResponseMember[];
   authorizedOperations: number;
+  topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null;
+  topologyDescriptionStatus: number;
+  assignorName: string | null;
+};
+
+export type StreamsGroupDescribeResponseTopologyDescription = {
+  subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[];
+  globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[];
+};
+
+export type StreamsGroupDescribeResponseTopologyDescriptionGlobalStore = {
+  source: StreamsGroupDescribeResponseTopologyDescriptionNode;
+  processor: StreamsGroupDescribeResponseTopologyDescriptionNode;
+};
+
+export type StreamsGroupDescribeResponseTopologyDescriptionSubtopology = {
+  subtopologyId: string;
+  nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[];
+};
+
+export type StreamsGroupDescribeResponseTopologyDescriptionNode = {
+  name: string;
+  nodeType: number;
+  sourceTopics: string[];
+  sinkTopic: string | null;
+  stores: string[];
+  successors: string[];
 };
 
 export type StreamsGroupDescribeResponseMember = {
@@ -90,17 +118,19 @@ export type StreamsGroupDescribeResponseKeyValue = {
   value: string;
 };
 
-export function readStreamsGroupDescribeRequest(r: WireReader, _version: number): StreamsGroupDescribeRequest {
+export function readStreamsGroupDescribeRequest(r: WireReader, version: number): StreamsGroupDescribeRequest {
   const groupIds: string[] = r.compactStringArray(r.compactArrayCount(1, 8));
   const includeAuthorizedOperations = r.bool();
+  const includeTopologyDescription = version >= 1 ? r.bool() : false;
   r.skipTaggedFields();
-  return { groupIds, includeAuthorizedOperations };
+  return { groupIds, includeAuthorizedOperations, includeTopologyDescription };
 }
 
-export function writeStreamsGroupDescribeRequest(w: WireWriter, m: StreamsGroupDescribeRequest, _version: number): void {
+export function writeStreamsGroupDescribeRequest(w: WireWriter, m: StreamsGroupDescribeRequest, version: number): void {
   w.compactArrayCount(m.groupIds.length);
   w.compactStringArray(m.groupIds);
   w.bool(m.includeAuthorizedOperations);
+  if (version >= 1) w.bool(m.includeTopologyDescription);
   w.unsignedVarint(0);
 }
 
@@ -246,7 +276,57 @@ function readStreamsGroupDescribeResponseMemberArray(r: WireReader, count: numbe
   return items;
 }
 
-function readStreamsGroupDescribeResponseDescribedGroup(r: WireReader): StreamsGroupDescribeResponseDescribedGroup {
+function readStreamsGroupDescribeResponseTopologyDescriptionNode(r: WireReader): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  const name = r.compactString();
+  const nodeType = r.int8();
+  const sourceTopics: string[] = r.compactStringArray(r.compactArrayCount(1, 8));
+  const sinkTopic = r.compactNullableString();
+  const stores: string[] = r.compactStringArray(r.compactArrayCount(1, 8));
+  const successors: string[] = r.compactStringArray(r.compactArrayCount(1, 8));
+  r.skipTaggedFields();
+  return { name, nodeType, sourceTopics, sinkTopic, stores, successors };
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionNodeArray(r: WireReader, count: number): StreamsGroupDescribeResponseTopologyDescriptionNode[] {
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionNode>(count);
+  for (let i = 0; i < count; i++) items[i] = readStreamsGroupDescribeResponseTopologyDescriptionNode(r);
+  return items;
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(r: WireReader): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  const subtopologyId = r.compactString();
+  const nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[] = readStreamsGroupDescribeResponseTopologyDescriptionNodeArray(r, r.compactArrayCount(7, 80));
+  r.skipTaggedFields();
+  return { subtopologyId, nodes };
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(r: WireReader, count: number): StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] {
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionSubtopology>(count);
+  for (let i = 0; i < count; i++) items[i] = readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(r);
+  return items;
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(r: WireReader): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  const source: StreamsGroupDescribeResponseTopologyDescriptionNode = readStreamsGroupDescribeResponseTopologyDescriptionNode(r);
+  const processor: StreamsGroupDescribeResponseTopologyDescriptionNode = readStreamsGroupDescribeResponseTopologyDescriptionNode(r);
+  r.skipTaggedFields();
+  return { source, processor };
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(r: WireReader, count: number): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] {
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore>(count);
+  for (let i = 0; i < count; i++) items[i] = readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(r);
+  return items;
+}
+
+function readStreamsGroupDescribeResponseTopologyDescription(r: WireReader): StreamsGroupDescribeResponseTopologyDescription {
+  const subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] = readStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(r, r.compactArrayCount(3, 48));
+  const globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] = readStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(r, r.compactArrayCount(15, 192));
+  r.skipTaggedFields();
+  return { subtopologies, globalStores };
+}
+
+function readStreamsGroupDescribeResponseDescribedGroup(r: WireReader, version: number): StreamsGroupDescribeResponseDescribedGroup {
   const errorCode = r.int16();
   const errorMessage = r.compactNullableString();
   const groupId = r.compactString();
@@ -256,6 +336,9 @@ function readStreamsGroupDescribeResponseDescribedGroup(r: WireReader): StreamsG
   const topology: StreamsGroupDescribeResponseTopology | null = r.structIsPresent() ? readStreamsGroupDescribeResponseTopology(r) : null;
   const members: StreamsGroupDescribeResponseMember[] = readStreamsGroupDescribeResponseMemberArray(r, r.compactArrayCount(28, 288));
   const authorizedOperations = r.int32();
+  const topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null = version >= 1 ? (r.structIsPresent() ? readStreamsGroupDescribeResponseTopologyDescription(r) : null) : null;
+  const topologyDescriptionStatus = version >= 1 ? r.int8() : 0;
+  const assignorName = version >= 1 ? r.compactNullableString() : null;
   r.skipTaggedFields();
   return {
     errorCode,
@@ -267,20 +350,23 @@ function readStreamsGroupDescribeResponseDescribedGroup(r: WireReader): StreamsG
     topology,
     members,
     authorizedOperations,
+    topologyDescription,
+    topologyDescriptionStatus,
+    assignorName,
   };
 }
 
-function readStreamsGroupDescribeResponseDescribedGroupArray(r: WireReader, count: number): StreamsGroupDescribeResponseDescribedGroup[] {
+function readStreamsGroupDescribeResponseDescribedGroupArray(r: WireReader, version: number, count: number): StreamsGroupDescribeResponseDescribedGroup[] {
   const items = new Array<StreamsGroupDescribeResponseDescribedGroup>(count);
-  for (let i = 0; i < count; i++) items[i] = readStreamsGroupDescribeResponseDescribedGroup(r);
+  for (let i = 0; i < count; i++) items[i] = readStreamsGroupDescribeResponseDescribedGroup(r, version);
   return items;
 }
 
-export function readStreamsGroupDescribeResponse(r: WireReader, _version: number): StreamsGroupDescribeResponse {
+export function readStreamsGroupDescribeResponse(r: WireReader, version: number): StreamsGroupDescribeResponse {
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const throttleTimeMs = r.int32();
-  const groups: StreamsGroupDescribeResponseDescribedGroup[] = readStreamsGroupDescribeResponseDescribedGroupArray(r, r.compactArrayCount(20, 144));
+  const groups: StreamsGroupDescribeResponseDescribedGroup[] = readStreamsGroupDescribeResponseDescribedGroupArray(r, version, r.compactArrayCount(20, 208));
   r.skipTaggedFields();
   return { throttleTimeMs, groups };
 }
@@ -375,7 +461,41 @@ function writeStreamsGroupDescribeResponseMember(w: WireWriter, m: StreamsGroupD
   w.unsignedVarint(0);
 }
 
-function writeStreamsGroupDescribeResponseDescribedGroup(w: WireWriter, m: StreamsGroupDescribeResponseDescribedGroup): void {
+function writeStreamsGroupDescribeResponseTopologyDescriptionNode(w: WireWriter, m: StreamsGroupDescribeResponseTopologyDescriptionNode): void {
+  w.compactString(m.name);
+  w.int8(m.nodeType);
+  w.compactArrayCount(m.sourceTopics.length);
+  w.compactStringArray(m.sourceTopics);
+  w.compactNullableString(m.sinkTopic);
+  w.compactArrayCount(m.stores.length);
+  w.compactStringArray(m.stores);
+  w.compactArrayCount(m.successors.length);
+  w.compactStringArray(m.successors);
+  w.unsignedVarint(0);
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(w: WireWriter, m: StreamsGroupDescribeResponseTopologyDescriptionSubtopology): void {
+  w.compactString(m.subtopologyId);
+  w.compactArrayCount(m.nodes.length);
+  for (let i = 0; i < m.nodes.length; i++) writeStreamsGroupDescribeResponseTopologyDescriptionNode(w, m.nodes[i]!);
+  w.unsignedVarint(0);
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(w: WireWriter, m: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore): void {
+  writeStreamsGroupDescribeResponseTopologyDescriptionNode(w, m.source);
+  writeStreamsGroupDescribeResponseTopologyDescriptionNode(w, m.processor);
+  w.unsignedVarint(0);
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescription(w: WireWriter, m: StreamsGroupDescribeResponseTopologyDescription): void {
+  w.compactArrayCount(m.subtopologies.length);
+  for (let i = 0; i < m.subtopologies.length; i++) writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(w, m.subtopologies[i]!);
+  w.compactArrayCount(m.globalStores.length);
+  for (let i = 0; i < m.globalStores.length; i++) writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(w, m.globalStores[i]!);
+  w.unsignedVarint(0);
+}
+
+function writeStreamsGroupDescribeResponseDescribedGroup(w: WireWriter, m: StreamsGroupDescribeResponseDescribedGroup, version: number): void {
   w.int16(m.errorCode);
   w.compactNullableString(m.errorMessage);
   w.compactString(m.groupId);
@@ -387,13 +507,19 @@ function writeStreamsGroupDescribeResponseDescribedGroup(w: WireWriter, m: Strea
   w.compactArrayCount(m.members.length);
   for (let i = 0; i < m.members.length; i++) writeStreamsGroupDescribeResponseMember(w, m.members[i]!);
   w.int32(m.authorizedOperations);
+  if (version >= 1) {
+    w.structIsPresent(m.topologyDescription !== null);
+    if (m.topologyDescription !== null) writeStreamsGroupDescribeResponseTopologyDescription(w, m.topologyDescription);
+  }
+  if (version >= 1) w.int8(m.topologyDescriptionStatus);
+  if (version >= 1) w.compactNullableString(m.assignorName);
   w.unsignedVarint(0);
 }
 
-export function writeStreamsGroupDescribeResponse(w: WireWriter, m: StreamsGroupDescribeResponse, _version: number): void {
+export function writeStreamsGroupDescribeResponse(w: WireWriter, m: StreamsGroupDescribeResponse, version: number): void {
   w.int32(m.throttleTimeMs);
   w.compactArrayCount(m.groups.length);
-  for (let i = 0; i < m.groups.length; i++) writeStreamsGroupDescribeResponseDescribedGroup(w, m.groups[i]!);
+  for (let i = 0; i < m.groups.length; i++) writeStreamsGroupDescribeResponseDescribedGroup(w, m.groups[i]!, version);
   w.unsignedVarint(0);
 }
 

@@ -79,12 +79,14 @@ export type StreamsGroupHeartbeatResponse = {
   memberId: string;
   memberEpoch: number;
   heartbeatIntervalMs: number;
-  acceptableRecoveryLag: number;
+  acceptableRecoveryLagLegacy: number;
   taskOffsetIntervalMs: number;
+  acceptableRecoveryLag: number;
   status: StreamsGroupHeartbeatResponseStatus[] | null;
   activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
   standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
   warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
+  topologyDescriptionRequired: boolean;
   endpointInformationEpoch: number;
   partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null;
 };
@@ -440,7 +442,7 @@ function readStreamsGroupHeartbeatResponseEndpointToPartitionsArray(r: WireReade
   return items;
 }
 
-export function readStreamsGroupHeartbeatResponse(r: WireReader, _version: number): StreamsGroupHeartbeatResponse {
+export function readStreamsGroupHeartbeatResponse(r: WireReader, version: number): StreamsGroupHeartbeatResponse {
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const throttleTimeMs = r.int32();
@@ -449,8 +451,9 @@ export function readStreamsGroupHeartbeatResponse(r: WireReader, _version: numbe
   const memberId = r.compactString();
   const memberEpoch = r.int32();
   const heartbeatIntervalMs = r.int32();
-  const acceptableRecoveryLag = r.int32();
+  const acceptableRecoveryLagLegacy = version <= 0 ? r.int32() : 0;
   const taskOffsetIntervalMs = r.int32();
+  const acceptableRecoveryLag = version >= 1 ? r.int64() : -1;
   const statusCount = r.compactNullableArrayCount(1, 48);
   const status = statusCount < 0 ? null : readStreamsGroupHeartbeatResponseStatusArray(r, statusCount);
   const activeTasksCount = r.compactNullableArrayCount(1, 48);
@@ -459,6 +462,7 @@ export function readStreamsGroupHeartbeatResponse(r: WireReader, _version: numbe
   const standbyTasks = standbyTasksCount < 0 ? null : readStreamsGroupHeartbeatResponseTaskIdsArray(r, standbyTasksCount);
   const warmupTasksCount = r.compactNullableArrayCount(1, 48);
   const warmupTasks = warmupTasksCount < 0 ? null : readStreamsGroupHeartbeatResponseTaskIdsArray(r, warmupTasksCount);
+  const topologyDescriptionRequired = version >= 1 ? r.bool() : false;
   const endpointInformationEpoch = r.int32();
   const partitionsByUserEndpointCount = r.compactNullableArrayCount(1, 96);
   const partitionsByUserEndpoint = partitionsByUserEndpointCount < 0 ? null : readStreamsGroupHeartbeatResponseEndpointToPartitionsArray(r, partitionsByUserEndpointCount);
@@ -470,12 +474,14 @@ export function readStreamsGroupHeartbeatResponse(r: WireReader, _version: numbe
     memberId,
     memberEpoch,
     heartbeatIntervalMs,
-    acceptableRecoveryLag,
+    acceptableRecoveryLagLegacy,
     taskOffsetIntervalMs,
+    acceptableRecoveryLag,
     status,
     activeTasks,
     standbyTasks,
     warmupTasks,
+    topologyDescriptionRequired,
     endpointInformationEpoch,
     partitionsByUserEndpoint,
   };
@@ -516,15 +522,16 @@ function writeStreamsGroupHeartbeatResponseEndpointToPartitions(w: WireWriter, m
   w.unsignedVarint(0);
 }
 
-export function writeStreamsGroupHeartbeatResponse(w: WireWriter, m: StreamsGroupHeartbeatResponse, _version: number): void {
+export function writeStreamsGroupHeartbeatResponse(w: WireWriter, m: StreamsGroupHeartbeatResponse, version: number): void {
   w.int32(m.throttleTimeMs);
   w.int16(m.errorCode);
   w.compactNullableString(m.errorMessage);
   w.compactString(m.memberId);
   w.int32(m.memberEpoch);
   w.int32(m.heartbeatIntervalMs);
-  w.int32(m.acceptableRecoveryLag);
+  if (version <= 0) w.int32(m.acceptableRecoveryLagLegacy);
   w.int32(m.taskOffsetIntervalMs);
+  if (version >= 1) w.int64(m.acceptableRecoveryLag);
   w.compactArrayCount(m.status === null ? -1 : m.status.length);
   if (m.status !== null) {
     for (let i = 0; i < m.status.length; i++) writeStreamsGroupHeartbeatResponseStatus(w, m.status[i]!);
@@ -541,6 +548,7 @@ export function writeStreamsGroupHeartbeatResponse(w: WireWriter, m: StreamsGrou
   if (m.warmupTasks !== null) {
     for (let i = 0; i < m.warmupTasks.length; i++) writeStreamsGroupHeartbeatResponseTaskIds(w, m.warmupTasks[i]!);
   }
+  if (version >= 1) w.bool(m.topologyDescriptionRequired);
   w.int32(m.endpointInformationEpoch);
   w.compactArrayCount(m.partitionsByUserEndpoint === null ? -1 : m.partitionsByUserEndpoint.length);
   if (m.partitionsByUserEndpoint !== null) {

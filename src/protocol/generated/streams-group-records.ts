@@ -11,6 +11,8 @@ export type StreamsGroupMetadataValue = {
   metadataHash: number;
   validatedTopologyEpoch: number;
   lastAssignmentConfigs: StreamsGroupMetadataValueLastAssignmentConfig[] | null;
+  storedDescriptionTopologyEpoch: number;
+  failedDescriptionTopologyEpoch: number;
 };
 
 export type StreamsGroupMetadataValueLastAssignmentConfig = {
@@ -157,6 +159,8 @@ export function readStreamsGroupMetadataValue(r: WireReader, _version: number): 
   const metadataHash = r.int64();
   let validatedTopologyEpoch: number = -1;
   let lastAssignmentConfigs: StreamsGroupMetadataValueLastAssignmentConfig[] | null = [];
+  let storedDescriptionTopologyEpoch: number = -1;
+  let failedDescriptionTopologyEpoch: number = -1;
   for (let left = r.taggedFieldCount(); left > 0; left--) {
     const tag = r.unsignedVarint();
     const end = r.taggedFieldEnd();
@@ -165,10 +169,21 @@ export function readStreamsGroupMetadataValue(r: WireReader, _version: number): 
     } else if (tag === 1) {
       const count = r.compactNullableArrayCount(1, 48);
       lastAssignmentConfigs = count < 0 ? null : readStreamsGroupMetadataValueLastAssignmentConfigArray(r, count);
+    } else if (tag === 2) {
+      storedDescriptionTopologyEpoch = r.int32();
+    } else if (tag === 3) {
+      failedDescriptionTopologyEpoch = r.int32();
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }
-  return { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs };
+  return {
+    epoch,
+    metadataHash,
+    validatedTopologyEpoch,
+    lastAssignmentConfigs,
+    storedDescriptionTopologyEpoch,
+    failedDescriptionTopologyEpoch,
+  };
 }
 
 function writeStreamsGroupMetadataValueLastAssignmentConfig(w: WireWriter, m: StreamsGroupMetadataValueLastAssignmentConfig): void {
@@ -182,7 +197,9 @@ export function writeStreamsGroupMetadataValue(w: WireWriter, m: StreamsGroupMet
   w.int64(m.metadataHash);
   const hasValidatedTopologyEpoch = m.validatedTopologyEpoch !== -1;
   const hasLastAssignmentConfigs = m.lastAssignmentConfigs === null || m.lastAssignmentConfigs.length > 0;
-  w.unsignedVarint((hasValidatedTopologyEpoch ? 1 : 0) + (hasLastAssignmentConfigs ? 1 : 0));
+  const hasStoredDescriptionTopologyEpoch = m.storedDescriptionTopologyEpoch !== -1;
+  const hasFailedDescriptionTopologyEpoch = m.failedDescriptionTopologyEpoch !== -1;
+  w.unsignedVarint((hasValidatedTopologyEpoch ? 1 : 0) + (hasLastAssignmentConfigs ? 1 : 0) + (hasStoredDescriptionTopologyEpoch ? 1 : 0) + (hasFailedDescriptionTopologyEpoch ? 1 : 0));
   if (hasValidatedTopologyEpoch) {
     const at = w.beginTaggedField(0);
     w.int32(m.validatedTopologyEpoch);
@@ -194,6 +211,16 @@ export function writeStreamsGroupMetadataValue(w: WireWriter, m: StreamsGroupMet
     if (m.lastAssignmentConfigs !== null) {
       for (let i = 0; i < m.lastAssignmentConfigs.length; i++) writeStreamsGroupMetadataValueLastAssignmentConfig(w, m.lastAssignmentConfigs[i]!);
     }
+    w.endTaggedField(at);
+  }
+  if (hasStoredDescriptionTopologyEpoch) {
+    const at = w.beginTaggedField(2);
+    w.int32(m.storedDescriptionTopologyEpoch);
+    w.endTaggedField(at);
+  }
+  if (hasFailedDescriptionTopologyEpoch) {
+    const at = w.beginTaggedField(3);
+    w.int32(m.failedDescriptionTopologyEpoch);
     w.endTaggedField(at);
   }
 }

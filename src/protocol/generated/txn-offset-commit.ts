@@ -1,5 +1,6 @@
 // Generated from ../schema/txn-offset-commit.schema by ../generator, do not edit.
 import type { Api } from '../api.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -8,7 +9,7 @@ export type TxnOffsetCommitRequest = {
   groupId: string;
   producerId: number;
   producerEpoch: number;
-  generationId: number;
+  generationIdOrMemberEpoch: number;
   memberId: string;
   groupInstanceId: string | null;
   topics: TxnOffsetCommitRequestTopic[];
@@ -16,6 +17,7 @@ export type TxnOffsetCommitRequest = {
 
 export type TxnOffsetCommitRequestTopic = {
   name: string;
+  topicId: string;
   partitions: TxnOffsetCommitRequestPartition[];
 };
 
@@ -33,6 +35,7 @@ export type TxnOffsetCommitResponse = {
 
 export type TxnOffsetCommitResponseTopic = {
   name: string;
+  topicId: string;
   partitions: TxnOffsetCommitResponsePartition[];
 };
 
@@ -59,10 +62,11 @@ function readTxnOffsetCommitRequestPartitionArray(r: WireReader, version: number
 
 function readTxnOffsetCommitRequestTopic(r: WireReader, version: number): TxnOffsetCommitRequestTopic {
   const flexible = version >= 3;
-  const name = flexible ? r.compactString() : r.string();
+  const name = version <= 5 ? (flexible ? r.compactString() : r.string()) : '';
+  const topicId = version >= 6 ? r.uuid() : ZERO_UUID;
   const partitions: TxnOffsetCommitRequestPartition[] = readTxnOffsetCommitRequestPartitionArray(r, version, flexible ? r.compactArrayCount(14, 80) : r.arrayCount(14, 80));
   if (flexible) r.skipTaggedFields();
-  return { name, partitions };
+  return { name, topicId, partitions };
 }
 
 function readTxnOffsetCommitRequestTopicArray(r: WireReader, version: number, count: number): TxnOffsetCommitRequestTopic[] {
@@ -77,17 +81,17 @@ export function readTxnOffsetCommitRequest(r: WireReader, version: number): TxnO
   const groupId = flexible ? r.compactString() : r.string();
   const producerId = r.int64();
   const producerEpoch = r.int16();
-  const generationId = version >= 3 ? r.int32() : -1;
+  const generationIdOrMemberEpoch = version >= 3 ? r.int32() : -1;
   const memberId = version >= 3 ? r.compactString() : '';
   const groupInstanceId = version >= 3 ? r.compactNullableString() : null;
-  const topics: TxnOffsetCommitRequestTopic[] = readTxnOffsetCommitRequestTopicArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
+  const topics: TxnOffsetCommitRequestTopic[] = readTxnOffsetCommitRequestTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
   if (flexible) r.skipTaggedFields();
   return {
     transactionalId,
     groupId,
     producerId,
     producerEpoch,
-    generationId,
+    generationIdOrMemberEpoch,
     memberId,
     groupInstanceId,
     topics,
@@ -106,8 +110,11 @@ function writeTxnOffsetCommitRequestPartition(w: WireWriter, m: TxnOffsetCommitR
 
 function writeTxnOffsetCommitRequestTopic(w: WireWriter, m: TxnOffsetCommitRequestTopic, version: number): void {
   const flexible = version >= 3;
-  if (flexible) w.compactString(m.name);
-  else w.string(m.name);
+  if (version <= 5) {
+    if (flexible) w.compactString(m.name);
+    else w.string(m.name);
+  }
+  if (version >= 6) w.uuid(m.topicId);
   if (flexible) w.compactArrayCount(m.partitions.length);
   else w.arrayCount(m.partitions.length);
   for (let i = 0; i < m.partitions.length; i++) writeTxnOffsetCommitRequestPartition(w, m.partitions[i]!, version);
@@ -122,7 +129,7 @@ export function writeTxnOffsetCommitRequest(w: WireWriter, m: TxnOffsetCommitReq
   else w.string(m.groupId);
   w.int64(m.producerId);
   w.int16(m.producerEpoch);
-  if (version >= 3) w.int32(m.generationId);
+  if (version >= 3) w.int32(m.generationIdOrMemberEpoch);
   if (version >= 3) w.compactString(m.memberId);
   if (version >= 3) w.compactNullableString(m.groupInstanceId);
   if (flexible) w.compactArrayCount(m.topics.length);
@@ -147,10 +154,11 @@ function readTxnOffsetCommitResponsePartitionArray(r: WireReader, version: numbe
 
 function readTxnOffsetCommitResponseTopic(r: WireReader, version: number): TxnOffsetCommitResponseTopic {
   const flexible = version >= 3;
-  const name = flexible ? r.compactString() : r.string();
+  const name = version <= 5 ? (flexible ? r.compactString() : r.string()) : '';
+  const topicId = version >= 6 ? r.uuid() : ZERO_UUID;
   const partitions: TxnOffsetCommitResponsePartition[] = readTxnOffsetCommitResponsePartitionArray(r, version, flexible ? r.compactArrayCount(6, 48) : r.arrayCount(6, 48));
   if (flexible) r.skipTaggedFields();
-  return { name, partitions };
+  return { name, topicId, partitions };
 }
 
 function readTxnOffsetCommitResponseTopicArray(r: WireReader, version: number, count: number): TxnOffsetCommitResponseTopic[] {
@@ -164,7 +172,7 @@ export function readTxnOffsetCommitResponse(r: WireReader, version: number): Txn
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 3;
   const throttleTimeMs = r.int32();
-  const topics: TxnOffsetCommitResponseTopic[] = readTxnOffsetCommitResponseTopicArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
+  const topics: TxnOffsetCommitResponseTopic[] = readTxnOffsetCommitResponseTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
   if (flexible) r.skipTaggedFields();
   return { throttleTimeMs, topics };
 }
@@ -178,8 +186,11 @@ function writeTxnOffsetCommitResponsePartition(w: WireWriter, m: TxnOffsetCommit
 
 function writeTxnOffsetCommitResponseTopic(w: WireWriter, m: TxnOffsetCommitResponseTopic, version: number): void {
   const flexible = version >= 3;
-  if (flexible) w.compactString(m.name);
-  else w.string(m.name);
+  if (version <= 5) {
+    if (flexible) w.compactString(m.name);
+    else w.string(m.name);
+  }
+  if (version >= 6) w.uuid(m.topicId);
   if (flexible) w.compactArrayCount(m.partitions.length);
   else w.arrayCount(m.partitions.length);
   for (let i = 0; i < m.partitions.length; i++) writeTxnOffsetCommitResponsePartition(w, m.partitions[i]!, version);
@@ -196,11 +207,11 @@ export function writeTxnOffsetCommitResponse(w: WireWriter, m: TxnOffsetCommitRe
 }
 
 export const txnOffsetCommitApi: Api<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = {
-  key: 28, name: 'TxnOffsetCommit', minVersion: 0, maxVersion: 5,
+  key: 28, name: 'TxnOffsetCommit', minVersion: 0, maxVersion: 6,
   read: readTxnOffsetCommitRequest, write: writeTxnOffsetCommitResponse,
 };
 
 export const txnOffsetCommit: Api<TxnOffsetCommitResponse, TxnOffsetCommitRequest> = {
-  key: 28, name: 'TxnOffsetCommit', minVersion: 0, maxVersion: 5,
+  key: 28, name: 'TxnOffsetCommit', minVersion: 0, maxVersion: 6,
   read: readTxnOffsetCommitResponse, write: writeTxnOffsetCommitRequest,
 };

@@ -79,7 +79,8 @@ const GENERATED =
 
 const aboutOtherSets = (version: string): string => `# Topic and group configs
 
-These are Apache Kafka ${version}'s configs of topics, groups and client metrics. \`odradek configs alter\` changes them at run time.
+These are Apache Kafka ${version}'s configs of topics, groups and client metrics.
+\`odradek configs alter\` changes them at run time.
 [Configs](configs.md) explains the effects, and has the configs of brokers and Odradek's own.
 
 ${GENERATED}
@@ -87,8 +88,8 @@ ${GENERATED}
 
 const about = (version: string): string => `# Configs
 
-This page lists every broker config of Apache Kafka ${version} and how Odradek handles a non-default value. Most configs are applied.
-[Topics, groups and client metrics](topic-configs.md) have their own page.
+This page lists every broker config of Apache Kafka ${version} and how Odradek handles a non-default value.
+Most configs are applied. [Topics, groups and client metrics](topic-configs.md) have their own page.
 An **ignored** config causes one warning at startup, with the reason. A **refused** config fails startup, because ignoring it
 would weaken security.
 [Configuration](../operating/configuration.md) explains how to set configs, and lists the defaults that differ on a single node,

@@ -43,7 +43,7 @@ describe('metadata metrics', () => {
     const lagMs = metadata('last-applied-record-lag-ms')!;
     expect(metadata('last-applied-record-timestamp')).toBe(sim.clock.wallMs - lagMs);
     expect(find(sim, 'MetadataLoader', 'FinalizedLevel', 'kraftVersion')).toBe(1);
-    expect(find(sim, 'MetadataLoader', 'FinalizedLevel', 'metadataVersion')).toBe(30);
+    expect(find(sim, 'MetadataLoader', 'FinalizedLevel', 'metadataVersion')).toBe(33);
   });
 
   it('metadata metrics count invalid configs as apply errors', () => {

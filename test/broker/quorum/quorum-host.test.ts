@@ -241,7 +241,7 @@ describe('a single-voter quorum', () => {
     // LeaderChange, KRaftVersion and Voters, then six feature levels.
     expect(node.voterSet).toMatchObject({ kraftVersion: 1, offset: 2 });
     expect(node.loader.image.metadataOffset).toBe(8);
-    expect(node.loader.image.features.get('metadata.version')).toBe(30);
+    expect(node.loader.image.features.get('metadata.version')).toBe(33);
     expect(node.quorum.committedEndOffset).toBe(9);
   });
 

@@ -140,7 +140,7 @@ describe('snapshots written by Apache Kafka', () => {
 describe('bootstrap.checkpoint', () => {
   it('bootstrap.checkpoint matches the one from kafka-storage, except for timestamps', () => {
     const theirs = fixture('bootstrap.checkpoint');
-    const ours = encodeBootstrapCheckpoint(bootstrapRecords(), 1_795_209_373_474);
+    const ours = encodeBootstrapCheckpoint(bootstrapRecords(30), 1_795_209_373_474);
     expect(ours.length).toBe(theirs.length);
     // The storage tool takes the timestamp of the header batch first.
     expect(ours.subarray(0, 83)).toEqual(theirs.subarray(0, 83));

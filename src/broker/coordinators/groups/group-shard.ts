@@ -208,7 +208,11 @@ export function groupErrorResponse(command: GroupRequest, errorCode: ErrorCode):
     case 'listGroups':
       return { throttleTimeMs: 0, errorCode, groups: [] };
     case 'deleteGroups': {
-      const results = command.groupIds.map((groupId) => ({ groupId, errorCode }));
+      const results = command.groupIds.map((groupId) => ({
+        groupId,
+        errorCode,
+        errorMessage: null,
+      }));
       return { response: { throttleTimeMs: 0, results }, toDelete: [] };
     }
     case 'streamsHeartbeat':

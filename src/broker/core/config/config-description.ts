@@ -220,13 +220,18 @@ export function describeGroupConfigs(
   for (const definition of configDefinitions('group').values()) {
     const { name } = definition;
     if (!isWanted(names, name)) continue;
-    const brokerName = `group.${name}`;
+    const isAssignor = name === 'streams.assignor.name';
+    const brokerName = isAssignor ? 'group.streams.assignors' : `group.${name}`;
+    const own = overrides.get(name);
+    // An internal config is listed only if the group or the broker sets it.
+    if (definition.internal && own === undefined && !broker.isSet(brokerName)) continue;
     const hasBrokerConfig = configDefinitions('broker').has(brokerName);
     const synonyms: ConfigSynonym[] = hasBrokerConfig
       ? brokerSynonyms(broker, brokerName)
       : [{ name, value: definition.defaultValue, source: ConfigSource.DEFAULT_CONFIG }];
-    const own = overrides.get(name);
-    const inherited = hasBrokerConfig ? broker.text(brokerName) : definition.defaultValue;
+    const ofBroker = hasBrokerConfig ? broker.text(brokerName) : definition.defaultValue;
+    // The first of the broker's assignors is the default.
+    const inherited = isAssignor ? ofBroker!.split(',')[0]! : ofBroker;
     const value = own === undefined ? inherited : textOf(definition, own);
     if (own !== undefined) synonyms.unshift({ name, value, source: ConfigSource.GROUP_CONFIG });
     described.push(describe(name, definition, value, false, synonyms));

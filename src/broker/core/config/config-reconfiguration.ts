@@ -18,6 +18,8 @@ export function reconfigurationError(now: KafkaConfig, next: KafkaConfig): strin
     firstError(POOL_THREADS, (name) => threadCountError(name, now.int(name), next.int(name))) ??
     localRetentionError(now, next, 'ms', next.logRetentionMs) ??
     localRetentionError(now, next, 'bytes', next.long('log.retention.bytes')) ??
+    copyLagError(now, next, 'ms', next.logRetentionMs) ??
+    copyLagError(now, next, 'bytes', next.long('log.retention.bytes')) ??
     remoteLogError(now, next) ??
     cleanerThreadsError(now.int(CLEANER_THREADS), next.int(CLEANER_THREADS))
   );
@@ -133,6 +135,27 @@ function localRetentionError(
     return `${start} Value must not be -1 as ${whole} value is set as ${retention}.`;
   if (local <= retention) return null;
   return `${start} Value must not be more than ${whole} property value: ${retention}`;
+}
+
+/**
+ * Returns an error message if the change makes `log.remote.copy.lag.<unit>` exceed the local retention, which defaults
+ * to `retention`. Otherwise returns null (DynamicLogConfig).
+ */
+function copyLagError(
+  now: KafkaConfig,
+  next: KafkaConfig,
+  unit: 'ms' | 'bytes',
+  retention: number,
+): string | null {
+  const name = `log.remote.copy.lag.${unit}`;
+  const local = `log.local.retention.${unit}`;
+  const isChanged = [name, local, `log.retention.${unit}`].some(
+    (it) => now.text(it) !== next.text(it),
+  );
+  const effective = next.long(local) === -2 ? retention : next.long(local);
+  if (!isChanged || effective < 0 || next.long(name) <= effective) return null;
+  const start = `Invalid value ${next.text(name)} for configuration ${name}:`;
+  return `${start} Value must not exceed ${local} (effective value: ${effective})`;
 }
 
 /** The thread pool sizes that DynamicRemoteLogConfig validates. */

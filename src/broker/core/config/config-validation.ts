@@ -3,8 +3,10 @@
  * (ClientMetricsConfigs) and brokers (DynamicBrokerConfig). The caller passes the complete set of overrides as it would
  * be after the change.
  */
+import { parseList } from '../../../base/text/config-def.ts';
 import { compileRe2 } from '../../../base/text/re2.ts';
 import {
+  type ConfigDefinition,
   type ConfigSet,
   configDefinitions,
   findBrokerDefinition,
@@ -306,7 +308,11 @@ export function validateBrokerConfig(
   return rejectionOf(() => {
     for (const [name, text] of overrides) {
       const definition = findBrokerDefinition(name);
-      if (definition !== undefined) parseConfigValue(definition, text);
+      if (definition === undefined) continue;
+      if (broker.isStrict && text !== stored.get(name) && repeatsEntry(definition, text)) {
+        return invalidConfig(`Configuration '${name}' values must not be duplicated.`);
+      }
+      parseConfigValue(definition, text);
     }
     const local = names.filter((name) => isPerBrokerOnly(name));
     if (!perBroker && local.length > 0) {
@@ -328,6 +334,13 @@ export function validateBrokerConfig(
     }
     return null;
   });
+}
+
+/** Apache Kafka rejects a repeated list entry in a dynamic broker config. Odradek ignores it, except in strict mode. */
+function repeatsEntry({ name, type }: ConfigDefinition, text: string): boolean {
+  if (type !== 'LIST' || name === 'config.providers') return false;
+  const entries = parseList(text.trim());
+  return new Set(entries).size < entries.length;
 }
 
 /** The `ssl.*` configs that can be changed dynamically, per listener (SslConfigs.RECONFIGURABLE_CONFIGS). */

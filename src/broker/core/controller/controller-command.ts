@@ -22,6 +22,7 @@ import type { ExpireDelegationTokenRequest } from '../../../protocol/generated/e
 import type { ListPartitionReassignmentsRequest } from '../../../protocol/generated/list-partition-reassignments.ts';
 import type { RenewDelegationTokenRequest } from '../../../protocol/generated/renew-delegation-token.ts';
 import type { UnregisterBrokerRequest } from '../../../protocol/generated/unregister-broker.ts';
+import type { UnregisterControllerRequest } from '../../../protocol/generated/unregister-controller.ts';
 import type { UpdateFeaturesRequest } from '../../../protocol/generated/update-features.ts';
 import type { LogEndReport } from '../../../protocol/log-end-reports.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
@@ -62,6 +63,7 @@ type OfPrincipal = { readonly requester: string };
 
 export type ControllerRequest =
   | RequestCommand<'registerController', ControllerRegistrationRequest>
+  | RequestCommand<'unregisterController', UnregisterControllerRequest>
   | Versioned<'registerBroker', BrokerRegistrationRequest>
   | RequestCommand<'brokerHeartbeat', BrokerHeartbeatRequest>
   | RequestCommand<'unregisterBroker', UnregisterBrokerRequest>

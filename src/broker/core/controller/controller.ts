@@ -18,6 +18,7 @@ import {
   decideRegisterBroker,
   decideRegisterController,
   decideUnregisterBroker,
+  decideUnregisterController,
 } from './brokers/register-broker.ts';
 import { decideBumpAfterRestore } from './bump-after-restore.ts';
 import { decideAlterConfigs } from './configs/alter-configs.ts';
@@ -112,6 +113,10 @@ function decideRequest(
   switch (command.kind) {
     case 'registerController': {
       const error = decideRegisterController(image, command.request, records);
+      return { throttleTimeMs: 0, ...error };
+    }
+    case 'unregisterController': {
+      const error = decideUnregisterController(context, command.request.controllerId, records);
       return { throttleTimeMs: 0, ...error };
     }
     case 'registerBroker':

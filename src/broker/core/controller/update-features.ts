@@ -22,6 +22,7 @@ import {
 } from '../metadata/features.ts';
 import { configsOf, metadataVersionOf } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import { neededMetadataVersion } from '../metadata/release-versions.ts';
 import { type ApiError, apiError, NO_ERROR } from './api-error.ts';
 import { defaultConfigText, MIN_INSYNC_REPLICAS } from './configs/config-rules.ts';
 import type { ControllerContext, ControllerOutbox } from './controller-context.ts';
@@ -114,8 +115,8 @@ function updateOne(
     // `kraft.version` is stored in a quorum control record. The NoOpRecord gives the response an offset to wait for.
     if (upgradeType === UpgradeType.UPGRADE) records.push({ kind: 'NoOpRecord' });
     return NO_ERROR;
-  } else if (feature === ELIGIBLE_LEADER_REPLICAS_FEATURE && level > 0) {
-    const needed = MetadataVersion.ELIGIBLE_LEADER_REPLICAS;
+  } else {
+    const needed = neededMetadataVersion(feature, level);
     const proposed = levelIn(updates, METADATA_VERSION_FEATURE) || metadataVersionOf(context.image);
     if (proposed < needed) {
       const depends = `depends on ${METADATA_VERSION_FEATURE} level ${needed}`;

@@ -200,7 +200,7 @@ export function deleteGroups(d: Decision, command: DeleteGroupsCommand): void {
       deleteAllOffsets(d, groupId);
       removeAnyGroup(d, groupId);
     }
-    results.push({ groupId, errorCode });
+    results.push({ groupId, errorCode, errorMessage: null });
   }
   const response: DeleteGroupsResponse = { throttleTimeMs: 0, results };
   const reply: ShareDeletionReply<DeleteGroupsResponse> = { response, toDelete };

@@ -7,7 +7,6 @@
  *
  * test/interaction/transaction-flow.txt shows a complete transaction.
  */
-import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { TxnOffsetCommitResponse } from '../../../protocol/generated/txn-offset-commit.ts';
 import { newClassicGroup, validateMember } from './classic/classic-group.ts';
@@ -23,29 +22,38 @@ import { taskEpochsOf } from './streams/streams-offsets.ts';
  * as fatal (KAFKA-7296).
  */
 const FIRST_VERSION_WITH_LOADING = 2;
+/** The first version that may return GROUP_ID_NOT_FOUND for a missing group, and STALE_MEMBER_EPOCH (KIP-1319). */
+const FIRST_VERSION_WITH_EXACT_ERRORS = 6;
 
 export function commitTxnOffsets(d: Decision, command: TxnOffsetCommitCommand): void {
   const { groupId, producerId, producerEpoch } = command;
-  const groupError = validateCommit(d, command);
+  const groupError = forVersion(validateCommit(d, command), command.apiVersion);
   const common = {
     groupId,
     producer: { producerId, producerEpoch },
-    topicId: ZERO_UUID,
     expireTimestampMs: null,
   };
   const response: TxnOffsetCommitResponse = {
     throttleTimeMs: 0,
-    topics: command.topics.map(({ name: topic, partitions }) => ({
+    topics: command.topics.map(({ name: topic, topicId, partitions }) => ({
       name: topic,
+      topicId,
       partitions: partitions.map((partition) => ({
         partitionIndex: partition.partitionIndex,
         errorCode:
           findCommitError(partition, groupError) ??
-          commitPartition(d, { topic, partition, ...common }),
+          commitPartition(d, { topic, topicId, partition, ...common }),
       })),
     })),
   };
   d.out.replies.push({ ticket: command.ticket, response });
+}
+
+/** Older producers do not know STALE_MEMBER_EPOCH, and expect ILLEGAL_GENERATION instead. */
+function forVersion(errorCode: ErrorCode, apiVersion: number): ErrorCode {
+  const isUnknown =
+    errorCode === ErrorCode.STALE_MEMBER_EPOCH && apiVersion < FIRST_VERSION_WITH_EXACT_ERRORS;
+  return isUnknown ? ErrorCode.ILLEGAL_GENERATION : errorCode;
 }
 
 function validateCommit(d: Decision, command: TxnOffsetCommitCommand): ErrorCode {
@@ -63,7 +71,9 @@ function validateCommit(d: Decision, command: TxnOffsetCommitCommand): ErrorCode
   if (d.hard.shareGroupById.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
   const group = d.soft.groupById.get(groupId);
   if (group === undefined) {
-    if (generationId >= 0) return ErrorCode.ILLEGAL_GENERATION;
+    const isExact = command.apiVersion >= FIRST_VERSION_WITH_EXACT_ERRORS;
+    if (generationId >= 0)
+      return isExact ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION;
     d.soft.groupById.set(groupId, newClassicGroup(groupId, d.wallMs));
     return ErrorCode.NONE;
   }
@@ -85,8 +95,9 @@ export function txnOffsetCommitResponse(
   const common = isUnknown ? COORDINATOR_NOT_AVAILABLE : errorCode;
   return {
     throttleTimeMs: 0,
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex, errorCode: own }) => ({
         partitionIndex,
         errorCode: own === ErrorCode.NONE ? common : own,

@@ -1,7 +1,9 @@
 /**
- * The features of Apache Kafka 4.3.1: the levels that an Odradek node supports, which it reports in its registration
+ * The features of Apache Kafka: the levels that an Odradek node supports, which it reports in its registration
  * and in ApiVersions, and the levels that a new cluster starts with (KIP-584, KIP-1022).
  */
+import { featureRows, metadataVersionRows } from '../../../protocol/generated/feature-rows.ts';
+
 export type SupportedFeature = {
   readonly name: string;
   readonly minSupportedVersion: number;
@@ -43,37 +45,52 @@ export const MetadataVersion = {
   ELIGIBLE_LEADER_REPLICAS: 23,
   /** 4.3-IV0: cordoned log directories (KIP-1066). */
   CORDONED_LOG_DIRS: 30,
-  /** The default for a new Apache Kafka 4.3.1 cluster, and the highest level that Odradek supports. */
-  LATEST: 30,
+  /** 4.4-IV1: ACLs whose host is a subnet. */
+  SUBNET_ACLS: 32,
+  /** 4.4-IV2: UnregisterControllerRecord. */
+  CONTROLLER_UNREGISTRATION: 33,
+  /** The default for a new cluster, and the highest level that Odradek supports. */
+  LATEST: metadataVersionRows.at(-1)!.level as number,
 } as const;
 
 /** The levels that added records or fields. A downgrade below one of them could lose metadata. */
-export const METADATA_CHANGING_VERSIONS: readonly number[] = [7, 8, 11, 13, 14, 15, 17, 23, 30];
+export const METADATA_CHANGING_VERSIONS: readonly number[] = metadataVersionRows
+  .filter(({ changesMetadata }) => changesMetadata)
+  .map(({ level }) => level);
+
+/** The highest level of each feature except `metadata.version`. */
+const latestLevels: ReadonlyMap<string, number> = new Map(
+  featureRows.map(({ name, level }) => [name, level]),
+);
 
 /** The supported features, sorted by name as Kafka's storage tool writes them. */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
-  feature(ELIGIBLE_LEADER_REPLICAS_FEATURE, 0, 1),
-  feature(GROUP_VERSION_FEATURE, 0, 1),
-  feature(KRAFT_VERSION_FEATURE, 0, KRAFT_VERSION_LATEST),
   feature(METADATA_VERSION_FEATURE, MetadataVersion.MINIMUM, MetadataVersion.LATEST),
-  feature(SHARE_VERSION_FEATURE, 0, 1),
-  feature(STREAMS_VERSION_FEATURE, 0, 1),
-  feature(TRANSACTION_VERSION_FEATURE, 0, 2),
-];
-
-/**
- * The feature levels in a new cluster's `bootstrap.checkpoint`, in order. `metadata.version` comes first, because it
- * can affect how later records are read. `kraft.version` is absent, because a control record of the quorum stores it.
- */
-export const BOOTSTRAP_FEATURE_LEVELS: readonly (readonly [name: string, level: number])[] = [
-  [METADATA_VERSION_FEATURE, MetadataVersion.LATEST],
-  [ELIGIBLE_LEADER_REPLICAS_FEATURE, 1],
-  [GROUP_VERSION_FEATURE, 1],
-  [SHARE_VERSION_FEATURE, 1],
-  [STREAMS_VERSION_FEATURE, 1],
-  [TRANSACTION_VERSION_FEATURE, 2],
-];
+  ...Array.from(latestLevels, ([name, level]) => feature(name, 0, level)),
+].sort((a, b) => (a.name < b.name ? -1 : 1));
 
 function feature(name: string, min: number, max: number): SupportedFeature {
   return { name, minSupportedVersion: min, maxSupportedVersion: max };
 }
+
+/** Returns a new cluster's feature levels at this `metadata.version`, except `metadata.version` and `kraft.version`. */
+export function defaultFeatureLevels(metadataVersion: number): Map<string, number> {
+  const levels = new Map<string, number>();
+  for (const { name, level, defaultFrom } of featureRows) {
+    if (name === KRAFT_VERSION_FEATURE) continue;
+    levels.set(name, metadataVersion >= defaultFrom ? level : (levels.get(name) ?? 0));
+  }
+  return levels;
+}
+
+/**
+ * Returns the feature levels in a new cluster's `bootstrap.checkpoint`, in order. `metadata.version` comes first, because
+ * it can affect how later records are read. `kraft.version` is absent, because a control record of the quorum stores it.
+ */
+export function bootstrapFeatureLevels(metadataVersion: number): [name: string, level: number][] {
+  const enabled = [...defaultFeatureLevels(metadataVersion)].filter(([, level]) => level > 0);
+  return [[METADATA_VERSION_FEATURE, metadataVersion], ...enabled];
+}
+
+export const BOOTSTRAP_FEATURE_LEVELS: readonly (readonly [name: string, level: number])[] =
+  bootstrapFeatureLevels(MetadataVersion.LATEST);

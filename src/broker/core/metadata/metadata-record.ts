@@ -27,6 +27,7 @@ import type {
   TopicRecord,
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
+  UnregisterControllerRecord,
   UserScramCredentialRecord,
   ZkMigrationStateRecord,
 } from '../../../protocol/generated/metadata-records.ts';
@@ -59,7 +60,8 @@ export type MetadataRecord =
   | Tagged<'AbortTransactionRecord', AbortTransactionRecord>
   | Tagged<'RemoveDelegationTokenRecord', RemoveDelegationTokenRecord>
   | Tagged<'RegisterControllerRecord', RegisterControllerRecord>
-  | Tagged<'ClearElrRecord', ClearElrRecord>;
+  | Tagged<'ClearElrRecord', ClearElrRecord>
+  | Tagged<'UnregisterControllerRecord', UnregisterControllerRecord>;
 
 export type MetadataRecordOf<Kind extends MetadataRecord['kind']> = Extract<
   MetadataRecord,

@@ -174,6 +174,10 @@ const CODECS: { readonly [Kind in MetadataRecord['kind']]: Codec<Fields<Kind>> }
     generated.writeRegisterControllerRecord,
   ),
   ClearElrRecord: codec(generated.readClearElrRecord, generated.writeClearElrRecord),
+  UnregisterControllerRecord: codec(
+    generated.readUnregisterControllerRecord,
+    generated.writeUnregisterControllerRecord,
+  ),
 };
 
 const KIND_BY_KEY: readonly (MetadataRecord['kind'] | undefined)[] = kindsByKey();

@@ -72,6 +72,10 @@ function apply(image: MetadataImage, record: MetadataRecord, delta: MetadataDelt
     case 'RegisterControllerRecord':
       replayRegisterController(image, record, delta);
       return;
+    case 'UnregisterControllerRecord':
+      image.controllers.delete(record.controllerId);
+      delta.controllersChanged = true;
+      return;
     case 'TopicRecord':
       replayTopic(image, record, delta);
       return;
@@ -166,6 +170,7 @@ type AppliedAbove =
   | 'UnfenceBrokerRecord'
   | 'BrokerRegistrationChangeRecord'
   | 'RegisterControllerRecord'
+  | 'UnregisterControllerRecord'
   | 'TopicRecord'
   | 'RemoveTopicRecord'
   | 'PartitionRecord'

@@ -59,7 +59,12 @@ const FIRST_VOTE_WITH_PRE_VOTE = 2;
 /** The first version of EndQuorumEpoch that names successors with their directories (KIP-853). */
 const FIRST_END_EPOCH_WITH_CANDIDATES = 1;
 const NAME = CLUSTER_METADATA_TOPIC_NAME;
-const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0' };
+const SOFTWARE = {
+  clientSoftwareName: 'odradek',
+  clientSoftwareVersion: '0',
+  clusterId: null,
+  nodeId: -1,
+};
 
 export function toWireRequest({ stamp, ...request }: RaftRequest): WireRequest {
   const converted = toKafkaRequest(request);

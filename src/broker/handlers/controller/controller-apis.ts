@@ -23,6 +23,7 @@ import { incrementalAlterConfigsApi } from '../../../protocol/generated/incremen
 import { listPartitionReassignmentsApi } from '../../../protocol/generated/list-partition-reassignments.ts';
 import { removeRaftVoterApi } from '../../../protocol/generated/remove-raft-voter.ts';
 import { unregisterBrokerApi } from '../../../protocol/generated/unregister-broker.ts';
+import { unregisterControllerApi } from '../../../protocol/generated/unregister-controller.ts';
 import { updateFeaturesApi } from '../../../protocol/generated/update-features.ts';
 import { updateRaftVoterApi } from '../../../protocol/generated/update-raft-voter.ts';
 import { voteApi } from '../../../protocol/generated/vote.ts';
@@ -54,7 +55,7 @@ import {
   listPartitionReassignmentsError,
 } from './list-partition-reassignments.ts';
 import { handleQuorumRequest } from './quorum-requests.ts';
-import { handleUnregisterBroker } from './unregister-broker.ts';
+import { handleUnregisterBroker, handleUnregisterController } from './unregister.ts';
 import { handleUpdateFeatures } from './update-features.ts';
 
 const { ALTER, ALTER_CONFIGS, CLUSTER_ACTION, DESCRIBE } = AclOperation;
@@ -81,6 +82,7 @@ export const controllerApis: readonly ServedApi<ControllerPorts>[] = [
     listPartitionReassignmentsError,
   ),
   serve(unregisterBrokerApi, handleUnregisterBroker, onCluster(ALTER)),
+  serve(unregisterControllerApi, handleUnregisterController, onCluster(ALTER)),
   serve(updateFeaturesApi, handleUpdateFeatures, onCluster(ALTER)),
   serve(
     alterClientQuotasApi,

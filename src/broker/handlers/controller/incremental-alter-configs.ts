@@ -89,8 +89,9 @@ function accessError(
   const isLogger = resource.resourceType === ConfigResourceType.BROKER_LOGGER;
   const operation = isLogger && requester.isController ? CLUSTER_ACTION : ALTER_CONFIGS;
   const error = configAccessError(broker.access, requester, operation, resource);
-  // A broker denies a logger change without an error message.
-  const isSilent = isLogger && !requester.isController;
+  // A broker denies a change of loggers or broker configs without an error message.
+  const isOfBroker = isLogger || resource.resourceType === ConfigResourceType.BROKER;
+  const isSilent = isOfBroker && !requester.isController;
   return error !== null && isSilent ? { ...error, errorMessage: null } : error;
 }
 

@@ -29,7 +29,7 @@ export function handleDeleteGroups(
       groupId,
     );
     if (isAllowed) allowed.push(groupId);
-    else denied.push({ groupId, errorCode });
+    else denied.push({ groupId, errorCode, errorMessage: null });
   }
   deleteAll(broker, context.ticket, {
     groupIds: allowed,
@@ -99,6 +99,10 @@ export function onGroupStatesDeleted(
   const groupIds = [...errorByGroup.keys()].filter((it) => errorByGroup.get(it) === ErrorCode.NONE);
   const failed = [...errorByGroup]
     .filter(([, errorCode]) => errorCode !== ErrorCode.NONE)
-    .map(([groupId, errorCode]) => ({ groupId, errorCode }));
+    .map(([groupId, errorCode]) => ({
+      groupId,
+      errorCode,
+      errorMessage: null,
+    }));
   deleteAll(broker, client, { groupIds, areStatesDeleted: true, results: [...results, ...failed] });
 }

@@ -51,8 +51,9 @@ export function handleOffsetCommit(
   broker.groups.submit(groupId, command);
 }
 
-function checkTopic(
-  broker: GroupPorts,
+/** Resolves a topic of OffsetCommit or TxnOffsetCommit, and sets the error of each partition. */
+export function checkTopic(
+  broker: Pick<GroupPorts, 'image' | 'access'>,
   requester: Requester,
   topic: OffsetCommitRequestTopic,
   usesTopicIds: boolean,
@@ -82,7 +83,7 @@ function checkTopic(
   };
 }
 
-function failedTopic(
+export function failedTopic(
   topic: OffsetCommitRequestTopic,
   usesTopicIds: boolean,
   errorCode: ErrorCode,

@@ -4,7 +4,6 @@
  */
 
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
-import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { TxnOffsetCommitRequest } from '../../../protocol/generated/txn-offset-commit.ts';
@@ -19,8 +18,10 @@ import type { TxnOffsetCommitCommand } from '../../core/group/group-command.ts';
 import { txnOffsetCommitResponse } from '../../core/group/txn-offsets.ts';
 import type { ProducerState } from '../../log/producers/producer-state.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { checkTopic, failedTopic } from '../groups/offset-commit.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 
+const FIRST_VERSION_WITH_TOPIC_IDS = 6;
 const FIRST_VERSION_THAT_ADDS = 5;
 const FIRST_VERSION_WITH_ABORTABLE = 4;
 
@@ -72,6 +73,7 @@ function commandOf(
   request: TxnOffsetCommitRequest,
 ): TxnOffsetCommitCommand {
   const denied = authorizationError(broker, requester, request);
+  const usesTopicIds = apiVersion >= FIRST_VERSION_WITH_TOPIC_IDS;
   return {
     kind: 'txnOffsetCommit',
     ticket,
@@ -79,20 +81,14 @@ function commandOf(
     groupId: request.groupId,
     producerId: request.producerId,
     producerEpoch: request.producerEpoch,
-    generationId: request.generationId,
+    generationId: request.generationIdOrMemberEpoch,
     memberId: request.memberId,
     groupInstanceId: request.groupInstanceId,
-    topics: request.topics.map(({ name, partitions }) => ({
-      name,
-      topicId: ZERO_UUID,
-      partitions: partitions.map((partition) => ({
-        errorCode:
-          denied === ErrorCode.NONE
-            ? partitionError(broker, requester, name, partition.partitionIndex)
-            : denied,
-        ...partition,
-      })),
-    })),
+    topics: request.topics.map((topic) =>
+      denied === ErrorCode.NONE
+        ? checkTopic(broker, requester, topic, usesTopicIds)
+        : failedTopic(topic, usesTopicIds, denied),
+    ),
   };
 }
 
@@ -156,19 +152,6 @@ function authorizationError(
   return broker.access.isAllowedOnGroup(requester, AclOperation.READ, groupId)
     ? ErrorCode.NONE
     : ErrorCode.GROUP_AUTHORIZATION_FAILED;
-}
-
-function partitionError(
-  broker: TransactionPorts,
-  requester: Requester,
-  topic: string,
-  partitionIndex: number,
-): ErrorCode {
-  if (!broker.access.isAllowedOnTopic(requester, AclOperation.READ, topic)) {
-    return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-  }
-  const exists = broker.image.topicsByName.get(topic)?.partitions[partitionIndex] !== undefined;
-  return exists ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Replays a request sequence recorded against Apache Kafka 4.3.1 and expects identical responses. To record it again,
+ * Replays a request sequence recorded against Apache Kafka 4.4.0 and expects identical responses. To record it again,
  * start Apache Kafka and run this test with KAFKA_PORT set to its port. That rewrites the fixture.
  */
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -214,8 +214,8 @@ export class TransactionConversation {
       await this.commitOffsets({ ...p, producerEpoch: 9 }, v, {});
       await this.commitOffsets({ ...p, producerId: 123_456_789 }, v, {});
       if (v >= 3) {
-        await this.commitOffsets(p, v, { generationId: 3 });
-        await this.commitOffsets(p, v, { generationId: 3, memberId: 'm' });
+        await this.commitOffsets(p, v, { generationIdOrMemberEpoch: 3 });
+        await this.commitOffsets(p, v, { generationIdOrMemberEpoch: 3, memberId: 'm' });
         await this.commitOffsets(p, v, { memberId: 'm', groupInstanceId: 'i' });
       }
       await this.fetchOffsets(false);
@@ -339,7 +339,7 @@ export class TransactionConversation {
     await this.say('TxnOffsetCommit', v, {
       ...p,
       groupId: GROUP,
-      generationId: -1,
+      generationIdOrMemberEpoch: -1,
       memberId: '',
       groupInstanceId: null,
       topics: [

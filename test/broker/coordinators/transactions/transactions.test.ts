@@ -331,7 +331,11 @@ describe('offsets in transactions', () => {
     connection: SimConnection,
     producer: TestProducer,
     committedOffset: number,
-    more: { readonly apiVersion?: number; readonly generationId?: number; memberId?: string } = {},
+    more: {
+      readonly apiVersion?: number;
+      readonly generationIdOrMemberEpoch?: number;
+      memberId?: string;
+    } = {},
   ): number {
     const { apiVersion = 5, ...member } = more;
     const { topics } = sim.request(connection, 'TxnOffsetCommit', apiVersion, {
@@ -361,11 +365,11 @@ describe('offsets in transactions', () => {
       topicPartitions: [],
     });
     expect(memberEpoch).toBeGreaterThan(0);
-    const own = { generationId: memberEpoch, memberId: 'member-1' };
+    const own = { generationIdOrMemberEpoch: memberEpoch, memberId: 'member-1' };
     expect(commit(sim, connection, producer, 5, own)).toBe(0);
-    const stale = { ...own, generationId: memberEpoch + 1 };
+    const stale = { ...own, generationIdOrMemberEpoch: memberEpoch + 1 };
     expect(commit(sim, connection, producer, 6, stale)).toBe(ErrorCode.ILLEGAL_GENERATION);
-    const zombie = { generationId: -1, memberId: 'zombie' };
+    const zombie = { generationIdOrMemberEpoch: -1, memberId: 'zombie' };
     expect(commit(sim, connection, producer, 6, zombie)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
     // Older clients send neither member ID nor epoch, so only the producer epoch fences them.
     expect(commit(sim, connection, producer, 7)).toBe(0);
@@ -421,9 +425,9 @@ describe('offsets in transactions', () => {
     );
     expect(sim.request(connection, 'AddOffsetsToTxn', 4, add).errorCode).toBe(0);
     expect(commit(sim, connection, producer, 1, { apiVersion: 3 })).toBe(0);
-    expect(commit(sim, connection, producer, 1, { generationId: 4, memberId: 'm' })).toBe(
-      ErrorCode.UNKNOWN_MEMBER_ID,
-    );
+    expect(
+      commit(sim, connection, producer, 1, { generationIdOrMemberEpoch: 4, memberId: 'm' }),
+    ).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
     expect(commit(sim, connection, { ...producer, producerEpoch: 9 }, 1)).toBe(
       ErrorCode.INVALID_PRODUCER_EPOCH,
     );

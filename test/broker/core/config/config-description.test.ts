@@ -1,4 +1,4 @@
-// Compares with the DescribeConfigs responses of an Apache Kafka 4.3.1 broker: `test/fixtures/configs/describe.jsonl`.
+// Compares with the DescribeConfigs responses of an Apache Kafka 4.4.0 broker: `test/fixtures/configs/describe.jsonl`.
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

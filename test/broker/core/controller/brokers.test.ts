@@ -20,7 +20,7 @@ describe('an empty log', () => {
       'FeatureLevelRecord',
     ]);
     expect(controller.kinds().slice(-2)).toEqual(['ConfigRecord', 'EndTransactionRecord']);
-    expect(controller.image.features.get('metadata.version')).toBe(30);
+    expect(controller.image.features.get('metadata.version')).toBe(33);
     expect(controller.image.configs.get('4:')?.values.get('min.insync.replicas')).toBe('1');
     controller.run({ kind: 'activated', bootstrap: [] });
     expect(controller.records).toEqual([]);

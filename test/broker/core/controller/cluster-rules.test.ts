@@ -29,11 +29,11 @@ describe('UpdateFeatures', () => {
   const invalid = (name: string, level: number, why: string): string =>
     `${PREFIX}Invalid update version ${level} for feature ${name}. ${why}`;
   it.each<[Record<string, number>, number, string]>([
-    [{ 'metadata.version': 30 }, UPGRADE, '0'],
+    [{ 'metadata.version': 33 }, UPGRADE, '0'],
     [
-      { 'metadata.version': 31 },
+      { 'metadata.version': 34 },
       UPGRADE,
-      invalid('metadata.version', 31, 'Local controller 1 only supports versions 7-30'),
+      invalid('metadata.version', 34, 'Local controller 1 only supports versions 7-33'),
     ],
     [
       { nonsense: 1 },
@@ -59,12 +59,12 @@ describe('UpdateFeatures', () => {
     [
       { 'metadata.version': 25 },
       SAFE,
-      `${PREFIX}Unsupported metadata.version downgrade from 30 to 25. Refusing to perform the requested downgrade because it might delete metadata information.`,
+      `${PREFIX}Unsupported metadata.version downgrade from 33 to 25. Refusing to perform the requested downgrade because it might delete metadata information.`,
     ],
     [
       { 'metadata.version': 25 },
       UNSAFE,
-      `${PREFIX}Unsupported metadata.version downgrade from 30 to 25. Unsafe metadata downgrade is not supported in this version.`,
+      `${PREFIX}Unsupported metadata.version downgrade from 33 to 25. Unsafe metadata downgrade is not supported in this version.`,
     ],
     [{ 'kraft.version': 1 }, UPGRADE, '0'],
     [

@@ -1,5 +1,5 @@
 /**
- * Compares the responses with those recorded from Apache Kafka 4.3.1. To record the fixture again, start a single
+ * Compares the responses with those recorded from Apache Kafka 4.4.0. To record the fixture again, start a single
  * Apache Kafka node with id 1 and run this with KAFKA_PORT set to its port.
  */
 import { readFileSync, writeFileSync } from 'node:fs';

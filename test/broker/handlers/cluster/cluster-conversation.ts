@@ -100,7 +100,7 @@ export class ClusterConversation {
   private async features(): Promise<void> {
     for (let v = 0; v <= 2; v++) {
       await this.update(v, []);
-      await this.update(v, [['metadata.version', 30]]);
+      await this.update(v, [['metadata.version', 33]]);
       await this.update(v, [['metadata.version', 99]]);
       await this.update(v, [['metadata.version', 0]]);
       await this.update(v, [['metadata.version', 29]], 1);
@@ -114,7 +114,7 @@ export class ClusterConversation {
       await this.update(v, [['kraft.version', 0]], 2);
       await this.update(v, [['kraft.version', 2]]);
       await this.update(v, [
-        ['share.version', 1],
+        ['share.version', 2],
         ['streams.version', 7],
       ]);
       if (v === 0) continue;

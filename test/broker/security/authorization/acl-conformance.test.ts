@@ -1,5 +1,5 @@
 /**
- * Compares ACL responses with those recorded from Apache Kafka 4.3.1. To record them again, start a single Apache Kafka
+ * Compares ACL responses with those recorded from Apache Kafka 4.4.0. To record them again, start a single Apache Kafka
  * node with id 1 and `ACL_CONFIGS`, and run this with KAFKA_PORT set to its port. For KAFKA_CONTROLLER_PORT, start one
  * without `allow.everyone.if.no.acl.found`, so that its controller denies everything.
  */

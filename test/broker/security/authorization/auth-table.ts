@@ -233,6 +233,7 @@ export const clusterRows: readonly AuthRow[] = [
     validateOnly: true,
   }),
   onCluster(ApiKey.UnregisterBroker, 'ALTER', { brokerId: 77 }),
+  onCluster(ApiKey.UnregisterController, 'ALTER', { controllerId: 77 }),
   onCluster(ApiKey.DescribeAcls, 'DESCRIBE', anyAcl),
   onCluster(ApiKey.CreateAcls, 'ALTER', {
     creations: [
@@ -426,17 +427,20 @@ const transactionLines: readonly AuthRow[] = [
   },
   onCluster(ApiKey.AddPartitionsToTxn, 'CLUSTER_ACTION', addPartitions(TOPIC)),
   inTransaction(ApiKey.AddOffsetsToTxn, { ...producer, groupId: GROUP }, [`READ GROUP ${GROUP}`]),
-  inTransaction(
-    ApiKey.TxnOffsetCommit,
-    {
-      ...producer,
-      ...member,
-      generationId: -1,
-      memberId: '',
-      topics: [{ name: TOPIC, partitions: [offset] }],
-    },
-    [`READ GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
-  ),
+  {
+    ...inTransaction(
+      ApiKey.TxnOffsetCommit,
+      {
+        ...producer,
+        ...member,
+        generationIdOrMemberEpoch: -1,
+        memberId: '',
+        topics: [{ name: TOPIC, partitions: [offset] }],
+      },
+      [`READ GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
+    ),
+    version: 5,
+  },
   inTransaction(ApiKey.EndTxn, { ...producer, committed: false }),
   authRow(
     ApiKey.DescribeTransactions,

@@ -206,3 +206,25 @@ export function decideRegisterController(
   if (excess === null) records.push(record);
   return excess ?? NO_ERROR;
 }
+
+/** Removes the registration of a controller that has left, so that its features no longer hold back an upgrade. */
+export function decideUnregisterController(
+  { image, config }: ControllerContext,
+  controllerId: number,
+  records: MetadataRecord[],
+): ApiError {
+  if (controllerId === config.nodeId) {
+    const message = 'Controller cannot unregister itself while it is active.';
+    return apiError(ErrorCode.INVALID_REQUEST, message);
+  }
+  if (metadataVersionOf(image) < MetadataVersion.CONTROLLER_UNREGISTRATION) {
+    const message = 'The current MetadataVersion is too old to support controller unregistration.';
+    return apiError(ErrorCode.UNSUPPORTED_VERSION, message);
+  }
+  if (!image.controllers.has(controllerId)) {
+    const message = `Controller ID ${controllerId} is not currently registered.`;
+    return apiError(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, message);
+  }
+  records.push({ kind: 'UnregisterControllerRecord', controllerId });
+  return NO_ERROR;
+}

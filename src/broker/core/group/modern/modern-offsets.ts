@@ -3,7 +3,6 @@
  * Kafka's ConsumerGroup and StreamsGroup). A member needs a valid member epoch. A client that is not a member may
  * commit only while the group is empty. Share groups have no committed offsets.
  */
-import { ZERO_UUID } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   OffsetCommitCommand,
@@ -44,8 +43,7 @@ export function findModernCommitError<Member extends CommittingMember>(
 
 /**
  * Validates a TxnOffsetCommit and returns its error code. A request with neither a member id nor a member epoch is
- * accepted, because its producer epoch is checked elsewhere. A stale member epoch returns ILLEGAL_GENERATION, the error
- * that producers expect.
+ * accepted, because its producer epoch is checked elsewhere.
  */
 export function findModernTxnCommitError<Member extends CommittingMember>(
   d: Decision,
@@ -53,18 +51,12 @@ export function findModernTxnCommitError<Member extends CommittingMember>(
   command: TxnOffsetCommitCommand,
   epochsOf: (member: Member) => AssignmentEpochLookup,
 ): ErrorCode {
-  const { generationId: memberEpoch, memberId, groupInstanceId } = command;
+  const { generationId: memberEpoch, memberId, groupInstanceId, topics } = command;
   if (memberEpoch < 0 && group.memberById.size === 0) return ErrorCode.NONE;
   if (memberEpoch < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
   const member = group.memberById.get(memberId);
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-  const topics = command.topics.map(({ name, partitions }) => ({
-    name,
-    topicId: ZERO_UUID,
-    partitions,
-  }));
-  const isValid = mayCommit(d, member, memberEpoch, topics, epochsOf);
-  return isValid ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
+  return mayCommit(d, member, memberEpoch, topics, epochsOf) ? ErrorCode.NONE : staleError(member);
 }
 
 /**

@@ -42,6 +42,9 @@ export function describedStreamsError(
     topology: null,
     members: [],
     authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
+    topologyDescription: null,
+    topologyDescriptionStatus: 0,
+    assignorName: null,
   };
 }
 

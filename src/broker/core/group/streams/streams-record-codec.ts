@@ -69,6 +69,8 @@ function writeGroup(w: WireWriter, epoch: StreamsEpoch): void {
     metadataHash: wireHash(metadataHash),
     validatedTopologyEpoch,
     lastAssignmentConfigs: [...assignmentConfigs].map(([key, value]) => ({ key, value })),
+    storedDescriptionTopologyEpoch: -1,
+    failedDescriptionTopologyEpoch: -1,
   };
   generated.writeStreamsGroupMetadataValue(w, value, 0);
 }
