@@ -33,13 +33,7 @@ export async function launchTestCluster<Values extends TopicValues>(
   options: TestClusterOptions<Values>,
   settings: LaunchSettings = {},
 ): Promise<LaunchedTestCluster<Values>> {
-  const {
-    topics = {},
-    timeoutMs = WAIT_TIMEOUT_MS,
-    from,
-    connect: _connect,
-    ...clusterOptions
-  } = options;
+  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from, connect: _, ...clusterOptions } = options;
   checkTimeout(timeoutMs);
   const snapshot = from === undefined ? null : await findClusterSnapshot(from);
   const faults = new TestFaults(timeoutMs);
