@@ -179,13 +179,18 @@ export class SimNet implements Transport {
   private readonly refused: number[] = [];
 
   /** Opens a client connection on a listener. */
-  openClient(listenerName: string): SimConnection {
-    return this.open(listenerName, (connectionId) => new SimConnection(this, connectionId));
+  openClient(listenerName: string, remoteAddress?: string): SimConnection {
+    return this.open(
+      listenerName,
+      (connectionId) => new SimConnection(this, connectionId),
+      remoteAddress,
+    );
   }
 
   open<Connection extends SimConnection>(
     listenerName: string,
     newConnection: (connectionId: number) => Connection,
+    remoteAddress = '127.0.0.1',
   ): Connection {
     const connectionId = this.nextConnectionId++;
     const connection = newConnection(connectionId);
@@ -196,7 +201,7 @@ export class SimNet implements Transport {
       listenerName,
       localAddress: '127.0.0.1',
       localPort: 9092,
-      remoteAddress: '127.0.0.1',
+      remoteAddress,
       remotePort: 50_000 + connectionId,
       certificateSubject: null,
     });

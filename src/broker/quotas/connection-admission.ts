@@ -7,11 +7,12 @@
  * The transport enforces the limits on concurrent connections (`max.connections`, `max.connections.per.ip`).
  */
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
-import { javaAddress } from '../../base/text/java-address.ts';
+import { hostAddress } from '../../base/text/java-address.ts';
 import type { ConfigValue } from '../../protocol/config/config-value.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { Connections } from '../connections/connections.ts';
 import { ListenerConfig } from '../core/config/listener-config.ts';
+import { joinsLoopbacks } from '../core/config/loopback.ts';
 import { ConnectionQuotas } from '../core/quota/connection-quotas.ts';
 import type { WindowedRate } from '../core/quota/windowed-rate.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -56,8 +57,8 @@ export class ConnectionAdmission {
     };
     this.node = node;
     this.connections = connections;
-    this.ofClients = new ConnectionQuotas(windows, javaAddress, nowMs);
-    this.ofControllers = new ConnectionQuotas(windows, javaAddress, nowMs);
+    this.ofClients = new ConnectionQuotas(windows, hostAddress, nowMs);
+    this.ofControllers = new ConnectionQuotas(windows, hostAddress, nowMs);
     this.lines = new Map();
     this.waitingCount = 0;
     this.closing = new DeadlineHeap();
@@ -69,6 +70,7 @@ export class ConnectionAdmission {
     const { config, image } = this.node;
     for (const quotas of [this.ofClients, this.ofControllers]) {
       quotas.creationRateMax = rateMax(config.int(CREATION_RATE));
+      quotas.joinsLoopbacks = joinsLoopbacks(config);
       quotas.update(image.clientQuotas.values());
     }
     for (const { name } of config.listeners) {

@@ -72,8 +72,8 @@ function entryOptions(command: Command): Command {
     )
     .option('--allow-principal <principal>', 'principal to allow, such as User:alice', collect, [])
     .option('--deny-principal <principal>', 'principal to deny, such as User:alice', collect, [])
-    .option('--allow-host <address>', 'client address to allow (default: any)', collect, [])
-    .option('--deny-host <address>', 'client address to deny (default: any)', collect, [])
+    .option('--allow-host <address>', 'address or subnet to allow (default: any)', collect, [])
+    .option('--deny-host <address>', 'address or subnet to deny (default: any)', collect, [])
     .option(
       '--producer',
       'select the operations that a producer needs on a topic and a transactional id',

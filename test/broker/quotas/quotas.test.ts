@@ -489,3 +489,23 @@ describe('connections above the creation rate', () => {
     expect(ofBrokers.filter(({ replies }) => replies.length === 1)).toHaveLength(13);
   });
 });
+
+it.each([
+  [['127.0.0.1'], true],
+  [['127.0.0.1', '::1'], false],
+])(
+  'with connection quotas for %j, clients at 127.0.0.1 throttle one at ::1: %s',
+  (addresses, isShared) => {
+    const sim = new SimBroker({ properties: { 'odradek.ipv6.loopback': 'true' } });
+    const ops = [{ key: 'connection_creation_rate', value: 1, remove: false }];
+    const entries = addresses.map((entityName) => ({
+      entity: [{ entityType: 'ip', entityName }],
+      ops,
+    }));
+    sim.requestOnce('AlterClientQuotas', 1, { entries });
+    for (let count = 0; count < 20; count++) sim.connect();
+    const connection = sim.net.openClient('PLAINTEXT', '::1');
+    sim.runFor(2000);
+    expect(connection.isClosed).toBe(isShared);
+  },
+);

@@ -47,6 +47,25 @@ it.each(LOOPBACKS)(
   },
 );
 
+it.runIf(hasIpv6)(
+  'the connection limit of 127.0.0.1 includes ::1, unless that has its own',
+  async () => {
+    for (const overrides of ['127.0.0.1:1', '127.0.0.1:1,::1:1']) {
+      await using broker = await startBroker({
+        port: 0,
+        config: { 'max.connections.per.ip.overrides': overrides },
+      });
+      const { port } = broker.listeners[0]!;
+      const first = await TcpClient.open(port);
+      await first.request('ApiVersions', 0, {});
+      const second = await TcpClient.open(port, '::1');
+      if (overrides.includes('::1')) await second.request('ApiVersions', 0, {});
+      else await second.closed;
+      await Promise.all([first.close(), second.close()]);
+    }
+  },
+);
+
 it.runIf(hasIpv6)('a broker listens on ::1 too, unless its host is set', async () => {
   await using byDefault = await startBroker({ port: 0 });
   await using withHost = await startBroker({ port: 0, host: '127.0.0.1' });

@@ -3,12 +3,22 @@
  * AclCache).
  *
  * The ACLs that apply to a resource are those with its name, a prefix of its name, or the name `*`. Among those that
- * match the principal (or `User:*`) and the host (or `*`), a DENY of the operation wins; otherwise an ALLOW of the
+ * match the principal (or `User:*`) and the host (or its subnet, or `*`), a DENY of the operation wins; otherwise an ALLOW of the
  * operation, or of one that implies it, grants access. If no ACL of any principal applies to the resource,
  * `allowsUnnamed` decides. In all other cases access is denied.
  *
  * Results are cached until an ACL changes, as one bit mask of allowed operations per principal, host and resource.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
+import {
+  IPV4_LOOPBACK_HOST,
+  IPV6_LOOPBACK_HOST,
+  isInSubnet,
+  isIP,
+  parseSubnet,
+  type Subnet,
+} from '../../../base/ip-address.ts';
+import { addressBytes } from '../../../base/text/java-address.ts';
 import { AclOperation, AclPermissionType, PatternType, WILDCARD } from '../../../protocol/acl.ts';
 import { operationBits } from '../../../protocol/authorized-operations.ts';
 import { isUnknownOperation } from './acl.ts';
@@ -45,7 +55,10 @@ type CachedResults = Map<number, Map<string, number>>;
 
 export class AclIndex {
   private readonly allowsUnnamed: boolean;
+  private readonly joinsLoopbacks: boolean;
   private readonly byId: Map<string, AclImage>;
+  /** The parsed host of each ACL that names an address or a subnet, by the ACL's id. */
+  private readonly subnetById: Map<string, Subnet> = new Map();
   private readonly byType: Map<number, TypedAcls>;
   /** The cached authorization results, by principal and then by client host. */
   private readonly answers: Map<string, Map<string, CachedResults>>;
@@ -53,9 +66,10 @@ export class AclIndex {
 
   /**
    * Creates an empty index. `allowsUnnamed` is `allow.everyone.if.no.acl.found`: whether resources without any ACL are
-   * open to all.
+   * open to all. With `joinsLoopbacks`, the ACLs for 127.0.0.1 also apply to a client at ::1.
    */
-  constructor(allowsUnnamed: boolean) {
+  constructor(allowsUnnamed: boolean, joinsLoopbacks: boolean) {
+    this.joinsLoopbacks = joinsLoopbacks;
     this.allowsUnnamed = allowsUnnamed;
     this.byId = new Map();
     this.byType = new Map();
@@ -93,9 +107,10 @@ export class AclIndex {
     type: number,
     name: string,
   ): AclImage | null {
+    const isForClient = this.matcherOf(principal, host);
     let allow: AclImage | null = null;
     for (const acl of this.applicable(type, name)) {
-      if (!isFor(acl, principal, host)) continue;
+      if (!isForClient(acl)) continue;
       if ((impliedOperations(acl) & (1 << operation)) === 0) continue;
       if (acl.permissionType !== AclPermissionType.ALLOW) return acl;
       allow = acl;
@@ -112,9 +127,9 @@ export class AclIndex {
     if ((named & (1 << operation)) !== 0) return true;
     const acls = this.byType.get(type);
     if (acls === undefined) return false;
+    const isForClient = this.matcherOf(principal, host);
     const decides = (acl: AclImage): boolean =>
-      isFor(acl, principal, host) &&
-      (acl.operation === operation || acl.operation === AclOperation.ALL);
+      isForClient(acl) && (acl.operation === operation || acl.operation === AclOperation.ALL);
     const { ALLOW } = AclPermissionType;
     const denies = (list: Iterable<AclImage> = []): boolean => {
       for (const acl of list) if (acl.permissionType !== ALLOW && decides(acl)) return true;
@@ -142,17 +157,31 @@ export class AclIndex {
   }
 
   private decide(principal: string, host: string, type: number, name: string): number {
+    const isForClient = this.matcherOf(principal, host);
     let allowed = 0;
     let denied = 0;
     let isNamed = false;
     for (const acl of this.applicable(type, name)) {
       isNamed = true;
-      if (!isFor(acl, principal, host)) continue;
+      if (!isForClient(acl)) continue;
       if (acl.permissionType === AclPermissionType.ALLOW) allowed |= impliedOperations(acl);
       else denied |= impliedOperations(acl);
     }
     if (!isNamed) return this.allowsUnnamed ? ALL_OPERATIONS : 0;
     return allowed & ~denied;
+  }
+
+  /** Returns a test of whether an ACL names this client. */
+  private matcherOf(principal: string, host: string): (acl: AclImage) => boolean {
+    const isJoined = this.joinsLoopbacks && host === IPV6_LOOPBACK_HOST;
+    const hosts = isJoined ? [host, IPV4_LOOPBACK_HOST] : [host];
+    const addresses = this.subnetById.size === 0 ? [] : hosts.filter(isIP).map(addressBytes);
+    return (acl) => {
+      if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
+      if (acl.host === WILDCARD || acl.host === host) return true;
+      const subnet = this.subnetById.get(acl.id);
+      return subnet !== undefined && addresses.some((it) => isInSubnet(it, subnet));
+    };
   }
 
   private *applicable(type: number, name: string): Iterable<AclImage> {
@@ -165,6 +194,8 @@ export class AclIndex {
 
   private add(acl: AclImage): void {
     this.byId.set(acl.id, acl);
+    const subnet = parseSubnet(acl.host);
+    if (subnet !== null) this.subnetById.set(acl.id, subnet);
     const acls = this.typed(acl.resourceType);
     const byName = byNameOf(acls, acl);
     const list = byName.get(acl.resourceName);
@@ -178,6 +209,7 @@ export class AclIndex {
 
   private remove(acl: AclImage): void {
     this.byId.delete(acl.id);
+    this.subnetById.delete(acl.id);
     const acls = this.typed(acl.resourceType);
     const byName = byNameOf(acls, acl);
     const list = byName.get(acl.resourceName)!;
@@ -216,15 +248,6 @@ export class AclIndex {
   }
 }
 
-function getOrMake<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = make();
-    map.set(key, value);
-  }
-  return value;
-}
-
 function byNameOf(acls: TypedAcls, acl: AclImage): Map<string, Set<AclImage>> {
   return acl.patternType === PatternType.LITERAL ? acls.literal : acls.prefixed;
 }
@@ -243,11 +266,6 @@ function* prefixesOf({ countByPrefixLength }: TypedAcls, name: string): Iterable
   for (const length of countByPrefixLength.keys()) {
     if (length <= name.length) yield name.slice(0, length);
   }
-}
-
-function isFor(acl: AclImage, principal: string, host: string): boolean {
-  const isPrincipal = acl.principal === principal || acl.principal === WILDCARD_PRINCIPAL;
-  return isPrincipal && (acl.host === host || acl.host === WILDCARD);
 }
 
 /** Returns the operations that the ACL allows or denies, including implied ones, as a bit mask. */

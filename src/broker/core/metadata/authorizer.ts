@@ -12,6 +12,7 @@ import {
 } from '../../../protocol/acl.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { KafkaConfig } from '../config/kafka-config.ts';
+import { joinsLoopbacks } from '../config/loopback.ts';
 import { AclIndex } from './acl-index.ts';
 import type { MetadataDeltaView } from './delta.ts';
 import type { AclImage, MetadataImageView } from './image.ts';
@@ -32,10 +33,14 @@ export class StandardAuthorizer {
    * Creates an authorizer without ACLs. `allowsEveryone` is `allow.everyone.if.no.acl.found`: whether resources without
    * any ACL are open to all.
    */
-  constructor(superUsers: ReadonlySet<string>, allowsEveryone: boolean) {
+  constructor(
+    superUsers: ReadonlySet<string>,
+    allowsEveryone: boolean,
+    areLoopbacksJoined: boolean,
+  ) {
     this.isLoaded = false;
     this.superUsers = superUsers;
-    this.index = new AclIndex(allowsEveryone);
+    this.index = new AclIndex(allowsEveryone, areLoopbacksJoined);
   }
 
   onMetadataDelta(image: MetadataImageView, delta: MetadataDeltaView): void {
@@ -96,7 +101,11 @@ export function newAuthorizer(config: KafkaConfig): StandardAuthorizer | null {
   }
   const { staticProperties } = config;
   const allowsEveryone = staticProperties.get(ALLOW_EVERYONE_KEY)?.trim().toLowerCase() === 'true';
-  return new StandardAuthorizer(superUsersOf(staticProperties), allowsEveryone);
+  return new StandardAuthorizer(
+    superUsersOf(staticProperties),
+    allowsEveryone,
+    joinsLoopbacks(config),
+  );
 }
 
 function superUsersOf(properties: ReadonlyMap<string, string>): Set<string> {

@@ -2,6 +2,7 @@
  * Connection creation rate limits (kafka.network.ConnectionQuotas, KIP-402, KIP-612). Above the node's limit, new
  * connections wait to be accepted. Above the limit for an IP address, they are not served and are closed after a delay.
  */
+import { joinedLoopback } from '../config/loopback.ts';
 import type { ClientQuotaView } from '../metadata/image.ts';
 import { type QuotaWindows, WindowedRate } from './windowed-rate.ts';
 
@@ -15,6 +16,8 @@ const EXPIRY_MS = 3_600_000;
 const SWEEP_INTERVAL_MS = 60_000;
 
 export class ConnectionQuotas {
+  /** Whether ::1 counts as 127.0.0.1 unless it has a quota of its own. */
+  joinsLoopbacks = false;
   private readonly windows: QuotaWindows;
   private readonly normalizeIp: (ip: string) => string;
   private readonly rate: WindowedRate;
@@ -91,7 +94,8 @@ export class ConnectionQuotas {
    * the connection is not counted or served, and is closed after that time.
    */
   recordAddress(address: string, nowMs: number): number {
-    const ip = this.normalizeIp(address);
+    const host = this.normalizeIp(address);
+    const ip = this.joinsLoopbacks ? joinedLoopback(host, this.limitByIp) : host;
     const limit = this.limitOf(ip);
     if (limit === Infinity) return 0;
     if (nowMs >= this.nextSweepAtMs) this.sweep(nowMs);

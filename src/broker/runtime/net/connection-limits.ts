@@ -4,6 +4,7 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import { hostAddress } from '../../../base/text/java-address.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
+import { joinsLoopbacks } from '../../core/config/loopback.ts';
 import type { ConnectionLimits } from './connection-slots.ts';
 
 const CONNECTIONS_MAX = 'max.connections';
@@ -22,6 +23,7 @@ export async function readConnectionLimits(
   return {
     connectionsMax: config.int(CONNECTIONS_MAX),
     connectionsMaxByListener,
+    joinsLoopbacks: joinsLoopbacks(config),
     perIpMax: config.int('max.connections.per.ip'),
     perIpMaxOverrides: await readOverrides(config.string(PER_IP_OVERRIDES), logger),
   };

@@ -3,11 +3,15 @@
  * must reach each other regardless of client load, so the inter-broker listener is exempt from the broker-wide limit if
  * there is another listener (KIP-402).
  */
+import { joinedLoopback } from '../../core/config/loopback.ts';
+
 export type ConnectionLimits = {
   /** `max.connections`, across all listeners. */
   readonly connectionsMax: number;
   /** `max.connections` of the listeners that override it. */
   readonly connectionsMaxByListener: ReadonlyMap<string, number>;
+  /** Whether ::1 counts as 127.0.0.1 unless it has an override of its own. */
+  readonly joinsLoopbacks: boolean;
   readonly perIpMax: number;
   /** `max.connections.per.ip.overrides`, keyed by addresses in the format of `hostAddress`. */
   readonly perIpMaxOverrides: ReadonlyMap<string, number>;
@@ -16,6 +20,7 @@ export type ConnectionLimits = {
 const NO_LIMITS: ConnectionLimits = {
   connectionsMax: Infinity,
   connectionsMaxByListener: new Map(),
+  joinsLoopbacks: false,
   perIpMax: Infinity,
   perIpMaxOverrides: new Map(),
 };
@@ -33,7 +38,12 @@ export class ConnectionSlots {
     this.protectedListener = protectedListener;
   }
 
-  /** Returns the limit for an address. In all methods, `ip` has the format of `hostAddress`. */
+  /** Returns the `ip` that the other methods take for a client. `host` has the format of `hostAddress`. */
+  ipOf(host: string): string {
+    const { joinsLoopbacks, perIpMaxOverrides } = this.limits;
+    return joinsLoopbacks ? joinedLoopback(host, perIpMaxOverrides) : host;
+  }
+
   ipMax(ip: string): number {
     return this.limits.perIpMaxOverrides.get(ip) ?? this.limits.perIpMax;
   }

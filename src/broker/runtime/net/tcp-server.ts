@@ -70,6 +70,8 @@ type AcceptedSocket = {
   readonly socket: Socket;
   readonly listener: ListenAddress;
   readonly ip: string;
+  /** The address whose `max.connections.per.ip` the connection counts against. */
+  readonly countedIp: string;
   /** Whether the connection counts against `max.connections`. */
   isAdmitted: boolean;
   /** Stops watching the socket for a disconnect. Null unless the connection is waiting for a `max.connections` slot. */
@@ -322,13 +324,21 @@ export class TcpServer {
     if (this.options.unref) socket.unref();
     const ip = hostAddress(socket.remoteAddress ?? '');
     const slots = this.slotsOf(listener);
-    if (!slots.takeIp(ip)) {
-      const limit = slots.ipMax(ip);
+    const countedIp = slots.ipOf(ip);
+    if (!slots.takeIp(countedIp)) {
+      const limit = slots.ipMax(countedIp);
       this.noteTurnedAway(ip, listener, 'max.connections.per.ip is reached', { ip, limit });
       socket.destroy();
       return;
     }
-    const accepted: AcceptedSocket = { socket, listener, ip, isAdmitted: false, endWatch: null };
+    const accepted: AcceptedSocket = {
+      socket,
+      listener,
+      ip,
+      countedIp,
+      isAdmitted: false,
+      endWatch: null,
+    };
     processDescriptors().usedCount++;
     // Use `on`, not `once`: `close` fires only once anyway, and `once` would retain three more objects per connection.
     socket.on('close', this.releasePlaces.bind(this, accepted));
@@ -354,7 +364,7 @@ export class TcpServer {
 
   private releasePlaces(accepted: AcceptedSocket): void {
     const slots = this.slotsOf(accepted.listener);
-    slots.releaseIp(accepted.ip);
+    slots.releaseIp(accepted.countedIp);
     processDescriptors().usedCount--;
     this.held.delete(accepted);
     if (!accepted.isAdmitted) return;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeAcls } from '../../../../src/broker/core/controller/security/acls.ts';
-import type { AclFilter } from '../../../../src/broker/core/metadata/acl.ts';
+import { type AclFilter, aclKey } from '../../../../src/broker/core/metadata/acl.ts';
 import { snapshotRecords } from '../../../../src/broker/core/metadata/snapshot-records.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type {
@@ -210,5 +210,33 @@ describe('the image', () => {
     create(controller, {}, { operation: 4 });
     const kinds = [...snapshotRecords(controller.image)].map(({ kind }) => kind);
     expect(kinds.filter((kind) => kind === 'AccessControlEntryRecord')).toHaveLength(2);
+  });
+});
+
+describe('an ACL for a subnet', () => {
+  it('must be valid', () => {
+    const valid = ['10.0.0.0/8', '2001:db8::/32'].map((host) => ({ host }));
+    expect(create(new ControllerHarness(), ...valid)).toEqual(['0', '0']);
+    for (const host of [
+      '10.0.0.0/33',
+      '10.0.0/8',
+      '10.0.0.0/',
+      '::/129',
+      '::ffff:10.0.0.0/104',
+      'a/8',
+    ])
+      expect(create(new ControllerHarness(), { host })[0]).toContain(
+        `${ErrorCode.INVALID_REQUEST} Invalid CIDR notation '${host}'`,
+      );
+  });
+
+  it('needs metadata.version 4.4-IV1, unless it exists', () => {
+    const controller = new ControllerHarness({}, [['metadata.version', 31]]);
+    const { resourcePatternType: patternType, ...acl } = READ_FOO;
+    controller.soft.aclKeys.add(aclKey({ ...acl, patternType, host: '10.0.0.0/16' }));
+    expect(create(controller, { host: '10.0.0.0/8' }, { host: '10.0.0.0/16' })).toEqual([
+      `${ErrorCode.UNSUPPORTED_VERSION} CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.`,
+      '0',
+    ]);
   });
 });

@@ -264,6 +264,58 @@ describe('authorization by resource type', () => {
   });
 });
 
+describe('the host of an ACL', () => {
+  const V6_LOOPBACK = '0:0:0:0:0:0:0:1';
+  const withHosts = (rules: string[], properties: Record<string, string> = {}) =>
+    authorizerWith(
+      rules.map((rule) => parseAcl(`${rule.replace(' ', ' User:a@')} WRITE TOPIC t`, rule)),
+      properties,
+    );
+  const writes = (authorizer: StandardAuthorizer, host: string): boolean => {
+    const isAllowed = asks(authorizer, `User:a@${host} WRITE TOPIC t`);
+    expect(authorizer.allowsSome('User:a', host, AclOperation.WRITE, ResourceType.TOPIC)).toBe(
+      isAllowed,
+    );
+    return isAllowed;
+  };
+
+  it.each<[string, string, boolean]>([
+    ['10.1.16.0/20', '10.1.16.0', true],
+    ['10.1.16.0/20', '10.1.31.255', true],
+    ['10.1.16.0/20', '10.1.32.0', false],
+    ['10.1.16.0/20', '10.1.15.255', false],
+    ['010.1.2.3/8', '10.9.9.9', true],
+    ['0.0.0.0/0', '192.0.2.1', true],
+    ['0.0.0.0/0', V6_LOOPBACK, false],
+    ['::/0', '192.0.2.1', false],
+    ['10.0.0.0/33', '10.0.0.0', false],
+    ['2001:DB8::/33', '2001:db8:7fff:0:0:0:0:1', true],
+    ['2001:db8::/33', '2001:db8:8000:0:0:0:0:1', false],
+    ['[fe80::%1]/64', 'fe80:0:0:0:0:0:0:5%eth0', true],
+    ['fe80::5%eth1', 'fe80:0:0:0:0:0:0:5%eth0', false],
+    ['64:ff9b::10.0.0.0/104', '64:ff9b:0:0:0:0:a01:203', true],
+    ['::ffff:10.0.0.0/104', '10.1.2.3', true],
+    ['::1', V6_LOOPBACK, true],
+    ['127.0.0.1', V6_LOOPBACK, false],
+  ])('%s matches %s in an ALLOW and in a DENY: %s', (pattern, host, isMatch) => {
+    expect(writes(withHosts([`allow ${pattern}`]), host)).toBe(isMatch);
+    expect(writes(withHosts(['allow *', `deny ${pattern}`]), host)).toBe(!isMatch);
+  });
+
+  it.each([{ 'odradek.ipv6.loopback': 'true' }, { listeners: 'PLAINTEXT://localhost:0' }])(
+    '127.0.0.1 also matches a client at ::1 with %o',
+    (properties) => {
+      for (const pattern of ['127.0.0.1', '127.0.0.0/8', V6_LOOPBACK]) {
+        expect(writes(withHosts([`allow ${pattern}`], properties), V6_LOOPBACK)).toBe(true);
+        expect(writes(withHosts(['allow *', `deny ${pattern}`], properties), V6_LOOPBACK)).toBe(
+          false,
+        );
+      }
+      expect(writes(withHosts(['allow ::1'], properties), '127.0.0.1')).toBe(false);
+    },
+  );
+});
+
 describe('newAuthorizer', () => {
   it('newAuthorizer returns null without authorizer.class.name', () => {
     expect(newAuthorizer(configOf({ 'super.users': 'nonsense' }))).toBeNull();

@@ -5,6 +5,7 @@
  * Soft state: `aclKeys` indexes the ACLs in the image, because searching all of them for a duplicate would make bulk
  * creation quadratic.
  */
+import { parseSubnet } from '../../../../base/ip-address.ts';
 import { randomUuid, type Uuid } from '../../../../base/uuid.ts';
 import {
   AclOperation,
@@ -42,8 +43,10 @@ import {
   isUnknownResourceType,
   matchesFilter,
 } from '../../metadata/acl.ts';
-import type { AclImage, MetadataImageView } from '../../metadata/image.ts';
+import { MetadataVersion } from '../../metadata/features.ts';
+import { type AclImage, type MetadataImageView, metadataVersionOf } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { metadataVersionName } from '../../metadata/release-versions.ts';
 import { type ApiError, apiError, invalidRequest, NO_ERROR } from '../api-error.ts';
 import type { ControllerSoft } from '../controller-context.ts';
 import { RECORDS_MAX, recordsError } from '../record-limits.ts';
@@ -76,8 +79,11 @@ export function decideCreateAcls(
     const error = bindingError(binding);
     if (error !== null) return error;
     const key = aclKey(binding);
-    if (!soft.aclKeys.has(key)) newByKey.set(key, binding);
-    return DONE;
+    // An earlier release may have stored an ACL with a host that is refused now.
+    if (soft.aclKeys.has(key)) return DONE;
+    const refusal = hostError(binding.host, metadataVersionOf(image));
+    if (refusal === null) newByKey.set(key, binding);
+    return refusal ?? DONE;
   });
   const newRecords: MetadataRecord[] = [];
   for (const binding of newByKey.values()) {
@@ -136,6 +142,21 @@ function bindingError(acl: AclBinding): ApiError | null {
   if (principal.includes(':')) return null;
   const why = 'no colon is present separating the principal type from the principal name';
   return invalidRequest(`Could not parse principal from \`${principal}\` (${why})`);
+}
+
+/** Refuses a host that some node of the cluster would not enforce (KIP-1276). */
+function hostError(host: string, metadataVersion: number): ApiError | null {
+  if (host === '') return invalidRequest('Host pattern cannot be null or empty');
+  if (!host.includes('/')) return null;
+  if (metadataVersion < MetadataVersion.SUBNET_ACLS) {
+    const needed = metadataVersionName(MetadataVersion.SUBNET_ACLS);
+    const message = `CIDR-based ACL host patterns require metadata version ${needed} or higher.`;
+    return apiError(ErrorCode.UNSUPPORTED_VERSION, message);
+  }
+  // Apache Kafka cannot read an IPv4-mapped subnet, or an IPv4 prefix length of three digits.
+  const sizeBytes = parseSubnet(host)?.bytes.length;
+  if (sizeBytes === 16 || (sizeBytes === 4 && /^[\d.]+\/\d\d?$/.test(host))) return null;
+  return invalidRequest(`Invalid CIDR notation '${host}': Could not parse [${host}]`);
 }
 
 export function decideDeleteAcls(
