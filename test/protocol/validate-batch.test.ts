@@ -31,6 +31,7 @@ const plainTopic: ValidationOptions = {
   compressionType: null,
   compressionLevel: undefined,
   decompressedBytesMax: 10_000_000,
+  decompressedRecordBytesMax: null,
 };
 
 const result = new ValidationResult();

@@ -27,9 +27,14 @@ export type LogConfig = {
   readonly deleteRetentionMs: number;
   /** `max.message.bytes`. The cleaner derives its limit on the decompressed size of a batch from it. */
   readonly maxMessageBytes: number;
+  /** `max.decompressed.message.bytes` if it is set, which can raise that limit. */
+  readonly maxDecompressedMessageBytes: number | null;
   /** `remote.storage.enable`: the log may have records in the remote tier (KIP-405). */
   readonly remoteStorageEnable: boolean;
   readonly remoteLogCopyDisable: boolean;
+  /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`: 0 for no delay, and -1 for the limit of the local segments. */
+  readonly remoteCopyLagMs: number;
+  readonly remoteCopyLagBytes: number;
   /** `local.retention.ms` and `local.retention.bytes`: -1 for no limit, and -2 for the limit of the whole log. */
   readonly localRetentionMs: number;
   readonly localRetentionBytes: number;
@@ -56,8 +61,11 @@ export const defaultLogConfig: LogConfig = {
   maxCompactionLagMs: NEVER,
   deleteRetentionMs: 24 * 3600 * 1000,
   maxMessageBytes: 1024 * 1024 + 12,
+  maxDecompressedMessageBytes: null,
   remoteStorageEnable: false,
   remoteLogCopyDisable: false,
+  remoteCopyLagMs: 0,
+  remoteCopyLagBytes: -1,
   localRetentionMs: -2,
   localRetentionBytes: -2,
 };

@@ -64,7 +64,7 @@ function isUploading({ config }: Log): boolean {
 }
 
 /** Returns the limit for the local segments. */
-function limitOf(log: Log, total: number, local: number): number {
+export function limitOf(log: Log, total: number, local: number): number {
   return isUploading(log) && local !== -2 ? local : total;
 }
 

@@ -183,6 +183,10 @@ function validationOptionsOf(
         : (findCompressionType(compressionType === 'uncompressed' ? 'none' : compressionType) ??
           null),
     compressionLevel: levels[compressionType],
-    decompressedBytesMax: decompressedBytesMaxFor(config.maxMessageBytes),
+    decompressedBytesMax: decompressedBytesMaxFor(
+      config.maxMessageBytes,
+      config.maxDecompressedMessageBytes,
+    ),
+    decompressedRecordBytesMax: config.maxDecompressedMessageBytes,
   };
 }

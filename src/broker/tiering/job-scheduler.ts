@@ -159,7 +159,7 @@ export class JobScheduler {
     const log = this.ledLog(remote);
     if (log === null || log.config.remoteLogCopyDisable || remote.isPurging) return;
     updateUploadedEnd(remote, log);
-    const source = findUploadSource(log);
+    const source = findUploadSource(log, this.host.node.wallMs);
     if (source === null || !isUnchanged(source)) return;
     const { local } = source;
     if (checked === null) this.quota.record(local.sizeBytes, nowMs);

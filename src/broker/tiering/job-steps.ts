@@ -3,6 +3,7 @@
  * has succeeded. The metadata topic therefore lists every object that may exist, and calls a segment readable only while
  * all of its objects do.
  */
+import { ageMs } from '../../base/data-age.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { epochsBetween } from '../core/tiering/lineage.ts';
 import {
@@ -20,6 +21,7 @@ import type { TierSettings } from '../core/tiering/tier-settings.ts';
 import { formatEpochs } from '../log/checkpoints.ts';
 import type { Log } from '../log/log.ts';
 import { producerSnapshotAt } from '../log/producers/producer-rebuild.ts';
+import { limitOf } from '../log/retention.ts';
 import type { IndexEntries } from '../log/segments/index-entries.ts';
 import type { Segment } from '../log/segments/segment.ts';
 import type { ObjectRequest, ObjectSource } from './object-store.ts';
@@ -46,16 +48,38 @@ export type Upload = {
 };
 
 /** Returns the oldest segment that the leader should upload, or null. */
-export function findUploadSource(log: Log): UploadSource | null {
+export function findUploadSource(log: Log, wallMs: number): UploadSource | null {
   const index = log.segments.floorIndex(Math.max(log.uploadedEndOffset, log.localLogStartOffset));
   const endOffset = log.segments.at(index + 1)?.baseOffset;
   if (endOffset === undefined || endOffset > log.lastStableOffset) return null;
+  if (!hasLagged(log, index, wallMs)) return null;
   // After a power loss the log could otherwise end before its remote part does.
   if (endOffset > log.flushedEndOffset) {
     log.flush.request(endOffset);
     return null;
   }
   return { log, local: log.segments.at(index)!, endOffset, layoutVersion: log.layoutVersion };
+}
+
+/**
+ * Returns whether the segment at `index` is as old as `remote.copy.lag.ms`, or is followed by `remote.copy.lag.bytes` of
+ * newer segments (KIP-1241). As in Kafka, a timestamp in the future does not delay the upload.
+ */
+function hasLagged(log: Log, index: number, wallMs: number): boolean {
+  const { config, segments, store } = log;
+  const { remoteCopyLagMs: ms, remoteCopyLagBytes: bytes } = config;
+  const lagMs = ms === -1 ? limitOf(log, config.retentionMs, config.localRetentionMs) : ms;
+  const lagBytes =
+    bytes === -1 ? limitOf(log, config.retentionBytes, config.localRetentionBytes) : bytes;
+  if (lagMs === 0 || lagBytes === 0) return true;
+  let isOld = false;
+  // Reading a segment's timestamp may load its time index.
+  store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+    const age = ageMs(segments.at(index)!.retentionTimestamp, wallMs, store.snapshotPeriods);
+    isOld = lagMs > 0 && (age < 0 || age >= lagMs);
+  });
+  if (isOld || lagBytes < 0) return isOld;
+  return segments.all.slice(index + 1).reduce((sum, it) => sum + it.sizeBytes, 0) >= lagBytes;
 }
 
 /** Returns whether the file that an upload reads still has the records that it had when the upload began. */

@@ -27,14 +27,23 @@ import {
 /** Default limit on the decompressed size: 2 GB, the maximum size of a Kafka batch. */
 const DECOMPRESSED_SIZE_BYTES_MAX = 0x7fff_ffff;
 const DECOMPRESSED_BYTES_MIN = 64 * 1024 * 1024;
+const VARINT_BYTES_MAX = 5;
 
 export type RecordHeader = { readonly key: string; readonly value: Buffer | null };
 
 /**
  * Returns the limit on a batch's decompressed size. It stops decompression bombs and is far above any legitimate batch.
+ * If the user has set a limit for single records, a batch may also hold one such record.
  */
-export function decompressedBytesMaxFor(maxMessageBytes: number): number {
-  return Math.max(DECOMPRESSED_BYTES_MIN, 16 * maxMessageBytes);
+export function decompressedBytesMaxFor(
+  maxMessageBytes: number,
+  recordBytesMax: number | null = null,
+): number {
+  return Math.max(
+    DECOMPRESSED_BYTES_MIN,
+    16 * maxMessageBytes,
+    (recordBytesMax ?? 0) + VARINT_BYTES_MAX,
+  );
 }
 
 const SHORT_VARINT_BYTES = 3;
@@ -190,6 +199,22 @@ export class RecordCursor {
   rewind(): void {
     this.position = this.start;
     this.recordsLeft = this.recordCount;
+  }
+
+  /** Throws a `ProtocolError` with Kafka's message if a record's body exceeds the limit. It rewinds the cursor. */
+  checkRecordSizes(sizeBytesMax: number): void {
+    this.rewind();
+    while (this.end - this.position > sizeBytesMax) {
+      const sizeBytes = this.readVarint(this.end);
+      if (sizeBytes > sizeBytesMax) {
+        throw new ProtocolError(
+          `Invalid record size: ${sizeBytes} exceeds the configured maximum record size of ${sizeBytesMax}.`,
+        );
+      }
+      if (sizeBytes < 0) break;
+      this.position += sizeBytes;
+    }
+    this.rewind();
   }
 
   /** Makes a previously visited record the current one. */

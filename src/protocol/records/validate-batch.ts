@@ -158,6 +158,8 @@ function validateRecords(
   if (isCompressed) result.decompressedBytes = options.decompressedBytesMax;
   result.cursor.reset(buffer, position, options.decompressedBytesMax);
   if (isCompressed) result.decompressedBytes = result.cursor.bytes.length;
+  if (isCompressed && options.decompressedRecordBytesMax !== null)
+    result.cursor.checkRecordSizes(options.decompressedRecordBytesMax);
   const isSkimmed = isCompressed && source === target;
   const inOrder = walkRecords(buffer, position, options, wallMs, isSkimmed, result);
   if (result.recordErrors.length > 0) {

@@ -26,6 +26,8 @@ export type ValidationOptions = {
   readonly compressionLevel: number | undefined;
   /** Limit on the decompressed size of a batch. Kafka has no such limit, because it decompresses as a stream. */
   readonly decompressedBytesMax: number;
+  /** `max.decompressed.message.bytes`: the limit for each record of a compressed batch, or null. */
+  readonly decompressedRecordBytesMax: number | null;
 };
 
 /** An entry of `record_errors` in a Produce response. */

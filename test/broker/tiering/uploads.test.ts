@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
+import { batchOf, produce } from '../../simulator/topics.ts';
 import { byTier } from '../../support/tier.ts';
 import { SEGMENTS, TieredBench, VALUES } from './tiered-bench.ts';
 
@@ -62,6 +63,43 @@ describe('an upload', () => {
     sim.clock.advance(16 * 60_000);
     sim.runUntil(() => store.objects.size === 3, 'the deletion of the unfinished upload');
     expect(bench.values()).toEqual(['a', 'last']);
+  });
+
+  it.each([
+    { 'remote.copy.lag.ms': '60000', 'local.retention.ms': '120000' },
+    { 'remote.copy.lag.ms': '-1', 'local.retention.ms': '60000' },
+  ])('waits until the segment is old enough: %o', (configs) => {
+    const bench = new TieredBench({ 'local.retention.bytes': '-2', ...configs });
+    produce(bench.sim, bench.sim.connect(), 't', 0, batchOf(['a'], {}, bench.sim.clock.wallMs));
+    bench.fill([[]]).sim.clock.advance(58_000);
+    bench.sim.runFor(1000);
+    expect(bench.storedOffsets()).toEqual([]);
+    bench.sim.clock.advance(1000);
+    untilStored(bench, [0]);
+  });
+
+  it('waits until remote.copy.lag.bytes follow the segment', () => {
+    const unlimited = {
+      'retention.ms': '-1',
+      'local.retention.ms': '-1',
+      'local.retention.bytes': '-2',
+    };
+    const bench = new TieredBench({
+      ...unlimited,
+      'remote.copy.lag.ms': '-1',
+      'remote.copy.lag.bytes': '141',
+    });
+    bench.fill([['a'], ['b']], 'c').sim.runFor(2000);
+    expect(bench.storedOffsets()).toEqual([]);
+    bench.append('d');
+    bench.sim.runFor(2000);
+    expect(bench.storedOffsets()).toEqual([0]);
+  });
+
+  it('cannot be delayed beyond local retention', () => {
+    expect(
+      () => new TieredBench({ 'remote.copy.lag.ms': '1001', 'local.retention.ms': '1000' }),
+    ).toThrow(/INVALID_CONFIG|must not exceed/);
   });
 
   it('waits for the copy quota', () => {

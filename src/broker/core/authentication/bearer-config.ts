@@ -21,8 +21,12 @@ export type SignedTokenRules = {
   readonly retryBackoffMaxMs: number;
   /** The accepted audiences; a token must match one. If the list is empty, a token must have no `aud` claim. */
   readonly audiences: readonly string[];
+  /** `sasl.oauthbearer.allow.unverified.audience`: an empty list accepts any `aud` claim. */
+  readonly allowsAnyAudience: boolean;
   /** The expected issuer; null accepts any issuer. */
   readonly issuer: string | null;
+  /** `sasl.oauthbearer.allow.unverified.issuer`: the operator intends `issuer` to be null. */
+  readonly allowsAnyIssuer: boolean;
   readonly scopeClaimName: string;
   readonly principalClaimName: string;
   readonly clockSkewSeconds: number;
@@ -107,10 +111,25 @@ function readSignedRules(listener: ListenerConfig): SignedTokenRules {
     retryBackoffMaxMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
     audiences: Array.isArray(audiences) ? audiences : [],
     issuer: text('sasl.oauthbearer.expected.issuer') || null,
+    allowsAnyAudience: text('sasl.oauthbearer.allow.unverified.audience') === 'true',
+    allowsAnyIssuer: text('sasl.oauthbearer.allow.unverified.issuer') === 'true',
     scopeClaimName: text('sasl.oauthbearer.scope.claim.name'),
     principalClaimName: text('sasl.oauthbearer.sub.claim.name'),
     clockSkewSeconds: number('sasl.oauthbearer.clock.skew.seconds'),
   };
+}
+
+/** Returns a warning for each claim that is not verified although Apache Kafka would refuse to start for that. */
+export function unverifiedClaimWarnings(rules: SignedTokenRules): string[] {
+  const warning = (claim: string, effect: string): string =>
+    `sasl.oauthbearer.expected.${claim} is not set, so ${effect}. Apache Kafka refuses to start with this configuration: ` +
+    `set it, or set sasl.oauthbearer.allow.unverified.${claim}=true to accept any ${claim}`;
+  const warnings: string[] = [];
+  if (rules.audiences.length === 0 && !rules.allowsAnyAudience)
+    warnings.push(warning('audience', 'only tokens without an audience are accepted'));
+  if (rules.issuer === null && !rules.allowsAnyIssuer)
+    warnings.push(warning('issuer', 'tokens of any issuer are accepted'));
+  return warnings;
 }
 
 function readJwksUrl(

@@ -8,10 +8,13 @@ import type { SignedTokenRules } from './bearer-config.ts';
 
 export function validateSignedClaims(
   claims: { readonly [name: string]: unknown },
-  rules: Pick<SignedTokenRules, 'audiences' | 'scopeClaimName' | 'principalClaimName'>,
+  rules: Pick<
+    SignedTokenRules,
+    'audiences' | 'allowsAnyAudience' | 'scopeClaimName' | 'principalClaimName'
+  >,
 ): TokenValidationResult {
   const { audiences, scopeClaimName, principalClaimName } = rules;
-  if (audiences.length === 0 && claims['aud'] !== undefined) {
+  if (audiences.length === 0 && !rules.allowsAnyAudience && claims['aud'] !== undefined) {
     return invalidToken(
       'the token has an audience, but sasl.oauthbearer.expected.audience is not set',
     );

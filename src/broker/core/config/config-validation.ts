@@ -125,9 +125,23 @@ function validateRemoteStorage(
   return (
     validateLocalRetention(value, 'bytes') ??
     validateLocalRetention(value, 'ms') ??
+    validateCopyLag(value, 'bytes') ??
+    validateCopyLag(value, 'ms') ??
     validateRetentionWithoutCopies(value, 'bytes') ??
     validateRetentionWithoutCopies(value, 'ms')
   );
+}
+
+function validateCopyLag(
+  value: (name: string) => ConfigValue,
+  unit: 'ms' | 'bytes',
+): ConfigRejection | null {
+  const lag = value(`remote.copy.lag.${unit}`) as number;
+  const own = value(`local.retention.${unit}`);
+  const local = (own === -2 ? value(`retention.${unit}`) : own) as number;
+  if (local < 0 || lag <= local) return null;
+  const most = `Value must not exceed local.retention.${unit} (effective value: ${local})`;
+  return invalidConfig(`Invalid value ${lag} for configuration remote.copy.lag.${unit}: ${most}`);
 }
 
 function validateRetentionWithoutCopies(

@@ -36,6 +36,8 @@ export type TopicConfig = {
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
   readonly maxCompactionLagMs: number;
+  /** `max.decompressed.message.bytes`, or null if neither the topic nor the broker sets it. */
+  readonly maxDecompressedMessageBytes: number | null;
   readonly maxMessageBytes: number;
   readonly messageTimestampAfterMaxMs: number;
   readonly messageTimestampBeforeMaxMs: number;
@@ -44,6 +46,8 @@ export type TopicConfig = {
   readonly minCompactionLagMs: number;
   readonly minInsyncReplicas: number;
   readonly preallocate: boolean;
+  readonly remoteCopyLagBytes: number;
+  readonly remoteCopyLagMs: number;
   readonly remoteLogCopyDisable: boolean;
   readonly remoteLogDeleteOnDisable: boolean;
   readonly remoteStorageEnable: boolean;
@@ -97,6 +101,8 @@ export const brokerConfigByTopicConfig: ReadonlyMap<string, string> = new Map([
   ['unclean.leader.election.enable', 'unclean.leader.election.enable'],
 ]);
 
+const DECOMPRESSED_MAX = 'max.decompressed.message.bytes';
+
 /** Returns the value that a topic without an override has on this broker. */
 export function topicConfigDefault(
   definition: ConfigDefinition,
@@ -139,7 +145,13 @@ export function parseTopicConfig(
   overrides: ReadonlyMap<string, string>,
   broker: KafkaConfig,
 ): TopicConfig {
-  return toTopicConfig(effectiveTopicValues(overrides, broker));
+  const own = overrides.get(DECOMPRESSED_MAX);
+  const definition = configDefinitions('topic').get(DECOMPRESSED_MAX)!;
+  const isOwn = own !== undefined && parseTopicOverride(definition, own) !== null;
+  return toTopicConfig(
+    effectiveTopicValues(overrides, broker),
+    isOwn || broker.isSet(DECOMPRESSED_MAX),
+  );
 }
 
 /** Returns a topic's effective values by config name, including internal configs. */
@@ -184,7 +196,10 @@ function setOf(parts: readonly string[]): ReadonlySet<string> {
   return parts.length === 0 ? NONE : new Set(parts);
 }
 
-function toTopicConfig(parsedByName: ReadonlyMap<string, ParsedConfig>): TopicConfig {
+function toTopicConfig(
+  parsedByName: ReadonlyMap<string, ParsedConfig>,
+  isDecompressedMaxSet: boolean,
+): TopicConfig {
   const value = (name: string): ConfigValue => parsedByName.get(name)!.value;
   const number = (name: string): number => {
     const found = value(name);
@@ -211,6 +226,7 @@ function toTopicConfig(parsedByName: ReadonlyMap<string, ParsedConfig>): TopicCo
     localRetentionBytes: number('local.retention.bytes'),
     localRetentionMs: number('local.retention.ms'),
     maxCompactionLagMs: number('max.compaction.lag.ms'),
+    maxDecompressedMessageBytes: isDecompressedMaxSet ? number(DECOMPRESSED_MAX) : null,
     maxMessageBytes: number('max.message.bytes'),
     messageTimestampAfterMaxMs: number('message.timestamp.after.max.ms'),
     messageTimestampBeforeMaxMs: number('message.timestamp.before.max.ms'),
@@ -219,6 +235,8 @@ function toTopicConfig(parsedByName: ReadonlyMap<string, ParsedConfig>): TopicCo
     minCompactionLagMs: number('min.compaction.lag.ms'),
     minInsyncReplicas: number('min.insync.replicas'),
     preallocate: boolean('preallocate'),
+    remoteCopyLagBytes: number('remote.copy.lag.bytes'),
+    remoteCopyLagMs: number('remote.copy.lag.ms'),
     remoteLogCopyDisable: boolean('remote.log.copy.disable'),
     remoteLogDeleteOnDisable: boolean('remote.log.delete.on.disable'),
     remoteStorageEnable: boolean('remote.storage.enable'),

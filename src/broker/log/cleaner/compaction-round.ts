@@ -85,7 +85,11 @@ export class CompactionRound {
     this.clockLeadMs = store.wallMs - wallMs;
     this.layoutVersion = work.log.layoutVersion;
     // Use the same decompression limit as produce validation.
-    this.decompressedBytesMax = decompressedBytesMaxFor(work.log.config.maxMessageBytes);
+    const { maxMessageBytes, maxDecompressedMessageBytes } = work.log.config;
+    this.decompressedBytesMax = decompressedBytesMaxFor(
+      maxMessageBytes,
+      maxDecompressedMessageBytes,
+    );
     this.output = Buffer.allocUnsafeSlow(ioBufferBytes);
     this.outputBytes = 0;
     this.keptEndOffset = 0;

@@ -3,7 +3,10 @@ import type { JWTPayload, JWTVerifyOptions } from 'jose';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
 import { invalidToken, type TokenValidationResult } from '../../../protocol/sasl/sasl-work.ts';
-import type { SignedTokenRules } from '../../core/authentication/bearer-config.ts';
+import {
+  type SignedTokenRules,
+  unverifiedClaimWarnings,
+} from '../../core/authentication/bearer-config.ts';
 import { validateSignedClaims } from '../../core/authentication/signed-token.ts';
 import { IssuerKeys } from './issuer-keys.ts';
 import { jose } from './jose.ts';
@@ -15,6 +18,7 @@ export class TokenVerifier {
 
   constructor(rules: SignedTokenRules, logger: BrokerLogger) {
     const { audiences, issuer, clockSkewSeconds } = rules;
+    for (const warning of unverifiedClaimWarnings(rules)) logger.warn(warning);
     this.rules = rules;
     this.keys = new IssuerKeys(rules, logger);
     this.options = {

@@ -76,7 +76,12 @@ describe('an unsecured token', () => {
 });
 
 describe('the claims of a signed token', () => {
-  const rules = { audiences: ['kafka'], scopeClaimName: 'scp', principalClaimName: 'client_id' };
+  const rules = {
+    audiences: ['kafka'],
+    allowsAnyAudience: false,
+    scopeClaimName: 'scp',
+    principalClaimName: 'client_id',
+  };
 
   it.each([
     [{ client_id: ' alice ', exp: 1 }, 'lets alice in'],

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import { Prng } from '../../../../src/base/prng.ts';
 import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { setCrc, setMaxTimestamp } from '../../../../src/protocol/records/record-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
@@ -333,5 +334,40 @@ describe('a disk that fails', () => {
     expect(produce(sim, connection, 't', 0, batchOf(['c'])).errorCode).toBe(56);
     sim.restart('process');
     expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 0))).toEqual(['a']);
+  });
+});
+
+describe('max.decompressed.message.bytes', () => {
+  const NAME = 'max.decompressed.message.bytes';
+
+  it.each([
+    [{ [NAME]: '1000' }, {}],
+    [{}, { [NAME]: '1000' }],
+  ])('limits each record of a compressed batch: topic %o, broker %o', (configs, properties) => {
+    const { sim, connection } = start(configs, properties);
+    const send = (lengths: number[], compressionType: CompressionType) =>
+      produce(
+        sim,
+        connection,
+        't',
+        0,
+        batchOf(
+          lengths.map((it) => 'x'.repeat(it)),
+          { compressionType },
+        ),
+      ).errorCode;
+    // The other fields of a record take 7 bytes.
+    expect(send([993, 993, 993], CompressionType.GZIP)).toBe(ErrorCode.NONE);
+    expect(send([993, 994], CompressionType.GZIP)).toBe(ErrorCode.INVALID_RECORD);
+    expect(send([5000], CompressionType.NONE)).toBe(ErrorCode.NONE);
+  });
+
+  it.each([
+    [{}, 64 * 1024 * 1024],
+    [{ [NAME]: '1000' }, 64 * 1024 * 1024],
+    [{ [NAME]: '100000000' }, 100_000_005],
+  ])('raises the limit for a whole batch only if it is set: %o', (configs, sizeBytes) => {
+    const { validationOptions } = start(configs).sim.broker.partitions.find('t', 0)!;
+    expect(validationOptions.decompressedBytesMax).toBe(sizeBytes);
   });
 });

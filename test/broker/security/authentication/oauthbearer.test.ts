@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exportJWK, generateKeyPair, type JWK, SignJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { TokenVerifier } from '../../../../src/broker/runtime/oauthbearer/token-verifier.ts';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
@@ -114,6 +115,22 @@ describe('a signed token', () => {
     });
     await client.closed;
   });
+
+  it.each([
+    ['false', INVALID],
+    ['true', ''],
+  ])(
+    'without an expected audience and issuer, and with allow.unverified=%s',
+    async (allows, reply) => {
+      await start(writeKeys(old), {
+        'sasl.oauthbearer.expected.issuer': '',
+        'sasl.oauthbearer.expected.audience': '',
+        'sasl.oauthbearer.allow.unverified.issuer': allows,
+        [`${PREFIX}sasl.oauthbearer.allow.unverified.audience`]: allows,
+      });
+      expect((await show(await sign(old, { iss: 'another' }))).text).toBe(reply);
+    },
+  );
 
   it('a signed token must have a valid signature, issuer, expiry and subject', async () => {
     await start(writeKeys(old));
@@ -239,3 +256,30 @@ describe('key sets as issuers publish them', () => {
     },
   );
 });
+
+it.each([false, true])(
+  'unverified claims get a warning, unless they are allowed: %s',
+  (isAllowed) => {
+    const warnings: string[] = [];
+    const logger = {
+      debug() {},
+      info() {},
+      warn: (message: string) => warnings.push(message),
+      error() {},
+    };
+    const rules = {
+      ...{
+        jwksUrl: new URL(writeKeys(old)),
+        jwksUrlKey: '',
+        refreshMs: 1000,
+        retryBackoffMs: 1,
+        retryBackoffMaxMs: 1,
+      },
+      ...{ scopeClaimName: 'scope', principalClaimName: 'sub', clockSkewSeconds: 0 },
+      ...{ audiences: [], issuer: null, allowsAnyAudience: isAllowed, allowsAnyIssuer: isAllowed },
+    };
+    new TokenVerifier(rules, logger).close();
+    const claims = warnings.map((it) => /expected\.(\w+) is not set/.exec(it)?.[1]);
+    expect(claims).toEqual(isAllowed ? [] : ['audience', 'issuer']);
+  },
+);
