@@ -1,0 +1,255 @@
+// Each administrative API at ten times a usual size, one after another on the same broker: 1,000 topics with 5,000
+// partitions, 1,000 groups, transactional ids, ACLs and quotas, and 100 users.
+import { until } from '../../support/until.js';
+import { buildBatch, check, randomText, ZERO_ID } from '../wire.js';
+import { commit, listOffsets, range, TIMEOUT_MS as timeoutMs } from './requests.js';
+
+const TOPICS = range(1000, (i) => `t${i}`);
+const GROUPS = range(1000, (i) => `g${i}`);
+const TRANSACTIONS = range(1000, (i) => `x${i}`);
+const USERS = range(100, (i) => `u${i}`);
+/** The partitions of the topic `wide`. */
+const WIDE = range(1000);
+const TOPIC = 2;
+const ANY_ACL = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+};
+
+const topicResources = (fields) =>
+  TOPICS.map((resourceName) => ({ resourceType: TOPIC, resourceName, ...fields }));
+
+/** Each request is its API, a description of its size, and the message. The order matters. */
+const TOPIC_REQUESTS = [
+  [
+    'CreateTopics',
+    '1,000 topics',
+    {
+      topics: TOPICS.map((name) => {
+        return { name, numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] };
+      }),
+      timeoutMs,
+      validateOnly: false,
+    },
+  ],
+  [
+    'CreatePartitions',
+    '1,000 topics',
+    {
+      topics: TOPICS.map((name) => ({ name, count: 4, assignments: null })),
+      timeoutMs,
+      validateOnly: false,
+    },
+  ],
+  [
+    'Metadata',
+    '5,000 partitions',
+    {
+      topics: null,
+      allowAutoTopicCreation: false,
+      includeClusterAuthorizedOperations: false,
+      includeTopicAuthorizedOperations: true,
+    },
+  ],
+  [
+    'DescribeTopicPartitions',
+    '2,000 partitions',
+    { topics: [], responsePartitionLimit: 2000, cursor: null },
+  ],
+  [
+    'DescribeConfigs',
+    '1,000 topics',
+    {
+      resources: topicResources({ configurationKeys: null }),
+      includeSynonyms: false,
+      includeDocumentation: false,
+    },
+  ],
+  [
+    'AlterConfigs',
+    '1,000 topics',
+    {
+      resources: topicResources({ configs: [{ name: 'retention.ms', value: '100000000' }] }),
+      validateOnly: false,
+    },
+  ],
+  [
+    'IncrementalAlterConfigs',
+    '1,000 topics',
+    {
+      resources: topicResources({
+        configs: [{ name: 'retention.ms', configOperation: 0, value: '200000000' }],
+      }),
+      validateOnly: false,
+    },
+  ],
+  [
+    'IncrementalAlterConfigs',
+    'a default of 1,000 topics',
+    {
+      resources: [
+        {
+          resourceType: 4,
+          resourceName: '',
+          configs: [{ name: 'log.retention.bytes', configOperation: 0, value: '1000000000' }],
+        },
+      ],
+      validateOnly: false,
+    },
+  ],
+  ['ListConfigResources', '1,000 topics', { resourceTypes: [TOPIC] }],
+  ['DescribeLogDirs', '5,000 partitions', { topics: null }],
+  ['ElectLeaders', '5,000 partitions', { electionType: 0, topicPartitions: null, timeoutMs }],
+  [
+    'AlterPartitionReassignments',
+    '1,000 partitions',
+    {
+      timeoutMs,
+      allowReplicationFactorChange: true,
+      topics: [
+        { name: 'wide', partitions: WIDE.map((partitionIndex) => ({ partitionIndex, replicas: [1] })) },
+      ],
+    },
+  ],
+  ['ListPartitionReassignments', '5,000 partitions', { timeoutMs, topics: null }],
+  ['DescribeProducers', '1,000 partitions', { topics: [{ name: 'wide', partitionIndexes: WIDE }] }],
+];
+
+const GROUP_REQUESTS = [
+  ['FindCoordinator', '1,000 groups', { key: '', keyType: 0, coordinatorKeys: GROUPS }],
+  ['ListGroups', '1,000 groups', { statesFilter: [], typesFilter: [] }],
+  ['DescribeGroups', '1,000 groups', { groups: GROUPS, includeAuthorizedOperations: true }],
+  [
+    'OffsetFetch',
+    '1,000 groups',
+    {
+      groupId: '',
+      topics: null,
+      groups: GROUPS.map((groupId) => ({ groupId, memberId: null, memberEpoch: -1, topics: null })),
+      requireStable: false,
+    },
+  ],
+  [
+    'OffsetDelete',
+    '1,000 partitions',
+    {
+      groupId: 'wide',
+      topics: [{ name: 'wide', partitions: WIDE.map((partitionIndex) => ({ partitionIndex })) }],
+    },
+  ],
+  ['DeleteGroups', '1,000 groups', { groupsNames: GROUPS }],
+  [
+    'ListTransactions',
+    '1,000 ids',
+    { stateFilters: [], producerIdFilters: [], durationFilter: -1, transactionalIdPattern: null },
+  ],
+  ['DescribeTransactions', '1,000 ids', { transactionalIds: TRANSACTIONS }],
+];
+
+const SECURITY_REQUESTS = [
+  [
+    'CreateAcls',
+    '1,000 ACLs',
+    {
+      creations: TOPICS.map((resourceName) => ({
+        resourceType: TOPIC,
+        resourceName,
+        resourcePatternType: 3,
+        principal: 'User:reader',
+        host: '*',
+        operation: 3,
+        permissionType: 3,
+      })),
+    },
+  ],
+  ['DescribeAcls', '1,000 ACLs', ANY_ACL],
+  ['DeleteAcls', '1,000 ACLs', { filters: [ANY_ACL] }],
+  [
+    'AlterClientQuotas',
+    '1,000 clients',
+    {
+      entries: range(1000, (i) => ({
+        entity: [{ entityType: 'client-id', entityName: `c${i}` }],
+        ops: [{ key: 'producer_byte_rate', value: 1e6, remove: false }],
+      })),
+      validateOnly: false,
+    },
+  ],
+  ['DescribeClientQuotas', '1,000 clients', { components: [], strict: false }],
+  [
+    'AlterUserScramCredentials',
+    '100 users',
+    {
+      deletions: [],
+      upsertions: USERS.map((name) => {
+        const [salt, saltedPassword] = [randomText(16), randomText(32)];
+        return { name, mechanism: 1, iterations: 4096, salt, saltedPassword };
+      }),
+    },
+  ],
+  ['DescribeUserScramCredentials', '100 users', { users: null }],
+];
+
+const DELETE_TOPICS = [
+  'DeleteTopics',
+  '1,000 topics',
+  { topics: TOPICS.map((name) => ({ name, topicId: ZERO_ID })), topicNames: TOPICS, timeoutMs },
+];
+
+/** Throws at the first error code in a response. */
+function checkAll(what, value) {
+  if (typeof value !== 'object' || value === null) return;
+  if ('errorCode' in value) check(what, value);
+  for (const field of Object.values(value)) checkAll(what, field);
+}
+
+async function addGroupsAndTransactions(kafka) {
+  await kafka.waitForCoordinators(GROUPS, 0);
+  for (const groupId of GROUPS) await commit(kafka, groupId, 'wide', 10);
+  await commit(kafka, 'wide', 'wide', WIDE.length);
+  await kafka.waitForCoordinators(TRANSACTIONS, 1);
+  const producer = {
+    transactionTimeoutMs: 60_000,
+    producerId: -1,
+    producerEpoch: -1,
+    enable2Pc: false,
+    keepPreparedTxn: false,
+  };
+  for (const transactionalId of TRANSACTIONS) {
+    await until('a producer id', timeoutMs, async () => {
+      const response = await kafka.request('InitProducerId', { transactionalId, ...producer });
+      return response.errorCode === 0;
+    });
+  }
+}
+
+async function askAll({ kafka, measure }) {
+  const ask = ([api, size, message]) =>
+    measure(`${api}, ${size}`, async () => checkAll(api, await kafka.request(api, message)));
+  await kafka.createTopic('wide', WIDE.length);
+  const batch = buildBatch(1, randomText(10), { producerId: 1, producerEpoch: 0, baseSequence: 0 });
+  await measure('the first Produce to 1,000 partitions', () =>
+    kafka.fill(
+      'wide',
+      WIDE.map((i) => [i, batch]),
+    ),
+  );
+  for (const request of TOPIC_REQUESTS) await ask(request);
+  await measure('ListOffsets by time, 1,000 partitions', () => listOffsets(kafka, 'wide', 1000, 1));
+  await addGroupsAndTransactions(kafka);
+  for (const request of [...GROUP_REQUESTS, ...SECURITY_REQUESTS, DELETE_TOPICS]) await ask(request);
+}
+
+const CONFIGS = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
+export const CASES = {
+  'admin APIs': ({ withBroker }) => withBroker({ configs: CONFIGS }, askAll),
+};
