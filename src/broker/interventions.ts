@@ -144,9 +144,10 @@ function createOwnTopics({ channel, tickets }: Parts, request: CreateTopicsReque
   channel.send(ticket, createTopics, request, request.timeoutMs);
 }
 
-function expireSessions({ groups }: Parts, atMs: number, wallMs: number): void {
+function expireSessions({ budget, groups }: Parts, atMs: number, wallMs: number): void {
   // Limit the rounds: the deadline of a response that waits for a commit stays due until the next tick.
   for (let round = 0; round < ROUNDS_MAX && groups.nextDeadlineMs(atMs) <= atMs; round++) {
+    budget.beginTick();
     groups.onDeadlines(atMs, wallMs);
   }
 }

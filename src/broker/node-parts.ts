@@ -22,9 +22,11 @@ import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { newAuthorizer } from './core/metadata/authorizer.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
+import type { MetadataRecord } from './core/metadata/metadata-record.ts';
 import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
 import type { Sendfile } from './log/sendfile.ts';
+import { TICK_BUDGET_MICROS, type TickBudget } from './log/slices/tick-budget.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
 import { IneffectiveConfigs } from './node/ineffective-configs.ts';
 import { InternalTickets } from './node/internal-tickets.ts';
@@ -82,6 +84,8 @@ export type BrokerOptions = {
   readonly newTier?: NewRemoteTier | null;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
   readonly faultPort?: FaultPort | null;
+  /** The simulator lowers the budget of a tick, so that its small jobs run in slices too. */
+  readonly tickBudgetMicros?: number | undefined;
 };
 
 /**
@@ -136,6 +140,7 @@ export class NodeParts implements NodeView {
   readonly connections: Connections;
   readonly storage: Storage;
   readonly logs: LogManager;
+  readonly budget: TickBudget;
   /** Sends requests to other nodes. */
   readonly peers: Peers<PeerTag>;
   readonly metadata: MetadataLoader;
@@ -181,6 +186,9 @@ export class NodeParts implements NodeView {
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, memory);
     this.storage = node.storage;
     this.logs = node.logs;
+    this.budget = node.logs.store.budget;
+    if (!disk.replaysWithoutSlices)
+      this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
     const peerLogins = new PeerAuthenticator(this, options.secrets, options.peerLoginWorker);
     this.peers = new Peers(transport, `odradek-${config.nodeId}`, peerLogins, logger);
     this.access = new Access(newAuthorizer(config), this, logger);
@@ -192,10 +200,7 @@ export class NodeParts implements NodeView {
     this.isNewToCluster = metadataLog.logEndOffset === 0;
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
     const { quorum } = this;
-    const bootstrapRecords = config.isController
-      ? (quorum.bootstrapRecords ??
-        readBootstrapRecords(disk, this.storage.metadataLogDir, quorum.hasMetadata ? logger : null))
-      : [];
+    const bootstrapRecords = config.isController ? this.findBootstrapRecords() : [];
     this.authenticator = new Authenticator(
       this,
       connections,
@@ -223,6 +228,14 @@ export class NodeParts implements NodeView {
     this.registrar = config.isController
       ? new ControllerRegistrar(this, channel, tickets, randomUuid(prng), controllerEndPoints)
       : null;
+  }
+
+  private findBootstrapRecords(): readonly MetadataRecord[] {
+    const { disk, logger, quorum, storage } = this;
+    return (
+      quorum.bootstrapRecords ??
+      readBootstrapRecords(disk, storage.metadataLogDir, quorum.hasMetadata ? logger : null)
+    );
   }
 
   get nodeId(): number {

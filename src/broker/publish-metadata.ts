@@ -16,15 +16,16 @@ import { readSubscriptions } from './core/telemetry/subscriptions.ts';
 import { cleanerOptionsOf } from './open-node.ts';
 import type { Parts } from './parts.ts';
 
-/** Applies newly committed snapshots and batches. Returns whether there were any. */
+/** Applies newly committed snapshots and batches, and opens new partitions. Returns whether anything has changed. */
 export function applyCommitted(broker: Parts): boolean {
   const { metadata, quorum } = broker;
   const snapshot = quorum.takeSnapshot();
   const batches = quorum.takeCommitted();
   if (snapshot === null && batches.length === 0) {
+    const hasOpened = broker.replicas.isOpening && openPartitions(broker);
     releaseControllerResponses(broker);
     followLeadership(broker);
-    return false;
+    return hasOpened;
   }
   if (snapshot !== null) publishDelta(broker, metadata.applySnapshot(snapshot));
   if (batches.length > 0) publishDelta(broker, metadata.apply(batches));
@@ -36,12 +37,25 @@ export function applyCommitted(broker: Parts): boolean {
   return true;
 }
 
+/** Opens the next slice of new partitions, and reports them to the other parts. Returns whether there were any. */
+function openPartitions(broker: Parts): boolean {
+  const { image, nowMs, wallMs } = broker;
+  const delta = newMetadataDelta();
+  delta.changedPartitions = broker.replicas.openQueued(image);
+  if (delta.changedPartitions.length === 0) return false;
+  broker.logEnds.applyDelta(delta);
+  for (const it of broker.coordinators) it.onMetadataDelta(image, delta, nowMs, wallMs);
+  return true;
+}
+
 /**
- * Releases the controller's responses whose records this node has applied. It does nothing while the directories of new
- * partitions are still being created.
+ * Releases the controller's responses whose records this node has applied. While it is still creating or deleting
+ * partitions, only those to heartbeats and ISR changes are released.
  */
-function releaseControllerResponses({ controller, image, logs }: Parts): void {
-  if (!logs.isMakingDirectories) controller.onApplied(image.metadataOffset);
+function releaseControllerResponses({ controller, image, logs, replicas }: Parts): void {
+  const isBusy = logs.isChangingDirectories || replicas.isOpening;
+  if (isBusy) controller.onPartlyApplied(image.metadataOffset);
+  else controller.onApplied(image.metadataOffset);
 }
 
 /**
@@ -98,8 +112,11 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     if (changesConfig(delta, ConfigResourceType.BROKER)) updateDynamicConfig(broker, image);
     if (changesConfig(delta, ConfigResourceType.CLIENT_METRICS)) updateSubscriptions(broker, image);
     broker.idleConfigs.warnAboutResources(changedResources(image, delta));
-    broker.replicas.applyDelta(image, delta);
-    broker.logEnds.applyDelta(delta);
+    const opened = broker.replicas.applyDelta(image, delta);
+    broker.logEnds.applyDelta({
+      ...delta,
+      changedPartitions: [...delta.changedPartitions, ...opened],
+    });
     for (const it of broker.coordinators) it.onMetadataDelta(image, delta, nowMs, wallMs);
   }
 }

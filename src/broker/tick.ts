@@ -336,7 +336,8 @@ function nextDeadlineMs(broker: Parts): number {
   const { nowMs } = broker;
   broker.connections.holdsProduce = broker.logs.isBehind;
   if (broker.connections.hasTakeableFrames(!servesClients(broker))) return nowMs;
-  if (broker.peers.hasOutcomes || broker.waiting.hasWoken) return nowMs;
+  if (broker.peers.hasOutcomes || broker.waiting.hasWoken || broker.replicas.isOpening)
+    return nowMs;
   let deadlineMs = Math.min(
     broker.logs.nextDeadlineMs(),
     broker.quorum.nextDeadlineMs(broker.image),

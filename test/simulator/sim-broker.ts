@@ -26,6 +26,8 @@ export type SimBrokerOptions = {
   /** Defaults to a MemoryDisk. */
   readonly disk?: SimDisk;
   readonly faultPort?: FaultPort;
+  /** Defaults to the budget of a real broker. */
+  readonly tickBudgetMicros?: number | undefined;
   /** Whether fetches may be sent as file ranges. Defaults to false. */
   readonly hasSendfile?: boolean | undefined;
   /** The store of a broker whose properties enable tiered storage. */
@@ -83,6 +85,7 @@ export class SimBroker {
   private readonly prng: Prng;
   private readonly faultPort: FaultPort | null;
   private readonly objectStore: SimObjectStore | undefined;
+  private readonly tickBudgetMicros: number | undefined;
   private readonly recorder: Recorder | null;
   private properties: Readonly<Record<string, string>>;
 
@@ -97,6 +100,7 @@ export class SimBroker {
     this.net.sendfile = this.sendfile;
     this.faultPort = options.faultPort ?? null;
     this.objectStore = options.objectStore;
+    this.tickBudgetMicros = options.tickBudgetMicros;
     this.recorder =
       options.record === undefined ? null : new Recorder(options.record, this.newLogger());
     this.properties = options.properties ?? {};
@@ -248,6 +252,7 @@ export class SimBroker {
       ],
       controllerEndPoints: this.member?.controllerEndPoints ?? [],
       faultPort: this.faultPort,
+      tickBudgetMicros: this.tickBudgetMicros,
     };
     const times = [clock.nowMs, clock.wallMs + this.skewMs] as const;
     const broker =

@@ -45,6 +45,7 @@ export type SimClusterOptions = {
   /** Adds a client listener named `SASL`. */
   readonly hasSaslListener?: boolean;
   readonly hasSendfile?: boolean;
+  readonly tickBudgetMicros?: number | undefined;
 };
 
 /** One direction of a connection. */
@@ -127,6 +128,7 @@ export class SimCluster {
   private readonly selectsNearReplicas: boolean;
   private readonly hasSaslListener: boolean;
   private readonly hasSendfile: boolean;
+  private readonly tickBudgetMicros: number | undefined;
   private readonly objectStore: SimObjectStore | undefined;
   private readonly links: Set<Link> = new Set();
   private readonly properties: Readonly<Record<string, string>>;
@@ -138,6 +140,7 @@ export class SimCluster {
     this.selectsNearReplicas = options.selectsNearReplicas === true;
     this.hasSaslListener = options.hasSaslListener === true;
     this.hasSendfile = options.hasSendfile === true;
+    this.tickBudgetMicros = options.tickBudgetMicros;
     this.objectStore = options.objectStore;
     this.prng = new Prng(seed);
     const ids = Array.from({ length: nodes }, (_, i) => i + 1);
@@ -310,6 +313,7 @@ export class SimCluster {
       },
       objectStore: this.objectStore,
       hasSendfile: this.hasSendfile,
+      tickBudgetMicros: this.tickBudgetMicros,
       member: { clock, endPoints, controllerEndPoints },
       ...(disk === undefined ? {} : { disk }),
     });

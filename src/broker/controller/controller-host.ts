@@ -60,6 +60,8 @@ type ParkedReply = {
   readonly response: object;
   /** The metadata offset that this node must have applied before the response is sent. */
   readonly requiredOffset: number;
+  /** Whether a broker's session or an ISR depends on the response, which therefore waits for no local partitions. */
+  readonly isUrgent: boolean;
 };
 
 export class ControllerHost {
@@ -189,6 +191,16 @@ export class ControllerHost {
     this.release();
   }
 
+  /** Like `onApplied`, but only for urgent responses, while this node still creates or deletes partitions. */
+  onPartlyApplied(metadataOffset: number): void {
+    for (let left = this.parked.size; left > 0; left--) {
+      const reply = this.parked.shift()!;
+      if (reply.isUrgent && reply.requiredOffset <= metadataOffset)
+        this.answers.put(reply.ticket, reply.response);
+      else this.parked.push(reply);
+    }
+  }
+
   notePlaces(note: NotePlace): void {
     for (let i = 0; i < this.parked.size; i++) {
       const { ticket, requiredOffset } = this.parked.at(i)!;
@@ -236,8 +248,9 @@ export class ControllerHost {
       while (out.records.length > 0) this.quorum.propose(out.records.splice(0, RECORDS_MAX));
     }
     const requiredOffset = this.quorum.nextOffset - 1;
+    const isUrgent = command.kind === 'brokerHeartbeat' || command.kind === 'alterPartition';
     for (const { ticket, response } of out.replies) {
-      this.parked.push({ ticket, response, requiredOffset });
+      this.parked.push({ ticket, response, requiredOffset, isUrgent });
     }
     out.replies.length = 0;
     // Release responses now: if the command wrote no records, no `onApplied` call would follow.

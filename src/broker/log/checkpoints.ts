@@ -54,13 +54,16 @@ export function writeLines(
   lines: readonly string[],
   isDurable: boolean,
 ): void {
+  disk.writeFileAtomic(path, formatWithChecksum(disk, lines), isDurable);
+}
+
+export function formatWithChecksum(disk: Disk, lines: readonly string[]): Buffer {
   const isPlain = lines.length === 0 || disk.replaysWithoutChecksums === true;
-  const content = formatLines(isPlain ? lines : [...lines, checksumLine(lines)]);
-  disk.writeFileAtomic(path, content, isDurable);
+  return formatLines(isPlain ? lines : [...lines, checksumLine(lines)]);
 }
 
 export function formatLines(lines: readonly string[]): Buffer {
-  return Buffer.from(`0\n${lines.length}\n${lines.map((line) => `${line}\n`).join('')}`);
+  return Buffer.from(`0\n${lines.length}\n${lines.join('\n')}${lines.length > 0 ? '\n' : ''}`);
 }
 
 export function parseOffsets(content: Buffer): TopicPartitionOffset[] | null {

@@ -48,6 +48,8 @@ export interface Disk {
   readonly replaysEarlierRelease?: boolean;
   /** Likewise for a release that wrote no checksums into its text files, and did not verify its logs. */
   readonly replaysWithoutChecksums?: boolean;
+  /** Likewise for a release that had no budget for a tick, and whose retention and checkpoints blocked on their fsyncs. */
+  readonly replaysWithoutSlices?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;
   /** Opens for reading and writing; creates the file when it is missing and `create` is set. */
@@ -121,4 +123,15 @@ export interface Disk {
    * Returns the results of the asynchronous operations that finished since the last call, in the order of completion.
    */
   takeCompletions(): readonly DiskCompletion[];
+}
+
+/** Fsyncs a file if it exists. */
+export function flushFileSync(disk: Disk, path: string): void {
+  if (!disk.exists(path)) return;
+  const handle = disk.open(path, false);
+  try {
+    disk.flushSync(handle);
+  } finally {
+    disk.close(handle);
+  }
 }

@@ -7,6 +7,11 @@ export const LOG_SUFFIX: string = '.log';
 export const INDEX_SUFFIX: string = '.index';
 export const TIME_INDEX_SUFFIX: string = '.timeindex';
 export const TXN_INDEX_SUFFIX: string = '.txnindex';
+export const INDEX_SUFFIXES: readonly string[] = [
+  INDEX_SUFFIX,
+  TIME_INDEX_SUFFIX,
+  TXN_INDEX_SUFFIX,
+];
 export const SNAPSHOT_SUFFIX: string = '.snapshot';
 export const DELETED_SUFFIX: string = '.deleted';
 export const CLEANED_SUFFIX: string = '.cleaned';

@@ -201,15 +201,3 @@ export class LogFlush {
     if (this.wantedOffset > this.log.recoveryPoint) this.request(this.wantedOffset);
   }
 }
-
-/** Fsyncs a file if it exists. */
-export function flushFileSync(store: LogStore, path: string): void {
-  const { disk } = store;
-  if (!disk.exists(path)) return;
-  const handle = disk.open(path, false);
-  try {
-    disk.flushSync(handle);
-  } finally {
-    disk.close(handle);
-  }
-}

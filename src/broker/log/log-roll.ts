@@ -1,22 +1,96 @@
 /** Rolls a log to a new segment (Kafka's UnifiedLog.roll). */
+import { INDEX_SUFFIXES, offsetName } from './file-names.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { LogState } from './log-state.ts';
 import type { QueuedFlush } from './log-store.ts';
 import { expectGaps } from './offset-gaps.ts';
 import { findPositionSync, Segment } from './segments/segment.ts';
+import type { BackgroundFlushes } from './slices/background-flushes.ts';
+import type { Job } from './slices/job-queue.ts';
+import { Cost } from './slices/tick-budget.ts';
 import type { WriteQueue } from './write-queue.ts';
 
 /** A log's state together with its write queue and its flusher. */
 export type WritableLog = LogState & { readonly writes: WriteQueue; readonly flush: LogFlush };
 
+/** From this many producers on, a roll's snapshot is so expensive that a full segment may wait for the next tick's budget. */
+const MANY_PRODUCERS = 1000;
+/** Positions in a segment are 32-bit integers. */
+const SEGMENT_BYTES_MAX = 0x7fff_ffff;
+
+type Append = {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly sizeBytes: number;
+};
+
+/**
+ * Rolls before an append for which a roll is due. Partitions that were created together roll together, so once the tick's
+ * budget is spent, the roll is left to a later append if the active segment can take this one.
+ */
+export function rollBefore(log: WritableLog, append: Append, wallMs: number): void {
+  const { rolls } = log.store;
+  if (rolls.isSpent && mayRollLater(log, append)) return;
+  rolls.spend(rollCost(log) + (rollBlocks(log, append.firstOffset) ? Cost.blockingFsync : 0));
+  rollAt(log, append.firstOffset, wallMs);
+}
+
+function mayRollLater(log: LogState, { lastOffset, sizeBytes }: Append): boolean {
+  const { config, producers, segments } = log;
+  const { active } = segments;
+  if (log.isMetadataLog || active.sizeBytes === 0) return false;
+  if (!active.canHoldOffset(lastOffset) || active.isIndexFull(config)) return false;
+  const bytesMax = config.segmentBytes * (producers.count >= MANY_PRODUCERS ? 2 : 1);
+  return active.sizeBytes + sizeBytes <= Math.min(bytesMax, SEGMENT_BYTES_MAX);
+}
+
+/** Returns the cost of a roll without its fsyncs: a new segment file and the producer snapshot. */
+export function rollCost(log: LogState): number {
+  return 2 * Cost.file + log.producers.count * Cost.visit;
+}
+
+/** Returns whether a roll would block on an fsync, unless `prepareRoll` has run. */
+export function rollBlocks(log: WritableLog, newBaseOffset: number): boolean {
+  return log.flush.nextRecoveryPoint >= newBaseOffset || needsNameFlush(log);
+}
+
+/**
+ * Starts the fsyncs of a roll at the log end offset in the background. Once they have finished, the returned function must
+ * be called. It returns whether the log is unchanged, so that `rollAt` may omit them.
+ */
+export function* prepareRoll(log: WritableLog, flushes: BackgroundFlushes): Job<() => boolean> {
+  const { logEndOffset, layoutVersion, store } = log;
+  const { active } = log.segments;
+  store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
+    active.onBecomeInactive();
+    active.hasUnflushedIndexes = true;
+    active.persistIndexesSync(false);
+    store.files.use(active.file);
+  });
+  yield 2 * Cost.file;
+  const names = INDEX_SUFFIXES.map((suffix) => offsetName(active.baseOffset) + suffix);
+  yield* flushes.add(log, names, true);
+  return (): boolean => {
+    if (log.isOffline || log.layoutVersion !== layoutVersion) return false;
+    active.isNameFlushed = true;
+    active.hasUnflushedIndexes = false;
+    return log.logEndOffset === logEndOffset && active.areIndexesPersisted;
+  };
+}
+
 /** Rolls a new active segment at `newBaseOffset`. An I/O error takes the log directory offline. */
-export function rollAt(log: WritableLog, newBaseOffset: number, wallMs: number): void {
+export function rollAt(
+  log: WritableLog,
+  newBaseOffset: number,
+  wallMs: number,
+  isPrepared = false,
+): void {
   const rolled = log.store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
     const { active } = log.segments;
     active.onBecomeInactive();
     // Recovery will not rebuild the indexes of a segment below the recovery point, so fsync them before rolling.
-    if (log.flush.nextRecoveryPoint >= newBaseOffset) {
+    if (!isPrepared && log.flush.nextRecoveryPoint >= newBaseOffset) {
       active.persistIndexesSync(true);
       log.store.disk.flushDirectorySync(log.directory);
     }

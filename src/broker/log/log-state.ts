@@ -56,6 +56,8 @@ export class LogState {
   topicId: Uuid;
   config: LogConfig;
   logStartOffset: number;
+  /** The offset in `log-start-offset-checkpoint`, or 0. Retention deletes no segment above it. */
+  checkpointedStartOffset = 0;
   logEndOffset: number;
   writtenEndOffset: number;
   recoveryPoint: number;

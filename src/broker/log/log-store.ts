@@ -19,6 +19,8 @@ import { Tail } from './reading/tail.ts';
 import type { Segment } from './segments/segment.ts';
 import type { Sendfile } from './sendfile.ts';
 import type { SetAsideFile } from './set-aside/set-aside-file.ts';
+import { DeferredSteps } from './slices/deferred-steps.ts';
+import { type BudgetShare, Cost, TickBudget } from './slices/tick-budget.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
@@ -69,6 +71,13 @@ export type SuspectedLoss = {
 export class LogStore {
   readonly disk: Disk;
   readonly files: FilePool;
+  readonly budget: TickBudget = new TickBudget();
+  /** The budget's account for the rolls that appends cause. */
+  readonly rolls: BudgetShare = this.budget.newShare();
+  /** The writes of leader epoch checkpoints that only drop deleted epochs, by log. */
+  readonly epochWrites: DeferredSteps<object> = new DeferredSteps(this.budget);
+  /** The renames of the directories of deleted topics, by log. */
+  readonly removals: DeferredSteps<object> = new DeferredSteps(this.budget);
   readonly tail: Tail;
   readonly coldReads: ColdReads;
   /** Null if records are always copied. */
@@ -137,14 +146,18 @@ export class LogStore {
   recoveredBytes: number;
   /** Read buffer for log recovery. It exists only while logs are being loaded. */
   recoveryWindow: Buffer | null;
-  /** Whether the checkpoints may list a removed log. A new log of the same name must not inherit its offsets. */
-  checkpointsAreStale: boolean;
-  /** Writes and fsyncs `log-start-offset-checkpoint` in each log directory, synchronously. `LogManager` sets it. */
-  saveLogStarts: () => void;
+  /**
+   * The lower-case names of the removed logs that the checkpoints may still list. A new log of such a name must not inherit
+   * their offsets.
+   */
+  readonly staleNames: Set<string> = new Set();
+  /** Makes this log's start offset durable in `log-start-offset-checkpoint`, synchronously. `LogManager` sets it. */
+  saveLogStart: (log: object) => void;
   /** Writes and fsyncs the checkpoints that may be ahead, and clears `checkpointsAreAhead`. `LogManager` sets it. */
   saveMovedBack: () => void;
   /** Writes and fsyncs `topic-id-checkpoint` in a log directory. `LogManager` sets it. */
   saveTopicIds: (directory: LogDirectory) => void;
+  private readonly creations: BudgetShare = this.budget.newShare();
   private lastId: number;
 
   constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
@@ -182,8 +195,7 @@ export class LogStore {
     this.hasTimedFlush = false;
     this.recoveredBytes = 0;
     this.recoveryWindow = null;
-    this.checkpointsAreStale = false;
-    this.saveLogStarts = () => {};
+    this.saveLogStart = () => {};
     this.saveMovedBack = () => {};
     this.saveTopicIds = () => {};
     this.lastId = 0;
@@ -192,6 +204,7 @@ export class LogStore {
   beginTick(nowMs: number, wallMs: number): void {
     this.nowMs = nowMs;
     this.wallMs = wallMs;
+    this.budget.beginTick();
     this.recallBytesLeft = RECALL_BYTES_PER_TICK;
     this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
     this.coldReads.beginTick();
@@ -250,6 +263,11 @@ export class LogStore {
     }
   }
 
+  /** Notes that the checkpoints may list `topic-partition`, although it has no log. */
+  markStale(name: string): void {
+    this.staleNames.add(name.toLowerCase());
+  }
+
   /** Returns a new id for a disk request. Writes, reads, flushes and removals share one sequence. */
   nextId(): number {
     return ++this.lastId;
@@ -282,8 +300,9 @@ export class LogStore {
   /** Creates the directories of new logs, up to the limit per tick. */
   makeDirectories(): void {
     for (const log of this.uncreatedLogs) {
-      if (this.newDirectoriesLeft <= 0) return;
+      if (this.newDirectoriesLeft <= 0 || this.creations.isSpent) return;
       log.ensureDirectory();
+      this.creations.spend(2 * Cost.file);
     }
   }
 

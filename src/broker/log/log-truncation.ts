@@ -199,7 +199,7 @@ export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wall
     store.disk.writeFileAtomic(`${log.directory}/${LEADER_EPOCH_FILE}`, epochs, true);
     log.epochs.markSaved();
     log.logStartOffset = logStartOffset;
-    store.saveLogStarts();
+    store.saveLogStart(log);
     if (log.isOffline) return;
     addSegment(log, nextOffset, wallMs);
     store.files.use(log.segments.active.file);
@@ -223,7 +223,7 @@ function deleteAll(log: WritableLog, offset: number, keep?: KeepSegment): void {
   }
   // Once this log start offset is durable, the loader drops any old segment that a crash restores.
   log.logStartOffset = offset;
-  store.saveLogStarts();
+  store.saveLogStart(log);
   for (const segment of [...segments.all]) {
     deleteSegment(log, segment, log.config.fileDeleteDelayMs);
   }
@@ -233,7 +233,7 @@ function deleteAll(log: WritableLog, offset: number, keep?: KeepSegment): void {
 function moveBackLogStart(log: WritableLog, offset: number): void {
   if (offset >= log.logStartOffset) return;
   log.logStartOffset = offset;
-  log.store.saveLogStarts();
+  log.store.saveLogStart(log);
 }
 
 /** Deletes a segment and makes the deletion durable before the next change. Callers delete the newest segment first. */

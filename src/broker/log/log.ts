@@ -27,7 +27,7 @@ import type { EpochEndOffset } from './leader-epochs.ts';
 import { type LogConfig, NEVER } from './log-config.ts';
 import type { LogDirectory } from './log-directory.ts';
 import { LogFlush } from './log-flush.ts';
-import { rollAt } from './log-roll.ts';
+import { rollAt, rollBefore } from './log-roll.ts';
 import { type LogParts, LogState, type OffsetGap } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
 import {
@@ -49,6 +49,7 @@ import {
 } from './reading/timestamp-lookup.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, AbortedTransaction } from './segments/transaction-index.ts';
+import { Cost } from './slices/tick-budget.ts';
 import { WriteQueue } from './write-queue.ts';
 
 export type { LogRead } from './reading/log-read.ts';
@@ -306,7 +307,13 @@ export class Log extends LogState {
     this.logStartOffset = offset;
     if (this.highWatermark < offset) this.highWatermark = offset;
     this.epochs.truncateFromStart(offset);
-    this.saveEpochs();
+    // The file can wait, because loading drops the epochs below the log start offset too.
+    if (this.epochs.isDirty) {
+      const costMicros = Cost.file + (this.hasRemoteRecords ? 2 * Cost.blockingFsync : 0);
+      this.store.epochWrites.run(this, costMicros, () => {
+        if (!this.isDeleted) this.saveEpochs();
+      });
+    }
     this.producers.onLogStartOffset(offset, this.snapshots.newestOffset);
   }
 
@@ -396,7 +403,7 @@ export class Log extends LogState {
     const active = this.segments.active;
     if (active.sizeBytes === 0) this.ensureDirectory();
     if (this.shouldRoll(active, info, wallMs) && info.firstOffset > active.baseOffset) {
-      rollAt(this, info.firstOffset, wallMs);
+      rollBefore(this, info, wallMs);
     }
     if (!this.isOffline) return true;
     refuse(info, ErrorCode.KAFKA_STORAGE_ERROR);

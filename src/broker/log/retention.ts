@@ -11,55 +11,56 @@
  * after its upload is committed, and the log start offset stays.
  *
  * Retention runs every `log.retention.check.interval.ms`. For compacted logs it also runs whenever the cleaner looks
- * for work, as in Kafka's LogCleaner.
+ * for work, as in Kafka's LogCleaner. `manager/retention-job.ts` carries out what this file decides.
  */
 
 import { ageMs } from '../../base/data-age.ts';
 import type { Log } from './log.ts';
-import { deleteSegment } from './log-deletion.ts';
-import { rollAt } from './log-roll.ts';
 import type { Segment } from './segments/segment.ts';
 import { isMaxTimestampRight } from './soundness/read-check.ts';
 
-/** The most uploaded segments of a log that one run deletes, because each can take a synchronous fsync. */
+/** The most uploaded segments of a log that one run deletes, because each waits for an fsync. */
 const UPLOADED_PER_RUN_MAX = 16;
 
-/**
- * Advances the log start offset past the deletable segments and returns them for `deleteDueSegments`. The caller must
- * make the new start offset durable in between. Otherwise a power loss could restore one segment without the next.
- */
-export function findDueSegments(log: Log, wallMs: number): readonly Segment[] {
+export type DueSegments = {
+  /** The oldest segments of the log. They may include the active one. */
+  readonly segments: Segment[];
+  /** The limit or offset that makes each of `segments` due. */
+  readonly reasons: string[];
+  readonly countMax: number;
+  /** Whether the active segment must be closed, so that it can be deleted or uploaded. */
+  needsRoll: boolean;
+};
+
+/** Returns at most `countMax` segments that may be deleted. It changes nothing, but may request flushes and checks. */
+export function findDueSegments(log: Log, wallMs: number, countMax: number): DueSegments {
+  const due: DueSegments = { segments: [], reasons: [], countMax, needsRoll: false };
   // Skip retention while the cleaner is compacting this log, because the cleaner is about to replace segments.
-  if (log.isBeingCleaned) return [];
-  let due: readonly Segment[] = [];
-  // An I/O error is possible here, because reading a segment's timestamp may load its time index from disk.
-  const isDone = log.store.attempt(log.logDirectory, `cleaning ${log.directory}`, () => {
-    if (!log.isDeleted) due = findDue(log, wallMs);
-  });
-  if (!isDone || due.length === 0) return [];
-  // If every segment is due for deletion, including the active one, roll a new active segment first.
-  if (due.length === log.segments.count) rollAt(log, log.logEndOffset, wallMs);
-  // Stop if an I/O error during the roll took the log directory offline.
-  if (log.isOffline) return [];
-  if (!isUploading(log)) log.moveLogStartOffset(log.segments.at(due.length)!.baseOffset);
+  if (log.isBeingCleaned || log.isOffline) return due;
+  try {
+    addDue(log, wallMs, due);
+  } catch (error) {
+    // Reading a segment's timestamp may load its time index from disk.
+    log.store.fail(log.logDirectory, `cleaning ${log.directory}`, error);
+    return { segments: [], reasons: [], countMax, needsRoll: false };
+  }
+  if (due.segments.length === log.segments.count) due.needsRoll = true;
   return due;
 }
 
-export function deleteDueSegments(log: Log, due: readonly Segment[]): void {
-  log.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
-    for (const segment of due) {
-      const isInLog = log.segments.at(1)!.baseOffset > log.logStartOffset;
-      // The log start offset does not hide an uploaded segment that a power loss restores. To leave no gap after such a
-      // segment, each deletion must be durable before the next one.
-      const mayBeUnflushed = log.directoryIsDirty || !log.flush.isIdle;
-      if (isInLog && mayBeUnflushed) log.store.disk.flushDirectorySync(log.directory);
-      deleteSegment(log, segment, log.config.fileDeleteDelayMs);
-      if (isInLog) log.directoryIsDirty = true;
-    }
-  });
+/**
+ * Returns whether the log's first segment, which was due some ticks ago, may be deleted now. Either the checkpoint hides it,
+ * or the remote tier has its records. Otherwise a power loss could restore one segment without the next.
+ */
+export function mayDeleteFirst(log: Log): boolean {
+  const endOffset = log.segments.at(1)?.baseOffset;
+  if (endOffset === undefined || log.isOffline || log.isBeingCleaned) return false;
+  if (endOffset <= log.logStartOffset)
+    return log.isMetadataLog || endOffset <= log.checkpointedStartOffset;
+  return isUploading(log) && endOffset <= Math.min(log.uploadedEndOffset, log.doubtedUploadOffset);
 }
 
-function isUploading({ config }: Log): boolean {
+export function isUploading({ config }: Log): boolean {
   return config.remoteStorageEnable && !config.remoteLogCopyDisable;
 }
 
@@ -68,14 +69,13 @@ export function limitOf(log: Log, total: number, local: number): number {
   return isUploading(log) && local !== -2 ? local : total;
 }
 
-function findDue(log: Log, wallMs: number): readonly Segment[] {
-  const due: Segment[] = [];
+function addDue(log: Log, wallMs: number, due: DueSegments): void {
   if ((log.config.cleanupDelete && !log.isFollower) || isUploading(log)) {
     const prefix = isUploading(log) ? 'local.' : '';
     addWhile(log, due, `${prefix}retention.ms`, (segment) => isTooOld(log, segment, wallMs));
     const retentionBytes = limitOf(log, log.config.retentionBytes, log.config.localRetentionBytes);
     let excessBytes = retentionBytes < 0 ? -1 : log.sizeBytes - retentionBytes;
-    for (const segment of due) excessBytes -= segment.sizeBytes;
+    for (const segment of due.segments) excessBytes -= segment.sizeBytes;
     addWhile(log, due, `${prefix}retention.bytes`, (segment) => {
       if (excessBytes < segment.sizeBytes) return false;
       excessBytes -= segment.sizeBytes;
@@ -86,7 +86,6 @@ function findDue(log: Log, wallMs: number): readonly Segment[] {
     if (nextBaseOffset >= 0) return nextBaseOffset <= log.logStartOffset;
     return log.isFollower && log.logEndOffset <= log.logStartOffset;
   });
-  return due;
 }
 
 function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
@@ -104,13 +103,12 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
 
 function addWhile(
   log: Log,
-  due: Segment[],
+  due: DueSegments,
   reason: string,
   isDue: (segment: Segment, nextBaseOffset: number) => boolean,
 ): void {
-  const before = due.length;
   const all = log.segments.all;
-  for (let i = before; i < all.length; i++) {
+  for (let i = due.segments.length; i < Math.min(all.length, due.countMax); i++) {
     const segment = all[i]!;
     const next = all[i + 1];
     const endOffset = next?.baseOffset ?? log.logEndOffset;
@@ -120,11 +118,11 @@ function addWhile(
     if (isUploading(log) && endOffset > log.logStartOffset) {
       if (endOffset > log.uploadedEndOffset) {
         // The active segment must be closed before it can be uploaded.
-        if (next === undefined) log.roll(log.store.wallMs);
+        if (next === undefined) due.needsRoll = true;
         break;
       }
       if (endOffset > log.doubtedUploadOffset) break;
-      if (due.length >= UPLOADED_PER_RUN_MAX) {
+      if (i >= UPLOADED_PER_RUN_MAX) {
         log.store.retentionWaits = true;
         break;
       }
@@ -134,11 +132,9 @@ function addWhile(
       log.store.retentionWaits = true;
       break;
     }
-    due.push(segment);
+    due.segments.push(segment);
+    due.reasons.push(reason);
   }
-  const count = due.length - before;
-  if (count === 0) return;
-  log.store.logger.info(`Deleting ${count} segment(s) of ${log.directory} due to ${reason}.`);
 }
 
 function isRestFlushed(log: Log, endOffset: number, next: Segment | undefined): boolean {

@@ -5,6 +5,7 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { MetadataImageView } from '../core/metadata/image.ts';
+import type { TickBudget } from '../log/slices/tick-budget.ts';
 import type { NodeFindings } from './node-findings.ts';
 
 export interface NodeView {
@@ -20,6 +21,8 @@ export interface NodeView {
   readonly config: KafkaConfig;
   /** The committed metadata. The object is replaced when the quorum leader sends a snapshot. */
   readonly image: MetadataImageView;
+  /** The budget for work whose size follows the data. */
+  readonly budget: TickBudget;
   readonly logger: BrokerLogger;
   readonly findings: NodeFindings;
   /** Whether shutdown has begun. Parked requests then complete without further waiting. */

@@ -196,6 +196,7 @@ export class Recorder {
       openFilesMax: disk.openFilesMax,
       hasRecoveryCheckpoints: true,
       hasChecksums: true,
+      hasSlices: true,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),
       ),

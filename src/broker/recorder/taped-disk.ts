@@ -46,6 +46,8 @@ export type DiskTraits = {
   readonly hasRecoveryCheckpoints?: boolean;
   /** Missing in recordings of releases that wrote no checksums into their text files, and did not verify their logs. */
   readonly hasChecksums?: boolean;
+  /** Missing in recordings of releases that had no budget for a tick. */
+  readonly hasSlices?: boolean;
 };
 
 const NO_COMPLETIONS: readonly DiskCompletion[] = [];
@@ -54,6 +56,7 @@ export class TapedDisk implements Disk {
   readonly openFilesMax: number;
   readonly replaysEarlierRelease: boolean;
   readonly replaysWithoutChecksums: boolean;
+  readonly replaysWithoutSlices: boolean;
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
@@ -74,6 +77,7 @@ export class TapedDisk implements Disk {
     this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
     this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
     this.replaysWithoutChecksums = traits.hasChecksums !== true;
+    this.replaysWithoutSlices = traits.hasSlices !== true;
     this.tape = tape;
     this.disk = disk;
     this.own = own;

@@ -35,6 +35,10 @@ export class PartitionTable {
     return this.byName.get(topic);
   }
 
+  countOf(topicId: Uuid): number {
+    return this.byId.get(topicId)?.length ?? 0;
+  }
+
   findTopicName(topicId: Uuid): string | undefined {
     return this.byId.get(topicId)?.[0]?.topic;
   }

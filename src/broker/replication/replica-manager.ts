@@ -2,6 +2,8 @@
  * Brings this broker's partitions in line with the image (kafka.server.ReplicaManager). It makes replicas leaders or
  * followers or removes them, opens and closes their logs, and advances high watermarks when appended records have been
  * written.
+ *
+ * New partitions are opened in slices. Until its turn comes, this broker treats a partition as one that it has not heard of.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -14,7 +16,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import { usesTieredStorage } from '../core/config/tiered-storage-config.ts';
 import { parseTopicConfig, type TopicConfig } from '../core/config/topic-config.ts';
-import type { MetadataDeltaView } from '../core/metadata/delta.ts';
+import type { ChangedPartition, MetadataDeltaView } from '../core/metadata/delta.ts';
 import {
   configsOf,
   DIRECTORY_LOST,
@@ -25,6 +27,7 @@ import {
 import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { SwappedLog } from '../log/manager/log-moves.ts';
+import { type BudgetShare, Cost } from '../log/slices/tick-budget.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
@@ -52,6 +55,9 @@ export class ReplicaManager {
   private readonly misplaced: ReplicaDirectory[];
   /** Replicas that have no log because their directory name differs from another one only in case. */
   private readonly colliding: Map<Partition, { isReported: boolean }>;
+  /** The topics whose last partitions in the image have no `Partition` yet. */
+  private readonly unopened: Set<Uuid> = new Set();
+  private readonly opening: BudgetShare;
 
   constructor(
     node: NodeView,
@@ -71,6 +77,7 @@ export class ReplicaManager {
     this.losses = losses;
     this.misplaced = [];
     this.colliding = new Map();
+    this.opening = node.budget.newShare();
   }
 
   /**
@@ -111,26 +118,66 @@ export class ReplicaManager {
     return hasMoved;
   }
 
-  applyDelta(image: MetadataImageView, delta: MetadataDeltaView): void {
+  /** Returns the partitions that it has opened, which may be those of an earlier delta. */
+  applyDelta(image: MetadataImageView, delta: MetadataDeltaView): ChangedPartition[] {
     for (const { topicId } of delta.deletedTopics) this.deleteTopic(topicId);
-    for (const topicId of delta.createdTopics) {
-      const topic = image.topicsById.get(topicId);
-      if (topic === undefined) continue;
-      const config = topicConfigOf(image, topic.name, this.node.config);
-      for (let i = 0; i < topic.partitions.length; i++) this.update(topic, i, config, true);
-    }
+    for (const topicId of delta.createdTopics) this.openOrQueue(image.topicsById.get(topicId));
+    const opened = this.openQueued(image);
     for (const { topicId, partitionIndex } of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId);
-      if (topic === undefined) continue;
-      const config =
-        this.partitions.findTopic(topic.name)?.[0]?.config ??
-        topicConfigOf(image, topic.name, this.node.config);
-      this.update(topic, partitionIndex, config, true);
+      const partition = this.partitions.findById(topicId, partitionIndex);
+      if (partition === undefined) this.openOrQueue(topic);
+      else if (topic !== undefined)
+        this.takeRole(partition, topic.partitions[partitionIndex]!, false);
     }
     for (const { resourceType, resourceName } of delta.changedConfigs) {
       if (resourceType === ConfigResourceType.TOPIC) this.configure(image, resourceName);
     }
+    const added = this.openQueued(image);
     this.retryColliding(image);
+    return [...opened, ...added];
+  }
+
+  /** Whether partitions of the image wait for `openQueued`. */
+  get isOpening(): boolean {
+    return this.unopened.size > 0;
+  }
+
+  /** Opens as many new partitions as the tick's budget allows, and returns them. */
+  openQueued(image: MetadataImageView): ChangedPartition[] {
+    const opened: ChangedPartition[] = [];
+    // A log with the name of a deleted one would have to complete all waiting renames at once.
+    const mustWait = (): boolean => this.opening.isSpent || !this.logs.store.removals.isEmpty;
+    for (const topicId of this.unopened) {
+      const topic = image.topicsById.get(topicId);
+      if (topic !== undefined && !this.openRest(topic, mustWait, opened)) break;
+      this.unopened.delete(topicId);
+    }
+    return opened;
+  }
+
+  /** The coordinators and the tier expect all partitions of their topics as soon as the image has them. */
+  private openOrQueue(topic: TopicView | undefined): void {
+    if (topic === undefined) return;
+    const isUrgent = isInternalTopic(topic.name) || topic.name === REMOTE_LOG_METADATA_TOPIC_NAME;
+    if (isUrgent) this.openRest(topic, () => false, []);
+    else this.unopened.add(topic.topicId);
+  }
+
+  /** Opens a topic's missing partitions in order, and adds them to `opened`. Returns false if some must wait. */
+  private openRest(topic: TopicView, mustWait: () => boolean, opened: ChangedPartition[]): boolean {
+    const { topicId, name } = topic;
+    let config: TopicConfig | undefined;
+    for (let i = this.partitions.countOf(topicId); i < topic.partitions.length; i++) {
+      if (mustWait()) return false;
+      config ??=
+        this.partitions.findById(topicId, 0)?.config ??
+        topicConfigOf(this.node.image, name, this.node.config);
+      this.add(topic, i, config, true);
+      this.opening.spend(Cost.partition * (i === 0 ? 2 : 1));
+      opened.push({ topicId, partitionIndex: i });
+    }
+    return true;
   }
 
   /** Recomputes all topic configs, which inherit their defaults from the broker config. */
@@ -142,7 +189,7 @@ export class ReplicaManager {
   loadAll(image: MetadataImageView): void {
     for (const topic of image.topicsById.values()) {
       const config = topicConfigOf(image, topic.name, this.node.config);
-      for (let i = 0; i < topic.partitions.length; i++) this.update(topic, i, config, false);
+      for (let i = 0; i < topic.partitions.length; i++) this.add(topic, i, config, false);
     }
     const { store } = this.logs;
     for (const loss of takeAll(store.suspectedLosses)) {
@@ -241,31 +288,19 @@ export class ReplicaManager {
     for (const partition of partitions) partition.configure(config);
   }
 
-  /**
-   * Creates or updates a `Partition` to match the metadata image. `mayBeNew` is false at startup; if it is true, a
-   * partition that this broker does not know yet is treated as newly created.
-   */
-  private update(
-    topic: TopicView,
-    partitionIndex: number,
-    config: TopicConfig,
-    mayBeNew: boolean,
-  ): void {
+  /** Creates the `Partition` for a partition of the image. `isNew` is false at startup. */
+  private add(topic: TopicView, partitionIndex: number, config: TopicConfig, isNew: boolean): void {
     const partitions = this.partitions.openTopic(topic.name, topic.topicId);
-    let partition = partitions[partitionIndex];
-    const isNew = mayBeNew && partition === undefined;
-    if (partition === undefined) {
-      partition = new Partition(
-        topic.name,
-        topic.topicId,
-        partitionIndex,
-        isInternalTopic(topic.name),
-        config,
-        this.node.nodeId,
-        partitions[0]?.traffic ?? new Traffic(),
-      );
-      partitions[partitionIndex] = partition;
-    }
+    const partition = new Partition(
+      topic.name,
+      topic.topicId,
+      partitionIndex,
+      isInternalTopic(topic.name),
+      config,
+      this.node.nodeId,
+      partitions[0]?.traffic ?? new Traffic(),
+    );
+    partitions[partitionIndex] = partition;
     this.takeRole(partition, topic.partitions[partitionIndex]!, isNew);
   }
 
@@ -358,7 +393,7 @@ export class ReplicaManager {
       this.waiting.onPartitionLost(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       this.replication.forget(partition);
       this.follower.forget(partition);
-      if (partition.log !== null) this.logs.deleteLog(partition.log);
+      if (partition.log !== null) this.logs.deleteLogOfDeletedTopic(partition.log);
       partition.log = null;
     }
   }

@@ -112,7 +112,10 @@ const TOPIC_REQUESTS = [
       timeoutMs,
       allowReplicationFactorChange: true,
       topics: [
-        { name: 'wide', partitions: WIDE.map((partitionIndex) => ({ partitionIndex, replicas: [1] })) },
+        {
+          name: 'wide',
+          partitions: WIDE.map((partitionIndex) => ({ partitionIndex, replicas: [1] })),
+        },
       ],
     },
   ],
@@ -242,7 +245,8 @@ async function askAll({ kafka, measure }) {
   for (const request of TOPIC_REQUESTS) await ask(request);
   await measure('ListOffsets by time, 1,000 partitions', () => listOffsets(kafka, 'wide', 1000, 1));
   await addGroupsAndTransactions(kafka);
-  for (const request of [...GROUP_REQUESTS, ...SECURITY_REQUESTS, DELETE_TOPICS]) await ask(request);
+  for (const request of [...GROUP_REQUESTS, ...SECURITY_REQUESTS, DELETE_TOPICS])
+    await ask(request);
 }
 
 const CONFIGS = {

@@ -71,7 +71,11 @@ async function deleteOffsets({ kafka, measure }) {
   const before = await countRecords();
   await measure('deleting a topic with 500,000 committed offsets', async () => {
     await kafka.deleteTopic('t');
-    await until('the tombstones', TIMEOUT_MS, async () => (await countRecords()) >= before + 500_000);
+    await until(
+      'the tombstones',
+      TIMEOUT_MS,
+      async () => (await countRecords()) >= before + 500_000,
+    );
   });
 }
 
@@ -79,7 +83,13 @@ async function createAndDelete({ kafka, measure }) {
   await kafka.createTopic('small', 1);
   await measure('creating 20,000 partitions in two topics', async () => {
     for (const name of ['a', 'b']) {
-      const topic = { name, numPartitions: 9999, replicationFactor: 1, assignments: [], configs: [] };
+      const topic = {
+        name,
+        numPartitions: 9999,
+        replicationFactor: 1,
+        assignments: [],
+        configs: [],
+      };
       const request = { topics: [topic], timeoutMs: TIMEOUT_MS, validateOnly: false };
       check(`creating ${name}`, (await kafka.request('CreateTopics', request)).topics[0]);
     }
@@ -118,7 +128,8 @@ async function fetchOneRecord({ broker, kafka, costMs }, idleCount) {
       const fetched = fetchInSession(consumer, 'idle', sessionId, offset + 1, [[0, offset]]);
       await kafka.fill('idle', [[0, batch]]);
       const { responses } = await fetched;
-      if (!(responses[0]?.partitions[0].records.length > 0)) throw new Error('no record was fetched');
+      if (!(responses[0]?.partitions[0].records.length > 0))
+        throw new Error('no record was fetched');
       offset++;
     };
     await costMs(200, exchange);
@@ -158,7 +169,11 @@ async function besideIdle({ put, withBroker }) {
     await withBroker({ configs: { 'log.cleaner.backoff.ms': '200' } }, async (it) => {
       await it.kafka.createTopic('idle', idleCount);
       const beside = `beside ${idleCount.toLocaleString('en-US')} idle partitions`;
-      put(`one record, fetched in a session ${beside}`, 'ms CPU', await fetchOneRecord(it, idleCount));
+      put(
+        `one record, fetched in a session ${beside}`,
+        'ms CPU',
+        await fetchOneRecord(it, idleCount),
+      );
       put(`creating and deleting a topic ${beside}`, 'ms CPU', await createAndDeleteOne(it));
       put(`compacting a small log ${beside}`, 'ms CPU', await compactSmallLogs(it));
     });

@@ -5,7 +5,7 @@ import { randomUuid } from '../../../src/base/uuid.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { defaultLogConfig } from '../../../src/broker/log/log-config.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
-import { batchOf, newManager, ROOT, settle, WALL_MS } from './store.ts';
+import { batchOf, cleanUp, newManager, ROOT, settle, WALL_MS } from './store.ts';
 
 const CHECKPOINT = `${ROOT}/topic-id-checkpoint`;
 
@@ -50,7 +50,7 @@ it('the first roll of a partition that retention has seen does not block on an f
   const old = write(create('old'));
   const background = vi.spyOn(disk, 'requestFlushDirectory');
   for (let run = 0; run < 2; run++) {
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     settle(disk, manager);
   }
   expect(background.mock.calls.map(([path]) => path)).toEqual([old.directory]);

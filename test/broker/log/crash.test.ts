@@ -13,7 +13,16 @@ import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { seedsOf } from '../../support/seeds.ts';
-import { batchOf, newManager, openLog, readValues, settle, smallConfig, WALL_MS } from './store.ts';
+import {
+  batchOf,
+  cleanUp,
+  newManager,
+  openLog,
+  readValues,
+  settle,
+  smallConfig,
+  WALL_MS,
+} from './store.ts';
 
 type ModelBatch = {
   readonly firstOffset: number;
@@ -163,7 +172,7 @@ class History {
     expect(this.log.deleteRecordsBefore(batch.firstOffset)).toBe(0);
     this.logStartOffset = Math.max(this.logStartOffset, batch.firstOffset);
     this.deletedBelow = Math.max(this.deletedBelow, this.logStartOffset);
-    if (this.prng.chance(0.5)) this.manager.cleanUp(WALL_MS);
+    if (this.prng.chance(0.5)) cleanUp(this.disk, this.manager, WALL_MS);
   }
 
   private stop(): void {
@@ -308,8 +317,8 @@ it.each([
     for (const value of ['a', 'b', 'c', 'd']) append(value, 0);
     log.updateHighWatermark(4);
     expect(log.deleteRecordsBefore(3)).toBe(0);
-    manager.cleanUp(WALL_MS);
-    log.store.saveLogStarts();
+    cleanUp(disk, manager, WALL_MS);
+    log.store.saveLogStart(log);
     log.truncateTo(1, WALL_MS);
     append('new', 1);
     disk.crash('process');

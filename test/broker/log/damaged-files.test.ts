@@ -20,6 +20,7 @@ import {
 import { seedsOf } from '../../support/seeds.ts';
 import {
   batchOf,
+  cleanUp,
   newManager,
   openLog,
   ROOT,
@@ -152,7 +153,7 @@ function live(files: Files, isClean: boolean, prng: Prng): { disk: MemoryDisk; e
   expect(info).toMatchObject({ errorCode: ErrorCode.NONE, firstOffset: end });
   settle(disk, manager);
   log.updateHighWatermark(log.logEndOffset);
-  manager.cleanUp(WALL_MS);
+  cleanUp(disk, manager, WALL_MS);
   log.truncateTo(end, WALL_MS);
   lookAround(disk, manager, log, prng);
   manager.closeCleanly(4);

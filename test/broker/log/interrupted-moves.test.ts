@@ -81,6 +81,11 @@ describe('a move that has caught up', () => {
     manager.moves.moveLog(log, log.logDirectory);
     expect(copiesIn(disk)).toEqual(['delete']);
     manager.advance(30_000, WALL_MS);
+    // The cleaner's search waits for the first checkpoint of the log start offsets.
+    while (manager.housekeeping.isBusy) {
+      run();
+      manager.advance(30_000, WALL_MS);
+    }
     expect(log.isBeingCleaned).toBe(true);
   });
 

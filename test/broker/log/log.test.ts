@@ -15,6 +15,7 @@ import { lastOffset } from '../../../src/protocol/records/record-batch.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
   batchOf,
+  cleanUp,
   deleteDue,
   newManager,
   openLog,
@@ -184,7 +185,7 @@ describe('retention', () => {
     fill(log, manager, 40, 1000);
     settle(disk, manager);
     log.updateHighWatermark(log.logEndOffset);
-    manager.cleanUp(WALL_MS + 39_000);
+    cleanUp(disk, manager, WALL_MS + 39_000);
     expect(log.logStartOffset).toBeGreaterThan(15);
     expect(log.logStartOffset).toBeLessThanOrEqual(29);
     expect(names(disk).some((name) => name.endsWith('.log.deleted'))).toBe(true);
@@ -192,7 +193,7 @@ describe('retention', () => {
     expect(names(disk).some((name) => name.endsWith('.deleted'))).toBe(true);
     deleteDue(disk, manager, 60_000);
     expect(names(disk).some((name) => name.endsWith('.deleted'))).toBe(false);
-    manager.cleanUp(WALL_MS * 2);
+    cleanUp(disk, manager, WALL_MS * 2);
     expect([log.logStartOffset, log.logEndOffset]).toEqual([40, 40]);
     settle(disk, manager);
     const again = openLog(newManager(disk, {}, config).manager, config);
@@ -219,7 +220,7 @@ describe('retention', () => {
     const { manager: again } = newManager(disk, {}, config);
     const loaded = openLog(again, config);
     loaded.updateHighWatermark(loaded.logEndOffset);
-    again.cleanUp(WALL_MS);
+    cleanUp(disk, again, WALL_MS);
     expect(loaded.logStartOffset).toBe(2);
   });
 
@@ -227,18 +228,18 @@ describe('retention', () => {
     const config = smallConfig({ segmentBytes: 2000, retentionBytes: 4000 });
     const { disk, manager, log } = newLog(config);
     fill(log, manager, 40);
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     expect(log.logStartOffset).toBe(0);
     log.updateHighWatermark(log.logEndOffset);
     // Nothing is deleted until the following data is flushed.
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     expect(log.logStartOffset).toBe(0);
     settle(disk, manager);
     log.updateConfig({ ...config, cleanupDelete: false, cleanupCompact: true });
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     expect(log.logStartOffset).toBe(0);
     log.updateConfig(config);
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     expect(log.sizeBytes).toBeGreaterThanOrEqual(4000);
     expect(log.sizeBytes).toBeLessThan(6000);
   });
@@ -280,7 +281,7 @@ describe('retention', () => {
     expect(log.deleteRecordsBefore(31)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
     expect(log.deleteRecordsBefore(25)).toBe(ErrorCode.NONE);
     expect(log.read(24, 1, 40, true)).toEqual({ kind: 'outOfRange' });
-    manager.cleanUp(WALL_MS);
+    cleanUp(disk, manager, WALL_MS);
     expect(log.segments.first.baseOffset).toBeGreaterThan(10);
     settle(disk, manager);
     manager.closeCleanly();
@@ -372,7 +373,7 @@ describe('the manager', () => {
     expect(made()).toContain('wide-900');
     manager.deleteLog(open(901));
     expect(made().filter((name) => name.startsWith('wide-901'))).toEqual([]);
-    while (manager.isMakingDirectories) {
+    while (manager.isChangingDirectories) {
       const before = made().length;
       expect(manager.nextDeadlineMs()).toBe(0);
       manager.beginTick(0, WALL_MS);

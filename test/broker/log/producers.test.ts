@@ -11,7 +11,7 @@ import type { AbortedEntry } from '../../../src/broker/log/segments/transaction-
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { buildEndTxnMarkerBatch } from '../../../src/protocol/records/control-record.ts';
-import { batchOf, newManager, openLog, ROOT, settle, WALL_MS } from './store.ts';
+import { batchOf, cleanUp, newManager, openLog, ROOT, settle, WALL_MS } from './store.ts';
 
 const PRODUCER_ID = 9;
 const SEQUENCE_MAX = 0x7fff_ffff;
@@ -190,7 +190,7 @@ describe('sequences', () => {
       if (isCut) {
         log.roll(WALL_MS);
         settle(disk, manager);
-        manager.cleanUp(WALL_MS);
+        cleanUp(disk, manager, WALL_MS);
         expect(log.segments.first.baseOffset).toBe(3);
         settle(disk, manager);
       }

@@ -79,6 +79,18 @@ export function settle(disk: Disk, manager: LogManager): void {
   throw new Error('the store does not come to rest');
 }
 
+/** Runs a pass of retention to its end. Flushes that it has only requested do not start. */
+export function cleanUp(disk: Disk, manager: LogManager, wallMs: number): void {
+  const { housekeeping, store } = manager;
+  housekeeping.applyRetention(wallMs);
+  for (let i = 0; i < 1000 && housekeeping.isBusy; i++) {
+    manager.startFlushes();
+    manager.onCompletions(disk.takeCompletions());
+    housekeeping.advance(store.nowMs, wallMs);
+  }
+  if (housekeeping.isBusy) throw new Error('retention does not end');
+}
+
 /** Ticks at this time until everything that is due has been deleted. */
 export function deleteDue(disk: Disk, manager: LogManager, nowMs: number): void {
   for (let i = 0; i < 1000; i++) {

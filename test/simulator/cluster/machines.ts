@@ -10,6 +10,7 @@ import {
   type Voter,
 } from '../../../src/broker/core/raft/voters/voter-set.ts';
 import { formatStorage } from '../../../src/broker/storage/format-storage.ts';
+import { checkTickWork } from '../checkers/tick-work.ts';
 import { Choices } from '../choices.ts';
 import { drawDiskRules } from '../restricted-disk.ts';
 import { CONTROLLER_PORT, hostOf, SimCluster, type SimNode } from '../sim-cluster.ts';
@@ -55,6 +56,8 @@ export class Machines extends SimCluster {
       lossProbability: choices.pick([0, 0, 0.002]),
       selectsNearReplicas: true,
       hasSendfile: prng.chance(0.5),
+      // With so small a budget, every job is interrupted after each of its steps.
+      tickBudgetMicros: seed % 2 === 0 ? undefined : 20,
       properties: world.properties,
       propertiesOf: (nodeId) => propertiesOf(world, nodeId),
       newDisk: (nodeId) => {
@@ -107,7 +110,7 @@ export class Machines extends SimCluster {
     const { nodeId, sim } = node;
     node.isWoken = false;
     try {
-      const deadlineMs = sim.tick();
+      const { result: deadlineMs } = checkTickWork(sim, () => sim.tick());
       const idleMs = sim.net.hasUnsent ? 1 : IDLE_MS_MAX;
       const diskMs = this.disk(nodeId).nextDueAt;
       this.dueAtMs[nodeId] = Math.min(Math.ceil(deadlineMs), diskMs, this.clock.nowMs + idleMs);

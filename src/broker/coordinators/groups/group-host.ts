@@ -113,7 +113,10 @@ export class GroupHost implements Coordinator {
     this.notifyOfTopics(delta, nowMs, wallMs);
     if (delta.deletedTopics.length > 0) {
       const topics = delta.deletedTopics.map(({ name, topicId }) => ({ name, topicId }));
-      this.shards.notifyAll({ kind: 'topicsDeleted', topics }, nowMs, wallMs);
+      for (const shard of this.shards.all()) {
+        const endOffset = shard.partition.log?.logEndOffset ?? 0;
+        shard.notify({ kind: 'topicsDeleted', topics, endOffset }, nowMs, wallMs);
+      }
     }
     this.shards.load(nowMs, wallMs);
     this.topic.onImage();
@@ -232,8 +235,8 @@ export class GroupHost implements Coordinator {
     };
     const newCore = (): GroupCore =>
       new GroupCore(() => this.currentConfig(), this.prng.split(), this.cluster);
-    const { nodeId } = node;
-    return new ShardTable(GROUP_METADATA_TOPIC_NAME, { nodeId, partitions }, shardPorts, newCore);
+    const ports = { nodeId: node.nodeId, budget: node.budget, partitions };
+    return new ShardTable(GROUP_METADATA_TOPIC_NAME, ports, shardPorts, newCore);
   }
 }
 

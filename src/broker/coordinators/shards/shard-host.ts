@@ -19,6 +19,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
 import type { Log, LogAppendInfo } from '../../log/log.ts';
+import { type BudgetShare, Cost } from '../../log/slices/tick-budget.ts';
 import { DamagedBatchError, suspectOffset } from '../../log/soundness/loaded-batches.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { buildBatches, readBatches, type ShardProducer } from './shard-batches.ts';
@@ -72,6 +73,8 @@ const DAMAGE_RETRY_MS = 200;
 const READ_ONLY_WAIT_MS = 500;
 /** The maximum number of a shard's timers that fire in one tick. The remaining ones fire in later ticks. */
 const TIMERS_PER_TICK_MAX = 32;
+/** The cost of a timer's decision and append, without that of its records. */
+const TIMER_COST = 10 * Cost.record;
 
 export class ShardHost<
   Command extends object,
@@ -191,14 +194,16 @@ export class ShardHost<
     if (this.state === 'active') this.decide(command, nowMs, wallMs);
   }
 
-  onDeadline(nowMs: number, wallMs: number): void {
+  onDeadline(nowMs: number, wallMs: number, share: BudgetShare): void {
     if (this.state === 'damaged') {
       this.state = 'loading';
       this.load(nowMs, wallMs);
     }
-    for (let i = 0; i < TIMERS_PER_TICK_MAX; i++) {
+    for (let i = 0; i < TIMERS_PER_TICK_MAX && !share.isSpent; i++) {
       if (this.state !== 'active' || this.core.nextDeadlineMs() > nowMs) return;
+      const offsetBefore = this.requiredOffset;
       const outcome = this.decide(this.core.deadline, nowMs, wallMs);
+      share.spend(TIMER_COST + (this.requiredOffset - offsetBefore) * Cost.record);
       if (outcome.kind === 'refused') this.core.timerRefused?.(outcome.errorCode, nowMs);
     }
   }
@@ -274,7 +279,7 @@ export class ShardHost<
   }
 
   /** Loads the next slice of the log. Returns the number of bytes read. */
-  load(nowMs: number, wallMs: number): number {
+  load(nowMs: number, wallMs: number, sliceBytes: number = LOAD_SLICE_BYTES): number {
     const { log } = this.partition;
     if (this.state !== 'loading') return 0;
     if (log === null) {
@@ -286,7 +291,7 @@ export class ShardHost<
       this.finishLoading(nowMs, wallMs);
       return 0;
     }
-    const read = log.read(this.loadOffset, LOAD_SLICE_BYTES, this.loadEndOffset, true);
+    const read = log.read(this.loadOffset, sliceBytes, this.loadEndOffset, true);
     switch (read.kind) {
       case 'pending':
         this.isReadPending = true;

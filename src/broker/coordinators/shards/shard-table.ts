@@ -12,16 +12,20 @@ import {
   newDeadline,
 } from '../../../base/collections/deadline-heap.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
+import type { BudgetShare, TickBudget } from '../../log/slices/tick-budget.ts';
 import type { NotePlace, ShardPlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ShardCore } from './shard-core.ts';
 import { ShardHost, type ShardPorts } from './shard-host.ts';
 
 const LOAD_BYTES_PER_CALL = 1024 * 1024;
+/** The bytes of a coordinator's log that load in a microsecond, if its records are small. */
+const LOAD_BYTES_PER_MICRO = 20;
 
 /** The services of the broker that the table uses. */
 export interface ShardTablePorts {
   readonly nodeId: number;
+  readonly budget: TickBudget;
   readonly partitions: { find(topic: string, partitionIndex: number): Partition | undefined };
 }
 
@@ -35,6 +39,8 @@ export class ShardTable<
   private readonly ports: ShardTablePorts;
   private readonly shardPorts: ShardPorts;
   private readonly newCore: () => Core;
+  private readonly loads: BudgetShare;
+  private readonly timers: BudgetShare;
   private readonly shardByIndex: Map<number, ShardHost<Command, Rec, Continuation, Core>>;
   private readonly deadlineByIndex: Map<number, Deadline<number>>;
   private readonly deadlines: DeadlineHeap<number>;
@@ -45,6 +51,8 @@ export class ShardTable<
     this.ports = ports;
     this.shardPorts = shardPorts;
     this.newCore = newCore;
+    this.loads = ports.budget.newShare();
+    this.timers = ports.budget.newShare();
     this.shardByIndex = new Map();
     this.deadlineByIndex = new Map();
     this.deadlines = new DeadlineHeap();
@@ -136,12 +144,16 @@ export class ShardTable<
     });
   }
 
-  /** Continues loading, with a byte budget per call so that a large topic does not stall the tick. */
+  /** Continues loading, within the tick's budget so that a large topic does not stall the tick. */
   load(nowMs: number, wallMs: number): void {
+    const { limitMicros } = this.ports.budget;
+    const sliceBytes = Math.min(LOAD_BYTES_PER_CALL, limitMicros * LOAD_BYTES_PER_MICRO);
     let budgetBytes = LOAD_BYTES_PER_CALL;
     for (const shard of this.awake) {
-      while (shard.isLoading && budgetBytes > 0) {
-        budgetBytes -= shard.load(nowMs, wallMs);
+      while (shard.isLoading && budgetBytes > 0 && !this.loads.isSpent) {
+        const sizeBytes = shard.load(nowMs, wallMs, sliceBytes);
+        budgetBytes -= sizeBytes;
+        this.loads.spend(sizeBytes / LOAD_BYTES_PER_MICRO);
         if (shard.nextDeadlineMs(nowMs) === Infinity) break;
       }
     }
@@ -152,17 +164,17 @@ export class ShardTable<
     return this.deadlines.nextDeadlineMs();
   }
 
-  /** Runs timers and loading. Called once per tick. */
+  /** Runs timers and loading, as far as the budget allows. Called once per tick. */
   onDeadlines(nowMs: number, wallMs: number): void {
     this.load(nowMs, wallMs);
     this.putToSleep(nowMs);
-    for (;;) {
+    while (!this.timers.isSpent) {
       const due = this.deadlines.takeDue(nowMs);
       if (due === undefined) return;
       const shard = this.shardByIndex.get(due.event)!;
       // `takeDue` removed the shard's deadline from the heap. `putToSleep` reschedules it for shards in `awake`.
       this.awake.add(shard);
-      shard.onDeadline(nowMs, wallMs);
+      shard.onDeadline(nowMs, wallMs, this.timers);
     }
   }
 

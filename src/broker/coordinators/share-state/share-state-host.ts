@@ -59,7 +59,7 @@ export class ShareStateHost implements Coordinator {
     };
     this.shards = new ShardTable(
       SHARE_GROUP_STATE_TOPIC_NAME,
-      { nodeId: node.nodeId, partitions },
+      { nodeId: node.nodeId, budget: node.budget, partitions },
       shardPorts,
       () => new ShareStateCore(() => this.config()),
     );

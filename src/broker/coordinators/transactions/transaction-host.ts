@@ -329,7 +329,7 @@ export class TransactionHost implements Coordinator {
     };
     const newCore = (): TransactionCore =>
       new TransactionCore(() => this.currentConfig(), this.sends);
-    const ports = { nodeId: node.nodeId, partitions };
+    const ports = { nodeId: node.nodeId, budget: node.budget, partitions };
     return new ShardTable(TRANSACTION_STATE_TOPIC_NAME, ports, shardPorts, newCore);
   }
 

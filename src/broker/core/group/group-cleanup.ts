@@ -8,10 +8,11 @@
  */
 import { ageMs } from '../../../base/data-age.ts';
 import { isSubscribedToTopic, usesConsumerProtocol } from './classic/classic-group.ts';
+import { pushTombstone } from './deleted-topics.ts';
 import { isEmptyGroup, removeAnyGroup, removeGroup } from './group-admin.ts';
 import { hasPendingOffset, hasPendingOffsetsOf, type StoredOffset } from './group-hard.ts';
 import type { ClassicGroup, Decision, GroupSoft } from './group-state.ts';
-import { pushTombstone, topicsReadBy } from './offsets.ts';
+import { topicsReadBy } from './offsets.ts';
 
 const EXPIRED_OFFSETS_PER_DECISION_MAX = 1000;
 /** The maximum number of groups that one cleanup step examines. A step ends earlier if it finds something to delete. */

@@ -221,5 +221,7 @@ export type GroupCommand =
   | {
       readonly kind: 'topicsDeleted';
       readonly topics: readonly { readonly name: string; readonly topicId: Uuid }[];
+      /** The end offset of the coordinator's log. Later commits are for new topics of these names. */
+      readonly endOffset: number;
     }
   | { readonly kind: 'connectionClosed'; readonly connectionId: number };

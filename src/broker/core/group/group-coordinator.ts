@@ -32,6 +32,7 @@ import { describeConsumerGroups } from './consumer/consumer-describe.ts';
 import { onConsumerTimer } from './consumer/consumer-fence.ts';
 import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
 import { onRegexWriteFailed, resolveRegexes } from './consumer/consumer-regex.ts';
+import { continuePurge, onTopicsDeleted, revertPurge } from './deleted-topics.ts';
 import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
 import { cleanUp, skipCleanUp } from './group-cleanup.ts';
@@ -57,7 +58,7 @@ import type {
 import { groupTimeouts } from './modern/group-timeouts.ts';
 import { scheduleMember } from './modern/member-timers.ts';
 import { MemberState } from './modern/modern-hard.ts';
-import { commitOffsets, deleteOffsets, fetchOffsets, onTopicsDeleted } from './offsets.ts';
+import { commitOffsets, deleteOffsets, fetchOffsets } from './offsets.ts';
 import { decideShare } from './share/share-coordinator.ts';
 import { onShareSession } from './share/share-heartbeat.ts';
 import { activateShareStates, onShareTopicsDeleted } from './share/share-states.ts';
@@ -85,6 +86,13 @@ export function newGroupSoft(
     timers: new DeadlineHeap(),
     expirationTimer: newDeadline({ kind: 'expiration' }),
     groupIdsToCleanUp: [],
+    purge: {
+      timer: newDeadline({ kind: 'purge' }),
+      deletionsByTopic: new Map(),
+      groupIds: [],
+      mustRepeat: false,
+      lastWrite: null,
+    },
     lastTimer: null,
     groupIdsByConnection: new Map(),
   };
@@ -159,7 +167,7 @@ export function decide(
       onDeadline(d);
       return;
     case 'topicsDeleted':
-      onTopicsDeleted(d, command.topics);
+      onTopicsDeleted(d, command.topics, command.endOffset);
       onShareTopicsDeleted(
         d,
         command.topics.map(({ topicId }) => topicId),
@@ -221,6 +229,7 @@ export function revertSoftState(
   records: readonly GroupRecord[],
   nowMs: number,
 ): boolean {
+  revertPurge(soft, records, nowMs);
   revertShares(soft, records);
   revertMembers(hard, soft, records, nowMs);
   const consumer = records.filter(isConsumerRecord);
@@ -411,6 +420,9 @@ function onTimer(d: Decision, timer: GroupTimer): void {
   switch (timer.kind) {
     case 'expiration':
       cleanUp(d);
+      return;
+    case 'purge':
+      continuePurge(d);
       return;
     case 'consumerRegex':
       resolveRegexes(d, timer.groupId);

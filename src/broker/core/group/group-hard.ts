@@ -257,6 +257,18 @@ export function hasPendingOffset(
   return false;
 }
 
+/** Returns the offsets that open transactions have for this group and partition. */
+export function pendingOffsetsAt(
+  hard: GroupHardView,
+  groupId: string,
+  topic: string,
+  partition: number,
+): StoredOffset[] {
+  if (hard.pendingByProducer.size === 0) return [];
+  const key = pendingKey(groupId, topic, partition);
+  return [...hard.pendingByProducer.values()].flatMap((pending) => pending.get(key)?.value ?? []);
+}
+
 export function* pendingOffsetsOf(hard: GroupHardView, groupId: string): Iterable<PendingOffset> {
   for (const pending of hard.pendingByProducer.values()) {
     for (const offset of pending.values()) if (offset.groupId === groupId) yield offset;

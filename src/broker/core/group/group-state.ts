@@ -77,6 +77,7 @@ export type GroupTimer =
   | { readonly kind: 'join'; readonly groupId: string }
   | { readonly kind: 'sync'; readonly groupId: string }
   | { readonly kind: 'expiration' }
+  | { readonly kind: 'purge' }
   | { readonly kind: 'consumerRegex' | 'streamsInitialDelay'; readonly groupId: string }
   | {
       readonly kind:
@@ -269,6 +270,7 @@ export type GroupSoft = {
   readonly expirationTimer: GroupDeadline;
   /** The groups that the current cleanup has not examined yet. */
   readonly groupIdsToCleanUp: string[];
+  readonly purge: OffsetPurge;
   /** The timer that fired last, so that `timerRefused` can retry it if its records cannot be written. */
   lastTimer: GroupDeadline | null;
   /** The groups in which each connection has members. Populated only if `evictOnDisconnect` is set. */
@@ -323,3 +325,21 @@ export type Decision = {
 };
 
 export const EMPTY_ASSIGNMENT: Buffer = Buffer.alloc(0);
+
+/** The deletions of topics with one name. Each covers the offsets that were committed before its `endOffset`. */
+type TopicDeletions = Map<
+  string,
+  readonly { readonly topicId: Uuid; readonly endOffset: number }[]
+>;
+
+/** The progress of deleting the offsets of deleted topics (`deleted-topics.ts`). */
+export type OffsetPurge = {
+  readonly timer: GroupDeadline;
+  deletionsByTopic: TopicDeletions;
+  /** The groups that the running pass has not finished, last first. */
+  groupIds: string[];
+  /** Whether another pass must follow the running one. */
+  mustRepeat: boolean;
+  /** The first record of the last step, and the deletions to resume if its write is refused. */
+  lastWrite: { readonly record: GroupRecord; readonly deletionsByTopic: TopicDeletions } | null;
+};

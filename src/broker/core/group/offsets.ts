@@ -23,6 +23,7 @@ import {
 import { rescheduleSession } from './classic/rebalance.ts';
 import { partitionEpochsOf } from './consumer/consumer-offsets.ts';
 import { subscribedTopicNames } from './consumer/consumer-working-state.ts';
+import { isOfAnotherTopic, isPurged, pushTombstone } from './deleted-topics.ts';
 import type {
   OffsetCommitCommand,
   OffsetCommitPartition,
@@ -157,7 +158,7 @@ export function fetchOffsets(d: Decision, command: OffsetFetchCommand): void {
     for (const [name, byPartition] of stored ?? []) {
       const idNow = topicIdNow(d, name);
       const partitions = [...byPartition]
-        .filter(([, offset]) => !isOfAnotherTopic(offset.topicId, idNow))
+        .filter(([, offset]) => !isObsolete(d, name, offset, idNow))
         .map(([partition, offset]) => fetchOne(d, command, name, partition, offset, idNow));
       if (partitions.length > 0) topics.push({ name, topicId: ZERO_UUID, partitions });
     }
@@ -194,7 +195,7 @@ function fetchOne(
   if (command.requireStable && hasPendingOffset(d.hard, command.groupId, topic, partition)) {
     return noOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT);
   }
-  if (stored === undefined || isOfAnotherTopic(stored.topicId, topicId)) {
+  if (stored === undefined || isObsolete(d, topic, stored, topicId)) {
     return noOffset(partition, ErrorCode.NONE);
   }
   return {
@@ -204,6 +205,11 @@ function fetchOne(
     metadata: stored.metadata,
     errorCode: ErrorCode.NONE,
   };
+}
+
+/** Returns whether the offset belongs to a deleted topic, and not to the one with this id. */
+function isObsolete(d: Decision, topic: string, stored: StoredOffset, topicId: Uuid): boolean {
+  return isOfAnotherTopic(stored.topicId, topicId) || isPurged(d.soft, topic, stored);
 }
 
 export function noOffset(
@@ -225,11 +231,6 @@ export function noOffset(
  */
 function topicIdNow({ soft }: Decision, name: string): Uuid {
   return soft.cluster.findTopicByName(name)?.topicId ?? ZERO_UUID;
-}
-
-/** Returns true if both ids are known and differ. The topic was then recreated, and the stored offset is obsolete. */
-function isOfAnotherTopic(storedId: Uuid, requestedId: Uuid): boolean {
-  return storedId !== ZERO_UUID && requestedId !== ZERO_UUID && storedId !== requestedId;
 }
 
 export function deleteOffsets(d: Decision, command: OffsetDeleteCommand): void {
@@ -283,22 +284,6 @@ function validateOffsetDelete(group: ClassicGroup | undefined): ErrorCode {
   return ErrorCode.NON_EMPTY_GROUP;
 }
 
-export function pushTombstone(
-  d: Decision,
-  groupId: string,
-  topic: string,
-  partition: number,
-): void {
-  d.out.records.push({
-    kind: 'offsetCommit',
-    groupId,
-    topic,
-    partition,
-    producerId: NO_PRODUCER_ID,
-    value: null,
-  });
-}
-
 /** Emits tombstones for all committed and pending transactional offsets of a group. */
 export function deleteAllOffsets(d: Decision, groupId: string): void {
   const stored = d.hard.offsetsByGroup.get(groupId);
@@ -311,26 +296,5 @@ export function deleteAllOffsets(d: Decision, groupId: string): void {
     if (stored?.get(topic)?.has(partition) === true || seen.has(key)) continue;
     seen.add(key);
     pushTombstone(d, groupId, topic, partition);
-  }
-}
-
-export function onTopicsDeleted(
-  d: Decision,
-  topics: readonly { readonly name: string; readonly topicId: Uuid }[],
-): void {
-  for (const { name, topicId } of topics) {
-    for (const [groupId, byTopic] of d.hard.offsetsByGroup) {
-      for (const [partition, offset] of byTopic.get(name) ?? []) {
-        if (isOfAnotherTopic(offset.topicId, topicId)) continue;
-        pushTombstone(d, groupId, name, partition);
-      }
-    }
-    for (const pending of d.hard.pendingByProducer.values()) {
-      for (const { groupId, topic, partition, value } of pending.values()) {
-        if (topic !== name || isOfAnotherTopic(value.topicId, topicId)) continue;
-        if (d.hard.offsetsByGroup.get(groupId)?.get(name)?.has(partition) === true) continue;
-        pushTombstone(d, groupId, name, partition);
-      }
-    }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Selects the next log to compact and its cleanable range (Kafka's LogCleanerManager and LogToClean). A log is clean up
- * to its cleaner checkpoint and dirty from there to the first uncleanable segment. The active segment, records at or
+ * Decides whether a log needs compaction, and finds its cleanable range (Kafka's LogCleanerManager and LogToClean). A log is
+ * clean up to its cleaner checkpoint and dirty from there to the first uncleanable segment. The active segment, records at or
  * past the last stable offset, and records younger than `min.compaction.lag.ms` are never cleaned.
  */
 import { ageMs } from '../../../base/data-age.ts';
@@ -18,38 +18,17 @@ export type LogToClean = {
   readonly isOverdue: boolean;
 };
 
-/**
- * Returns the log to compact next: the one with the highest dirty ratio among those that exceed
- * `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`. Returns null if there is no such log.
- */
-export function findFilthiest(
-  logs: Iterable<Log>,
-  wallMsFor: (log: Log) => number,
-  isExcluded: (log: Log) => boolean,
-): LogToClean | null {
-  let filthiest: LogToClean | null = null;
-  for (const log of logs) {
-    if (
-      !log.config.cleanupCompact ||
-      log.isOffline ||
-      log.isMetadataLog ||
-      log.isMoving ||
-      log.isBeingCleaned ||
-      isExcluded(log)
-    ) {
-      continue;
-    }
-    // Skip a log that has only its active segment, as most logs do: the active segment is never cleaned.
-    if (log.segments.count < 2) continue;
-    // The lost batches could be the ones that supersede a record or decide a transaction.
-    if (log.damage.length > 0) continue;
-    const work = tryMeasure(log, wallMsFor(log));
-    if (work === null || work.cleanableBytes === 0) continue;
-    const isDue = work.isOverdue || work.cleanableRatio > log.config.minCleanableDirtyRatio;
-    if (!isDue) continue;
-    if (filthiest === null || work.cleanableRatio > filthiest.cleanableRatio) filthiest = work;
-  }
-  return filthiest;
+/** Returns the log's cleanable range if it exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`, or else null. */
+export function findWork(log: Log, wallMs: number): LogToClean | null {
+  if (!log.config.cleanupCompact || log.isOffline || log.isMetadataLog) return null;
+  if (log.isMoving || log.isBeingCleaned) return null;
+  // Skip a log that has only its active segment, as most logs do: the active segment is never cleaned.
+  if (log.segments.count < 2) return null;
+  // The lost batches could be the ones that supersede a record or decide a transaction.
+  if (log.damage.length > 0) return null;
+  const work = tryMeasure(log, wallMs);
+  if (work === null || work.cleanableBytes === 0) return null;
+  return work.isOverdue || work.cleanableRatio > log.config.minCleanableDirtyRatio ? work : null;
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Compacts logs in the background, one at a time and dirtiest first (Kafka's LogCleaner). The work runs in slices when
- * the tick has nothing more urgent. When no log is dirty enough, the cleaner waits for `log.cleaner.backoff.ms`.
+ * the tick has nothing more urgent. One search of all logs supplies the candidates of many rounds. When no log is dirty
+ * enough, the cleaner waits for `log.cleaner.backoff.ms`.
  *
  * Corrupt data marks a log as uncleanable until the broker restarts. An I/O error takes the log directory offline.
  */
@@ -11,7 +12,9 @@ import { CLEANER_OFFSET_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
-import { findFilthiest } from './cleanable.ts';
+import type { Job } from '../slices/job-queue.ts';
+import { Cost } from '../slices/tick-budget.ts';
+import { findWork, type LogToClean } from './cleanable.ts';
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
 import { CompactionRound } from './compaction-round.ts';
 import { ControllerClock } from './controller-clock.ts';
@@ -45,6 +48,8 @@ export const defaultCleanerOptions: CleanerOptions = {
 };
 
 const IO_BUFFER_BYTES_MIN = 1024;
+/** The checkpoint lists all compacted logs, so a series of rounds writes it at most this often, and at its end. */
+const CHECKPOINT_INTERVAL_MS = 1000;
 
 type Round = { readonly cleaning: CompactionRound; readonly steps: CleanerSteps<number> };
 
@@ -57,6 +62,13 @@ export class LogCleaner {
   private readonly hash: KeyHash;
   private readonly uncleanable: Set<Log>;
   private round: Round | null;
+  /** The logs that the last search found, dirtiest last. */
+  private candidates: Log[] = [];
+  private searchedAtMs = 0;
+  private isSearching = false;
+  /** The log directories whose checkpoint lacks a finished round. */
+  private readonly unsaved: Set<LogDirectory> = new Set();
+  private savedAtMs = 0;
   private pacer: SlicePacer;
   private deadlineMs: number;
 
@@ -105,12 +117,44 @@ export class LogCleaner {
   }
 
   nextDeadlineMs(): number {
-    return this.io.isPending || this.store.isClosing ? Infinity : this.deadlineMs;
+    return this.io.isPending || this.isSearching || this.store.isClosing
+      ? Infinity
+      : this.deadlineMs;
   }
 
-  /** Returns true if no compaction round is running and the next `advance` call will look for a log to compact. */
-  isRoundDue(nowMs: number): boolean {
-    return this.round === null && nowMs >= this.nextDeadlineMs();
+  /** Returns whether the caller must start a `search` before the cleaner can continue. */
+  isSearchDue(nowMs: number): boolean {
+    return this.round === null && this.candidates.length === 0 && nowMs >= this.nextDeadlineMs();
+  }
+
+  /** Returns the job that finds the logs to compact, among those that `compacted` returns. The cleaner waits for its end. */
+  search(compacted: Job<readonly Log[]>): Job {
+    const { nowMs, wallMs } = this.store;
+    this.isSearching = true;
+    this.searchedAtMs = nowMs;
+    this.deadlineMs = nowMs + this.options.backoffMs;
+    this.clock.observe(this.logs.get(`${CLUSTER_METADATA_TOPIC_NAME}-0`), nowMs);
+    for (const log of this.uncleanable) if (log.isDeleted) this.uncleanable.delete(log);
+    return this.findCandidates(compacted, nowMs, wallMs);
+  }
+
+  private *findCandidates(compacted: Job<readonly Log[]>, nowMs: number, wallMs: number): Job {
+    const found: LogToClean[] = [];
+    for (const log of yield* compacted) {
+      const work = this.findWork(log, nowMs, wallMs);
+      if (work !== null) found.push(work);
+      yield (1 + log.segments.count) * Cost.visit;
+    }
+    found.sort((a, b) => b.cleanableRatio - a.cleanableRatio);
+    if (this.store.disk.replaysWithoutSlices) found.splice(1);
+    this.candidates = found.map(({ log }) => log).reverse();
+    this.isSearching = false;
+    if (found.length > 0) this.deadlineMs = this.store.nowMs;
+  }
+
+  private findWork(log: Log, nowMs: number, wallMs: number): LogToClean | null {
+    if (this.uncleanable.has(log)) return null;
+    return findWork(log, this.clock.wallMsFor(log, nowMs, wallMs));
   }
 
   advance(nowMs: number, wallMs: number): void {
@@ -124,6 +168,7 @@ export class LogCleaner {
   close(): void {
     const { round } = this;
     this.deadlineMs = Infinity;
+    this.saveUnsaved();
     if (round === null) return;
     this.round = null;
     const { cleaning } = round;
@@ -135,12 +180,15 @@ export class LogCleaner {
   }
 
   private startRound(nowMs: number, wallMs: number): void {
-    this.deadlineMs = nowMs + this.options.backoffMs;
-    for (const log of this.uncleanable) if (log.isDeleted) this.uncleanable.delete(log);
     const { options, store } = this;
-    const wallMsFor = (log: Log): number => this.clock.wallMsFor(log, nowMs, wallMs);
-    const work = findFilthiest(this.logs.values(), wallMsFor, (log) => this.uncleanable.has(log));
-    if (work === null) return;
+    const candidate = this.candidates.pop();
+    if (candidate === undefined) return;
+    // The log may have changed since the search.
+    const work = this.findWork(candidate, nowMs, wallMs);
+    if (work === null) {
+      this.endRound(nowMs);
+      return;
+    }
     const entriesMax = Math.floor(
       (options.dedupeBufferBytes / MAP_ENTRY_BYTES) * options.loadFactor,
     );
@@ -160,7 +208,7 @@ export class LogCleaner {
       this.io,
       this.pacer,
       ioBufferBytes,
-      wallMsFor(work.log),
+      this.clock.wallMsFor(work.log, nowMs, wallMs),
     );
     this.round = { cleaning, steps: cleaning.run() };
     work.log.isBeingCleaned = true;
@@ -199,7 +247,7 @@ export class LogCleaner {
     // Advance the cleaner checkpoint, unless the round was aborted or a truncation has moved the checkpoint back.
     if (endOffset >= 0 && !cleaning.isStale) {
       log.cleanedEndOffset = endOffset;
-      this.writeCheckpoint(log.logDirectory, false);
+      this.unsaved.add(log.logDirectory);
       this.store.logger.info(
         `Cleaned ${log.directory} up to offset ${endOffset}: ${stats.segmentsBefore} segment(s), ` +
           `${stats.bytesBefore} bytes before, ${stats.bytesAfter} bytes now.`,
@@ -223,11 +271,22 @@ export class LogCleaner {
     this.endRound(nowMs);
   }
 
-  /** Ends the current compaction round and schedules an immediate search for the next log to compact. */
+  /** Ends the current compaction round and makes the next round or search due. */
   private endRound(nowMs: number): void {
     if (this.round !== null) this.round.cleaning.log.isBeingCleaned = false;
     this.round = null;
     this.deadlineMs = nowMs;
+    // A long series of rounds must not keep a busy log waiting that has become dirtier than the remaining ones.
+    const searchIntervalMs = Math.max(this.options.backoffMs, CHECKPOINT_INTERVAL_MS);
+    if (nowMs - this.searchedAtMs > searchIntervalMs) this.candidates = [];
+    if (this.candidates.length > 0 && nowMs - this.savedAtMs < CHECKPOINT_INTERVAL_MS) return;
+    this.savedAtMs = nowMs;
+    this.saveUnsaved();
+  }
+
+  private saveUnsaved(): void {
+    for (const directory of this.unsaved) this.writeCheckpoint(directory, false);
+    this.unsaved.clear();
   }
 
   /**

@@ -12,13 +12,7 @@
  * A truncation first rolls back or completes the swap durably (`LogState.endSwapSync`). Otherwise the loader would
  * complete the swap after a crash and restore truncated records, from the `.swap` file or from the old segments.
  */
-import {
-  CLEANED_SUFFIX,
-  INDEX_SUFFIX,
-  SWAP_SUFFIX,
-  TIME_INDEX_SUFFIX,
-  TXN_INDEX_SUFFIX,
-} from '../file-names.ts';
+import { CLEANED_SUFFIX, INDEX_SUFFIXES, SWAP_SUFFIX } from '../file-names.ts';
 import { LogFile } from '../file-pool.ts';
 import type { Log } from '../log.ts';
 import { deleteSegmentFiles, removeSegmentFiles } from '../log-deletion.ts';
@@ -54,7 +48,7 @@ export function* flushCleaned(log: Log, segment: Segment, io: CleanerIo): Cleane
     segment.completeIndexFiles();
   });
   yield* io.flush(segment.file);
-  for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]) {
+  for (const suffix of INDEX_SUFFIXES) {
     const path = segment.pathOf(suffix);
     if (!log.store.disk.exists(path)) continue;
     const file = new LogFile(path);

@@ -1,13 +1,17 @@
 /**
- * Schedules and writes the offset checkpoints of the log directories. Each file holds one offset per partition and is
+ * Writes the offset checkpoints of the log directories. Each file holds one offset per partition and is
  * rewritten only if an offset has changed.
  *
  * A checkpoint is never ahead of the real offset, so losing the latest recovery points or high watermarks only slows
  * the next startup. These two files are therefore not flushed. Log start offsets are flushed, and all but 0 are
  * written, whereas Kafka omits those that equal the first segment's base offset. They also hide deleted segments that a
  * power loss has restored.
+ *
+ * The periodic checkpoints and those of retention fsync in the thread pool. A blocking write of the same file, for a
+ * truncation or a shutdown, supersedes one that is in progress.
  */
-import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoints.ts';
+import { formatWithChecksum, offsetLines, type TopicPartitionOffset } from '../checkpoints.ts';
+import { type Disk, flushFileSync } from '../disk.ts';
 import {
   HIGH_WATERMARK_FILE,
   LOG_START_OFFSET_FILE,
@@ -16,10 +20,14 @@ import {
 } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { flushFileSync } from '../log-flush.ts';
 import type { LogStore } from '../log-store.ts';
+import { BackgroundFlushes, rootOf } from '../slices/background-flushes.ts';
+import type { Job } from '../slices/job-queue.ts';
+import { Cost } from '../slices/tick-budget.ts';
 
 type Logs = ReadonlyMap<string, Log>;
+
+const TEMPORARY_START_FILE = `${LOG_START_OFFSET_FILE}.tmp`;
 
 /** The last written content of a checkpoint file: the offset of each log, or -1 if it has no entry. */
 type Written = { readonly logs: Log[]; readonly offsets: number[] };
@@ -27,123 +35,185 @@ type Written = { readonly logs: Log[]; readonly offsets: number[] };
 export class Checkpointer {
   private readonly store: LogStore;
   private readonly directories: readonly LogDirectory[];
-  private readonly intervalMs: number;
-  private readonly highWatermarkIntervalMs: number;
-  private deadlineMs: number;
-  private highWatermarkDeadlineMs: number;
-  private readonly writtenByPath: Map<string, Written>;
+  private readonly logsOf: () => Logs;
+  /** A file has no entry while it is being replaced in the background. */
+  private readonly writtenByPath: Map<string, Written> = new Map();
 
-  constructor(
-    store: LogStore,
-    directories: readonly LogDirectory[],
-    intervalMs: number,
-    highWatermarkIntervalMs: number,
-  ) {
+  constructor(store: LogStore, directories: readonly LogDirectory[], logsOf: () => Logs) {
     this.store = store;
     this.directories = directories;
-    this.intervalMs = intervalMs;
-    this.highWatermarkIntervalMs = highWatermarkIntervalMs;
-    this.deadlineMs = Infinity;
-    this.highWatermarkDeadlineMs = Infinity;
-    this.writtenByPath = new Map();
+    this.logsOf = logsOf;
   }
 
-  start(nowMs: number, firstMs: number): void {
-    this.deadlineMs = firstMs;
-    this.highWatermarkDeadlineMs = nowMs + this.highWatermarkIntervalMs;
+  *saveHighWatermarks(): Job {
+    this.writeHighWatermarks(false);
+    yield this.logsOf().size * Cost.visit;
   }
 
-  nextDeadlineMs(): number {
-    return Math.min(this.deadlineMs, this.highWatermarkDeadlineMs);
+  *saveRecoveryPoints(): Job {
+    this.writeRecoveryPoints(false);
+    yield this.logsOf().size * Cost.visit;
   }
 
-  advance(nowMs: number, logs: Logs): void {
-    if (nowMs >= this.highWatermarkDeadlineMs) {
-      this.highWatermarkDeadlineMs = nowMs + this.highWatermarkIntervalMs;
-      this.writeHighWatermarks(logs);
+  /** Makes the log start offsets durable in the background. Only one such job may run at a time. */
+  *saveLogStarts(): Job {
+    if (this.store.disk.replaysWithoutSlices) {
+      this.writeLogStarts(() => true);
+      return;
     }
-    if (nowMs >= this.deadlineMs) {
-      this.deadlineMs = nowMs + this.intervalMs;
-      this.writeRecoveryPoints(logs);
-      this.writeLogStartOffsets(logs);
+    const flushes = new BackgroundFlushes(this.store);
+    const logs = [...this.logsOf().values()].filter(needsIdentityFlush);
+    const topicIds = logs.map(({ topicId }) => topicId);
+    for (const log of logs) yield* flushes.add(log, [PARTITION_METADATA_FILE], true);
+    for (const directory of new Set(logs.map((log) => log.logDirectory))) {
+      yield* flushes.add(rootOf(directory), [], true);
     }
+    yield* flushes.finish();
+    for (const [i, log] of logs.entries()) {
+      if (!log.isOffline && log.topicId === topicIds[i]) log.identityIsDirty = false;
+    }
+    for (const directory of this.directories) yield* this.replaceLogStarts(directory, flushes);
+  }
+
+  private *replaceLogStarts(directory: LogDirectory, flushes: BackgroundFlushes): Job {
+    const { store, writtenByPath } = this;
+    const { disk } = store;
+    const path = `${directory.path}/${LOG_START_OFFSET_FILE}`;
+    const temporary = `${directory.path}/${TEMPORARY_START_FILE}`;
+    const attempt = (action: () => void): boolean =>
+      store.attempt(directory, `writing ${path}`, action);
+    const written = this.findChanged(directory, path, startOffsetOf);
+    if (written === null) return;
+    writtenByPath.delete(path);
+    attempt(() => overwrite(disk, temporary, this.format(written)));
+    yield Cost.file + written.logs.length * Cost.visit;
+    yield* flushes.add(rootOf(directory), [TEMPORARY_START_FILE], false);
+    yield* flushes.finish();
+    if (writtenByPath.has(path)) {
+      attempt(() => disk.exists(temporary) && disk.remove(temporary));
+      return;
+    }
+    attempt(() => disk.rename(temporary, path));
+    yield* flushes.add(rootOf(directory), [], true);
+    yield* flushes.finish();
+    if (writtenByPath.has(path) || directory.error !== null) return;
+    writtenByPath.set(path, written);
+    noteLogStarts(written);
   }
 
   /** Writes and fsyncs the recovery point checkpoints. */
-  flushRecoveryPoints(logs: Logs): void {
+  flushRecoveryPoints(): void {
     // A periodic checkpoint may have written the same offsets, but without an fsync.
     for (const { path } of this.directories)
       this.writtenByPath.delete(`${path}/${RECOVERY_POINT_FILE}`);
-    this.writeRecoveryPoints(logs, true);
+    this.writeRecoveryPoints(true);
   }
 
-  /**
-   * Writes and fsyncs all offset checkpoints. A clean shutdown calls this before it writes the clean-shutdown marker.
-   */
-  writeAll(logs: Logs): void {
+  /** Writes and fsyncs all offset checkpoints. `isNeeded` is as in `writeLogStarts`. */
+  writeAll(isNeeded: (log: Log) => boolean): void {
     this.writtenByPath.clear();
-    this.writeHighWatermarks(logs, true);
-    this.writeRecoveryPoints(logs, true);
-    this.writeLogStartOffsets(logs);
-  }
-
-  /** Writes the log start offsets, always with an fsync, so that a power loss cannot restore deleted records. */
-  writeLogStartOffsets(logs: Logs): void {
-    for (const log of logs.values()) {
-      if (log.logStartOffset > 0 && log.identityIsDirty && !log.isMetadataLog)
-        this.flushTopicId(log);
-    }
-    this.write(LOG_START_OFFSET_FILE, logs, true, (log) => log.logStartOffset || -1);
+    this.writeHighWatermarks(true);
+    this.writeRecoveryPoints(true);
+    this.writeLogStarts(isNeeded);
   }
 
   /**
-   * Fsyncs `partition.metadata` of a log that was never flushed. The checkpoint identifies a log only by name, so a
-   * later topic with that name would inherit the log start offset of a directory that has lost its topic id.
+   * Writes and fsyncs the log start offsets synchronously. A log that was never flushed takes three more fsyncs, so it is
+   * left to the next background checkpoint unless `isNeeded`.
    */
-  private flushTopicId(log: Log): void {
+  writeLogStarts(isNeeded: (log: Log) => boolean): void {
     const { store } = this;
-    store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
-      flushFileSync(store, `${log.directory}/${PARTITION_METADATA_FILE}`);
-      store.disk.flushDirectorySync(log.directory);
-      store.disk.flushDirectorySync(log.logDirectory.path);
-      log.identityIsDirty = false;
-    });
+    for (const log of this.logsOf().values()) {
+      if (!needsIdentityFlush(log) || !(isNeeded(log) || store.disk.replaysWithoutSlices)) continue;
+      store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
+        flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
+        store.disk.flushDirectorySync(log.directory);
+        store.disk.flushDirectorySync(log.logDirectory.path);
+        log.identityIsDirty = false;
+      });
+    }
+    for (const written of this.write(LOG_START_OFFSET_FILE, true, startOffsetOf))
+      noteLogStarts(written);
   }
 
   /**
    * Writes the high watermark checkpoints. As in Kafka, the metadata log is omitted here and in the other offset
    * checkpoints; Raft tracks its high watermark.
    */
-  private writeHighWatermarks(logs: Logs, isDurable = false): void {
-    this.write(HIGH_WATERMARK_FILE, logs, isDurable, (log) => log.highWatermark);
+  private writeHighWatermarks(isDurable: boolean): void {
+    this.write(HIGH_WATERMARK_FILE, isDurable, (log) => log.highWatermark);
   }
 
-  private writeRecoveryPoints(logs: Logs, isDurable = false): void {
-    this.write(RECOVERY_POINT_FILE, logs, isDurable, (log) => log.recoveryPoint);
+  private writeRecoveryPoints(isDurable: boolean): void {
+    this.write(RECOVERY_POINT_FILE, isDurable, (log) => log.recoveryPoint);
   }
 
-  private write(
-    file: string,
-    logs: Logs,
-    isDurable: boolean,
-    offsetOf: (log: Log) => number,
-  ): void {
-    for (const directory of this.directories) {
-      if (directory.error !== null) continue;
+  /** Returns the contents of the files that it has replaced. */
+  private write(file: string, isDurable: boolean, offsetOf: (log: Log) => number): Written[] {
+    const { store } = this;
+    return this.directories.flatMap((directory) => {
       const path = `${directory.path}/${file}`;
-      const before = this.writtenByPath.get(path);
-      const written = before ?? { logs: [], offsets: [] };
-      if (!update(written, directory, logs, offsetOf) && before !== undefined) continue;
+      const written = this.findChanged(directory, path, offsetOf);
+      if (written === null) return [];
       this.writtenByPath.set(path, written);
-      const entries: TopicPartitionOffset[] = [];
-      for (const [i, { topic, partition }] of written.logs.entries()) {
-        const offset = written.offsets[i]!;
-        if (offset >= 0) entries.push({ topic, partition, offset });
-      }
-      this.store.attempt(directory, `writing ${path}`, () => {
-        writeLines(this.store.disk, path, offsetLines(entries), isDurable);
+      const isDone = store.attempt(directory, `writing ${path}`, () => {
+        store.disk.writeFileAtomic(path, this.format(written), isDurable);
       });
-    }
+      return isDone ? [written] : [];
+    });
+  }
+
+  /** Returns the new content of a file, or null if the file is current or its log directory is offline. */
+  private findChanged(
+    directory: LogDirectory,
+    path: string,
+    offsetOf: (log: Log) => number,
+  ): Written | null {
+    if (directory.error !== null) return null;
+    const before = this.writtenByPath.get(path);
+    const written = before ?? { logs: [], offsets: [] };
+    const hasChanged = update(written, directory, this.logsOf(), offsetOf);
+    return hasChanged || before === undefined ? written : null;
+  }
+
+  private format({ logs, offsets }: Written): Buffer {
+    const entries: TopicPartitionOffset[] = [];
+    logs.forEach(({ topic, partition }, i) => {
+      const offset = offsets[i]!;
+      if (offset >= 0) entries.push({ topic, partition, offset });
+    });
+    return formatWithChecksum(this.store.disk, offsetLines(entries));
+  }
+}
+
+/**
+ * Returns whether `partition.metadata` must be fsynced before the log's start offset is checkpointed. The checkpoint
+ * identifies a log only by name, so a later topic with that name would inherit the log start offset of a directory that has
+ * lost its topic id.
+ */
+function needsIdentityFlush(log: Log): boolean {
+  return log.logStartOffset > 0 && log.identityIsDirty && !log.isMetadataLog;
+}
+
+/** Returns the log's entry in `log-start-offset-checkpoint`, or -1 for none. A log that has an entry never loses it. */
+function startOffsetOf(log: Log): number {
+  const isEarly = needsIdentityFlush(log) && log.checkpointedStartOffset === 0;
+  return isEarly || log.logStartOffset === 0 ? -1 : log.logStartOffset;
+}
+
+function noteLogStarts({ logs, offsets }: Written): void {
+  logs.forEach((log, i) => {
+    log.checkpointedStartOffset = Math.max(0, offsets[i]!);
+  });
+}
+
+function overwrite(disk: Disk, path: string, content: Buffer): void {
+  if (disk.exists(path)) disk.remove(path);
+  const file = disk.open(path, true);
+  try {
+    disk.writeSync(file, 0, content);
+  } finally {
+    disk.close(file);
   }
 }
 

@@ -43,7 +43,7 @@ export class DuplicateLogs {
       this.store.logger.warn(
         `${log.directory} has the name of a log in another log directory, and is not the current one; marking it as stray.`,
       );
-      this.store.checkpointsAreStale = true;
+      this.store.markStale(`${log.topic}-${log.partition}`);
       removeLogDirectory(this.store, log, 'stray');
     }
     return logs;

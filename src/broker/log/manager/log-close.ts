@@ -5,10 +5,10 @@
  */
 
 import { formatCleanShutdown } from '../checkpoints.ts';
+import { flushFileSync } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE, LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { flushFileSync } from '../log-flush.ts';
 import { firstUnflushed } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
 import type { Checkpointer } from './checkpointer.ts';
@@ -20,6 +20,8 @@ export function closeLogs(
   checkpointer: Checkpointer,
   brokerEpoch: number,
 ): void {
+  store.removals.finish();
+  store.epochWrites.finish();
   const unfinished = new Set<LogDirectory>();
   for (const log of logs.values()) {
     log.writes.run();
@@ -29,7 +31,7 @@ export function closeLogs(
     // If a write is still in flight, omit the clean-shutdown marker, so that the next startup runs recovery.
     if (!isClosed || log.hasWriteInFlight) unfinished.add(logDirectory);
   }
-  checkpointer.writeAll(logs);
+  checkpointer.writeAll(() => true);
   for (const directory of directories) {
     if (unfinished.has(directory)) continue;
     // Omit the clean-shutdown marker if a log could not be loaded, so that the next startup checks that log again.
@@ -53,9 +55,9 @@ function closeLog(store: LogStore, log: Log): void {
 }
 
 function flushDirtyFiles(store: LogStore, log: Log): void {
-  if (log.identityIsDirty) flushFileSync(store, `${log.directory}/${PARTITION_METADATA_FILE}`);
+  if (log.identityIsDirty) flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
   log.identityIsDirty = false;
-  if (log.epochsAreDirty) flushFileSync(store, `${log.directory}/${LEADER_EPOCH_FILE}`);
+  if (log.epochsAreDirty) flushFileSync(store.disk, `${log.directory}/${LEADER_EPOCH_FILE}`);
   log.epochsAreDirty = false;
   if (log.directoryIsDirty) store.disk.flushDirectorySync(log.directory);
   log.directoryIsDirty = false;
@@ -69,7 +71,7 @@ function completeFiles(store: LogStore, log: Log): void {
   // Fsync the producer snapshots that were written at segment rolls and that no completed flush has covered yet.
   for (const offset of log.snapshots.offsets) {
     if (isUnflushed && offset >= log.recoveryPoint)
-      flushFileSync(store, log.snapshots.pathOf(offset));
+      flushFileSync(store.disk, log.snapshots.pathOf(offset));
   }
   // Write a durable producer snapshot: after a clean shutdown, startup skips recovery and loads producer state from it.
   log.snapshots.take(log.producers, true);

@@ -16,7 +16,6 @@ import type { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { flushFirstSegmentNameLater } from '../log-roll.ts';
 import { LogStore, type SuspectedLoss } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
 import type { FrameRetention } from '../reading/tail.ts';
@@ -24,11 +23,10 @@ import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-l
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
 import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
 import { SoundnessTasks } from '../repair/soundness-tasks.ts';
-import { deleteDueSegments, findDueSegments } from '../retention.ts';
-import type { Segment } from '../segments/segment.ts';
 import { CaseVariants } from './case-variants.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DuplicateLogs } from './duplicate-logs.ts';
+import { Housekeeping } from './housekeeping.ts';
 import { closeLogs } from './log-close.ts';
 import { emptiestDirectory, makeEmptyLog } from './log-creation.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
@@ -39,6 +37,7 @@ import {
   setUnloadableAside,
   whyStray,
 } from './log-removal.ts';
+import { LogTable } from './log-table.ts';
 
 export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
 
@@ -50,10 +49,8 @@ export type LogUsage = {
   readonly openFiles: number;
 };
 
-/** Memory limit for the loaded indexes of inactive segments. */
-const INDEX_BYTES_MAX = 16 * 1024 * 1024;
-const TIMED_FLUSH_CHECK_MS = 1000;
-const RETENTION_RETRY_MS = 1000;
+/** `staleNames` may hold this many names more than there are logs. A rewrite of the checkpoints then empties it. */
+const SPARE_STALE_NAMES = 1000;
 
 export class LogManager {
   readonly directories: readonly LogDirectory[];
@@ -62,17 +59,10 @@ export class LogManager {
   readonly soundness: SoundnessTasks;
   private readonly caseVariants: CaseVariants;
   readonly store: LogStore;
-  private readonly logsByName: Map<string, Log>;
+  readonly housekeeping: Housekeeping;
+  private readonly logsByName: LogTable;
   private readonly checkpointer: Checkpointer;
   private readonly cleaner: LogCleaner;
-  private readonly retentionCheckIntervalMs: number;
-  private readonly producerCheckIntervalMs: number;
-  private retentionDeadlineMs: number;
-  private producerDeadlineMs: number;
-  private flushDeadlineMs: number;
-  private readonly initialTaskDelayMs: number;
-  /** Logs per directory, cached for one tick so that creating many logs does not take quadratic time. */
-  private logCounts: Map<LogDirectory, number> | null;
 
   constructor(disk: Disk, options: LogManagerOptions) {
     const mebibyte = 1024 * 1024;
@@ -95,7 +85,7 @@ export class LogManager {
       trustMs: options.trustMs ?? 600_000,
     };
     this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
-    this.logsByName = new Map();
+    this.logsByName = new LogTable();
     this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
     this.duplicates = new DuplicateLogs(this.store, this.logsByName);
     this.soundness = new SoundnessTasks(this.store, this.logsByName, options.scrub);
@@ -104,23 +94,13 @@ export class LogManager {
       this.logsByName,
       options.cleaner ?? defaultCleanerOptions,
     );
-    this.checkpointer = new Checkpointer(
-      this.store,
-      this.directories,
-      options.checkpointIntervalMs ?? 60_000,
-      options.highWatermarkCheckpointIntervalMs ?? 5000,
-    );
-    this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
+    this.checkpointer = new Checkpointer(this.store, this.directories, () => this.logsAndFutures());
+    const { store, logsByName, checkpointer, cleaner } = this;
+    this.housekeeping = new Housekeeping(store, logsByName, checkpointer, cleaner, options);
+    this.store.saveLogStart = (log) => checkpointer.writeLogStarts((it) => it === log);
     this.store.saveMovedBack = () => this.saveMovedBack();
     const topicIds = new TopicIdCheckpoint(this.store);
     this.store.saveTopicIds = (directory) => topicIds.save(directory, this.logs());
-    this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
-    this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
-    this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
-    this.retentionDeadlineMs = Infinity;
-    this.producerDeadlineMs = Infinity;
-    this.flushDeadlineMs = Infinity;
-    this.logCounts = null;
   }
 
   /** Loads all logs, synchronously at startup. Returns the partitions that may have lost records. */
@@ -145,10 +125,7 @@ export class LogManager {
     }
     for (const name of this.store.unloadable.keys()) this.caseVariants.add(name);
     this.store.recoveryWindow = null;
-    const firstMs = nowMs + this.initialTaskDelayMs;
-    this.retentionDeadlineMs = firstMs;
-    this.producerDeadlineMs = Math.min(firstMs, nowMs + this.producerCheckIntervalMs);
-    this.checkpointer.start(nowMs, firstMs);
+    this.housekeeping.start(nowMs);
     this.cleaner.start(nowMs);
     this.soundness.scrubber.start(nowMs);
     this.store.hasFoundMetadata = [...this.logs()].some(
@@ -210,7 +187,7 @@ export class LogManager {
     const path = directoryPath ?? this.moves.takePreferred(name);
     const logDirectory = this.chooseDirectory(path);
     setUnloadableAside(this.store, topic, partition);
-    if (this.store.checkpointsAreStale) this.replaceCheckpoints();
+    if (this.mustReplaceCheckpoints(name)) this.replaceCheckpoints();
     const directory = `${logDirectory.path}/${name}`;
     const log = makeEmptyLog(
       this.store,
@@ -227,8 +204,6 @@ export class LogManager {
     if (log.isMetadataLog || this.store.newDirectoriesLeft > 0) log.ensureDirectory();
     this.logsByName.set(name, log);
     this.caseVariants.add(name);
-    const { logCounts } = this;
-    logCounts?.set(logDirectory, (logCounts.get(logDirectory) ?? 0) + 1);
     return log;
   }
 
@@ -267,6 +242,11 @@ export class LogManager {
     this.removeLog(log, 'delete');
   }
 
+  /** Like `deleteLog` for a log of a deleted topic, but the rename may wait for a later tick. A crash then leaves it stray. */
+  deleteLogOfDeletedTopic(log: Log): void {
+    this.removeLog(log, 'delete', true);
+  }
+
   /** Marks a log that belongs to no topic as stray. Its directory is renamed and kept for the operator. */
   markStray(log: Log): void {
     this.store.logger.warn(`${log.directory} belongs to no partition here; marking it as stray.`);
@@ -276,7 +256,6 @@ export class LogManager {
   /** Sets the current time, from which deletions and other delayed work are scheduled, and resets per-tick budgets. */
   beginTick(nowMs: number, wallMs: number): void {
     this.store.beginTick(nowMs, wallMs);
-    this.logCounts = null;
     this.moves.beginTick();
   }
 
@@ -329,9 +308,9 @@ export class LogManager {
     return this.store.dirty.length > 0 || this.store.coldReads.hasNew;
   }
 
-  /** Whether directories of new logs remain to be created, which may still fail. */
-  get isMakingDirectories(): boolean {
-    return this.store.uncreatedLogs.size > 0;
+  /** Whether directories remain to be created for new logs, which may still fail, or to be renamed for deleted ones. */
+  get isChangingDirectories(): boolean {
+    return this.store.uncreatedLogs.size > 0 || !this.store.removals.isEmpty;
   }
 
   /** Evicts old entries from the cache of disk reads. Call it before building a Fetch response (see `ColdReads`). */
@@ -363,14 +342,10 @@ export class LogManager {
   }
 
   nextDeadlineMs(): number {
-    if (this.isMakingDirectories) return 0;
-    if (this.store.hasTimedFlush && this.flushDeadlineMs === Infinity) return 0;
+    if (this.isChangingDirectories || !this.store.epochWrites.isEmpty) return 0;
     return Math.min(
-      this.retentionDeadlineMs,
-      this.producerDeadlineMs,
-      this.flushDeadlineMs,
+      this.housekeeping.nextDeadlineMs(),
       this.store.deletions.nextDeadlineMs(),
-      this.checkpointer.nextDeadlineMs(),
       this.cleaner.nextDeadlineMs(),
       this.moves.nextDeadlineMs(),
       this.soundness.nextDeadlineMs(),
@@ -381,37 +356,18 @@ export class LogManager {
     this.store.nowMs = nowMs;
     this.store.wallMs = wallMs;
     this.store.makeDirectories();
-    if (nowMs >= this.retentionDeadlineMs) {
-      this.retentionDeadlineMs = nowMs + this.retentionCheckIntervalMs;
-      this.cleanUp(wallMs);
-      if (this.store.retentionWaits) this.retentionDeadlineMs = nowMs + RETENTION_RETRY_MS;
-    }
-    if (nowMs >= this.producerDeadlineMs) {
-      this.producerDeadlineMs = nowMs + this.producerCheckIntervalMs;
-      for (const log of this.logs()) log.producers.removeExpired(wallMs);
-    }
-    if (
-      this.store.hasTimedFlush &&
-      (nowMs >= this.flushDeadlineMs || this.flushDeadlineMs === Infinity)
-    ) {
-      this.flushDeadlineMs = nowMs + TIMED_FLUSH_CHECK_MS;
-      this.flushByTime(wallMs);
-    }
-    this.checkpointer.advance(nowMs, this.logsAndFutures());
+    this.store.removals.advance();
+    this.store.epochWrites.advance();
+    this.housekeeping.advance(nowMs, wallMs);
     this.store.deletions.advance(nowMs);
-    // Apply retention before each cleaner round, because expired segments need no compaction.
-    if (this.cleaner.isRoundDue(nowMs)) {
-      const compacted = [...this.logs()].filter((log) => log.config.cleanupCompact);
-      this.deleteOldSegments(compacted, wallMs);
-    }
+    if (this.cleaner.isSearchDue(nowMs)) this.housekeeping.searchForCleaner(wallMs);
     this.cleaner.advance(nowMs, wallMs);
     this.soundness.advance(nowMs);
   }
 
   /** Runs retention, producer expiration and the cleaner immediately, because the wall clock has jumped. */
   onClockSet(nowMs: number): void {
-    this.retentionDeadlineMs = nowMs;
-    this.producerDeadlineMs = nowMs;
+    this.housekeeping.onClockSet(nowMs);
     this.cleaner.onClockSet(nowMs);
   }
 
@@ -441,26 +397,6 @@ export class LogManager {
   updateProducerExpiration(expirationMs: number): void {
     this.store.options.producerIdExpirationMs = expirationMs;
     for (const log of this.logs()) log.producers.expirationMs = expirationMs;
-  }
-
-  /** Applies retention to every log now, unloads indexes above the memory limit, and prepares first rolls. */
-  cleanUp(wallMs: number): void {
-    this.store.retentionWaits = false;
-    this.deleteOldSegments(this.logs(), wallMs);
-    this.dropIndexes();
-    for (const log of this.logs()) flushFirstSegmentNameLater(log);
-  }
-
-  private deleteOldSegments(logs: Iterable<Log>, wallMs: number): void {
-    const due = new Map<Log, readonly Segment[]>();
-    for (const log of logs) {
-      const segments = findDueSegments(log, wallMs);
-      if (segments.length > 0) due.set(log, segments);
-      log.tail.dropEvicted();
-    }
-    // Make the new log start offsets durable, once for all logs, before deleting segments.
-    if (due.size > 0) this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
-    for (const [log, segments] of due) deleteDueSegments(log, segments);
   }
 
   /**
@@ -504,13 +440,24 @@ export class LogManager {
   /** A truncation or recovery rarely moves an offset back, so the synchronous fsyncs are acceptable. */
   private saveMovedBack(): void {
     this.store.checkpointsAreAhead = false;
-    this.checkpointer.flushRecoveryPoints(this.logsAndFutures());
+    this.checkpointer.flushRecoveryPoints();
     this.cleaner.flushCheckpoints(this.directories);
   }
 
+  private mustReplaceCheckpoints(newName: string): boolean {
+    const { staleNames, disk } = this.store;
+    if (staleNames.size === 0) return false;
+    if (disk.replaysWithoutSlices || staleNames.has(newName.toLowerCase())) return true;
+    return (
+      staleNames.size > this.logsByName.size + SPARE_STALE_NAMES && this.store.removals.isEmpty
+    );
+  }
+
+  /** The fsyncs also make the renames of removed logs durable, which a new log of the same name relies on. */
   private replaceCheckpoints(): void {
-    this.store.checkpointsAreStale = false;
-    this.checkpointer.writeAll(this.logsAndFutures());
+    this.store.removals.finish();
+    this.store.staleNames.clear();
+    this.checkpointer.writeAll(() => false);
     this.cleaner.flushCheckpoints(this.directories);
   }
 
@@ -536,47 +483,15 @@ export class LogManager {
 
   private chooseDirectory(path: string | null): LogDirectory {
     const named = this.directories.find((directory) => directory.path === path);
-    return named ?? emptiestDirectory(this.directories, this.countLogs());
+    return named ?? emptiestDirectory(this.directories, this.logsByName.counts);
   }
 
-  private countLogs(): ReadonlyMap<LogDirectory, number> {
-    if (this.logCounts !== null) return this.logCounts;
-    const counts = new Map<LogDirectory, number>();
-    for (const { logDirectory } of this.logs()) {
-      counts.set(logDirectory, (counts.get(logDirectory) ?? 0) + 1);
-    }
-    this.logCounts = counts;
-    return counts;
-  }
-
-  private removeLog(log: Log, kind: 'delete' | 'stray'): void {
+  private removeLog(log: Log, kind: 'delete' | 'stray', mayWait = false): void {
     const name = `${log.topic}-${log.partition}`;
     this.logsByName.delete(name);
     this.caseVariants.delete(name);
-    this.logCounts = null;
-    this.store.checkpointsAreStale = true;
+    this.store.markStale(name);
     this.moves.cancel(log);
-    removeLogDirectory(this.store, log, kind);
-  }
-
-  private flushByTime(wallMs: number): void {
-    for (const log of this.logs()) {
-      if (log.recoveryPoint >= log.logEndOffset) log.lastFlushAtMs = wallMs;
-      else if (wallMs - log.lastFlushAtMs >= log.config.flushMs) {
-        log.lastFlushAtMs = wallMs;
-        log.requestFlush();
-      }
-    }
-  }
-
-  private dropIndexes(): void {
-    let bytes = 0;
-    for (const log of this.logs()) {
-      for (const segment of log.segments.all) {
-        if (segment === log.segments.active || !segment.areIndexesPersisted) continue;
-        bytes += segment.loadedIndexBytes;
-        if (bytes > INDEX_BYTES_MAX) segment.dropIndexes();
-      }
-    }
+    removeLogDirectory(this.store, log, kind, mayWait);
   }
 }

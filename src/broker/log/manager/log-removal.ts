@@ -1,10 +1,11 @@
-/** Removes a log's directory: it is renamed immediately and deleted after a delay. */
+/** Removes a log's directory: it is renamed, and deleted after a delay. */
 
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type DirectoryKind, markedDirectoryName, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
+import { Cost } from '../slices/tick-budget.ts';
 import { reportRebuilt } from '../soundness/verify-segment.ts';
 
 /** Returns a unique path for a deleted, future or stray log. */
@@ -58,15 +59,24 @@ export function setUnloadableAside(store: LogStore, topic: string, partition: nu
   });
 }
 
-export function removeLogDirectory(store: LogStore, log: Log, kind: 'delete' | 'stray'): void {
+export function removeLogDirectory(
+  store: LogStore,
+  log: Log,
+  kind: 'delete' | 'stray',
+  mayWait = false,
+): void {
   const target = markedPath(store, log.logDirectory, log.topic, log.partition, kind);
   log.isDeleted = true;
   for (const segment of log.segments.all) store.files.retire(segment.file);
   if (store.uncreatedLogs.delete(log)) return;
-  store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
-    store.disk.rename(log.directory, target);
-    log.directory = target;
-    if (kind === 'stray') return;
-    store.deleteLater(log.logDirectory, target, true, log.config.fileDeleteDelayMs);
-  });
+  const rename = (): void => {
+    store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
+      store.disk.rename(log.directory, target);
+      log.directory = target;
+      if (kind === 'stray') return;
+      store.deleteLater(log.logDirectory, target, true, log.config.fileDeleteDelayMs);
+    });
+  };
+  if (mayWait) store.removals.run(log, Cost.rename, rename);
+  else rename();
 }

@@ -88,6 +88,10 @@ export class ProducerState {
     return this.producers.get(producerId);
   }
 
+  get count(): number {
+    return this.producers.size;
+  }
+
   /** Returns all producer entries, for DescribeProducers and snapshots. */
   activeProducers(): IterableIterator<ProducerEntry> {
     return this.producers.values();

@@ -82,7 +82,7 @@ export function loadDirectory(
   }
   const keys = new Set([...logs, ...futures].map((log) => `${log.topic}-${log.partition}`));
   for (const offsets of Object.values(checkpoints)) {
-    for (const key of offsets.keys()) if (!keys.has(key)) store.checkpointsAreStale = true;
+    for (const key of offsets.keys()) if (!keys.has(key)) store.markStale(key);
   }
   if (!isClean) restoreTopicIds(store, root, logs);
   return { logs, futures, checkpoints, isClean };
@@ -214,6 +214,7 @@ function newLog(
   }
   // The topic id is fsynced before a log start offset is checkpointed.
   if (logStartOffsets.has(key)) log.identityIsDirty = false;
+  log.checkpointedStartOffset = logStartOffsets.get(key) ?? 0;
   if (log.epochs.isDirtyBefore(log.logEndOffset)) log.saveEpochs();
   return log;
 }

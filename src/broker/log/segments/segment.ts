@@ -14,9 +14,10 @@ import {
   maxTimestamp,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
-import type { Disk } from '../disk.ts';
+import { type Disk, flushFileSync } from '../disk.ts';
 import {
   INDEX_SUFFIX,
+  INDEX_SUFFIXES,
   LOG_SUFFIX,
   offsetName,
   TIME_INDEX_SUFFIX,
@@ -59,8 +60,10 @@ export class Segment {
    * segment, whose flushes cover only the `.log` file.
    */
   isFlushedWhole: boolean;
-  /** Whether `flushFirstSegmentNameLater` has made the name of the `.log` file durable. */
+  /** Whether a background fsync has made the name of the `.log` file durable. */
   isNameFlushed = false;
+  /** Whether `prepareRoll` has written index entries of this active segment, and their fsync has not completed. */
+  hasUnflushedIndexes = false;
   readonly soundness: SegmentSoundness = new SegmentSoundness();
   /** The checksum of the transaction index when it was unloaded, or -1. */
   private abortedCrc = -1;
@@ -355,6 +358,9 @@ export class Segment {
     this.persistSync(this.offsets?.entries, INDEX_SUFFIX, flush);
     this.persistSync(this.times?.entries, TIME_INDEX_SUFFIX, flush);
     this.persistSync(this.aborted?.entries, TXN_INDEX_SUFFIX, flush);
+    if (!flush || !this.hasUnflushedIndexes) return;
+    for (const suffix of INDEX_SUFFIXES) flushFileSync(this.disk, this.pathOf(suffix));
+    this.hasUnflushedIndexes = false;
   }
 
   /**
@@ -510,7 +516,7 @@ export class Segment {
     return first >= 0 ? newMaxTimestamp - first : wallMs - this.createdAtMs;
   }
 
-  private isIndexFull(config: LogConfig): boolean {
+  isIndexFull(config: LogConfig): boolean {
     const bytesMax = config.segmentIndexBytes;
     return (
       (this.offsets?.count ?? 0) >= Math.floor(bytesMax / OFFSET_ENTRY_BYTES) ||

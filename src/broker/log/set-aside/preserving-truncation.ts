@@ -8,9 +8,9 @@
  */
 import { assert } from '../../../base/assert.ts';
 import { baseOffset, HEADER_SIZE_BYTES } from '../../../protocol/records/record-batch.ts';
+import { flushFileSync } from '../disk.ts';
 import { LogFile } from '../file-pool.ts';
 import type { Log } from '../log.ts';
-import { flushFileSync } from '../log-flush.ts';
 import type { QueuedFlush } from '../log-store.ts';
 import { soundTruncationOffset, truncateFully, truncateLog } from '../log-truncation.ts';
 import { forgetGapsFrom } from '../offset-gaps.ts';
@@ -147,7 +147,7 @@ export class PreservingTruncation implements QueuedFlush {
     }
     if (this.isBlocking) {
       for (const { file } of segments.between(log.recoveryPoint, Infinity))
-        flushFileSync(store, file.path);
+        flushFileSync(store.disk, file.path);
     } else if (segments.active.baseOffset >= firstRenamed && log.recoveryPoint < this.endOffset) {
       this.requiredRecoveryPoint = this.endOffset;
       log.requestFlush();
@@ -214,7 +214,7 @@ export class PreservingTruncation implements QueuedFlush {
     } else if (target === 'directory') {
       store.disk.flushDirectorySync(logDirectory.path);
     } else {
-      flushFileSync(store, target.path);
+      flushFileSync(store.disk, target.path);
     }
   }
 
@@ -229,7 +229,7 @@ export class PreservingTruncation implements QueuedFlush {
       // Windows refuses to move a file that another program has open, and only a rename within a directory is deferred.
       const partial = path + PARTIAL_SUFFIX;
       Array.from(this.copySlices(segment, 0, partial));
-      flushFileSync(store, partial);
+      flushFileSync(store.disk, partial);
       store.disk.rename(partial, path);
     }
     store.disk.flushDirectorySync(log.logDirectory.path);

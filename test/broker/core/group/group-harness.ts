@@ -111,7 +111,7 @@ export class GroupHarness {
   /** The state rebuilt from the encoded records, which must equal `hard`. */
   private replayed: GroupHard = newGroupHard();
   private committedCount = 0;
-  private nextOffset = 0;
+  nextOffset = 0;
   private readonly prng: Prng;
   private readonly held: (Reply | GroupContinuation)[] = [];
 

@@ -58,7 +58,7 @@ export class GroupTranscriptRunner {
         return;
       case 'delete-topic': {
         const topic = { name: line.text('topic', 't'), topicId: line.text('topicId', ZERO_UUID) };
-        harness.run({ kind: 'topicsDeleted', topics: [topic] });
+        harness.run({ kind: 'topicsDeleted', topics: [topic], endOffset: harness.nextOffset });
         return;
       }
       case 'close':

@@ -126,7 +126,11 @@ class Simulation extends Choices {
     const topic = cluster.findTopicByName(name);
     if (topic !== undefined && this.prng.chance(0.4)) {
       cluster.removeTopic(name);
-      harness.run({ kind: 'topicsDeleted', topics: [{ name, topicId: topicIdOf(name) }] });
+      harness.run({
+        kind: 'topicsDeleted',
+        topics: [{ name, topicId: topicIdOf(name) }],
+        endOffset: harness.nextOffset,
+      });
     } else {
       cluster.setTopic(name, (topic?.partitionCount ?? 0) + 1);
     }

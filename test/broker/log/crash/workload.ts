@@ -208,7 +208,10 @@ export class Run {
   checkpoint(): void {
     this.nowMs += CHECKPOINT_MS;
     this.tick();
-    if (this.log !== null) this.expect({ startOffsetMin: this.log.logStartOffset });
+    this.finishPassesUnlessHeld();
+    // The checkpoint of the log start offsets waits for its fsyncs.
+    if (this.log === null || this.manager.housekeeping.isBusy) return;
+    this.expect({ startOffsetMin: this.log.logStartOffset });
   }
 
   /** Applies size-based retention that deletes the first segment. */
@@ -464,6 +467,10 @@ export class Run {
     if (!this.disk.isHeld) this.settle();
   }
 
+  private finishPassesUnlessHeld(): void {
+    while (!this.disk.isHeld && this.manager.housekeeping.isBusy) this.tick();
+  }
+
   private cleanUp(config: LogConfig, wallMs: number = WALL_MS): void {
     const { log } = this;
     if (log === null) return;
@@ -472,7 +479,8 @@ export class Run {
     this.settleUnlessHeld();
     this.expect({ startOffsetMax: log.logEndOffset });
     log.updateConfig(config);
-    this.manager.cleanUp(wallMs);
+    this.manager.housekeeping.applyRetention(wallMs);
+    this.finishPassesUnlessHeld();
     log.updateConfig(this.config);
     this.expect({ startOffsetMax: log.logStartOffset });
   }

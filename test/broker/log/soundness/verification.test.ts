@@ -18,6 +18,7 @@ import { take } from '../../replication/damage/damage-cluster.ts';
 import { archivedFiles } from '../golden.ts';
 import {
   batchOf,
+  cleanUp,
   newManager,
   openLog,
   readValues,
@@ -117,11 +118,11 @@ describe('a check before use', () => {
     );
     const opened = reopen(disk, { ...config, retentionMs: 1000 });
     for (let run = 0; run < 2; run++) {
-      opened.manager.cleanUp(WALL_MS + 1005);
+      cleanUp(disk, opened.manager, WALL_MS + 1005);
       settle(disk, opened.manager);
     }
     expect(opened.log.logStartOffset).toBe(0);
-    opened.manager.cleanUp(WALL_MS + 1015);
+    cleanUp(disk, opened.manager, WALL_MS + 1015);
     expect(opened.log.logStartOffset).toBeGreaterThan(0);
   });
 

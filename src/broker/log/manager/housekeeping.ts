@@ -1,0 +1,201 @@
+/**
+ * Schedules the periodic passes over all logs: retention, producer expiration, `flush.ms`, checkpoints and the cleaner's
+ * search. Each is a job that runs in slices. A pass that falls due while its last run continues starts after that run.
+ */
+import type { LogCleaner } from '../cleaner/log-cleaner.ts';
+import type { Log } from '../log.ts';
+import { flushFirstSegmentNameLater } from '../log-roll.ts';
+import type { LogStore } from '../log-store.ts';
+import { type Job, JobQueue } from '../slices/job-queue.ts';
+import { Cost } from '../slices/tick-budget.ts';
+import type { Checkpointer } from './checkpointer.ts';
+import type { LogManagerOptions } from './log-manager-options.ts';
+import { RetentionJob } from './retention-job.ts';
+
+/** Memory limit for the loaded indexes of inactive segments. */
+const INDEX_BYTES_MAX = 16 * 1024 * 1024;
+const TIMED_FLUSH_CHECK_MS = 1000;
+const RETENTION_RETRY_MS = 1000;
+
+type Pass = {
+  readonly queue: JobQueue;
+  readonly intervalMs: number;
+  readonly job: (wallMs: number) => Job;
+  deadlineMs: number;
+  isRunning: boolean;
+};
+
+export class Housekeeping {
+  private readonly store: LogStore;
+  private readonly logs: ReadonlyMap<string, Log>;
+  private readonly checkpointer: Checkpointer;
+  private readonly cleaner: LogCleaner;
+  private readonly initialDelayMs: number;
+  /** The jobs that write `log-start-offset-checkpoint`. They wait for fsyncs, which must not delay the others. */
+  private readonly durableJobs: JobQueue;
+  private readonly quickJobs: JobQueue;
+  private readonly retention: Pass;
+  private readonly producers: Pass;
+  private readonly timedFlush: Pass;
+  private readonly highWatermarks: Pass;
+  private readonly passes: readonly Pass[];
+
+  constructor(
+    store: LogStore,
+    logs: ReadonlyMap<string, Log>,
+    checkpointer: Checkpointer,
+    cleaner: LogCleaner,
+    options: LogManagerOptions,
+  ) {
+    this.store = store;
+    this.logs = logs;
+    this.checkpointer = checkpointer;
+    this.cleaner = cleaner;
+    this.initialDelayMs = options.initialTaskDelayMs ?? 30_000;
+    this.durableJobs = new JobQueue(store.budget);
+    this.quickJobs = new JobQueue(store.budget);
+    const { durableJobs, quickJobs } = this;
+    const pass = (queue: JobQueue, intervalMs: number, job: Pass['job']): Pass => {
+      return { queue, intervalMs, job, deadlineMs: Infinity, isRunning: false };
+    };
+    const {
+      retentionCheckIntervalMs = 300_000,
+      producerIdExpirationCheckIntervalMs = 600_000,
+      highWatermarkCheckpointIntervalMs = 5000,
+      checkpointIntervalMs = 60_000,
+    } = options;
+    this.retention = pass(durableJobs, retentionCheckIntervalMs, (wallMs) => this.cleanUp(wallMs));
+    this.producers = pass(quickJobs, producerIdExpirationCheckIntervalMs, (wallMs) =>
+      this.expireProducers(wallMs),
+    );
+    this.timedFlush = pass(quickJobs, TIMED_FLUSH_CHECK_MS, (wallMs) => this.flushByTime(wallMs));
+    this.highWatermarks = pass(quickJobs, highWatermarkCheckpointIntervalMs, () =>
+      checkpointer.saveHighWatermarks(),
+    );
+    this.passes = [
+      this.retention,
+      this.producers,
+      this.timedFlush,
+      this.highWatermarks,
+      pass(quickJobs, checkpointIntervalMs, () => checkpointer.saveRecoveryPoints()),
+      pass(durableJobs, checkpointIntervalMs, () => checkpointer.saveLogStarts()),
+    ];
+  }
+
+  start(nowMs: number): void {
+    const { producers, highWatermarks } = this;
+    for (const pass of this.passes) pass.deadlineMs = nowMs + this.initialDelayMs;
+    producers.deadlineMs = Math.min(producers.deadlineMs, nowMs + producers.intervalMs);
+    highWatermarks.deadlineMs = nowMs + highWatermarks.intervalMs;
+    this.timedFlush.deadlineMs = 0;
+  }
+
+  /** Whether a pass has started and not ended. */
+  get isBusy(): boolean {
+    return !this.durableJobs.isEmpty || !this.quickJobs.isEmpty;
+  }
+
+  nextDeadlineMs(): number {
+    if (this.isStopped) return Infinity;
+    if (this.durableJobs.isDue || this.quickJobs.isDue) return 0;
+    let deadlineMs = Infinity;
+    for (const pass of this.passes) deadlineMs = Math.min(deadlineMs, this.deadlineOf(pass));
+    return deadlineMs;
+  }
+
+  advance(nowMs: number, wallMs: number): void {
+    if (this.isStopped) return;
+    this.durableJobs.advance();
+    this.quickJobs.advance();
+    for (const pass of this.passes) {
+      if (nowMs < this.deadlineOf(pass)) continue;
+      pass.deadlineMs = nowMs + pass.intervalMs;
+      this.run(pass, wallMs);
+    }
+  }
+
+  /** Starts retention now, outside of its schedule, unless it is running. */
+  applyRetention(wallMs: number): void {
+    if (!this.retention.isRunning) this.run(this.retention, wallMs);
+  }
+
+  /** Lets the cleaner look for work. Retention runs first, because expired segments need no compaction. */
+  searchForCleaner(wallMs: number): void {
+    this.durableJobs.start(this.cleaner.search(this.cleanUpCompacted(wallMs)));
+  }
+
+  /** Makes retention and producer expiration due, because the wall clock has jumped. */
+  onClockSet(nowMs: number): void {
+    this.retention.deadlineMs = nowMs;
+    this.producers.deadlineMs = nowMs;
+  }
+
+  /** A clean shutdown abandons the passes. It writes the checkpoints itself, and the next startup repeats the rest. */
+  private get isStopped(): boolean {
+    return this.store.isClosing && !this.store.disk.replaysWithoutSlices;
+  }
+
+  private deadlineOf(pass: Pass): number {
+    const isOff = pass === this.timedFlush && !this.store.hasTimedFlush;
+    return pass.isRunning || isOff ? Infinity : pass.deadlineMs;
+  }
+
+  private run(pass: Pass, wallMs: number): void {
+    function* steps(): Job {
+      yield* pass.job(wallMs);
+      pass.isRunning = false;
+    }
+    pass.isRunning = true;
+    pass.queue.start(steps());
+  }
+
+  /** Applies retention to every log, unloads indexes above the memory limit, and prepares first rolls. */
+  private *cleanUp(wallMs: number): Job {
+    const { store, retention } = this;
+    store.retentionWaits = false;
+    yield* this.deleteOldSegments(this.logs.values(), wallMs);
+    let indexBytes = 0;
+    for (const log of this.logs.values()) {
+      for (const segment of log.segments.all) {
+        if (segment === log.segments.active || !segment.areIndexesPersisted) continue;
+        indexBytes += segment.loadedIndexBytes;
+        if (indexBytes > INDEX_BYTES_MAX) segment.dropIndexes();
+      }
+      flushFirstSegmentNameLater(log);
+      yield log.segments.count * Cost.visit;
+    }
+    if (store.retentionWaits && retention.deadlineMs > store.nowMs) {
+      retention.deadlineMs = store.nowMs + RETENTION_RETRY_MS;
+    }
+  }
+
+  private *cleanUpCompacted(wallMs: number): Job<readonly Log[]> {
+    const compacted: Log[] = [];
+    for (const log of this.logs.values()) if (log.config.cleanupCompact) compacted.push(log);
+    yield* this.deleteOldSegments(compacted, wallMs);
+    return compacted;
+  }
+
+  private deleteOldSegments(logs: Iterable<Log>, wallMs: number): Job {
+    return new RetentionJob(this.store, wallMs).run(logs, () => this.checkpointer.saveLogStarts());
+  }
+
+  private *expireProducers(wallMs: number): Job {
+    for (const { producers } of this.logs.values()) {
+      const costMicros = (1 + producers.count) * Cost.visit;
+      producers.removeExpired(wallMs);
+      yield costMicros;
+    }
+  }
+
+  private *flushByTime(wallMs: number): Job {
+    for (const log of this.logs.values()) {
+      if (log.recoveryPoint >= log.logEndOffset) log.lastFlushAtMs = wallMs;
+      else if (wallMs - log.lastFlushAtMs >= log.config.flushMs) {
+        log.lastFlushAtMs = wallMs;
+        log.requestFlush();
+      }
+      yield Cost.visit;
+    }
+  }
+}
