@@ -8,7 +8,7 @@
  */
 import { assert, unreachable } from '../base/assert.ts';
 import { type Connection, isFetchNext, isProduce } from './connections/connection.ts';
-import { serveFetch } from './handlers/records/fetch.ts';
+import { resumeFetch } from './handlers/records/fetch.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
 import type { Parts } from './parts.ts';
 import type { PeerOutcome } from './peers/peers.ts';
@@ -327,7 +327,7 @@ function settle(broker: Parts, repliedBytesMax: number): void {
  */
 function serveWokenFetch(broker: Parts, fetch: ParkedFetch): void {
   const slot = broker.connections.findSlot(fetch.ticket);
-  serveFetch(broker, fetch);
+  resumeFetch(broker, fetch);
   deliver(broker);
   if (slot !== undefined) broker.connections.sendNow(slot.connectionId, broker.nowMs);
 }

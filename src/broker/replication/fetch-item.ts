@@ -19,6 +19,10 @@ export type FetchPartition = {
   answeredLogStartOffset: number;
   /** The cached `FetchItem` for this partition. Null if the client has changed the entry since it was resolved. */
   item: FetchItem | null;
+  /** The position in the session's serving order. Lower ranks are served first. */
+  rank: number;
+  /** The session's `responseCount` when a response last covered this partition. */
+  visitedAtCount: number;
 };
 
 export type FetchItem = {

@@ -2,11 +2,16 @@
  * A Fetch request resolved to partitions. It is built once (`fetch-planner.ts`), and read again whenever the request is
  * woken.
  */
+import type { Requester } from '../connections/request-context.ts';
 import type { FetchItem } from './fetch-item.ts';
 import type { FetchSession } from './fetch-session.ts';
 
 export type FetchPlan = {
-  readonly items: readonly FetchItem[];
+  /** The partitions to read. They do not change while the fetch is in the purgatory. */
+  items: readonly FetchItem[];
+  /** The items of the session's last complete plan if `items` omits idle partitions, and otherwise null. */
+  readonly completeItems: readonly FetchItem[] | null;
+  readonly requester: Requester;
   readonly apiVersion: number;
   readonly listenerName: string;
   readonly replicaId: number;
@@ -30,3 +35,8 @@ export type FetchPlan = {
   /** Whether this is a full fetch that asks for a new session, which is created with the response. */
   readonly wantsSession: boolean;
 };
+
+/** Returns all partitions that the fetcher asks for, including the idle ones. */
+export function requestedItems({ items, completeItems }: FetchPlan): readonly FetchItem[] {
+  return completeItems?.map((item) => item.asked.item ?? item) ?? items;
+}

@@ -74,6 +74,7 @@ export class FetchSessions {
   }
 
   remove(sessionId: number): void {
+    this.byId.get(sessionId)?.partitions.close();
     this.byId.delete(sessionId);
   }
 
@@ -112,7 +113,7 @@ export class FetchSessions {
     for (const [sessionId, session] of this.byId) {
       if (nowMs - session.lastUsedAtMs <= this.evictionMs) break;
       this.evictedCount++;
-      this.byId.delete(sessionId);
+      this.remove(sessionId);
       return true;
     }
     let least: FetchSession | null = null;
@@ -125,7 +126,7 @@ export class FetchSessions {
     }
     if (least === null || !hasLowerPriority(least, isPrivileged, partitionCount)) return false;
     this.evictedCount++;
-    this.byId.delete(least.sessionId);
+    this.remove(least.sessionId);
     return true;
   }
 }

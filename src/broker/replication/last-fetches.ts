@@ -3,7 +3,7 @@
  * requesting. Diagnostics use this to show what a consumer reads, from which offsets, and which partitions it has
  * paused.
  */
-import type { FetchPlan } from './fetch-plan.ts';
+import { type FetchPlan, requestedItems } from './fetch-plan.ts';
 import type { Partition } from './partition.ts';
 
 export type LastFetchPosition = { offset: number; atMs: number };
@@ -61,7 +61,7 @@ function requestsSamePartitions(
   changeCount: number,
 ): boolean {
   if (session !== null && session === last.plan.session) return changeCount === last.changeCount;
-  const before = last.plan.items;
+  const before = requestedItems(last.plan);
   if (before.length !== items.length) return false;
   for (let i = 0; i < items.length; i++) {
     if (before[i]!.partition !== items[i]!.partition) return false;
@@ -70,7 +70,7 @@ function requestsSamePartitions(
 }
 
 function remember({ plan, atMs, before }: LastFetch): void {
-  for (const { partition, fetchOffset: offset } of plan.items) {
+  for (const { partition, fetchOffset: offset } of requestedItems(plan)) {
     if (partition === null) continue;
     const known = before.get(partition);
     if (known === undefined) before.set(partition, { offset, atMs });

@@ -31,6 +31,9 @@ export type ProduceWait = {
   isSettled: boolean;
 };
 
+/** A partition of a fetch session that fetches skip until it is woken. `wake` returns the ticket of the session's fetch. */
+export type IdleReader = { wake(): number };
+
 export class Partition {
   readonly topic: string;
   readonly topicId: Uuid;
@@ -82,6 +85,8 @@ export class Partition {
   readonly fetchTickets: Set<number> = new Set();
   /** The tickets of the follower fetches. They wait for written records, committed or not. */
   readonly followerTickets: Set<number> = new Set();
+  /** The fetch sessions that skip this partition. Null until there is one, because most partitions have none. */
+  idleReaders: Set<IdleReader> | null = null;
 
   constructor(
     topic: string,

@@ -9,7 +9,7 @@ import type { RingQueue } from '../../base/collections/ring-queue.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { finiteDeadline, type NotePlace } from '../node/ticket-place.ts';
-import type { FetchPlan } from './fetch-plan.ts';
+import { type FetchPlan, requestedItems } from './fetch-plan.ts';
 import type { ParkedProduce, Partition, ProduceWait } from './partition.ts';
 
 export type ParkedFetch = {
@@ -131,6 +131,20 @@ export class ProduceFetchPurgatory {
     }
     for (const ticket of partition.fetchTickets) this.woken.add(ticket);
     for (const ticket of partition.followerTickets) this.woken.add(ticket);
+    this.wakeIdleReaders(partition);
+  }
+
+  /** Makes the fetch sessions that skip this partition read it again. Returns whether a parked fetch was woken. */
+  wakeIdleReaders({ idleReaders }: Partition): boolean {
+    if (idleReaders === null || idleReaders.size === 0) return false;
+    let hasWoken = false;
+    for (const reader of idleReaders) {
+      const ticket = reader.wake();
+      if (!this.fetches.has(ticket)) continue;
+      this.woken.add(ticket);
+      hasWoken = true;
+    }
+    return hasWoken;
   }
 
   /** Wakes the consumer fetches of a partition whose remote records may have become readable. */
@@ -175,7 +189,7 @@ export class ProduceFetchPurgatory {
         replicaId: plan.replicaId,
         minBytes: plan.minBytes,
         deadlineMs: hasDeadline ? finiteDeadline(deadlineMs) : null,
-        partitions: plan.items.map(({ asked, fetchOffset }) => {
+        partitions: requestedItems(plan).map(({ asked, fetchOffset }) => {
           return { topic: asked.topic, partition: asked.partitionIndex, fetchOffset };
         }),
       });

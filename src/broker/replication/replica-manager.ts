@@ -92,6 +92,7 @@ export class ReplicaManager {
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;
+      if (this.waiting.wakeIdleReaders(partition)) hasMoved = true;
       if (log === null) continue;
       if (log.isOffline) {
         this.waiting.onPartitionLost(partition, ErrorCode.KAFKA_STORAGE_ERROR);

@@ -29,6 +29,9 @@ const DISK_BYTES_MAX_HIGH_LATENCY = 8 * 1024 * 1024;
 /** The same limit for file ranges, whose bytes never pass through the CPU cache. */
 const RANGES_BYTES_MAX = 8 * 1024 * 1024;
 
+/** How often a fetch reads the idle partitions of its session too (`SessionPartitions`). */
+const COMPLETE_PLAN_INTERVAL_MS = 500;
+
 /** From this version on, a consumer sends its rack and can be redirected to a follower. */
 const FIRST_VERSION_WITH_RACK_ID = 11;
 
@@ -62,11 +65,15 @@ export function planFetch(
       session = null;
     }
   }
-  const items: FetchItem[] = [];
-  const partitions = session === null ? asked : session.partitions.values();
-  for (const it of partitions) items.push(itemOf(broker, it, usesTopicIds));
+  const { requester } = context;
   const replicaId = replicaIdOf(context, request);
-  if (broker.access.isEnabled) denyItems(broker, context.requester, replicaId, items);
+  const { items, completeItems } = selectItems(
+    broker,
+    context,
+    replicaId,
+    session?.partitions,
+    asked,
+  );
   const { quotas } = broker;
   const maxBytes = Math.min(
     request.maxBytes,
@@ -76,6 +83,8 @@ export function planFetch(
   const minBytes = Math.min(request.minBytes, maxBytes);
   return {
     items,
+    completeItems,
+    requester,
     apiVersion,
     listenerName: context.requester.listenerName,
     replicaId,
@@ -91,6 +100,59 @@ export function planFetch(
     nextSessionEpoch: session === null ? 0 : session.nextSessionEpoch,
     wantsSession: session === null && sessionEpoch === INITIAL_EPOCH,
   };
+}
+
+/** Returns the partitions to read: those of the request, or those of its session, without the idle ones if possible. */
+function selectItems(
+  broker: RecordPorts,
+  context: RequestContext,
+  replicaId: number,
+  partitions: SessionPartitions | undefined,
+  asked: readonly FetchPartition[],
+): Pick<FetchPlan, 'items' | 'completeItems'> {
+  if (partitions?.isLarge !== true) {
+    return {
+      items: itemsOf(broker, context, replicaId, partitions?.values() ?? asked),
+      completeItems: null,
+    };
+  }
+  const { config, nowMs } = broker;
+  // An idle follower counts as caught up only as of the last complete plan.
+  const ageMsMax = Math.min(COMPLETE_PLAN_INTERVAL_MS, config.long('replica.lag.time.max.ms') / 10);
+  const completeItems = partitions.findCompleteItems(nowMs, ageMsMax);
+  if (completeItems !== null) {
+    partitions.ticket = context.ticket;
+    return {
+      items: itemsOf(broker, context, replicaId, partitions.activeInOrder()),
+      completeItems,
+    };
+  }
+  const items = itemsOf(broker, context, replicaId, partitions.values());
+  partitions.onCompletePlan(items, nowMs);
+  return { items, completeItems };
+}
+
+/** Adds the partitions of its session that have become active meanwhile to the plan of a parked fetch. */
+export function updatePlan(broker: RecordPorts, plan: FetchPlan): void {
+  const { session } = plan;
+  if (plan.completeItems === null || session?.nextSessionEpoch !== plan.nextSessionEpoch) return;
+  // The items are not resolved again: the error of a partition that was deleted meanwhile ends the wait.
+  const items = session.partitions.activeInOrder().map(({ item }) => item!);
+  if (broker.access.isEnabled) denyItems(broker, plan.requester, plan.replicaId, items);
+  plan.items = items;
+}
+
+function itemsOf(
+  broker: RecordPorts,
+  { requester, apiVersion }: RequestContext,
+  replicaId: number,
+  partitions: Iterable<FetchPartition>,
+): FetchItem[] {
+  const items: FetchItem[] = [];
+  const usesTopicIds = apiVersion >= FIRST_FETCH_WITH_TOPIC_IDS;
+  for (const it of partitions) items.push(itemOf(broker, it, usesTopicIds));
+  if (broker.access.isEnabled) denyItems(broker, requester, replicaId, items);
+  return items;
 }
 
 function selectsPreferredReadReplica({ config }: RecordPorts, { rackId }: FetchRequest): boolean {
@@ -137,6 +199,8 @@ function requestedPartitions(
         answeredHighWatermark: -1,
         answeredLogStartOffset: -1,
         item: null,
+        rank: 0,
+        visitedAtCount: 0,
       });
     }
   }
@@ -176,6 +240,7 @@ function updateSession(
     known.logStartOffset = it.logStartOffset;
     known.partitionMaxBytes = it.partitionMaxBytes;
     known.item = null;
+    session.partitions.activate(known);
   }
   for (const topic of request.forgottenTopicsData) {
     const topicId: Uuid = session.usesTopicIds ? topic.topicId : ZERO_UUID;

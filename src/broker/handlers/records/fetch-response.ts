@@ -16,6 +16,7 @@ import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import { INVALID_SESSION_ID } from '../../replication/fetch-session.ts';
+import type { SessionPartitions } from '../../replication/session-partitions.ts';
 import { failedBeforeRead, NO_RECORDS } from './fetch-partition-errors.ts';
 import type { RecordPorts } from './record-ports.ts';
 
@@ -248,6 +249,7 @@ function noteInSession(
     response.sessionId = created?.sessionId ?? INVALID_SESSION_ID;
   }
   if (response.sessionId === INVALID_SESSION_ID) return;
+  if (session?.partitions.isLarge === true) noteIdle(broker, plan, session.partitions, answers);
   for (let i = 0; i < answers.length; i++) {
     const answer = answers[i];
     if (answer === null || answer === undefined) continue;
@@ -255,6 +257,30 @@ function noteInSession(
     remember(asked, answer);
     if (session !== null && answer.records !== NO_RECORDS) session.partitions.moveToEnd(asked);
   }
+}
+
+/** Lets later fetches of a large session skip the partitions that have nothing to report until they are woken. */
+function noteIdle(
+  { counters, nodeId }: RecordPorts,
+  plan: FetchPlan,
+  partitions: SessionPartitions,
+  answers: PartitionResponses,
+): void {
+  for (let i = 0; i < answers.length; i++) {
+    const { asked, partition, fetchOffset, notedBy } = plan.items[i]!;
+    // The metrics count every partition of a session in every fetch, as in Kafka.
+    const skippedCount = partitions.responseCount - asked.visitedAtCount;
+    asked.visitedAtCount = partitions.responseCount + 1;
+    counters.fetchedPartitions += skippedCount;
+    if (partition !== null) partition.traffic.fetchedPartitions += skippedCount;
+    const log = partition?.leaderId === nodeId ? partition.log : null;
+    const isAtEnd = fetchOffset === log?.logEndOffset && fetchOffset === log.lastStableOffset;
+    // The fetches of a follower outside the ISR decide when it joins.
+    const isSettled = plan.replicaId < 0 || (notedBy !== null && notedBy === partition?.leader);
+    if (answers[i] === null && isAtEnd && isSettled) partitions.makeIdle(asked, partition!);
+    else partitions.activate(asked);
+  }
+  partitions.responseCount++;
 }
 
 /**

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
-import { planFetch, replicaIdOf } from './fetch-planner.ts';
+import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
 import { readPlan, updateFollowerFetchState } from './fetch-read.ts';
 import { failedFetch, rejectFetch, respondToFetch } from './fetch-response.ts';
 import { isIsolationLevel } from './isolation-level.ts';
@@ -33,11 +33,14 @@ export function handleFetch(
   serveFetch(broker, { ticket, plan, arrivedAtMs: broker.nowMs, deadlineMs, missingBytes: 0 });
 }
 
-/**
- * Reads the partitions of a Fetch, then responds or parks the request in the purgatory. It is called again when a
- * parked fetch is woken.
- */
-export function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
+/** Serves a parked fetch that was woken. */
+export function resumeFetch(broker: RecordPorts, fetch: ParkedFetch): void {
+  updatePlan(broker, fetch.plan);
+  serveFetch(broker, fetch);
+}
+
+/** Reads the partitions of a Fetch, then responds or parks the request in the purgatory. */
+function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
   const { plan, ticket } = fetch;
   const result = readPlan(broker, plan);
   if (result.waitsForTier && result.sizeBytes === 0 && !result.mustRespond && !broker.isStopping) {
@@ -54,7 +57,7 @@ export function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     result.sizeBytes >= plan.minBytes ||
     (result.sizeBytes > 0 && result.readableBytes >= plan.minBytes) ||
     broker.nowMs >= fetch.deadlineMs ||
-    plan.items.every(({ partition }) => partition === null) ||
+    (plan.completeItems === null && plan.items.every(({ partition }) => partition === null)) ||
     broker.isStopping;
   if (
     !isOver ||

@@ -13,6 +13,7 @@ import {
 import { formatList } from '../../core/why/formatting.ts';
 import { disconnectedClient } from '../../core/why/merge-clients.ts';
 import type { ClientFacts, FetchFacts, ProduceFacts } from '../../core/why/why-view.ts';
+import { requestedItems } from '../../replication/fetch-plan.ts';
 import { CLIENT_ERROR_RETENTION_MS } from '../recent-client-errors.ts';
 import type { RequestPorts } from '../request-ports.ts';
 
@@ -154,7 +155,8 @@ function fetchFacts(broker: RequestPorts, connectionId: number, nowMs: number): 
   const last = broker.lastFetches.find(connectionId);
   if (last === undefined) return null;
   const { plan, ticket, atMs, before } = last;
-  const asked = new Set(plan.items.map(({ partition }) => partition));
+  const items = requestedItems(plan);
+  const asked = new Set(items.map(({ partition }) => partition));
   const leftOut: FetchFacts['leftOut'][number][] = [];
   for (const [partition, ask] of before) {
     if (partition.isDeleted || asked.has(partition)) continue;
@@ -165,7 +167,7 @@ function fetchFacts(broker: RequestPorts, connectionId: number, nowMs: number): 
     agoMs: nowMs - atMs,
     isWaiting: broker.connections.findSlot(ticket) !== undefined,
     isReadCommitted: plan.isReadCommitted,
-    partitions: plan.items.map((item) => {
+    partitions: items.map((item) => {
       const { topic, partitionIndex: partition } = item.asked;
       return { topic, partition, offset: item.fetchOffset, errorCode: item.errorCode };
     }),

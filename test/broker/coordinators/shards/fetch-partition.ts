@@ -15,5 +15,7 @@ export function fetchPartition(topic: string, partitionIndex: number): FetchPart
     answeredHighWatermark: -1,
     answeredLogStartOffset: -1,
     item: null,
+    rank: 0,
+    visitedAtCount: 0,
   };
 }
