@@ -70,9 +70,13 @@ export const LAYERS: Record<string, readonly string[]> = {
   'console/page': [...PURE, 'broker/core', 'console'],
 
   start: [...SHARED, ...BROKER, 'services', 'schema-registry/start', 'console'],
-  testing: [...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
+  'testing/audit/core': [...PURE, 'broker/core'],
+  testing: [
+    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
+    'testing/audit/core',
+  ],
   cli: [
-    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
+    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing/audit/core', 'testing'],
     ...[
       'connect/data',
       'connect/core',

@@ -27,6 +27,7 @@ import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
 import type { Sendfile } from './log/sendfile.ts';
 import { TICK_BUDGET_MICROS, type TickBudget } from './log/slices/tick-budget.ts';
+import type { AuditPort } from './node/audit-port.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
 import { IneffectiveConfigs } from './node/ineffective-configs.ts';
 import { InternalTickets } from './node/internal-tickets.ts';
@@ -236,6 +237,10 @@ export class NodeParts implements NodeView {
       quorum.bootstrapRecords ??
       readBootstrapRecords(disk, storage.metadataLogDir, quorum.hasMetadata ? logger : null)
     );
+  }
+
+  get audit(): AuditPort | null {
+    return this.faultPort?.audit ?? null;
   }
 
   get nodeId(): number {

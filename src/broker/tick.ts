@@ -75,6 +75,7 @@ function forgetClosed(broker: Parts): void {
       broker.quotas.requestTime.forget(ticket);
       broker.faultPort?.forget(ticket);
     }
+    broker.audit?.onClosed(connection.requester);
     const { connectionId } = connection.requester;
     for (const it of broker.coordinators) it.onConnectionClosed(connectionId, nowMs, wallMs);
     broker.clientInstances.onConnectionClosed(connectionId);

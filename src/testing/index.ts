@@ -3,6 +3,13 @@
  */
 
 export { ConfigError } from '../protocol/config/config-value.ts';
+export type { AuditAccess } from './audit/audit-access.ts';
+export type {
+  AuditFinding,
+  AuditKind,
+  AuditOptions,
+  AuditReport,
+} from './audit/core/report-types.ts';
 export type { TestCluster, TestClusterOptions } from './cluster/cluster-types.ts';
 export { startTestCluster } from './cluster/test-cluster.ts';
 export type {

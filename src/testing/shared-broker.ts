@@ -10,6 +10,8 @@ import { wallMs } from '../platform/real-time.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
+import type { AuditOptions, AuditReport } from './audit/core/report-types.ts';
+import { sharedAudit } from './audit/remote-audit.ts';
 import { CLIENT_ID } from './client-id.ts';
 import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
 import { OptionalConnect } from './connect/optional-connect.ts';
@@ -71,6 +73,13 @@ export type SharedKafka = TopicAccess &
      * Topics and connectors with such a name are deleted after the test.
      */
     name(base: string): string;
+    /**
+     * Returns the audit's findings in the topics that have a name from `name`. `gaps` and the counts of records cover all
+     * tests.
+     *
+     * @throws {TypeError} If an entry of `accept` is invalid.
+     */
+    audit(options?: AuditOptions): Promise<AuditReport>;
   };
 
 /** A `SharedKafka` with the methods that the fixture calls when the test ends. */
@@ -165,6 +174,7 @@ export async function openShared(
     connectUrl,
     connector: (connector) => testConnector(connect, connector, timeoutMs),
     name,
+    audit: (wanted = {}) => sharedAudit(adminUrl, ending, wanted),
     report: () => reportOf(adminUrl, ending),
     close,
   };

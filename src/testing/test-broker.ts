@@ -6,6 +6,7 @@ import { findPlaintextListener } from '../services/client-listener.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
+import type { AuditAccess } from './audit/audit-access.ts';
 import { CLIENT_ID } from './client-id.ts';
 import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
 import { OptionalConnect } from './connect/optional-connect.ts';
@@ -46,6 +47,7 @@ export type TestBrokerOptions<Values extends TopicValues = TopicValues> = StartB
 
 /** A running test broker: a `Broker` with helpers for records, groups, faults, time and snapshots. */
 export type TestBroker<Values extends TopicValues = TopicValues> = Broker &
+  AuditAccess &
   ConnectAccess &
   TopicAccess<Values> & {
     /** Fault injection: makes the broker return errors, delay responses, break connections or fail its disk. */
@@ -186,12 +188,10 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     await stop();
     throw error;
   }
+  const groups = localGroupInspector(() => [running()], faults.positions);
   return Object.assign(broker, {
-    ...topicAccess<Values>(
-      context,
-      timeoutMs,
-      localGroupInspector(() => [running()], faults.positions),
-    ),
+    ...topicAccess<Values>(context, timeoutMs, groups),
+    ...faults.audit.access(running().clock),
     faults: faults.whileServing(running),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
     report: () => reportOf(faults.requests(), opened.running === null ? [] : [opened.running]),

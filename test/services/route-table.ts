@@ -142,6 +142,8 @@ const TESTING: readonly Row[] = [
   ['DELETE /testing/faults', 'open'],
   ['GET /testing/requests', 'open'],
   ['DELETE /testing/requests', 'open'],
+  ['GET /testing/audit', 'open'],
+  ['DELETE /testing/audit', 'open'],
   ['GET /testing/time', 'open'],
   ['POST /testing/time', 'open', { body: { advance: 1 } }],
   ['POST /testing/topics', 'acl', { body: { name: 'of-a-test' } }],

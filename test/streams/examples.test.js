@@ -36,6 +36,7 @@ it('word count runs as a program, and ends cleanly on SIGTERM', async () => {
   });
   child.kill('SIGTERM');
   expect(await once(child, 'exit')).toEqual([0, null]);
+  expect(kafka.audit()).toMatchObject({ losses: [], risks: [] });
 });
 
 it('users per region follows moves and deletions', async () => {

@@ -1,5 +1,5 @@
 /** Starts a broker and instances of a word count in the test's process. */
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import {
   type Application,
   type KTable,
@@ -25,7 +25,10 @@ export async function startKafka(
     timeoutMs: WAIT_OPTIONS.timeout,
     topics: { input: { partitions: 4 }, output: { partitions: 2 }, ...topics },
   });
-  onTestFinished(() => kafka.stop());
+  onTestFinished(async () => {
+    await kafka.stop();
+    expect(kafka.audit().losses).toEqual([]);
+  });
   return kafka;
 }
 

@@ -176,6 +176,7 @@ describe('records', () => {
 
 describe('a broker', () => {
   it('waits for a group, resets it, and reports its requests', async () => {
+    await ok('DELETE audit');
     await ok('POST topics', { name: 'orders' });
     const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
     const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 });
@@ -200,6 +201,13 @@ describe('a broker', () => {
     expect((await ok('GET report'))['report']).toMatch(/LeaveGroup v\d from kafkajs/);
     expect((await ok('GET requests')).items).not.toEqual([]);
     await ok('DELETE requests');
+    expect(await ok('GET audit?accept=keySplit,offsetReset:a*')).toMatchObject({
+      losses: [],
+      fetchedRecords: 1,
+    });
+    expect(await refusal('GET audit?accept=loss')).toMatch(/^400 .*cannot accept .*KIND is one of/);
+    await ok('DELETE audit');
+    expect(await ok('GET audit')).toMatchObject({ fetchedRecords: 0 });
   });
 
   it('serves faults, time and snapshots', async () => {

@@ -45,6 +45,7 @@ afterEach(async () => {
 afterAll(async () => {
   await billing?.stop();
   await kafka.stop();
+  expect(kafka.audit().losses).toEqual([]);
 });
 
 test('an order is billed', async () => {

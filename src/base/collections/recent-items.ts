@@ -12,10 +12,14 @@ export class RecentItems<Thing> {
     return this.byKey.get(key);
   }
 
-  put(key: string, thing: Thing): void {
+  /** Returns the item that it has evicted, if any. */
+  put(key: string, thing: Thing): Thing | undefined {
     this.byKey.delete(key);
     this.byKey.set(key, thing);
-    if (this.byKey.size > this.countMax) this.byKey.delete(this.byKey.keys().next().value!);
+    if (this.byKey.size <= this.countMax) return undefined;
+    const [oldestKey, oldest] = this.byKey.entries().next().value!;
+    this.byKey.delete(oldestKey);
+    return oldest;
   }
 
   delete(key: string): void {

@@ -87,6 +87,8 @@ export const PortResult = {
   keyStores: 60,
   /** Fault injection holds a request. Nothing is recorded for a request that it does not hold. */
   faultHolds: 61,
+  /** The findings of a test broker's audit, when a client asks for diagnostics. */
+  auditFacts: 62,
 } as const;
 
 /** Event codes for the broker's outputs, such as sending bytes or writing a file. A replay compares them. */

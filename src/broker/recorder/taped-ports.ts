@@ -8,6 +8,7 @@ import type { Transport } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import type { SaslWork } from '../../protocol/sasl/sasl-work.ts';
+import type { AuditPort } from '../node/audit-port.ts';
 import type { QueuedResponse as BrokerAnswer } from '../node/response-queue.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import {
@@ -178,7 +179,18 @@ function withoutSecrets(done: readonly SaslWorkDone[]): readonly SaslWorkDone[] 
   });
 }
 
+/** Only the findings are an input of the broker. A replay has no audit, and reads them from the recording. */
+function tapedAudit(tape: Tape, audit: AuditPort | undefined): AuditPort {
+  return {
+    onAppend: (append) => audit?.onAppend(append),
+    onUnsentErrors: (ticket, response) => audit?.onUnsentErrors(ticket, response),
+    onClosed: (requester) => audit?.onClosed(requester),
+    facts: (wallMs) => tape.value(PortResult.auditFacts, () => audit?.facts(wallMs) ?? []),
+  };
+}
+
 class TapedFaultPort implements FaultPort {
+  readonly audit: AuditPort;
   private readonly tape: Tape;
   private readonly port: FaultPort;
   /** Tickets of responses that contain secrets and that an injected fault is delaying. */
@@ -188,6 +200,7 @@ class TapedFaultPort implements FaultPort {
     this.tape = tape;
     this.port = port;
     this.secretTickets = new Set();
+    this.audit = tapedAudit(tape, port.audit);
   }
 
   holds(waiting: WaitingRequest): boolean {

@@ -22,6 +22,7 @@ export type ReplayWatcher = {
 };
 
 export class WatchedFaultPort implements FaultPort {
+  readonly audit: FaultPort['audit'];
   private readonly watcher: ReplayWatcher;
   /** The recorded broker's fault port, or null if it had none. */
   private readonly port: FaultPort | null;
@@ -31,6 +32,7 @@ export class WatchedFaultPort implements FaultPort {
   constructor(watcher: ReplayWatcher, port: FaultPort | null) {
     this.watcher = watcher;
     this.port = port;
+    this.audit = port?.audit;
     this.keptSlots = new Map();
   }
 

@@ -5,6 +5,7 @@
 import type { Api } from '../../protocol/api.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { RequestContext, Requester } from '../connections/request-context.ts';
+import type { AuditPort } from '../node/audit-port.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { QueuedResponse } from '../node/response-queue.ts';
 
@@ -38,6 +39,8 @@ export type WaitingRequest = Pick<TakenRequest, 'node' | 'api' | 'frame'> & {
 };
 
 export interface FaultPort {
+  /** Present if an audit watches the requests. */
+  readonly audit?: AuditPort | undefined;
   /**
    * Returns whether a request must wait, together with all later ones of its connection, for the intervention
    * `releaseRequests`. The port is then asked again. After false, the broker takes the request at once.

@@ -30,9 +30,11 @@ const SHELL_SYNTAX = /\s|^\w+=/;
 const SHELL_ADVICE =
   'The command does not run in a shell: pass each word as its own argument, and set variables with --env NAME=TEXT';
 
+/** With `keepsStdoutFree`, the command's standard output goes to standard error. */
 export async function runInForeground(
   [name = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
+  keepsStdoutFree: boolean = false,
 ): Promise<ExitStatus> {
   // Node's own `spawn` cannot run the `.cmd` files through which Windows provides npm, Maven and Gradle.
   const start = IS_WINDOWS ? (loadPackage('cross-spawn') as typeof spawn) : spawn;
@@ -43,7 +45,7 @@ export async function runInForeground(
   if (isForegroundScript(process.env)) onPackageManagerExit(() => child?.kill('SIGTERM'));
   try {
     return await new Promise<ExitStatus>((resolve, reject) => {
-      child = start(name, args, { env, stdio: 'inherit' });
+      child = start(name, args, { env, stdio: keepsStdoutFree ? [0, 2, 2] : 'inherit' });
       child.on('error', reject).once('exit', (code, signal) => resolve(code ?? signal!));
     });
   } catch (error) {

@@ -1,5 +1,6 @@
 /** Defines `odradek run` and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { findAcceptanceError } from '../../testing/audit/core/acceptance.ts';
 import {
   addBrokerOptions,
   parsedOptionsOf,
@@ -21,15 +22,40 @@ export function addRun(program: Command): Command {
       '-e, --env <name[=text]>',
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
+    )
+    .option('--audit', 'report where clients lose records, and exit with 1 after a loss')
+    .option(
+      '--accept <kind[:topic]>',
+      'with --audit: accept a known finding; may be repeated',
+      collectAccepted,
+    )
+    .option(
+      '--json',
+      "with --audit: print the report as JSON, and the command's output on standard error",
     );
   return refuseOptionsAsValues(addBrokerOptions(run, true))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
-      const { env: variables = [], ...options } = parsedOptionsOf(run);
+      const {
+        env: variables = [],
+        audit: isAudited,
+        accept,
+        json,
+        ...options
+      } = parsedOptionsOf(run);
+      if (isAudited !== true && (accept ?? json) !== undefined)
+        run.error(`error: ${accept === undefined ? '--json' : '--accept'} requires --audit`);
+      const audit = isAudited === true ? { accept: accept ?? [], isJson: json === true } : null;
       const showsLog = run.getOptionValueSource('logLevel') !== 'default';
       const { runWithBroker } = await import('./run.ts');
-      await runWithBroker(command, { options, variables, showsLog });
+      await runWithBroker(command, { options, variables, showsLog, audit });
     });
+}
+
+function collectAccepted(text: string, previous: readonly string[] = []): string[] {
+  const error = findAcceptanceError(text);
+  if (error !== null) throw new InvalidArgumentError(`It is not a finding: ${error}.`);
+  return [...previous, text];
 }
 
 function collectVariable(text: string, previous: readonly Variable[] = []): Variable[] {

@@ -10,6 +10,7 @@ import {
   runInForeground,
   TERMINATION_SIGNALS,
 } from './foreground-command.ts';
+import { auditLines, printAuditJson, readAudit, statusWithAudit } from './run-audit.ts';
 import { brokerVariables, unusedBrokerNote, type Variable } from './run-environment.ts';
 import { TemporaryBroker } from './temporary-broker.ts';
 
@@ -19,24 +20,30 @@ export type RunSettings = {
   readonly variables: readonly Variable[];
   /** Whether the broker logs to standard error. Otherwise its log appears only after a failure. */
   readonly showsLog: boolean;
+  /** Null without `--audit`. With `isJson`, standard output carries only the report. */
+  readonly audit: { readonly accept: readonly string[]; readonly isJson: boolean } | null;
 };
 
 const DIAGNOSIS_TIMEOUT_MS = 15_000;
 
 export async function runWithBroker(
   command: readonly string[],
-  { options, variables, showsLog }: RunSettings,
+  { options, variables, showsLog, audit }: RunSettings,
 ): Promise<void> {
-  const broker = new TemporaryBroker(options, showsLog);
+  const broker = new TemporaryBroker(
+    audit === null ? options : { ...options, testing: true },
+    showsLog,
+  );
   const announcement = await broker.ready();
   if (!showsLog) for (const warning of announcement.warnings) printNote(`odradek: ${warning}`);
   if (announcement.consoleUrl !== null) printNote(`odradek: console on ${announcement.consoleUrl}`);
   const env = { ...process.env, ...brokerVariables(announcement, variables, process.env) };
-  const status = await runInForeground(command, env);
+  const status = await runInForeground(command, env, audit?.isJson === true);
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
   if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);
-  else if (hasFailed) await printDiagnosis(announcement, options['user'][0]);
+  else if (hasFailed) await printDiagnosis(announcement, options['user'][0], audit !== null);
+  const report = audit === null || hasDied ? null : await readAudit(announcement, audit.accept);
   await broker.stop();
   if ((hasFailed || hasDied) && broker.log !== '') {
     printNote(`odradek: the broker's log ends with:\n${broker.log.trimEnd()}`);
@@ -44,18 +51,21 @@ export async function runWithBroker(
   if (!broker.hasServedClient && !hasDied && status !== EXIT_CODE_NOT_FOUND) {
     printNote(unusedBrokerNote(announcement));
   }
-  exitLike(status);
+  if (report !== null && audit?.isJson === true) await printAuditJson(report);
+  else if (report !== null) printNote(auditLines(report).join('\n'));
+  exitLike(audit === null ? status : statusWithAudit(status, report));
 }
 
 /** Prints what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */
 async function printDiagnosis(
   { brokers, caFile }: Announcement,
   user: string | undefined,
+  omitsAudit: boolean,
 ): Promise<void> {
   const print = async (): Promise<void> => {
     const { findStuck } = await import('../why/why.ts');
     const bootstrapServer = bootstrapServersOf(brokers);
-    const lines = await findStuck({ bootstrapServer, user, tlsCa: caFile });
+    const lines = await findStuck({ bootstrapServer, user, tlsCa: caFile }, omitsAudit);
     if (lines.length > 0)
       printNote(['odradek: the command failed, and the broker reports:', ...lines].join('\n  '));
   };

@@ -43,8 +43,15 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
 }
 
 /** Returns a line for each reason why something in the cluster is stuck. */
-export async function findStuck(options: ConnectionOptions): Promise<string[]> {
-  const { explanations } = await askBrokers(undefined, options);
+export async function findStuck(
+  options: ConnectionOptions,
+  omitsAudit: boolean,
+): Promise<string[]> {
+  const isWanted = ({ cause }: Reason): boolean =>
+    !omitsAudit || (cause !== 'auditLoss' && cause !== 'auditRisk');
+  const explanations = (await askBrokers(undefined, options)).explanations
+    .map((it) => ({ ...it, reasons: it.reasons.filter(isWanted) }))
+    .filter(({ reasons }) => reasons.length > 0);
   return [...new Set(linesOf(withoutRepeats(explanations), undefined, {}))];
 }
 

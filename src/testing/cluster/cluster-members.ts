@@ -208,6 +208,7 @@ export class ClusterMembers implements ClockTarget {
     const remembered = this.remembered();
     await Promise.all(running.map((broker) => broker.kill()));
     for (const change of changes) change();
+    this.faults.audit.onRewind();
     this.standstills = snapshot.firstBroker.pausesUntil(this.clock.nowMs());
     this.network.heal();
     await Promise.all(running.map((broker) => broker.restart()));

@@ -1,5 +1,6 @@
 /** The public types of `startTestCluster`. */
 import type { Cluster, StartClusterOptions } from '../../start/cluster-options.ts';
+import type { AuditAccess } from '../audit/audit-access.ts';
 import type { ConnectAccess, TestConnectOptions } from '../connect/connect-types.ts';
 import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
@@ -27,6 +28,7 @@ export type TestClusterOptions<Values extends TopicValues = TopicValues> = Start
 
 /** A running test cluster: a `Cluster` with helpers for records, groups, faults, the network, time and snapshots. */
 export type TestCluster<Values extends TopicValues = TopicValues> = Cluster &
+  AuditAccess &
   ConnectAccess &
   TopicAccess<Values> & {
     /**

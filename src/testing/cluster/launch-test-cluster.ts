@@ -44,11 +44,8 @@ export async function launchTestCluster<Values extends TopicValues>(
     settings,
   );
   const { bootstrapServers } = cluster;
-  const client = new Client({
-    bootstrapServers,
-    properties: settings.security?.nodeClient,
-    clientId: CLIENT_ID,
-  });
+  const properties = settings.security?.nodeClient;
+  const client = new Client({ bootstrapServers, properties, clientId: CLIENT_ID });
   faults.events.attach({
     running: () => members.running(),
     moveLeader: (...move) => moveLeader(client, ...move),
@@ -78,6 +75,7 @@ export async function launchTestCluster<Values extends TopicValues>(
       timeoutMs,
       localGroupInspector(() => members.running(), faults.positions),
     ),
+    ...faults.audit.access(members.clock),
     faults: faults.whileServing(() => members.requireNotStopped()),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
     partition: (...sides: readonly (readonly number[])[]) =>

@@ -5,6 +5,7 @@ import { usesTieredStorage } from '../../broker/core/config/tiered-storage-confi
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
+import { TestAudit } from '../audit/test-audit.ts';
 import { ClusterEvents } from '../events/cluster-events.ts';
 import { EventFaults } from '../events/event-faults.ts';
 import { Triggers } from '../events/triggers.ts';
@@ -45,6 +46,7 @@ export class TestFaults implements Faults {
   readonly events: ClusterEvents = new ClusterEvents();
   readonly triggers: Triggers = new Triggers(this.events);
   private readonly eventFaults: EventFaults;
+  readonly audit: TestAudit = new TestAudit();
   private readonly isInMemory: boolean;
   private readonly sent: RequestLog;
   private readonly timeoutMs: number;
@@ -73,8 +75,12 @@ export class TestFaults implements Faults {
    * Returns a new `FaultPort`, through which a starting broker passes its requests and responses for fault injection.
    */
   newPort(nodeId?: number): FaultPort {
+    // A single broker gets a new port when it restores a snapshot or loses power.
+    if (this.isInMemory && this.brokers.size > 0) this.audit.onRewind();
     if (nodeId !== undefined) this.brokers.add(nodeId);
-    return new BrokerFaults(this.rules, this.sent, this.positions, this.triggers);
+    return this.audit.watching(
+      new BrokerFaults(this.rules, this.sent, this.positions, this.triggers),
+    );
   }
 
   /** Returns the hook for the object store of a broker with this config. */

@@ -9,6 +9,7 @@ import {
   TEXT,
   WHOLE_NUMBER,
 } from '../../http/open-api.ts';
+import { AUDIT_KINDS } from '../audit/core/acceptance.ts';
 import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
 
 const INT64: Schema = { type: 'integer', format: 'int64' };
@@ -94,6 +95,32 @@ const FAULT_SCHEMAS: Properties = {
     type: TEXT,
     connector: ref('ConnectState'),
     tasks: arrayOf(ref('ConnectState')),
+  }),
+};
+
+const AUDIT_SCHEMAS: Properties = {
+  AuditFinding: objectOf({
+    kind: { type: 'string', enum: AUDIT_KINDS },
+    severity: { type: 'string', enum: ['loss', 'risk'] },
+    clientId: TEXT,
+    group: NULLABLE_TEXT,
+    topic: TEXT,
+    partition: { type: 'integer' },
+    offsets: arrayOf(objectOf({ first: INT64, last: INT64 })),
+    recordCount: INT64,
+    sentence: TEXT,
+    fix: TEXT,
+  }),
+  AuditReport: objectOf({
+    losses: arrayOf(ref('AuditFinding')),
+    risks: arrayOf(ref('AuditFinding')),
+    accepted: arrayOf(ref('AuditFinding')),
+    gaps: described(
+      arrayOf(TEXT),
+      "The checks that are incomplete, because the audit's memory is bounded",
+    ),
+    producedRecords: INT64,
+    fetchedRecords: INT64,
   }),
 };
 
@@ -236,6 +263,7 @@ const BROKER_SCHEMAS: Properties = {
 
 export const SCHEMAS: Properties = {
   ...FAULT_SCHEMAS,
+  ...AUDIT_SCHEMAS,
   ...RECORD_SCHEMAS,
   ...GROUP_SCHEMAS,
   ...BROKER_SCHEMAS,

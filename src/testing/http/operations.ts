@@ -65,6 +65,15 @@ const FAULTS: Operations = {
     returns: ref('SentRequestList'),
   },
   'DELETE /testing/requests': { id: 'clearRequests', summary: 'Clear the request log' },
+  'GET /testing/audit': {
+    id: 'getAudit',
+    summary: 'Get the records that clients have lost, or risk losing',
+    query: {
+      accept: described(TEXT, 'Known findings, as KIND or KIND:TOPIC, separated by commas'),
+    },
+    returns: ref('AuditReport'),
+  },
+  'DELETE /testing/audit': { id: 'clearAudit', summary: 'Start a new audit' },
   'GET /testing/report': {
     id: 'getReport',
     summary: 'Get the text for a failed test: recent client requests, and pending ones',

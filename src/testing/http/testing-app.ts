@@ -12,6 +12,7 @@ import { otherBrokersOf, routesOfConsole } from '../../start/admin.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { reportOf } from '../failure-report.ts';
 import { localGroupInspector } from '../groups/group-inspector.ts';
+import { addAuditRoutes } from './audit-routes.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
 import { checkQuery } from './check-query.ts';
 import { addClusterRoutes } from './cluster-routes.ts';
@@ -65,6 +66,7 @@ function addRoutes(
     return insight.positions(groupId);
   });
   addFaultRoutes(app, faults);
+  addAuditRoutes(app, target);
   addClusterRoutes(app, target);
   const findAccess = adminCallerAccess(view, adminHost, CLIENT_ID);
   const access = new DataAccess(view.config, findAccess, console);

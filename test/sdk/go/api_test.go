@@ -99,6 +99,21 @@ func TestBrokerControl(t *testing.T) {
 		equal(t, fault.AwaitHits(1), 1)
 	})
 
+	t.Run("audits a retry that was stored twice", func(t *testing.T) {
+		kafka := shared.For(t)
+		kafka.Produce("orders")
+		kafka.ClearAudit()
+		kafka.AddFault(odradektest.Fault{API: "Produce", Error: "REQUEST_TIMED_OUT", Times: 1})
+		send(t, connect(t, kafka, kgo.DisableIdempotentWrite()), "a")
+		risks := kafka.Audit().Risks
+		equal(t, []any{risks[0].Kind, risks[0].ClientID, risks[0].RecordCount}, []any{"storedTwice", "kgo", int64(1)})
+		equal(t, kafka.Audit("keySplit", "storedTwice:orders").Accepted, risks)
+	})
+}
+
+func TestStorageControl(t *testing.T) {
+	shared := odradektest.Start(t, patient)
+
 	t.Run("fails the uploads to a remote tier", func(t *testing.T) {
 		kafka := odradektest.Start(t, patient,
 			odradektest.WithConfig("odradek.tier", t.TempDir()),

@@ -108,6 +108,18 @@ def test_a_fetch_with_records_evicts_its_member(shared):
     consumer.close()
 
 
+def test_the_audit_finds_a_retry_that_was_stored_twice(shared):
+    shared.create_topic("doubled")
+    shared.clear_audit()
+    shared.faults.add(api="Produce", topic="doubled", error="REQUEST_TIMED_OUT", times=1)
+    producer = Producer({"bootstrap.servers": shared.bootstrap_servers, "client.id": "shop"})
+    producer.produce("doubled", "one")
+    assert producer.flush(60) == 0
+    [risk] = shared.audit().risks
+    assert (risk.kind, risk.client_id, risk.topic, risk.offsets) == ("storedTwice", "shop", "doubled", [range(1, 2)])
+    assert shared.audit("keySplit", "storedTwice:doubled").accepted == [risk]
+
+
 def test_tier_faults_hit_the_uploads(tmp_path):
     config = {
         "odradek.tier": str(tmp_path),

@@ -6,7 +6,7 @@ import { javaAddress } from '../../../base/text/java-address.ts';
 import type { Reason } from './explanation.ts';
 import { fetchActivityOf, fetchedPartitionKey } from './fetch-activity.ts';
 import { disconnectedClient, mergeClients } from './merge-clients.ts';
-import type { GroupFacts, NodeFacts } from './node-facts.ts';
+import type { AuditFact, GroupFacts, NodeFacts } from './node-facts.ts';
 import type {
   ClientFacts,
   DeliveryFacts,
@@ -28,6 +28,7 @@ export class ClusterView implements WhyView {
   private readonly deliveriesByGroup: Map<string, DeliveryFacts[]> = new Map();
   private readonly redeliveredByClient: Map<string, TopicPartition[]> = new Map();
   private readonly findingsByTopic: Map<string, Reason[]> = new Map();
+  private readonly auditByTopic: Map<string, AuditFact[]> = new Map();
   /** The clients by client id and host, which is what a group knows about its members. */
   private readonly clientsByMember: Map<string, ClientFacts[]> = new Map();
   private readonly readerByMember: Map<string, FetchActivity> = new Map();
@@ -51,14 +52,21 @@ export class ClusterView implements WhyView {
     for (const { topic, cause, sentence } of nodes.flatMap(({ findings = [] }) => findings)) {
       if (topic !== undefined) append(this.findingsByTopic, topic, { cause, sentence });
     }
+    for (const it of nodes.flatMap(({ audit = [] }) => audit))
+      append(this.auditByTopic, it.topic, it);
     this.clients = this.withRetryingClients(mergeClients(nodes));
     for (const client of this.clients) {
       append(this.clientsByMember, `${javaAddress(client.host)} ${client.clientId}`, client);
     }
   }
 
+  /** Returns the topics that exist, and those that a finding of the audit names. */
   topicNames(): string[] {
-    return [...this.partitionCountByTopic.keys()].sort();
+    return [...new Set([...this.partitionCountByTopic.keys(), ...this.auditByTopic.keys()])].sort();
+  }
+
+  auditOf(topic: string): readonly AuditFact[] {
+    return this.auditByTopic.get(topic) ?? [];
   }
 
   /** Returns the durability findings of all brokers that name the topic. */

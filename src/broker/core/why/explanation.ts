@@ -39,7 +39,10 @@ export type Cause =
   | 'recordsDamaged'
   | 'notVoter'
   | 'voterMissing'
-  | 'tierNotOwned';
+  | 'tierNotOwned'
+  /** The findings of a test broker's audit. */
+  | 'auditLoss'
+  | 'auditRisk';
 
 export type Reason = {
   readonly cause: Cause;

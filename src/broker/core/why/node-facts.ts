@@ -28,6 +28,15 @@ export type NodeFinding = {
   readonly nodeId?: number;
 };
 
+/** A finding of a test broker's audit. All brokers of a test cluster report the same ones. */
+export type AuditFact = {
+  readonly cause: Extract<Cause, 'auditLoss' | 'auditRisk'>;
+  readonly sentence: string;
+  readonly topic: string;
+  readonly clientId: string;
+  readonly group: string | null;
+};
+
 export type NodeFacts = {
   readonly nodeId: number;
   /** The path and the error of each failed log directory. */
@@ -43,6 +52,8 @@ export type NodeFacts = {
   readonly topics: readonly TopicFacts[];
   /** Absent if there are none, and in the pages of earlier releases. */
   readonly findings?: readonly NodeFinding[];
+  /** Present in the first page of a test broker whose audit has found something. */
+  readonly audit?: readonly AuditFact[];
 };
 
 /** A part of a broker's facts, small enough for one tick. `next` requests the next page, and is null on the last. */

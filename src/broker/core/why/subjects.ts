@@ -43,7 +43,7 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
     add('transaction', transaction.transactionalId, () => whyTransaction(view, transaction));
   }
   for (const topic of view.topicNames())
-    add('topic', topic, () => whyTopic(view, topic, view.findingsOf(topic)));
+    add('topic', topic, () => whyTopic(view, topic, view.findingsOf(topic), view.auditOf(topic)));
   return subjects;
 }
 

@@ -1,13 +1,21 @@
 /** Explains the problems of a topic's partitions that affect all of its consumers and producers. */
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { formatCount, formatName } from './formatting.ts';
+import type { AuditFact } from './node-facts.ts';
 import { offlineReason, replicationReason, transactionReason } from './partition-reasons.ts';
 import type { WhyView } from './why-view.ts';
 
-export function whyTopic(view: WhyView, topic: string, findings: readonly Reason[]): Explanation {
+export function whyTopic(
+  view: WhyView,
+  topic: string,
+  findings: readonly Reason[],
+  audit: readonly AuditFact[],
+): Explanation {
+  const audited = audit.map(({ cause, sentence }) => ({ cause, sentence }));
+  const about = audit.flatMap(({ clientId, group }) => [clientId || [], group ?? []].flat());
   const count = view.partitionCountOf(topic);
   if (count === null)
-    return explanation('topic', topic, [], `topic ${formatName(topic)} does not exist`, []);
+    return explanation('topic', topic, audited, `topic ${formatName(topic)} does not exist`, about);
   const reasons = Array.from({ length: count }, (_, partition) => {
     const facts = view.findPartition(topic, partition);
     if (facts === undefined) return null;
@@ -15,5 +23,11 @@ export function whyTopic(view: WhyView, topic: string, findings: readonly Reason
   });
   const offline = reasons.filter((it) => it?.cause === 'noLeader');
   const standing = `${formatName(topic)} is not blocked: ${formatCount(count, 'partition')} with a leader`;
-  return explanation('topic', topic, [...offline, ...findings, ...reasons], standing, []);
+  return explanation(
+    'topic',
+    topic,
+    [...offline, ...findings, ...reasons, ...audited],
+    standing,
+    about,
+  );
 }

@@ -13,6 +13,7 @@ import type { Partition } from '../../replication/partition.ts';
 import { checkSchemas } from './check-schemas.ts';
 import { isOutsideTransaction } from './produce-transactions.ts';
 import type { RecordPorts } from './record-ports.ts';
+import { warnIfSequenceReused } from './reused-sequence.ts';
 
 /** The only client id that may produce to internal topics. Kafka's own admin client uses it. */
 const ADMIN_CLIENT_ID = '__admin_client';
@@ -107,14 +108,19 @@ function append(
     answer.errorCode = info.errorCode;
     return -1;
   }
-  if (!info.isDuplicate) {
+  const { topic, partitionIndex } = partition;
+  const { ticket } = context;
+  broker.audit?.onAppend({ node: broker, ticket, topic, partition: partitionIndex, records, info });
+  if (info.isDuplicate) {
+    warnIfSequenceReused(broker, context, partition, validation.output, info);
+  } else {
     const recordCount = info.lastOffset - info.firstOffset + 1;
     broker.counters.producedRecords += recordCount;
     broker.counters.producedBytes += info.sizeBytes;
     partition.traffic.producedRecords += recordCount;
     partition.traffic.producedBytes += info.sizeBytes;
     const { produceWatch, nowMs } = broker;
-    if (produceWatch.isOn) produceWatch.note(context, partition.topic, records, recordCount, nowMs);
+    if (produceWatch.isOn) produceWatch.note(context, topic, records, recordCount, nowMs);
   }
   answer.baseOffset = info.firstOffset;
   answer.logAppendTimeMs = info.logAppendTimeMs;

@@ -77,8 +77,9 @@ function rejectIfMalformed(
       return { ...newPartitionResponse(index), errorCode, errorMessage };
     }),
   }));
-  if (request.acks === 0) broker.answers.refuse(context.ticket);
-  else broker.reply(context.ticket, { responses, throttleTimeMs: 0, nodeEndpoints: [] });
+  const response = { responses, throttleTimeMs: 0, nodeEndpoints: [] };
+  if (request.acks === 0) refuseWithoutResponse(broker, context, response);
+  else broker.reply(context.ticket, response);
   return true;
 }
 
@@ -217,9 +218,18 @@ function produce(
     }
   }
   if (request.acks !== 0) respondOrPark(broker, request, parked, waits);
-  // With acks=0 there is no response, so closing the connection is the only way to signal an error.
-  else if (hasFailed) broker.answers.refuse(context.ticket);
+  else if (hasFailed) refuseWithoutResponse(broker, context, response);
   else broker.answers.putNone(context.ticket);
+}
+
+/** With acks=0 there is no response, so closing the connection is the only way to signal an error. */
+function refuseWithoutResponse(
+  broker: RecordPorts,
+  { ticket }: RequestContext,
+  unsent: ProduceResponse,
+): void {
+  broker.audit?.onUnsentErrors(ticket, unsent);
+  broker.answers.refuse(ticket);
 }
 
 function respondOrPark(

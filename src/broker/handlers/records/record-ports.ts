@@ -10,6 +10,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
+import type { AuditPort } from '../../node/audit-port.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
@@ -47,6 +48,8 @@ export interface RecordPorts extends HandlerPorts {
   /** The registered schemas, for topics with schema validation. */
   readonly schemas: RegisteredSchemas;
   readonly answers: ResponseQueue;
+  /** Null except in a test broker. */
+  readonly audit: AuditPort | null;
   /** Null unless the broker has tiered storage. */
   readonly tier: RemoteTier | null;
 }

@@ -76,6 +76,7 @@ export function factsPage(
     ...(hasNodeState &&
       broker.lifecycle?.isControllerSilent && { isControllerSilent: true as const }),
     ...(isFirst && scrubFacts(broker)),
+    ...(isFirst && auditFacts(broker, wallMs, visibility)),
     clients: isFirst ? findClients(broker, nowMs) : [],
     deliveries: isFirst ? deliveryFacts(broker, nowMs) : [],
     groups,
@@ -91,6 +92,19 @@ function scrubFacts({ logs, nowMs }: RequestPorts): Pick<FactsPage, 'scrub'> {
   const { ratio, endedAtMs } = logs.soundness.scrubber.progress;
   if (ratio === null && endedAtMs === null) return {};
   return { scrub: { ratio, endedAgoMs: endedAtMs === null ? null : nowMs - endedAtMs } };
+}
+
+function auditFacts(
+  { audit }: RequestPorts,
+  wallMs: number,
+  visibility: Visibility,
+): Pick<FactsPage, 'audit'> {
+  const facts = (audit?.facts(wallMs) ?? [])
+    .filter(
+      ({ topic, group }) => visibility.topic(topic) && (group === null || visibility.group(group)),
+    )
+    .slice(0, PAGE_ITEMS_MAX);
+  return facts.length === 0 ? {} : { audit: facts };
 }
 
 function findingsOn(page: Page, { findings }: RequestPorts, visibility: Visibility): NodeFinding[] {

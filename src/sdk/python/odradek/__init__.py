@@ -1,5 +1,6 @@
 """An Apache-Kafka-compatible broker for tests. With pytest, use the ``kafka`` fixture. Otherwise call `start`."""
 
+from ._audit import AuditFinding, AuditReport
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
 from ._errors import OdradekError, OdradekWarning, WaitError
@@ -9,6 +10,8 @@ from ._kafka import Kafka, start
 from ._records import Record, Schema, StoredRecord, Topic
 
 __all__ = [
+    "AuditFinding",
+    "AuditReport",
     "Broker",
     "Clock",
     "Connector",

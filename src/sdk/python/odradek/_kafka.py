@@ -7,6 +7,7 @@ from contextlib import ExitStack
 from datetime import datetime
 
 from ._api import Api, check_timeout, segment, text
+from ._audit import AuditReport, parse_audit
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
 from ._errors import OdradekError, OdradekWarning
@@ -201,6 +202,17 @@ class Kafka:
         """Returns the matching client requests among the last 1,000, oldest first."""
         found = self._api.call("GET", "requests", api=api, topic=topic, group=group, clientId=client_id)
         return [parse_request(item) for item in found["items"]]
+
+    def audit(self, *accept: str) -> AuditReport:
+        """Returns where clients have lost records so far, or risk losing them. Call it when they have finished.
+
+        :param accept: Known findings, each as ``KIND`` or ``KIND:TOPIC``.
+        """
+        return parse_audit(self._api.call("GET", "audit", accept=",".join(accept) or None))
+
+    def clear_audit(self) -> None:
+        """Starts a new audit, which knows nothing of earlier requests."""
+        self._api.call("DELETE", "audit")
 
     def snapshot(self) -> Snapshot:
         """Captures all topics, records, groups, transactions and configs."""

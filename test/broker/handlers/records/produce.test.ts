@@ -223,6 +223,24 @@ describe('idempotence', () => {
     expect(recordsOf(fetch(sim, connection, 't', 0, 0))).toHaveLength(9);
   });
 
+  it('logs a sequence number that is reused for other records, but not a retry with new timestamps', () => {
+    const { sim, connection } = start();
+    const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0 };
+    const warnings = () =>
+      sim.lines.filter(({ message }) => message.includes('reused a sequence number'));
+    produce(sim, connection, 't', 0, batchOf(['other']));
+    produce(sim, connection, 't', 0, batchOf(['a', 'b'], producer));
+    produce(sim, connection, 't', 0, batchOf(['a', 'b'], producer, 1_700_000_000_005));
+    expect(warnings()).toEqual([]);
+    expect(produce(sim, connection, 't', 0, batchOf(['a', 'c'], producer))).toMatchObject({
+      errorCode: 0,
+      baseOffset: 1,
+    });
+    expect(warnings()).toMatchObject([
+      { level: 'warn', fields: { partition: 't-0', firstOffset: 1, lastOffset: 2 } },
+    ]);
+  });
+
   it('detects duplicates after a crash', () => {
     const { sim, connection } = start();
     for (let i = 0; i < 6; i++) produce(sim, connection, 't', 0, sequenced(i));

@@ -46,7 +46,10 @@ export type Worker = {
 
 export async function broker(options: TestBrokerOptions = {}): Promise<TestBroker> {
   const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout, ...options });
-  onTestFinished(() => kafka.stop());
+  onTestFinished(async () => {
+    await kafka.stop();
+    expect(kafka.audit().losses).toEqual([]);
+  });
   return kafka;
 }
 

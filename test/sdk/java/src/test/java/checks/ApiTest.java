@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import odradek.junit.ActiveFault;
+import odradek.junit.AuditReport;
 import odradek.junit.EmbeddedOdradek;
 import odradek.junit.Fault;
 import odradek.junit.Group;
@@ -106,6 +107,21 @@ class ApiTest {
         }
         group.resetToEarliest();
         assertThat(group.offsets()).containsExactly(new Group.Offset("jobs", 0, 0, 1));
+    }
+
+    @Test
+    void theAuditFindsARetryThatWasStoredTwice() throws Exception {
+        kafka.createTopic(Topic.named("doubled"));
+        kafka.clearAudit();
+        kafka.faults().add(Fault.on("Produce").error("REQUEST_TIMED_OUT").times(1));
+        Map<String, Object> config = Map.of("bootstrap.servers", kafka.bootstrapServers(), "enable.idempotence", false);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("doubled", "one")).get();
+        }
+        AuditReport.Finding risk = kafka.audit().risks().get(0);
+        assertThat(risk.kind()).isEqualTo("storedTwice");
+        assertThat(risk.offsets()).containsExactly(new AuditReport.Offsets(1, 1));
+        assertThat(kafka.audit("keySplit", "storedTwice:doubled").accepted()).containsExactly(risk);
     }
 
     @Test

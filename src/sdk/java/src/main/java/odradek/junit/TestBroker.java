@@ -139,6 +139,20 @@ public final class TestBroker implements AutoCloseable {
         api.call("DELETE", "requests", null);
     }
 
+    /**
+     * Returns where clients have lost records so far, or risk losing them. Call it when they have finished. Each
+     * argument accepts known findings, as {@code KIND} or {@code KIND:TOPIC}.
+     */
+    public AuditReport audit(String... accept) {
+        String path = Api.query("audit", "accept", accept.length == 0 ? null : String.join(",", accept));
+        return Json.GSON.fromJson(api.call("GET", path, null), AuditReport.class);
+    }
+
+    /** Starts a new audit, which knows nothing of earlier requests. */
+    public void clearAudit() {
+        api.call("DELETE", "audit", null);
+    }
+
     /** Returns the broker's clock. */
     public VirtualTime time() {
         return new VirtualTime(api);

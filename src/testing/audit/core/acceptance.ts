@@ -1,0 +1,32 @@
+/** Accepts known findings, which are given as `KIND` or `KIND:TOPIC`. */
+import type { AuditFinding, AuditKind } from './report-types.ts';
+
+/** The kinds, in the order of a report. */
+export const AUDIT_KINDS: readonly AuditKind[] = [
+  'sequenceReused',
+  'offsetReset',
+  'refusedWithoutAck',
+  'notResent',
+  'storedTwice',
+  'restartSkipped',
+  'keySplit',
+  'transactionAbandoned',
+  'abortedRead',
+];
+
+const PATTERN = /^(\w+)(?::(?=.)([\w.-]*)(\*?))?$/;
+
+/** Returns why `text` is invalid, or null. */
+export function findAcceptanceError(text: unknown): string | null {
+  const [, kind = ''] = (typeof text === 'string' && PATTERN.exec(text)) || [];
+  if (AUDIT_KINDS.includes(kind as AuditKind)) return null;
+  return `expected KIND, KIND:TOPIC or KIND:PREFIX*, where KIND is one of ${AUDIT_KINDS.join(', ')}`;
+}
+
+export function isAccepted({ kind, topic }: AuditFinding, accept: readonly string[]): boolean {
+  return accept.some((text) => {
+    const [, wanted, name, star] = PATTERN.exec(text)!;
+    if (wanted !== kind) return false;
+    return name === undefined || (star === '' ? topic === name : topic.startsWith(name));
+  });
+}

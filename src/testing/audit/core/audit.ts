@@ -1,0 +1,105 @@
+/**
+ * The audit of one broker or cluster: the rules that find lost records in the clients' requests, and their report.
+ *
+ * A false alarm costs more than a miss, so a rule stays silent when it is in doubt. Every collection has a limit, and a
+ * rule that has to forget something says so in the report's `gaps`.
+ */
+import {
+  hasWholeBatch,
+  isTransactional,
+  recordCount,
+} from '../../../protocol/records/record-batch.ts';
+import { AUDIT_KINDS, isAccepted } from './acceptance.ts';
+import { findingOf } from './finding-kinds.ts';
+import { FindingLog } from './finding-log.ts';
+import { KeyRule } from './key-rule.ts';
+import { rangeOf } from './offset-ranges.ts';
+import { PartitionHistories, type PartitionName } from './partition-history.ts';
+import { ProduceRules } from './produce-rules.ts';
+import { ReadRules } from './read-rules.ts';
+import type { AuditReport } from './report-types.ts';
+import type { Append, ProduceResult, SentBatch } from './sent-batch.ts';
+import { TransactionRules } from './transaction-rules.ts';
+
+export class Audit {
+  partitions: PartitionHistories;
+  reads: ReadRules;
+  transactions: TransactionRules;
+  fetchedRecords: number = 0;
+  private producedRecords: number = 0;
+  private keys: KeyRule;
+  private readonly log: FindingLog = new FindingLog();
+  private readonly produces: ProduceRules = new ProduceRules(this.log);
+
+  constructor() {
+    this.partitions = new PartitionHistories(this.log);
+    this.reads = new ReadRules(this.log);
+    this.transactions = new TransactionRules(this.log, this.reads);
+    this.keys = new KeyRule(this.log);
+  }
+
+  /** Forgets what the logs contain and where groups are, because a snapshot or a power cut has taken both back. */
+  onRewind(): void {
+    for (const evidence of [...this.reads.pending(), ...this.keys.pending()])
+      this.log.add(evidence);
+    this.partitions = new PartitionHistories(this.log);
+    this.reads = new ReadRules(this.log);
+    this.transactions = new TransactionRules(this.log, this.reads);
+    this.keys = new KeyRule(this.log);
+  }
+
+  /** Handles an append that the audit does not judge, such as one of the test helpers. Groups must still read it. */
+  onOtherAppend(name: PartitionName, bytes: Buffer, append: Append): void {
+    if (append.isDuplicate) return;
+    const { firstOffset, lastOffset } = append;
+    const history = this.partitions.of(name);
+    if (history.endOffset < 0 || firstOffset < history.endOffset)
+      this.produces.onOverwritten(name, firstOffset);
+    history.onAppend(firstOffset, lastOffset + 1);
+    if (!isTransactional(bytes, 0)) history.addRecords(rangeOf(firstOffset, lastOffset + 1));
+  }
+
+  onAppend(batch: SentBatch, append: Append, partitionCount: number): void {
+    const { name, bytes, transaction } = batch;
+    const { firstOffset, lastOffset, isDuplicate } = append;
+    batch.append = { firstOffset, lastOffset, isDuplicate };
+    if (isDuplicate) return;
+    this.onOtherAppend(name, bytes, append);
+    if (isTransactional(bytes, 0))
+      transaction?.add(this.partitions.of(name), rangeOf(firstOffset, lastOffset + 1));
+    this.produces.onStored(batch);
+    this.keys.onStored(batch, firstOffset, partitionCount);
+  }
+
+  onResult(batch: SentBatch, result: ProduceResult): void {
+    const { bytes, name } = batch;
+    if (hasWholeBatch(bytes, 0, bytes.length))
+      this.producedRecords += Math.max(0, recordCount(bytes, 0));
+    this.produces.onResult(batch, result, this.partitions.of(name).endOffset);
+  }
+
+  /** Returns the findings so far, losses first. It changes nothing. The entries of `accept` must be valid. */
+  report(wallMs: number, accept: readonly string[] = []): AuditReport {
+    const { produces, reads, keys, transactions, producedRecords, fetchedRecords } = this;
+    const pending = [
+      ...produces.pending(),
+      ...reads.pending(),
+      ...keys.pending(),
+      ...transactions.pending(wallMs),
+    ];
+    const log = this.log.including(pending);
+    const all = log
+      .list()
+      .map(findingOf)
+      .sort((a, b) => AUDIT_KINDS.indexOf(a.kind) - AUDIT_KINDS.indexOf(b.kind));
+    const open = all.filter((it) => !isAccepted(it, accept));
+    return {
+      losses: open.filter(({ severity }) => severity === 'loss'),
+      risks: open.filter(({ severity }) => severity === 'risk'),
+      accepted: all.filter((it) => isAccepted(it, accept)),
+      gaps: [...log.gaps],
+      producedRecords,
+      fetchedRecords,
+    };
+  }
+}

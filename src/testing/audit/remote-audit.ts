@@ -1,0 +1,30 @@
+/** Reads the audit of a broker in another process, through its admin server. */
+import { acceptedOf } from './audit-options.ts';
+import type { AuditFinding, AuditOptions, AuditReport } from './core/report-types.ts';
+
+/** The real `fetch`, captured at load time because a test may mock the global one. */
+const { fetch } = globalThis;
+const TIMEOUT_MS = 60_000;
+
+export async function fetchAudit(adminUrl: string, options: AuditOptions): Promise<AuditReport> {
+  const query = new URLSearchParams(
+    acceptedOf(options).map((it): [string, string] => ['accept', it]),
+  );
+  const response = await fetch(`${adminUrl}/testing/audit?${query}`, {
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  });
+  if (response.ok) return (await response.json()) as AuditReport;
+  throw new Error(`the admin server returned ${response.status}: ${await response.text()}`);
+}
+
+/** Returns the findings in the topics whose name contains `ending`. */
+export async function sharedAudit(
+  adminUrl: string,
+  ending: string,
+  options: AuditOptions,
+): Promise<AuditReport> {
+  const { losses, risks, accepted, ...rest } = await fetchAudit(adminUrl, options);
+  const own = (findings: readonly AuditFinding[]): AuditFinding[] =>
+    findings.filter(({ topic }) => topic.includes(ending));
+  return { losses: own(losses), risks: own(risks), accepted: own(accepted), ...rest };
+}

@@ -1,0 +1,25 @@
+/** The HTTP routes of the audit. */
+import type { FastifyInstance } from 'fastify';
+import type { Url } from '../../http/fastify.ts';
+import { BadRequestError } from '../../http/query.ts';
+import { findAcceptanceError } from '../audit/core/acceptance.ts';
+import type { TestTarget } from './test-target.ts';
+
+export function addAuditRoutes(
+  app: FastifyInstance,
+  { faults: { audit }, time }: TestTarget,
+): void {
+  app.get<Url>('/testing/audit', ({ query }) => {
+    const accept = [query['accept'] ?? []].flat().flatMap((text) => String(text).split(','));
+    for (const text of accept) {
+      const error = findAcceptanceError(text);
+      if (error !== null)
+        throw new BadRequestError(`cannot accept ${JSON.stringify(text)}: ${error}`);
+    }
+    return audit.report(time.now().getTime(), { accept });
+  });
+  app.delete('/testing/audit', (_request, reply) => {
+    audit.clear();
+    return reply.code(204).send();
+  });
+}

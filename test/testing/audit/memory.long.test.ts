@@ -1,0 +1,37 @@
+/** The audit's memory stops growing, whatever clients do. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { expect, it } from 'vitest';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { batchOf } from '../../simulator/topics.ts';
+import { NAME, send } from './core-events.ts';
+
+const ROUNDS = 60_000;
+
+it('the audit needs no more memory after three times as many clients, groups, keys and failures', () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const audit = new Audit();
+  const megabytesAfter = (from: number, to: number): number => {
+    for (let i = from; i < to; i++) {
+      const client = { clientId: `client ${i}`, connection: { isOpen: true } };
+      const bytes = batchOf([{ key: `key ${i}`, value: `value ${i}` }], { producerId: i });
+      send(audit, bytes, { offset: 2 * i, errorCode: i % 2 === 0 ? null : ErrorCode.NONE });
+      send(audit, bytes, { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, acks: 0, partition: i + 1 });
+      const history = audit.partitions.of({ ...NAME, topicId: `topic ${i}` });
+      audit.transactions.onProduce(client, `id ${i}`, 0).add(history, [[0, 1]]);
+      audit.reads.onMembership(`group ${i}`, 'joined');
+      audit.reads.onLookup(client, `group ${i}`, history, 0);
+      audit.reads.onFetch(client, history, 0);
+      audit.reads.onFetched(client, history, 5, false);
+    }
+    collect();
+    return process.memoryUsage().heapUsed / 2 ** 20;
+  };
+  const empty = megabytesAfter(0, 0);
+  const full = megabytesAfter(0, ROUNDS) - empty;
+  expect(full).toBeLessThan(150);
+  expect(megabytesAfter(ROUNDS, 3 * ROUNDS) - empty).toBeLessThan(1.2 * full);
+  expect(audit.report(0).gaps.length).toBeGreaterThan(4);
+}, 120_000);
