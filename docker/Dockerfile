@@ -7,6 +7,7 @@ RUN sh /build/collect.sh /image
 FROM scratch
 COPY --from=parts /image/ /
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/kafka/bin \
+    KAFKA_HOME=/opt/kafka \
     LANG=C.UTF-8
 # Fill V8's code cache now, because compiling would take half of the startup time.
 RUN odradek-warm-up

@@ -67,8 +67,10 @@ function install(packed, architecture) {
   mkdirSync(prefix, { recursive: true });
   const machine = ['--os=linux', '--libc=glibc', `--cpu=${architecture}`];
   const quiet = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
+  // The packages run on the image's Node. `npm run` would pass on this repository's `engine-strict`.
   run('npm', [
     'install',
+    '--engine-strict=false',
     '--global',
     `--prefix=${prefix}`,
     ...machine,

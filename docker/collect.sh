@@ -45,6 +45,7 @@ done
 mkdir -p "$image/opt/kafka/bin"
 for tool in $KAFKA_TOOLS; do
   ln -s kafka-tool "$image/usr/local/bin/kafka-$tool"
+  ln -s /usr/local/bin/kafka-tool "$image/usr/bin/kafka-$tool"
   ln -s /usr/local/bin/kafka-tool "$image/opt/kafka/bin/kafka-$tool.sh"
 done
 ln -s /usr/local/bin/kafka-server-start "$image/opt/kafka/bin/kafka-server-start.sh"
@@ -52,7 +53,13 @@ for mode in standalone distributed; do
   ln -s "/usr/local/bin/connect-$mode" "$image/opt/kafka/bin/connect-$mode.sh"
 done
 ln -s cub "$image/usr/local/bin/ub"
-ln -s /usr/local/bin/rpk "$image/usr/bin/rpk"
+for name in rpk nc curl; do ln -s "/usr/local/bin/$name" "$image/usr/bin/$name"; done
+# The tools and start scripts of Bitnami's and wurstmeister's images.
+mkdir -p "$image/opt/bitnami/kafka"
+ln -s /opt/kafka/bin "$image/opt/bitnami/kafka/bin"
+for script in opt/bitnami/scripts/kafka/run.sh run.sh usr/bin/start-kafka.sh; do
+  ln -s /etc/kafka/docker/run "$image/$script"
+done
 
 mkdir -p "$image/proc" "$image/dev" "$image/sys" "$image/run" "$image/root" "$image/tmp" "$image/var/tmp"
 chmod 1777 "$image/tmp" "$image/var/tmp"
@@ -60,7 +67,9 @@ printf 'root:x:0:0:root:/root:/bin/bash\nappuser:x:1000:0::/home/appuser:/bin/ba
 printf 'root:x:0:\nappuser:x:1000:\n' >"$image/etc/group"
 
 # Any user in group 0 can run the broker. Testcontainers modules also need to overwrite the scripts.
-for directory in home/appuser var/lib/kafka/data var/lib/redpanda/data var/lib/zookeeper \
+# A new volume gets the owner of the directory at which it is mounted.
+for directory in home/appuser var/lib/kafka/data var/lib/kafka var/lib/redpanda/data var/lib/zookeeper \
+  bitnami/kafka/data bitnami kafka tmp/kraft-combined-logs tmp/kafka-logs \
   mnt/shared/config etc/kafka/secrets etc/kafka etc/confluent etc/redpanda; do
   mkdir -p "$image/$directory"
   chown -R 1000:0 "$image/$directory"

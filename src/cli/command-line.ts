@@ -14,7 +14,7 @@ export async function runCommandLine(words: readonly string[]): Promise<void> {
       const { runKafkaTool } = await import('./kafka-tools/tools.ts');
       process.exitCode = await runKafkaTool(name, rest, runOwn);
     } else if (name === 'rpk') {
-      const { runRpk } = await import('./rpk.ts');
+      const { runRpk } = await import('./rpk/rpk.ts');
       await runRpk(rest, runOwn);
     } else {
       await runOwn(words);

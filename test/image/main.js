@@ -16,6 +16,7 @@ import { contractCases } from './contracts.js';
 import { installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
+import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
 import { sizeCases } from './size.js';
 
@@ -31,7 +32,7 @@ const withFlags = (flags, cases) =>
 const cases = [
   ...withFlags({}, [...contractCases, ...behaviourCases, ...actionCases, ...sizeCases]),
   // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
-  ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases]),
+  ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases, ...replacedImageCases]),
   ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
 ];
 let daemon;
@@ -41,7 +42,8 @@ async function buildImage() {
   const found = await run('docker', ['images', '--quiet', BASE_IMAGE]);
   if (found.trim() === '') await run(join(import.meta.dirname, 'base-image.sh'), [BASE_IMAGE]);
   const args = ['--package', await npmPackage(options.release), '--tag', image];
-  await run(process.execPath, [join(root, 'docker/build.js'), ...args], {
+  await run('npm', ['run', 'image', '--', ...args], {
+    cwd: root,
     env: { DOCKER_BUILDKIT: '0' },
   });
 }

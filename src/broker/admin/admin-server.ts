@@ -20,6 +20,7 @@ import { inspectWhy } from './inspect-why.ts';
 import { sendErrorsAsJson } from './json-errors.ts';
 import { metricsReply } from './metrics.ts';
 import type { OtherBrokers } from './other-brokers.ts';
+import { addRedpandaHealth } from './redpanda-health.ts';
 
 const PATHS: readonly string[] = [
   '/health/live',
@@ -75,6 +76,7 @@ export async function newAdminApp(
       return reply.code(report.status === 'ready' ? 200 : 503).send(report);
     });
   }
+  addRedpandaHealth(app, view);
   const policy = adminPolicy('api', view);
   const guard = {
     onRequest: async ({ headers }: Pick<Request, 'headers'>) => guardRequest(headers, policy),

@@ -6,6 +6,7 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
   'kafka-acls': async () => (await import('./acls.ts')).aclsTool,
   'kafka-broker-api-versions': async () =>
     (await import('./broker-api-versions.ts')).brokerApiVersionsTool,
+  'kafka-cluster': async () => (await import('./cluster.ts')).clusterTool,
   'kafka-configs': async () => (await import('./configs/configs.ts')).configsTool,
   'kafka-console-consumer': async () =>
     (await import('./records/console-consumer.ts')).consoleConsumerTool,
@@ -66,8 +67,12 @@ export async function runKafkaTool(
     await runOwn(words);
     return 0;
   }
-  const [tool, { runTool }] = await Promise.all([loadKafkaTool(name), import('./kafka-tool.ts')]);
-  return runTool(tool, words);
+  const [tool, { runTool }, { replaceRemovedOptions }] = await Promise.all([
+    loadKafkaTool(name),
+    import('./kafka-tool.ts'),
+    import('./removed-options.ts'),
+  ]);
+  return runTool(tool, replaceRemovedOptions(script, tool.options, words));
 }
 
 export async function loadKafkaTool(name: string): Promise<KafkaTool> {

@@ -6,27 +6,25 @@ import { UserError } from '../../base/user-error.ts';
 import { health } from '../../broker/admin/health.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
-import { listUserDirectory, readUserText } from '../../platform/files/user-file.ts';
-import type { HostAndPort } from '../../protocol/config/endpoints.ts';
+import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
-import { type ContainerFiles, containerOptions } from '../../start/container/container-options.ts';
+import { containerOptions } from '../../start/container/container-options.ts';
 import {
   type ContainerRole,
   containerRole,
   debeziumVariables,
 } from '../../start/container/container-role.ts';
-import {
-  openPlaceholderPort,
-  type PlaceholderPort,
-  zookeeperPorts,
-} from '../../start/container/placeholder-ports.ts';
+import { writeLocalBroker } from '../../start/container/local-broker.ts';
+import { openPlaceholderPort, zookeeperPorts } from '../../start/container/placeholder-ports.ts';
 import { kafkaReadyLines, REDPANDA_READY_LINES } from '../../start/container/ready-log-lines.ts';
 import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
 import { redpandaOptions } from '../../start/container/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
+import { listedTopics } from '../../start/container/wurstmeister-variables.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';
+import { commandOutput, containerFiles, printWarning } from './container-system.ts';
 import type { ServiceStarter } from './service-group.ts';
 import { type StartOptions, start } from './start.ts';
 
@@ -35,12 +33,6 @@ const REST_LISTENERS = 'KAFKA_REST_LISTENERS';
 /** The listener variable of Confluent's schema registry image. In a broker container it starts an embedded registry. */
 const REGISTRY_LISTENERS = 'SCHEMA_REGISTRY_LISTENERS';
 const MOUNTED_BROKER_CONFIG = '/mnt/shared/config/server.properties';
-
-const FILES: ContainerFiles = {
-  exists: existsSync,
-  list: listUserDirectory,
-  readText: readUserText,
-};
 
 export type ContainerArguments = {
   readonly container?: boolean;
@@ -79,7 +71,17 @@ export async function runContainer(
     await runService(role, options, variables);
     return;
   }
-  const ofContainer = containerOptions({ environment, settings: given, configFile }, FILES);
+  const ofContainer = containerOptions(
+    {
+      environment,
+      settings: given,
+      configFile,
+      hostName: hostname(),
+      run: commandOutput,
+      warn: printWarning,
+    },
+    containerFiles(),
+  );
   const startOptions = { ...others, ...ofContainer };
   if (args.printConfig === true) {
     process.stdout.write(propertiesText(nodeProperties(startOptions)));
@@ -88,6 +90,7 @@ export async function runContainer(
   const level = given.get(ROOT_LOG_LEVEL) ?? environment[ROOT_LOG_LEVEL];
   const listenersIn = (name: string): HostAndPort[] =>
     parseHttpListeners(name, variables[name] ?? '');
+  const topics = listedTopics(variables, printWarning);
   await start({
     ...startOptions,
     services: [
@@ -96,9 +99,16 @@ export async function runContainer(
       ...(await proxiesOn(listenersIn(REST_LISTENERS), variables)),
     ],
     logLevel: rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel,
-    onReady: (broker, { nodeId, staticProperties }) => {
-      const unservedPorts = zookeeperPorts(staticProperties.get('zookeeper.connect'));
-      return announceReady(broker, unservedPorts, kafkaReadyLines(nodeId));
+    onReady: async (broker, { nodeId, isBroker, staticProperties }) => {
+      if (isBroker && topics.length > 0) {
+        const { createListedTopics } = await import('./listed-topics.ts');
+        await createListedTopics(broker, topics, printWarning);
+      }
+      const zookeeper =
+        staticProperties.get('zookeeper.connect') ??
+        variables['KAFKA_ZOOKEEPER_CONNECT'] ??
+        variables['KAFKA_CFG_ZOOKEEPER_CONNECT'];
+      return announceReady(broker, zookeeper, kafkaReadyLines(nodeId));
     },
   });
 }
@@ -126,13 +136,19 @@ async function runService(
 
 /** Implements `rpk redpanda start`: starts a broker with Redpanda's arguments. */
 export async function startAsRedpanda(words: readonly string[]): Promise<void> {
-  const readFile = (path: string): string | null => (existsSync(path) ? readUserText(path) : null);
-  const { options, registries, restProxies } = redpandaOptions(words, readFile);
+  const { options, registries, restProxies } = redpandaOptions(
+    words,
+    containerFiles(),
+    hostname(),
+    printWarning,
+  );
+  const path = process.env['ODRADEK_TOPICS_FILE'];
   await start({
     ...options,
+    topicsFile: path ? (await import('./topics-file.ts')).readTopicsFile(path) : undefined,
     services: [...(await registriesOn(registries)), ...(await proxiesOn(restProxies))],
     logLevel: 'info',
-    onReady: (broker) => announceReady(broker, [], REDPANDA_READY_LINES),
+    onReady: (broker) => announceReady(broker, undefined, REDPANDA_READY_LINES),
   });
 }
 
@@ -173,15 +189,30 @@ async function proxiesOn(
  */
 async function announceReady(
   broker: BrokerProcess,
-  unservedPorts: readonly PlaceholderPort[],
+  zookeeper: string | undefined,
   lines: readonly string[],
 ): Promise<readonly string[]> {
   const opened = [
     openReadyPort(() => health(broker).status, readyFile(hostname())),
-    ...unservedPorts.map(openPlaceholderPort),
+    ...zookeeperPorts(zookeeper).map(openPlaceholderPort),
+    recordAddress(broker, zookeeper ?? ''),
   ];
   for (const result of await Promise.allSettled(opened)) {
     if (result.status === 'rejected') printNote(`odradek: ${(result.reason as Error).message}`);
   }
   return lines;
+}
+
+/** Records a plaintext listener for the tools in this container, preferably the one that other brokers use too. */
+async function recordAddress(
+  { config, listeners }: BrokerProcess,
+  zookeeper: string,
+): Promise<void> {
+  const plaintext = config.brokerListeners.filter((it) => it.securityProtocol === 'PLAINTEXT');
+  const chosen =
+    plaintext.find(({ name }) => name === config.interBrokerListenerName) ?? plaintext[0];
+  const bound = listeners.find(({ name }) => name === chosen?.name);
+  if (bound === undefined) return;
+  const host = isAnyHost(bound.host) ? '127.0.0.1' : bound.host;
+  writeLocalBroker({ bootstrapServer: hostAndPortText(host, bound.port), zookeeper });
 }

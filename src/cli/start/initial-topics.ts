@@ -2,6 +2,7 @@
  * Creates the topics of `--topic` and `--topics`. The test packages use this instead of the HTTP API, whose first call
  * loads a web framework and a worker thread, and takes longer than the broker's startup.
  */
+import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import { Admin } from '../../client/admin/admin.ts';
@@ -14,6 +15,7 @@ import { SEED_TIMEOUT_MS, WaitError, withinTimeout } from '../../testing/wait.ts
 import type { ServiceStarter } from './service-group.ts';
 import type { SecuredStart } from './start-security.ts';
 import type { TopicsFile } from './topics-file.ts';
+import { BROKERS_TIMEOUT_MS, countBrokers, waitForBrokers } from './wait-for-brokers.ts';
 
 export type InitialTopics = Readonly<Record<string, TopicOptions>>;
 
@@ -35,7 +37,7 @@ export async function withTopics(
   const names = Object.keys(topics);
   if (names.length === 0) return [...services];
   const created = new Set<string>();
-  const create: ServiceStarter = async ({ broker }) => {
+  const create: ServiceStarter = async ({ broker, logger }) => {
     if (process?.config.isBroker === false) {
       throw new UserError(
         `${file === undefined ? '--topic' : '--topics'} requires the role broker`,
@@ -44,7 +46,7 @@ export async function withTopics(
     const creating =
       process === null
         ? createInCluster(topics, broker.clusterServers!, clusterSecurity, created)
-        : createTopicsInProcess(process, topics, created);
+        : createOnNode(process, topics, created, logger);
     await creating.catch((error: unknown) => {
       throw error instanceof WaitError ? new UserError(error.message) : error;
     });
@@ -53,6 +55,30 @@ export async function withTopics(
   if (file === undefined) return [create, ...services];
   const { seedTopics } = await import('./seed-topics.ts');
   return [create, ...services, seedTopics(file, created, options)];
+}
+
+/** In a cluster, it waits for enough brokers for the missing topics, and not for the leaders of existing ones. */
+async function createOnNode(
+  process: BrokerProcess,
+  topics: InitialTopics,
+  created: Set<string>,
+  logger: BrokerLogger,
+): Promise<void> {
+  if (process.config.isStandalone) return createTopicsInProcess(process, topics, created);
+  const missing = Object.entries(topics).filter(
+    ([name]) => !process.broker!.image.topicsByName.has(name),
+  );
+  const replicas = process.config.int('default.replication.factor');
+  if (missing.length > 0 && countBrokers(process) < replicas) {
+    const need = `the initial topics need ${replicas} brokers (default.replication.factor)`;
+    logger.info(`${need}: waiting for them`);
+    const outcome = await waitForBrokers(process, replicas, BROKERS_TIMEOUT_MS);
+    if (outcome !== 'available') {
+      const when = outcome === 'stopped' ? 'at shutdown' : `after ${BROKERS_TIMEOUT_MS / 1000} s`;
+      throw new UserError(`${need}, but the cluster has ${countBrokers(process)} ${when}`);
+    }
+  }
+  await createTopicsInProcess(process, Object.fromEntries(missing), created);
 }
 
 /** Creates topics as a client, because the brokers of a local cluster may run in other processes. */

@@ -84,12 +84,24 @@ async function applyTopic(
   isCreated: boolean,
 ): Promise<void> {
   if (!isCreated) {
+    // A broker that is down must not keep this one from starting.
+    const [metadata] = (await seeding.client.fetchMetadata([name], false)).topics;
+    if (metadata!.partitions.some(({ leaderId }) => leaderId < 0)) {
+      seeding.warn(`the existing topic ${name} has a partition without a leader: it is skipped`);
+      return;
+    }
     const differences = await findDifferences(seeding.client, name, topic).catch(
       (error: unknown) => [`cannot be compared with the file: ${messageOf(error)}`],
     );
     for (const text of differences) seeding.warn(`the existing topic ${name} ${text}`);
   }
-  if (hasSeed(topic)) await seedTopic(seeding, name, topic, isCreated);
+  if (!hasSeed(topic)) return;
+  await seedTopic(seeding, name, topic, isCreated).catch((error: unknown) => {
+    if (isCreated || !seeding.isShared) throw error;
+    seeding.warn(
+      `the records of the existing topic ${name} cannot be counted: ${messageOf(error)}`,
+    );
+  });
 }
 
 async function findDifferences(client: Client, name: string, topic: TestTopic): Promise<string[]> {

@@ -61,7 +61,7 @@ function findPort(listeners: readonly string[], name: string): string | null {
 }
 
 /** Returns this node's port in `controller.quorum.voters`, or null if it is not a voter. */
-function findVoterPort(properties: ReadonlyMap<string, string>): string | null {
+export function findVoterPort(properties: ReadonlyMap<string, string>): string | null {
   const nodeId = nodeIdOf(properties);
   return portOf(entriesOf(properties.get(VOTERS)).find((voter) => voter.startsWith(`${nodeId}@`)));
 }
@@ -70,7 +70,12 @@ function portOf(address: string | undefined): string | null {
   return address === undefined ? null : address.slice(address.lastIndexOf(':') + 1);
 }
 
-function nodeIdOf(properties: ReadonlyMap<string, string>): string {
+/** Returns the host of a listener such as `INSIDE://kafka:9092`. */
+export function hostOf(listener: string): string {
+  return /:\/\/\[?(.*?)\]?:\d+$/.exec(listener)?.[1] ?? '';
+}
+
+export function nodeIdOf(properties: ReadonlyMap<string, string>): string {
   return (properties.get('node.id') ?? properties.get('broker.id') ?? '1').trim();
 }
 

@@ -1,15 +1,26 @@
 /**
  * Translates a container's input into node options. It accepts the variables, arguments and mounted files of the images
- * apache/kafka, confluentinc/cp-kafka and bitnami/kafka. The translation is pure. Arguments override variables, which
- * override mounted files.
+ * apache/kafka, confluentinc/cp-kafka, bitnami/kafka and wurstmeister/kafka. The translation is pure. Arguments override
+ * variables, which override mounted files.
  */
 import { join } from 'node:path/posix';
 import { parseProperties, parsePropertyValue } from '../../base/text/properties.ts';
-import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { STANDARD_AUTHORIZER } from '../../broker/core/metadata/authorizer.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
 import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
-import { completeListeners, entriesOf } from './container-listeners.ts';
+import { isLoopback } from '../../services/client-listener.ts';
+import { addBitnamiUsers, BITNAMI_USER_VARIABLE } from './bitnami-users.ts';
+import type { ContainerFiles, Warn } from './container-files.ts';
+import { completeListeners, entriesOf, hostOf } from './container-listeners.ts';
+import {
+  DEFAULT_CLUSTER_ID,
+  findDataDir,
+  readStoredIds,
+  warnOfUnusedVolumes,
+} from './data-volumes.ts';
 import { isNonConfigVariable } from './non-config-variables.ts';
+import { translateWurstmeister, warnOfGuessedPort } from './wurstmeister-variables.ts';
+import { completeQuorum, interBrokerName } from './zookeeper-cluster.ts';
 
 export type ContainerInput = {
   readonly environment: Environment;
@@ -17,31 +28,32 @@ export type ContainerInput = {
   readonly settings: ReadonlyMap<string, string>;
   /** A properties file that was already generated from the variables. If it is set, the environment is ignored. */
   readonly configFile?: string | undefined;
-};
-
-/** Read access to the container's file system. */
-export type ContainerFiles = {
-  exists(directory: string): boolean;
-  /** Returns the file names in a directory, or none if it does not exist. */
-  list(directory: string): readonly string[];
-  /** Returns a file's text. Throws a `UserError` if it cannot be read. */
-  readText(path: string): string;
+  readonly hostName: string;
+  /** Returns the output of a shell command, such as that of `HOSTNAME_COMMAND`. */
+  readonly run: (command: string) => string;
+  readonly warn: Warn;
 };
 
 const CLUSTER_ID = 'odradek.cluster.id';
-const DATA_DIR = '/var/lib/kafka/data';
-/** The default data directories of other images. They exist in this image only if a volume is mounted there. */
-const OTHER_IMAGE_DATA_DIRS: readonly (readonly [volume: string, dataDir: string])[] = [
-  ['/tmp/kraft-combined-logs', '/tmp/kraft-combined-logs'],
-  ['/bitnami/kafka', '/bitnami/kafka/data'],
-];
 const MOUNTED_CONFIGS = '/mnt/shared/config';
 const SECRETS = '/etc/kafka/secrets';
-/**
- * The cluster id that is used if no environment variable sets one. It is a constant, so that all nodes get the same id.
- * The apache/kafka image has such a default too.
- */
-const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
+/** Where bitnami/kafka and wurstmeister/kafka read a mounted `server.properties`. */
+const UNREAD_CONFIGS: readonly string[] = [
+  '/bitnami/kafka/config',
+  '/opt/bitnami/kafka/config',
+  '/opt/kafka/config',
+];
+const QUORUM_CONFIGS: readonly string[] = [
+  'process.roles',
+  'controller.listener.names',
+  'controller.quorum.bootstrap.servers',
+];
+const ZOOKEEPER_VARIABLE = /^KAFKA_(?:CFG_)?ZOOKEEPER_/;
+/** The authorizers that kept their ACLs in ZooKeeper. StandardAuthorizer has the same rules and configs. */
+const ZOOKEEPER_AUTHORIZERS: readonly string[] = [
+  'kafka.security.authorizer.AclAuthorizer',
+  'kafka.security.auth.SimpleAclAuthorizer',
+];
 
 const SECRET_FILES: readonly (readonly [variable: string, config: string])[] = [
   ['KAFKA_SSL_KEYSTORE_FILENAME', 'ssl.keystore.location'],
@@ -64,17 +76,20 @@ const SECRET_VARIABLES: ReadonlySet<string> = new Set(
 export function containerOptions(input: ContainerInput, files: ContainerFiles): ConfigSources {
   const settings = [...input.settings];
   const isVariable = ([key]: readonly [string, string]): boolean => /^[A-Z0-9_]+$/.test(key);
-  const variables: Environment = {
+  const given: Environment = {
     ...(input.configFile === undefined ? input.environment : {}),
     ...Object.fromEntries(settings.filter(isVariable)),
   };
-  const environment = Object.fromEntries(
-    Object.entries(variables).filter(([name, value]) => {
-      return !SECRET_VARIABLES.has(name) && !isNonConfigVariable(name, value ?? '');
-    }),
-  );
+  const variables = translateWurstmeister(given, input.run, input.warn);
+  if (files.mounts.some(({ path }) => path.endsWith('/docker.sock')))
+    warnOfGuessedPort(given, variables, input.warn);
+  const ofConfigs = Object.entries(variables).filter(([name, value]) => {
+    const isTranslated = SECRET_VARIABLES.has(name) || BITNAMI_USER_VARIABLE.test(name);
+    return !isTranslated && !isNonConfigVariable(name, value ?? '');
+  });
+  const environment = Object.fromEntries(ofConfigs.filter(([it]) => !ZOOKEEPER_VARIABLE.test(it)));
   const paths = input.configFile === undefined ? findMountedConfigs(files) : [input.configFile];
-  const fromVariables = propertiesFromEnvironment(environment);
+  const fromVariables = propertiesFromEnvironment(Object.fromEntries(ofConfigs));
   const said = new Map([
     ...paths.flatMap((path) => [...parseProperties(files.readText(path))]),
     ...fromVariables,
@@ -86,9 +101,14 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   const clusterId = variables['CLUSTER_ID']?.trim();
   if (clusterId) properties.set(CLUSTER_ID, uuidText(clusterId));
   for (const setting of settings) if (!isVariable(setting)) properties.set(...setting);
-  completeListeners(properties);
+  completeNode(properties, input, files);
   if (asksForTls(properties)) addSecrets(properties, variables, files);
-  completeStorage(properties, files);
+  addBitnamiUsers(properties, variables, input.warn);
+  if (ZOOKEEPER_AUTHORIZERS.includes(properties.get('authorizer.class.name')?.trim() ?? '')) {
+    properties.set('authorizer.class.name', STANDARD_AUTHORIZER);
+  }
+  if (input.configFile === undefined) warnOfTraps(properties, files, input.warn);
+  for (const key of fromVariables.keys()) if (key.startsWith('zookeeper.')) properties.delete(key);
   if (paths.length > 1) return { environment, overrides: properties };
   // Pass only the configs that were derived or changed here as overrides. The others are read from their file or
   // variable again, so that an error can name that source.
@@ -143,26 +163,59 @@ function addSecrets(
   }
 }
 
-function completeStorage(properties: Map<string, string>, files: ContainerFiles): void {
+/** Sets the data directory, the quorum of a node that does not describe one, and the cluster id. */
+function completeNode(
+  properties: Map<string, string>,
+  { configFile, hostName, warn }: ContainerInput,
+  files: ContainerFiles,
+): void {
   const logDirs = properties.get('log.dirs') ?? properties.get('log.dir') ?? findDataDir(files);
   if (!properties.has('log.dir')) properties.set('log.dirs', logDirs);
+  const directories = [...entriesOf(properties.get('metadata.log.dir')), ...entriesOf(logDirs)];
+  const storedId = readStoredIds(entriesOf(logDirs), files)?.get('cluster.id');
+  const describesQuorum =
+    QUORUM_CONFIGS.some((key) => properties.has(key)) ||
+    /\bCONTROLLER:\/\//.test(properties.get('listeners') ?? '');
+  completeListeners(properties);
+  if (!describesQuorum) {
+    const isSingle =
+      storedId !== DEFAULT_CLUSTER_ID &&
+      (storedId !== properties.get(CLUSTER_ID) || hasVotersInLog(directories[0] ?? '', files));
+    const storage = storedId === undefined ? 'new' : isSingle ? 'single' : 'member';
+    completeQuorum(properties, { hostName, storage }, warn);
+  } else if (properties.has('zookeeper.connect')) {
+    warn('zookeeper.connect is ignored: Odradek does not use ZooKeeper');
+  }
   // A configured cluster id applies only to a new cluster. A volume that is already formatted keeps its cluster id.
-  const formatted = entriesOf(logDirs).find((directory) => {
-    return files.list(directory).includes(META_PROPERTIES_FILE);
-  });
-  if (formatted !== undefined) {
-    const meta = parseProperties(files.readText(join(formatted, META_PROPERTIES_FILE)));
-    properties.set(CLUSTER_ID, meta.get('cluster.id') ?? '');
+  if (storedId !== undefined) {
+    properties.set(CLUSTER_ID, storedId);
   } else if (properties.has('controller.quorum.voters') && !properties.has(CLUSTER_ID)) {
     properties.set(CLUSTER_ID, DEFAULT_CLUSTER_ID);
   }
+  if (configFile === undefined) warnOfUnusedVolumes(directories, files, warn);
 }
 
-/**
- * Returns the default data directory. A volume mounted for another image is preferred, or the data would be lost with
- * the container.
- */
-function findDataDir(files: ContainerFiles): string {
-  const mounted = OTHER_IMAGE_DATA_DIRS.find(([volume]) => files.exists(volume));
-  return mounted?.[1] ?? DATA_DIR;
+/** A node that formats itself without `controller.quorum.voters` records itself as the only voter in its log. */
+function hasVotersInLog(metadataLogDir: string, files: ContainerFiles): boolean {
+  const directory = join(metadataLogDir, '__cluster_metadata-0');
+  if (!files.list(directory).includes('quorum-state')) return false;
+  return /"data_version":\s*1/.test(files.readText(join(directory, 'quorum-state')));
+}
+
+/** Warns about mistakes after which the container looks healthy, but does not do what its settings say. */
+function warnOfTraps(
+  properties: ReadonlyMap<string, string>,
+  files: ContainerFiles,
+  warn: Warn,
+): void {
+  for (const directory of UNREAD_CONFIGS) {
+    if (!files.list(directory).includes('server.properties')) continue;
+    warn(`${directory}/server.properties is not read: mount it in ${MOUNTED_CONFIGS}`);
+  }
+  const inner = [interBrokerName(properties), 'CONTROLLER'];
+  for (const listener of entriesOf(properties.get('listeners'))) {
+    if (!isLoopback(hostOf(listener)) || inner.includes(listener.split('://')[0]!)) continue;
+    const open = listener.replace(/:\/\/.*:/, '://0.0.0.0:');
+    warn(`a published port cannot reach the listener ${listener}: use ${open} in KAFKA_LISTENERS`);
+  }
 }

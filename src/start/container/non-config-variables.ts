@@ -8,6 +8,8 @@ const OTHER_IMAGE_VARIABLES: readonly RegExp[] = [
   /^KAFKA_(?:CONFLUENT|REST)_/,
   // Bitnami's former switch between KRaft and ZooKeeper mode.
   /^KAFKA_ENABLE_KRAFT$/,
+  // The topics of wurstmeister/kafka, which are created after startup.
+  /^KAFKA_CREATE_TOPICS(?:_SEPARATOR)?$/,
   // Settings of clients and tools.
   /^KAFKA_(?:BOOTSTRAP_SERVERS?|SECURITY_PROTOCOL)$/,
 ];

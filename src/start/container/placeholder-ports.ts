@@ -10,10 +10,10 @@ const NOT_IMPLEMENTED = 501;
 
 /**
  * Returns the port on which older images ran ZooKeeper in the same container, if `zookeeper.connect` points to
- * localhost.
+ * localhost. A list of servers is a real ensemble on the host's network, whose ports must stay free.
  */
 export function zookeeperPorts(connect: string | undefined): PlaceholderPort[] {
-  const [, port] = /^(?:localhost|127\.0\.0\.1):(\d+)/.exec(connect ?? '') ?? [];
+  const [, port] = /^(?:localhost|127\.0\.0\.1):(\d+)[^,]*$/.exec(connect ?? '') ?? [];
   return port === undefined
     ? []
     : [

@@ -1,17 +1,24 @@
 /**
  * Translates the flags of `rpk redpanda start` and the file redpanda.yaml into node options. The translation is pure,
- * and flags override the file. Settings for cores, memory and Redpanda's own RPC protocol are ignored.
+ * and flags override the file. Settings for cores and memory are ignored.
  */
+import { basename, dirname } from 'node:path/posix';
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../node-properties.ts';
+import type { ContainerFiles, Warn } from './container-files.ts';
+import { entriesOf } from './container-listeners.ts';
+import { readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
+import { joinSeeds, type RedpandaNode } from './redpanda-cluster.ts';
 
 const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';
 /** The file with the cluster properties that Redpanda reads at its first startup. */
 const CLUSTER_FILE = '/etc/redpanda/.bootstrap.yaml';
 const DATA_DIR = '/var/lib/redpanda/data';
 const ANY = '0.0.0.0';
+const RPC_PORT = 33145;
+const LONG_FLAGS: { readonly [letter: string]: string } = { c: 'config', s: 'seeds' };
 
 type Yaml = { readonly parse: (text: string) => unknown };
 type Table = { readonly [key: string]: unknown };
@@ -23,17 +30,30 @@ export type RedpandaOptions = {
   readonly restProxies: readonly HostAndPort[];
 };
 
-/** Returns the options for the arguments of `rpk redpanda start`. `readFile` returns null for a missing file. */
+/** The config for each cluster property that has an equivalent. */
+const CONFIG_BY_PROPERTY: ReadonlyMap<string, string> = new Map([
+  ['auto_create_topics_enabled', 'auto.create.topics.enable'],
+  ['default_topic_partitions', 'num.partitions'],
+  ['default_topic_replications', 'default.replication.factor'],
+  ['kafka_batch_max_bytes', 'message.max.bytes'],
+]);
+/** Properties that ask for what Odradek always does. */
+const ALWAYS_ON =
+  /^(?:enable_idempotence|enable_transactions|developer_mode|empty_seed_starts_cluster)$/;
+
+/** Returns the options for the arguments of `rpk redpanda start`. */
 export function redpandaOptions(
   words: readonly string[],
-  readFile: (path: string) => string | null,
+  files: ContainerFiles,
+  hostName: string,
+  warn: Warn,
 ): RedpandaOptions {
-  const flags = parseFlags(words);
-  const file = flags.get('config') ?? CONFIG_FILE;
-  const config = readYaml(file, readFile);
-  const cluster = readYaml(CLUSTER_FILE, readFile);
+  const given = parseFlags(words);
+  const flags = new Map(given);
+  const config = readYaml(flags.get('config') ?? CONFIG_FILE, files);
+  const cluster = readYaml(CLUSTER_FILE, files);
   const node = tableOf(config['redpanda']);
-  refuseUnsupported(node, cluster, flags);
+  refuseUnsupported(node, cluster);
   const listeners = addressesOf('kafka-addr', flags, node['kafka_api'], 9092);
   const isAdvertised =
     flags.has('advertise-kafka-addr') || node['advertised_kafka_api'] !== undefined;
@@ -43,7 +63,6 @@ export function redpandaOptions(
         isAnyHost(one.host) ? { ...one, host: WILDCARD_ADVERTISED_HOST } : one,
       );
   const properties = new Map([
-    ['node.id', String(flags.get('node-id') ?? node['node_id'] ?? 0)],
     ['log.dirs', String(node['data_directory'] ?? DATA_DIR)],
     ['listeners', listenersText(listeners)],
     ['advertised.listeners', listenersText(advertised)],
@@ -51,15 +70,59 @@ export function redpandaOptions(
     ['inter.broker.listener.name', listeners[0]!.name],
     ['odradek.admin.listener', adminListener(node['admin'])],
   ]);
-  const autoCreates =
-    cluster['auto_create_topics_enabled'] ?? node['auto_create_topics_enabled'] ?? true;
-  properties.set('auto.create.topics.enable', String(autoCreates));
+  properties.set('auto.create.topics.enable', 'true');
+  for (const [property, key] of CONFIG_BY_PROPERTY) {
+    const value = cluster[property] ?? node[property];
+    if (value !== undefined) properties.set(key, String(value));
+  }
+  for (const [name, text] of given) if (name === 'set') applySet(properties, text, warn);
+  const logDirs = [properties.get('log.dirs')!];
+  const stored = readStoredIds(logDirs, files);
+  joinSeeds(properties, { ...clusterSettings(node, flags), hostName, stored }, warn);
+  warnOfUnusedVolumes(logDirs, files, warn);
   return { options: { overrides: properties }, ...otherServers(config, flags) };
 }
 
+/** Applies `--set redpanda.PROPERTY=VALUE`. */
+function applySet(properties: Map<string, string>, text: string, warn: Warn): void {
+  const [name = '', value = ''] = text.split(/=(.*)/s);
+  const property = name.replace(/^redpanda\./, '');
+  const key = CONFIG_BY_PROPERTY.get(property);
+  if (key !== undefined) properties.set(key, value);
+  else if (!ALWAYS_ON.test(property)) {
+    const isSecurity = /sasl|auth|tls/.test(property);
+    warn(`--set ${name} is ignored${isSecurity ? ': every client has full access' : ''}`);
+  }
+}
+
+function clusterSettings(
+  node: Table,
+  flags: ReadonlyMap<string, string>,
+): Omit<RedpandaNode, 'hostName' | 'stored'> {
+  const find = (flag: string, inFile: unknown): Address[] => {
+    const text = flags.get(flag);
+    if (text === undefined) return listOf(inFile).map((one, at) => addressOf(one, at, RPC_PORT));
+    // `parseFlags` gives a flag with an empty value the value `true`.
+    const entries = entriesOf(text).filter((it) => it !== 'true');
+    return entries.map((it, at) =>
+      parseAddress(flag, /:\d+$/.test(it) ? it : `${it}:${RPC_PORT}`, at),
+    );
+  };
+  const [bound] = find('rpc-addr', node['rpc_server']);
+  const [rpc = bound] = find('advertise-rpc-addr', node['advertised_rpc_api']);
+  const inFile = listOf(node['seed_servers']).map((seed) => seed['host'] ?? seed);
+  const nodeId = flags.get('node-id') ?? node['node_id'];
+  return {
+    nodeId: nodeId === undefined ? undefined : Number(nodeId),
+    rpc: rpc === undefined || isAnyHost(rpc.host) ? undefined : rpc,
+    rpcPort: (bound ?? rpc)?.port ?? RPC_PORT,
+    seeds: find('seeds', inFile),
+  };
+}
+
 /** Parses the flags. Some compose files pass a flag and its value as a single argument. */
-function parseFlags(words: readonly string[]): Map<string, string> {
-  const flags = new Map<string, string>();
+function parseFlags(words: readonly string[]): [string, string][] {
+  const flags: [string, string][] = [];
   const split = words.flatMap((word) => (word.startsWith('-') ? word.trim().split(/\s+/) : [word]));
   for (let at = 0; at < split.length; at++) {
     const [, name, attached] = /^--?([\w-]+)(?:=(.*))?$/s.exec(split[at]!) ?? [];
@@ -67,15 +130,15 @@ function parseFlags(words: readonly string[]): Map<string, string> {
       throw new UserError(`rpk redpanda start: unexpected argument ${split[at]}`);
     const next = split[at + 1];
     const hasNext = attached === undefined && next !== undefined && !next.startsWith('-');
-    flags.set(name === 'c' ? 'config' : name, attached ?? (hasNext ? next : 'true'));
+    flags.push([LONG_FLAGS[name] ?? name, attached ?? (hasNext ? next : 'true')]);
     if (hasNext) at++;
   }
   return flags;
 }
 
-function readYaml(path: string, readFile: (path: string) => string | null): Table {
-  const text = readFile(path);
-  if (text === null) return {};
+function readYaml(path: string, files: ContainerFiles): Table {
+  if (!files.list(dirname(path)).includes(basename(path))) return {};
+  const text = files.readText(path);
   const { parse } = loadPackage('yaml') as Yaml;
   try {
     return tableOf(parse(text));
@@ -84,11 +147,8 @@ function readYaml(path: string, readFile: (path: string) => string | null): Tabl
   }
 }
 
-/**
- * Throws for unsupported Redpanda settings. Ignoring a security setting would admit clients that Redpanda refuses, and
- * ignoring a seed list would make each node form a cluster of its own.
- */
-function refuseUnsupported(node: Table, cluster: Table, flags: ReadonlyMap<string, string>): void {
+/** Throws for Redpanda's security settings. Ignoring them would admit clients that Redpanda refuses. */
+function refuseUnsupported(node: Table, cluster: Table): void {
   const refuse = (what: string): UserError => {
     const instead = "configure it with the KAFKA_* variables of Apache Kafka's image instead";
     return new UserError(`${what} is not supported by rpk redpanda start: ${instead}`);
@@ -100,10 +160,6 @@ function refuseUnsupported(node: Table, cluster: Table, flags: ReadonlyMap<strin
   }
   for (const key of ['kafka_enable_authorization', 'enable_sasl']) {
     if ((cluster[key] ?? node[key]) === true) throw refuse(key);
-  }
-  const seeds = (flags.get('seeds') ?? '').split(',').filter((seed) => seed !== '');
-  if (seeds.length > 1 || listOf(node['seed_servers']).length > 1) {
-    throw refuse('a cluster of several nodes');
   }
 }
 

@@ -12,15 +12,16 @@ import type { TopicOptions } from './topics.ts';
  */
 export async function createTopicsInProcess(
   process: BrokerProcess,
-  topics: Readonly<Record<string, TopicOptions>>,
+  topics: Readonly<Record<string, TopicOptions & { readonly replicationFactor?: number }>>,
   created?: Set<string>,
 ): Promise<void> {
   const names = Object.keys(topics);
   if (names.length === 0) return;
   const wanted = `${names.length === 1 ? 'topic' : 'topics'} ${names.join(', ')} to be created`;
-  const creatable = Object.entries(topics).map(([name, { partitions = -1, config = {} }]) => {
+  const creatable = Object.entries(topics).map(([name, options]) => {
+    const { partitions = -1, replicationFactor = -1, config = {} } = options;
     const configs = [...overridesFrom(config)].map(([key, value]) => ({ name: key, value }));
-    return { name, numPartitions: partitions, replicationFactor: -1, assignments: [], configs };
+    return { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
   });
   const request = { topics: creatable, timeoutMs: SEED_TIMEOUT_MS, validateOnly: false };
   process.intervene({ kind: 'createTopics', request });

@@ -1,51 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseProperties } from '../../../src/base/text/properties.ts';
-import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
-import { propertiesFromEnvironment } from '../../../src/platform/config/environment.ts';
-import {
-  type ContainerFiles,
-  type ContainerInput,
-  containerOptions,
-} from '../../../src/start/container/container-options.ts';
-import { nodeProperties } from '../../../src/start/node-properties.ts';
-
-type Variables = Record<string, string>;
-
-function filesOf(texts: Record<string, string>): ContainerFiles {
-  const read = (path: string): string => {
-    const text = texts[path];
-    if (text === undefined) throw new Error(`cannot read ${path}`);
-    return text;
-  };
-  return {
-    exists: (directory) => Object.keys(texts).some((path) => path.startsWith(`${directory}/`)),
-    list: (directory) =>
-      Object.keys(texts)
-        .filter((path) => path.startsWith(`${directory}/`))
-        .map((path) => path.slice(directory.length + 1)),
-    readText: read,
-  };
-}
-
-function propertiesOf(
-  environment: Variables,
-  files: Record<string, string> = {},
-  others: Partial<ContainerInput> = {},
-): Map<string, string> {
-  const input = { environment, settings: new Map<string, string>(), ...others };
-  const sources = containerOptions(input, filesOf(files));
-  const inFile = files[sources.configFile ?? ''] ?? '';
-  const overrides = new Map([
-    ...parseProperties(inFile),
-    ...propertiesFromEnvironment(sources.environment ?? {}),
-    ...(sources.overrides ?? []),
-  ]);
-  return nodeProperties({ overrides });
-}
-
-function configOf(...args: Parameters<typeof propertiesOf>): KafkaConfig {
-  return new KafkaConfig(propertiesOf(...args), 'host-name');
-}
+import { containerOptions } from '../../../src/start/container/container-options.ts';
+import { configOf, filesOf, inputOf, propertiesOf, type Variables } from './fake-container.ts';
 
 /** The environment that `kafka.KafkaContainer` of Testcontainers for Java sets. */
 const JAVA_MODULE: Variables = {
@@ -76,9 +32,9 @@ describe('a container without configuration', () => {
   ])(
     'a container keeps its data in a volume mounted at %s, as other Kafka images do',
     (volume, dataDir) => {
-      const files = { [`${volume}/lost+found`]: '' };
-      expect(configOf({}, files).logDirs).toEqual([dataDir]);
-      expect(configOf({ KAFKA_LOG_DIRS: '/data' }, files).logDirs).toEqual(['/data']);
+      const machine = { volumes: [volume] };
+      expect(configOf({}, {}, machine).logDirs).toEqual([dataDir]);
+      expect(configOf({ KAFKA_LOG_DIRS: '/data' }, {}, machine).logDirs).toEqual(['/data']);
     },
   );
 
@@ -236,7 +192,7 @@ describe('mounted files', () => {
 describe('errors', () => {
   it('errors can name the variable or the file that has the mistake', () => {
     const files = { '/mnt/shared/config/server.properties': 'num.partitions=x' };
-    const input = { environment: { KAFKA_LOG_DIRS: '' }, settings: new Map<string, string>() };
+    const input = inputOf({ KAFKA_LOG_DIRS: '' });
     const { configFile, overrides } = containerOptions(input, filesOf(files));
     expect(configFile).toBe('/mnt/shared/config/server.properties');
     expect(overrides?.has('num.partitions')).toBe(false);

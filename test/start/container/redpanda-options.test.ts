@@ -2,13 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { redpandaOptions } from '../../../src/start/container/redpanda-options.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
+import { filesOf } from './fake-container.ts';
 
 const CONFIG = '/etc/redpanda/redpanda.yaml';
 
 function read(text: string, files: Record<string, string> = {}) {
   const words = text === '' ? [] : text.split(' ');
-  const { options, ...others } = redpandaOptions(words, (path) => files[path] ?? null);
-  return { config: new KafkaConfig(nodeProperties(options)), ...others };
+  const warnings: string[] = [];
+  const { options, ...others } = redpandaOptions(words, filesOf(files), 'host', (it) =>
+    warnings.push(it),
+  );
+  return { config: new KafkaConfig(nodeProperties(options)), warnings, ...others };
 }
 
 describe('rpk redpanda start', () => {
@@ -30,7 +34,7 @@ describe('rpk redpanda start', () => {
       '--advertise-kafka-addr',
       'PLAINTEXT://127.0.0.1:29092,OUTSIDE://localhost:32768',
     ];
-    const { options } = redpandaOptions(flags, () => null);
+    const { options } = redpandaOptions(flags, filesOf({}), 'host', () => {});
     const config = new KafkaConfig(nodeProperties(options));
     expect(config.listeners.map(({ port }) => port)).toEqual([29092, 9092]);
     expect(config.advertisedListeners).toMatchObject([
@@ -72,11 +76,71 @@ schema_registry:
   it.each([
     ['--kafka-addr nonsense', '', 'invalid address "nonsense"'],
     ['now', '', 'rpk redpanda start: unexpected argument now'],
-    ['--seeds a:33145,b:33145', '', 'a cluster of several nodes is not supported'],
+    ['--seeds a:33145,b:33145', '', '--advertise-rpc-addr SERVICE:33145'],
+    ['--node-id 1 --seeds a:33145', '', 'cannot join a:33145'],
     ['', 'redpanda: { kafka_api: [{ authentication_method: sasl }] }', 'authentication_method is'],
     ['', 'redpanda: { kafka_api_tls: [{ enabled: true }] }', 'kafka_api_tls is not supported'],
     ['', 'redpanda: [', `${CONFIG}: `],
   ])('rpk redpanda start rejects %s %s', (words, file, message) => {
     expect(() => read(words, { [CONFIG]: file })).toThrow(message);
+  });
+});
+
+it('rpk redpanda start applies the properties of --set that it knows, and warns about the others', () => {
+  const sets = ['default_topic_partitions=3', 'enable_idempotence=true', 'enable_sasl=true'];
+  const { config, warnings } = read(sets.map((it) => `--set redpanda.${it}`).join(' '));
+  expect(config.int('num.partitions')).toBe(3);
+  expect(warnings).toEqual(['--set redpanda.enable_sasl is ignored: every client has full access']);
+});
+
+describe('several Redpanda nodes', () => {
+  const flags = (host: string): string =>
+    `--kafka-addr out://0.0.0.0:19092,in://0.0.0.0:9092 --advertise-kafka-addr out://localhost:19092,in://${host}:9092 --advertise-rpc-addr ${host}:33145`;
+  const meta = '/var/lib/redpanda/data/meta.properties';
+
+  it('nodes with one seed join it, with ids of their own', () => {
+    const { config: seed } = read(flags('panda-1'));
+    expect(seed.isAlone).toBe(true);
+    expect(seed.int('offsets.topic.replication.factor')).toBe(3);
+    expect(seed.advertisedControllerListeners).toMatchObject([{ host: 'panda-1', port: 33145 }]);
+    const others = ['panda-2', 'red', 'blue'].map(
+      (it) => read(`${flags(it)} --seeds panda-1:33145`).config,
+    );
+    for (const node of others) {
+      expect(node.isController).toBe(false);
+      expect(node.quorumBootstrapServers).toEqual([{ host: 'panda-1', port: 33145 }]);
+      expect(node.text('odradek.cluster.id')).toBe(seed.text('odradek.cluster.id'));
+    }
+    expect(new Set([seed, ...others].map((it) => it.nodeId)).size).toBe(4);
+    expect([seed, ...others].map((it) => it.interBrokerListenerName)).toEqual(Array(4).fill('IN'));
+  });
+
+  it.each([
+    ['', [0, 1, 2]],
+    [' --node-id 2', [1, 2, 3]],
+  ])('several seeds are the voters%s', (id, ids) => {
+    const { config } = read(`${flags('b')} --seeds a:33145,b:33145,c${id}`);
+    expect(config.quorumVoters).toEqual(
+      ['a', 'b', 'c'].map((host, at) => ({ id: ids[at], host, port: 33145 })),
+    );
+    expect(config.nodeId).toBe(ids[1]);
+  });
+
+  it('a node that is its own only seed starts alone', () => {
+    expect(
+      read('--node-id 1 --advertise-kafka-addr a:9092 --seeds a:33145').config.isStandalone,
+    ).toBe(true);
+    expect(read(`${flags('a')} --seeds a:33145`).config.isAlone).toBe(true);
+  });
+
+  it('a node with the data of a single-node cluster keeps it, and warns if it has a seed', () => {
+    const files = { [meta]: 'cluster.id=own\nnode.id=0' };
+    const { config, warnings } = read(`${flags('panda-2')} --seeds panda-1:33145`, files);
+    expect([config.isStandalone, config.nodeId]).toEqual([true, 0]);
+    expect(warnings).toEqual([expect.stringContaining('the seeds panda-1:33145 are ignored')]);
+    expect(read(flags('panda-1'), files)).toMatchObject({
+      config: { isStandalone: true },
+      warnings: [],
+    });
   });
 });

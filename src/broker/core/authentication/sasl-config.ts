@@ -25,7 +25,7 @@ import {
 export type SaslConfig = {
   /** The enabled mechanisms, in the order of `sasl.enabled.mechanisms`. */
   readonly mechanisms: readonly string[];
-  /** PLAIN passwords by user name. */
+  /** PLAIN passwords by user name. With `odradek.scram.for.plain.users`, they are read even if PLAIN is disabled. */
   readonly plainPasswords: ReadonlyMap<string, string>;
   /** The token validation rules; null if OAUTHBEARER is not enabled. */
   readonly bearerRules: BearerRules | null;
@@ -50,9 +50,13 @@ export function readSaslConfig(config: KafkaConfig, listenerName: string): SaslC
     throw listener.refuse(MECHANISMS_KEY, 'No SASL mechanisms are enabled', SUPPORTED_MECHANISMS);
   }
   for (const mechanism of mechanisms) checkMechanism(listener, mechanism);
+  const hasPasswords =
+    mechanisms.includes('PLAIN') ||
+    (config.boolean('odradek.scram.for.plain.users') &&
+      listener.findJaasConfig('PLAIN') !== undefined);
   return {
     mechanisms,
-    plainPasswords: mechanisms.includes('PLAIN') ? readPlainPasswords(listener) : new Map(),
+    plainPasswords: hasPasswords ? readPlainPasswords(listener) : new Map(),
     bearerRules: mechanisms.includes(OAUTHBEARER) ? readBearer(listener) : null,
     kerberos: mechanisms.includes(GSSAPI) ? readKerberos(listener) : null,
     sessionMsMaxByMechanism: new Map(

@@ -17,7 +17,7 @@ import { AclIndex } from './acl-index.ts';
 import type { MetadataDeltaView } from './delta.ts';
 import type { AclImage, MetadataImageView } from './image.ts';
 
-const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const CLASS_KEY = 'authorizer.class.name';
 const SUPER_USERS_KEY = 'super.users';
 const ALLOW_EVERYONE_KEY = 'allow.everyone.if.no.acl.found';

@@ -1,0 +1,84 @@
+/** `rpk cluster health` and `rpk cluster info`. */
+import { UserError } from '../../base/user-error.ts';
+import type { HealthOverview } from '../../broker/admin/redpanda-health.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import { sleep } from '../../platform/timers.ts';
+import { printLine, printNote } from '../output.ts';
+import { useClient } from '../use-client.ts';
+
+const RETRY_INTERVAL_MS = 500;
+const REQUEST_TIMEOUT_MS = 5000;
+/** The exit code of Redpanda's tool for an unhealthy cluster. */
+const EXIT_CODE_UNHEALTHY = 10;
+
+/** Asks the admin API if `adminHosts` is given, and otherwise the Kafka API. With `waits`, it asks until all is well. */
+export async function printHealth(
+  adminHosts: string | undefined,
+  bootstrapServer: string | undefined,
+  waits: boolean,
+): Promise<void> {
+  const ask = (): Promise<HealthOverview> =>
+    adminHosts === undefined ? askBroker(bootstrapServer) : askAdmin(adminHosts);
+  const overview = waits ? await askUntilHealthy(ask) : await ask();
+  printLine('CLUSTER HEALTH OVERVIEW\n=======================');
+  printLine(`Healthy:                          ${overview.is_healthy}`);
+  printLine(`Controller ID:                    ${overview.controller_id}`);
+  printLine(`All nodes:                        [${overview.all_nodes.join(' ')}]`);
+  printLine(`Nodes down:                       [${overview.nodes_down.join(' ')}]`);
+  if (!overview.is_healthy) process.exitCode = EXIT_CODE_UNHEALTHY;
+}
+
+async function askUntilHealthy(ask: () => Promise<HealthOverview>): Promise<HealthOverview> {
+  for (let reported = ''; ; await sleep(RETRY_INTERVAL_MS)) {
+    const result = await ask().catch((error: unknown) => {
+      if (error instanceof UserError) return error.message;
+      throw error;
+    });
+    if (typeof result !== 'string' && result.is_healthy) return result;
+    const reason = typeof result === 'string' ? result : 'the cluster is not healthy';
+    if (reason !== reported) printNote(`waiting: ${reason}`);
+    reported = reason;
+  }
+}
+
+function askBroker(bootstrapServer: string | undefined): Promise<HealthOverview> {
+  return useClient({ bootstrapServer }, async (client) => {
+    const { controllerId } = await client.fetchMetadata([]);
+    const brokers = await new Admin(client).cluster.registeredBrokers();
+    const down = brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
+    return {
+      is_healthy: controllerId >= 0 && down.length === 0,
+      controller_id: controllerId,
+      all_nodes: brokers.map(({ nodeId }) => nodeId),
+      nodes_down: down,
+    };
+  });
+}
+
+async function askAdmin(hosts: string): Promise<HealthOverview> {
+  const failures: string[] = [];
+  for (const host of hosts.split(',').map((it) => it.trim())) {
+    const address = /:\d+\/?$/.test(host) ? host.replace(/\/$/, '') : `${host}:9644`;
+    const url = `${address.includes('://') ? '' : 'http://'}${address}/v1/cluster/health_overview`;
+    try {
+      const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+      if (response.ok) return (await response.json()) as HealthOverview;
+      failures.push(`${address}: HTTP status ${response.status}`);
+    } catch (error) {
+      const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
+      failures.push(`${address}: ${cause?.code ?? message}`);
+    }
+  }
+  throw new UserError(`cannot reach the admin API at ${failures.join(', ')}`);
+}
+
+export async function printCluster(bootstrapServer: string | undefined): Promise<void> {
+  await useClient({ bootstrapServer }, async (client) => {
+    const { brokers, controllerId, clusterId } = await client.fetchMetadata([]);
+    printLine(`CLUSTER\n=======\n${clusterId}\n\nBROKERS\n=======\nID    HOST       PORT`);
+    for (const { nodeId, host, port } of brokers) {
+      const mark = nodeId === controllerId ? '*' : '';
+      printLine(`${`${nodeId}${mark}`.padEnd(4)}  ${host.padEnd(9)}  ${port}`);
+    }
+  });
+}

@@ -1,0 +1,44 @@
+/** The container's real file system and shell, as the translation of its settings uses them. */
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { listUserDirectory, readUserText } from '../../platform/files/user-file.ts';
+import { type ContainerFiles, parseMounts } from '../../start/container/container-files.ts';
+import { printNote } from '../output.ts';
+
+const MOUNT_INFO = '/proc/self/mountinfo';
+const COMMAND_TIMEOUT_MS = 10_000;
+
+export function containerFiles(): ContainerFiles {
+  return {
+    mounts: existsSync(MOUNT_INFO) ? parseMounts(readFileSync(MOUNT_INFO, 'utf8')) : [],
+    isWritable,
+    list: listUserDirectory,
+    readText: readUserText,
+  };
+}
+
+function isWritable(directory: string): boolean {
+  if (!existsSync(directory)) return isWritable(dirname(directory));
+  try {
+    accessSync(directory, constants.R_OK | constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns what a shell command prints. Its errors go to the container's log. */
+export function commandOutput(command: string): string {
+  const { stdout } = spawnSync('bash', ['-c', command], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: COMMAND_TIMEOUT_MS,
+  });
+  return stdout ?? '';
+}
+
+/** Prints a warning as plain text, because users copy lines from it. */
+export function printWarning(message: string): void {
+  printNote(`odradek: warning: ${message}`);
+}

@@ -1,0 +1,93 @@
+/** Finds a container's data directory among the volumes of the replaced images, and reads what it already holds. */
+import { join } from 'node:path/posix';
+import { parseProperties } from '../../base/text/properties.ts';
+import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import type { ContainerFiles, Warn } from './container-files.ts';
+
+/**
+ * The cluster id that is used if no environment variable sets one. It is a constant, so that all nodes get the same id.
+ * The apache/kafka image has such a default too.
+ */
+export const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
+
+const DATA_DIR = '/var/lib/kafka/data';
+const APACHE_DIR = '/tmp/kraft-combined-logs';
+const BITNAMI_DIR = '/bitnami/kafka/data';
+/** The data directory for each mount point, in the order of preference. */
+const DATA_DIR_BY_VOLUME: ReadonlyMap<string, string> = new Map([
+  [APACHE_DIR, APACHE_DIR],
+  [BITNAMI_DIR, BITNAMI_DIR],
+  ['/bitnami/kafka', BITNAMI_DIR],
+  [DATA_DIR, DATA_DIR],
+  ['/bitnami', BITNAMI_DIR],
+  // wurstmeister/kafka appends the host name, which changes with each container.
+  ['/kafka', '/kafka/kafka-logs'],
+  ['/tmp/kafka-logs', '/tmp/kafka-logs'],
+  ['/var/lib/redpanda/data', '/var/lib/redpanda/data'],
+  // The image's own volume hides the subdirectory `data`.
+  ['/var/lib/kafka', '/var/lib/kafka/kafka-logs'],
+]);
+/** If one of these directories holds data, the broker uses it or fails, instead of starting empty elsewhere. */
+const BINDING_DIRS: readonly string[] = [APACHE_DIR, BITNAMI_DIR, DATA_DIR];
+
+/** Returns the `meta.properties` of the first formatted directory, or null if all are new. */
+export function readStoredIds(
+  logDirs: readonly string[],
+  files: ContainerFiles,
+): ReadonlyMap<string, string> | null {
+  const formatted = logDirs.find((it) => files.list(it).includes(META_PROPERTIES_FILE));
+  if (formatted === undefined) return null;
+  return parseProperties(files.readText(join(formatted, META_PROPERTIES_FILE)));
+}
+
+/** Returns the directory that holds data. If there is none, returns the first usable one on a mounted volume. */
+export function findDataDir(files: ContainerFiles): string {
+  const used = BINDING_DIRS.find((it) => readStoredIds([it], files) !== null);
+  if (used !== undefined) return used;
+  const usable = mountedVolumes(files)
+    .map((volume) => DATA_DIR_BY_VOLUME.get(volume)!)
+    .filter((it) => findObstacle(it, files) === null);
+  return usable.find((it) => readStoredIds([it], files) !== null) ?? usable[0] ?? DATA_DIR;
+}
+
+/** Warns about each data volume that holds none of the broker's directories. */
+export function warnOfUnusedVolumes(
+  logDirs: readonly string[],
+  files: ContainerFiles,
+  warn: Warn,
+): void {
+  const volumes = mountedVolumes(files);
+  const holds = (volume: string, logDir: string): boolean =>
+    isBelow(logDir, volume) && (volumes.includes(DATA_DIR) || !isBelow(logDir, DATA_DIR));
+  for (const volume of volumes.filter((it) => !logDirs.some((logDir) => holds(it, logDir)))) {
+    const dataDir = DATA_DIR_BY_VOLUME.get(volume)!;
+    const advice = findObstacle(dataDir, files) ?? `To use it, set KAFKA_LOG_DIRS=${dataDir}`;
+    warn(`the volume at ${volume} is not used: the data is in ${logDirs.join(', ')}. ${advice}`);
+  }
+}
+
+/** Returns the mount points of the data volumes that the user has mounted. */
+function mountedVolumes(files: ContainerFiles): string[] {
+  const own = files.mounts.filter(({ path, isAnonymous }) => {
+    if (path !== '/kafka') return path !== DATA_DIR || !isAnonymous;
+    if (!files.isWritable(path)) return true;
+    // Users of other images mount their scripts there.
+    const names = files.list(path).filter((it) => it !== 'lost+found');
+    return names.length === 0 || names.some((it) => it.startsWith('kafka-logs'));
+  });
+  return [...DATA_DIR_BY_VOLUME.keys()].filter((volume) => own.some(({ path }) => path === volume));
+}
+
+/** Returns why the broker cannot use a directory, or null if it can. */
+function findObstacle(dataDir: string, files: ContainerFiles): string | null {
+  if (!files.isWritable(dataDir)) {
+    return `The container's user cannot write to ${dataDir}: give it to user 1000, or run the container as its owner`;
+  }
+  if (files.list(dataDir).includes('redpanda')) return "It holds data in Redpanda's format";
+  const isOfZookeeper = readStoredIds([dataDir], files)?.get('version') === '0';
+  return isOfZookeeper ? 'It holds the data of a broker whose metadata is in ZooKeeper' : null;
+}
+
+function isBelow(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(`${directory}/`);
+}

@@ -1,0 +1,115 @@
+/** Tests the commands that the health checks and set-up steps of Compose files run. */
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { runCommandLine } from '../../src/cli/command-line.ts';
+import { type Broker, startBroker } from '../../src/index.ts';
+import { readLocalBroker } from '../../src/start/container/local-broker.ts';
+import { runCommand } from './run-command.ts';
+
+vi.mock('../../src/start/container/local-broker.ts');
+
+let broker: Broker;
+
+beforeAll(async () => {
+  broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
+});
+beforeEach(() => {
+  vi.mocked(readLocalBroker).mockReturnValue({
+    bootstrapServer: broker.bootstrapServers,
+    zookeeper: 'zk1:2181,zk2:2181',
+  });
+});
+afterAll(async () => {
+  await broker.stop();
+  process.exitCode = undefined;
+});
+
+async function run(line: string, input: string = ''): Promise<string> {
+  const words = line.split(' ');
+  const { stdout } = await runCommand(words, [Buffer.from(input)], runCommandLine);
+  return stdout.toString();
+}
+
+describe("Kafka's tools", () => {
+  it("a tool with --zookeeper or --broker-list reaches the container's broker", async () => {
+    expect(await run('kafka-topics.sh --zookeeper zk2:2181 --create --topic old')).toBe(
+      'Created topic old.\n',
+    );
+    await run(
+      `kafka-console-producer --broker-list=${broker.bootstrapServers} --topic old`,
+      'one\n',
+    );
+    const consume = '--zookeeper=localhost:2181 --whitelist ol. --from-beginning --max-messages 1';
+    expect(await run(`kafka-console-consumer ${consume}`)).toBe('one\n');
+  });
+
+  it('--broker-list keeps its meaning in a tool that still has it', async () => {
+    expect(await run('kafka-log-dirs --zookeeper zk1:2181 --describe --broker-list 1')).toContain(
+      '"broker":1',
+    );
+  });
+
+  it.each(['other:2181', 'zk1:2181/other'])(
+    'a tool with the ZooKeeper %s of another cluster prints the command to use',
+    async (zookeeper) => {
+      await expect(
+        run(`kafka-topics.sh --delete --zookeeper ${zookeeper} --topic a.*`),
+      ).rejects.toThrow(
+        "run:\n  kafka-topics.sh --bootstrap-server BROKER:PORT --delete --topic 'a.*'",
+      );
+    },
+  );
+
+  it('kafka-cluster prints the cluster id', async () => {
+    expect(await run(`kafka-cluster.sh cluster-id -b ${broker.bootstrapServers}`)).toMatch(
+      /^Cluster ID: [\w-]{22}\n$/,
+    );
+  });
+});
+
+describe('rpk', () => {
+  beforeAll(async () => {
+    const server = `-X brokers=${broker.bootstrapServers}`;
+    await run(`rpk topic create events --partitions=1 --replicas=1 ${server}`);
+    await run(`rpk topic produce events -H from:a:b -f %k,%v\\n ${server}`, 'k,first\nk,sécond\n');
+  });
+
+  it("rpk cluster health finds the container's broker on any port", async () => {
+    expect(await run('rpk cluster health --exit-when-healthy')).toMatch(
+      /^Healthy: +true\n.*\nAll nodes: +\[1\]/m,
+    );
+  });
+
+  it('rpk cluster health asks the admin API of another container', async () => {
+    vi.mocked(readLocalBroker).mockReturnValue(null);
+    const { host } = new URL(broker.adminUrl!);
+    expect(await run(`rpk cluster health -X admin.hosts=${host}`)).toMatch(/^Healthy: +true/m);
+    const response = await fetch(`${broker.adminUrl}/v1/status/ready`);
+    expect(await response.json()).toEqual({ status: 'ready' });
+  });
+
+  it('rpk topic consume starts at the first record and prints JSON', async () => {
+    const text = await run('rpk topic consume events -n 1');
+    expect(text).toMatch(/^\{\n {2}"topic": "events",\n {2}"key": "k",\n {2}"value": "first",\n/);
+    expect(JSON.parse(text)).toMatchObject({
+      headers: [{ key: 'from', value: 'a:b' }],
+      partition: 0,
+      offset: 0,
+    });
+  });
+
+  it.each([
+    ['--offset start --num 2 --format %v\\n', 'first\nsécond\n'],
+    ['-o :end -f %o=%k;', '0=k;1=k;'],
+    ['-o -1 -n=1 -f %t/%p/%o', 'events/0/1'],
+    [
+      '-o 1:end --pretty-print=false --meta-only',
+      expect.stringMatching(/^\{"topic.*"value_size":7,.*\}\n$/),
+    ],
+  ])('rpk topic consume %s', async (options, expected) => {
+    expect(await run(`rpk topic consume events ${options}`)).toEqual(expected);
+  });
+
+  it.each(['-o 1:5', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {
+    await expect(run(`rpk topic consume events ${options}`)).rejects.toThrow('is not supported');
+  });
+});

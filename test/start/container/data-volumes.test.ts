@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import { parseMounts } from '../../../src/start/container/container-files.ts';
+import { translate } from './fake-container.ts';
+
+const FORMATTED = 'version=1\ncluster.id=a';
+
+it.each([
+  ['/bitnami', '/bitnami/kafka/data'],
+  ['/bitnami/kafka/data', '/bitnami/kafka/data'],
+  ['/kafka', '/kafka/kafka-logs'],
+  ['/tmp/kafka-logs', '/tmp/kafka-logs'],
+  ['/var/lib/kafka', '/var/lib/kafka/kafka-logs'],
+  ['/var/lib/kafka/data', '/var/lib/kafka/data'],
+])('a new container keeps its data on a volume at %s', (volume, dataDir) => {
+  const { config, warnings } = translate({}, {}, { volumes: [volume] });
+  expect([config.logDirs, warnings]).toEqual([[dataDir], '']);
+});
+
+it.each([
+  [
+    'the default directory holds data',
+    { '/var/lib/kafka/data/meta.properties': FORMATTED },
+    false,
+    'set KAFKA_LOG_DIRS=/kafka/kafka-logs',
+  ],
+  ['it is not writable', {}, true, 'cannot write to /kafka/kafka-logs'],
+  [
+    'it has the data of a ZooKeeper cluster',
+    { '/kafka/kafka-logs/meta.properties': 'version=0' },
+    false,
+    'in ZooKeeper',
+  ],
+])('a volume is reported as unused if %s', (_, files, isReadOnly, reason) => {
+  const { config, warnings } = translate({}, files, { volumes: ['/kafka'], isReadOnly });
+  expect(config.logDirs).toEqual(['/var/lib/kafka/data']);
+  expect(warnings).toMatch(/^the volume at \/kafka is not used/);
+  expect(warnings).toContain(reason);
+});
+
+it("Bitnami's data is not passed over, even if it is not writable", () => {
+  const files = { '/bitnami/kafka/data/meta.properties': FORMATTED };
+  const { config } = translate({}, files, { volumes: ['/bitnami'], isReadOnly: true });
+  expect(config.logDirs).toEqual(['/bitnami/kafka/data']);
+});
+
+it('a volume that KAFKA_LOG_DIRS misses is reported, unless it is the anonymous one of the image', () => {
+  const variables = { KAFKA_LOG_DIRS: '/tmp/kraft-combined-logs' };
+  expect(translate(variables).warnings).toBe('');
+  expect(translate(variables, {}, { volumes: ['/var/lib/kafka/data'] }).warnings).toContain(
+    'the volume at /var/lib/kafka/data is not used: the data is in /tmp/kraft-combined-logs',
+  );
+});
+
+it('a directory of scripts at /kafka is no data volume', () => {
+  const { config, warnings } = translate({}, { '/kafka/setup.sh': '' }, { volumes: ['/kafka'] });
+  expect([config.logDirs, warnings]).toEqual([['/var/lib/kafka/data'], '']);
+});
+
+it('the mount table tells named volumes from anonymous ones', () => {
+  const line = (name: string, path: string): string =>
+    `90 80 254:0 /var/lib/docker/volumes/${name}/_data ${path} rw - ext4 /dev/vda rw\n`;
+  expect(parseMounts(line('shop_data', '/bitnami') + line('ab'.repeat(32), '/x'))).toEqual([
+    { path: '/bitnami', isAnonymous: false },
+    { path: '/x', isAnonymous: true },
+  ]);
+});

@@ -1,0 +1,77 @@
+/** Runs the translation of a container's settings on files and mounts that a test describes. */
+import { parseProperties } from '../../../src/base/text/properties.ts';
+import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
+import { propertiesFromEnvironment } from '../../../src/platform/config/environment.ts';
+import type { ContainerFiles } from '../../../src/start/container/container-files.ts';
+import {
+  type ContainerInput,
+  containerOptions,
+} from '../../../src/start/container/container-options.ts';
+import { nodeProperties } from '../../../src/start/node-properties.ts';
+
+export type Variables = Record<string, string>;
+
+export type Machine = Partial<ContainerInput> & {
+  readonly volumes?: readonly string[];
+  readonly isReadOnly?: boolean;
+};
+
+export function filesOf(
+  texts: Variables,
+  { volumes = [], isReadOnly }: Machine = {},
+): ContainerFiles {
+  const own = volumes.map((path) => ({ path, isAnonymous: false }));
+  return {
+    mounts: [{ path: '/var/lib/kafka/data', isAnonymous: true }, ...own],
+    isWritable: () => isReadOnly !== true,
+    list: (directory) =>
+      Object.keys(texts)
+        .filter((path) => path.startsWith(`${directory}/`))
+        .map((path) => path.slice(directory.length + 1).split('/')[0]!),
+    readText: (path) => {
+      const text = texts[path];
+      if (text === undefined) throw new Error(`cannot read ${path}`);
+      return text;
+    },
+  };
+}
+
+export function inputOf(environment: Variables, others: Machine = {}): ContainerInput {
+  return {
+    environment,
+    settings: new Map(),
+    hostName: '0a1b2c3d4e5f',
+    run: () => '',
+    warn: () => {},
+    ...others,
+  };
+}
+
+export function propertiesOf(
+  environment: Variables,
+  files: Variables = {},
+  others: Machine = {},
+): Map<string, string> {
+  const sources = containerOptions(inputOf(environment, others), filesOf(files, others));
+  const overrides = new Map([
+    ...parseProperties(files[sources.configFile ?? ''] ?? ''),
+    ...propertiesFromEnvironment(sources.environment ?? {}),
+    ...(sources.overrides ?? []),
+  ]);
+  return nodeProperties({ overrides });
+}
+
+export function configOf(...args: Parameters<typeof propertiesOf>): KafkaConfig {
+  return new KafkaConfig(propertiesOf(...args), 'host-name');
+}
+
+/** Returns the config together with the text of all warnings. */
+export function translate(
+  environment: Variables,
+  files: Variables = {},
+  others: Machine = {},
+): { config: KafkaConfig; warnings: string } {
+  const warnings: string[] = [];
+  const config = configOf(environment, files, { ...others, warn: (it) => warnings.push(it) });
+  return { config, warnings: warnings.join('\n') };
+}

@@ -1,0 +1,160 @@
+/** Tests the variables of Bitnami's and wurstmeister's images, and of Kafka releases before KRaft. */
+import { describe, expect, it } from 'vitest';
+import { readPeerCredentials } from '../../../src/broker/core/authentication/peer-credentials.ts';
+import { readSaslConfig } from '../../../src/broker/core/authentication/sasl-config.ts';
+import { newAuthorizer } from '../../../src/broker/core/metadata/authorizer.ts';
+import { listedTopics } from '../../../src/start/container/wurstmeister-variables.ts';
+import { configOf, translate } from './fake-container.ts';
+
+describe('Bitnami', () => {
+  const sasl = {
+    KAFKA_CFG_NODE_ID: '0',
+    KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
+    KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+    KAFKA_CFG_LISTENERS: 'CLIENT://:9092,INTERNAL://:9094,CONTROLLER://:9093',
+    KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP:
+      'CLIENT:SASL_PLAINTEXT,INTERNAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    KAFKA_CFG_INTER_BROKER_LISTENER_NAME: 'INTERNAL',
+    KAFKA_CLIENT_LISTENER_NAME: 'CLIENT',
+    KAFKA_CLIENT_USERS: 'shop,billing',
+    KAFKA_CLIENT_PASSWORDS: 'first,se"c\\ond',
+  };
+
+  it.each(['', 'PLAIN', 'SCRAM-SHA-512'])(
+    'KAFKA_CLIENT_USERS are the only users with the mechanisms "%s"',
+    (mechanisms) => {
+      const config = configOf({ ...sasl, KAFKA_CFG_SASL_ENABLED_MECHANISMS: mechanisms });
+      const { plainPasswords } = readSaslConfig(config, 'CLIENT');
+      expect(Object.fromEntries(plainPasswords)).toEqual({ shop: 'first', billing: 'se"c\\ond' });
+      expect(config.unknownKeys).toEqual([]);
+    },
+  );
+
+  it('brokers and controllers authenticate as their own users', () => {
+    const config = configOf({
+      ...sasl,
+      KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'SCRAM-SHA-256',
+      KAFKA_INTER_BROKER_USER: 'broker',
+      KAFKA_INTER_BROKER_PASSWORD: 'a,b',
+      KAFKA_CONTROLLER_USER: 'controller',
+      KAFKA_CONTROLLER_PASSWORD: 'c',
+    });
+    expect(readPeerCredentials(config, 'broker')).toMatchObject({
+      mechanism: 'SCRAM-SHA-256',
+      username: 'broker',
+      password: 'a,b',
+    });
+    expect(readPeerCredentials(config, 'controller')).toMatchObject({ username: 'controller' });
+    expect([...readSaslConfig(config, 'CONTROLLER').plainPasswords.keys()]).toEqual(['controller']);
+  });
+
+  it('a user without a password fails startup', () => {
+    expect(() => configOf({ ...sasl, KAFKA_CLIENT_PASSWORDS: 'first' })).toThrow(
+      'expected 2, found 1',
+    );
+  });
+
+  it('users without a SASL listener cause a warning', () => {
+    expect(translate({ KAFKA_CLIENT_USERS: 'shop' }).warnings).toMatch(
+      /^KAFKA_CLIENT_USERS: ignored/,
+    );
+  });
+
+  it("a server.properties at Bitnami's path causes a warning", () => {
+    const files = { '/bitnami/kafka/config/server.properties': '' };
+    expect(translate({}, files).warnings).toContain('server.properties is not read');
+  });
+});
+
+it.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'])(
+  '%s selects the standard authorizer',
+  (name) => {
+    expect(newAuthorizer(configOf({ KAFKA_AUTHORIZER_CLASS_NAME: name }))).not.toBeNull();
+  },
+);
+
+describe('wurstmeister', () => {
+  const run = (command: string): string => `${command.replace(/^echo |^false/, '')}\n`;
+
+  it.each([
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'kafka' }, 9092, 'kafka:9092'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'a', KAFKA_ADVERTISED_PORT: '9093' }, 9092, 'a:9093'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'a', KAFKA_PORT: '9095' }, 9095, 'a:9095'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'a', KAFKA_LISTENERS: 'PLAINTEXT://:9096' }, 9096, 'a:9096'],
+    [
+      { KAFKA_ADVERTISED_HOST_NAME: 'a', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://b:9097' },
+      9097,
+      'b:9097',
+    ],
+    [{ HOSTNAME_COMMAND: 'echo c' }, 9092, 'c:9092'],
+    [{ HOSTNAME_COMMAND: 'false' }, 9092, 'localhost:9092'],
+    [
+      {
+        HOSTNAME_COMMAND: 'echo c',
+        PORT_COMMAND: 'echo 9098',
+        KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://_{HOSTNAME_COMMAND}:_{PORT_COMMAND}',
+      },
+      9098,
+      'c:9098',
+    ],
+  ])('a broker with %j listens on port %i and advertises %s', (variables, port, advertised) => {
+    const config = configOf(variables, {}, { run });
+    expect(config.listeners).toMatchObject([{ port }]);
+    expect(config.advertisedListeners.map((it) => `${it.host}:${it.port}`)).toEqual([advertised]);
+    expect(config.unknownKeys).toEqual([]);
+  });
+
+  it('commands supply the id and the rack, unless a variable does', () => {
+    const commands = { BROKER_ID_COMMAND: 'echo 7', RACK_COMMAND: 'echo west' };
+    const config = configOf(commands, {}, { run });
+    expect([config.nodeId, config.text('broker.rack')]).toEqual([7, 'west']);
+    expect(configOf({ ...commands, KAFKA_BROKER_ID: '3' }, {}, { run }).nodeId).toBe(3);
+  });
+
+  it('a broker that relied on the Docker socket for its port is told to set the port', () => {
+    const machine = { volumes: ['/var/run/docker.sock'] };
+    const variables = { KAFKA_ADVERTISED_HOST_NAME: 'a' };
+    expect(translate(variables, {}, machine).warnings).toContain('set KAFKA_ADVERTISED_PORT');
+    expect(translate({ ...variables, KAFKA_ADVERTISED_PORT: '1' }, {}, machine).warnings).toBe('');
+  });
+
+  it('a command without output is reported', () => {
+    const command = { HOSTNAME_COMMAND: 'false' };
+    expect(translate(command, {}, { run }).warnings).toContain('HOSTNAME_COMMAND is ignored');
+    const variables = { ...command, KAFKA_ADVERTISED_LISTENERS: 'A://_{HOSTNAME_COMMAND}:1' };
+    expect(() => configOf(variables, {}, { run })).toThrow('HOSTNAME_COMMAND printed nothing');
+  });
+
+  it('KAFKA_CREATE_TOPICS is parsed, and an invalid entry is reported', () => {
+    const warnings: string[] = [];
+    const variables = { KAFKA_CREATE_TOPICS: '"events:4:1, users:1:1:compact,bare,bad:x,"' };
+    expect(listedTopics(variables, (it) => warnings.push(it))).toEqual([
+      { name: 'events', partitions: 4, replicas: 1 },
+      { name: 'users', partitions: 1, replicas: 1, cleanupPolicy: 'compact' },
+      { name: 'bare' },
+    ]);
+    expect(warnings).toEqual([expect.stringContaining('"bad:x" is ignored')]);
+    expect(configOf(variables).unknownKeys).toEqual([]);
+  });
+
+  it('KAFKA_CREATE_TOPICS may have one topic on each line', () => {
+    const variables = {
+      KAFKA_CREATE_TOPICS: 'a:1:1:compact,delete\nb:2:1\n',
+      KAFKA_CREATE_TOPICS_SEPARATOR: "$'\\n'",
+    };
+    expect(listedTopics(variables, () => {})).toMatchObject([
+      { cleanupPolicy: 'compact,delete' },
+      { name: 'b' },
+    ]);
+  });
+});
+
+it('a client listener that is bound to localhost causes a warning', () => {
+  const { warnings } = translate({
+    KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,OUT://localhost:9092',
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,OUT:PLAINTEXT',
+  });
+  expect(warnings).toBe(
+    'a published port cannot reach the listener OUT://localhost:9092: use OUT://0.0.0.0:9092 in KAFKA_LISTENERS',
+  );
+});

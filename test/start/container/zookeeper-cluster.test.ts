@@ -1,0 +1,138 @@
+import { describe, expect, it } from 'vitest';
+import { checkAccessConfig } from '../../../src/broker/security/authentication/check-access-config.ts';
+import { zookeeperPorts } from '../../../src/start/container/placeholder-ports.ts';
+import { configOf, translate, type Variables } from './fake-container.ts';
+
+const REPLICATED = { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' };
+const DATA = '/var/lib/kafka/data';
+/** The files of a broker that has run as a cluster of its own. */
+const singleNode = (clusterId: string): Variables => ({
+  [`${DATA}/meta.properties`]: `cluster.id=${clusterId}`,
+  [`${DATA}/__cluster_metadata-0/quorum-state`]: '{"leaderId":2,"data_version":1}',
+});
+
+function broker(id: number, host: string, more: Variables = {}): Variables {
+  return {
+    KAFKA_BROKER_ID: String(id),
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_ZOOKEEPER_SESSION_TIMEOUT_MS: '6000',
+    KAFKA_LISTENERS: 'OUT://:9092,IN://:29092',
+    KAFKA_ADVERTISED_LISTENERS: `OUT://localhost:9092,IN://${host}:29092`,
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:PLAINTEXT,IN:PLAINTEXT',
+    KAFKA_INTER_BROKER_LISTENER_NAME: 'IN',
+    ...more,
+  };
+}
+
+/** Returns the variables in the lines that a message asks the user to add. */
+function printedLines(message: string): Variables {
+  return Object.fromEntries(
+    [...message.matchAll(/^ {2}(\w+): (\S+)/gm)].map(([, name, value]) => [name, value]),
+  );
+}
+
+describe('brokers with numbered names and a replicated offsets topic', () => {
+  it.each([
+    ['kafka-#', 'kafka-1 kafka-2 kafka-3'],
+    ['broker0#.example', 'broker01.example broker02.example broker03.example'],
+  ])(
+    'ZooKeeper-style brokers named %s agree on one quorum and one cluster id',
+    (pattern, hosts) => {
+      const nodes = [1, 2, 3, 4].map((id) =>
+        configOf(broker(id, pattern.replace('#', `${id}`), REPLICATED)),
+      );
+      for (const node of nodes) {
+        expect(node.quorumVoters.map(({ host }) => host)).toEqual(hosts.split(' '));
+        expect(node.quorumVoters).toEqual(nodes[0]!.quorumVoters);
+        expect(node.text('odradek.cluster.id')).toBe('5L6g3nShT-eMCtK--X86sw');
+        expect(node.unknownKeys).toEqual([]);
+      }
+      const ports = nodes.map((it) => it.controllerListeners[0]?.port);
+      expect(ports).toEqual([...nodes[0]!.quorumVoters.map(({ port }) => port), undefined]);
+    },
+  );
+
+  it('a ZooKeeper-style broker finds its quorum again after a restart', () => {
+    const files = { [`${DATA}/meta.properties`]: 'cluster.id=5L6g3nShT-eMCtK--X86sw' };
+    expect(configOf(broker(2, 'kafka2', REPLICATED), files).quorumVoters).toHaveLength(3);
+  });
+
+  it.each([
+    [1, 'kafka'],
+    [1, '10.0.0.1'],
+    [0, 'kafka0'],
+  ])(
+    'broker %i at %s cannot derive the others, and is refused with the line to add',
+    (id, host) => {
+      expect(() => configOf(broker(id, host, REPLICATED))).toThrow(
+        new RegExp(
+          `needs several brokers.*zookeeper.connect[^]*\\n  KAFKA_CONTROLLER_QUORUM_VOTERS: ${id}@`,
+        ),
+      );
+    },
+  );
+
+  it.each([{}, { CLUSTER_ID: 'own' }])(
+    'a broker with the data of a single node keeps it, and warns: %j',
+    (id) => {
+      const { config, warnings } = translate(
+        broker(2, 'kafka2', { ...REPLICATED, ...id }),
+        singleNode('own'),
+      );
+      expect(config.isStandalone).toBe(true);
+      expect(warnings).toContain('a cluster of its own');
+    },
+  );
+});
+
+describe('brokers whose settings do not prove that there are others', () => {
+  it('a single ZooKeeper-style broker starts, even with an id above 1 and a replicated default', () => {
+    const { config } = translate(broker(2, 'kafka2', { KAFKA_DEFAULT_REPLICATION_FACTOR: '3' }));
+    expect(config.isStandalone).toBe(true);
+    expect(config.unknownKeys).toEqual([]);
+  });
+
+  it('every broker prints the same line, which makes one cluster of them', () => {
+    const all = [1, 2, 3].map((id) => broker(id, `kafka${id}`));
+    const [line, ...others] = all.map((it) => printedLines(translate(it).warnings));
+    expect(others).toEqual([line, line]);
+    for (const variables of all) {
+      const { config, warnings } = translate({ ...variables, ...line });
+      expect(config.quorumVoters.map(({ id }) => id)).toEqual([1, 2, 3]);
+      expect(config.isController).toBe(true);
+      expect(warnings).toBe('');
+    }
+  });
+
+  it('a broker without an id is told to set one', () => {
+    const { warnings } = translate({ KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', KAFKA_BROKER_ID: '-1' });
+    expect(printedLines(warnings)).toHaveProperty('KAFKA_BROKER_ID');
+  });
+
+  it('the voters are refused on the data of a single node, which would stay a cluster of its own', () => {
+    const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:19201,2@b:19202' };
+    expect(() => configOf(broker(2, 'b', voters), singleNode('own'))).toThrow(
+      'holds a single-node cluster',
+    );
+  });
+});
+
+it('the added controller listener requires the credentials of the inter-broker listener', () => {
+  const config = configOf(
+    broker(1, 'kafka1', {
+      ...REPLICATED,
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:PLAINTEXT,IN:SASL_PLAINTEXT',
+      KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN',
+      KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN',
+      KAFKA_LISTENER_NAME_IN_PLAIN_SASL_JAAS_CONFIG:
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+    }),
+  );
+  expect(config.peerProtocol('controller')).toBe('SASL_PLAINTEXT');
+  expect(() => checkAccessConfig(config)).not.toThrow();
+});
+
+it("the ports of a ZooKeeper ensemble on the host's network stay free", () => {
+  expect(zookeeperPorts('localhost:2181')).toMatchObject([{ port: 2181 }]);
+  expect(zookeeperPorts('localhost:22181,localhost:32181')).toEqual([]);
+});
