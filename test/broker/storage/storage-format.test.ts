@@ -298,7 +298,7 @@ describe('readBootstrapRecords', () => {
     disk.makeDirectory('/d1');
     expect(readBootstrapRecords(disk, '/d1')).toEqual(bootstrapRecords());
     put(disk, '/d1/bootstrap.checkpoint', fixture('bootstrap.checkpoint'));
-    expect(readBootstrapRecords(disk, '/d1')).toEqual(bootstrapRecords());
+    expect(readBootstrapRecords(disk, '/d1')).toEqual(bootstrapRecords(30));
     put(disk, '/d1/bootstrap.checkpoint', fixture('bootstrap.checkpoint').subarray(0, 200));
     expect(() => readBootstrapRecords(disk, '/d1')).toThrow('/d1/bootstrap.checkpoint is damaged');
   });

@@ -98,7 +98,7 @@ describe('CreateTopics', () => {
     });
     expect(created).toMatchObject({ errorCode: 0, numPartitions: 2, replicationFactor: 1 });
     expect(created?.topicId).toBe(controller.image.topicsByName.get('t')?.topicId);
-    expect(created?.configs).toHaveLength(33);
+    expect(created?.configs).toHaveLength(37);
     const byName = new Map(created?.configs.map((it) => [it.name, it]));
     expect(byName.get('retention.ms')).toMatchObject({ value: '1000', configSource: 1 });
     // With ELR, the controller has made it a cluster-wide dynamic config.

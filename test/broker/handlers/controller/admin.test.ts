@@ -60,7 +60,7 @@ describe('configs', () => {
     });
     expect(sim.broker.partitions.find('t', 0)?.config.retentionMs).toBe(777);
     sim.restart('process');
-    expect(describeAll(sim, TOPIC, 't', []).configs).toHaveLength(33);
+    expect(describeAll(sim, TOPIC, 't', []).configs).toHaveLength(37);
     expect(sim.broker.config.long('log.retention.ms')).toBe(5000);
   });
 
