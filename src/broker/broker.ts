@@ -135,6 +135,10 @@ export class Broker extends Parts implements TransportEvents {
     return this.connections.onDrained(connectionId);
   }
 
+  isAwaitingRequest(connectionId: number, isProduce: boolean): boolean {
+    return this.connections.isAwaitingRequest(connectionId, isProduce);
+  }
+
   /**
    * Closes `excessCount` connections to bring the connection count down to `max.connections`. `ConnectionAdmission`
    * chooses them.

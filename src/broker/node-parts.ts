@@ -31,6 +31,7 @@ import type { AuditPort } from './node/audit-port.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
 import { IneffectiveConfigs } from './node/ineffective-configs.ts';
 import { InternalTickets } from './node/internal-tickets.ts';
+import { MemorySpace } from './node/memory-space.ts';
 import { NodeFindings } from './node/node-findings.ts';
 import type { NodeView } from './node/node-view.ts';
 import { ResponseQueue } from './node/response-queue.ts';
@@ -142,6 +143,7 @@ export class NodeParts implements NodeView {
   readonly storage: Storage;
   readonly logs: LogManager;
   readonly budget: TickBudget;
+  readonly memorySpace: MemorySpace | null;
   /** Sends requests to other nodes. */
   readonly peers: Peers<PeerTag>;
   readonly metadata: MetadataLoader;
@@ -183,13 +185,13 @@ export class NodeParts implements NodeView {
     this.tickets = new InternalTickets(this.answers);
     this.connections = new Connections(transport, queueLimits(config), nowMs, sendfileOf(options));
     const { answers, tickets, connections, refusals } = this;
-    const memory = frameMemory(answers, connections);
-    const node = openNode(disk, config, prng, logger, nowMs, wallMs, memory);
+    const node = openNode(disk, config, prng, logger, nowMs, wallMs, frameMemory(this));
     this.storage = node.storage;
     this.logs = node.logs;
     this.budget = node.logs.store.budget;
     if (!disk.replaysWithoutSlices)
       this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
+    this.memorySpace = disk.space ? new MemorySpace(disk.space, node.logs, refusals) : null;
     const peerLogins = new PeerAuthenticator(this, options.secrets, options.peerLoginWorker);
     this.peers = new Peers(transport, `odradek-${config.nodeId}`, peerLogins, logger);
     this.access = new Access(newAuthorizer(config), this, logger);
@@ -257,11 +259,11 @@ export class NodeParts implements NodeView {
 }
 
 /** Fault injection delays and cuts responses, for which it needs their bytes. */
-function sendfileOf({ config, transport, faultPort = null }: BrokerOptions): Sendfile | undefined {
-  return config.boolean('odradek.sendfile') && faultPort === null ? transport.sendfile : undefined;
+function sendfileOf({ transport, faultPort = null }: BrokerOptions): Sendfile | undefined {
+  return faultPort === null ? transport.sendfile : undefined;
 }
 
-function frameMemory(answers: ResponseQueue, connections: Connections): FrameMemory {
+function frameMemory({ answers, connections }: NodeParts): FrameMemory {
   return {
     // While any response is queued in `answers`, treat all memory as in use, since that response may reference it.
     isHeld: (memory) => !answers.isEmpty || connections.holds(memory),

@@ -8,6 +8,7 @@ import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
+import { memoryLimits } from './connections/memory-limits.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { RaftOptions } from './core/raft/raft-command.ts';
 import { DEFAULT_KRAFT_VERSIONS, type VoterEndpoint } from './core/raft/voters/voter-set.ts';
@@ -204,6 +205,7 @@ function openLogs(
     prng,
     ...memory,
     tailBytesMax: config.long('odradek.tail.bytes'),
+    coldReadBytesMax: memoryLimits(config).coldReadBytes,
     producerIdExpirationMs: config.int('producer.id.expiration.ms'),
     producerIdExpirationCheckIntervalMs: config.int('producer.id.expiration.check.interval.ms'),
     retentionCheckIntervalMs: config.long('log.retention.check.interval.ms'),

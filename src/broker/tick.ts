@@ -51,6 +51,7 @@ export function tickBroker(broker: Parts, nowMs: number, wallMs: number): number
   const hasCompletions = takeCompletions(broker);
   broker.quotas.onDeadlines(nowMs);
   broker.admission.advance(nowMs);
+  wakeStarvedFetches(broker);
   takeFrames(broker);
   runDeadlines(broker, hasCompletions);
   const repliedBytesMax = broker.connections.repliedBytes + REPLY_BYTES_PER_TICK_MAX;
@@ -182,6 +183,17 @@ function noteFailedDirectories(broker: Parts): void {
   }
 }
 
+function hasMemoryForStarved({ waiting, sharePartitions, connections }: Parts): boolean {
+  const hasStarved = waiting.hasStarved || sharePartitions.waiting.hasStarved;
+  return hasStarved && !connections.isMemoryExhausted();
+}
+
+function wakeStarvedFetches(broker: Parts): void {
+  if (!hasMemoryForStarved(broker)) return;
+  broker.waiting.wakeStarved();
+  broker.sharePartitions.waiting.wakeStarved();
+}
+
 function servesClients(broker: Parts): boolean {
   return broker.isReady && broker.takesRequests && broker.tier?.holdsRequests !== true;
 }
@@ -244,6 +256,7 @@ function takeFramesOf(
  */
 function runDeadlines(broker: Parts, hasCompletions: boolean): void {
   const { nowMs, wallMs } = broker;
+  broker.memorySpace?.advance(nowMs, wallMs);
   if (broker.logs.nextDeadlineMs() <= nowMs) broker.logs.advance(nowMs, wallMs);
   if (broker.quorum.nextDeadlineMs(broker.image) <= nowMs) {
     broker.quorum.runDeadlines(broker.image);
@@ -339,8 +352,10 @@ function nextDeadlineMs(broker: Parts): number {
   if (broker.connections.hasTakeableFrames(!servesClients(broker))) return nowMs;
   if (broker.peers.hasOutcomes || broker.waiting.hasWoken || broker.replicas.isOpening)
     return nowMs;
+  if (hasMemoryForStarved(broker)) return nowMs;
   let deadlineMs = Math.min(
     broker.logs.nextDeadlineMs(),
+    broker.memorySpace?.nextDeadlineMs ?? Infinity,
     broker.quorum.nextDeadlineMs(broker.image),
     broker.controller.nextDeadlineMs(),
     broker.peers.nextDeadlineMs(),

@@ -4,7 +4,7 @@
  * show up as wrong responses.
  */
 import type { Broker } from '../../src/broker/broker.ts';
-import type { Transport } from '../../src/broker/connections/transport.ts';
+import type { Transport, TransportMemory } from '../../src/broker/connections/transport.ts';
 import type { Sendfile } from '../../src/broker/log/sendfile.ts';
 import { areInMemory, type Chunk } from '../../src/protocol/file-range.ts';
 import {
@@ -170,6 +170,7 @@ export class SimNet implements Transport {
   broker!: Broker;
   peers: SimPeers | null = null;
   sendfile: (Sendfile & { resolve(chunks: readonly Chunk[]): Buffer | null }) | undefined;
+  memory: TransportMemory | undefined;
   private lastOutgoingId = 0;
   readonly connections: Map<number, SimConnection> = new Map();
   /** Called with all bytes delivered to clients, for tracing. */

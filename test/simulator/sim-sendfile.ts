@@ -12,6 +12,9 @@ const DELAY_PROBABILITY = 0.7;
 
 export class SimSendfile implements Sendfile {
   readonly rangeBytesMin = 1;
+  readonly copiesRanges = true;
+  /** False simulates TLS connections. */
+  isZeroCopy = true;
   /** The total over all restarts of the broker. */
   sentBytes = 0;
   /** The probability that bytes are not in the page cache, or that this is unknown. */
@@ -29,7 +32,7 @@ export class SimSendfile implements Sendfile {
   }
 
   accepts(connectionId: number): boolean {
-    return this.net.connections.has(connectionId);
+    return this.isZeroCopy && this.net.connections.has(connectionId);
   }
 
   prepare(): boolean {

@@ -2,6 +2,7 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
+import { writeMemoryMetrics } from './memory-metrics.ts';
 
 const UTILIZATION_WINDOW_MS = 30_000;
 /** The unit in which Linux reports I/O in `getrusage`. */
@@ -38,6 +39,7 @@ export function writeRuntimeMetrics(text: MetricsText, view: ProcessView): void 
     zeroCopy,
     view.broker?.connections.sendfile?.sentBytes ?? 0,
   );
+  writeMemoryMetrics(text, view);
   writeKafkaEquivalents(text, view);
 }
 

@@ -8,6 +8,7 @@
 import { assert } from '../../base/assert.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { frameCapacity } from '../../protocol/buffer-size-classes.ts';
 import { areInMemory, type Chunk } from '../../protocol/file-range.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
@@ -15,12 +16,14 @@ import type { Sendfile } from '../log/sendfile.ts';
 import {
   Connection,
   isNextRequestAllowed,
+  isProduce,
   isProduceNext,
   isSensitiveResponse,
   type ReplySlot,
   trackBootstrap,
 } from './connection.ts';
 import { isClientRequest } from './internal-clients.ts';
+import { MemoryPressure, memoryLimits, SMALL_REQUEST_BYTES_MAX } from './memory-limits.ts';
 import { RejectedConnections } from './rejected-connections.ts';
 import type { ConnectionInfo, Transport } from './transport.ts';
 
@@ -28,17 +31,16 @@ export type QueueLimits = {
   /** `queued.max.requests`: the limit of requests in flight per connection. Further requests wait unparsed. */
   readonly requestsMax: number;
   /**
-   * `queued.max.request.bytes`: the limit for the total size of unparsed requests on all connections. While it is
-   * reached, every connection with a queued request is paused.
+   * The limit for the total size of unparsed requests on all connections. While it is reached, every connection with a
+   * queued request is paused. That bounds small requests, for which the transport reserves no memory.
    */
   readonly bytesMax: number;
 };
 
 export function queueLimits(config: KafkaConfig): QueueLimits {
-  const bytesMax = config.long('queued.max.request.bytes');
   return {
     requestsMax: config.int('queued.max.requests'),
-    bytesMax: bytesMax > 0 ? bytesMax : Infinity,
+    bytesMax: memoryLimits(config).produceBytes,
   };
 }
 
@@ -48,6 +50,8 @@ export function queueLimits(config: KafkaConfig): QueueLimits {
 const HELD_BYTES_MAX = 2 * 1024 * 1024;
 /** The per-connection limit for buffered bytes before the client has authenticated. It replaces `HELD_BYTES_MAX`. */
 const UNAUTHENTICATED_HELD_BYTES_MAX = 32 * 1024;
+/** The per-connection limit for unsent response bytes while the memory for responses is exhausted. */
+const EXHAUSTED_UNSENT_BYTES_MAX = 128 * 1024;
 const IDLE_CHECK_INTERVAL_MS = 1000;
 /** The size of the length prefix of a frame. */
 const LENGTH_BYTES = 4;
@@ -91,7 +95,9 @@ export class Connections {
   private oldestActiveAtMs: number;
   private readonly limits: QueueLimits;
   private queuedBytes = 0;
-  /** The connections that are paused because `queued.max.request.bytes` was reached. */
+  /** The part of `queuedBytes` that counts against the transport's memory budget. */
+  private queuedProduceBytes = 0;
+  /** The connections that are paused because `QueueLimits.bytesMax` was reached. */
   private readonly pausedForMemory: Set<Connection> = new Set();
 
   constructor(transport: Transport, limits: QueueLimits, nowMs: number, sendfile?: Sendfile) {
@@ -100,6 +106,8 @@ export class Connections {
     this.limits = limits;
     this.nextIdleCheckAtMs = nowMs;
     this.oldestActiveAtMs = nowMs;
+    // The transport may have served an earlier broker instance.
+    transport.memory?.onQueued(0);
   }
 
   get size(): number {
@@ -146,7 +154,7 @@ export class Connections {
     if (connection === undefined || connection.isClosing) return;
     connection.frames.push(frame);
     connection.framesSizeBytes += frame.length;
-    this.queuedBytes += frame.length;
+    this.countQueued(frame, 1);
     this.withFrames.add(connection);
     this.updatePause(connection);
   }
@@ -158,12 +166,33 @@ export class Connections {
     if (this.holdsProduce && isProduceNext(connection)) return false;
     // The client has disconnected, so its remaining requests need not wait for earlier responses: none will be sent.
     if (connection.isGone) return true;
-    return (
-      isNextRequestAllowed(connection) &&
-      connection.slots.size < this.limits.requestsMax &&
-      connection.repliesSizeBytes + this.transport.unsentBytes(connection.requester.connectionId) <
-        HELD_BYTES_MAX
-    );
+    if (!isNextRequestAllowed(connection) || connection.slots.size >= this.limits.requestsMax)
+      return false;
+    const unsentBytes =
+      connection.repliesSizeBytes + this.transport.unsentBytes(connection.requester.connectionId);
+    if (unsentBytes < EXHAUSTED_UNSENT_BYTES_MAX) return true;
+    return unsentBytes < HELD_BYTES_MAX && !this.isMemoryExhausted();
+  }
+
+  /** See `TransportEvents`. */
+  isAwaitingRequest(connectionId: number, isProduce: boolean): boolean {
+    const connection = this.byId.get(connectionId);
+    if (connection === undefined || (isProduce && this.holdsProduce)) return false;
+    const { frames, slots, throttledUntilMs, isHeld } = connection;
+    return frames.size === 0 && slots.size === 0 && throttledUntilMs === 0 && !isHeld;
+  }
+
+  memoryPressure(): MemoryPressure {
+    return this.transport.memory?.pressure() ?? MemoryPressure.none;
+  }
+
+  isMemoryExhausted(): boolean {
+    return this.memoryPressure() === MemoryPressure.exhausted;
+  }
+
+  /** Reports that a fetch waits for memory, which lets the transport close clients that do not read. */
+  onStarved(): void {
+    this.transport.memory?.onStarved();
   }
 
   /**
@@ -182,7 +211,8 @@ export class Connections {
     const frame = connection.frames.shift();
     assert(frame !== undefined);
     connection.framesSizeBytes -= frame.length;
-    this.leaveQueue(frame.length);
+    this.countQueued(frame, -1);
+    this.resumePausedForMemory();
     this.receivedBytes += LENGTH_BYTES + frame.length;
     if (connection.frames.size === 0) this.withFrames.delete(connection);
     this.updatePause(connection);
@@ -255,17 +285,22 @@ export class Connections {
     return this.slotByTicket.get(ticket);
   }
 
-  /**
-   * Returns whether the response to a request may contain file ranges. It must be next in its connection's order, because
-   * ranges cannot wait outside the transport (`LentFiles`).
-   */
+  /** Returns whether the response to a request may contain file ranges, and they would be sent without a copy. */
   acceptsRanges(ticket: number): boolean {
+    const slot = this.findNextSlot(ticket);
+    return slot !== undefined && this.sendfile?.accepts(slot.connectionId) === true;
+  }
+
+  /** Returns whether the response to a request may contain file ranges, even if the transport must copy them. */
+  acceptsCopiedRanges(ticket: number): boolean {
+    return this.findNextSlot(ticket) !== undefined && this.sendfile?.copiesRanges === true;
+  }
+
+  /** Ranges cannot wait outside the transport (`LentFiles`), so their response must be next in its connection's order. */
+  private findNextSlot(ticket: number): ReplySlot | undefined {
     const slot = this.slotByTicket.get(ticket);
-    if (this.sendfile === undefined || slot === undefined || slot.inner !== null) return false;
-    const { connectionId } = slot;
-    return (
-      this.byId.get(connectionId)?.slots.peek() === slot && this.sendfile.accepts(connectionId)
-    );
+    if (slot === undefined || slot.inner !== null) return undefined;
+    return this.byId.get(slot.connectionId)?.slots.peek() === slot ? slot : undefined;
   }
 
   /**
@@ -373,10 +408,7 @@ export class Connections {
    */
   close(connection: Connection): void {
     connection.isClosing = true;
-    connection.frames.clear();
-    this.leaveQueue(connection.framesSizeBytes);
-    connection.framesSizeBytes = 0;
-    this.withFrames.delete(connection);
+    this.dropFrames(connection);
     if (connection.isGone) this.remove(connection.requester.connectionId);
     else this.withReplies.add(connection);
   }
@@ -448,8 +480,7 @@ export class Connections {
     this.closed.push(connection);
     this.byId.delete(connectionId);
     this.pausedForMemory.delete(connection);
-    this.leaveQueue(connection.framesSizeBytes);
-    this.withFrames.delete(connection);
+    this.dropFrames(connection);
     this.abandonRequests(connection);
   }
 
@@ -463,8 +494,21 @@ export class Connections {
     }
   }
 
-  private leaveQueue(sizeBytes: number): void {
-    this.queuedBytes -= sizeBytes;
+  private dropFrames(connection: Connection): void {
+    while (connection.frames.size > 0) this.countQueued(connection.frames.shift()!, -1);
+    connection.framesSizeBytes = 0;
+    this.withFrames.delete(connection);
+    this.resumePausedForMemory();
+  }
+
+  private countQueued(frame: Buffer, change: 1 | -1): void {
+    this.queuedBytes += change * frame.length;
+    if (frame.length <= SMALL_REQUEST_BYTES_MAX || !isProduce(frame)) return;
+    this.queuedProduceBytes += change * frameCapacity(frame.length);
+    this.transport.memory?.onQueued(this.queuedProduceBytes);
+  }
+
+  private resumePausedForMemory(): void {
     if (this.pausedForMemory.size === 0 || this.queuedBytes >= this.limits.bytesMax) return;
     const waiting = [...this.pausedForMemory];
     this.pausedForMemory.clear();

@@ -5,12 +5,37 @@
  */
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import type { Sendfile } from '../log/sendfile.ts';
+import type { MemoryPressure } from './memory-limits.ts';
+
+export type MemoryUsage = {
+  readonly requestBytes: number;
+  readonly requestBytesMax: number;
+  readonly responseBytes: number;
+  readonly responseBytesMax: number;
+  /** The number of connections whose request waits for memory. */
+  readonly waitingCount: number;
+  readonly evictedCount: number;
+};
+
+/** The broker's side of the memory budget for requests and responses. */
+export interface TransportMemory {
+  /** For metrics only, because a recording does not have it. */
+  readonly usage: MemoryUsage;
+  /** A tick follows when the pressure stops being `exhausted`. */
+  pressure(): MemoryPressure;
+  /** Reports that a fetch waits because the memory is exhausted. */
+  onStarved(): void;
+  /** Reports the total size of the large Produce requests that the broker has received but not yet handled. */
+  onQueued(sizeBytes: number): void;
+}
 
 export interface Transport {
   /** If true, callers of `send` must flag data that contains secrets, so that a recording can omit it. */
   readonly hidesSecrets?: boolean;
   /** Absent if the transport needs every response in memory, as a recording does. */
   readonly sendfile?: Sendfile | undefined;
+  /** Absent if the transport does not limit its memory. */
+  readonly memory?: TransportMemory | undefined;
   /**
    * Opens a connection to another node and returns its id, which is negative. Data that is sent before the connection
    * is established is queued. If connecting fails or times out, `onClosed` follows; `onConnected` is never called.
@@ -72,4 +97,6 @@ export interface TransportEvents {
    * which case the host must run a tick.
    */
   onDrained(connectionId: number): boolean;
+  /** Returns whether the connection's next request would be handled at once. It changes nothing and calls no port. */
+  isAwaitingRequest(connectionId: number, isProduce: boolean): boolean;
 }

@@ -38,7 +38,18 @@ export type FileInfo = {
   readonly modifiedAtMs: number;
 };
 
+/** The space of a disk that keeps its files in memory. */
+export interface DiskSpace {
+  /** The size above which the broker rejects the records of producers. The disk itself rejects nothing. */
+  readonly limitBytes: number;
+  /** For metrics only, because a recording does not have it. */
+  readonly usedBytes: number;
+  /** Returns `usedBytes`. */
+  measure(): number;
+}
+
 export interface Disk {
+  readonly space?: DiskSpace | undefined;
   /** Maximum number of open files: about half of the process's descriptor limit, leaving the rest for sockets. */
   readonly openFilesMax: number;
   /**

@@ -41,7 +41,7 @@ import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { findTransactionObstacle, type Obstacle } from './reading/committed-read.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
-import { type RangeRead, readRange } from './reading/range-read.ts';
+import { type RangePurpose, type RangeRead, readRange } from './reading/range-read.ts';
 import {
   type FoundOffset,
   findOffsetByTimestamp,
@@ -112,7 +112,7 @@ export class Log extends LogState {
   /**
    * Assigns offsets and the leader epoch to the batches, in place, and queues them for writing. Sequence checks run
    * first, so a rejected or duplicate append changes nothing. `transactionVersion` comes from WriteTxnMarkers and
-   * applies only to marker batches.
+   * applies only to marker batches. Without `hasRoom`, only a duplicate succeeds.
    */
   appendAsLeader(
     batches: Buffer,
@@ -120,6 +120,7 @@ export class Log extends LogState {
     wallMs: number,
     origin: AppendOrigin = 'client',
     transactionVersion = 0,
+    hasRoom = true,
   ): LogAppendInfo {
     const info = this.newAppendInfo(batches.length);
     if (this.isOffline) return refuse(info, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -151,6 +152,8 @@ export class Log extends LogState {
     if (batches.length > this.config.segmentBytes) {
       return refuse(info, ErrorCode.RECORD_LIST_TOO_LARGE);
     }
+    // Clients do not retry this error, and it carries a message. After KAFKA_STORAGE_ERROR they would only time out.
+    if (!hasRoom) return refuse(info, ErrorCode.POLICY_VIOLATION);
     if (!this.makeRoom(info, wallMs)) return info;
     let offset = this.logEndOffset;
     for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
@@ -238,8 +241,9 @@ export class Log extends LogState {
     sizeBytesMax: number,
     endOffset: number,
     atLeastOne: boolean,
+    purpose: RangePurpose = 'copies',
   ): RangeRead | null {
-    return readRange(this, offset, sizeBytesMax, endOffset, atLeastOne);
+    return readRange(this, offset, sizeBytesMax, endOffset, atLeastOne, purpose);
   }
 
   findOffsetByTimestamp(timestamp: number): FoundOffset | null {

@@ -9,7 +9,9 @@ export interface Sendfile {
   readonly rangeBytesMin: number;
   /** The bytes sent without a copy since startup. */
   readonly sentBytes: number;
-  /** Returns whether the connection can be sent file ranges. A TLS connection cannot. */
+  /** Whether every connection can be sent ranges, if necessary by copying them piece by piece. That saves only memory. */
+  readonly copiesRanges: boolean;
+  /** Returns whether the connection can be sent file ranges without a copy. A TLS connection cannot. */
   accepts(connectionId: number): boolean;
   /** Reports that about `sizeBytes` could be sent as a range, and returns whether the system call is available. */
   prepare(sizeBytes: number): boolean;

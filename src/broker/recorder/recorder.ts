@@ -38,6 +38,8 @@ export type RecordedStart = DiskTraits & {
   readonly absoluteLogDirs?: BrokerOptions['absoluteLogDirs'];
   readonly logLevel: string | null;
   readonly hasFaultPort: boolean;
+  /** Whether the transport had a memory budget. Undefined in recordings of older releases. */
+  readonly hasMemoryBudget?: boolean;
   /** Undefined in recordings of older releases, which redacted only passwords. */
   readonly hidesSecrets?: true;
 };
@@ -197,6 +199,8 @@ export class Recorder {
       hasRecoveryCheckpoints: true,
       hasChecksums: true,
       hasSlices: true,
+      spaceLimitBytes: disk.space?.limitBytes,
+      hasMemoryBudget: options.transport.memory !== undefined,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),
       ),

@@ -5,7 +5,8 @@
 import { areBytesEqual } from '../../base/hash.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
-import type { Transport } from '../../broker/connections/transport.ts';
+import { MemoryPressure } from '../../broker/connections/memory-limits.ts';
+import type { Transport, TransportMemory } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import { KafkaConfig } from '../core/config/kafka-config.ts';
 import { MemoryDisk } from '../runtime/disk/memory-disk.ts';
@@ -30,6 +31,21 @@ const SILENT_FAULTS: FaultPort = {
   nextDeadlineMs: () => Infinity,
 };
 
+/** A memory budget that does nothing, because a replay reads the pressure from the recording. */
+const IDLE_MEMORY: TransportMemory = {
+  usage: {
+    requestBytes: 0,
+    requestBytesMax: 0,
+    responseBytes: 0,
+    responseBytesMax: 0,
+    waitingCount: 0,
+    evictedCount: 0,
+  },
+  pressure: () => MemoryPressure.none,
+  onStarved: () => {},
+  onQueued: () => {},
+};
+
 export function replayedOptions(
   tape: Tape,
   start: RecordedStart,
@@ -41,7 +57,7 @@ export function replayedOptions(
   const options: BrokerOptions = {
     config: new KafkaConfig(properties, hostName),
     disk: new MemoryDisk(),
-    transport: newTransport(watcher),
+    transport: newTransport(watcher, start),
     prng: new Prng(seed),
     secrets: {
       randomBytes: (sizeBytes) => Buffer.alloc(sizeBytes),
@@ -67,8 +83,9 @@ export function replayedOptions(
 }
 
 /** Creates the `Transport` of a replay. It does no I/O: it passes sent bytes to `onSent` and never has unsent data. */
-function newTransport({ onSent }: ReplayWatcher): Transport {
+function newTransport({ onSent }: ReplayWatcher, start: RecordedStart): Transport {
   return {
+    memory: start.hasMemoryBudget === true ? IDLE_MEMORY : undefined,
     connect: () => 0,
     send: (connectionId, chunks) => onSent?.(connectionId, chunks),
     close: () => {},

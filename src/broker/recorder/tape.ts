@@ -89,6 +89,7 @@ export const PortResult = {
   faultHolds: 61,
   /** The findings of a test broker's audit, when a client asks for diagnostics. */
   auditFacts: 62,
+  memoryPressure: 63,
 } as const;
 
 /** Event codes for the broker's outputs, such as sending bytes or writing a file. A replay compares them. */

@@ -4,7 +4,7 @@
  * `WrittenFiles`, and writes are compared with the recording.
  */
 
-import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../log/disk.ts';
+import type { Disk, DiskCompletion, DiskSpace, FileHandle, FileInfo } from '../log/disk.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import {
   hasMetadataRecords,
@@ -48,12 +48,26 @@ export type DiskTraits = {
   readonly hasChecksums?: boolean;
   /** Missing in recordings of releases that had no budget for a tick. */
   readonly hasSlices?: boolean;
+  /** `DiskSpace.limitBytes`. Missing unless the data is in memory, and in recordings of releases without that limit. */
+  readonly spaceLimitBytes?: number | undefined;
 };
 
 const NO_COMPLETIONS: readonly DiskCompletion[] = [];
 
+function tapedSpace(tape: Tape, disk: Disk, limitBytes: number | undefined): DiskSpace | undefined {
+  if (limitBytes === undefined) return undefined;
+  return {
+    limitBytes,
+    get usedBytes(): number {
+      return disk.space?.usedBytes ?? 0;
+    },
+    measure: () => tape.number(PortResult.diskSpace, () => disk.space!.measure()),
+  };
+}
+
 export class TapedDisk implements Disk {
   readonly openFilesMax: number;
+  readonly space: DiskSpace | undefined;
   readonly replaysEarlierRelease: boolean;
   readonly replaysWithoutChecksums: boolean;
   readonly replaysWithoutSlices: boolean;
@@ -74,6 +88,7 @@ export class TapedDisk implements Disk {
     passwords: PasswordRedactor | null,
   ) {
     this.openFilesMax = traits.openFilesMax;
+    this.space = tapedSpace(tape, disk, traits.spaceLimitBytes);
     this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
     this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
     this.replaysWithoutChecksums = traits.hasChecksums !== true;

@@ -4,7 +4,8 @@
  */
 import { mapBuffers } from '../../base/map-buffers.ts';
 import { isSensitiveResponse, type ReplySlot } from '../../broker/connections/connection.ts';
-import type { Transport } from '../../broker/connections/transport.ts';
+import type { MemoryPressure } from '../../broker/connections/memory-limits.ts';
+import type { Transport, TransportMemory } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import type { SaslWork } from '../../protocol/sasl/sasl-work.ts';
@@ -81,8 +82,21 @@ function emptied(secret: Buffer): Buffer {
   return Buffer.alloc(secret.length);
 }
 
+function tapedMemory(tape: Tape, memory: TransportMemory): TransportMemory {
+  return {
+    get usage() {
+      return memory.usage;
+    },
+    pressure: () =>
+      tape.number(PortResult.memoryPressure, () => memory.pressure()) as MemoryPressure,
+    onStarved: () => memory.onStarved(),
+    onQueued: (sizeBytes) => memory.onQueued(sizeBytes),
+  };
+}
+
 class TapedTransport implements Transport {
   readonly hidesSecrets: boolean;
+  readonly memory: TransportMemory | undefined;
   private readonly tape: Tape;
   private readonly transport: Transport;
 
@@ -90,6 +104,7 @@ class TapedTransport implements Transport {
     this.tape = tape;
     this.transport = transport;
     this.hidesSecrets = hidesSecrets;
+    this.memory = transport.memory && tapedMemory(tape, transport.memory);
   }
 
   connect(host: string, port: number, role: PeerRole): number {

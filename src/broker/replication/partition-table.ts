@@ -67,10 +67,11 @@ export class PartitionTable {
   }
 
   /** Appends validated batches; the caller has checked that this broker leads the partition. */
-  append(partition: Partition, batches: Buffer, wallMs: number): LogAppendInfo {
+  append(partition: Partition, batches: Buffer, wallMs: number, hasRoom = true): LogAppendInfo {
     assert(partition.log !== null);
     assert(partition.leaderId === this.nodeId, 'only the leader assigns offsets');
-    const info = partition.log.appendAsLeader(batches, partition.leaderEpoch, wallMs);
+    const { log, leaderEpoch } = partition;
+    const info = log.appendAsLeader(batches, leaderEpoch, wallMs, 'client', 0, hasRoom);
     this.touch(partition);
     return info;
   }

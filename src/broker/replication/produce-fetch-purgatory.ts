@@ -32,6 +32,8 @@ export class ProduceFetchPurgatory {
   private readonly deadlines: DeadlineHeap<number> = new DeadlineHeap();
   private readonly deadlineByTicket: Map<number, Deadline<number>> = new Map();
   private readonly woken: Set<number> = new Set();
+  /** The fetches that wait for response memory, oldest first. */
+  private readonly starved: Set<number> = new Set();
   private readonly ticketsByRead: Map<number, number[]> = new Map();
   private readonly finished: ParkedProduce[] = [];
 
@@ -45,6 +47,10 @@ export class ProduceFetchPurgatory {
 
   get produceCount(): number {
     return this.produces.size;
+  }
+
+  get hasStarved(): boolean {
+    return this.starved.size > 0;
   }
 
   get hasWoken(): boolean {
@@ -80,6 +86,18 @@ export class ProduceFetchPurgatory {
     if (readIds.length > 0) return;
     for (const { partition } of plan.items) ticketsOf(partition, plan)?.add(ticket);
     this.scheduleDeadline(ticket, fetch.deadlineMs);
+  }
+
+  /** Makes a parked fetch wait for memory instead of new records, of which it has enough. */
+  awaitMemory(fetch: ParkedFetch): void {
+    fetch.missingBytes = Infinity;
+    this.starved.add(fetch.ticket);
+  }
+
+  /** Wakes the fetch that has waited longest for memory. Only one is woken, because it may exhaust the memory again. */
+  wakeStarved(): void {
+    const [ticket] = this.starved;
+    if (ticket !== undefined) this.woken.add(ticket);
   }
 
   /**
@@ -232,6 +250,7 @@ export class ProduceFetchPurgatory {
 
   private unpark(fetch: ParkedFetch): void {
     this.fetches.delete(fetch.ticket);
+    this.starved.delete(fetch.ticket);
     this.cancelDeadline(fetch.ticket);
     const { plan } = fetch;
     for (const { partition } of plan.items) ticketsOf(partition, plan)?.delete(fetch.ticket);

@@ -40,6 +40,7 @@ import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
 import { logDirError } from './log-dir-error.ts';
+import { memoryDiskLimit } from './memory/memory-disk-limit.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
 import { SocketEventRelay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
@@ -154,7 +155,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.options = options;
     this.recorder = null;
     this.turn = null;
-    this.server = newServer(options.config, options.logger, this.unref);
+    this.server = newServer(options.config, options.logger, this.unref, () => this.disk);
     this.tls = new NodeTls(options.logger, this.server);
     this.client = newClient(options.config, options.logger, this.unref);
     const wake = (): void => this.loop?.wake();
@@ -167,7 +168,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.leavesNothing = isDiskOwn && options.config.isAlone;
     if (isInMemory) {
       this.disk = options.memoryDisk ?? new MemoryDisk();
-      this.disk.handOver(wake);
+      this.disk.handOver(wake, memoryDiskLimit(options.config));
       this.disk.faults = options.diskFaults ?? null;
     } else {
       this.fileDisk = new FileDisk(wake);
@@ -502,7 +503,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   private async abandonDisk(): Promise<void> {
-    this.server.sendfile?.revokeQueued();
+    this.server.sendfile.revokeQueued();
     if (this.fileDisk !== null) await this.fileDisk.abandon();
     this.locks?.release();
   }

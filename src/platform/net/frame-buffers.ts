@@ -12,11 +12,13 @@ const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 
 export class FrameBuffers {
   private readonly keptBySize: readonly Buffer[][];
+  private readonly keptBytesMax: number;
   private keptBytes: number;
   /** The buffers that this pool allocated. Any other buffer may contain more than one frame and must not be pooled. */
   private readonly made: WeakSet<ArrayBufferLike>;
 
-  constructor() {
+  constructor(keptBytesMax: number = KEPT_BYTES_MAX) {
+    this.keptBytesMax = keptBytesMax;
     this.keptBySize = BUFFER_SIZE_CLASSES_BYTES.map(() => []);
     this.keptBytes = 0;
     this.made = new WeakSet();
@@ -53,11 +55,11 @@ export class FrameBuffers {
     // Make room by dropping idle buffers of other size classes.
     for (
       let i = 0;
-      i < BUFFER_SIZE_CLASSES_BYTES.length && this.keptBytes + sizeBytes > KEPT_BYTES_MAX;
+      i < BUFFER_SIZE_CLASSES_BYTES.length && this.keptBytes + sizeBytes > this.keptBytesMax;
     ) {
       if (i === index || this.drop(i) === undefined) i++;
     }
-    if (this.keptBytes + sizeBytes > KEPT_BYTES_MAX) return;
+    if (this.keptBytes + sizeBytes > this.keptBytesMax) return;
     this.keptBytes += sizeBytes;
     this.keptBySize[index]!.push(Buffer.from(buffer));
   }

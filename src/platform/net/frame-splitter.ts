@@ -10,6 +10,7 @@
 import type { FrameBuffers } from './frame-buffers.ts';
 
 const LENGTH_BYTES = 4;
+const API_KEY_BYTES = 2;
 const FIRST_ASSEMBLY_BYTES = 64 * 1024;
 const PRE_AUTH_ASSEMBLY_BYTES = 4 * 1024;
 /** The buffer for a partly received frame grows to at most this multiple of the bytes received so far. */
@@ -66,6 +67,17 @@ function otherProtocol(frameBytes: number): string | null {
   return /^[A-Z]{3}[A-Z ]$/.test(word.toString('latin1')) ? 'HTTP' : null;
 }
 
+/** Decides when large frames may be received. */
+export interface FrameGate {
+  /** The size up to which a frame needs no permission. */
+  readonly freeBytesMax: number;
+  /**
+   * Returns whether a frame, whose first two bytes are `apiKey`, may be received now. Otherwise the caller of `push` must
+   * stop reading, and call `admit` later.
+   */
+  reserve(frameBytes: number, apiKey: number): boolean;
+}
+
 export class FrameSplitter {
   private frameBytesMax: number;
   /**
@@ -85,12 +97,19 @@ export class FrameSplitter {
   private assembledBytes = 0;
   private readonly buffers: FrameBuffers | null;
   private isTargetShared = true;
+  private readonly gate: FrameGate | null;
+  /** What the current frame still needs from `gate`. */
+  private permission: 'none' | 'unasked' | 'awaited' = 'none';
+  /** The bytes that have arrived since the length prefix of a frame without permission. */
+  private held: Buffer | null = null;
 
   constructor(
     frameBytesMax: number,
     onFrame: (frame: Buffer) => void,
     buffers: FrameBuffers | null = null,
+    gate: FrameGate | null = null,
   ) {
+    this.gate = gate;
     this.frameBytesMax = frameBytesMax;
     this.onFrame = onFrame;
     this.buffers = buffers;
@@ -105,8 +124,26 @@ export class FrameSplitter {
     this.preAuthMemory = preAuthMemory;
   }
 
-  /** Releases the memory reserved for the current frame, for example when the connection closes in the middle of it. */
+  /** The bytes of the current frame that have arrived. */
+  get receivedBytes(): number {
+    return this.assembledBytes;
+  }
+
+  /** Continues with the frame that `gate` has delayed. Throws like `push`. */
+  admit(): void {
+    this.permission = 'none';
+    this.push(Buffer.alloc(0));
+  }
+
+  /** Releases the memory of an incomplete frame, after the connection has closed. */
   close(): void {
+    this.releasePreAuthBytes();
+    if (this.assembly !== null) this.buffers?.release(this.assembly);
+    this.assembly = null;
+    this.held = null;
+  }
+
+  private releasePreAuthBytes(): void {
     this.preAuthMemory?.release(this.preAuthBytes);
     this.preAuthBytes = 0;
   }
@@ -135,11 +172,17 @@ export class FrameSplitter {
    * that is negative or above the limit.
    */
   push(chunk: Buffer): void {
+    if (this.held !== null) chunk = Buffer.concat([this.held, chunk]);
+    this.held = null;
     let position = 0;
     while (position < chunk.length) {
       if (this.frameBytes < 0) {
         position = this.readLength(chunk, position);
         if (this.frameBytes < 0) return;
+      }
+      if (this.permission !== 'none' && !this.askPermission(chunk, position)) {
+        this.held = Buffer.from(chunk.subarray(position));
+        return;
       }
       const wanted = this.frameBytes - this.assembledBytes;
       const available = chunk.length - position;
@@ -155,6 +198,13 @@ export class FrameSplitter {
     }
     // An empty frame is complete as soon as its length is known.
     if (this.frameBytes === 0) this.finish(Buffer.alloc(0));
+  }
+
+  private askPermission(chunk: Buffer, position: number): boolean {
+    if (this.permission === 'awaited' || chunk.length - position < API_KEY_BYTES) return false;
+    const isAllowed = this.gate!.reserve(this.frameBytes, chunk.readInt16BE(position));
+    this.permission = isAllowed ? 'none' : 'awaited';
+    return isAllowed;
   }
 
   private readLength(chunk: Buffer, start: number): number {
@@ -192,6 +242,8 @@ export class FrameSplitter {
       }
       this.preAuthBytes = frameBytes;
     }
+    const isLarge = this.gate !== null && frameBytes > this.gate.freeBytesMax;
+    if (isLarge && this.preAuthMemory === null) this.permission = 'unasked';
     this.frameBytes = frameBytes;
     this.assembledBytes = 0;
   }
@@ -239,7 +291,7 @@ export class FrameSplitter {
     this.frameBytes = -1;
     this.assembly = null;
     this.assembledBytes = 0;
-    if (this.preAuthBytes > 0) this.close();
+    if (this.preAuthBytes > 0) this.releasePreAuthBytes();
     this.onFrame(frame);
   }
 }

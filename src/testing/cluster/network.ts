@@ -81,12 +81,14 @@ export class TestNetwork {
 
 /** One node's transport. It closes connections to nodes that are unreachable. */
 class NetworkEnd implements Transport {
+  readonly memory: Transport['memory'];
   private readonly transport: Transport;
   private readonly reaches: (port: number) => boolean;
   private readonly portById: Map<number, number> = new Map();
 
   constructor(transport: Transport, reaches: (port: number) => boolean) {
     this.transport = transport;
+    this.memory = transport.memory;
     this.reaches = reaches;
   }
 

@@ -14,6 +14,7 @@ import { batchOf, newManager, openLog, readData, settle, smallConfig, WALL_MS } 
 const ALL = 1e9;
 
 class FakeSendfile implements Sendfile {
+  readonly copiesRanges = true;
   rangeBytesMin = 1;
   readonly sentBytes = 0;
   readonly queued: Set<RangeFile> = new Set();

@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
-  READ_CACHE_BYTES_MAX,
   ReadCacheSizer,
   UNSHARED_BYTES_MAX,
 } from '../../../src/broker/log/reading/read-cache-sizer.ts';
 
+const READ_CACHE_BYTES_MAX = 24 * 1024 * 1024;
+
 describe('the size of the cold read cache', () => {
   it('the cold read cache grows for lagging readers, and shrinks when reads are no longer shared', () => {
-    const window = new ReadCacheSizer();
+    const window = new ReadCacheSizer(READ_CACHE_BYTES_MAX);
     expect(window.sizeBytes).toBeLessThan(READ_CACHE_BYTES_MAX);
     window.onReadAgain();
     expect(window.sizeBytes).toBe(READ_CACHE_BYTES_MAX);

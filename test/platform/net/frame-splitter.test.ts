@@ -108,6 +108,38 @@ describe('FrameSplitter', () => {
     },
   );
 
+  it('FrameSplitter completes a large frame only after its gate has admitted it', () => {
+    for (let seed = 1; seed <= byTier(20, 200); seed++) {
+      const prng = new Prng(seed);
+      const sent = Array.from({ length: 10 }, () => prng.bytes(prng.below(30)));
+      const stream = Buffer.concat(sent.map(framed));
+      const got: Buffer[] = [];
+      const asked: number[][] = [];
+      let isWaiting = false;
+      const reserve = (frameBytes: number, apiKey: number): boolean => {
+        asked.push([frameBytes, apiKey]);
+        isWaiting = prng.chance(0.7);
+        return !isWaiting;
+      };
+      const take = (frame: Buffer): void => {
+        expect(isWaiting).toBe(false);
+        got.push(Buffer.from(frame));
+      };
+      const splitter = new FrameSplitter(100, take, null, { freeBytesMax: 10, reserve });
+      for (let position = 0; position < stream.length || isWaiting; ) {
+        const size = 1 + prng.below(8);
+        splitter.push(stream.subarray(position, position + size));
+        position += size;
+        if (!isWaiting || prng.chance(0.8)) continue;
+        isWaiting = false;
+        splitter.admit();
+      }
+      const large = sent.filter(({ length }) => length > 10);
+      expect(asked).toEqual(large.map((it) => [it.length, it.readInt16BE(0)]));
+      expect(got, `seed ${seed}`).toEqual(sent);
+    }
+  });
+
   it('FrameSplitter does not allocate the size that a length prefix announces', () => {
     const splitter = new FrameSplitter(100 * 1024 * 1024, () => {});
     const before = process.memoryUsage().arrayBuffers;

@@ -24,6 +24,12 @@ export class ShareFetchPurgatory {
   private readonly deadlines: DeadlineHeap<ShareFetchPlan> = new DeadlineHeap();
   private readonly reading: Set<ShareFetchPlan> = new Set();
   private readonly woken: Set<ShareFetchPlan> = new Set();
+  /** The fetches that wait for response memory, oldest first. */
+  private readonly starved: Set<ShareFetchPlan> = new Set();
+
+  get hasStarved(): boolean {
+    return this.starved.size > 0;
+  }
 
   get hasWoken(): boolean {
     return this.woken.size > 0;
@@ -50,6 +56,18 @@ export class ShareFetchPurgatory {
 
   wakeOne(fetch: ShareFetchPlan): void {
     this.woken.add(fetch);
+  }
+
+  /** Parks a fetch until `wakeStarved` wakes it, unless anything else does. */
+  awaitMemory(fetch: ShareFetchPlan): void {
+    this.park(fetch);
+    this.starved.add(fetch);
+  }
+
+  /** Wakes the fetch that has waited longest for memory. */
+  wakeStarved(): void {
+    const [fetch] = this.starved;
+    if (fetch !== undefined) this.woken.add(fetch);
   }
 
   wakeAll(): void {
@@ -109,6 +127,7 @@ export class ShareFetchPurgatory {
     this.deadlines.cancel(this.deadlineByFetch.get(fetch)!);
     this.deadlineByFetch.delete(fetch);
     this.reading.delete(fetch);
+    this.starved.delete(fetch);
     for (const partition of fetch.partitions) {
       const there = this.byPartition.get(partition);
       there?.delete(fetch);

@@ -39,6 +39,8 @@ export class SharePartitionEntry {
   writesInFlight: number;
   /** Whether the group has no session left on this broker. The entry is dropped once its writes complete. */
   isLeft: boolean;
+  /** The bytes per offset in the last read, or 0 before the first. It predicts the size of the next read. */
+  bytesPerOffset = 0;
   private stateEpoch: number;
   /** The partition's leader epoch at the last check. */
   private seenLeaderEpoch: number;

@@ -32,6 +32,8 @@ export type ConfigReader = {
   text(name: string): string | null;
 };
 
+const MEMORY_BYTES_MIN = 1024 * 1024;
+
 export function checkKafkaConfig(config: ConfigReader): void {
   checkIds(config);
   checkLog(config);
@@ -39,6 +41,7 @@ export function checkKafkaConfig(config: ConfigReader): void {
   checkQuorum(config);
   checkListeners(config);
   checkConnections(config);
+  checkMemory(config);
   checkGroups(config);
 }
 
@@ -270,6 +273,17 @@ function checkConnections(config: ConfigReader): void {
     'prevent failed authentication responses from timing out';
   const isDelayValid = idleMs < 0 || config.int(delay) < idleMs;
   requireThat(config, isDelayValid, delay, delayMessage, `less than ${idleMs}`);
+}
+
+function checkMemory(config: ConfigReader): void {
+  const key = 'odradek.memory.bytes';
+  const limitBytes = config.long(key);
+  if (limitBytes === -1) return;
+  const message = `${key} limits the data of a broker in memory, but odradek.memory is false`;
+  requireThat(config, config.findValue('odradek.memory') === true, key, message, '-1');
+  const isValid = limitBytes >= MEMORY_BYTES_MIN;
+  const sizeMessage = `${key} must be -1 or at least ${MEMORY_BYTES_MIN}`;
+  requireThat(config, isValid, key, sizeMessage, `-1, or >= ${MEMORY_BYTES_MIN}`);
 }
 
 function checkGroups(config: ConfigReader): void {

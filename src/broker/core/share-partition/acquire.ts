@@ -63,6 +63,23 @@ export function acquire(
     : withoutAborted(partition, taking.acquired, aborted);
 }
 
+/** Returns about how many of the offsets in [firstOffset, endOffset) a member can acquire. */
+export function countAcquirable(
+  { runs, startOffset, nextOffset }: SharePartitionState,
+  { inFlightMax }: SharePartitionConfig,
+  firstOffset: number,
+  endOffset: number,
+): number {
+  const newEndOffset = Math.min(endOffset, startOffset + inFlightMax);
+  let count = Math.max(0, newEndOffset - Math.max(firstOffset, nextOffset));
+  for (const run of runs) {
+    if (!isAcquirable(run)) continue;
+    const from = Math.max(run.firstOffset, firstOffset);
+    count += Math.max(0, Math.min(run.lastOffset + 1, endOffset) - from);
+  }
+  return count;
+}
+
 class RecordAcquirer {
   readonly acquired: AcquiredRecords[] = [];
   private readonly partition: SharePartitionState;

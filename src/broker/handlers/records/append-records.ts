@@ -103,8 +103,14 @@ function append(
     answer.errorCode = ErrorCode.INVALID_TXN_STATE;
     return -1;
   }
-  const info = broker.partitions.append(partition, validation.output, broker.wallMs);
+  const { memorySpace } = broker;
+  const hasRoom = memorySpace === null || partition.isInternal || memorySpace.hasRoom(broker.nowMs);
+  const info = broker.partitions.append(partition, validation.output, broker.wallMs, hasRoom);
   if (info.errorCode !== ErrorCode.NONE) {
+    if (info.errorCode === ErrorCode.POLICY_VIOLATION) {
+      answer.errorMessage = memorySpace!.fullMessage;
+      memorySpace!.onRejected(broker.nowMs);
+    }
     answer.errorCode = info.errorCode;
     return -1;
   }

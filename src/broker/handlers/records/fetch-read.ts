@@ -12,6 +12,7 @@ import { findReachable } from '../../node/metadata-view.ts';
 import type { FetchItem, FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
+import type { FetchAllowance } from './fetch-memory.ts';
 import { failedBeforeRead, failedPartition, NO_LEADER } from './fetch-partition-errors.ts';
 import type { PlanRead } from './fetch-response.ts';
 import type { RecordPorts } from './record-ports.ts';
@@ -51,7 +52,11 @@ export function updateFollowerFetchState(broker: RecordPorts, plan: FetchPlan): 
  * Reads each partition up to the offset that the fetcher may see, within the plan's size limits. Uncached data starts a
  * disk read.
  */
-export function readPlan(broker: RecordPorts, plan: FetchPlan): PlanRead {
+export function readPlan(
+  broker: RecordPorts,
+  plan: FetchPlan,
+  allowance: FetchAllowance | null,
+): PlanRead {
   broker.logs.beginReply();
   const result: PlanRead = {
     partitions: [],
@@ -63,6 +68,7 @@ export function readPlan(broker: RecordPorts, plan: FetchPlan): PlanRead {
     waitsForTier: false,
     isAtEnd: plan.replicaId < 0,
     isReplicaCurrent: isReplicaCurrent(broker, plan),
+    allowance,
   };
   let bytesLeft = plan.maxBytes;
   for (const item of plan.items) {
@@ -179,10 +185,12 @@ function readRemote(
 ): FetchResponsePartitionData | null | undefined {
   const { isReadCommitted } = plan;
   const atLeastOne = result.sizeBytes === 0;
+  const allowedBytes = result.allowance?.limitRemote(sizeBytesMax, result);
+  if (allowedBytes === -1) return withoutRecords(plan, asked, partition);
   const read = tier!.read(partition, {
     offset,
     endOffset,
-    sizeBytesMax,
+    sizeBytesMax: allowedBytes ?? sizeBytesMax,
     atLeastOne,
     isReadCommitted,
     isParsed: false,
@@ -220,6 +228,7 @@ function readRecords(
   const asRange = result.sizeBytes < plan.asRangesBytes && !isCatchingUp;
   const found =
     (asRange ? log.readRange(fetchOffset, sizeBytesMax, endOffset, isFirst) : null) ??
+    result.allowance?.read(log, fetchOffset, sizeBytesMax, endOffset, result) ??
     log.readToSend(fetchOffset, sizeBytesMax, endOffset, isFirst, fromDisk);
   const needsAborted = plan.isReadCommitted && 'nextOffset' in found && found.sizeBytes > 0;
   const read =

@@ -17,6 +17,7 @@ import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import { INVALID_SESSION_ID } from '../../replication/fetch-session.ts';
 import type { SessionPartitions } from '../../replication/session-partitions.ts';
+import type { FetchAllowance } from './fetch-memory.ts';
 import { failedBeforeRead, NO_RECORDS } from './fetch-partition-errors.ts';
 import type { RecordPorts } from './record-ports.ts';
 
@@ -55,6 +56,8 @@ export type PlanRead = {
    */
   isAtEnd: boolean;
   readonly isReplicaCurrent: boolean;
+  /** Null unless the memory for responses is scarce. */
+  readonly allowance: FetchAllowance | null;
 };
 
 type PartitionResponses = PlanRead['partitions'];

@@ -6,6 +6,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
+import { allowanceOf } from './fetch-memory.ts';
 import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
 import { readPlan, updateFollowerFetchState } from './fetch-read.ts';
 import { failedFetch, rejectFetch, respondToFetch } from './fetch-response.ts';
@@ -42,7 +43,10 @@ export function resumeFetch(broker: RecordPorts, fetch: ParkedFetch): void {
 /** Reads the partitions of a Fetch, then responds or parks the request in the purgatory. */
 function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
   const { plan, ticket } = fetch;
-  const result = readPlan(broker, plan);
+  const allowance = allowanceOf(broker, fetch);
+  const result = readPlan(broker, plan, allowance);
+  const isStarved = allowance?.isStarved === true && result.sizeBytes === 0;
+  if (isStarved) broker.connections.onStarved();
   if (result.waitsForTier && result.sizeBytes === 0 && !result.mustRespond && !broker.isStopping) {
     // A fetch without records waits for the remote tier even if it has no `maxWaitMs` or `minBytes`.
     const remoteDeadlineMs = fetch.arrivedAtMs + broker.config.int('remote.fetch.max.wait.ms');
@@ -68,6 +72,7 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     // Park the fetch. With a disk read in flight it waits even past its deadline, because the read provides its
     // records.
     broker.waiting.parkFetch(fetch, result.pendingReadIds);
+    if (isStarved) broker.waiting.awaitMemory(fetch);
     return;
   }
   respondToFetch(broker, ticket, plan, result);

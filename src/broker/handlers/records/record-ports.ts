@@ -13,6 +13,7 @@ import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { AuditPort } from '../../node/audit-port.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
+import type { MemorySpace } from '../../node/memory-space.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type { DeleteRecordsPurgatory } from '../../replication/delete-records-purgatory.ts';
@@ -35,6 +36,8 @@ export interface RecordPorts extends HandlerPorts {
   readonly refusals: RateLimitedWarnings;
   readonly quotas: QuotaHost;
   readonly logs: LogManager;
+  /** Null unless the data is in memory. */
+  readonly memorySpace: MemorySpace | null;
   readonly partitions: PartitionTable;
   readonly replication: Replication;
   readonly waiting: ProduceFetchPurgatory;

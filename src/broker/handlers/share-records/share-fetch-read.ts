@@ -17,6 +17,7 @@ import type { SharePartitionEntry } from '../../coordinators/share-partitions/sh
 import {
   type AcquiredRecords,
   acquire,
+  countAcquirable,
   type OffsetRange,
 } from '../../core/share-partition/acquire.ts';
 import { fetchOffset } from '../../core/share-partition/share-partition.ts';
@@ -30,6 +31,14 @@ import type { ShareRecordPorts } from './share-record-ports.ts';
 
 /** The read limit per partition. A member acquires a few hundred records at a time, so reading more would be wasted. */
 const PARTITION_BYTES_MAX = 1024 * 1024;
+/**
+ * How much a member's partitions together may read ahead of its records. The read cache keeps so much until the member's
+ * rotation returns to a partition.
+ */
+const READ_AHEAD_BYTES = 2 * 1024 * 1024;
+const READ_BYTES_MIN = 64 * 1024;
+/** The margin for records that are larger than predicted, and for the rest of the last batch. */
+const READ_MARGIN = 1.25;
 
 /** Records that were read from a partition but are not acquired yet. */
 type Readable = {
@@ -56,6 +65,19 @@ type ShareRead = {
   /** Whether a log has more records than fit in the response. The fetch then does not wait for `minBytes`. */
   hasMore: boolean;
   isReading: boolean;
+  /** The records that the member can take beyond those that have been read, or are being read from disk. */
+  wantedCount: number;
+  /** Whether the request is past its deadline. It then does not wait for a disk read. */
+  readonly isOver: boolean;
+  /** Whether a log has records that were not read, because the memory for responses is exhausted. */
+  isStarved: boolean;
+};
+
+type ReadLimits = {
+  readonly bytesMax: number;
+  readonly readAheadBytes: number;
+  readonly minBytes: number;
+  readonly isMemoryExhausted: boolean;
 };
 
 /**
@@ -70,7 +92,8 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
     else broker.sharePartitions.waiting.park(fetch);
     return;
   }
-  const result = readPartitions(broker, fetch);
+  const result = readPartitions(broker, fetch, isOver);
+  if (result.isStarved) broker.connections.onStarved();
   const { partitions, isReading } = result;
   const refused = [...fetch.refused, ...result.refused];
   const left: ShareFetchPlan = { ...fetch, partitions, refused, isReading };
@@ -79,7 +102,8 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
     (result.sizeBytes > 0 && (result.hasMore || result.sizeBytes >= request.minBytes)) ||
     (partitions.length === 0 && !result.hasNoState);
   if (!isOver && !isEnough) {
-    broker.sharePartitions.waiting.park(left);
+    if (result.isStarved) broker.sharePartitions.waiting.awaitMemory(left);
+    else broker.sharePartitions.waiting.park(left);
     return;
   }
   let remaining = request.maxRecords;
@@ -94,7 +118,11 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
   respondToShareFetch(broker, left, [...given, ...result.failed]);
 }
 
-function readPartitions(broker: ShareRecordPorts, fetch: ShareFetchPlan): ShareRead {
+function readPartitions(
+  broker: ShareRecordPorts,
+  fetch: ShareFetchPlan,
+  isOver: boolean,
+): ShareRead {
   const { request, context, groupId, partitions } = fetch;
   const result: ShareRead = {
     partitions: [],
@@ -105,6 +133,9 @@ function readPartitions(broker: ShareRecordPorts, fetch: ShareFetchPlan): ShareR
     sizeBytes: 0,
     hasMore: false,
     isReading: false,
+    wantedCount: request.maxRecords,
+    isOver,
+    isStarved: false,
   };
   if (request.maxRecords <= 0 || request.maxBytes <= 0) return result;
   const all = Math.min(
@@ -112,24 +143,32 @@ function readPartitions(broker: ShareRecordPorts, fetch: ShareFetchPlan): ShareR
     broker.config.int('fetch.max.bytes'),
     broker.quotas.fetchBytesMax(context),
   );
-  const bytesMax = Math.min(PARTITION_BYTES_MAX, Math.ceil(all / partitions.length));
-  for (const partition of partitions) readPartition(broker, groupId, partition, bytesMax, result);
+  const limits: ReadLimits = {
+    bytesMax: Math.min(PARTITION_BYTES_MAX, Math.ceil(all / partitions.length)),
+    readAheadBytes: Math.max(READ_BYTES_MIN, READ_AHEAD_BYTES / partitions.length),
+    minBytes: request.minBytes,
+    isMemoryExhausted: broker.connections.isMemoryExhausted(),
+  };
+  for (const partition of partitions) {
+    const entry = openPartition(broker, groupId, partition, result);
+    if (entry !== null) readPartition(broker, entry, limits, result);
+  }
   return result;
 }
 
-function readPartition(
+/** Returns the group's share-partition, or null if it cannot be read now. */
+function openPartition(
   broker: ShareRecordPorts,
   groupId: string,
   partition: Partition,
-  bytesMax: number,
   result: ShareRead,
-): void {
+): SharePartitionEntry | null {
   const { sharePartitions } = broker;
   const { topicId, partitionIndex, log } = partition;
   const leaderError = broker.partitions.checkLeader(partition);
   if (leaderError !== ErrorCode.NONE || log === null) {
     result.refused.push({ topicId, data: refusedPartition(partitionIndex, leaderError) });
-    return;
+    return null;
   }
   const entry = sharePartitions.open(groupId, partition);
   const { errorCode, errorMessage } = entry;
@@ -137,22 +176,41 @@ function readPartition(
     const data = refusedPartition(partitionIndex, errorCode, errorMessage);
     result.refused.push({ topicId, data });
     result.hasNoState = true;
-    return;
+    return null;
   }
   result.partitions.push(partition);
-  if (entry.state === null) return;
+  if (entry.state === null) return null;
   sharePartitions.followLog(entry);
-  const settings = sharePartitions.settingsOf(groupId);
-  const offset = fetchOffset(entry.state, settings);
+  return entry;
+}
+
+/** Reads about as many records as the member can still acquire. */
+function readPartition(
+  broker: ShareRecordPorts,
+  entry: SharePartitionEntry,
+  limits: ReadLimits,
+  result: ShareRead,
+): void {
+  const { partition, topicId } = entry;
+  const { partitionIndex } = partition;
+  const [log, state] = [partition.log!, entry.state!];
+  const settings = broker.sharePartitions.settingsOf(entry.groupId);
+  const offset = fetchOffset(state, settings);
   const endOffset = settings.isReadCommitted ? log.lastStableOffset : log.highWatermark;
   if (offset === null || offset >= endOffset) return;
+  const isEnough = result.isReading || result.hasMore || result.sizeBytes >= limits.minBytes;
+  if (result.wantedCount <= 0 && isEnough) return;
+  if (limits.isMemoryExhausted) {
+    result.isStarved = true;
+    return;
+  }
   const { isReadCommitted } = settings;
   // Only the first partition with data may exceed the size limit to return a whole batch. The partition order rotates
   // between requests.
   const request = {
     offset,
     endOffset,
-    sizeBytesMax: bytesMax,
+    sizeBytesMax: readSizeBytes(entry, result.wantedCount, limits),
     atLeastOne: result.sizeBytes === 0,
     isReadCommitted,
     isParsed: true,
@@ -161,6 +219,9 @@ function readPartition(
   const read = remote === null || remote.kind === 'local' ? readLocal(log, request) : remote;
   if (read.kind === 'pending') {
     result.isReading = true;
+    // The remote tier may take long, so the other partitions are read meanwhile.
+    if (!result.isOver && read !== remote)
+      result.wantedCount -= countAcquirable(state, settings, offset, endOffset);
   } else if (read.kind === 'failed') {
     result.failed.push({ topicId, data: refusedPartition(partitionIndex, read.errorCode) });
   } else if (read.kind === 'data' && read.sizeBytes > 0) {
@@ -171,8 +232,21 @@ function readPartition(
       aborted: read.aborted,
     });
     result.sizeBytes += read.sizeBytes;
+    result.wantedCount -= countAcquirable(state, settings, offset, read.nextOffset);
+    entry.bytesPerOffset = read.sizeBytes / (read.nextOffset - baseOffset(read.chunks[0]!, 0));
     if (read.nextOffset < endOffset) result.hasMore = true;
   }
+}
+
+function readSizeBytes(
+  { bytesPerOffset, partition }: SharePartitionEntry,
+  wantedCount: number,
+  { bytesMax, readAheadBytes }: ReadLimits,
+): number {
+  const { sizeBytes, logEndOffset, localLogStartOffset } = partition.log!;
+  const averageBytes = sizeBytes / Math.max(1, logEndOffset - localLogStartOffset);
+  const wantedBytes = wantedCount * (bytesPerOffset || averageBytes) * READ_MARGIN;
+  return Math.min(bytesMax, Math.ceil(Math.max(wantedBytes, readAheadBytes)));
 }
 
 function readLocal(

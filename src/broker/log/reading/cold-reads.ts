@@ -22,7 +22,7 @@ import type { IsHeld, LogDirectory } from '../log-directory.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { ReadBytes } from '../soundness/read-check.ts';
 import { capacityFor, ReadBuffers } from './read-buffers.ts';
-import { READ_CACHE_BYTES_MAX, ReadCacheSizer } from './read-cache-sizer.ts';
+import { ReadCacheSizer } from './read-cache-sizer.ts';
 
 /** The log that a read belongs to. Logs are compared by object identity. */
 export type ReadLog = {
@@ -63,11 +63,13 @@ export type ColdRead = {
 /** Budget for synchronous reads per tick. Reading a megabyte from the page cache takes 0.1 to 0.2 ms. */
 const SYNC_BYTES_PER_TICK_MAX = 8 * 1024 * 1024;
 /**
- * Size limit of the buffer pool, most of which is held by responses that are being sent. With 16 MiB, five rounds of
- * catch-up reads caused 28 major garbage collections instead of 5, and four consumer groups took 0.50 s of CPU time per
- * GB instead of 0.43 (workloads of `npm run bench -- consume`).
+ * The size limit of the buffer pool, as a multiple of the limit for reads in flight (by default 16 MiB). Most of the pool is
+ * held by responses that are being sent. With a factor of 1, five rounds of catch-up reads caused 28 major garbage collections
+ * instead of 5, and four consumer groups took 0.50 s of CPU time per GB instead of 0.43 (`npm run bench -- consume`).
  */
-const SPARE_BYTES_MAX = 48 * 1024 * 1024;
+const SPARE_FACTOR = 3;
+/** The same for the cache of synchronous reads. */
+const CACHE_FACTOR = 1.5;
 const PASSED_COUNT_MAX = 256;
 
 export class ColdReads {
@@ -98,14 +100,14 @@ export class ColdReads {
     this.completed = [];
     this.disk = disk;
     this.files = files;
-    this.buffers = new ReadBuffers(SPARE_BYTES_MAX, isHeld);
+    this.buffers = new ReadBuffers(SPARE_FACTOR * sizeBytesMax, isHeld);
     this.sizeBytesMax = sizeBytesMax;
     this.inFlight = new Map();
     this.queue = [];
     this.hasNew = false;
     this.kept = [];
     this.passed = [];
-    this.window = new ReadCacheSizer();
+    this.window = new ReadCacheSizer(CACHE_FACTOR * sizeBytesMax);
     this.keptAtOnceBytes = 0;
     this.atOnceBytesLeft = 0;
     this.inFlightBytes = 0;
@@ -268,7 +270,7 @@ export class ColdReads {
   /** Returns true if the offset was evicted so recently that the read cache would still hold it at its maximum size. */
   private wasKeptLately(segment: Segment, offset: number): boolean {
     let sinceBytes = this.keptBytes;
-    for (let i = this.passed.length - 1; i >= 0 && sinceBytes < READ_CACHE_BYTES_MAX; i--) {
+    for (let i = this.passed.length - 1; i >= 0 && sinceBytes < this.window.sizeBytesMax; i--) {
       const read = this.passed[i]!;
       sinceBytes += read.sizeBytes;
       if (read.segment !== segment || offset >= read.nextOffset) continue;

@@ -26,6 +26,12 @@ export type RangeRead = {
   readonly nextOffset: number;
 };
 
+/**
+ * What a range is meant to save. `copies` needs `sendfile`, and is not worth it for small reads or for records in the tail
+ * cache. `memory` keeps records out of memory until a slow client takes them.
+ */
+export type RangePurpose = 'copies' | 'memory';
+
 type Batch = {
   readonly startBytes: number;
   readonly endBytes: number;
@@ -35,6 +41,8 @@ type Batch = {
 
 /** The size limit of a range with several batches. It bounds the time of one system call. */
 const RANGE_BYTES_MAX = 4 * 1024 * 1024;
+/** Smaller reads take little memory, and more time as a range. */
+const MEMORY_RANGE_BYTES_MIN = 16 * 1024;
 /** Holds the headers between two index entries at the default `index.interval.bytes`. */
 const WINDOW: Buffer = Buffer.allocUnsafeSlow(4096 + HEADER_SIZE_BYTES);
 const WINDOW_READS_MAX = 16;
@@ -46,14 +54,18 @@ export function readRange(
   sizeBytesMax: number,
   endOffset: number,
   atLeastOne: boolean,
+  purpose: RangePurpose,
 ): RangeRead | null {
   const { lentFiles } = log.store;
-  if (lentFiles === null || sizeBytesMax < lentFiles.sendfile.rangeBytesMin) return null;
+  if (lentFiles === null) return null;
+  const isForCopies = purpose === 'copies';
+  if (isForCopies && sizeBytesMax < lentFiles.sendfile.rangeBytesMin) return null;
   const end = Math.min(endOffset, log.highWatermark, log.writtenEndOffset);
-  if (offset < log.localLogStartOffset || offset >= end || log.tail.has(offset)) return null;
+  if (offset < log.localLogStartOffset || offset >= end) return null;
+  if (isForCopies && log.tail.has(offset)) return null;
   const segment = log.segments.at(Math.max(0, log.segments.floorIndex(offset)))!;
   if (!lentFiles.canLend(segment.file) || segment.soundness.damage.length > 0) return null;
-  const search = new RangeSearch(log, segment, lentFiles);
+  const search = new RangeSearch(log, segment, lentFiles, isForCopies);
   let read: RangeRead | null = null;
   log.store.attempt(log.logDirectory, `reading ${segment.file.path}`, () => {
     read = search.find(offset, Math.min(sizeBytesMax, RANGE_BYTES_MAX), end, atLeastOne);
@@ -65,12 +77,14 @@ class RangeSearch {
   private readonly log: LogState;
   private readonly segment: Segment;
   private readonly lentFiles: LentFiles;
+  private readonly isForCopies: boolean;
   /** The part of the file that is in `WINDOW`. */
   private windowStartBytes = 0;
   private windowEndBytes = 0;
   private readsLeft: number = WINDOW_READS_MAX;
 
-  constructor(log: LogState, segment: Segment, lentFiles: LentFiles) {
+  constructor(log: LogState, segment: Segment, lentFiles: LentFiles, isForCopies: boolean) {
+    this.isForCopies = isForCopies;
     this.log = log;
     this.segment = segment;
     this.lentFiles = lentFiles;
@@ -87,8 +101,14 @@ class RangeSearch {
     const { sendfile } = this.lentFiles;
     const indexedBytes = offsetIndex.lookUp(offset);
     const writtenBytes = this.trustedEndBytes(indexedBytes);
-    const expectedBytes = Math.min(sizeBytesMax, writtenBytes - indexedBytes);
-    if (expectedBytes < sendfile.rangeBytesMin || !sendfile.prepare(expectedBytes)) return null;
+    const { isForCopies } = this;
+    const sizeBytesMin = Math.min(
+      sendfile.rangeBytesMin,
+      isForCopies ? Infinity : MEMORY_RANGE_BYTES_MIN,
+    );
+    const trustedBytes = writtenBytes - indexedBytes;
+    if (trustedBytes < sizeBytesMin) return null;
+    if (!sendfile.prepare(Math.min(sizeBytesMax, trustedBytes)) && isForCopies) return null;
 
     let first = this.batchAt(indexedBytes);
     // A damaged index entry may point past the offset.
@@ -114,7 +134,7 @@ class RangeSearch {
     }
 
     const sizeBytes = endBytes - startBytes;
-    if (sizeBytes < sendfile.rangeBytesMin) return null;
+    if (sizeBytes < sizeBytesMin) return null;
     if (sendfile.isCached(file, startBytes, sizeBytes) === false) return null;
     const range = this.lentFiles.lend(file, startBytes, endBytes);
     return { kind: 'range', range, sizeBytes, nextOffset };
@@ -154,11 +174,13 @@ class RangeSearch {
     const handle = files.use(file);
     const isCached = this.lentFiles.sendfile.isCached(file, startBytes, sizeBytes);
     if (isCached === false) return false;
-    // If the system cannot tell, the duration of recent reads decides, as it does for reads that copy.
+    // If the system cannot tell, the duration of recent reads decides, as it does for reads that copy. When memory is
+    // scarce, trusted bytes count as cached: they were written or read recently, and the alternative is to make clients wait.
     const target = WINDOW.subarray(0, sizeBytes);
-    const readBytes = isCached
-      ? disk.readSync(handle, startBytes, target)
-      : disk.tryRead(handle, startBytes, target);
+    const readBytes =
+      isCached || !this.isForCopies
+        ? disk.readSync(handle, startBytes, target)
+        : disk.tryRead(handle, startBytes, target);
     if (readBytes !== sizeBytes) return false;
     this.windowStartBytes = startBytes;
     this.windowEndBytes = startBytes + sizeBytes;

@@ -1,5 +1,5 @@
 /**
- * Adapts the size of the cache for synchronous disk reads, between 1 MiB and 24 MiB.
+ * Adapts the size of the cache for synchronous disk reads, between 1 MiB and, by default, 24 MiB.
  *
  * Consumer groups that catch up on the same topic converge if the leading group's reads stay cached, because the groups
  * behind are then faster. From then on most bytes are read only once. The cache therefore grows when a reader requests
@@ -12,22 +12,23 @@
  */
 const MEBIBYTE = 1024 * 1024;
 const READ_CACHE_BYTES_MIN: number = MEBIBYTE;
-export const READ_CACHE_BYTES_MAX: number = 24 * MEBIBYTE;
 /** The read cache shrinks to its minimum size after this many bytes are read with no cache hit by a second reader. */
 export const UNSHARED_BYTES_MAX: number = 128 * MEBIBYTE;
 
 export class ReadCacheSizer {
   sizeBytes: number;
+  readonly sizeBytesMax: number;
   private aloneBytes: number;
 
-  constructor() {
+  constructor(sizeBytesMax: number) {
+    this.sizeBytesMax = Math.max(sizeBytesMax, READ_CACHE_BYTES_MIN);
     this.sizeBytes = READ_CACHE_BYTES_MIN;
     this.aloneBytes = 0;
   }
 
   /** Grows the cache to its maximum size, because recently evicted data is being read again. */
   onReadAgain(): void {
-    this.sizeBytes = READ_CACHE_BYTES_MAX;
+    this.sizeBytes = this.sizeBytesMax;
     this.aloneBytes = 0;
   }
 

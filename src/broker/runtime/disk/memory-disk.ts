@@ -5,7 +5,7 @@
 
 import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { setTimeout } from '../../../platform/real-time.ts';
-import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
+import type { Disk, DiskCompletion, DiskSpace, FileHandle, FileInfo } from '../../log/disk.ts';
 import { nameOf, notFound, parentOf } from './disk-paths.ts';
 
 const CHUNK_BYTES_MIN = 4 * 1024;
@@ -21,6 +21,15 @@ export interface DiskFaults {
   onSyncOperation(operation: 'write' | 'flush'): void;
 }
 
+class UsedSpace implements DiskSpace {
+  limitBytes: number = Infinity;
+  usedBytes = 0;
+
+  measure(): number {
+    return this.usedBytes;
+  }
+}
+
 class MemoryFile {
   sizeBytes: number;
   /** Number of bytes that survive a simulated power cut. */
@@ -29,6 +38,9 @@ class MemoryFile {
   private startOfChunk: number[];
   /** Which chunks are shared with a forked disk and must be copied before a write. Null if none are. */
   private isShared: boolean[] | null;
+  /** The space that the file counts against, or null if it is in no directory. */
+  private space: UsedSpace | null = null;
+  private countedBytes = 0;
 
   constructor() {
     this.sizeBytes = 0;
@@ -48,6 +60,14 @@ class MemoryFile {
     fork.isShared = this.chunks.map(() => true);
     this.isShared = this.chunks.map(() => true);
     return fork;
+  }
+
+  /** Counts the file's memory against `space`, and no longer against the previous one. */
+  countIn(space: UsedSpace | null): void {
+    if (this.space !== null) this.space.usedBytes -= this.countedBytes;
+    this.space = space;
+    this.countedBytes = this.capacityBytes;
+    if (space !== null) space.usedBytes += this.countedBytes;
   }
 
   write(positionBytes: number, source: Uint8Array): void {
@@ -77,6 +97,7 @@ class MemoryFile {
     this.isShared = null;
     this.sizeBytes = isSmall ? content.length : 0;
     if (!isSmall) this.write(0, content);
+    this.countIn(this.space);
     this.flush();
   }
 
@@ -88,6 +109,7 @@ class MemoryFile {
         this.chunks.pop();
         this.startOfChunk.pop();
       }
+      this.countIn(this.space);
       if (this.isShared !== null) this.own(sizeBytes, this.capacityBytes);
       const last = this.chunks.at(-1);
       // Bytes beyond the end must read as zeros if the file grows again.
@@ -125,6 +147,7 @@ class MemoryFile {
       const wanted = Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, start));
       this.startOfChunk.push(start);
       this.chunks.push(Buffer.alloc(Math.max(wanted, Math.min(endBytes - start, CHUNK_BYTES_MAX))));
+      this.countIn(this.space);
     }
   }
 
@@ -157,6 +180,7 @@ class MemoryFile {
 
 export class MemoryDisk implements Disk {
   readonly openFilesMax: number = Infinity;
+  private readonly used: UsedSpace = new UsedSpace();
   private files: Map<string, MemoryFile>;
   /** The entry names of each directory, so that listing it does not scan all paths. */
   private directories: Map<string, Set<string>>;
@@ -178,8 +202,14 @@ export class MemoryDisk implements Disk {
     this.faults = null;
   }
 
+  /** Undefined until `handOver` has set a limit. */
+  get space(): DiskSpace | undefined {
+    return this.used.limitBytes === Infinity ? undefined : this.used;
+  }
+
   /** Hands the disk to a new broker. The previous broker's open files and pending completions are dropped. */
-  handOver(wake: () => void): void {
+  handOver(wake: () => void, limitBytes: number = this.used.limitBytes): void {
+    this.used.limitBytes = limitBytes;
     this.wake = wake;
     this.open_ = new Map();
     this.completions = [];
@@ -204,7 +234,9 @@ export class MemoryDisk implements Disk {
    * files.
    */
   takeContentOf(other: MemoryDisk): void {
+    for (const file of this.files.values()) file.countIn(null);
     this.files = new Map([...other.files].map(([path, file]) => [path, file.fork()]));
+    for (const file of this.files.values()) file.countIn(this.used);
     this.directories = new Map(
       [...other.directories].map(([path, names]) => [path, new Set(names)]),
     );
@@ -317,8 +349,7 @@ export class MemoryDisk implements Disk {
     if (file !== undefined) {
       this.files.delete(from);
       this.directories.get(parentOf(from))!.delete(nameOf(from));
-      this.createFile(to);
-      this.files.set(to, file);
+      this.createFile(to, file);
       return;
     }
     const names = this.directories.get(from);
@@ -329,6 +360,7 @@ export class MemoryDisk implements Disk {
   }
 
   remove(path: string): void {
+    this.files.get(path)?.countIn(null);
     if (!this.files.delete(path)) throw notFound(path);
     this.directories.get(parentOf(path))!.delete(nameOf(path));
   }
@@ -372,11 +404,12 @@ export class MemoryDisk implements Disk {
     return taken;
   }
 
-  private createFile(path: string): MemoryFile {
+  private createFile(path: string, file: MemoryFile = new MemoryFile()): MemoryFile {
     const names = this.directories.get(parentOf(path));
     if (names === undefined) throw notFound(path);
     names.add(nameOf(path));
-    const file = new MemoryFile();
+    this.files.get(path)?.countIn(null);
+    file.countIn(this.used);
     this.files.set(path, file);
     return file;
   }

@@ -1,22 +1,31 @@
 /** Creates a node's TCP server and TCP client from its config. */
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Listener } from '../../../protocol/config/endpoints.ts';
+import { memoryLimits } from '../../connections/memory-limits.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
+import type { Disk } from '../../log/disk.ts';
 import type { PreAuthLimits } from './server-connection.ts';
 import { TcpClient } from './tcp-client.ts';
 import { type ListenAddress, TcpServer } from './tcp-server.ts';
 
 const LISTEN_BACKLOG = 511;
 
-export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: boolean): TcpServer {
+export function newServer(
+  config: KafkaConfig,
+  logger: BrokerLogger,
+  unref: boolean,
+  disk: () => Disk,
+): TcpServer {
   return new TcpServer({
     listeners: config.listeners.map((listener) => listenAddressOf(config, listener)),
     frameBytesMax: config.int('socket.request.max.bytes'),
     protectedListener: protectedListenerOf(config),
     backlog: Math.max(LISTEN_BACKLOG, config.int('socket.listen.backlog.size')),
     addsIpv6Loopback: config.boolean('odradek.ipv6.loopback'),
-    hasFiles: !config.boolean('odradek.memory'),
+    memoryLimits: memoryLimits(config),
+    usesSendfile: config.boolean('odradek.sendfile') && !config.boolean('odradek.memory'),
+    readSync: (file, positionBytes, target) => disk().readSync(file, positionBytes, target),
     unref,
     logger,
   });

@@ -4,18 +4,29 @@
  * than closures.
  */
 import type { Socket } from 'node:net';
-import type { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import {
+  type FrameGate,
   FrameSplitter,
   FrameTooLargeError,
   type PreAuthMemory,
 } from '../../../platform/net/frame-splitter.ts';
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
+import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
+import { SMALL_REQUEST_BYTES_MAX } from '../../connections/memory-limits.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
+import type { MemoryBudget } from '../memory/memory-budget.ts';
+import type { RequestSender } from '../memory/request-memory.ts';
+import type { ResponseReceiver } from '../memory/response-memory.ts';
 import { coalesceSmallChunks } from './coalesce-chunks.ts';
 import { type Receiver, receiveDirectly } from './direct-receive.ts';
-import { RangeQueue, type RangeSender, writeChunks } from './range-queue.ts';
+import {
+  isEncrypted,
+  pieceBytesOf,
+  type RangeSender,
+  SendQueue,
+  writeChunks,
+} from './send-queue.ts';
 import { UnsentChunks } from './unsent-chunks.ts';
 
 export type PreAuthLimits = {
@@ -31,18 +42,15 @@ export type ListenerContext = {
   /** Limits for unauthenticated connections, or null if the listener does not use SASL. */
   readonly logins: PreAuthLimits | null;
   readonly frameBytesMax: number;
-  readonly frameBuffers: FrameBuffers;
+  readonly budget: MemoryBudget;
   readonly preAuthMemory: PreAuthMemory;
-  /**
-   * For each large buffer, the number of its slices that sockets have not sent yet. A listed buffer must not be reused.
-   */
-  readonly unsentCountByBuffer: Map<ArrayBufferLike, number>;
+  readonly ranges: RangeSender;
   /** Whether timers are unref'd, so that they do not keep the process alive. */
   readonly unref: boolean;
   readonly events: TransportEvents;
   /** Schedules a tick after something was delivered to `events`. */
   readonly wake: () => void;
-  /** Called before a socket is closed because it sent an invalid frame. */
+  /** Called before a socket is closed because it sent an invalid frame, or stalled with memory that others need. */
   readonly onRefused: (socket: Socket, reason: string) => void;
   /** Called when a socket has closed, before `events` is notified. */
   readonly forget: (connectionId: number) => void;
@@ -50,16 +58,26 @@ export type ListenerContext = {
 
 /** A closing connection whose peer does not read is destroyed after this time. */
 const CLOSE_TIMEOUT_MS = 10_000;
+/** Behind so many unsent bytes, even small responses are queued, which charges them to the memory budget. */
+const BACKLOG_BYTES_MIN = 32 * 1024;
 
-export class ServerConnection implements Receiver {
+export class ServerConnection implements Receiver, FrameGate, RequestSender, ResponseReceiver {
   readonly socket: Socket;
+  isPaused = false;
+  hasCompletedLargeRequest = false;
   private readonly connectionId: number;
   readonly commons: ListenerContext;
   private readonly splitter: FrameSplitter;
   /** Tracks unsent large buffers. Created lazily, because most connections never get a large response. */
   private leaving: UnsentChunks | null = null;
-  /** Created with the first file range. */
-  private queue: RangeQueue | null = null;
+  /** Created with the first response that cannot be written at once. */
+  private queue: SendQueue | null = null;
+  /** The size of all responses so far, whether written or not. */
+  private responseBytes = 0;
+  /** The state of the current request's reservation in the memory budget. */
+  private reservation: 'none' | 'waiting' | 'granted' = 'none';
+  private isReservedForProduce = false;
+  private isReading = true;
   /** Whether the connection closes once `queue` is empty. */
   private isClosing = false;
   /** Whether the connection is about to be closed because it sent an invalid frame. */
@@ -67,11 +85,13 @@ export class ServerConnection implements Receiver {
 
   /** Starts reading `socket`, which must be unconsumed. No frame is delivered before the constructor returns. */
   constructor(connectionId: number, socket: Socket, commons: ListenerContext) {
-    const { frameBytesMax, frameBuffers, logins, preAuthMemory } = commons;
+    const { frameBytesMax, budget, logins, preAuthMemory } = commons;
     this.socket = socket;
     this.connectionId = connectionId;
     this.commons = commons;
-    this.splitter = new FrameSplitter(frameBytesMax, this.onFrame.bind(this), frameBuffers);
+    const gate = commons.isController ? null : this;
+    const onFrame = this.onFrame.bind(this);
+    this.splitter = new FrameSplitter(frameBytesMax, onFrame, budget.frameBuffers, gate);
     if (logins !== null) this.splitter.limitFrames(logins.frameBytesMax, preAuthMemory);
     socket.on('drain', this.onDrained.bind(this));
     socket.on('close', this.onClosed.bind(this));
@@ -87,35 +107,88 @@ export class ServerConnection implements Receiver {
     return this.socket.writableLength + (this.queue?.sizeBytes ?? 0);
   }
 
-  send(chunks: readonly Uint8Array[]): void {
-    const { socket, queue } = this;
-    if (socket.destroyed) return;
-    if (queue !== null && queue.sizeBytes > 0) {
-      queue.send(chunks);
-      return;
-    }
-    const small = coalesceSmallChunks(chunks);
-    if (small !== null) {
-      socket.write(small);
-      return;
-    }
-    this.leaving ??= new UnsentChunks(this.commons.unsentCountByBuffer);
-    writeChunks(socket, { chunks, onLeft: this.leaving.add(chunks) });
+  get writtenBytes(): number {
+    return this.responseBytes - this.unsentBytes;
   }
 
-  sendWithRanges(chunks: readonly Chunk[], sender: RangeSender): void {
-    if (this.socket.destroyed) return;
-    this.leaving ??= new UnsentChunks(this.commons.unsentCountByBuffer);
-    this.queue ??= new RangeQueue(this.socket, sender, this.leaving, this.onEmptied.bind(this));
+  get receivedBytes(): number {
+    return this.splitter.receivedBytes;
+  }
+
+  get freeBytesMax(): number {
+    return SMALL_REQUEST_BYTES_MAX;
+  }
+
+  send(chunks: readonly Uint8Array[]): void {
+    const { socket } = this;
+    let sizeBytes = 0;
+    for (let i = 0; i < chunks.length; i++) sizeBytes += chunks[i]!.length;
+    const isBackedUp = this.isQueuing || socket.writableLength >= BACKLOG_BYTES_MIN;
+    if (isBackedUp || sizeBytes > pieceBytesOf(socket)) {
+      this.enqueue(chunks);
+      return;
+    }
+    if (!this.beginResponse(sizeBytes)) return;
+    const small = coalesceSmallChunks(chunks);
+    if (small !== null) socket.write(small);
+    else writeChunks(socket, chunks, this.unsentChunks().add(chunks));
+  }
+
+  /** Like `send`, for chunks that may include file ranges. */
+  enqueue(chunks: readonly Chunk[]): void {
+    if (!this.beginResponse(chunks.reduce((sum, { length }) => sum + length, 0))) return;
+    const { socket, commons } = this;
+    this.queue ??= new SendQueue(
+      socket,
+      commons.ranges,
+      this.unsentChunks(),
+      this.onDrained.bind(this),
+    );
     this.queue.send(chunks);
+  }
+
+  /** Stops or resumes reading for the broker. A request that has its memory is still read to its end. */
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+    this.updateReading();
+    if (this.reservation === 'waiting') this.commons.budget.reconsider();
+  }
+
+  reserve(frameBytes: number, apiKey: number): boolean {
+    this.isReservedForProduce = apiKey === ApiKey.Produce;
+    const { budget } = this.commons;
+    const isGranted = budget.reserveRequest(this, frameBytes, this.isReservedForProduce);
+    this.reservation = isGranted ? 'granted' : 'waiting';
+    return isGranted;
+  }
+
+  isServedAtOnce(): boolean {
+    if (this.unsentBytes >= BACKLOG_BYTES_MIN) return false;
+    return this.commons.events.isAwaitingRequest(this.connectionId, this.isReservedForProduce);
+  }
+
+  onGranted(): void {
+    this.reservation = 'granted';
+    this.received(null);
+  }
+
+  evict(reason: string): void {
+    const { socket, commons } = this;
+    if (!socket.destroyed) {
+      commons.budget.evictedCount++;
+      commons.onRefused(socket, reason);
+      socket.destroy();
+    }
+    this.queue?.clear();
+    this.leaving?.clear();
   }
 
   /** Resets the connection if it was given a range of the file. Unlike a close, a reset discards the kernel's buffer. */
   revoke(file: RangeFile): void {
     const { socket, queue } = this;
     if (queue === null || !queue.files.has(file)) return;
-    // libuv cannot reset a socket that is shutting down.
-    if (socket.writable) socket.resetAndDestroy();
+    // libuv cannot reset a socket that is shutting down. A TLS socket holds only copies of the file's bytes.
+    if (socket.writable && !isEncrypted(socket)) socket.resetAndDestroy();
     else socket.destroy();
     queue.clear();
   }
@@ -125,7 +198,7 @@ export class ServerConnection implements Receiver {
     const { socket } = this;
     if (socket.destroyed) return;
     this.isClosing = true;
-    if ((this.queue?.sizeBytes ?? 0) === 0) socket.destroySoon();
+    if (!this.isQueuing) socket.destroySoon();
     if (this.unsentBytes === 0) return;
     const timer = destroyAfter(socket, CLOSE_TIMEOUT_MS);
     if (this.commons.unref) timer.unref();
@@ -139,25 +212,60 @@ export class ServerConnection implements Receiver {
     return this.splitter.target();
   }
 
-  /** Handles incoming data: either a chunk, or the number of bytes read into the buffer from `target`. */
-  received(bytes: Buffer | number): void {
+  /**
+   * Handles incoming data: a chunk, the number of bytes read into the buffer from `target`, or null for the bytes that have
+   * waited for their reservation.
+   */
+  received(bytes: Buffer | number | null): void {
     // Ignore data after an invalid frame. A paused socket can still deliver some, since a TLS write or `resume`
     // restarts it.
     if (this.isRefused) return;
     try {
       if (typeof bytes === 'number') this.splitter.received(bytes);
+      else if (bytes === null) this.splitter.admit();
       else this.splitter.push(bytes);
     } catch (error) {
       if (!(error instanceof FrameTooLargeError)) throw error;
       this.refuse(error.message);
       this.commons.wake();
     }
+    this.updateReading();
+  }
+
+  private get isQueuing(): boolean {
+    return this.queue !== null && this.queue.sizeBytes > 0;
+  }
+
+  private unsentChunks(): UnsentChunks {
+    this.leaving ??= new UnsentChunks(this.commons.budget, this);
+    return this.leaving;
+  }
+
+  /** Counts a response. Returns false if it cannot be sent any more. */
+  private beginResponse(sizeBytes: number): boolean {
+    this.responseBytes += sizeBytes;
+    if (this.reservation === 'waiting') this.commons.budget.reconsider();
+    return !this.socket.destroyed;
+  }
+
+  private updateReading(): void {
+    if (this.isRefused) return;
+    const { reservation, socket } = this;
+    const wantsData = reservation === 'granted' || (reservation === 'none' && !this.isPaused);
+    // Pause a socket again whenever it has delivered data, because Node may have restarted it.
+    if (!wantsData) socket.pause();
+    else if (!this.isReading) socket.resume();
+    this.isReading = wantsData;
   }
 
   /** Only a complete frame schedules a tick. A large one arrives in many reads, which give the broker nothing to do. */
   private onFrame(frame: Buffer): void {
     this.commons.events.onFrame(this.connectionId, frame);
     this.commons.wake();
+    if (this.reservation === 'none') return;
+    this.reservation = 'none';
+    this.hasCompletedLargeRequest = true;
+    this.commons.budget.releaseRequest(this);
   }
 
   private refuse(reason: string): void {
@@ -169,23 +277,29 @@ export class ServerConnection implements Receiver {
     else destroyAfter(socket.pause(), delayMs);
   }
 
-  private onEmptied(): void {
-    if (this.isClosing) this.socket.destroySoon();
-    else this.onDrained();
-  }
-
   private onDrained(): void {
-    if (this.commons.events.onDrained(this.connectionId)) this.commons.wake();
+    if (this.isQueuing) return;
+    if (this.reservation === 'waiting') this.commons.budget.reconsider();
+    if (this.isClosing) this.socket.destroySoon();
+    else if (this.commons.events.onDrained(this.connectionId)) this.commons.wake();
   }
 
   private onClosed(): void {
     const { commons, connectionId } = this;
+    // TLS can deliver the end of the stream while paused. A producer with acks=0 expects its last requests to be handled.
+    while (this.reservation === 'waiting') this.admitLastBytes();
+    if (this.reservation !== 'none') commons.budget.releaseRequest(this);
     commons.forget(connectionId);
     this.queue?.clear();
     this.leaving?.clear();
     this.splitter.close();
     commons.events.onClosed(connectionId);
     commons.wake();
+  }
+
+  private admitLastBytes(): void {
+    this.commons.budget.releaseRequest(this);
+    this.onGranted();
   }
 }
 

@@ -42,6 +42,10 @@ export class SocketEventRelay implements TransportEvents {
     return this.broker.onDrained(connectionId);
   }
 
+  isAwaitingRequest(connectionId: number, isProduce: boolean): boolean {
+    return !this.held.has(connectionId) && this.broker.isAwaitingRequest(connectionId, isProduce);
+  }
+
   private holdIfUnprepared(connectionId: number, frame: Buffer): (() => void)[] | null {
     // The frames of an outbound connection are responses.
     const prepared = connectionId < 0 ? null : this.prepare(frame);

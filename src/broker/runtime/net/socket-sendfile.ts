@@ -1,16 +1,18 @@
 /**
  * Implements the Sendfile port for the connections of a `TcpServer`. If the system call is unavailable or fails for any
- * reason other than the peer, the broker logs that once and copies records from then on.
+ * reason other than the peer, the broker logs that once and copies records from then on. A range that cannot be transferred,
+ * as on a TLS connection, is read from its file piece by piece.
  */
 import { constants } from 'node:os';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
+import type { Disk } from '../../log/disk.ts';
 import type { Sendfile } from '../../log/sendfile.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
 import { ReadLatencyTracker } from '../disk/read-latency-tracker.ts';
-import { type LinuxCalls, loadLinuxCalls } from './linux-calls.ts';
-import { descriptorOf, type RangeSender } from './range-queue.ts';
+import type { LinuxCalls } from './linux-calls.ts';
+import { descriptorOf, type RangeSender } from './send-queue.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 /** The native package is loaded after this many bytes were copied, so that a broker with little data never loads it. */
@@ -36,56 +38,67 @@ export class SocketSendfile implements Sendfile, RangeSender {
   /** Ranges of 64 KiB take as much CPU time as copies do. */
   readonly rangeBytesMin: number = 256 * 1024;
   sentBytes = 0;
+  /** A slow reader would keep a file open for long, and Windows does not rename the directory of an open file. */
+  copiesRanges: boolean = process.platform !== 'win32';
   private readonly connections: ReadonlyMap<number, ServerConnection>;
   private readonly logger: BrokerLogger;
-  private readonly load: () => LinuxCalls;
+  private readonly load: (() => LinuxCalls) | null;
+  private readonly readSync: Disk['readSync'];
   private readonly queuedCountByFile: Map<RangeFile, number> = new Map();
   /** The durations of the system call, which waits for the disk if the bytes are not in the page cache. */
   private readonly latency: ReadLatencyTracker = new ReadLatencyTracker();
   private calls: LinuxCalls | null = null;
-  private hasFailed = false;
+  private isUnavailable: boolean;
   private copiedBytes = 0;
 
+  /** `load` is null if the system call must not be used. */
   constructor(
     connections: ReadonlyMap<number, ServerConnection>,
     logger: BrokerLogger,
-    load: () => LinuxCalls = loadLinuxCalls,
+    load: (() => LinuxCalls) | null,
+    readSync: Disk['readSync'],
   ) {
+    this.isUnavailable = load === null;
+    this.readSync = readSync;
     this.connections = connections;
     this.logger = logger;
     this.load = load;
   }
 
+  get canTransfer(): boolean {
+    return this.calls !== null && !this.isUnavailable;
+  }
+
   accepts(connectionId: number): boolean {
     const connection = this.connections.get(connectionId);
-    return !this.hasFailed && connection !== undefined && descriptorOf(connection.socket) >= 0;
+    return !this.isUnavailable && connection !== undefined && descriptorOf(connection.socket) >= 0;
   }
 
   prepare(sizeBytes: number): boolean {
-    if (this.hasFailed) return false;
+    if (this.isUnavailable) return false;
     if (this.calls !== null) return true;
     this.copiedBytes += sizeBytes;
     if (this.copiedBytes <= LOAD_AFTER_BYTES) return false;
     try {
-      this.calls = this.load();
+      this.calls = this.load!();
     } catch (error) {
-      this.hasFailed = true;
+      this.isUnavailable = true;
       const [reason] = (error as Error).message.split('\n');
       this.logger.info(`sendfile is unavailable, so fetched records are copied: ${reason}`);
     }
-    return !this.hasFailed;
+    return !this.isUnavailable;
   }
 
   /** If the kernel cannot tell, slow transfers show that the page cache is cold. */
   isCached({ handle }: RangeFile, positionBytes: number, sizeBytes: number): boolean | null {
-    const isCached = this.calls!.isCached(handle, positionBytes, sizeBytes);
+    const isCached = this.calls?.isCached(handle, positionBytes, sizeBytes) ?? null;
     if (isCached !== null || this.latency.isFast) return isCached;
     this.latency.onReadInPool();
     return false;
   }
 
   send(connectionId: number, chunks: readonly Chunk[]): void {
-    this.connections.get(connectionId)?.sendWithRanges(chunks, this);
+    this.connections.get(connectionId)?.enqueue(chunks);
   }
 
   holds(file: RangeFile): boolean {
@@ -111,9 +124,24 @@ export class SocketSendfile implements Sendfile, RangeSender {
     }
     if (!SOCKET_ERRORS.some((name) => constants.errno[name] === -result)) {
       const known = Object.entries(constants.errno).find(([, code]) => code === -result);
-      this.onFailure(known?.[0] ?? `errno ${-result}`);
+      this.isUnavailable = true;
+      this.warn(known?.[0] ?? `errno ${-result}`);
     }
     return 0;
+  }
+
+  read({ handle }: RangeFile, positionBytes: number, target: Uint8Array): boolean {
+    let reason = 'a segment file is shorter than expected';
+    try {
+      if (this.readSync(handle, positionBytes, target) === target.length) return true;
+    } catch (error) {
+      reason = (error as Error).message;
+    }
+    // The log reports the damage when it reads the bytes itself.
+    if (this.copiesRanges) this.warn(reason);
+    this.copiesRanges = false;
+    this.isUnavailable = true;
+    return false;
   }
 
   count(file: RangeFile, change: 1 | -1): void {
@@ -125,9 +153,7 @@ export class SocketSendfile implements Sendfile, RangeSender {
     processDescriptors().sendingCount += queuedCountByFile.size - size;
   }
 
-  onFailure(reason: string): void {
-    if (this.hasFailed) return;
-    this.hasFailed = true;
+  private warn(reason: string): void {
     this.logger.warn(`sendfile failed, so fetched records are copied from now on: ${reason}`);
   }
 }

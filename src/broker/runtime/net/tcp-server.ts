@@ -12,15 +12,17 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { hostAddress } from '../../../base/text/java-address.ts';
-import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { PreAuthMemory } from '../../../platform/net/frame-splitter.ts';
 import { listenOn, portOf } from '../../../platform/net/listen.ts';
 import { nowMs } from '../../../platform/real-time.ts';
+import type { MemoryLimits } from '../../connections/memory-limits.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
+import type { Disk } from '../../log/disk.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
+import { MemoryBudget } from '../memory/memory-budget.ts';
 import type { CompletedHandshake, Handshakes } from '../tls/handshakes.ts';
 import { type ConnectionLimits, ConnectionSlots } from './connection-slots.ts';
-import { HAS_LINUX_CALLS } from './linux-calls.ts';
+import { HAS_LINUX_CALLS, loadLinuxCalls } from './linux-calls.ts';
 import { type ListenerContext, type PreAuthLimits, ServerConnection } from './server-connection.ts';
 import { SocketSendfile } from './socket-sendfile.ts';
 import { watchWaitingSocket } from './waiting-socket.ts';
@@ -44,8 +46,11 @@ export type TcpServerOptions = {
   readonly backlog: number;
   /** Whether a client listener on `127.0.0.1` also listens on `::1`, if it can. */
   readonly addsIpv6Loopback?: boolean;
-  /** Whether the logs are real files, whose ranges a socket can send. */
-  readonly hasFiles?: boolean;
+  readonly memoryLimits: MemoryLimits;
+  /** Whether `sendfile` may be used where the system has it. The logs must then be real files. */
+  readonly usesSendfile: boolean;
+  /** Reads from a file that the log has lent to a response. */
+  readonly readSync: Disk['readSync'];
   /** Whether listeners and connections are unref'd, so that they do not keep the process alive. */
   readonly unref: boolean;
   readonly logger: BrokerLogger;
@@ -79,7 +84,8 @@ type AcceptedSocket = {
 };
 
 export class TcpServer {
-  readonly sendfile: SocketSendfile | undefined;
+  readonly sendfile: SocketSendfile;
+  readonly budget: MemoryBudget;
   private readonly options: TcpServerOptions;
   private listeners: readonly ListenAddress[];
   /** The listeners that are bound, or being bound. */
@@ -100,9 +106,7 @@ export class TcpServer {
   private readonly handshaking: Set<AcceptedSocket> = new Set();
   /** The handshake handler of each TLS listener. */
   private readonly handshakesByListener: Map<string, Handshakes> = new Map();
-  private readonly frameBuffers: FrameBuffers = new FrameBuffers();
   private readonly preAuthMemory: PreAuthMemory = new PreAuthMemory(PRE_AUTH_BYTES_MAX);
-  private readonly leavingByMemory: Map<ArrayBufferLike, number> = new Map();
   private nextConnectionId = 1;
   private servesClients = false;
   private readonly stopped: WeakSet<ListenAddress> = new WeakSet();
@@ -111,8 +115,9 @@ export class TcpServer {
 
   constructor(options: TcpServerOptions) {
     this.options = options;
-    const hasSendfile = options.hasFiles === true && HAS_LINUX_CALLS;
-    this.sendfile = hasSendfile ? new SocketSendfile(this.served, options.logger) : undefined;
+    const load = options.usesSendfile && HAS_LINUX_CALLS ? loadLinuxCalls : null;
+    this.sendfile = new SocketSendfile(this.served, options.logger, load, options.readSync);
+    this.budget = new MemoryBudget(options.memoryLimits, () => this.wake());
     this.listeners = options.listeners;
     this.refusals = new RateLimitedWarnings(options.logger);
     this.clientSlots = new ConnectionSlots(options.protectedListener);
@@ -255,7 +260,7 @@ export class TcpServer {
   }
 
   holds(memory: ArrayBufferLike): boolean {
-    return this.leavingByMemory.has(memory);
+    return this.budget.holds(memory);
   }
 
   close(connectionId: number): void {
@@ -263,11 +268,11 @@ export class TcpServer {
   }
 
   pause(connectionId: number): void {
-    this.served.get(connectionId)?.socket.pause();
+    this.served.get(connectionId)?.setPaused(true);
   }
 
   resume(connectionId: number): void {
-    this.served.get(connectionId)?.socket.resume();
+    this.served.get(connectionId)?.setPaused(false);
   }
 
   onLoggedIn(connectionId: number): void {
@@ -280,11 +285,11 @@ export class TcpServer {
 
   /** Total size of the idle receive buffers. */
   get receivePoolBytes(): number {
-    return this.frameBuffers.allocatedBytes;
+    return this.budget.frameBuffers.allocatedBytes;
   }
 
   release(frame: Buffer): void {
-    this.frameBuffers.release(frame);
+    this.budget.frameBuffers.release(frame);
   }
 
   private async listen(listener: ListenAddress): Promise<void> {
@@ -450,9 +455,9 @@ export class TcpServer {
       isController: listener.isController,
       logins: listener.logins,
       frameBytesMax: this.options.frameBytesMax,
-      frameBuffers: this.frameBuffers,
+      budget: this.budget,
       preAuthMemory: this.preAuthMemory,
-      unsentCountByBuffer: this.leavingByMemory,
+      ranges: this.sendfile,
       unref: this.options.unref,
       events: this.events!,
       wake: this.wake,

@@ -1,18 +1,20 @@
 /** Implements the Transport port over TCP, for both incoming and outgoing connections. */
 
 import type { PeerRole } from '../../../protocol/config/endpoints.ts';
-import type { Transport } from '../../connections/transport.ts';
+import type { Transport, TransportMemory } from '../../connections/transport.ts';
 import type { Sendfile } from '../../log/sendfile.ts';
 import type { TcpClient } from './tcp-client.ts';
 import type { TcpServer } from './tcp-server.ts';
 
 export class TcpTransport implements Transport {
-  readonly sendfile: Sendfile | undefined;
+  readonly sendfile: Sendfile;
+  readonly memory: TransportMemory;
   private readonly server: TcpServer;
   private readonly client: TcpClient;
 
   constructor(server: TcpServer, client: TcpClient) {
     this.sendfile = server.sendfile;
+    this.memory = server.budget;
     this.server = server;
     this.client = client;
   }

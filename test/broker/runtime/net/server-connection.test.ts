@@ -6,8 +6,7 @@ import {
   type PreAuthLimits,
   ServerConnection,
 } from '../../../../src/broker/runtime/net/server-connection.ts';
-import { FrameBuffers } from '../../../../src/platform/net/frame-buffers.ts';
-import { PreAuthMemory } from '../../../../src/platform/net/frame-splitter.ts';
+import { listenerContext } from './listener-context.ts';
 
 type Served = {
   readonly served: ServerConnection;
@@ -27,26 +26,17 @@ async function serveOne(logins: PreAuthLimits | null): Promise<Served> {
     server.close();
   });
   const told: string[] = [];
-  const events: TransportEvents = {
-    onConnected: () => {},
+  const events: Partial<TransportEvents> = {
     onFrame: (connectionId, frame) => told.push(`${connectionId}: ${frame}`),
     onClosed: (connectionId) => told.push(`${connectionId} closed`),
-    onTurnedAway: () => {},
-    onDrained: () => false,
   };
-  const served = new ServerConnection(7, accepted, {
-    isController: false,
+  const context = listenerContext(events, {
     logins,
-    frameBytesMax: 100,
-    frameBuffers: new FrameBuffers(),
-    preAuthMemory: new PreAuthMemory(0),
-    unsentCountByBuffer: new Map(),
-    unref: false,
-    events,
     wake: () => accepted.emit('woken'),
     onRefused: (_socket, reason) => told.push(reason),
     forget: (connectionId) => told.push(`${connectionId} forgotten`),
   });
+  const served = new ServerConnection(7, accepted, context);
   return { served, client, told };
 }
 

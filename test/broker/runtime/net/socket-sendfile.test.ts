@@ -14,17 +14,16 @@ import {
   type LinuxCalls,
   loadLinuxCalls,
 } from '../../../../src/broker/runtime/net/linux-calls.ts';
-import { descriptorOf } from '../../../../src/broker/runtime/net/range-queue.ts';
+import { descriptorOf } from '../../../../src/broker/runtime/net/send-queue.ts';
 import { ServerConnection } from '../../../../src/broker/runtime/net/server-connection.ts';
 import { SocketSendfile } from '../../../../src/broker/runtime/net/socket-sendfile.ts';
 import { startBroker } from '../../../../src/index.ts';
-import { FrameBuffers } from '../../../../src/platform/net/frame-buffers.ts';
-import { PreAuthMemory } from '../../../../src/platform/net/frame-splitter.ts';
 import { FileRange } from '../../../../src/protocol/file-range.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../../../simulator/topics.ts';
 import { createTopicOverTcp } from '../../../support/create-topic.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 import { CapturingLogger } from '../../log/store.ts';
+import { listenerContext, readFile } from './listener-context.ts';
 
 const MIB = 1024 * 1024;
 /** More than the kernel buffers for a connection whose peer does not read. */
@@ -48,29 +47,14 @@ async function serve(load: () => LinuxCalls = loadLinuxCalls) {
   const [closed, clientClosed] = [socket, client].map(
     (it) => new Promise((resolve) => it.on('error', () => {}).on('close', resolve)),
   );
-  const ignore = () => {};
-  const unsentCountByBuffer = new Map();
-  const connection = new ServerConnection(ID, socket, {
-    isController: false,
-    logins: null,
-    frameBytesMax: 100,
-    frameBuffers: new FrameBuffers(),
-    preAuthMemory: new PreAuthMemory(0),
-    unsentCountByBuffer,
-    unref: false,
-    events: {
-      onConnected: ignore,
-      onFrame: ignore,
-      onClosed: ignore,
-      onTurnedAway: ignore,
-      onDrained: () => connection.unsentBytes === 0 && socket.emit('empty'),
-    },
-    wake: ignore,
-    onRefused: ignore,
-    forget: ignore,
-  });
   const logger = new CapturingLogger();
-  const sendfile = new SocketSendfile(new Map([[ID, connection]]), logger, load);
+  const connections = new Map<number, ServerConnection>();
+  const sendfile = new SocketSendfile(connections, logger, load, readFile);
+  const onDrained = (): boolean => connection.unsentBytes === 0 && socket.emit('empty');
+  const context = listenerContext({ onDrained }, { ranges: sendfile });
+  const { budget } = context;
+  const connection: ServerConnection = new ServerConnection(ID, socket, context);
+  connections.set(ID, connection);
   sendfile.prepare(CONTENT.length);
   onTestFinished(async () => {
     client.destroy();
@@ -78,7 +62,7 @@ async function serve(load: () => LinuxCalls = loadLinuxCalls) {
     server.close();
     await closed;
     closeSync(file.handle);
-    expect([sendfile.holds(file), unsentCountByBuffer.size]).toEqual([false, 0]);
+    expect([sendfile.holds(file), budget.usage.responseBytes]).toEqual([false, 0]);
     expect(processDescriptors().sendingCount).toBe(0);
   });
   const receive = async (): Promise<Buffer> => {
@@ -98,7 +82,7 @@ async function serve(load: () => LinuxCalls = loadLinuxCalls) {
     logger,
     closed,
     receive,
-    unsentCountByBuffer,
+    budget,
   };
 }
 
@@ -146,7 +130,7 @@ describe('without the native package', () => {
 
   it('the package is not loaded for the first megabytes', () => {
     const logger = new CapturingLogger();
-    const sendfile = new SocketSendfile(new Map(), logger, () => expect.fail('loaded'));
+    const sendfile = new SocketSendfile(new Map(), logger, () => expect.fail('loaded'), readFile);
     expect([sendfile.prepare(MIB), logger.lines]).toEqual([false, []]);
   });
 });
@@ -160,7 +144,7 @@ describe('a disk that makes sendfile wait', () => {
       return MIB;
     };
     const calls = { sendfile: waitForDisk, isCached: () => isCached };
-    const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls);
+    const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls, readFile);
     sendfile.prepare(CONTENT.length);
     const before = sendfile.isCached(file, 0, MIB);
     sendfile.transfer(0, file, 0, MIB);
@@ -179,7 +163,7 @@ describe('a disk that makes sendfile wait', () => {
 if (HAS_LINUX_CALLS) {
   describe('sendfile on a socket', () => {
     it('buffers and ranges reach a slow reader in order, before the connection closes', async () => {
-      const { file, whole, connection, sendfile, receive, unsentCountByBuffer } = await serve();
+      const { file, whole, connection, sendfile, receive, budget } = await serve();
       const [head, middle, tail] = [Buffer.from('head'), randomBytes(MIB), Buffer.from('tail')];
       connection.send([CONTENT]);
       sendfile.send(ID, [
@@ -192,8 +176,9 @@ if (HAS_LINUX_CALLS) {
       connection.send([tail]);
       const ranges = [CONTENT.subarray(5, 6), CONTENT.subarray(3, 3 + MIB)];
       const expected = Buffer.concat([CONTENT, head, CONTENT, middle, ...ranges, tail]);
-      expect(connection.unsentBytes).toBe(expected.length);
-      expect([sendfile.holds(file), unsentCountByBuffer.has(middle.buffer)]).toEqual([true, true]);
+      const { bytesWritten, writableLength } = connection.socket;
+      expect(connection.unsentBytes).toBe(expected.length - (bytesWritten - writableLength));
+      expect([sendfile.holds(file), budget.holds(middle.buffer)]).toEqual([true, true]);
       connection.close();
       expect((await receive()).equals(expected)).toBe(true);
       expect(sendfile.sentBytes).toBeGreaterThan(CONTENT.length);

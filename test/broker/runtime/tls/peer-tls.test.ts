@@ -63,6 +63,7 @@ async function ask(config: Record<string, string>, host = '127.0.0.1', port?: nu
       onFrame: (_connectionId: number, frame: Buffer) => resolve(frame.length),
       onClosed: (_connectionId: number, problem?: string | null) => resolve(problem),
       onDrained: () => false,
+      isAwaitingRequest: () => true,
       onTurnedAway() {},
     };
     client.start(events, () => {});

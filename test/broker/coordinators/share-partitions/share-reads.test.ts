@@ -1,0 +1,77 @@
+/** How much a share group reads from disk for the records that it delivers. */
+import { expect, it, vi } from 'vitest';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
+import { batchOf, produce } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
+import { byTier } from '../../../support/tier.ts';
+
+const PARTITIONS = 50;
+const BATCHES = 12;
+
+function filledBroker(batch: Buffer): { sim: SimBroker; topicId: string } {
+  const sim = new SimBroker({
+    properties: {
+      'share.coordinator.state.topic.num.partitions': '1',
+      'odradek.tail.bytes': '1048576',
+      // The read cache then holds less than the topic.
+      'odradek.buffer.bytes': '100000000',
+    },
+  });
+  const connection = sim.connect();
+  const topicId = createSimTopic(sim, connection, 't', PARTITIONS);
+  (sim.broker.image.features as Map<string, number>).set('share.version', 1);
+  const coordinatorKeys = [`g:${topicId}:0`];
+  sim.request(connection, 'FindCoordinator', 6, { keyType: 2, coordinatorKeys });
+  const partitions = Array.from({ length: PARTITIONS }, (_, partition) => {
+    for (let i = 0; i < BATCHES; i++) produce(sim, connection, 't', partition, batch);
+    return { partition, stateEpoch: 1, startOffset: 0 };
+  });
+  const topics = [{ topicId, partitions }];
+  sim.request(connection, 'InitializeShareGroupState', 0, { groupId: 'g', topics });
+  return { sim, topicId };
+}
+
+it.each(
+  byTier(
+    [[1000, 32, 100]],
+    [
+      [1000, 32, 100],
+      [100, 150, 500],
+      [10_000, 10, 10],
+    ],
+  ),
+)(
+  'records of %i bytes in batches of %i, taken %i at a time, are read less than twice',
+  (recordBytes, batchRecords, maxRecords) => {
+    const batch = batchOf(new Array(batchRecords).fill('x'.repeat(recordBytes)));
+    const { sim, topicId } = filledBroker(batch);
+    const reads = [vi.spyOn(sim.disk, 'requestRead'), vi.spyOn(sim.disk, 'tryRead')];
+    const connection = sim.connect();
+    let partitions = Array.from({ length: PARTITIONS }, (_, partitionIndex) => {
+      return { partitionIndex, acknowledgementBatches: [] as object[] };
+    });
+    const totalCount = PARTITIONS * BATCHES * batchRecords;
+    let [count, shareSessionEpoch] = [0, 0];
+    for (; count < totalCount; shareSessionEpoch++) {
+      const { errorCode, responses } = sim.request(connection, 'ShareFetch', 2, {
+        ...{ groupId: 'g', memberId: 'a', shareSessionEpoch, topics: [{ topicId, partitions }] },
+        ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 50 << 20, maxRecords, batchSize: maxRecords },
+      });
+      expect(errorCode).toBe(ErrorCode.NONE);
+      partitions = responses[0]!.partitions.map(({ partitionIndex, acquiredRecords }) => ({
+        partitionIndex,
+        acknowledgementBatches: acquiredRecords.map(({ firstOffset, lastOffset }) => {
+          count += lastOffset - firstOffset + 1;
+          return { firstOffset, lastOffset, acknowledgeTypes: [1] };
+        }),
+      }));
+    }
+    const targets = reads.flatMap(({ mock }) => mock.calls.map((call) => call[2]));
+    const readBytes = targets.reduce((sum, { length }) => sum + length, 0);
+    expect(count).toBe(totalCount);
+    expect(readBytes / (PARTITIONS * BATCHES * batch.length)).toBeLessThan(2);
+    // Smaller reads must not mean emptier responses.
+    expect(shareSessionEpoch).toBeLessThan((1.3 * totalCount) / maxRecords);
+  },
+);
