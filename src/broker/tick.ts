@@ -280,6 +280,7 @@ function runDeadlines(broker: Parts, hasCompletions: boolean): void {
     broker.waiting.wakeAll();
     for (const it of broker.coordinators) it.dropAll();
   }
+  broker.fetchSessions.dropUnused(nowMs);
   if (broker.connections.nextDeadlineMs() <= nowMs) {
     broker.connections.closeIdle(broker.config.long('connections.max.idle.ms'), nowMs);
   }
@@ -378,6 +379,7 @@ function nextDeadlineMs(broker: Parts): number {
     broker.deletions.nextDeadlineMs(),
     broker.repairs.nextDeadlineMs(),
     broker.connections.nextDeadlineMs(),
+    broker.fetchSessions.nextDeadlineMs,
   );
   for (const it of broker.coordinators) deadlineMs = Math.min(deadlineMs, it.nextDeadlineMs(nowMs));
   return deadlineMs;

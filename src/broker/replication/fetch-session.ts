@@ -14,6 +14,12 @@ import { SessionPartitions } from './session-partitions.ts';
 
 export const INVALID_SESSION_ID = 0;
 
+/**
+ * An unused session is dropped after this time, the default of `connections.max.idle.ms`. Apache Kafka keeps it until its slot
+ * is needed, but here it would keep the logs of deleted topics in memory. A client that returns creates a new session.
+ */
+const UNUSED_MS_MAX = 600_000;
+
 export type FetchSession = {
   readonly sessionId: number;
   readonly usesTopicIds: boolean;
@@ -36,6 +42,8 @@ export class FetchSessions {
   private readonly prng: Prng;
   /** The number of sessions evicted since startup. */
   evictedCount: number;
+  /** When `dropUnused` is next due. */
+  nextDeadlineMs: number = Infinity;
 
   constructor(slotsMax: number, evictionMs: number, prng: Prng) {
     this.slotsMax = slotsMax;
@@ -78,6 +86,16 @@ export class FetchSessions {
     this.byId.delete(sessionId);
   }
 
+  dropUnused(nowMs: number): void {
+    if (nowMs < this.nextDeadlineMs) return;
+    for (const { sessionId, lastUsedAtMs } of this.byId.values()) {
+      this.nextDeadlineMs = lastUsedAtMs + UNUSED_MS_MAX;
+      if (nowMs < this.nextDeadlineMs) return;
+      this.remove(sessionId);
+    }
+    this.nextDeadlineMs = Infinity;
+  }
+
   /** Creates a session. Returns null if the cache is full and no session may be evicted for this one. */
   create(
     partitions: readonly FetchPartition[],
@@ -100,6 +118,7 @@ export class FetchSessions {
       nextSessionEpoch: 1,
     };
     for (const partition of partitions) session.partitions.add(partition);
+    this.nextDeadlineMs = Math.min(this.nextDeadlineMs, nowMs + UNUSED_MS_MAX);
     this.byId.set(sessionId, session);
     return session;
   }

@@ -25,6 +25,21 @@ describe('FetchSessions', () => {
     expect(sessions.findForFetch(99, 1, false, 1)).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
   });
 
+  it('drops a session that has been unused for ten minutes', () => {
+    const sessions = new FetchSessions(10, 1000, new Prng(1));
+    const [used, unused] = [1, 2].map(() => sessions.create([partition('a')], false, false, 0)!);
+    sessions.findForFetch(used!.sessionId, 1, false, 5);
+    sessions.dropUnused(599_999);
+    expect([sessions.size, sessions.nextDeadlineMs]).toEqual([2, 600_000]);
+    sessions.dropUnused(600_000);
+    expect([sessions.size, sessions.nextDeadlineMs]).toEqual([1, 600_005]);
+    expect(sessions.findForFetch(unused!.sessionId, 1, false, 600_000)).toBe(
+      ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+    );
+    sessions.dropUnused(600_005);
+    expect([sessions.size, sessions.nextDeadlineMs]).toEqual([0, Infinity]);
+  });
+
   it('wraps the epoch from the largest int32 to 1', () => {
     const sessions = new FetchSessions(10, 1000, new Prng(1));
     const session = sessions.create([partition('a')], false, false, 0)!;
