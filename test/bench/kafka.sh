@@ -9,7 +9,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 clients=$here/../clients/java
 command=${1:-}
 shift || true
-class_path=$(bash "$clients/kafka.sh" jars)
+class_path=$(KAFKA_VERSION=4.3.1 bash "$clients/kafka.sh" jars)
 run_java() { java -Dlog4j2.configurationFile="$clients/log4j2.yaml" -cp "$class_path" "$@"; }
 case $command in
   jars) echo "$class_path" ;;

@@ -1,4 +1,4 @@
-// Moves a data directory between Odradek and Apache Kafka four times. During each stay on a broker, java/Handover.java
+// Moves a data directory between Odradek and Apache Kafka repeatedly. During each stay on a broker, java/Handover.java
 // checks the existing data and adds more. Between stays the broker is stopped, and one transaction is rewound to its
 // prepared state by truncating its last records. That imitates a crash, so the next startup also has to recover.
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -12,7 +12,8 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { launcher, startTarget } from './target.js';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
+import { formatTarget, launcher, startTarget } from './target.js';
 
 const BATCH_OVERHEAD_BYTES = 12;
 const ATTRIBUTES_AT = 21;
@@ -75,13 +76,20 @@ function checkRefused(dataDir) {
   throw new Error(`started where Apache Kafka runs, or ended with ${status}: ${stderr}`);
 }
 
-export async function runHandoverSuite(context, javaProgram) {
+/** `formatter` is the kind of broker whose tool formats the directory. The first stay is on the suite's target. */
+export async function runHandoverSuite(context, javaProgram, formatter, stayCount) {
   const dataDir = join(context.directory, 'data');
   const other = 'kafka';
-  const stays = [context.target, other, context.target, other, context.target];
+  const stays = Array.from({ length: stayCount }, (_, stay) =>
+    stay % 2 === 0 ? context.target : other,
+  );
+  // Without a tool, Odradek formats the directory at startup, for its own release.
+  if (formatter === other || context.kafkaVersion !== CURRENT_KAFKA)
+    await formatTarget(formatter, dataDir, context.kafkaVersion);
   for (const [stay, kind] of stays.entries()) {
     if (stay === STAY_AFTER_KILL) leaveLock(dataDir);
-    const server = await startTarget(kind, dataDir, { configs });
+    const environment = kind === other ? { KAFKA_VERSION: context.kafkaVersion } : {};
+    const server = await startTarget(kind, dataDir, { configs, environment });
     context.server = server;
     if (kind === other) checkRefused(dataDir);
     const isLast = stay === stays.length - 1;

@@ -21,6 +21,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
 import { run } from '../support/run.js';
 import { parseOptions, runSuite, selectByName } from '../support/suite.js';
 import { suites } from './suites.js';
@@ -86,6 +87,7 @@ async function runClientSuite(suite, totals) {
   const context = {
     suite: suite.name,
     target: options.target,
+    kafkaVersion: suite.kafkaVersion ?? CURRENT_KAFKA,
     count: options.count ?? (isShortForm ? '10000' : '100000'),
     pattern: options.case ?? '',
     directory,

@@ -3,7 +3,7 @@
 #
 #   prepare.sh STEP...    steps: system kerberos java python node confluent-javascript go rust examples flink avro protoc shells aiven
 #
-# A step returns quickly if its result is already in place.
+# The step kafka-VERSION downloads another release of Apache Kafka. A step returns quickly if its result is already in place.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export CLIENTS_CACHE=${CLIENTS_CACHE:-$HOME/.cache/odradek-clients}
@@ -35,7 +35,7 @@ shells() {
 java() {
   local libs
   libs=$(bash "$here/java/kafka.sh" jars)
-  local classes=$CLIENTS_CACHE/java-classes
+  local classes=${libs%/*}-classes
   if ! cat "$here"/java/*.java | cmp -s - "$classes/compiled"; then
     mkdir -p "$classes"
     javac -Xlint:all,-processing,-classfile,-path -cp "$libs" -d "$classes" "$here"/java/*.java
@@ -135,7 +135,7 @@ examples() {
   cmp -s "$junit" "$kept/compiled" && return
   retry mvn -B -q dependency:copy -DoutputDirectory="$kept" \
     -Dartifact=org.junit.platform:junit-platform-console-standalone:1.13.4 >&2
-  javac -cp "$kept/*:$CLIENTS_CACHE/kafka-4.3.1/*" -d "$kept" "$junit"
+  javac -cp "$kept/*:$(bash "$here/java/kafka.sh" jars)" -d "$kept" "$junit"
   cp "$junit" "$kept/compiled"
 }
 
@@ -145,7 +145,7 @@ flink() {
   local kept=$CLIENTS_CACHE/flink sources=$here/java/flink
   cat "$sources"/* | cmp -s - "$kept/compiled" && return
   retry mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kept" >&2
-  javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*:$CLIENTS_CACHE/kafka-4.3.1/*" -d "$kept" "$sources/FlinkAvro.java"
+  javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*:$(bash "$here/java/kafka.sh" jars)" -d "$kept" "$sources/FlinkAvro.java"
   cat "$sources"/* >"$kept/compiled"
 }
 
@@ -159,4 +159,9 @@ avro() {
   cat "$sources"/* >"$kept/compiled"
 }
 
-for step in "$@"; do "${step//-/_}"; done
+for step in "$@"; do
+  case $step in
+    kafka-*) KAFKA_VERSION=${step#kafka-} bash "$here/java/kafka.sh" jars >/dev/null ;;
+    *) "${step//-/_}" ;;
+  esac
+done

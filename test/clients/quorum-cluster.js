@@ -247,7 +247,7 @@ export class QuorumCluster {
   }
 
   /** Formats all nodes. Every controller is an initial voter, and all of them are given the same voter set. */
-  async formatAll() {
+  async formatAll(...args) {
     for (const node of this.nodes.values()) node.writeProperties();
     const directoryIds = this.controllers.map((_, i) => `quorumsuitevoter${i}AAAAA`);
     const voters = this.controllers.map(
@@ -255,7 +255,7 @@ export class QuorumCluster {
     );
     for (const node of this.nodes.values()) {
       const isVoter = node.isController && !this.isStatic;
-      await node.format(...(isVoter ? ['--initial-controllers', voters.join()] : []));
+      await node.format(...(isVoter ? ['--initial-controllers', voters.join()] : []), ...args);
     }
   }
 

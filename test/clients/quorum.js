@@ -395,7 +395,7 @@ export async function runMixedSuite(context, javaProgram, kinds, isStatic) {
     for (const [i, kind] of kinds.entries()) await cluster.addNode(101 + i, kind, 'controller');
     const broker = await cluster.addNode(1, 'odradek', 'broker');
     await runCase(context, 'elect a leader', async () => {
-      await cluster.formatAll();
+      await cluster.formatAll('--release-version', context.kafkaVersion);
       for (const node of cluster.nodes.values()) node.start();
       await until('a broker', startTimeoutMs, async () => {
         return (await cluster.tools.run('brokers', broker.bootstrap).catch(() => '')) === '1';

@@ -14,6 +14,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../support/free-port.js';
+import { run } from '../support/run.js';
 import { until } from '../support/until.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
@@ -86,6 +87,16 @@ async function kafkaCommand(dataDir, port, configs, listeners) {
   const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
   writeFileSync(file, lines.join(''));
   return ['bash', [join(here, 'java', 'kafka.sh'), 'server', file]];
+}
+
+/** Formats a single node's directory for a release of Apache Kafka, with the storage tool of `kind`. */
+export async function formatTarget(kind, dataDir, kafkaVersion) {
+  const [, [script, , file]] = await kafkaCommand(dataDir, await freePort(), {}, new Map());
+  const args = ['format', '-t', 'clienttestsclienttestg', '-c', file, '--standalone'];
+  const env = { KAFKA_VERSION: kafkaVersion, JIT_LEVEL: '1' };
+  if (kind === 'kafka')
+    await run('bash', [script, 'tool', 'kafka.tools.StorageTool', ...args], { env });
+  else await run(process.execPath, [launcher, ...args, '--release-version', kafkaVersion]);
 }
 
 function odradekCommand(dataDir, port, configs, listeners, recording) {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { accepts } from '../cli/program-process.ts';
 import { freePort } from '../support/free-port.js';
+import { CONNECT_KAFKA } from '../support/kafka-releases.js';
 import { until } from '../support/until.js';
 import type { Running } from './troubled-clients.ts';
 
@@ -26,7 +27,7 @@ async function startJava(
       .map(([name, value]) => `${name}=${value}\n`)
       .join(''),
   );
-  const env = { ...process.env, JIT_LEVEL: '1' };
+  const env = { ...process.env, JIT_LEVEL: '1', KAFKA_VERSION: CONNECT_KAFKA };
   // The script runs Java as its child, so the whole process group is killed.
   const child = spawn('bash', [KAFKA_SH, ...args, file], {
     env,

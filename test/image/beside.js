@@ -4,6 +4,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { PREVIOUS_KAFKA } from '../support/kafka-releases.js';
 import { run } from '../support/run.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
 
@@ -16,7 +17,9 @@ const SERVER = ['--bootstrap-server', 'beside:9093'];
 export const besideCases = [{ name: 'compose.yaml: beside Apache Kafka', run: playBeside }];
 
 async function playBeside() {
-  const classPath = (await run('bash', [jars, 'jars'])).trim();
+  // compose.yaml names the image of this release.
+  const env = { KAFKA_VERSION: PREVIOUS_KAFKA };
+  const classPath = (await run('bash', [jars, 'jars'], { env })).trim();
   const java = realpathSync((await run('which', ['java'])).trim());
   const command = `${java} -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${classPath}'`;
   const setUp = `kafka.docker.KafkaDockerWrapper setup -D /tmp -M /mnt -F /tmp/final`;

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { CURRENT_KAFKA, PREVIOUS_KAFKA } from '../support/kafka-releases.js';
 import { root, run } from '../support/run.js';
 
 const here = import.meta.dirname;
@@ -27,25 +28,52 @@ async function fillOnce(directory, fill) {
   renameSync(unfinished, directory);
 }
 
-export function maven(...args) {
+export function maven(version, ...args) {
   const target = `-Dscratch=${join(clientsCache, 'kafka-tests-maven')}`;
-  return run('mvn', ['-B', '-q', '-f', join(here, 'pom.xml'), target, ...args]);
+  return run('mvn', [
+    '-B',
+    '-q',
+    '-f',
+    join(here, 'pom.xml'),
+    target,
+    `-Dkafka.version=${version}`,
+    ...args,
+  ]);
 }
 
-/** Resolves to the names of all tests, and to the class path that runs them against each target. */
+/**
+ * Resolves to the tests, each with its name and the class path that runs it against each target. Not all test jars of
+ * the current release are published. The previous release supplies the tests of the missing classes,
+ * unless they have only moved to another package.
+ */
 export async function install() {
+  const current = await installRelease(CURRENT_KAFKA);
+  const classOf = ({ name }) => name.split('#')[0];
+  const withoutPackage = ({ name }) => name.split('.').at(-1);
+  const known = new Set([...current.map(classOf), ...current.map(withoutPackage)]);
+  const previous = await installRelease(PREVIOUS_KAFKA);
+  return [
+    ...current,
+    ...previous.filter((test) => !known.has(classOf(test)) && !known.has(withoutPackage(test))),
+  ];
+}
+
+async function installRelease(version) {
   const pom = join(here, 'pom.xml');
-  const jars = cacheDirectory('jars', [pom]);
-  const build = cacheDirectory('build', [pom, ...sources]);
-  const output = await run('bash', [join(root, 'test/clients/java/kafka.sh'), 'jars']);
+  const jars = cacheDirectory(`jars-${version}`, [pom]);
+  const build = cacheDirectory(`build-${version}`, [pom, ...sources]);
+  const output = await run('bash', [join(root, 'test/clients/java/kafka.sh'), 'jars'], {
+    env: { KAFKA_VERSION: version },
+  });
   const libraries = [join(jars, '*'), output.trim().split('\n').at(-1)];
-  await fillOnce(jars, (out) => maven('dependency:copy-dependencies', `-DoutputDirectory=${out}`));
+  await fillOnce(jars, (out) =>
+    maven(version, 'dependency:copy-dependencies', `-DoutputDirectory=${out}`),
+  );
   await fillOnce(build, (out) => buildHarness(out, jars, libraries));
   const kafka = [join(build, 'common'), join(build, 'classes'), ...libraries].join(delimiter);
-  return {
-    names: readFileSync(join(build, 'tests.txt'), 'utf8').trim().split('\n'),
-    classPaths: { kafka, odradek: [join(build, 'odradek'), kafka].join(delimiter) },
-  };
+  const classPaths = { kafka, odradek: [join(build, 'odradek'), kafka].join(delimiter) };
+  const names = readFileSync(join(build, 'tests.txt'), 'utf8').trim().split('\n');
+  return names.map((name) => ({ name, classPaths }));
 }
 
 async function buildHarness(out, jars, libraries) {

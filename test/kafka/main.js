@@ -7,6 +7,7 @@
 //   --logs DIR               keeps the configs and logs of each failed test in this directory
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
 import { temporaryDirectory } from '../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { isExpectedFailure, readExclusions } from './exclusions.js';
@@ -25,11 +26,14 @@ if (!['odradek', 'kafka'].includes(target)) throw new Error('--target is odradek
 if (!(jobs >= 1 && jobs <= WORKERS_MAX)) throw new Error(`--workers is 1 to ${WORKERS_MAX}`);
 
 // The list of the cases comes from the jars, so even `--list` installs them.
-const { names, classPaths } = await install();
+const classPathByName = new Map(
+  (await install()).map(({ name, classPaths }) => [name, classPaths[target]]),
+);
+const names = [...classPathByName.keys()];
 const exclusions = readExclusions();
 const sample = readFileSync(join(import.meta.dirname, 'sample.txt'), 'utf8').match(/^\w\S*/gm);
 const logs = resolve(options.logs ?? temporaryDirectory('logs'));
-const settings = { target, classPath: classPaths[target], logs };
+const settings = { target, logs };
 const idleWorkers = Array.from({ length: jobs }, (_, index) => new Worker(index, settings));
 /** The number of tests that passed, and of those that failed for each listed kind of reason. */
 const verdicts = new Map();
@@ -38,7 +42,7 @@ async function runOnce(name) {
   const worker = idleWorkers.pop();
   const logDirectory = join(logs, name.replace(/.*\./, '').replace('#', '.'));
   try {
-    const outcome = await worker.run(name, logDirectory);
+    const outcome = await worker.run(name, classPathByName.get(name), logDirectory);
     // Neither another attempt nor an exclusion excuses a crash.
     if (outcome.crashes.length > 0) throw new Error(outcome.crashes.join('; '));
     if (outcome.failures.length === 0) rmSync(logDirectory, { recursive: true, force: true });
@@ -106,7 +110,7 @@ function tearDown() {
 
 const cases = [
   { name: 'each line of exclusions.txt and sample.txt names a test', run: checkLists },
-  { name: 'Checkstyle on the harness', run: () => maven('checkstyle:check') },
+  { name: 'Checkstyle on the harness', run: () => maven(CURRENT_KAFKA, 'checkstyle:check') },
   ...names.flatMap(caseOf),
 ];
 await runSuite({ cases: selectByPattern(cases, options), jobs, tearDown }, options);

@@ -37,13 +37,14 @@ const JVM_OPTIONS = [
 export class Worker {
   #jvm = null;
 
-  constructor(index, { target, classPath, logs }) {
-    Object.assign(this, { index, target, classPath, logs });
+  constructor(index, { target, logs }) {
+    Object.assign(this, { index, target, logs });
   }
 
   /** @returns {Promise<Outcome>} */
-  async run(name, logDirectory) {
-    this.#jvm ??= this.#start();
+  async run(name, classPath, logDirectory) {
+    if (this.#jvm?.classPath !== classPath) this.stop();
+    this.#jvm ??= this.#start(classPath);
     const { child, lines } = this.#jvm;
     child.stdin.write(`${JSON.stringify({ name, logDirectory })}\n`);
     const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS);
@@ -67,7 +68,7 @@ export class Worker {
     return join(this.logs, `worker-${this.index}.log`);
   }
 
-  #start() {
+  #start(classPath) {
     mkdirSync(this.logs, { recursive: true });
     const cwd = temporaryDirectory('worker');
     const properties = [
@@ -76,20 +77,17 @@ export class Worker {
       `-Dharness.ports.count=${PORTS_PER_WORKER}`,
     ];
     const host = this.target === 'odradek' ? [process.execPath, join(here, 'node-host.js')] : [];
-    const args = [
-      ...JVM_OPTIONS,
-      ...properties,
-      '-cp',
-      this.classPath,
-      'odradek.kafka.Worker',
-      ...host,
-    ];
+    const args = [...JVM_OPTIONS, ...properties, '-cp', classPath, 'odradek.kafka.Worker', ...host];
     const log = openSync(this.#logFile, 'a');
     const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
     const child = spawn('java', args, { cwd, env, stdio: ['pipe', 'pipe', log] });
     closeSync(log);
     // `run` reports a JVM that has exited.
     child.stdin.on('error', () => {});
-    return { child, lines: createInterface({ input: child.stdout })[Symbol.asyncIterator]() };
+    return {
+      child,
+      classPath,
+      lines: createInterface({ input: child.stdout })[Symbol.asyncIterator](),
+    };
   }
 }

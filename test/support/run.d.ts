@@ -6,4 +6,8 @@ export function temporaryDirectory(name?: string): string;
 
 /** Installs those of the Debian packages that are missing. */
 export function installDebianPackages(...packages: string[]): Promise<string>;
-export function run(command: string, args: readonly string[]): Promise<string>;
+export function run(
+  command: string,
+  args: readonly string[],
+  options?: { env?: Record<string, string> },
+): Promise<string>;

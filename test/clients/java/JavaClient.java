@@ -445,7 +445,7 @@ public final class JavaClient {
         }
     }
 
-    /** Checks that kafka-broker-api-versions prints the same APIs and versions as for Apache Kafka 4.3.1. */
+    /** Checks that kafka-broker-api-versions prints the same APIs and versions as for Apache Kafka. */
     static void apiVersions() throws Exception {
         GroupTools.keepRunning();
         String printed = GroupTools.run(BrokerApiVersionsCommand::main);

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.tools.FeatureCommand;
 import org.apache.kafka.tools.LeaderElectionCommand;
 import org.apache.kafka.tools.MetadataQuorumCommand;
@@ -307,10 +307,20 @@ public final class QuorumTools {
         }
     }
 
-    public static void main(String[] args) throws Exception {
-        Exit.setExitProcedure((status, message) -> {
-            throw new Exited(status);
+    /** Makes a tool's exit throw. This program also runs with the jars of Kafka 4.3, where Exit has another package. */
+    static void keepRunning() throws ReflectiveOperationException {
+        String name = "org.apache.kafka.common.utils.internals.Exit";
+        boolean isMoved = ClassLoader.getSystemResource(name.replace('.', '/') + ".class") != null;
+        Class<?> exit = Class.forName(isMoved ? name : "org.apache.kafka.common.utils.Exit");
+        Class<?> procedure = Class.forName(exit.getName() + "$Procedure");
+        Object throwing = Proxy.newProxyInstance(exit.getClassLoader(), new Class<?>[] {procedure}, (self, method, args) -> {
+            throw new Exited((int) args[0]);
         });
+        exit.getMethod("setExitProcedure", procedure).invoke(null, throwing);
+    }
+
+    public static void main(String[] args) throws Exception {
+        keepRunning();
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String command = line;

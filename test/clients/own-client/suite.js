@@ -148,7 +148,7 @@ async function checkHistories(context, nodes, bootstrap, protocols) {
   }
 }
 
-export async function runOwnClientSuite(context, kafkaVersion = '4.3.1') {
+export async function runOwnClientSuite(context, kafkaVersion = context.kafkaVersion) {
   const NodeClass = context.target === 'kafka' ? await kafkaNodeClass(kafkaVersion) : Node;
   const { nodes, bootstrap } = await newNodes(context.directory, () => CONFIGS, NodeClass);
   // KIP-848 groups are generally available from Kafka 4.0 on.

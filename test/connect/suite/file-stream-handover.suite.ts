@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { freePort } from '../../support/free-port.js';
+import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
 import { findProgram } from '../../support/run.js';
 import {
   POLL_OPTIONS,
@@ -28,6 +29,7 @@ let classPath: string;
 beforeAll(() => {
   if (findProgram('mvn') === undefined) installFromDebian('default-jdk-headless', 'maven');
   const { status, stdout, stderr } = spawnSync('bash', [join(JAVA_FOLDER, 'kafka.sh'), 'jars'], {
+    env: { ...process.env, KAFKA_VERSION: CONNECT_KAFKA },
     encoding: 'utf8',
   });
   if (status !== 0) throw new Error(`cannot download Apache Kafka's jars: ${stderr}`);

@@ -11,6 +11,7 @@ import { createMissingTopic } from '../../../src/client/topic-setup.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { killAll, Program } from '../../cli/program-process.ts';
 import { freePort } from '../../support/free-port.js';
+import { CONNECT_KAFKA } from '../../support/kafka-releases.js';
 import { root, run } from '../../support/run.js';
 import { POLL_OPTIONS } from '../worker/herder/test-worker.ts';
 import { cacheDirectory } from './servers/install.js';
@@ -99,9 +100,10 @@ async function valuesOf({ client }: Cluster, topic: string, nextOffset = 0): Pro
 
 async function translateInJava(target: Cluster, source: Cluster): Promise<string> {
   const jars = join(cacheDirectory, 'mirror-client');
-  const artifact = '-Dartifact=org.apache.kafka:connect-mirror-client:4.3.1';
+  const artifact = `-Dartifact=org.apache.kafka:connect-mirror-client:${CONNECT_KAFKA}`;
   await run('mvn', ['-B', '-q', 'dependency:copy', artifact, `-DoutputDirectory=${jars}`]);
-  const classPath = [join(jars, '*'), (await run('bash', [KAFKA, 'jars'])).trim()].join(delimiter);
+  const libraries = await run('bash', [KAFKA, 'jars'], { env: { KAFKA_VERSION: CONNECT_KAFKA } });
+  const classPath = [join(jars, '*'), libraries.trim()].join(delimiter);
   const program = join(import.meta.dirname, 'mirror/TranslateOffsets.java');
   return run('java', [
     '-XX:TieredStopAtLevel=1',

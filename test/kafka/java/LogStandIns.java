@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kafka.cluster.Partition;
-import kafka.log.LogManager;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -54,14 +53,21 @@ final class LogStandIns {
         });
     }
 
-    static LogManager logManager(OdradekNode node) {
-        return StandIn.of(LogManager.class, (method, args) -> switch (method) {
-            case "getLog" -> Option.apply(
-                (boolean) args[1] ? futureLog(node, (TopicPartition) args[0]) : log(node, (TopicPartition) args[0]));
+    /** LogManager is a Scala class in Apache Kafka 4.3, and a Java class from 4.4 on. */
+    static Object logManager(OdradekNode node) throws NoSuchMethodException {
+        Class<?> type = ReplicaManager.class.getMethod("logManager").getReturnType();
+        boolean isScala = type.getName().startsWith("kafka.");
+        return StandIn.of(type, (method, args) -> switch (method) {
+            case "getLog" -> {
+                TopicPartition id = (TopicPartition) args[0];
+                UnifiedLog log = args.length > 1 && (boolean) args[1] ? futureLog(node, id) : log(node, id);
+                yield isScala ? Option.apply(log) : Optional.ofNullable(log);
+            }
             case "getLog$default$2" -> false;
             case "cleaner" -> StandIn.of(LogCleaner.class, (name, until) ->
                 name.equals("awaitCleaned") ? awaitCleaned(node, (TopicPartition) until[0], (long) until[1]) : NONE);
-            case "liveLogDirs" -> CollectionConverters.asScala(logDirs(node).toList()).toSeq();
+            case "liveLogDirs" ->
+                isScala ? CollectionConverters.asScala(logDirs(node).toList()).toSeq() : logDirs(node).toList();
             default -> NONE;
         });
     }

@@ -35,9 +35,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerState;
-import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
 import org.apache.kafka.metadata.properties.MetaProperties;
 import org.apache.kafka.metadata.properties.PropertiesUtils;
+import org.apache.kafka.metadata.util.BatchFileWriter;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
 /** The Odradek node that takes the place of one SharedServer: a broker, a controller, or both. */
@@ -108,7 +108,11 @@ final class OdradekNode {
         // Apache Kafka's harness passes the first metadata records and the directory id in memory.
         String directory = config().metadataLogDir();
         writeIdentity(directory);
-        new BootstrapDirectory(directory).writeBinaryFile(controller.bootstrapMetadata());
+        Path bootstrap = Path.of(directory, "bootstrap.checkpoint");
+        Files.deleteIfExists(bootstrap);
+        try (BatchFileWriter writer = BatchFileWriter.open(bootstrap)) {
+            writer.append(controller.bootstrapMetadata().records());
+        }
         launch();
         if (!hasRole("broker")) {
             awaitReady();

@@ -15,6 +15,8 @@ import javassist.bytecode.AccessFlag;
  */
 public final class Patcher {
     private static final ClassPool POOL = ClassPool.getDefault();
+    private static final String STREAMS_CLUSTER = "org.apache.kafka.streams.integration.utils.EmbeddedKafkaCluster";
+    private static final String SHARE_TEST = "org.apache.kafka.clients.consumer.ShareConsumerTest";
 
     private interface Patch {
         void apply(CtClass type) throws Exception;
@@ -31,7 +33,8 @@ public final class Patcher {
     private static void patchHarness(String out) throws Exception {
         patch(out, "org.apache.kafka.server.ServerSocketFactory$KafkaServerSocketFactory", type ->
             type.getDeclaredMethod("openServerSocket").insertBefore("$2 = odradek.kafka.Ports.addressFor($2);"));
-        patch(out, "kafka.security.minikdc.MiniKdc", type ->
+        String kdc = "kafka.security.minikdc.MiniKdc";
+        patch(out, exists(kdc) ? kdc : "org.apache." + kdc, type ->
             type.getDeclaredMethod("start").insertBefore("port = odradek.kafka.Ports.next();"));
         patch(out, "kafka.api.FixedPortTestUtils$", type ->
             type.getDeclaredMethod("choosePorts").setBody("return odradek.kafka.Ports.next($1);"));
@@ -42,7 +45,9 @@ public final class Patcher {
                 .insertAfter("$_ = odradek.kafka.Worker.limitStreamsParameters($1, $_);"));
         patch(out, "org.apache.kafka.test.TestSslUtils", type ->
             type.getDeclaredMethod("generateKeyPair").setBody("return odradek.kafka.KeyPairs.next($1);"));
-        patch(out, "org.apache.kafka.streams.integration.utils.EmbeddedKafkaCluster", Patcher::makeRestartable);
+        if (exists(STREAMS_CLUSTER)) {
+            patch(out, STREAMS_CLUSTER, Patcher::makeRestartable);
+        }
         // Scanning the class path for plug-ins takes longer than most of Connect's tests.
         patch(out, "org.apache.kafka.connect.runtime.WorkerConfig", type -> type.getDeclaredMethod("pluginDiscovery")
             .setBody("return org.apache.kafka.connect.runtime.isolation.PluginDiscoveryMode.SERVICE_LOAD;"));
@@ -88,8 +93,9 @@ public final class Patcher {
         // These tests end with a look at the JVM's metrics, after all that a client can see.
         patch(out, "kafka.api.EndToEndAuthorizationTest", type ->
             type.getDeclaredMethod("confirmReauthenticationMetrics").setBody("{}"));
-        patch(out, "org.apache.kafka.clients.consumer.ShareConsumerTest", type ->
-            type.getDeclaredMethod("verifyYammerMetricCount").setBody("{}"));
+        if (exists(SHARE_TEST)) {
+            patch(out, SHARE_TEST, type -> type.getDeclaredMethod("verifyYammerMetricCount").setBody("{}"));
+        }
         // A stand-in is a subclass.
         patch(out, "org.apache.kafka.raft.KafkaRaftClient", type -> type.setModifiers(Modifier.PUBLIC));
         for (String name : List.of("BrokerServer", "ControllerServer", "SharedServer")) {
@@ -118,6 +124,11 @@ public final class Patcher {
         return method.getParameterTypes().length == 0
             && method.getReturnType().getName().matches("(org\\.apache\\.)?kafka\\..*")
             && !method.getName().matches("(broker|controller)Config");
+    }
+
+    /** Some classes are in the published jars of only one release. */
+    private static boolean exists(String className) {
+        return POOL.find(className) != null;
     }
 
     private static void patch(String directory, String className, Patch patch) throws Exception {

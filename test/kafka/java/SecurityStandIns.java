@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import kafka.server.QuotaFactory.QuotaManagers;
+import kafka.server.BrokerServer;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.internals.Plugin;
@@ -69,10 +69,12 @@ final class SecurityStandIns {
     }
 
     /** Tests use the managers to wait until a user's mutation quota has arrived. */
-    static QuotaManagers quotaManagers(OdradekNode node) {
+    static Object quotaManagers(OdradekNode node) throws ReflectiveOperationException {
         var mutations = StandIn.of(ControllerMutationQuotaManager.class, (method, args) ->
             method.equals("quota") && args[0] instanceof String user ? mutationQuota(node, user) : NONE);
-        return new QuotaManagers(null, null, null, mutations, null, null, null, Optional.empty());
+        // The releases have this record in different packages.
+        return BrokerServer.class.getMethod("quotaManagers").getReturnType().getConstructors()[0]
+            .newInstance(null, null, null, mutations, null, null, null, Optional.empty());
     }
 
     private static Quota mutationQuota(OdradekNode node, String user) throws Exception {

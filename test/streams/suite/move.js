@@ -4,6 +4,7 @@ import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { streams, text, topic, tumbling } from 'odradek/streams';
 import { Program } from '../../clients/program.js';
+import { STREAMS_KAFKA } from '../../support/kafka-releases.js';
 import { until } from '../../support/until.js';
 import { createTopics, follow, kafkaScript, produce, TIMEOUT_MS } from './cluster.js';
 
@@ -38,7 +39,8 @@ function startJava(bootstrapServers, stateDir) {
     bootstrapServers,
     stateDir,
   ];
-  const program = new Program('Java', ['bash', args], { JIT_LEVEL: '1' }, () => false);
+  const environment = { JIT_LEVEL: '1', KAFKA_VERSION: STREAMS_KAFKA };
+  const program = new Program('Java', ['bash', args], environment, () => false);
   const close = () => {
     program.isExpectedToEnd = true;
     program.command('stop');

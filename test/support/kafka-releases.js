@@ -1,0 +1,16 @@
+/** The releases of Apache Kafka that the suites run. `test/clients/java/kafka.sh` downloads them. */
+import { readFileSync } from 'node:fs';
+
+const versionFile = new URL('../../src/protocol/schema/kafka-version', import.meta.url);
+
+/** The release that Odradek implements, and the default of every suite. */
+export const CURRENT_KAFKA = readFileSync(versionFile, 'utf8').trim();
+
+/** The release before it, with which Odradek must still exchange data directories and share a quorum. */
+export const PREVIOUS_KAFKA = '4.3.1';
+
+/** The release of Java's Connect worker and connectors, which Odradek's Connect is compared with. */
+export const CONNECT_KAFKA = '4.3.1';
+
+/** The release of Java's Kafka Streams, which Odradek's Streams is compared with. */
+export const STREAMS_KAFKA = '4.3.1';
