@@ -139,6 +139,19 @@ describe('the smaller tools', () => {
     });
   });
 
+  it('kafka-cluster describes the cluster, and reports what it cannot unregister', async () => {
+    expect(await run('kafka-cluster list-endpoints --include-fenced-brokers')).toMatch(
+      /^ID {9}HOST {6}PORT {7}RACK {7}STATE {6}ENDPOINT_TYPE {2}\n1 .* null +unfenced +broker +\n$/,
+    );
+    expect(await run('kafka-cluster api-versions')).toBe(await run('kafka-broker-api-versions'));
+    expect(await run('kafka-cluster unregister --id 7')).toContain('BROKER_ID_NOT_REGISTERED');
+    expect(await run('kafka-cluster unregister-controller --id 7')).toContain(
+      'CONTROLLER_ID_NOT_REGISTERED',
+    );
+    expect(await run('kafka-cluster unregister')).toContain('Missing required argument "[id]"');
+    expect(await run('kafka-cluster unregister --id 4294967297')).toContain('not a 32-bit integer');
+  });
+
   it('kafka-metadata-quorum describes the status and replication of the quorum', async () => {
     expect(await run('kafka-metadata-quorum describe --status')).toMatch(
       /^ClusterId: +\S+\nLeaderId: +1\n/,
@@ -188,7 +201,7 @@ describe('the smaller tools', () => {
   });
 });
 
-it('kafka-configs and kafka-acls work with --bootstrap-controller', async () => {
+it('kafka-configs, kafka-acls and kafka-cluster work with --bootstrap-controller', async () => {
   const [port] = await findFreePorts('127.0.0.1', 1);
   const own = await startBroker({
     config: {
@@ -215,6 +228,12 @@ it('kafka-configs and kafka-acls work with --bootstrap-controller', async () => 
   );
   await ask('kafka-acls --add --allow-principal User:a --operation Read --topic orders');
   expect(await ask('kafka-acls --list')).toContain('(principal=User:a, host=*, operation=READ, ');
+  expect(await ask('kafka-cluster list-endpoints')).toBe(
+    'ID         HOST      PORT       RACK       ENDPOINT_TYPE  \n' +
+      `1          127.0.0.1 ${String(port).padEnd(10)} null       controller     \n`,
+  );
+  expect(await ask('kafka-cluster api-versions')).toContain('\tVote(52): ');
+  expect(await ask('kafka-cluster unregister -i 1')).toBe('Broker 1 is no longer registered.\n');
   await own.stop();
 });
 

@@ -78,7 +78,28 @@ it('produces in transactions, at a limited rate', async () => {
   expect(stdout.toString().trim().split('\n').map(Number)).toEqual([...Array(20).keys()]);
 });
 
+it('cycles through the key range, or draws keys from it by the seed', async () => {
+  const keysOf = async (topic: string, options: string): Promise<string> => {
+    const common = '--num-records 12 --payload-monotonic --throughput -1 --record-key-range 5';
+    await run(`kafka-producer-perf-test --topic ${topic} ${common} --key-distribution ${options}`);
+    return (await kafka.records(topic)).map(({ key }) => key).join('');
+  };
+  expect(await keysOf('cycled', 'range')).toBe('012340123401');
+  const drawn = await keysOf('drawn', 'random');
+  expect(drawn).toMatch(/^[0-4]{12}$/);
+  expect(await keysOf('again', 'random --random-seed 0')).toBe(drawn);
+  expect(await keysOf('other', 'random --random-seed 1')).not.toBe(drawn);
+});
+
 it.each([
+  [
+    '--num-records 1 --throughput -1 --record-size 1 --key-distribution range',
+    '--record-key-range is required',
+  ],
+  [
+    '--num-records 1 --throughput -1 --record-size 1 --record-key-range 2',
+    '--key-distribution must be',
+  ],
   [
     '--num-records 1 --throughput -1',
     'one of the arguments --record-size --payload-file --payload-monotonic is required',

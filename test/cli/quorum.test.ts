@@ -163,4 +163,16 @@ describe('a quorum that grows and shrinks', () => {
     const again = run('quorum', 'remove-voter', ...who, '-b', brokerOf(1));
     await expect(again).rejects.toThrow('VOTER_NOT_FOUND');
   });
+
+  it('unregisters another controller, but not the active one', async () => {
+    const { replicaDirectoryId } = await startWithObserver();
+    const unregister = (id: string): Promise<string> =>
+      run('quorum', 'unregister-controller', '-i', id, '-b', brokerOf(1));
+    await expect(unregister('1')).rejects.toThrow('cannot unregister itself');
+    await expect(unregister('7')).rejects.toThrow('CONTROLLER_ID_NOT_REGISTERED');
+    await run('quorum', 'add-voter', '-c', configFileOf(2), '-b', brokerOf(1));
+    const who = ['-i', '2', '-d', replicaDirectoryId, '--unregister'];
+    const text = await run('quorum', 'remove-voter', ...who, '-b', brokerOf(1));
+    expect(text).toMatch(/^Removed KRaft controller 2 .*\nUnregistered KRaft controller 2\n$/);
+  });
 });

@@ -29,10 +29,22 @@ export function addQuorum(program: Command): void {
     .addOption(commandConfigOption())
     .requiredOption('-i, --controller-id <id>', 'node id of the controller', wholeNumber(0))
     .requiredOption('-d, --controller-directory-id <id>', 'id of its metadata log directory')
+    .option('--unregister', 'also remove its registration')
     .option('--dry-run', 'show the change without applying it')
     .action(async (options) => {
       const { removeVoter } = await import('./quorum.ts');
       await removeVoter(options);
+    });
+  quorumCommand(
+    quorum,
+    'unregister-controller',
+    'Remove the registration of a controller that has left.',
+  )
+    .addOption(commandConfigOption())
+    .requiredOption('-i, --controller-id <id>', 'node id of the controller', wholeNumber(0))
+    .action(async (options) => {
+      const { unregisterController } = await import('./quorum.ts');
+      await unregisterController(options);
     });
 }
 

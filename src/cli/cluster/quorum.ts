@@ -72,6 +72,7 @@ export async function removeVoter(
   options: QuorumTarget & {
     readonly controllerId: number;
     readonly controllerDirectoryId: string;
+    readonly unregister?: boolean;
     readonly dryRun?: boolean;
   },
 ): Promise<void> {
@@ -83,6 +84,17 @@ export async function removeVoter(
   }
   const what = options.dryRun === true ? 'DRY RUN of removing' : 'Removed';
   printLine(`${what} KRaft controller ${voterId} with directory id ${voterDirectoryId}`);
+  if (options.unregister === true) await unregisterController(options);
+}
+
+export async function unregisterController(
+  options: QuorumTarget & { readonly controllerId: number; readonly dryRun?: boolean },
+): Promise<void> {
+  const { controllerId, dryRun = false } = options;
+  if (!dryRun) await withQuorum(options, ({ quorum }) => quorum.unregisterController(controllerId));
+  printLine(
+    `${dryRun ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${controllerId}`,
+  );
 }
 
 function withQuorum<Result>(

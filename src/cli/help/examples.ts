@@ -112,6 +112,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
   'quorum describe': ['odradek quorum describe --replication'],
   'quorum add-voter': ['odradek quorum add-voter -c controller.properties --dry-run'],
   'quorum remove-voter': ['odradek quorum remove-voter -i 3 -d 7bqZsBxoRkWwUlOZnFJd3A --dry-run'],
+  'quorum unregister-controller': ['odradek quorum unregister-controller -i 3'],
   'features describe': ['odradek features describe'],
   'features upgrade': ['odradek features upgrade --feature group.version=1 --dry-run'],
   'features downgrade': ['odradek features downgrade --feature group.version=0 --dry-run'],

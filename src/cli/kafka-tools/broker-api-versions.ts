@@ -2,6 +2,7 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { findApi } from '../../protocol/api-keys.ts';
+import type { MetadataResponseBroker } from '../../protocol/generated/metadata.ts';
 import { printLine } from '../output.ts';
 import {
   CONNECTION_OPTIONS,
@@ -21,14 +22,18 @@ export const brokerApiVersionsTool: KafkaTool = {
   options: CONNECTION_OPTIONS,
   async run(options) {
     checkConnection(options);
-    await withToolAdmin(options, printVersions);
+    await withToolAdmin(options, async (admin) =>
+      printVersions(admin, await admin.cluster.brokers()),
+    );
     return 0;
   },
 };
 
-async function printVersions(admin: Admin): Promise<void> {
-  const brokers = await admin.cluster.brokers();
-  for (const { nodeId, host, port, rack } of brokers) {
+export async function printVersions(
+  admin: Admin,
+  nodes: readonly MetadataResponseBroker[],
+): Promise<void> {
+  for (const { nodeId, host, port, rack } of nodes) {
     const address = `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false)`;
     printLine(`${address} -> ${await describeVersions(admin, nodeId)}`);
   }

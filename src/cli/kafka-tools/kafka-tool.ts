@@ -3,6 +3,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { type Client, EndpointType } from '../../client/client.ts';
+import { KAFKA_VERSION } from '../../protocol/generated/kafka-version.ts';
 import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
@@ -23,9 +24,6 @@ export type KafkaTool = {
    */
   run(options: ToolOptions): Promise<number>;
 };
-
-/** The Apache Kafka release whose options, output and exit codes the tools reproduce. */
-const KAFKA_VERSION = '4.3.1';
 
 export async function runTool(tool: KafkaTool, words: readonly string[]): Promise<number> {
   try {

@@ -33,6 +33,7 @@ export const metadataQuorumTool: KafkaTool = {
     'human-readable': 'With --replication: show timestamps relative to now.',
     'controller-id': ['id', 'With remove-controller: the node id of the controller.'],
     'controller-directory-id': ['id', 'With remove-controller: the id of its metadata directory.'],
+    unregister: 'With remove-controller: also remove the registration of the controller.',
     'dry-run': 'Show the change without applying it.',
   },
   actionsByOption: {
@@ -41,6 +42,7 @@ export const metadataQuorumTool: KafkaTool = {
     'human-readable': ['describe'],
     'controller-id': ['remove-controller'],
     'controller-directory-id': ['remove-controller'],
+    unregister: ['remove-controller'],
     'dry-run': ['add-controller', 'remove-controller'],
   },
   async run(options) {
@@ -70,7 +72,8 @@ export const metadataQuorumTool: KafkaTool = {
       if (controllerId === undefined || controllerDirectoryId === undefined) {
         throw new UsageError('--controller-id and --controller-directory-id are required');
       }
-      await removeVoter({ ...target, controllerId, controllerDirectoryId, dryRun });
+      const unregister = options.has('unregister');
+      await removeVoter({ ...target, controllerId, controllerDirectoryId, unregister, dryRun });
     }
     return 0;
   },

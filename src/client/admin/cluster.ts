@@ -6,6 +6,7 @@ import {
   describeLogDirs,
 } from '../../protocol/generated/describe-log-dirs.ts';
 import type { MetadataResponseBroker } from '../../protocol/generated/metadata.ts';
+import { unregisterBroker } from '../../protocol/generated/unregister-broker.ts';
 import {
   type UpdateFeaturesResponse,
   updateFeatures,
@@ -66,6 +67,12 @@ export class ClusterAdmin {
     const { errorCode, errorMessage, clusterId } = await this.client.describeCluster();
     checkResponse('the cluster', errorCode, errorMessage);
     return clusterId;
+  }
+
+  /** Removes the registration of a broker that has left the cluster. */
+  async unregisterBroker(brokerId: number): Promise<void> {
+    const { errorCode, errorMessage } = await this.client.request(unregisterBroker, { brokerId });
+    checkResponse(`unregistering broker ${brokerId}`, errorCode, errorMessage);
   }
 
   /** Returns a result for each log directory of a broker, with all its partitions or only those in `topics`. */

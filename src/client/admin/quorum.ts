@@ -9,6 +9,7 @@ import {
   describeQuorum,
 } from '../../protocol/generated/describe-quorum.ts';
 import { removeRaftVoter } from '../../protocol/generated/remove-raft-voter.ts';
+import { unregisterController } from '../../protocol/generated/unregister-controller.ts';
 import type { Client } from '../client.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import { retry } from '../retries.ts';
@@ -70,6 +71,14 @@ export class QuorumAdmin {
     const request = { clusterId: null, ...voter };
     const { errorCode, errorMessage } = await this.client.request(removeRaftVoter, request);
     checkResponse(`removing controller ${voter.voterId}`, errorCode, errorMessage);
+  }
+
+  /** Removes the registration of a controller that has left the cluster. */
+  async unregisterController(controllerId: number): Promise<void> {
+    const { errorCode, errorMessage } = await this.client.request(unregisterController, {
+      controllerId,
+    });
+    checkResponse(`unregistering controller ${controllerId}`, errorCode, errorMessage);
   }
 }
 

@@ -1,6 +1,8 @@
 /** Validates the options of kafka-producer-perf-test, and converts them to a plan. */
-import { randomBytes, randomInt, randomUUID } from 'node:crypto';
+
+import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
+import { Prng } from '../../../base/prng.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import { readUserText } from '../../../platform/files/user-file.ts';
@@ -23,6 +25,7 @@ export type ProducerPerfPlan = {
   /** How long each transaction stays open. Null sends without transactions. */
   readonly transactionMs: number | null;
   readonly reportIntervalMs: number;
+  keyOf(index: number): Buffer | null;
   payloadOf(index: number): Buffer;
 };
 
@@ -69,6 +72,7 @@ export function readProducerPerfPlan(options: ToolOptions): ProducerPerfPlan {
     properties.get('transactional.id') ??
     (transactionMs === undefined ? undefined : `performance-producer-${randomUUID()}`);
   const connection = connectionOf(options, options.find('user') ?? null);
+  const prng = new Prng(options.findNumber('random-seed') ?? 0);
   return {
     connection: {
       ...connection,
@@ -84,7 +88,8 @@ export function readProducerPerfPlan(options: ToolOptions): ProducerPerfPlan {
     recordsPerSecond: throughput < 0 ? Infinity : throughput,
     transactionMs: transactionalId === undefined ? null : (transactionMs ?? 3000),
     reportIntervalMs: positive(options, 'reporting-interval') ?? 5000,
-    payloadOf: payloadSource(options),
+    keyOf: keySource(options, prng),
+    payloadOf: payloadSource(options, prng),
   };
 }
 
@@ -130,7 +135,30 @@ function producerOptions(properties: ReadonlyMap<string, string>): ProducerOptio
   };
 }
 
-function payloadSource(options: ToolOptions): (index: number) => Buffer {
+function keySource(options: ToolOptions, prng: Prng): (index: number) => Buffer | null {
+  const distribution = options.find('key-distribution') ?? 'none';
+  const range = positive(options, 'record-key-range');
+  if (!['none', 'range', 'random'].includes(distribution)) {
+    throw new UsageError(
+      `argument --key-distribution: invalid choice: '${distribution}' (choose from {none,range,random})`,
+    );
+  }
+  if (distribution === 'none') {
+    if (range === undefined) return () => null;
+    throw new UsageError(
+      "--key-distribution must be 'range' or 'random' when --record-key-range is specified.",
+    );
+  }
+  if (range === undefined) {
+    throw new UsageError(
+      "--record-key-range is required when --key-distribution is 'range' or 'random'.",
+    );
+  }
+  return (index) =>
+    Buffer.from(String(distribution === 'range' ? index % range : prng.below(range)));
+}
+
+function payloadSource(options: ToolOptions, prng: Prng): (index: number) => Buffer {
   const [chosen, other] = PAYLOAD_OPTIONS.filter((name) => options.has(name));
   if (chosen === undefined)
     throw new UsageError(`one of the arguments --${PAYLOAD_OPTIONS.join(' --')} is required`);
@@ -142,13 +170,13 @@ function payloadSource(options: ToolOptions): (index: number) => Buffer {
       options.find('payload-file')!,
       options.find('payload-delimiter') ?? '\\n',
     );
-    return () => payloads[randomInt(payloads.length)]!;
+    return () => payloads[prng.below(payloads.length)]!;
   }
   const size = positive(options, 'record-size')!;
   if (size > RECORD_BYTES_MAX)
     throw new UserError(`--record-size must be at most ${RECORD_BYTES_MAX}`);
   const slices = Math.ceil(LETTERS_BYTES / size);
-  const letters = randomBytes(slices * size);
+  const letters = prng.bytes(slices * size);
   for (let at = 0; at < letters.length; at++) letters[at] = 65 + (letters[at]! % 26);
   return (index) => letters.subarray((index % slices) * size, ((index % slices) + 1) * size);
 }

@@ -31,6 +31,15 @@ export const producerPerfTool: KafkaTool = {
       'The text between the payloads of --payload-file (default: a line break).',
     ],
     'payload-monotonic': 'Produce the numbers from 0 upwards.',
+    'key-distribution': [
+      'none|range|random',
+      'Produce no keys (default), or cycle through or draw from the key range.',
+    ],
+    'record-key-range': [
+      'count',
+      'The keys are the numbers from 0 up to this one, which is excluded.',
+    ],
+    'random-seed': ['number', 'The seed of random keys and payloads (default: 0).'],
     'command-property': [
       'key=value...',
       `Properties of the producer: ${PERF_PROPERTIES.join(', ')}.`,
@@ -114,7 +123,13 @@ class PerfTest {
       const value = plan.payloadOf(index);
       bytes += value.length;
       producer
-        .send(plan.topic, { key: null, value, headers: [], timestampMs, partition: null })
+        .send(plan.topic, {
+          key: plan.keyOf(index),
+          value,
+          headers: [],
+          timestampMs,
+          partition: null,
+        })
         .then(
           () => this.count(timestampMs, value.length, steady),
           (error: unknown) => {

@@ -127,6 +127,29 @@ describe('UpdateFeatures', () => {
     expect(why(update(controller, { 'metadata.version': 25 }))).toBe('done');
   });
 
+  it('an unregistered controller no longer holds back an upgrade, from metadata.version 33 on', () => {
+    const features = [
+      { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 },
+    ];
+    const controller = new ControllerHarness({}, [['metadata.version', 32]]);
+    const old = {
+      controllerId: 3,
+      incarnationId: 'AAAAAAAAAAAAAAAAAAAAZA',
+      zkMigrationReady: false,
+    };
+    const request = { ...old, listeners: [], features };
+    controller.run({ kind: 'registerController', ticket: 1, request });
+    const unregister = (): object =>
+      controller.run({ kind: 'unregisterController', ticket: 1, request: { controllerId: 3 } });
+    expect(unregister()).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION });
+    update(controller, { 'metadata.version': 33 });
+    expect(update(controller, { 'share.version': 2 }).errorMessage).toContain('Controller 3');
+    expect(unregister()).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(controller.kinds()).toEqual(['UnregisterControllerRecord']);
+    expect(update(controller, { 'share.version': 2 }).errorCode).toBe(ErrorCode.NONE);
+    expect(unregister()).toMatchObject({ errorCode: ErrorCode.CONTROLLER_ID_NOT_REGISTERED });
+  });
+
   it('makes min.insync.replicas cluster-wide when it enables ELR', () => {
     const properties = { 'min.insync.replicas': '2' };
     const controller = new ControllerHarness(properties, [['metadata.version', 22]]);
