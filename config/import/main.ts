@@ -1,7 +1,7 @@
 /**
  * `npm run import:kafka -- 4.4.0`: reads the jars of an Apache Kafka release from Maven Central, rewrites the tables in
- * `src/protocol/schema` and the files that are generated from them, and prints what needs code. It needs Java 17 and
- * Maven. `CLIENTS_CACHE` sets the folder for the jars.
+ * `src/protocol/schema` and the files that are generated from them, and prints what needs code. With `--older`, it
+ * only adds the releases to `releases.table`. It needs Java 17 and Maven. `CLIENTS_CACHE` sets the folder for the jars.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { packageRoot, schemaFolder } from '../../src/protocol/generator/generate.ts';
 import { FACTS_FOLDER, factFiles, readFacts } from './facts.ts';
 import { countUndecidedConfigs, reportWork } from './report.ts';
-import { printTables, UNDECIDED } from './tables.ts';
+import { printTables, UNDECIDED, withRelease } from './tables.ts';
 
 const here = join(packageRoot, 'config/import');
 const cache = process.env['CLIENTS_CACHE'] ?? join(homedir(), '.cache/odradek-clients');
@@ -38,8 +38,16 @@ function runJava(program: string, jars: string): string {
   });
 }
 
+function addToReleases(version: string, jars: string): void {
+  const path = join(schemaFolder(), 'releases.table');
+  const words = runJava('Release.java', jars).match(/^(\d+:|[a-z.]+=)\d+/gm)!;
+  writeFileSync(path, withRelease(readFileSync(path, 'utf8'), version, words));
+}
+
 function importRelease(version: string): void {
-  const output = runJava('Definitions.java', fetchJars('kafka_2.13', version));
+  const jars = fetchJars('kafka_2.13', version);
+  addToReleases(version, jars);
+  const output = runJava('Definitions.java', jars);
   for (const [file, text] of factFiles(output)) {
     writeFileSync(join(packageRoot, FACTS_FOLDER, file), text);
   }
@@ -61,15 +69,25 @@ function importRelease(version: string): void {
   }
 }
 
-const [version = '', ...rest] = process.argv.slice(2);
-if (!/^\d+\.\d+\.\d+$/.test(version) || rest.length > 0) {
-  console.error('usage: npm run import:kafka -- MAJOR.MINOR.PATCH');
+const words = process.argv.slice(2);
+const isOlder = words[0] === '--older';
+const versions = isOlder ? words.slice(1) : words;
+const isComplete = isOlder ? versions.length > 0 : versions.length === 1;
+if (!isComplete || !versions.every((version) => /^\d+\.\d+\.\d+$/.test(version))) {
+  console.error(
+    'usage: npm run import:kafka -- X.Y.Z\n       npm run import:kafka -- --older X.Y.Z...',
+  );
   process.exit(2);
 }
-try {
-  importRelease(version);
-} catch (error) {
-  console.error(`cannot finish the import of Apache Kafka ${version}: ${(error as Error).message}`);
-  process.exit(1);
+for (const version of versions) {
+  try {
+    if (isOlder) addToReleases(version, fetchJars('kafka-server-common', version));
+    else importRelease(version);
+  } catch (error) {
+    console.error(
+      `cannot finish the import of Apache Kafka ${version}: ${(error as Error).message}`,
+    );
+    process.exit(1);
+  }
 }
 await import('../../src/protocol/generator/main.ts');

@@ -39,10 +39,14 @@ export function printSchemas(
   }
   const schemas = new Map<string, string>();
   for (const [file, blocks] of blocksByFile) {
-    const comment = /^(?:#.*\n|\n)*/.exec(tables.get(file) ?? '')![0];
+    const comment = leadingComment(tables.get(file) ?? '');
     schemas.set(file, `${comment}${blocks.join('\n\n')}\n`);
   }
   return schemas;
+}
+
+export function leadingComment(table: string): string {
+  return /^(?:#.*\n|\n)*/.exec(table)![0];
 }
 
 /** A new record joins the records whose names begin like its own. Any other message gets a file of its own. */

@@ -1,7 +1,7 @@
 /** Prints the tables of `src/protocol/schema` from the facts of a release, and keeps what is hand-written in them. */
 import { parseApis } from '../../src/protocol/generator/tables.ts';
 import type { ApiFact, ConfigFact, Facts } from './facts.ts';
-import { printSchemas } from './schemas.ts';
+import { leadingComment, printSchemas } from './schemas.ts';
 
 /** The effect of a config that is new. The generator refuses it, so a person must replace it. */
 export const UNDECIDED = 'undecided';
@@ -15,7 +15,7 @@ export function printTables(
   tables: ReadonlyMap<string, string>,
 ): Map<string, string> {
   const withComment = (file: string, lines: readonly string[]): [string, string] => {
-    const comment = /^(?:#.*\n|\n)*/.exec(tables.get(file)!)![0];
+    const comment = leadingComment(tables.get(file)!);
     return [file, `${comment}${lines.map((line) => line.trimEnd()).join('\n')}\n`];
   };
   const errors = facts.errors.map(
@@ -87,4 +87,13 @@ function printConfig(fact: ConfigFact, known: readonly string[] = []): string {
     ...[fact.name, fact.type, fact.required ? 'required' : (fact.default ?? 'null')],
     ...[fact.valid ?? '', fact.importance, flags.filter((flag) => flag !== '').join(' '), effect],
   ].join(' | ');
+}
+
+/** Returns `releases.table` with a row for `version`, in place of any row of the same minor release. */
+export function withRelease(table: string, version: string, words: readonly string[]): string {
+  const minorOf = (row: string): string => /^\d+\.\d+/.exec(row)![0];
+  const others = (table.match(/^\d.*/gm) ?? []).filter((row) => minorOf(row) !== minorOf(version));
+  const rows = [...others, [version, ...words].join(' ')];
+  rows.sort((a, b) => minorOf(a).localeCompare(minorOf(b), 'en', { numeric: true }));
+  return `${leadingComment(table)}${rows.join('\n')}\n`;
 }

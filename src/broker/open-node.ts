@@ -10,6 +10,7 @@ import { ZERO_UUID } from '../base/uuid.ts';
 import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
 import { memoryLimits } from './connections/memory-limits.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
+import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { RaftOptions } from './core/raft/raft-command.ts';
 import { DEFAULT_KRAFT_VERSIONS, type VoterEndpoint } from './core/raft/voters/voter-set.ts';
 import { parseCleanShutdown } from './log/checkpoints.ts';
@@ -70,6 +71,7 @@ export function openNode(
       clusterId: config.nullableString('odradek.cluster.id'),
       formatsNew: mayFormat(config),
       standaloneVoter: isDynamic && config.isAlone ? controllerEndpoint : null,
+      metadataVersion: latestMetadataVersion(config.kafkaRelease),
     },
     prng,
     wallMs,
@@ -113,11 +115,22 @@ export function openNode(
 
 /** Runs before the first write, so that the release that wrote unsupported metadata finds its directories unchanged. */
 function checkSupportedMetadata(disk: Disk, config: KafkaConfig): MetadataCheck | null {
-  const check = checkMetadata(disk, config.metadataLogDir, false);
-  const unsupported = findUnsupported(disk, config.metadataLogDir, check, config.isController);
-  if (unsupported === null) return check;
+  const { metadataLogDir, isController, kafkaRelease } = config;
+  const check = checkMetadata(disk, metadataLogDir, false);
+  const unsupported = findUnsupported(disk, metadataLogDir, check, isController);
+  if (unsupported !== null) {
+    throw new StorageError(
+      `${unsupported}. No data was changed: run the release that wrote it, or a newer Odradek.`,
+    );
+  }
+  if (kafkaRelease === null) return check;
+  const tooNew = findUnsupported(disk, metadataLogDir, check, isController, (support) =>
+    support.problemFor(kafkaRelease),
+  );
+  if (tooNew === null) return check;
   throw new StorageError(
-    `${unsupported}. No data was changed: run the release that wrote it, or a newer Odradek.`,
+    `${tooNew}. No data was changed: use --memory or a new data directory, ` +
+      'or start without --kafka-version (odradek.kafka.version).',
   );
 }
 

@@ -46,6 +46,7 @@ const FETCH_SESSION_EVICTION_MS = 120_000;
 
 export class Parts extends NodeParts implements RequestPorts {
   readonly apis: ApiTable<RequestPorts>;
+  readonly clientApis: ApiTable<RequestPorts>;
   readonly findKeyStoreProblem: FindKeyStoreProblem;
   readonly waiting: ProduceFetchPurgatory;
   readonly partitions: PartitionTable;
@@ -82,6 +83,8 @@ export class Parts extends NodeParts implements RequestPorts {
     const { config, prng } = options;
     const { access, answers, channel, counters, logs, peers, quotas, tickets } = this;
     this.apis = servedApis;
+    this.clientApis =
+      config.kafkaRelease === null ? servedApis : servedApis.limitedTo(config.kafkaRelease);
     this.findKeyStoreProblem = options.findKeyStoreProblem;
     this.waiting = new ProduceFetchPurgatory();
     this.partitions = new PartitionTable(config);

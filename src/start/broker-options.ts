@@ -59,6 +59,11 @@ export type StartBrokerOptions = {
    */
   readonly strict?: boolean;
   /**
+   * A release of Apache Kafka from `'3.0'` on. Clients get only its APIs, API versions and features, so that a test fails
+   * on what an older production cluster lacks. Default: the latest release.
+   */
+  readonly kafkaVersion?: string;
+  /**
    * Passwords by user name. If set, clients must authenticate with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Cannot
    * be combined with `listeners` in `config`. Default: no authentication.
    *

@@ -33,6 +33,11 @@ export type StartClusterOptions = {
    * such as topic auto-creation and the initial rebalance delay. Default: false.
    */
   readonly strict?: boolean;
+  /**
+   * A release of Apache Kafka from `'3.0'` on. Clients get only its APIs, API versions and features, so that a test fails
+   * on what an older production cluster lacks. Default: the latest release.
+   */
+  readonly kafkaVersion?: string;
   /** The lowest level of log messages that are written to standard error. Default: `'silent'`. */
   readonly logLevel?: LogLevel;
   /**

@@ -35,6 +35,7 @@ export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {
   schemaRegistry: 'any',
   config: 'object',
   strict: 'boolean',
+  kafkaVersion: 'string',
   users: 'object',
   tls: 'boolean',
   logLevel: LOG_LEVELS,
@@ -69,6 +70,7 @@ export async function launchBroker<Running extends RunningBroker>(
     adminPort: options.adminPort,
     console: options.console,
     strict: options.strict,
+    kafkaVersion: options.kafkaVersion,
     security,
     overrides,
   });

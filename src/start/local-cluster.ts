@@ -35,6 +35,7 @@ export const CLUSTER_OPTION_TYPES: OptionTypes<StartClusterOptions> = {
   adminPort: 'number',
   config: 'object',
   strict: 'boolean',
+  kafkaVersion: 'string',
   logLevel: LOG_LEVELS,
   unref: 'boolean',
   record: 'string',
@@ -118,10 +119,16 @@ function layOutMembers(
     security,
     adminPort,
     strict,
+    kafkaVersion,
     unref = false,
     record,
   } = options;
-  const given = userProperties({ adminPort, strict, overrides: overridesFrom(config) });
+  const given = userProperties({
+    adminPort,
+    strict,
+    kafkaVersion,
+    overrides: overridesFrom(config),
+  });
   const clusterId = directories?.clusterId ?? newUuid();
   const layout = layOut(host, clusterId, brokers, ports, firstNodeIdOf(given));
   const configs = layout.members.map((member, at) => {

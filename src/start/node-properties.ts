@@ -16,6 +16,7 @@ import {
   isAnyHost,
   type SecurityProtocolName,
 } from '../protocol/config/endpoints.ts';
+import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import {
   isStrict,
   NO_REBALANCE_DELAY,
@@ -34,6 +35,8 @@ export type NodeOptions = ConfigSources & {
   readonly memory?: boolean | undefined;
   /** Sets `odradek.strict`. */
   readonly strict?: boolean | undefined;
+  /** Sets `odradek.kafka.version`. */
+  readonly kafkaVersion?: string | undefined;
   /** Sets `odradek.tier`. */
   readonly tier?: string | undefined;
   /** The port of the admin server, on 127.0.0.1. */
@@ -136,6 +139,7 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
   if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
+  if (options.kafkaVersion !== undefined) given.set(KAFKA_VERSION_CONFIG, options.kafkaVersion);
   applyTier(given, options.tier, environment);
   const key = 'odradek.admin.listener';
   if (options.adminPort !== undefined) given.set(key, `${DEFAULT_HOST}:${options.adminPort}`);

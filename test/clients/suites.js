@@ -546,6 +546,32 @@ const all = [
   { name: 'kafka-go', needs: ['go'], program: () => [go('kafka-go'), []] },
 ];
 
+/** Defines the ordinary cases of a client on a broker with `--kafka-version 3.6`. `cases` filters them. */
+function olderSuite(name, step, program, cases = '') {
+  return {
+    name: `${name}-as-3.6`,
+    needs: [step],
+    targets: ['odradek'],
+    configs: { 'odradek.kafka.version': '3.6' },
+    program: () => [...program(), cases === '' ? {} : { CASE: cases }],
+  };
+}
+
+all.push(
+  olderSuite('java', 'java', () => javaProgram('JavaClient', 'older')),
+  olderSuite(
+    'confluent-python',
+    'python',
+    () => [python(), ['python/confluent.py']],
+    '^(?!group-consumer)',
+  ),
+  olderSuite('kafkajs', 'node', () => [newNode(), ['node/kafkajs.js']]),
+  olderSuite('platformatic', 'node', () => [newNode(), ['node/platformatic.js']]),
+  olderSuite('franz-go', 'go', () => [go('franz-go'), []]),
+  olderSuite('sarama', 'go', () => [go('sarama'), ['3.6.0']]),
+  olderSuite('kcat', 'system', () => ['bash', ['kcat/kcat.sh']]),
+);
+
 /** Interleaves the lists evenly, and keeps the order within each. */
 function takeTurns(...halves) {
   const places = halves.flatMap((half) =>

@@ -16,7 +16,7 @@ import {
 import { type LogEndReport, reportingHeartbeat } from '../../protocol/log-end-reports.ts';
 import { LOG_END_REPORTS_FEATURE } from '../core/controller/partitions/log-ends.ts';
 import { CASE_INSENSITIVE_FEATURE } from '../core/controller/topics/case-collisions.ts';
-import { MetadataVersion, SUPPORTED_FEATURES } from '../core/metadata/features.ts';
+import { MetadataVersion, supportedFeatures } from '../core/metadata/features.ts';
 import { type EndPoint, metadataVersionOf } from '../core/metadata/image.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
@@ -343,7 +343,7 @@ export class BrokerLifecycle {
   private register(): void {
     const { node, logs, identity } = this;
     this.sentEndPoints = this.endPoints;
-    const features = [...SUPPORTED_FEATURES];
+    const features = [...supportedFeatures(node.config.kafkaRelease)];
     if (logs.directories.some((it) => it.ignoresCase)) features.push(CASE_INSENSITIVE_FEATURE);
     if (!node.config.isStandalone) features.push(LOG_END_REPORTS_FEATURE);
     const request = {

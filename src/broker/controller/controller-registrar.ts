@@ -8,7 +8,7 @@ import {
   type ControllerRegistrationResponse,
   controllerRegistration,
 } from '../../protocol/generated/controller-registration.ts';
-import { SUPPORTED_FEATURES } from '../core/metadata/features.ts';
+import { supportedFeatures } from '../core/metadata/features.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -58,7 +58,7 @@ export class ControllerRegistrar {
       incarnationId: this.incarnationId,
       zkMigrationReady: false,
       listeners: this.endPoints.map((endPoint) => ({ ...endPoint })),
-      features: SUPPORTED_FEATURES.map((feature) => ({ ...feature })),
+      features: supportedFeatures(this.node.config.kafkaRelease).map((feature) => ({ ...feature })),
     };
     const ticket = this.tickets.open(NO_TICKET, { kind: 'controllerRegistered' });
     this.channel.send(ticket, controllerRegistration, request, TIMEOUT_MS);

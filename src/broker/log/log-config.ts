@@ -42,7 +42,7 @@ export type LogConfig = {
 
 export const NEVER: number = Number.MAX_SAFE_INTEGER;
 
-/** The defaults of Apache Kafka 4.3.1. */
+/** The defaults of Apache Kafka. */
 export const defaultLogConfig: LogConfig = {
   segmentBytes: 1024 * 1024 * 1024,
   segmentMs: 7 * 24 * 3600 * 1000,

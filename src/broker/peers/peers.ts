@@ -8,6 +8,7 @@
  * are in request order. A timeout closes the connection, because a late response would be mistaken for that of the next
  * request (as in Kafka's NetworkClient).
  */
+
 import { assert } from '../../base/assert.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
@@ -21,6 +22,7 @@ import {
   type SaslHandshakeResponse,
   saslHandshake,
 } from '../../protocol/generated/sasl-handshake.ts';
+import { NODE_SOFTWARE } from '../../protocol/node-software.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import type {
   AuthenticationStep,
@@ -210,13 +212,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
     const connection = new PeerConnection<Tag>(key, connectionId, peerRequest, this.clientId);
     this.byKey.set(key, connection);
     this.byId.set(connectionId, connection);
-    const request = {
-      clientSoftwareName: 'odradek',
-      clientSoftwareVersion: '0',
-      clusterId: null,
-      nodeId: -1,
-    };
-    this.enqueueOwn(connection, apiVersions, API_VERSIONS_VERSION, request);
+    this.enqueueOwn(connection, apiVersions, API_VERSIONS_VERSION, NODE_SOFTWARE);
     return connection;
   }
 

@@ -7,6 +7,7 @@ import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
+import { apisFor } from './api-versions.ts';
 import { genericErrorResponse } from './generic-error-response.ts';
 import type { RequestPorts } from './request-ports.ts';
 
@@ -45,9 +46,11 @@ export function admitFrame(
   return false;
 }
 
-function isVersionKnown({ apis }: RequestPorts, { requester }: Connection, frame: Buffer): boolean {
+function isVersionKnown(broker: RequestPorts, { requester }: Connection, frame: Buffer): boolean {
   const [apiKey, apiVersion] = [frame.readInt16BE(0), frame.readInt16BE(2)];
-  return apis.findAt(apiKey, apiVersion, requester.isController) !== undefined;
+  return (
+    apisFor(broker, requester).findAt(apiKey, apiVersion, requester.isController) !== undefined
+  );
 }
 
 /** Reserves a response slot for a frame that is not a request, or that will not be parsed as one. */

@@ -1,7 +1,8 @@
 /** The APIs that a node serves, by key. ApiVersions advertises the contents of this table. */
 import { assert } from '../../base/assert.ts';
 import { ApiKey, apis as knownApis } from '../../protocol/api-keys.ts';
-import type { ServedApi } from '../handlers/served-api.ts';
+import type { KafkaRelease } from '../../protocol/kafka-release.ts';
+import { onlyOn, type ServedApi } from '../handlers/served-api.ts';
 
 export type AdvertisedApi = { apiKey: number; minVersion: number; maxVersion: number };
 
@@ -29,6 +30,19 @@ export class ApiTable<Ports> {
     this.ofController = byKey(apis.filter(({ listeners }) => listeners.includes('controller')));
     this.advertisedByBroker = advertise(this.ofBroker);
     this.advertisedByController = advertise(this.ofController);
+  }
+
+  /** Returns a table whose broker listeners serve only what `release` has too. Controller listeners serve everything. */
+  limitedTo({ maxVersionByApi }: KafkaRelease): ApiTable<Ports> {
+    const ofBroker = this.ofBroker.flatMap((api) => {
+      if (api === undefined) return [];
+      const maxVersion = Math.min(api.maxVersion, maxVersionByApi.get(api.key) ?? -1);
+      return maxVersion < api.minVersion ? [] : onlyOn('broker', { ...api, maxVersion });
+    });
+    const ofController = this.ofController.flatMap((api) =>
+      api === undefined ? [] : onlyOn('controller', api),
+    );
+    return new ApiTable([...ofBroker, ...ofController]);
   }
 
   /** Returns the API, or undefined if this kind of listener does not serve it. */
@@ -71,6 +85,9 @@ function advertise<Ports>(apis: readonly (ServedApi<Ports> | undefined)[]): Adve
     .map(({ key, minVersion, maxVersion }) => ({
       apiKey: key,
       minVersion: key === ApiKey.Produce ? PRODUCE_ADVERTISED_MIN_VERSION : minVersion,
-      maxVersion: key === ApiKey.InitProducerId ? INIT_PRODUCER_ID_ADVERTISED_MAX : maxVersion,
+      maxVersion:
+        key === ApiKey.InitProducerId
+          ? Math.min(maxVersion, INIT_PRODUCER_ID_ADVERTISED_MAX)
+          : maxVersion,
     }));
 }

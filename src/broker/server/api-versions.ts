@@ -13,8 +13,9 @@ import type {
   ApiVersionsRequest,
   ApiVersionsResponse,
 } from '../../protocol/generated/api-versions.ts';
-import type { RequestContext } from '../connections/request-context.ts';
-import { KRAFT_VERSION_FEATURE, SUPPORTED_FEATURES } from '../core/metadata/features.ts';
+import { isNodeSoftware } from '../../protocol/node-software.ts';
+import type { RequestContext, Requester } from '../connections/request-context.ts';
+import { KRAFT_VERSION_FEATURE, supportedFeatures } from '../core/metadata/features.ts';
 import type { ApiTable } from './api-table.ts';
 import type { RequestPorts } from './request-ports.ts';
 
@@ -33,6 +34,15 @@ const SOFTWARE_NAME: RegExp = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
  * request subscriptions needlessly.
  */
 const TELEMETRY_APIS: readonly number[] = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry];
+
+/**
+ * Returns the APIs that a connection may use. Other nodes are exempt from `odradek.kafka.version`, because replication
+ * and transactions are the same whichever release the clients see.
+ */
+export function apisFor(broker: RequestPorts, requester: Requester): ApiTable<RequestPorts> {
+  const { apis, clientApis } = broker;
+  return clientApis === apis || isNodeSoftware(requester) ? apis : clientApis;
+}
 
 export function handleApiVersions(
   broker: RequestPorts,
@@ -53,39 +63,42 @@ export function handleApiVersions(
     broker.reply(context.ticket, emptyResponse(misrouted));
     return;
   }
-  const { features, metadataOffset } = broker.image;
   const response = emptyResponse(ErrorCode.NONE);
   const asksForMetrics = broker.config.boolean('odradek.client.metrics');
-  response.apiKeys = broker.apis
+  response.apiKeys = apisFor(broker, context.requester)
     .advertised(context.requester.isController)
     .filter(({ apiKey }) => asksForMetrics || !TELEMETRY_APIS.includes(apiKey));
   if (context.clientId === DIAGNOSTICS_CLIENT_ID && !context.requester.isController) {
     const { key: apiKey, minVersion, maxVersion } = describeDiagnosticsApi;
     response.apiKeys.push({ apiKey, minVersion, maxVersion });
   }
-  response.supportedFeatures = SUPPORTED_FEATURES.filter(
-    (it) => context.apiVersion >= FIRST_VERSION_WITH_ZERO_RANGES || it.minSupportedVersion > 0,
-  ).map((it) => ({
-    name: it.name,
-    minVersion: it.minSupportedVersion,
-    maxVersion: it.maxSupportedVersion,
-  }));
-  response.finalizedFeaturesEpoch = metadataOffset;
-  response.finalizedFeatures = [...features].map(([name, level]) => ({
-    name,
-    maxVersionLevel: level,
-    minVersionLevel: level,
-  }));
-  // `kraft.version` comes from a control record of the quorum, not from a feature record. Level 0 is omitted.
-  const { kraftVersion } = broker.quorum;
-  if (kraftVersion > 0) {
-    response.finalizedFeatures.push({
-      name: KRAFT_VERSION_FEATURE,
-      maxVersionLevel: kraftVersion,
-      minVersionLevel: kraftVersion,
-    });
-  }
+  addFeatures(broker, context, response);
   broker.reply(context.ticket, response);
+}
+
+function addFeatures(
+  { config: { kafkaRelease }, image, quorum }: RequestPorts,
+  { apiVersion, requester }: RequestContext,
+  response: ApiVersionsResponse,
+): void {
+  const isShown = (name: string): boolean =>
+    kafkaRelease === null || requester.isController || kafkaRelease.maxLevelByFeature.has(name);
+  response.supportedFeatures = supportedFeatures(kafkaRelease)
+    .filter((it) => apiVersion >= FIRST_VERSION_WITH_ZERO_RANGES || it.minSupportedVersion > 0)
+    .filter(({ name }) => isShown(name))
+    .map((it) => ({
+      name: it.name,
+      minVersion: it.minSupportedVersion,
+      maxVersion: it.maxSupportedVersion,
+    }));
+  response.finalizedFeaturesEpoch = image.metadataOffset;
+  // `kraft.version` comes from a control record of the quorum, not from a feature record.
+  response.finalizedFeatures = [
+    ...image.features,
+    [KRAFT_VERSION_FEATURE, quorum.kraftVersion] as const,
+  ]
+    .filter(([name, level]) => level > 0 && isShown(name))
+    .map(([name, level]) => ({ name, maxVersionLevel: level, minVersionLevel: level }));
 }
 
 /**
@@ -104,9 +117,13 @@ function destinationError(
 }
 
 /** Builds the response to an unsupported ApiVersions version. It is always encoded as version 0. */
-export function unsupportedApiVersions(apis: ApiTable<RequestPorts>): ApiVersionsResponse {
+export function unsupportedApiVersions(
+  broker: RequestPorts,
+  requester: Requester,
+): ApiVersionsResponse {
   const response = emptyResponse(ErrorCode.UNSUPPORTED_VERSION);
-  const { minVersion, maxVersion } = apis.get(ApiKey.ApiVersions);
+  const apis = apisFor(broker, requester);
+  const { minVersion, maxVersion } = apis.find(ApiKey.ApiVersions, requester.isController)!;
   response.apiKeys = [{ apiKey: ApiKey.ApiVersions, minVersion, maxVersion }];
   return response;
 }

@@ -17,7 +17,7 @@ import { WireReader } from '../../protocol/wire-reader.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { ServedApi } from '../handlers/served-api.ts';
 import { admitFrame } from './admit-frame.ts';
-import { unsupportedApiVersions } from './api-versions.ts';
+import { apisFor, unsupportedApiVersions } from './api-versions.ts';
 import { deliver } from './deliver-responses.ts';
 import { isDiagnosticsRequest, serveDiagnostics } from './diagnostics/describe-diagnostics.ts';
 import { forwardRequest } from './forwarder.ts';
@@ -31,7 +31,7 @@ export function holdForFault(broker: RequestPorts, connection: Connection): bool
   const { requester } = connection;
   const frame = connection.frames.at(0)!;
   if (frame.length < HEADER_PREFIX_BYTES) return false;
-  const api = broker.apis.findAt(
+  const api = apisFor(broker, requester).findAt(
     frame.readInt16BE(0),
     frame.readInt16BE(2),
     requester.isController,
@@ -53,13 +53,14 @@ export function dispatchFrame(broker: RequestPorts, connection: Connection, fram
   const apiKey = frame.readInt16BE(0);
   const apiVersion = frame.readInt16BE(2);
   const correlationId = frame.readInt32BE(4);
-  const api = broker.apis.findAt(apiKey, apiVersion, connection.requester.isController);
-  if (api === undefined && !isDiagnosticsRequest(apiKey, apiVersion, connection.requester)) {
+  const { requester } = connection;
+  const api = apisFor(broker, requester).findAt(apiKey, apiVersion, requester.isController);
+  if (api === undefined && !isDiagnosticsRequest(apiKey, apiVersion, requester)) {
     if (apiKey === ApiKey.ApiVersions) {
       // The body of an unknown version must not be parsed. The response uses version 0.
       const { nowMs } = broker;
       const slot = broker.connections.reserve(connection, apiKey, 0, correlationId, null, 0, nowMs);
-      broker.reply(slot.ticket, unsupportedApiVersions(broker.apis));
+      broker.reply(slot.ticket, unsupportedApiVersions(broker, requester));
       deliver(broker);
       return;
     }

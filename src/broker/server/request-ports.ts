@@ -52,6 +52,8 @@ export interface RequestPorts
     TelemetryPorts,
     TransactionPorts {
   readonly apis: ApiTable<RequestPorts>;
+  /** `apis`, limited by `odradek.kafka.version`. */
+  readonly clientApis: ApiTable<RequestPorts>;
   readonly tickets: InternalTickets<FollowUp>;
   /** The fault injection hook. Null outside tests. */
   readonly faultPort: FaultPort | null;

@@ -274,24 +274,28 @@ function checkVotes(disk: Disk, directory: string, end: EpochEndOffset): FilePro
 
 /**
  * Returns a sentence about metadata in `logDir` that this release does not support, or null. The bootstrap records count
- * while the log has no feature levels. A node that is no controller never reads `bootstrap.checkpoint`.
+ * while the log has no feature levels. A node that is no controller never reads `bootstrap.checkpoint`. `problemOf`
+ * decides what counts as unsupported.
  */
 export function findUnsupported(
   disk: Disk,
   logDir: string,
   check: MetadataCheck | null,
   isController: boolean,
+  problemOf: (support: MetadataSupport) => string | null = ({ problem }) => problem,
 ): string | null {
   const directory = `${logDir}/${METADATA_PARTITION_DIRECTORY}`;
-  if (check?.support.problem != null) return `${directory} has ${check.support.problem}`;
+  const ofLog = check === null ? null : problemOf(check.support);
+  if (ofLog !== null) return `${directory} has ${ofLog}`;
   if (check?.support.hasLevels === true) return null;
   const paths = [`${directory}/${snapshotFileName(0, 0)}`];
   if (isController) paths.push(`${logDir}/${BOOTSTRAP_CHECKPOINT_FILE}`);
   for (const path of paths) {
     const content = disk.exists(path) ? disk.readFile(path) : null;
-    const { problem, hasLevels } = new MetadataSupport().addAll(content ?? Buffer.alloc(0));
+    const support = new MetadataSupport().addAll(content ?? Buffer.alloc(0));
+    const problem = problemOf(support);
     if (problem !== null) return `${path} has ${problem}`;
-    if (hasLevels) break;
+    if (support.hasLevels) break;
   }
   return null;
 }

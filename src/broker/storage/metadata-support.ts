@@ -5,7 +5,9 @@
  *
  * Only a feature's last level counts, because an operator can downgrade it in order to run this release.
  */
+
 import { MetadataRecordKey } from '../../protocol/generated/metadata-record-keys.ts';
+import type { KafkaRelease } from '../../protocol/kafka-release.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { batchSizeBytes, isControlBatch } from '../../protocol/records/record-batch.ts';
 import { RecordCursor } from '../../protocol/records/record-cursor.ts';
@@ -14,6 +16,7 @@ import {
   METADATA_VERSION_FEATURE,
   MetadataVersion,
   SUPPORTED_FEATURES,
+  supportedFeatures,
 } from '../core/metadata/features.ts';
 import {
   decodeMetadataRecord,
@@ -42,6 +45,17 @@ export class MetadataSupport {
     if (problem !== undefined || this.unknownRecord === null) return problem ?? null;
     const latest = levelText(METADATA_VERSION_FEATURE, MetadataVersion.LATEST);
     return `a ${this.unknownRecord}, but this release of Odradek supports only the records up to metadata.version ${latest}`;
+  }
+
+  /** Like `problem`, for a level that a node which is limited to `release` does not support. */
+  problemFor(release: KafkaRelease): string | null {
+    const supported = supportedFeatures(release);
+    for (const [name, level] of this.levels) {
+      const max = supported.find((it) => it.name === name)?.maxSupportedVersion ?? 0;
+      if (level > max)
+        return `${name} ${levelText(name, level)}, which Kafka ${release.name} does not support`;
+    }
+    return null;
   }
 
   /** Reads the batches in `bytes` up to the first damaged or incomplete one. */

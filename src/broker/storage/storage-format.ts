@@ -55,6 +55,8 @@ export type StorageOptions = {
    * Null for a broker, or for a static quorum (`controller.quorum.voters`).
    */
   readonly standaloneVoter: VoterEndpoint | null;
+  /** The `metadata.version` of a new cluster. Default: the latest. */
+  readonly metadataVersion?: number;
 };
 
 export type Storage = {
@@ -114,7 +116,7 @@ export function openStorage(
       if (!found.has(logDir)) {
         const isVoter = logDir === metadataLogDir && standaloneVoter !== null;
         const voters = isVoter ? [newVoter(nodeId, directoryId, standaloneVoter)] : null;
-        const format = { bootstrapRecords: bootstrapRecords(), voters };
+        const format = { bootstrapRecords: bootstrapRecords(options.metadataVersion), voters };
         formatLogDir(disk, logDir, properties, format, wallMs);
         formattedLogDirs.push(logDir);
       } else if (found.get(logDir)!.directoryId === null) {

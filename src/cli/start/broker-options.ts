@@ -83,6 +83,10 @@ function addNodeOptions(command: Command, isTemporary: boolean): Command {
     .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
     .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
     .option('--strict', "use Apache Kafka's behaviour and defaults where Odradek is more lenient")
+    .option(
+      '--kafka-version <version>',
+      'offer only the APIs and features of this Kafka release, such as 3.6',
+    )
     .addOption(logLevelOption().default(isTemporary ? 'warn' : 'info'))
     .option('--testing', 'enable the HTTP API for fault injection and request inspection')
     .option('--record <file>', 'record all input of the broker, for odradek replay')

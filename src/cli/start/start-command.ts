@@ -190,6 +190,7 @@ function startOptionsOf(
     ports: options['ports'],
     defaultPort: options['defaultPort'],
     strict: options['strict'],
+    kafkaVersion: options['kafkaVersion'],
     tier: options['tier'],
     dataDir: options['dataDir'],
     memory: options['from'] === undefined ? options['memory'] : true,

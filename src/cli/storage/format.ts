@@ -6,6 +6,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { isUuid } from '../../base/uuid.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import { latestMetadataVersion } from '../../broker/core/metadata/features.ts';
 import {
   parseReleaseVersion,
   releaseVersionNames,
@@ -69,7 +70,7 @@ function formatOptions(args: FormatArguments, config: KafkaConfig): FormatOption
     clusterId: args.clusterId,
     logDirs: config.logDirs,
     metadataLogDir: config.metadataLogDir,
-    releaseVersion: releaseVersionOf(args.releaseVersion),
+    releaseVersion: releaseVersionOf(args.releaseVersion) ?? configuredVersion(config),
     featureLevels: new Map(args.features.map(parseFeature)),
     isDynamicQuorum: hasNoVoters && flags.some((isGiven) => isGiven),
     initialVoters: initialVotersOf(args, config),
@@ -163,4 +164,8 @@ function parseVoter(text: string, listenerName: string): Voter {
   }
   const endpoint = { name: listenerName, host: (host6 ?? host)!, port: Number(port) };
   return newVoter(Number(id), directoryId, endpoint);
+}
+
+function configuredVersion({ kafkaRelease }: KafkaConfig): number | null {
+  return kafkaRelease === null ? null : latestMetadataVersion(kafkaRelease);
 }

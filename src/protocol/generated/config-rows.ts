@@ -516,6 +516,7 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.flush.before.ack","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.group.evict.on.disconnect","BOOLEAN","false","","LOW","clusterWide","acts"],
   ["odradek","odradek.ipv6.loopback","BOOLEAN","false","","LOW","","acts"],
+  ["odradek","odradek.kafka.version","STRING","null","","MEDIUM","","acts"],
   ["odradek","odradek.lock.timeout.ms","INT","10000","[0,...]","MEDIUM","","acts"],
   ["odradek","odradek.memory","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.memory.bytes","LONG","-1","[-1,...]","MEDIUM","","acts"],

@@ -1,4 +1,4 @@
-/** Generates TypeScript from `schema/features.table` and `schema/kafka-version`. */
+/** Generates TypeScript from `schema/features.table`, `schema/releases.table` and `schema/kafka-version`. */
 import { tableLines } from './tables.ts';
 
 export function emitKafkaVersion(version: string): string {
@@ -7,7 +7,7 @@ export function emitKafkaVersion(version: string): string {
 /** The release of Apache Kafka that the tables were imported from, and that Odradek implements. */
 export const KAFKA_VERSION = '${version}';
 /** \`KAFKA_VERSION\` without its patch number. */
-export const KAFKA_RELEASE = '${version.replace(/\.\d+$/, '')}';
+export const KAFKA_RELEASE = '${minorRelease(version)}';
 `;
 }
 
@@ -55,4 +55,22 @@ export const featureRows: readonly FeatureRow[] = [
 ${features.join('\n')}
 ];
 `;
+}
+
+/** The rows stay text, because a broker parses at most one of them. */
+export function emitReleaseRows(table: string): string {
+  const rows = tableLines(table).map(
+    ([version, ...words]) => `  ['${minorRelease(version!)}', '${words.join(' ')}'],`,
+  );
+  return `// Generated from ../schema/releases.table by ../generator, do not edit.
+
+/** The APIs and features of each minor release, oldest first, in the table's notation. */
+export const releaseRows: ReadonlyMap<string, string> = new Map([
+${rows.join('\n')}
+]);
+`;
+}
+
+function minorRelease(version: string): string {
+  return version.replace(/\.\d+$/, '');
 }

@@ -12,7 +12,7 @@ import { emitErrorPaths } from './emit-error-paths.ts';
 import { emitReaders } from './emit-reader.ts';
 import { emitType, messageAsStruct, structsOf } from './emit-types.ts';
 import { emitWriters } from './emit-writer.ts';
-import { emitFeatureRows, emitKafkaVersion } from './feature-rows.ts';
+import { emitFeatureRows, emitKafkaVersion, emitReleaseRows } from './feature-rows.ts';
 import { type Message, parseSchema } from './parse-schema.ts';
 import { type ApiRow, emitApis, emitErrors, parseApis, parseErrors } from './tables.ts';
 
@@ -174,6 +174,7 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
   for (const page of pages) files.set(...page);
   files.set(`${OUTPUT}/kafka-version.ts`, emitKafkaVersion(version));
   files.set(`${OUTPUT}/feature-rows.ts`, emitFeatureRows(table('features.table')));
+  files.set(`${OUTPUT}/release-rows.ts`, emitReleaseRows(table('releases.table')));
   const messages = [...messagesByFile.values()].flat();
   files.set(`${OUTPUT}/error-paths.ts`, emitErrorPaths(messages));
   files.set(`${OUTPUT}/api-shapes.ts`, emitApiShapes(messages));

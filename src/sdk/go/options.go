@@ -54,6 +54,11 @@ func WithStrict() Option {
 	return withArgs("--strict")
 }
 
+// WithKafkaVersion offers clients only the APIs and features of an Apache Kafka release, such as "3.6".
+func WithKafkaVersion(version string) Option {
+	return withArgs("--kafka-version=" + version)
+}
+
 // WithSchemaRegistry also starts a schema registry with Confluent's API, at [Server.SchemaRegistryURL].
 func WithSchemaRegistry() Option {
 	return withArgs("--schema-registry=0")

@@ -1,6 +1,6 @@
 // Tests the Java client, the reference for the protocol: admin requests, every codec, idempotence and consumer groups.
 // The argument `transactions` runs the transaction cases instead. With the arguments `read ISOLATION`, it prints every
-// record of every topic as JSON lines, for comparing whole data directories.
+// record of every topic as JSON lines, for comparing whole data directories. With `older`, it expects a broker without KIP-848.
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +33,7 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -276,6 +277,15 @@ public final class JavaClient {
         }
     }
 
+    /** Expects the exception that this client throws on Apache Kafka 3.6.2. */
+    static void consumerProtocolIsRefused() throws Exception {
+        try (var refused = member(SUITE + "-refused", "consumer")) {
+            until("the consumer to fail", () -> refused.poll(Duration.ofMillis(200)), () -> false);
+        } catch (UnsupportedVersionException error) {
+            if (!error.getMessage().startsWith("The cluster does not support the new CONSUMER group protocol.")) throw error;
+        }
+    }
+
     // ---- transactions
 
     static KafkaProducer<byte[], byte[]> transactional(String id) {
@@ -471,12 +481,14 @@ public final class JavaClient {
             check("java-offsets", JavaClient::transactionOffsets);
             System.exit(0);
         }
-        check("api-versions", JavaClient::apiVersions);
+        boolean isOlder = args.length == 1 && args[0].equals("older");
+        if (!isOlder) check("api-versions", JavaClient::apiVersions);
         check("admin", JavaClient::adminCase);
         for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) check("codec-" + codec, () -> codec(codec));
         check("not-idempotent", JavaClient::notIdempotent);
         check("group", () -> group("classic"));
-        check("group-consumer", () -> group("consumer"));
+        if (isOlder) check("group-consumer-refused", JavaClient::consumerProtocolIsRefused);
+        else check("group-consumer", () -> group("consumer"));
         System.exit(0);
     }
 }

@@ -224,6 +224,7 @@ func TestNewServerLogsAMisspelledConfig(t *testing.T) {
 func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	recorder := &logRecorder{T: t}
 	kafka := odradektest.Start(recorder, patient, odradektest.WithStrict(), odradektest.WithPorts(0, 0),
+		odradektest.WithKafkaVersion("3.0"),
 		odradektest.WithConfig("num.partitons", "3"), odradektest.WithTopics(odradektest.Topic{Name: "orders"}))
 	kafka.Records("oders")
 	equal(t, recorder.lines, []string{
@@ -237,4 +238,5 @@ func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	response, err := metadata.RequestWith(t.Context(), connect(t, kafka))
 	equal(t, err, nil)
 	equal(t, response.Topics[0].ErrorCode, kerr.UnknownTopicOrPartition.Code)
+	equal(t, response.Version, 11) // The latest version of Metadata in Kafka 3.0.
 }

@@ -154,6 +154,8 @@ def test_errors_name_their_cause(shared):
         odradek.start(timeout=120)
     with pytest.raises(OdradekError, match=r"(?s)did not start.*num\.partitions"):
         odradek.start(config={"num.partitions": "many"})
+    with pytest.raises(OdradekError, match=r'unknown Kafka version "2\.8"'):
+        odradek.start(kafka_version="2.8")
 
 
 @pytest.mark.kafka(timeout=60)

@@ -6,6 +6,7 @@
  * Departure from Kafka: `process.roles=broker,controller` without any quorum config and without a controller listener
  * is a single-node quorum that no other node can join (`isStandalone`).
  */
+
 import { assert } from '../../../base/assert.ts';
 import { hasSameEntries } from '../../../base/collections/maps.ts';
 import {
@@ -36,6 +37,11 @@ import {
   type QuorumVoter,
   type SecurityProtocolName,
 } from '../../../protocol/config/endpoints.ts';
+import {
+  KAFKA_VERSION_CONFIG,
+  type KafkaRelease,
+  parseKafkaRelease,
+} from '../../../protocol/kafka-release.ts';
 import { checkKafkaConfig } from './config-cross-checks.ts';
 import { lockOutError } from './connection-limits.ts';
 import { checkAgainstStatic, LISTENERS_KEY, PROTOCOL_MAP_KEY } from './listener-change.ts';
@@ -60,6 +66,8 @@ export class KafkaConfig {
   readonly isStandalone: boolean;
   /** `odradek.strict`: the node gives up the departures from Apache Kafka that make a client's work easier. */
   readonly isStrict: boolean;
+  /** `odradek.kafka.version`: the release whose APIs and features the node is limited to, or null. */
+  readonly kafkaRelease: KafkaRelease | null;
   readonly logDirs: readonly string[];
   readonly metadataLogDir: string;
   /** All listeners to open, including the controller listeners. */
@@ -114,6 +122,8 @@ export class KafkaConfig {
 
     this.nodeId = this.int('node.id');
     this.isStrict = this.boolean('odradek.strict');
+    const release = this.nullableString(KAFKA_VERSION_CONFIG);
+    this.kafkaRelease = release === null ? null : parseKafkaRelease(release);
     const roles = this.list('process.roles');
     this.isBroker = roles.includes('broker');
     this.isController = roles.includes('controller');

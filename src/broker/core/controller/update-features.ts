@@ -17,8 +17,8 @@ import {
   METADATA_CHANGING_VERSIONS,
   METADATA_VERSION_FEATURE,
   MetadataVersion,
-  SUPPORTED_FEATURES,
   type SupportedFeature,
+  supportedFeatures,
 } from '../metadata/features.ts';
 import { configsOf, metadataVersionOf } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
@@ -140,7 +140,8 @@ function reasonNotSupported(
 ): string | null {
   const { image, config, voterIds } = context;
   const { nodeId } = config;
-  const local = reasonOf(`Local controller ${nodeId}`, SUPPORTED_FEATURES, feature, level);
+  const own = supportedFeatures(config.kafkaRelease);
+  const local = reasonOf(`Local controller ${nodeId}`, own, feature, level);
   if (local !== null) return local;
   for (const { brokerId, features } of image.brokers.values()) {
     const reason = reasonOf(`Broker ${brokerId}`, features, feature, level);

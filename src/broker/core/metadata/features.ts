@@ -2,7 +2,9 @@
  * The features of Apache Kafka: the levels that an Odradek node supports, which it reports in its registration
  * and in ApiVersions, and the levels that a new cluster starts with (KIP-584, KIP-1022).
  */
+
 import { featureRows, metadataVersionRows } from '../../../protocol/generated/feature-rows.ts';
+import type { KafkaRelease } from '../../../protocol/kafka-release.ts';
 
 export type SupportedFeature = {
   readonly name: string;
@@ -68,6 +70,26 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   feature(METADATA_VERSION_FEATURE, MetadataVersion.MINIMUM, MetadataVersion.LATEST),
   ...Array.from(latestLevels, ([name, level]) => feature(name, 0, level)),
 ].sort((a, b) => (a.name < b.name ? -1 : 1));
+
+/**
+ * Returns the features of a node that is limited to `release`. Such a node keeps `kraft.version`, which concerns only
+ * the quorum, and the lowest `metadata.version`, without which it cannot run.
+ */
+export function supportedFeatures(release: KafkaRelease | null): readonly SupportedFeature[] {
+  if (release === null) return SUPPORTED_FEATURES;
+  return SUPPORTED_FEATURES.flatMap((own) => {
+    const { name, minSupportedVersion: min } = own;
+    if (name === KRAFT_VERSION_FEATURE) return own;
+    const max = Math.max(min, release.maxLevelByFeature.get(name) ?? 0);
+    return max === 0 ? [] : feature(name, min, max);
+  });
+}
+
+/** Returns the `metadata.version` of a new cluster whose nodes are limited to `release`. */
+export function latestMetadataVersion(release: KafkaRelease | null): number {
+  if (release === null) return MetadataVersion.LATEST;
+  return release.maxLevelByFeature.get(METADATA_VERSION_FEATURE) ?? MetadataVersion.MINIMUM;
+}
 
 function feature(name: string, min: number, max: number): SupportedFeature {
   return { name, minSupportedVersion: min, maxSupportedVersion: max };

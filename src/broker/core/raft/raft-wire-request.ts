@@ -44,6 +44,7 @@ import {
   type VoteRequestPartitionData,
   vote,
 } from '../../../protocol/generated/vote.ts';
+import { NODE_SOFTWARE } from '../../../protocol/node-software.ts';
 import { withExtension, withStamp } from './history/replica-stamp.ts';
 import type { RaftRequest } from './raft-message.ts';
 
@@ -59,12 +60,6 @@ const FIRST_VOTE_WITH_PRE_VOTE = 2;
 /** The first version of EndQuorumEpoch that names successors with their directories (KIP-853). */
 const FIRST_END_EPOCH_WITH_CANDIDATES = 1;
 const NAME = CLUSTER_METADATA_TOPIC_NAME;
-const SOFTWARE = {
-  clientSoftwareName: 'odradek',
-  clientSoftwareVersion: '0',
-  clusterId: null,
-  nodeId: -1,
-};
 
 export function toWireRequest({ stamp, ...request }: RaftRequest): WireRequest {
   const converted = toKafkaRequest(request);
@@ -98,7 +93,7 @@ function toKafkaRequest(request: RaftRequest): WireRequest {
         topics: [{ topicName: NAME, partitions: [{ partitionIndex: 0 }] }],
       });
     case 'ApiVersions':
-      return wire(apiVersions, SOFTWARE);
+      return wire(apiVersions, NODE_SOFTWARE);
     default:
       return unreachable(request);
   }

@@ -27,6 +27,7 @@ def start(
     ports: Sequence[int] | None = None,
     config: Config | None = None,
     strict: bool = False,
+    kafka_version: str | None = None,
     schema_registry: bool = False,
     connect: bool | Mapping[str, Config] = False,
     snapshot: str | os.PathLike[str] | None = None,
@@ -42,6 +43,7 @@ def start(
     :param ports: The client port of each broker, where 0 selects a free port. The default is free ports.
     :param config: Broker configs, such as ``{"num.partitions": 3}``.
     :param strict: Whether clients see Apache Kafka's behaviour and defaults where Odradek is faster or more lenient.
+    :param kafka_version: An Apache Kafka release, such as ``"3.6"``. Clients get only its APIs and features.
     :param schema_registry: Whether to start the schema registry.
     :param connect: Whether to start Kafka Connect, or the configs of the connectors to create in it, by name.
     :param snapshot: A directory that `Snapshot.save` has written.
@@ -58,6 +60,8 @@ def start(
         options.append("--port=0")
     if strict:
         options.append("--strict")
+    if kafka_version is not None:
+        options.append(f"--kafka-version={kafka_version}")
     by_name = topics if isinstance(topics, Mapping) else dict.fromkeys(topics, Topic())
     # The broker creates plain topics itself, which is faster than the HTTP API and needs no credentials.
     plain = {name: topic for name, topic in by_name.items() if _is_plain(topic)}

@@ -89,7 +89,7 @@ class LifecycleTest {
     }
 
     @Nested
-    @EmbeddedOdradek(strict = true)
+    @EmbeddedOdradek(strict = true, kafkaVersion = "3.6")
     class WithAnnotation {
         @Test
         void hasItsOwnBroker(TestBroker kafka) {
@@ -103,6 +103,8 @@ class LifecycleTest {
                 var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
                 var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
                 assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("3000");
+                var features = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
+                assertThat(features).containsOnlyKeys("metadata.version");
             }
             assertThatThrownBy(TestBroker.options().ports(kafka.ports())::start).hasMessageContaining("in use");
         }

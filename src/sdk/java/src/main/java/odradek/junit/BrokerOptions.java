@@ -53,6 +53,9 @@ public final class BrokerOptions {
         if (annotation.strict()) {
             options.strict();
         }
+        if (!annotation.kafkaVersion().isEmpty()) {
+            options.kafkaVersion(resolve.apply(annotation.kafkaVersion()));
+        }
         if (annotation.connect()) {
             options.connect();
         }
@@ -74,6 +77,12 @@ public final class BrokerOptions {
     /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
     public BrokerOptions strict() {
         arguments.add("--strict");
+        return this;
+    }
+
+    /** Offers clients only the APIs and features of an Apache Kafka release, such as {@code "3.6"}. */
+    public BrokerOptions kafkaVersion(String version) {
+        arguments.add("--kafka-version=" + version);
         return this;
     }
 

@@ -49,6 +49,9 @@ public @interface EmbeddedOdradek {
     /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
     boolean strict() default false;
 
+    /** Offers clients only the APIs and features of an Apache Kafka release, such as {@code "3.6"}. */
+    String kafkaVersion() default "";
+
     /** Broker configs in the form {@code key=value}. In a Spring test, they may contain placeholders. */
     String[] brokerProperties() default {};
 

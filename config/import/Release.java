@@ -1,0 +1,64 @@
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Prints what a KRaft broker of the release on the class path offers to clients: `KEY:VERSION` for the latest stable
+ * version of each API, and `FEATURE=LEVEL` for the highest production level of each feature. It uses reflection,
+ * because it runs on every release from 3.0.
+ */
+public class Release {
+    static final String COMMON = "org.apache.kafka.server.common.";
+
+    public static void main(String[] args) throws Exception {
+        for (ApiKeys api : ApiKeys.values()) {
+            if (!api.messageType.listeners().contains(ListenerType.BROKER)) continue;
+            Method withChoice = findMethod(ApiKeys.class, "latestVersion", boolean.class);
+            short latest = withChoice == null ? api.latestVersion() : (short) withChoice.invoke(api, false);
+            if (latest >= api.oldestVersion()) System.out.println(api.id + ":" + latest);
+        }
+        features().forEach((name, level) -> System.out.println(name + "=" + level));
+    }
+
+    static Map<String, Object> features() throws Exception {
+        Map<String, Object> levels = new TreeMap<>();
+        Class<?> versions = findClass("MetadataVersion");
+        if (versions == null) return levels;
+        Method production = findMethod(versions, "latestProduction");
+        Object latest = (production == null ? versions.getMethod("latest") : production).invoke(null);
+        levels.put("metadata.version", call(latest, "featureLevel"));
+        // The enum was named Features in 3.8 and 3.9.
+        for (String name : List.of("Feature", "Features")) {
+            Class<?> type = findClass(name);
+            if (type == null || !type.isEnum()) continue;
+            for (Object feature : (List<?>) type.getField("PRODUCTION_FEATURES").get(null)) {
+                short level = (short) call(feature, "latestProduction");
+                if (level > 0) levels.put((String) call(feature, "featureName"), level);
+            }
+        }
+        return levels;
+    }
+
+    static Object call(Object target, String method) throws Exception {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+
+    static Class<?> findClass(String name) {
+        try {
+            return Class.forName(COMMON + name);
+        } catch (ClassNotFoundException e) {
+            return null;
+        }
+    }
+
+    static Method findMethod(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            return type.getMethod(name, parameters);
+        } catch (NoSuchMethodException e) {
+            return null;
+        }
+    }
+}
