@@ -7,7 +7,7 @@ import { usualLauncher } from '../broker.js';
 import { loopSeconds } from '../machine.js';
 import { WireClient } from '../wire.js';
 
-const GROUPS = ['logs', 'admin'];
+const GROUPS = ['logs', 'admin', 'cluster'];
 /** These groups run only with `--full`, or when `--case` selects their cases. */
 const FULL_GROUPS = ['services'];
 const STALL_GOAL_MS = 50;
@@ -65,7 +65,7 @@ function contextOf(bench, report, kind) {
   };
 
   const launcher = kind === 'other' ? bench.options.other.launcher : usualLauncher;
-  return { bench, launcher, nodeOptions: NODE_OPTIONS, put, probe, withBroker };
+  return { bench, kind, launcher, nodeOptions: NODE_OPTIONS, put, probe, withBroker };
 }
 
 export async function run(bench) {

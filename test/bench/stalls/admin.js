@@ -1,11 +1,14 @@
 // Each administrative API at ten times a usual size, one after another on the same broker: 1,000 topics with 5,000
 // partitions, 1,000 groups, transactional ids, ACLs and quotas, and 100 users.
+import { readdirSync, rmSync } from 'node:fs';
 import { until } from '../../support/until.js';
 import { buildBatch, check, randomText, ZERO_ID } from '../wire.js';
 import { commit, listOffsets, range, TIMEOUT_MS as timeoutMs } from './requests.js';
 
 const TOPICS = range(1000, (i) => `t${i}`);
 const GROUPS = range(1000, (i) => `g${i}`);
+const CONSUMER_GROUPS = range(1000, (i) => `c${i}`);
+const SHARE_GROUPS = range(100, (i) => `s${i}`);
 const TRANSACTIONS = range(1000, (i) => `x${i}`);
 const USERS = range(100, (i) => `u${i}`);
 /** The partitions of the topic `wide`. */
@@ -121,6 +124,39 @@ const TOPIC_REQUESTS = [
   ],
   ['ListPartitionReassignments', '5,000 partitions', { timeoutMs, topics: null }],
   ['DescribeProducers', '1,000 partitions', { topics: [{ name: 'wide', partitionIndexes: WIDE }] }],
+  [
+    'OffsetForLeaderEpoch',
+    '1,000 partitions',
+    {
+      replicaId: -1,
+      topics: [
+        {
+          topic: 'wide',
+          partitions: WIDE.map((partition) => ({
+            partition,
+            currentLeaderEpoch: -1,
+            leaderEpoch: 0,
+          })),
+        },
+      ],
+    },
+  ],
+  [
+    'WriteTxnMarkers',
+    '1,000 partitions',
+    {
+      markers: [
+        {
+          producerId: 1,
+          producerEpoch: 0,
+          transactionResult: false,
+          topics: [{ name: 'wide', partitionIndexes: WIDE }],
+          coordinatorEpoch: 0,
+          transactionVersion: 0,
+        },
+      ],
+    },
+  ],
 ];
 
 const GROUP_REQUESTS = [
@@ -152,6 +188,42 @@ const GROUP_REQUESTS = [
     { stateFilters: [], producerIdFilters: [], durationFilter: -1, transactionalIdPattern: null },
   ],
   ['DescribeTransactions', '1,000 ids', { transactionalIds: TRANSACTIONS }],
+];
+
+const MEMBER_REQUESTS = [
+  [
+    'ConsumerGroupDescribe',
+    '1,000 groups',
+    { groupIds: CONSUMER_GROUPS, includeAuthorizedOperations: true },
+  ],
+  [
+    'ShareGroupDescribe',
+    '100 groups',
+    { groupIds: SHARE_GROUPS, includeAuthorizedOperations: true },
+  ],
+  [
+    'AlterShareGroupOffsets',
+    '1,000 partitions',
+    {
+      groupId: 'queue',
+      topics: [
+        {
+          topicName: 'wide',
+          partitions: WIDE.map((partitionIndex) => ({ partitionIndex, startOffset: 0 })),
+        },
+      ],
+    },
+  ],
+  [
+    'DescribeShareGroupOffsets',
+    '1,000 partitions',
+    { groups: [{ groupId: 'queue', topics: null }] },
+  ],
+  [
+    'DeleteShareGroupOffsets',
+    '1,000 partitions',
+    { groupId: 'queue', topics: [{ topicName: 'wide' }] },
+  ],
 ];
 
 const SECURITY_REQUESTS = [
@@ -231,6 +303,28 @@ async function addGroupsAndTransactions(kafka) {
   }
 }
 
+/** Adds consumer groups and share groups with one member each. */
+async function addMembers(kafka) {
+  await kafka.waitForCoordinators([`queue:${kafka.topicIdByName.get('wide')}:0`], 2);
+  const member = { memberId: 'm', memberEpoch: 0, rackId: null, subscribedTopicNames: ['t0'] };
+  const consumer = {
+    instanceId: null,
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicRegex: null,
+    serverAssignor: null,
+    topicPartitions: [],
+  };
+  for (const groupId of CONSUMER_GROUPS) {
+    check(
+      groupId,
+      await kafka.request('ConsumerGroupHeartbeat', { groupId, ...member, ...consumer }),
+    );
+  }
+  for (const groupId of SHARE_GROUPS) {
+    check(groupId, await kafka.request('ShareGroupHeartbeat', { groupId, ...member }));
+  }
+}
+
 async function askAll({ kafka, measure }) {
   const ask = ([api, size, message]) =>
     measure(`${api}, ${size}`, async () => checkAll(api, await kafka.request(api, message)));
@@ -245,7 +339,9 @@ async function askAll({ kafka, measure }) {
   for (const request of TOPIC_REQUESTS) await ask(request);
   await measure('ListOffsets by time, 1,000 partitions', () => listOffsets(kafka, 'wide', 1000, 1));
   await addGroupsAndTransactions(kafka);
-  for (const request of [...GROUP_REQUESTS, ...SECURITY_REQUESTS, DELETE_TOPICS])
+  for (const request of GROUP_REQUESTS) await ask(request);
+  await addMembers(kafka);
+  for (const request of [...MEMBER_REQUESTS, ...SECURITY_REQUESTS, DELETE_TOPICS])
     await ask(request);
 }
 
@@ -254,6 +350,29 @@ const CONFIGS = {
   'super.users': 'User:ANONYMOUS',
 };
 
+async function moveReplicas({ withBroker, bench }) {
+  const paths = [bench.newDirectory('odradek'), bench.newDirectory('odradek')];
+  await withBroker({ configs: { 'log.dirs': paths.join() } }, async ({ kafka, measure }) => {
+    await kafka.createTopic('t', 200);
+    const partitions = range(200);
+    await kafka.fill(
+      't',
+      partitions.map((i) => [i, buildBatch(1, randomText(10))]),
+    );
+    await measure('AlterReplicaLogDirs, 100 partitions', async () => {
+      const dirs = [{ path: paths[0], topics: [{ name: 't', partitions }] }];
+      checkAll('moving', await kafka.request('AlterReplicaLogDirs', { dirs }));
+      await until(
+        'the moves',
+        timeoutMs,
+        () => !readdirSync(paths[1]).some((it) => /^t-\d+$/.test(it)),
+      );
+    });
+  });
+  for (const path of paths) rmSync(path, { recursive: true });
+}
+
 export const CASES = {
-  'admin APIs': ({ withBroker }) => withBroker({ configs: CONFIGS }, askAll),
+  'admin: log directories': moveReplicas,
+  'admin: APIs': ({ withBroker }) => withBroker({ configs: CONFIGS }, askAll),
 };

@@ -5,11 +5,24 @@ import { join } from 'node:path';
 import { RecordBatchBuilder } from '../../../dist/protocol/records/record-batch-builder.js';
 import { until } from '../../support/until.js';
 import { askBroker, buildBatch, check, randomText } from '../wire.js';
-import { commit, fetchInSession, listOffsets, range, TIMEOUT_MS } from './requests.js';
+import {
+  commit,
+  FREQUENT_RETENTION,
+  fetchInSession,
+  listOffsets,
+  range,
+  TIMEOUT_MS,
+} from './requests.js';
 
-const FREQUENT_RETENTION = {
-  'log.initial.task.delay.ms': '0',
-  'log.retention.check.interval.ms': '500',
+const FREQUENT_TASKS = {
+  ...FREQUENT_RETENTION,
+  'leader.imbalance.check.interval.seconds': '1',
+  'log.cleaner.backoff.ms': '1000',
+  'log.flush.offset.checkpoint.interval.ms': '1000',
+  'metadata.log.max.snapshot.interval.ms': '1000',
+  'producer.id.expiration.check.interval.ms': '1000',
+  'replica.high.watermark.checkpoint.interval.ms': '1000',
+  'replica.lag.time.max.ms': '2000',
 };
 const VALUE = randomText(10);
 
@@ -18,6 +31,9 @@ const fillAll = (kafka, topic, partitionCount, batch) =>
     topic,
     range(partitionCount, (i) => [i, batch]),
   );
+
+const changedAtMs = (broker, name) =>
+  statSync(join(broker.dataDirectory, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** Resolves when a partition's directory has only this many segments, and no files of deleted ones. */
 function untilSegments(broker, name, count) {
@@ -79,7 +95,7 @@ async function deleteOffsets({ kafka, measure }) {
   });
 }
 
-async function createAndDelete({ kafka, measure }) {
+async function createAndDelete({ broker, kafka, measure }) {
   await kafka.createTopic('small', 1);
   await measure('creating 20,000 partitions in two topics', async () => {
     for (const name of ['a', 'b']) {
@@ -92,6 +108,18 @@ async function createAndDelete({ kafka, measure }) {
       };
       const request = { topics: [topic], timeoutMs: TIMEOUT_MS, validateOnly: false };
       check(`creating ${name}`, (await kafka.request('CreateTopics', request)).topics[0]);
+    }
+  });
+  await measure('periodic tasks beside 20,000 partitions', async () => {
+    const batch = buildBatch(1, VALUE);
+    for (let round = 0; round < 3; round++) {
+      const before = changedAtMs(broker, 'replication-offset-checkpoint');
+      await kafka.fill('small', [[0, batch]]);
+      await until(
+        'a checkpoint',
+        TIMEOUT_MS,
+        () => changedAtMs(broker, 'replication-offset-checkpoint') > before,
+      );
     }
   });
   await measure('deleting 20,000 partitions in two topics', async () => {
@@ -166,7 +194,9 @@ async function compactSmallLogs({ broker, kafka, costMs }) {
 
 async function besideIdle({ put, withBroker }) {
   for (const idleCount of [900, 9000]) {
-    await withBroker({ configs: { 'log.cleaner.backoff.ms': '200' } }, async (it) => {
+    // The probe's timer would count as CPU time.
+    const options = { configs: { 'log.cleaner.backoff.ms': '200' }, nodeOptions: [] };
+    await withBroker(options, async (it) => {
       await it.kafka.createTopic('idle', idleCount);
       const beside = `beside ${idleCount.toLocaleString('en-US')} idle partitions`;
       put(
@@ -189,7 +219,7 @@ export const CASES = {
   'logs: DeleteRecords and retention': onBroker(deleteRecordsAndExpire, FREQUENT_RETENTION),
   'logs: segments': onBroker(deleteSegments, FREQUENT_RETENTION),
   'logs: offsets': onBroker(deleteOffsets),
-  'logs: partitions': onBroker(createAndDelete),
+  'logs: partitions': onBroker(createAndDelete, FREQUENT_TASKS),
   'logs: producers': onBroker(rollWithProducers),
   'logs: idle partitions': besideIdle,
 };

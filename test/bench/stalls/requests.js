@@ -4,6 +4,11 @@ import { check, ZERO_ID } from '../wire.js';
 
 export const TIMEOUT_MS = 600_000;
 
+export const FREQUENT_RETENTION = {
+  'log.initial.task.delay.ms': '0',
+  'log.retention.check.interval.ms': '500',
+};
+
 export const range = (count, make = (i) => i) => Array.from({ length: count }, (_, i) => make(i));
 
 /** Commits offset 0 for the partitions of a topic, as a group without members. */
