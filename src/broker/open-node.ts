@@ -227,6 +227,7 @@ function openLogs(
     recoveryThreads: config.int('num.recovery.threads.per.data.dir'),
     checkpointIntervalMs: config.int('log.flush.offset.checkpoint.interval.ms'),
     highWatermarkCheckpointIntervalMs: config.long('replica.high.watermark.checkpoint.interval.ms'),
+    isInMemory: config.boolean('odradek.memory'),
     cleaner: cleanerOptionsOf(config),
     scrub: scrubOptionsOf(config),
     trustMs: config.long('odradek.read.trust.ms'),

@@ -195,9 +195,27 @@ it('partitions with many producers that are full together roll in different tick
   const countRolled = (): number => logs.filter((log) => log.segments.count > 1).length;
   expect(countRolled()).toBe(0);
   const largest = sim.largestStep(countRolled, () => {
-    for (let round = 0; round < 3; round++) sim.produceToAll('t', range(12), () => batchOf(['b']));
+    sim.produceToAll('t', range(12), () => batchOf(['b']));
+    sim.runFor(100);
   });
-  expect([largest, countRolled()]).toEqual([4, 12]);
+  expect(countRolled()).toBe(12);
+  expect(largest).toBeLessThanOrEqual(9);
+});
+
+it('a roll that did not fit into its tick follows without another append', () => {
+  const sim = new WatchedBroker();
+  sim.createTopic('t', 100, { 'segment.ms': '1' });
+  sim.produceToAll('t', range(100), () => batchOf(['a'], {}, sim.clock.wallMs - 10));
+  const logs = sim.logsOf('t');
+  const countRolled = (): number => logs.filter((log) => log.segments.count === 2).length;
+  const largest = sim.largestStep(countRolled, () => {
+    sim.produceToAll('t', range(100), () => batchOf(['b'], {}, sim.clock.wallMs));
+    sim.runFor(100);
+  });
+  expect(countRolled()).toBe(100);
+  expect(largest).toBeLessThanOrEqual(50);
+  sim.restart('clean');
+  expect(sim.logsOf('t').map((log) => log.logEndOffset)).toEqual(Array(100).fill(2));
 });
 
 it('one search of the cleaner and one checkpoint serve many logs', () => {

@@ -3,10 +3,10 @@ import { INDEX_SUFFIXES, offsetName } from './file-names.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { LogState } from './log-state.ts';
-import type { QueuedFlush } from './log-store.ts';
+import type { LogStore, QueuedFlush } from './log-store.ts';
 import { expectGaps } from './offset-gaps.ts';
 import { findPositionSync, Segment } from './segments/segment.ts';
-import type { BackgroundFlushes } from './slices/background-flushes.ts';
+import { BackgroundFlushes } from './slices/background-flushes.ts';
 import type { Job } from './slices/job-queue.ts';
 import { Cost } from './slices/tick-budget.ts';
 import type { WriteQueue } from './write-queue.ts';
@@ -27,13 +27,44 @@ type Append = {
 
 /**
  * Rolls before an append for which a roll is due. Partitions that were created together roll together, so once the tick's
- * budget is spent, the roll is left to a later append if the active segment can take this one.
+ * budget is spent, the roll is left to `rollLate` if the active segment can take this append.
  */
 export function rollBefore(log: WritableLog, append: Append, wallMs: number): void {
-  const { rolls } = log.store;
-  if (rolls.isSpent && mayRollLater(log, append)) return;
-  rolls.spend(rollCost(log) + (rollBlocks(log, append.firstOffset) ? Cost.blockingFsync : 0));
+  const { rolls, lateRolls, options } = log.store;
+  if (rolls.isSpent && mayRollLater(log, append)) {
+    lateRolls.set(log.segments.active, `${log.topic}-${log.partition}`);
+    return;
+  }
+  const blocks = !options.isInMemory && rollBlocks(log, append.firstOffset);
+  rolls.spend(rollCost(log) + (blocks ? Cost.blockingFsync : 0));
   rollAt(log, append.firstOffset, wallMs);
+}
+
+/** Does the rolls that `rollBefore` has postponed. Compaction and retention must not wait for another append. */
+export function* rollLate(store: LogStore, logs: ReadonlyMap<string, WritableLog>): Job {
+  const flushes = new BackgroundFlushes(store);
+  const findDue = (segment: Segment, name: string): WritableLog | null => {
+    const log = logs.get(name);
+    return log?.segments.active === segment && segment.sizeBytes > 0 && !log.isOffline ? log : null;
+  };
+  const late = [...store.lateRolls];
+  store.lateRolls.clear();
+  const prepared = new Map<Segment, () => boolean>();
+  for (const [segment, name] of late) {
+    const log = findDue(segment, name);
+    if (log !== null && rollBlocks(log, log.logEndOffset))
+      prepared.set(segment, yield* prepareRoll(log, flushes));
+  }
+  yield* flushes.finish();
+  for (const [segment, name] of late) {
+    const isPrepared = prepared.get(segment)?.() === true;
+    const log = findDue(segment, name);
+    if (log === null) continue;
+    if (isPrepared || !rollBlocks(log, log.logEndOffset))
+      rollAt(log, log.logEndOffset, store.wallMs, isPrepared);
+    else store.lateRolls.set(segment, name);
+    yield rollCost(log);
+  }
 }
 
 function mayRollLater(log: LogState, { lastOffset, sizeBytes }: Append): boolean {

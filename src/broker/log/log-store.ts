@@ -50,6 +50,7 @@ export type LogStoreOptions = {
   producerIdExpirationMs: number;
   readonly fileDeleteDelayMs: number;
   readonly recoveryThreads: number;
+  readonly isInMemory: boolean;
   /** `odradek.read.trust.ms` */
   readonly trustMs: number;
 };
@@ -74,6 +75,8 @@ export class LogStore {
   readonly budget: TickBudget = new TickBudget();
   /** The budget's account for the rolls that appends cause. */
   readonly rolls: BudgetShare = this.budget.newShare();
+  /** The active segments whose roll did not fit into its tick, with their `topic-partition`. */
+  readonly lateRolls: Map<Segment, string> = new Map();
   /** The writes of leader epoch checkpoints that only drop deleted epochs, by log. */
   readonly epochWrites: DeferredSteps<object> = new DeferredSteps(this.budget);
   /** The renames of the directories of deleted topics, by log. */

@@ -4,7 +4,7 @@
  */
 import type { LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Log } from '../log.ts';
-import { flushFirstSegmentNameLater } from '../log-roll.ts';
+import { flushFirstSegmentNameLater, rollLate } from '../log-roll.ts';
 import type { LogStore } from '../log-store.ts';
 import { type Job, JobQueue } from '../slices/job-queue.ts';
 import { Cost } from '../slices/tick-budget.ts';
@@ -31,12 +31,13 @@ export class Housekeeping {
   private readonly checkpointer: Checkpointer;
   private readonly cleaner: LogCleaner;
   private readonly initialDelayMs: number;
-  /** The jobs that write `log-start-offset-checkpoint`. They wait for fsyncs, which must not delay the others. */
+  /** The jobs that wait for fsyncs, which must not delay the others. Only one may prepare rolls or checkpoints at a time. */
   private readonly durableJobs: JobQueue;
   private readonly quickJobs: JobQueue;
   private readonly retention: Pass;
   private readonly producers: Pass;
   private readonly timedFlush: Pass;
+  private readonly lateRolls: Pass;
   private readonly highWatermarks: Pass;
   private readonly passes: readonly Pass[];
 
@@ -69,10 +70,12 @@ export class Housekeeping {
       this.expireProducers(wallMs),
     );
     this.timedFlush = pass(quickJobs, TIMED_FLUSH_CHECK_MS, (wallMs) => this.flushByTime(wallMs));
+    this.lateRolls = pass(durableJobs, 0, () => rollLate(store, logs));
     this.highWatermarks = pass(quickJobs, highWatermarkCheckpointIntervalMs, () =>
       checkpointer.saveHighWatermarks(),
     );
     this.passes = [
+      this.lateRolls,
       this.retention,
       this.producers,
       this.timedFlush,
@@ -88,6 +91,7 @@ export class Housekeeping {
     producers.deadlineMs = Math.min(producers.deadlineMs, nowMs + producers.intervalMs);
     highWatermarks.deadlineMs = nowMs + highWatermarks.intervalMs;
     this.timedFlush.deadlineMs = 0;
+    this.lateRolls.deadlineMs = 0;
   }
 
   /** Whether a pass has started and not ended. */
@@ -136,7 +140,10 @@ export class Housekeeping {
   }
 
   private deadlineOf(pass: Pass): number {
-    const isOff = pass === this.timedFlush && !this.store.hasTimedFlush;
+    const { hasTimedFlush, lateRolls } = this.store;
+    const isOff =
+      (pass === this.timedFlush && !hasTimedFlush) ||
+      (pass === this.lateRolls && lateRolls.size === 0);
     return pass.isRunning || isOff ? Infinity : pass.deadlineMs;
   }
 

@@ -50,6 +50,8 @@ export type LogManagerOptions = {
   readonly fileDeleteDelayMs?: number;
   /** num.recovery.threads.per.data.dir */
   readonly recoveryThreads?: number;
+  /** Whether the disk is in memory, where an fsync costs nothing. */
+  readonly isInMemory?: boolean;
   /** log.flush.offset.checkpoint.interval.ms. The same interval applies to the log start offset checkpoint. */
   readonly checkpointIntervalMs?: number;
   /** replica.high.watermark.checkpoint.interval.ms */

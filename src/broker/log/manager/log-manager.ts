@@ -82,6 +82,7 @@ export class LogManager {
       producerIdExpirationMs: options.producerIdExpirationMs ?? 24 * 3600 * 1000,
       fileDeleteDelayMs: options.fileDeleteDelayMs ?? defaultLogConfig.fileDeleteDelayMs,
       recoveryThreads: options.recoveryThreads ?? 1,
+      isInMemory: options.isInMemory === true,
       trustMs: options.trustMs ?? 600_000,
     };
     this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
