@@ -218,6 +218,23 @@ it('a roll that did not fit into its tick follows without another append', () =>
   expect(sim.logsOf('t').map((log) => log.logEndOffset)).toEqual(Array(100).fill(2));
 });
 
+it('DescribeConfigs shares its work only between topics with the same configs', () => {
+  const sim = new WatchedBroker();
+  for (const name of ['a', 'b']) sim.createTopic(name, 1, { 'retention.ms': '5000' });
+  sim.createTopic('c', 1, { 'retention.ms': '6000' });
+  const asked = [...'abcx'].map((name) => [name, 'retention.ms']).concat([['a', 'flush.ms']]);
+  const resources = asked.map(([resourceName, key]) => {
+    return { resourceType: 2, resourceName: resourceName!, configurationKeys: [key!] };
+  });
+  expect(sim.requestOnce('DescribeConfigs', 4, { resources }).results).toMatchObject([
+    { resourceName: 'a', configs: [{ value: '5000' }] },
+    { resourceName: 'b', configs: [{ value: '5000' }] },
+    { resourceName: 'c', configs: [{ value: '6000' }] },
+    { resourceName: 'x', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+    { resourceName: 'a', configs: [{ name: 'flush.ms' }] },
+  ]);
+});
+
 it('one search of the cleaner and one checkpoint serve many logs', () => {
   const sim = new WatchedBroker();
   sim.createTopic('t', 20, { 'cleanup.policy': 'compact', 'segment.ms': '1' });

@@ -56,15 +56,30 @@ export function handleDescribeConfigs(
   const isKnown = request.resources.every((it) => KNOWN_TYPES.includes(it.resourceType));
   const { requester } = context;
   const operation = AclOperation.DESCRIBE_CONFIGS;
+  // Consoles describe all topics at once, most of which have the same configs.
+  const resultByKey = new Map<string, DescribeConfigsResponseDescribeConfigsResult>();
   const results = request.resources.map((resource) => {
     const denied = isKnown
       ? configAccessError(broker.access, requester, operation, resource)
       : UNKNOWN_TYPE;
-    const described = denied ?? describe(broker, resource);
-    return toResult(resource, described, request);
+    const key = denied === null ? topicKeyOf(broker, resource) : null;
+    if (key === null) return toResult(resource, denied ?? describe(broker, resource), request);
+    const result = resultByKey.get(key) ?? toResult(resource, describe(broker, resource), request);
+    resultByKey.set(key, result);
+    return { ...result, resourceName: resource.resourceName };
   });
   const response: DescribeConfigsResponse = { throttleTimeMs: 0, results };
   broker.reply(context.ticket, response);
+}
+
+/** Returns a key that is equal for existing topics with the same result, or null for another resource. */
+function topicKeyOf(
+  { image }: ClusterPorts,
+  { resourceType, resourceName, configurationKeys }: DescribeConfigsRequestDescribeConfigsResource,
+): string | null {
+  if (resourceType !== ConfigResourceType.TOPIC || !image.topicsByName.has(resourceName))
+    return null;
+  return JSON.stringify([configurationKeys, ...configsOf(image, resourceType, resourceName)]);
 }
 
 function describe(
