@@ -266,7 +266,7 @@ export class LogState {
   ensureDirectory(): void {
     const { directory, store, topicId } = this;
     if (!store.uncreatedLogs.delete(this)) return;
-    store.newDirectoriesLeft--;
+    store.onDirectoryMade();
     store.attempt(this.logDirectory, `creating ${directory}`, () => {
       store.disk.makeDirectory(directory);
       if (topicId === ZERO_UUID) return;

@@ -303,10 +303,18 @@ export class LogStore {
   /** Creates the directories of new logs, up to the limit per tick. */
   makeDirectories(): void {
     for (const log of this.uncreatedLogs) {
-      if (this.newDirectoriesLeft <= 0 || this.creations.isSpent) return;
+      if (!this.mayMakeDirectory) return;
       log.ensureDirectory();
-      this.creations.spend(2 * Cost.file);
     }
+  }
+
+  get mayMakeDirectory(): boolean {
+    return this.newDirectoriesLeft > 0 && !this.creations.isSpent;
+  }
+
+  onDirectoryMade(): void {
+    this.newDirectoriesLeft--;
+    this.creations.spend(2 * Cost.file);
   }
 
   deleteLater(directory: LogDirectory, path: string, isDirectory: boolean, delayMs: number): void {

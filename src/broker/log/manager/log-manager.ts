@@ -202,7 +202,7 @@ export class LogManager {
       wallMs,
     );
     // Create the metadata log's directory immediately, because the Raft quorum stores its own files there.
-    if (log.isMetadataLog || this.store.newDirectoriesLeft > 0) log.ensureDirectory();
+    if (log.isMetadataLog || this.store.mayMakeDirectory) log.ensureDirectory();
     this.logsByName.set(name, log);
     this.caseVariants.add(name);
     return log;
