@@ -12,7 +12,12 @@ import type { TestBroker } from '../../../../src/testing/index.ts';
 import { runCommand } from '../../../cli/run-command.ts';
 import { silentLogger, startRegistry } from '../../../schema-registry/registry-client.ts';
 import { loggerInto, start } from '../../../streams/instances.ts';
-import { broker, type Config, type RunningTask, worker } from '../../worker/tasks/task-fixture.ts';
+import {
+  type Config,
+  lossyBroker,
+  type RunningTask,
+  worker,
+} from '../../worker/tasks/task-fixture.ts';
 import {
   fileSource,
   newDirectory,
@@ -45,7 +50,7 @@ const JSON_VALUES = {
 
 /** A source's clock is advanced by days, so the target must accept timestamps in its future. */
 const startTarget = () =>
-  broker({ config: { 'log.message.timestamp.after.max.ms': String(10 ** 10) } });
+  lossyBroker({ config: { 'log.message.timestamp.after.max.ms': String(10 ** 10) } });
 
 async function valuesOf(kafka: TestBroker, name: string): Promise<string[]> {
   await kafka.records(name, { count: 1 });
@@ -54,7 +59,7 @@ async function valuesOf(kafka: TestBroker, name: string): Promise<string[]> {
 
 /** Copies the topic again at each start before the change, and verifies the copy after it. */
 export async function mirrorCommand(): Promise<Component> {
-  const [kafka, target] = [await broker(), await startTarget()];
+  const [kafka, target] = [await lossyBroker(), await startTarget()];
   const client = new Client({ bootstrapServers: target.bootstrapServers });
   onTestFinished(() => client.close());
   const words = [
@@ -111,7 +116,7 @@ function mirrorMakerConfig(source: TestBroker, target: TestBroker): Config {
 }
 
 export async function mirrorMaker(): Promise<Component> {
-  const [kafka, target] = [await broker(), await startTarget()];
+  const [kafka, target] = [await lossyBroker(), await startTarget()];
   const source = await topicSource(kafka);
   return {
     source,
@@ -121,7 +126,7 @@ export async function mirrorMaker(): Promise<Component> {
 }
 
 export async function fileSourceConnector(): Promise<Component> {
-  const kafka = await broker({ topics: { out: {} } });
+  const kafka = await lossyBroker({ topics: { out: {} } });
   const file = join(newDirectory(), 'in');
   const config = { 'connector.class': 'FileStreamSource', file, topic: 'out' };
   return {
@@ -132,7 +137,7 @@ export async function fileSourceConnector(): Promise<Component> {
 }
 
 export async function jdbcSourceConnector(): Promise<Component> {
-  const kafka = await broker({ topics: { orders: {} } });
+  const kafka = await lossyBroker({ topics: { orders: {} } });
   const path = join(newDirectory(), 'shop.db');
   const config = {
     ...JSON_VALUES,
@@ -150,7 +155,7 @@ export async function jdbcSourceConnector(): Promise<Component> {
 }
 
 async function sink(config: Config, read: Component['read']): Promise<Component> {
-  const kafka = await broker();
+  const kafka = await lossyBroker();
   const schema = { type: 'struct', fields: [{ field: 'name', type: 'string' }] };
   const recordOf = (name: string) => ({
     key: name,
@@ -229,7 +234,7 @@ export async function elasticsearchSink(): Promise<Component> {
 
 /** For `changelog`, the source plays another instance, which has the task while this one is stopped. */
 export async function streamsTable(kind: 'input' | 'changelog' | 'global'): Promise<Component> {
-  const kafka = await broker({ topics: { other: {} } });
+  const kafka = await lossyBroker({ topics: { other: {} } });
   const source = await topicSource(kafka, {
     topic: kind === 'changelog' ? 'app-rows-changelog' : 'orders',
   });
@@ -272,7 +277,7 @@ export function schemasSource(kafka: TestBroker): Promise<Source> {
 }
 
 export async function schemaRegistry(): Promise<Component> {
-  const kafka = await broker();
+  const kafka = await lossyBroker();
   let registry: Awaited<ReturnType<typeof startRegistry>>;
   onTestFinished(() => registry.close());
   return {
@@ -325,7 +330,7 @@ async function openProxy(kafka: TestBroker, format: 'avro' | 'json') {
 }
 
 export async function restConsumer(): Promise<Component> {
-  const kafka = await broker();
+  const kafka = await lossyBroker();
   const recordOf = (name: string) => ({ key: `"${name}"`, value: `"${name}"` });
   const source = await topicSource(kafka, { recordOf });
   const { create, send } = await openProxy(kafka, 'json');
@@ -348,7 +353,7 @@ export async function restConsumer(): Promise<Component> {
 
 /** The proxy keeps running, and decodes one record for each of the first six schema ids. */
 export async function restSchemaCache(): Promise<Component> {
-  const kafka = await broker({ schemaRegistry: true, topics: { data: { partitions: 6 } } });
+  const kafka = await lossyBroker({ schemaRegistry: true, topics: { data: { partitions: 6 } } });
   const source = await schemasSource(kafka);
   const places = [0, 1, 2, 3, 4, 5].map((partition) => ({ topic: 'data', partition }));
   await kafka.produce(

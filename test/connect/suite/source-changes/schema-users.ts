@@ -6,13 +6,13 @@ import { primitiveSchema } from '../../../../src/connect/data/schemas.ts';
 import { withSchemaId } from '../../../../src/schema/core/schema-id.ts';
 import { RegistryClient } from '../../../../src/schema/registry-client.ts';
 import { type Codec, StreamsError, schemaRegistry } from '../../../../src/streams/index.ts';
-import { broker } from '../../worker/tasks/task-fixture.ts';
+import { lossyBroker } from '../../worker/tasks/task-fixture.ts';
 import { type Component, schemasSource } from './components.ts';
 
 const NO_LIFE_CYCLE = { start() {}, stop() {}, messages: () => [] };
 
 async function openRegistry() {
-  const kafka = await broker({ schemaRegistry: true });
+  const kafka = await lossyBroker({ schemaRegistry: true });
   const url = kafka.schemaRegistryUrl!;
   return {
     url,

@@ -8,6 +8,7 @@ import {
   broker,
   connectorOf,
   listSink,
+  lossyBroker,
   numbered,
   POLL_OPTIONS,
   type Worker,
@@ -242,7 +243,7 @@ describe('a sink task', () => {
   });
 
   it('logs that it skips the records which were deleted before it could read them', async () => {
-    const kafka = await withRecords(['a']);
+    const kafka = await lossyBroker({ topics: { in: { records: [{ value: 'a' }] } } });
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     const first = host.start(SINK);
@@ -256,6 +257,9 @@ describe('a sink task', () => {
     host.start(SINK);
     await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(['a', 'c']);
     expect(host.log).toEqual([expect.stringContaining('offset 1 of in-0 is not in the log')]);
+    expect(kafka.audit().losses).toMatchObject([
+      { kind: 'offsetReset', offsets: [{ first: 1, last: 1 }] },
+    ]);
   });
 
   if (IS_FULL_TIER) {

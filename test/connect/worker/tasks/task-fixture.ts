@@ -44,12 +44,17 @@ export type Worker = {
   start(config: Config, spec?: Partial<TaskSpec>): RunningTask;
 };
 
-export async function broker(options: TestBrokerOptions = {}): Promise<TestBroker> {
+/** Starts a broker for a test that takes records away from its readers on purpose. */
+export async function lossyBroker(options: TestBrokerOptions = {}): Promise<TestBroker> {
   const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout, ...options });
-  onTestFinished(async () => {
-    await kafka.stop();
-    expect(kafka.audit().losses).toEqual([]);
-  });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+/** Starts a broker whose audit must have found no loss when the test ends. */
+export async function broker(options: TestBrokerOptions = {}): Promise<TestBroker> {
+  const kafka = await lossyBroker(options);
+  onTestFinished(() => expect(kafka.audit().losses).toEqual([]));
   return kafka;
 }
 
