@@ -15,8 +15,13 @@ import type { Finding, FindingReason, Health } from './overview-types.ts';
 import type { Sample } from './sample.ts';
 import type { Stall } from './stall-watch.ts';
 
-/** Causes that a group's state already shows, or that do not block it. */
-const HARMLESS: readonly FindingReason['cause'][] = ['noMembers', 'rebalance', 'noPartitionLeft'];
+/** Causes that a group's state already shows, or that block nothing. */
+const HARMLESS: readonly FindingReason['cause'][] = [
+  'noMembers',
+  'rebalance',
+  'noPartitionLeft',
+  'auditRisk',
+];
 const REASONS_MAX = 10;
 
 /** Returns the current problems: those of brokers first, and those that block nothing last. */

@@ -2,7 +2,9 @@
 import { Kafka, logLevel, Partitioners, type Producer, type ProducerConfig } from 'kafkajs';
 import { expect, it, onTestFinished } from 'vitest';
 import { findStuck } from '../../../src/cli/why/why.ts';
+import type { FindingList } from '../../../src/console/monitor/overview-types.ts';
 import { startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
+import { callApi, tokenOf } from '../../console/api-client.ts';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
 type Servers = { readonly bootstrapServers: string };
@@ -38,8 +40,8 @@ async function unluckySender(kafka: TestBroker): Promise<(value: string) => Prom
   return (value) => producer.send({ topic: TOPIC, messages: [{ value }] });
 }
 
-it('concurrent idempotent sends lose a record after a failure, which the audit and why report', async () => {
-  const kafka = await startKafka();
+it('concurrent idempotent sends lose a record after a failure, which the audit, why and the console report', async () => {
+  const kafka = await startKafka({ console: true });
   await Promise.all([...'abcde'].map(await unluckySender(kafka)));
   const values = (await kafka.records(TOPIC)).map(({ value }) => value);
   expect(values.toSorted().join('')).toBe('aacde');
@@ -50,7 +52,14 @@ it('concurrent idempotent sends lose a record after a failure, which the audit a
   expect(await findStuck(options, false)).toEqual(
     [...losses, ...risks].map((it) => expect.stringContaining(it.sentence)),
   );
+  await kafka.time.advance('1m');
   expect(await findStuck(options, true)).toEqual([]);
+  const headers = { 'x-odradek-token': await tokenOf(kafka) };
+  const shown = async (): Promise<unknown> =>
+    (await callApi<FindingList>(kafka, 'GET', 'findings', headers)).body.findings;
+  await expect
+    .poll(shown, { timeout: 60_000 })
+    .toMatchObject([{ name: TOPIC, reasons: [{ cause: 'auditLoss' }, { cause: 'auditRisk' }] }]);
 });
 
 it('idempotent sends that are awaited in turn lose nothing', async () => {

@@ -4,7 +4,7 @@ import {
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../../../base/internal-topics.ts';
 import { ClusterView } from './cluster-view.ts';
-import { isObserver } from './console-client.ts';
+import { isObserver, TEST_HELPERS_CLIENT_ID } from './console-client.ts';
 import type { Explanation, ExplanationKind } from './explanation.ts';
 import type { ClusterFacts } from './node-facts.ts';
 import { nodeProblems, whyBrokers } from './why-broker.ts';
@@ -36,7 +36,7 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
   for (const broker of whyBrokers(problems)) add('broker', broker.name, () => broker);
   for (const group of view.groups) add('group', group.groupId, () => whyGroup(view, group));
   for (const client of view.clients) {
-    if (!isObserver(client.clientId))
+    if (!isObserver(client.clientId) && client.clientId !== TEST_HELPERS_CLIENT_ID)
       add('client', clientName(client), () => whyClient(view, client));
   }
   for (const transaction of view.transactions) {

@@ -22,6 +22,7 @@ const WARNINGS: readonly FindingReason['cause'][] = [
   'noPartitionLeft',
   'quota',
   'openTransaction',
+  'auditRisk',
 ];
 
 /** Polls the findings about a name or, if it is null, all current findings. */
