@@ -100,3 +100,13 @@ it('a loss outlasts any number of risks', () => {
   expect([losses.length, risks.length]).toEqual([1, FINDINGS_PER_KIND_MAX]);
   expect(gaps).toContainEqual(expect.stringContaining('findings of the kind notResent'));
 });
+
+it('follows a retry from a broker that did not know the topic id yet', () => {
+  const audit = new Audit();
+  const unknown = { topic: NAME.topicId, topicId: '', partition: 0 };
+  send(audit, batchOf(['a']), { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: unknown });
+  expect(audit.report(0).risks).toMatchObject([{ kind: 'notResent' }]);
+  send(audit, batchOf(['a']), { offset: 0 });
+  expect(audit.report(0).risks).toEqual([]);
+  expect(audit.partitions.of(unknown).name).toEqual(NAME);
+});

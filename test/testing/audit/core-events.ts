@@ -13,6 +13,7 @@ type Fate = {
   errorCode?: number | null;
   acks?: number;
   partition?: number;
+  name?: typeof NAME;
 };
 
 export function send(audit: Audit, bytes: Buffer, fate: Fate): void {
@@ -22,10 +23,11 @@ export function send(audit: Audit, bytes: Buffer, fate: Fate): void {
     errorCode = ErrorCode.NONE,
     acks = -1,
     partition = 0,
+    name = NAME,
   } = fate;
   const batch = {
     client: CLIENT,
-    name: { ...NAME, partition },
+    name: { ...name, partition },
     acks,
     bytes,
     transaction: null,

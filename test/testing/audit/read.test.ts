@@ -128,6 +128,16 @@ describe('a group without a committed offset', () => {
     expect(found(kafka)).toEqual([]);
   });
 
+  it('may query its committed offset while it reads, and seek to the end after a later rebalance', async () => {
+    const { kafka, client } = await started();
+    await client.lookUp();
+    await client.fetch(3);
+    await write(kafka, 2);
+    await client.join();
+    await client.fetch(await client.list('latest'));
+    expect(found(kafka)).toEqual([]);
+  });
+
   it('starts afresh when it has been deleted, or a snapshot restored', async () => {
     const { kafka, client } = await started();
     await client.tcp.request('DeleteGroups', 1, { groupsNames: ['billing'] });

@@ -13,6 +13,7 @@ import {
 export const PARTITIONS_MAX = 10_000;
 
 export type PartitionName = {
+  /** The topic's name, or the id in the request if the broker does not know that id. */
   readonly topic: string;
   /** Tells a recreated topic from its predecessor. Empty if the topic does not exist. */
   readonly topicId: string;
@@ -29,7 +30,7 @@ export function partitionKey({ topic, topicId, partition }: PartitionName): stri
 }
 
 export class PartitionHistory {
-  readonly name: PartitionName;
+  name: PartitionName;
   /** The highest log start offset that a response has shown. */
   startOffset: number = 0;
   /** The offset after the last batch that a client has appended, or -1 if there is none yet. */
@@ -96,7 +97,11 @@ export class PartitionHistories {
   of(name: PartitionName): PartitionHistory {
     const key = partitionKey(name);
     const known = this.byKey.find(key);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      // The first request may have reached a broker that did not know the topic's id yet.
+      if (name.topicId !== '') known.name = name;
+      return known;
+    }
     const history = new PartitionHistory(name);
     if (this.byKey.put(key, history) !== undefined)
       this.log.gaps.add(

@@ -121,7 +121,7 @@ export class ProduceRules {
   private takeRefused({ name }: SentBatch, digest: number): Unconfirmed | undefined {
     const found = this.unconfirmed.find(
       digest,
-      (it) => !it.isStored && it.name.topic === name.topic,
+      (it) => !it.isStored && [name.topic, name.topicId].includes(it.name.topic),
     );
     if (found !== undefined) this.unconfirmed.take(found, digest);
     return found;

@@ -167,6 +167,9 @@ export class ReadRules {
       if (cursor.reader === null && moved.length === 1) cursor.reader = moved[0]!;
       cursor.isSought = !moved.includes(cursor.reader!);
       if (cursor.reader !== null) cursor.reader.lookup = null;
+    } else if (cursor.reader?.lookup?.clientId === client.clientId) {
+      // The client reads on, so its lookup was only a query.
+      cursor.reader.lookup = null;
     }
     if (!isContinued) cursor.next = offset;
     cursor.offset = offset;
