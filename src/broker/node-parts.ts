@@ -16,6 +16,7 @@ import { BrokerLifecycle } from './controller/broker-lifecycle.ts';
 import { ControllerChannel, type ControllerTag } from './controller/controller-channel.ts';
 import { ControllerHost } from './controller/controller-host.ts';
 import { ControllerRegistrar } from './controller/controller-registrar.ts';
+import type { DeadLetterTag } from './coordinators/share-partitions/dead-letter-writer.ts';
 import type { ShareStateTag } from './coordinators/share-state/share-state-client.ts';
 import type { TransactionTag } from './coordinators/transactions/peer-transaction-channel.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
@@ -96,6 +97,7 @@ export type BrokerOptions = {
  */
 export type PeerTag =
   | ControllerTag
+  | DeadLetterTag
   | FollowerTag
   | EndOffsetTag
   | LeaderEndOffsetsTag

@@ -140,7 +140,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.shareState = new ShareStateHost(this, partitions, channel, answers);
     this.shareStateClient = new ShareStateClient(this, this.shareState, peers, tickets, answers);
     const { shareState, shareStateClient } = this;
-    this.sharePartitions = new SharePartitions(this, shareStateClient, this.tier, tickets, answers);
+    this.sharePartitions = new SharePartitions(this, shareStateClient, tickets, answers);
     this.schemas = new RegisteredSchemas(this, partitions, peers, answers);
     const { transactions, sharePartitions, schemas, tier } = this;
     const all = [groups, transactions, shareState, tier, sharePartitions, schemas];

@@ -155,6 +155,9 @@ function takeOutcomes(broker: Parts): void {
       case 'shareState':
         broker.shareStateClient.onOutcome(tag, outcome);
         break;
+      case 'deadLetters':
+        broker.sharePartitions.deadLetters.onOutcome(tag, outcome);
+        break;
       case 'markers':
       case 'addPartitions':
         broker.transactions.onOutcome(tag, outcome);

@@ -65,7 +65,7 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
     expect(heartbeatIntervalMs).toBe(isStrict ? 5000 : 250);
   });
 
-  it('only strict mode keeps the interval of a waiting streams member, and rejects its rejoin to a full group', () => {
+  it('only strict mode keeps the interval of a waiting streams member, who can always rejoin a full group', () => {
     const sim = started({ 'group.streams.max.size': '1' });
     const join = () =>
       sim.requestOnce('StreamsGroupHeartbeat', 0, {
@@ -79,7 +79,7 @@ describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
         warmupTasks: [],
       });
     expect(join()).toMatchObject({ errorCode: NONE, heartbeatIntervalMs: isStrict ? 5000 : 3000 });
-    expect(join().errorCode).toBe(isStrict ? ErrorCode.GROUP_MAX_SIZE_REACHED : NONE);
+    expect(join().errorCode).toBe(NONE);
   });
 
   it('only strict mode waits for the session of a killed broker', () => {

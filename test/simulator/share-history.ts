@@ -44,6 +44,7 @@ export class ShareHistory {
   private readonly deliveryCountMax: number;
   /** The times of ShareFetch requests whose responses were lost. */
   private readonly lostAtMs: number[] = [];
+  private readonly maybeAccepted: Set<number> = new Set();
 
   constructor(recordCount: number, lockMs: number, deliveryCountMax: number) {
     this.lockMs = lockMs;
@@ -106,6 +107,18 @@ export class ShareHistory {
     record.outcome = term === null ? 'maybe' : 'done';
     record.doneAtMs = nowMs;
     record.doneInEpoch = term?.leaderEpoch ?? 0;
+  }
+
+  noteMaybeAccepted(offset: number): void {
+    this.maybeAccepted.add(offset);
+  }
+
+  /** Checks, at the end of the partition, that every record that no member accepted has a dead letter. */
+  checkDeadLetters(offsets: ReadonlySet<number>): void {
+    for (const offset of this.records.keys()) {
+      if (!this.maybeAccepted.has(offset) && !offsets.has(offset))
+        this.anomalies.push(`record ${offset} is archived without a dead letter`);
+    }
   }
 
   noteLostResponse(nowMs: number): void {

@@ -173,6 +173,7 @@ export class ShareMember {
       const isStored = errorCode === ErrorCode.NONE;
       const isRefused = errorCode === ErrorCode.INVALID_RECORD_STATE;
       if (type === RENEW && isStored) history.noteRenewed(this.memberId, offset, atMs);
+      if (type === ACCEPT && !isRefused) history.noteMaybeAccepted(offset);
       if ((type === ACCEPT || type === REJECT) && !isRefused) {
         history.noteDone(offset, isStored ? term : null, nowMs());
       }

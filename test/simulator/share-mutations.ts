@@ -1,5 +1,6 @@
 /** Deliberate bugs in share groups. The simulation must detect each one. */
 
+import { DeadLetterWriter } from '../../src/broker/coordinators/share-partitions/dead-letter-writer.ts';
 import { SharePartitionEntry } from '../../src/broker/coordinators/share-partitions/share-partition-entry.ts';
 import { SharePartitions } from '../../src/broker/coordinators/share-partitions/share-partitions.ts';
 import { DeliveryState } from '../../src/broker/core/share-partition/deliveries.ts';
@@ -25,7 +26,37 @@ function withoutGaps(batches: readonly StateBatch[], startOffset: number): State
   return all;
 }
 
-export const SHARE_MUTATIONS: readonly Mutation[] = [
+export const SHARE_MUTATIONS: readonly (Mutation & { readonly needsDeadLetterQueue?: true })[] = [
+  {
+    bug: 'a failed dead letter counts as written',
+    needsDeadLetterQueue: true,
+    apply: () =>
+      replace<'finish', (job: { batch: object | null }, problem: string | null) => void>(
+        DeadLetterWriter.prototype,
+        'finish',
+        (original) =>
+          function (this: DeadLetterWriter, job, problem) {
+            original.call(this, job, job.batch === null ? problem : null);
+          },
+      ),
+  },
+  {
+    bug: 'a new leader takes archiving records as archived',
+    needsDeadLetterQueue: true,
+    apply: () =>
+      replace<'onRead', OnRead>(
+        SharePartitionEntry.prototype,
+        'onRead',
+        (original) =>
+          function (this: SharePartitionEntry, result, ...rest) {
+            const { ARCHIVING, ARCHIVED } = DeliveryState;
+            const stateBatches = result.stateBatches.map((it) =>
+              it.deliveryState === ARCHIVING ? { ...it, deliveryState: ARCHIVED } : it,
+            );
+            original.call(this, { ...result, stateBatches }, ...rest);
+          },
+      ),
+  },
   {
     bug: 'a lock is forgotten at once',
     apply: () =>

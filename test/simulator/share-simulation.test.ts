@@ -12,7 +12,7 @@ const SEEDS_MAX = 40;
 describe('a share group whose brokers and members fail and restart', () => {
   it('completes every record and never delivers one to two members at once', () => {
     const faultCounts = runSeeds(seedsOf(1, 3), (seed) => {
-      const simulation = new ShareSimulation(seed);
+      const simulation = new ShareSimulation(seed, false);
       expect(simulation.run()).toEqual([]);
       const { kills, stops, cuts } = simulation.counts;
       return kills + stops + cuts;
@@ -20,17 +20,21 @@ describe('a share group whose brokers and members fail and restart', () => {
     // Make sure that faults were injected, because a run without faults proves nothing.
     if (!IS_SEED_GIVEN) expect(Math.max(...faultCounts)).toBeGreaterThan(1);
   });
+
+  it('archives no record without its dead letter', () => {
+    runSeeds(seedsOf(1, 6), (seed) => expect(new ShareSimulation(seed, true).run()).toEqual([]));
+  });
 });
 
 if (IS_FULL_TIER) {
   describe('a deliberate bug', () => {
     it.each(SHARE_MUTATIONS)(
       'the share group simulation detects a deliberate bug: $bug',
-      ({ apply }) => {
+      ({ apply, needsDeadLetterQueue = false }) => {
         const undo = apply();
         try {
           for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-            if (new ShareSimulation(seed).run().length > 0) return;
+            if (new ShareSimulation(seed, needsDeadLetterQueue).run().length > 0) return;
           }
         } finally {
           undo();

@@ -1,10 +1,12 @@
 /**
  * Simulates a share group that reads one partition while brokers crash, shut down and are partitioned. The faults hit
  * the partition leader and the share coordinator, which are rarely the same broker. The group must reach the end of the
- * partition with a consistent history (`share-history.ts`).
+ * partition with a consistent history (`share-history.ts`). With a dead-letter queue, the faults also hit its leader.
  */
 
 import { ShareStateClient } from '../../src/broker/coordinators/share-state/share-state-client.ts';
+import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
+import { createSimClusterTopic } from '../support/create-topic.ts';
 import { checkStateInvariants } from './checkers/state-invariants.ts';
 import { replace, type Undo } from './mutation.ts';
 import { requestNode } from './request-node.ts';
@@ -12,9 +14,17 @@ import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts
 import { ShareHistory, type Term } from './share-history.ts';
 import { ShareMember, type ShareWorld } from './share-member.ts';
 import { SimCluster } from './sim-cluster.ts';
-import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
+import {
+  batchOf,
+  FETCH_BY_NAME,
+  fetchRequest,
+  PRODUCE_BY_NAME,
+  produceRequest,
+  recordsOf,
+} from './topics.ts';
 
 const TOPIC = 't';
+const DEAD_LETTER_TOPIC = 'dlq.t';
 const BATCHES = 40;
 const BATCH_RECORDS = 5;
 const RECORDS = BATCHES * BATCH_RECORDS;
@@ -44,8 +54,10 @@ export class ShareSimulation {
   private readonly world: ShareWorld;
   private readonly members: readonly ShareMember[];
   private readonly isPatient: boolean;
+  private readonly hasDeadLetterQueue: boolean;
 
-  constructor(seed: number) {
+  constructor(seed: number, hasDeadLetterQueue: boolean) {
+    this.hasDeadLetterQueue = hasDeadLetterQueue;
     this.isPatient = seed % 4 < 2;
     // With a minimum ISR of 3, nothing can be persisted while a node is down, so acknowledgements are rolled back.
     const minIsr = { 'share.coordinator.state.topic.min.isr': String(2 + (seed % 2)) };
@@ -100,6 +112,7 @@ export class ShareSimulation {
     // The members' last acknowledgements may have been persisted before they got the responses.
     for (const member of this.members) member.leave();
     if (history.anomalies.length === 0) history.checkEnd();
+    if (history.anomalies.length === 0 && this.hasDeadLetterQueue) this.checkDeadLetters();
     return history.anomalies;
   }
 
@@ -138,10 +151,12 @@ export class ShareSimulation {
   private isWhole(): boolean {
     const { nodes } = this.cluster;
     return nodes.every(({ sim }) =>
-      [TOPIC, STATE_TOPIC].every((name) => {
-        const topic = sim.broker.image.topicsByName.get(name);
-        return topic?.partitions[0]?.isr.length === nodes.length;
-      }),
+      [TOPIC, STATE_TOPIC, ...(this.hasDeadLetterQueue ? [DEAD_LETTER_TOPIC] : [])].every(
+        (name) => {
+          const topic = sim.broker.image.topicsByName.get(name);
+          return topic?.partitions[0]?.isr.length === nodes.length;
+        },
+      ),
     );
   }
 
@@ -166,6 +181,7 @@ export class ShareSimulation {
     const request = { topics: [topic], timeoutMs: 10_000 };
     const { topicId } = requestNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!;
     initializeGroup(cluster, topicId, 1);
+    if (this.hasDeadLetterQueue) this.createDeadLetterQueue();
     cluster.runUntil(() => this.isWhole(), 'replicas everywhere');
     for (let i = 0; i < BATCHES; i++) {
       const batch = batchOf(Array.from({ length: BATCH_RECORDS }, (_, at) => `${i}-${at}`));
@@ -173,6 +189,38 @@ export class ShareSimulation {
       requestNode(cluster, leaderOf(cluster, TOPIC), 'Produce', PRODUCE_BY_NAME, produce);
     }
     return topicId;
+  }
+
+  private createDeadLetterQueue(): void {
+    const { cluster } = this;
+    createSimClusterTopic(cluster, 1, DEAD_LETTER_TOPIC, {
+      replicationFactor: 3,
+      configs: { 'errors.deadletterqueue.group.enable': 'true', 'min.insync.replicas': '2' },
+    });
+    const configs = [
+      { name: 'errors.deadletterqueue.topic.name', value: DEAD_LETTER_TOPIC },
+      { name: 'errors.deadletterqueue.copy.record.enable', value: 'true' },
+    ];
+    const resources = [{ resourceType: ConfigResourceType.GROUP, resourceName: GROUP, configs }];
+    requestNode(cluster, 1, 'IncrementalAlterConfigs', 1, { resources });
+  }
+
+  private checkDeadLetters(): void {
+    const { cluster, history } = this;
+    cluster.runUntil(() => this.isWhole(), 'replicas everywhere');
+    const request = fetchRequest(DEAD_LETTER_TOPIC, 0, 0);
+    const leaderId = leaderOf(cluster, DEAD_LETTER_TOPIC);
+    const { responses } = requestNode(cluster, leaderId, 'Fetch', FETCH_BY_NAME, request);
+    const offsets: Set<number> = new Set();
+    for (const { value, headers } of recordsOf(responses[0]!.partitions[0]!)) {
+      const offset = Number(
+        String(headers.find(({ key }) => key === '__dlq.errors.offset')!.value),
+      );
+      offsets.add(offset);
+      if (String(value) !== `${Math.floor(offset / BATCH_RECORDS)}-${offset % BATCH_RECORDS}`)
+        history.anomalies.push(`the dead letter of record ${offset} has the value ${value}`);
+    }
+    history.checkDeadLetters(offsets);
   }
 
   /** Returns whether the group's lag is 0 according to the share coordinator. */

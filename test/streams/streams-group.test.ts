@@ -104,7 +104,7 @@ it('rejects the options that only a classic group has, and a cluster without str
   for (const [options, message] of [
     [{ standbyReplicas: 1 }, /set the group config streams.num.standby.replicas/],
     [{ sessionTimeout: '6s' }, /set the group config streams.session.timeout.ms/],
-    [{ instanceId: 'a' }, /no static membership/],
+    [{ instanceId: 'a' }, /static membership needs the classic group protocol/],
   ] as const)
     await expect(start(app, kafka, { groupProtocol, ...options })).rejects.toThrow(message);
   kafka.faults.add({ api: 'StreamsGroupHeartbeat', error: 'UNSUPPORTED_VERSION' });

@@ -21,8 +21,29 @@ export function inHashOrderBy<Item>(
   hashOf: (item: Item) => number,
   initialCapacity: number = DEFAULT_CAPACITY,
 ): Item[] {
+  return byBucket(items, hashOf, bucketCount(initialCapacity, items.length));
+}
+
+/**
+ * Like `inHashOrder`, for a HashMap on which `computeIfAbsent` was called with each of `keys`. Unlike `put`, that method
+ * inserts at the head of a bucket, and grows the table only in the next call.
+ */
+export function inComputedHashOrder(keys: readonly string[], initialCapacity: number): string[] {
+  const buckets = bucketCount(initialCapacity, new Set(keys.slice(0, -1)).size);
+  return byBucket([...new Set(keys)].reverse(), javaHashCode, buckets);
+}
+
+function bucketCount(initialCapacity: number, size: number): number {
   let buckets = 2 ** Math.ceil(Math.log2(Math.max(initialCapacity, 1)));
-  while (items.length > buckets * LOAD_FACTOR) buckets *= 2;
+  while (size > buckets * LOAD_FACTOR) buckets *= 2;
+  return buckets;
+}
+
+function byBucket<Item>(
+  items: readonly Item[],
+  hashOf: (item: Item) => number,
+  buckets: number,
+): Item[] {
   const placed = items.map((item) => {
     const hash = hashOf(item);
     return { item, bucket: (hash ^ (hash >>> 16)) & (buckets - 1) };

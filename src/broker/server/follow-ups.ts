@@ -1,6 +1,7 @@
 /** Routes the response to each internal request to the handler or part that made it. */
 
 import type { AssignReplicasToDirsResponse } from '../../protocol/generated/assign-replicas-to-dirs.ts';
+import type { CreateTopicsResponse } from '../../protocol/generated/create-topics.ts';
 import type { InitProducerIdResponse } from '../../protocol/generated/init-producer-id.ts';
 import type { ControllerReply } from '../controller/controller-channel.ts';
 import type { ProducerIdBlockReply } from '../core/controller/producer-ids.ts';
@@ -46,6 +47,8 @@ const followUps: FollowUps<RequestPorts, FollowUp> = {
     { entry, transitionId, ticket },
     result: ShareStateResult,
   ) => sharePartitions.onWritten(entry, transitionId, ticket, result),
+  deadLetterTopicCreated: ({ sharePartitions }, followUp, reply: CreateTopicsResponse | null) =>
+    sharePartitions.deadLetters.onTopicCreated(followUp, reply),
   producerIdBlock: ({ transactions }, _, reply: ProducerIdBlockReply | null) =>
     transactions.producerIds.onBlock(reply),
   newProducerId: ({ transactions }, { command }, { producerId }: InitProducerIdResponse) =>

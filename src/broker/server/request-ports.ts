@@ -6,6 +6,7 @@ import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { BrokerLifecycle, LifecycleFollowUp } from '../controller/broker-lifecycle.ts';
 import type { ChannelRequest } from '../controller/controller-channel.ts';
 import type { ControllerRegistrar, RegistrarFollowUp } from '../controller/controller-registrar.ts';
+import type { DeadLetterFollowUp } from '../coordinators/share-partitions/dead-letter-writer.ts';
 import type { SharePartitionFollowUp } from '../coordinators/share-partitions/share-partitions.ts';
 import type {
   ShareStateClient,
@@ -77,6 +78,7 @@ export type FollowUp =
   | GroupFollowUp
   | RecordFollowUp
   | ShareRecordFollowUp
+  | DeadLetterFollowUp
   | SharePartitionFollowUp
   | ShareStateFollowUp
   | ShareStateClientFollowUp

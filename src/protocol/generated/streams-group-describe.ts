@@ -524,11 +524,11 @@ export function writeStreamsGroupDescribeResponse(w: WireWriter, m: StreamsGroup
 }
 
 export const streamsGroupDescribeApi: Api<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> = {
-  key: 89, name: 'StreamsGroupDescribe', minVersion: 0, maxVersion: 0,
+  key: 89, name: 'StreamsGroupDescribe', minVersion: 0, maxVersion: 1,
   read: readStreamsGroupDescribeRequest, write: writeStreamsGroupDescribeResponse,
 };
 
 export const streamsGroupDescribe: Api<StreamsGroupDescribeResponse, StreamsGroupDescribeRequest> = {
-  key: 89, name: 'StreamsGroupDescribe', minVersion: 0, maxVersion: 0,
+  key: 89, name: 'StreamsGroupDescribe', minVersion: 0, maxVersion: 1,
   read: readStreamsGroupDescribeResponse, write: writeStreamsGroupDescribeRequest,
 };

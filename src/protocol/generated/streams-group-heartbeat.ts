@@ -558,11 +558,11 @@ export function writeStreamsGroupHeartbeatResponse(w: WireWriter, m: StreamsGrou
 }
 
 export const streamsGroupHeartbeatApi: Api<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> = {
-  key: 88, name: 'StreamsGroupHeartbeat', minVersion: 0, maxVersion: 0,
+  key: 88, name: 'StreamsGroupHeartbeat', minVersion: 0, maxVersion: 1,
   read: readStreamsGroupHeartbeatRequest, write: writeStreamsGroupHeartbeatResponse,
 };
 
 export const streamsGroupHeartbeat: Api<StreamsGroupHeartbeatResponse, StreamsGroupHeartbeatRequest> = {
-  key: 88, name: 'StreamsGroupHeartbeat', minVersion: 0, maxVersion: 0,
+  key: 88, name: 'StreamsGroupHeartbeat', minVersion: 0, maxVersion: 1,
   read: readStreamsGroupHeartbeatResponse, write: writeStreamsGroupHeartbeatRequest,
 };

@@ -59,7 +59,7 @@ const START_OPTIONS: readonly string[] = [
 const CLASSIC_OPTIONS: Readonly<Record<string, string>> = {
   standbyReplicas: 'set the group config streams.num.standby.replicas instead',
   sessionTimeout: 'set the group config streams.session.timeout.ms instead',
-  instanceId: 'streams groups have no static membership',
+  instanceId: 'static membership needs the classic group protocol',
 };
 
 const COMPRESSION_TYPES = {

@@ -52,7 +52,7 @@ it('/inspect/share-partitions reports which member has acquired which records, f
       {
         ...{ group: 'g', topic: 'jobs', partition: 0, error: null },
         ...{ startOffset: 0, nextOffset: 1, acquiredRecords: 1, availableRecords: 0 },
-        deliveryCountMax: 2,
+        ...{ archivingRecords: 0, deliveryCountMax: 2 },
         members: [{ records: 1, connectionId: expect.any(Number), heldMs: expect.any(Number) }],
       },
     ],

@@ -85,6 +85,11 @@ export class GroupClusterView implements ClusterView {
     return bound.value;
   }
 
+  findGroupListConfig(groupId: string, name: string): readonly string[] | undefined {
+    const text = configsOf(this.node.image, ConfigResourceType.GROUP, groupId).get(name);
+    return text?.split(',').flatMap((entry) => entry.trim() || []);
+  }
+
   private warnOfBound(groupId: string, name: string, value: number, bound: Bound): void {
     const key = `${name} of ${groupId}`;
     if (this.loggedValues.get(key) === value) return;

@@ -9,7 +9,11 @@ import type { Prng } from '../../../base/prng.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
-import { assignorNames } from '../../core/config/assignor-names.ts';
+import {
+  assignorNames,
+  TOPOLOGY_PLUGIN,
+  TOPOLOGY_PLUGIN_CONFIG,
+} from '../../core/config/assignor-names.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
@@ -267,6 +271,10 @@ function groupConfig(config: KafkaConfig): GroupConfig {
       assignmentIntervalMs: config.int('group.streams.assignment.interval.ms'),
       initialRebalanceDelayMs: config.int('group.streams.initial.rebalance.delay.ms'),
       standbyReplicas: config.int('group.streams.num.standby.replicas'),
+      taskOffsetIntervalMs: config.int('group.streams.task.offset.interval.ms'),
+      acceptableRecoveryLag: config.long('group.streams.acceptable.recovery.lag'),
+      rackAwareTags: config.list('group.streams.rack.aware.assignment.tags'),
+      storesDescriptions: config.text(TOPOLOGY_PLUGIN_CONFIG) === TOPOLOGY_PLUGIN,
     },
   };
 }

@@ -37,8 +37,10 @@ import { describedGroupError, heartbeatError } from '../../core/group/modern/mod
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
+import type { StreamsRequest } from '../../core/group/streams/streams-command.ts';
 import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
 import { streamsHeartbeatError } from '../../core/group/streams/streams-heartbeat.ts';
+import { descriptionResponse } from '../../core/group/streams/topology-description.ts';
 import { txnOffsetCommitResponse } from '../../core/group/txn-offsets.ts';
 import type { EncodedRecord } from '../../core/outbox.ts';
 import type { ShardProducer } from '../shards/shard-batches.ts';
@@ -216,14 +218,18 @@ export function groupErrorResponse(command: GroupRequest, errorCode: ErrorCode):
       return { response: { throttleTimeMs: 0, results }, toDelete: [] };
     }
     case 'streamsHeartbeat':
-      return streamsHeartbeatError(errorCode, null);
-    case 'streamsDescribe': {
-      const groups = [describedStreamsError(command.groupId, errorCode, null)];
-      return { throttleTimeMs: 0, groups };
-    }
+    case 'streamsDescribe':
+    case 'streamsDescription':
+      return streamsErrorResponse(command, errorCode);
     default:
       return shareErrorResponse(command, errorCode);
   }
+}
+
+function streamsErrorResponse(command: StreamsRequest, errorCode: ErrorCode): object {
+  if (command.kind === 'streamsHeartbeat') return streamsHeartbeatError(errorCode, null);
+  if (command.kind === 'streamsDescription') return descriptionResponse(errorCode, null);
+  return { throttleTimeMs: 0, groups: [describedStreamsError(command.groupId, errorCode, null)] };
 }
 
 function shareErrorResponse(command: ShareRequest, errorCode: ErrorCode): object {

@@ -2,7 +2,7 @@
 import { parseDurationMs } from '../../../base/text/java-duration.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { exceededBound } from '../../core/config/config-validation.ts';
-import { configsOf } from '../../core/metadata/image.ts';
+import { configsOf, hasDeadLetterQueues } from '../../core/metadata/image.ts';
 import type { SharePartitionConfig } from '../../core/share-partition/share-partition.ts';
 import type { NodeView } from '../../node/node-view.ts';
 
@@ -13,6 +13,10 @@ export type ShareGroupSettings = SharePartitionConfig & {
    * than that.
    */
   readonly begins: 'earliest' | 'latest' | { readonly ageMs: number };
+  /** `errors.deadletterqueue.topic.name`. It applies only if `hasDeadLetterQueue` is set. */
+  readonly deadLetterTopic: string;
+  /** `errors.deadletterqueue.copy.record.enable`: whether a dead letter has the key and value of its record. */
+  readonly copiesRecords: boolean;
 };
 
 export function shareGroupSettings(
@@ -28,12 +32,17 @@ export function shareGroupSettings(
   };
   const reset = (own.get('share.auto.offset.reset') ?? 'latest').toLowerCase();
   const [, duration] = /^by_duration:(.*)$/.exec(reset) ?? [];
+  const deadLetterTopic = own.get('errors.deadletterqueue.topic.name')?.trim() ?? '';
   return {
     inFlightMax: int('share.partition.max.record.locks', 'group.share.partition.max.record.locks'),
     deliveryCountMax: int('share.delivery.count.limit', 'group.share.delivery.count.limit'),
     lockMs: int('share.record.lock.duration.ms', 'group.share.record.lock.duration.ms'),
     isRenewEnabled: own.get('share.renew.acknowledge.enable')?.toLowerCase() !== 'false',
     isReadCommitted: own.get('share.isolation.level')?.toLowerCase() === 'read_committed',
+    hasDeadLetterQueue: deadLetterTopic !== '' && hasDeadLetterQueues(image),
+    deadLetterTopic,
+    copiesRecords:
+      own.get('errors.deadletterqueue.copy.record.enable')?.trim().toLowerCase() === 'true',
     begins:
       duration !== undefined
         ? { ageMs: parseDurationMs(duration) }

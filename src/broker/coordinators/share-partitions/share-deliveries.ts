@@ -21,9 +21,9 @@ export type DeliveryView = {
   readonly lastOffset: number;
   /**
    * The delivery state. A member holds the acquisition lock of `acquired` records, and `available` records await
-   * redelivery. The other states are final.
+   * redelivery. `archiving` records await their dead letters. The other states are final.
    */
-  readonly state: 'acquired' | 'available' | 'acknowledged' | 'archived';
+  readonly state: 'acquired' | 'available' | 'acknowledged' | 'archiving' | 'archived';
   /** Whether the member's acknowledgement is still being persisted. */
   readonly isBeingStored: boolean;
   readonly deliveryCount: number;
@@ -37,6 +37,7 @@ const STATE_NAMES: ReadonlyMap<DeliveryState, DeliveryView['state']> = new Map([
   [DeliveryState.ACQUIRED, 'acquired'],
   [DeliveryState.AVAILABLE, 'available'],
   [DeliveryState.ACKNOWLEDGED, 'acknowledged'],
+  [DeliveryState.ARCHIVING, 'archiving'],
   [DeliveryState.ARCHIVED, 'archived'],
 ]);
 
@@ -47,7 +48,8 @@ export function deliveryView(
   nowMs: number,
 ): DeliveryView {
   const { firstOffset, lastOffset, state, transition, deliveryCount } = run;
-  const lock = transition ?? (state === DeliveryState.ACQUIRED ? run : null);
+  const owner = transition ?? run;
+  const lock = owner.memberId === '' ? null : owner;
   const lockEndsInMs = lock === null ? null : Math.round(lock.lockedUntilMs - nowMs);
   const { lockMs } = broker.sharePartitions.settingsOf(groupId);
   return {
@@ -78,6 +80,8 @@ export type SharePartitionView = {
   /** The number of in-flight records that members hold. `availableRecords` counts those that await redelivery. */
   readonly acquiredRecords: number;
   readonly availableRecords: number;
+  /** The number of records whose dead letters are not written yet. */
+  readonly archivingRecords: number;
   readonly deliveryCountMax: number;
   readonly members: readonly MemberView[];
 };
@@ -100,11 +104,13 @@ export function sharePartitionView(
   const memberById: Map<string, { records: number; heldMs: number }> = new Map();
   let acquiredRecords = 0;
   let availableRecords = 0;
+  let archivingRecords = 0;
   let deliveryCountMax = 0;
   for (const run of state?.runs ?? []) {
     const records = countOf(run);
     deliveryCountMax = Math.max(deliveryCountMax, run.deliveryCount);
     if (isAcquirable(run)) availableRecords += records;
+    if (run.state === DeliveryState.ARCHIVING) archivingRecords += records;
     const { memberId, heldMs } = deliveryView(broker, entry, run, nowMs);
     if (memberId === null) continue;
     acquiredRecords += records;
@@ -123,6 +129,7 @@ export function sharePartitionView(
     nextOffset: state?.nextOffset ?? null,
     acquiredRecords,
     availableRecords,
+    archivingRecords,
     deliveryCountMax,
     members: [...memberById].map(([memberId, held]) => {
       const connectionId = sessions.find(groupId, memberId)?.connectionId ?? null;

@@ -37,7 +37,7 @@ export class SharePartitionEntry {
    * reloading it earlier would miss them.
    */
   writesInFlight: number;
-  /** Whether the group has no session left on this broker. The entry is dropped once its writes complete. */
+  /** Whether the group has no session left on this broker. The entry is dropped after its writes and dead letters. */
   isLeft: boolean;
   /** The bytes per offset in the last read, or 0 before the first. It predicts the size of the next read. */
   bytesPerOffset = 0;

@@ -6,9 +6,12 @@ import { DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
 import { type AcknowledgementBatch, acknowledge } from '../../core/share-partition/acknowledge.ts';
+import type { OffsetRange } from '../../core/share-partition/acquire.ts';
 import {
+  archiveDeadLetters,
   complete,
   expireLocks,
+  type Freed,
   moveStart,
   releaseMember,
 } from '../../core/share-partition/share-partition.ts';
@@ -23,6 +26,11 @@ import type { Partition } from '../../replication/partition.ts';
 import type { RemoteTier, TimestampSearchResult } from '../../tiering/remote-tier.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import type { ShareStateClient } from '../share-state/share-state-client.ts';
+import {
+  type DeadLetterHost,
+  type DeadLetterOwner,
+  DeadLetterWriter,
+} from './dead-letter-writer.ts';
 import { type ShareGroupSettings, shareGroupSettings } from './share-config.ts';
 import type { AcknowledgeOutcome } from './share-fetch-plan.ts';
 import { ShareFetchPurgatory } from './share-fetch-purgatory.ts';
@@ -51,9 +59,10 @@ export type SharePartitionFollowUp =
 
 const DONE: AcknowledgeOutcome = { errorCode: ErrorCode.NONE, errorMessage: null };
 
-export class SharePartitions implements Coordinator {
+export class SharePartitions implements Coordinator, DeadLetterOwner {
   readonly sessions: ShareSessions;
   readonly waiting: ShareFetchPurgatory;
+  readonly deadLetters: DeadLetterWriter;
   private readonly node: NodeView;
   private readonly shareState: ShareStateClient;
   private readonly tier: RemoteTier | null;
@@ -65,17 +74,17 @@ export class SharePartitions implements Coordinator {
   private readonly settingsByGroup: Map<string, ShareGroupSettings>;
 
   constructor(
-    node: NodeView,
+    node: DeadLetterHost,
     shareState: ShareStateClient,
-    tier: RemoteTier | null,
     tickets: TicketOpener<SharePartitionFollowUp>,
     answers: ResponseQueue,
   ) {
     this.sessions = new ShareSessions();
     this.waiting = new ShareFetchPurgatory();
+    this.deadLetters = new DeadLetterWriter(node, this);
     this.node = node;
     this.shareState = shareState;
-    this.tier = tier;
+    this.tier = node.tier;
     this.tickets = tickets;
     this.answers = answers;
     this.byKey = new Map();
@@ -108,7 +117,10 @@ export class SharePartitions implements Coordinator {
   open(groupId: string, partition: Partition): SharePartitionEntry {
     const key = keyOf(groupId, partition);
     const known = this.byKey.get(key);
-    if (known !== undefined) {
+    // An entry that stayed only for its dead letters is reloaded, because the group's offsets may have been reset.
+    if (known?.isLeft === true && known.writesInFlight === 0) {
+      this.forget(known);
+    } else if (known !== undefined) {
       if (known.errorCode !== ErrorCode.NONE) this.byKey.delete(key);
       known.isLeft = false;
       return known;
@@ -137,6 +149,7 @@ export class SharePartitions implements Coordinator {
     }
     if (log === null) entry.fail(ErrorCode.KAFKA_STORAGE_ERROR, null);
     else entry.onRead(result, log, settings, wallMs);
+    this.noteDeadLetters(entry);
     this.waiting.wake(entry.groupId, entry.partition);
   }
 
@@ -191,18 +204,22 @@ export class SharePartitions implements Coordinator {
     if (ticket !== NO_TICKET) this.answers.put(ticket, outcome);
     // Another broker leads the partition, or the group's state was reset, so this broker's state is stale.
     if (outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.forget(entry);
+    if (transitionId !== null) this.noteDeadLetters(entry);
     this.forgetWhenLeft(entry);
     this.noteLocks(entry);
     this.waiting.wake(entry.groupId, entry.partition);
   }
 
+  onDeadLetters(entry: SharePartitionEntry, ranges: readonly OffsetRange[]): void {
+    const stateBatches = archiveDeadLetters(entry.state!, ranges);
+    this.afterFreed(entry, { transitionId: null, stateBatches });
+    this.noteDeadLetters(entry);
+  }
+
   /** Reschedules an entry's lock timer after records were acquired or released. */
   noteLocks(entry: SharePartitionEntry): void {
     const { lockDeadline, nextLockEndMs } = entry;
-    if (
-      nextLockEndMs === Infinity ||
-      this.byKey.get(keyOf(entry.groupId, entry.partition)) !== entry
-    ) {
+    if (nextLockEndMs === Infinity || !this.isCurrent(entry)) {
       this.locks.cancel(lockDeadline);
     } else {
       this.locks.schedule(lockDeadline, nextLockEndMs);
@@ -230,6 +247,7 @@ export class SharePartitions implements Coordinator {
       const isHere = entry.isStillLedBy(this.node.nodeId) && image.topicsById.has(entry.topicId);
       if (!isHere) this.forget(entry);
     }
+    this.deadLetters.onMetadataChange();
   }
 
   onConnectionClosed(connectionId: number): void {
@@ -246,13 +264,18 @@ export class SharePartitions implements Coordinator {
       }
       due = this.locks.takeDue(nowMs);
     }
+    this.deadLetters.onDeadlines(nowMs);
     this.waiting.onDeadlines(nowMs);
   }
 
-  /** Wakes the fetches whose logs have grown. Returns whether any fetch is woken; the tick serves them. */
+  /**
+   * Finishes replicated dead letters, and wakes the fetches whose logs have grown, which the tick then serves. Returns
+   * whether either happened.
+   */
   advance(): boolean {
+    const hasMoved = this.deadLetters.advance();
     this.waiting.wakeReaders();
-    return this.waiting.hasWoken;
+    return hasMoved || this.waiting.hasWoken;
   }
 
   /** Always false: share partitions load lazily, and requests wait for that. */
@@ -261,7 +284,11 @@ export class SharePartitions implements Coordinator {
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.locks.nextDeadlineMs(), this.waiting.nextDeadlineMs());
+    return Math.min(
+      this.locks.nextDeadlineMs(),
+      this.waiting.nextDeadlineMs(),
+      this.deadLetters.nextDeadlineMs(),
+    );
   }
 
   dropAll(): void {
@@ -278,8 +305,8 @@ export class SharePartitions implements Coordinator {
     if (entry.state !== null && log !== null) moveStart(entry.state, log.logStartOffset);
   }
 
-  private afterFreed(entry: SharePartitionEntry, stateBatches: readonly StateBatch[]): void {
-    if (stateBatches.length > 0) this.write(entry, stateBatches, null, NO_TICKET);
+  private afterFreed(entry: SharePartitionEntry, { transitionId, stateBatches }: Freed): void {
+    if (stateBatches.length > 0) this.write(entry, stateBatches, transitionId, NO_TICKET);
     this.noteLocks(entry);
     this.waiting.wake(entry.groupId, entry.partition);
   }
@@ -295,13 +322,22 @@ export class SharePartitions implements Coordinator {
     this.shareState.submit(this.tickets.open(ticket, followUp), entry.writeCall(stateBatches));
   }
 
+  private isCurrent(entry: SharePartitionEntry): boolean {
+    return this.byKey.get(keyOf(entry.groupId, entry.partition)) === entry;
+  }
+
+  private noteDeadLetters(entry: SharePartitionEntry): void {
+    if (this.isCurrent(entry)) this.deadLetters.noteDue(entry);
+  }
+
   private forgetWhenLeft(entry: SharePartitionEntry): void {
-    if (entry.isLeft && entry.writesInFlight === 0) this.forget(entry);
+    const isBusy = entry.writesInFlight > 0 || this.deadLetters.has(entry);
+    if (entry.isLeft && !isBusy) this.forget(entry);
   }
 
   private forget(entry: SharePartitionEntry): void {
-    const key = keyOf(entry.groupId, entry.partition);
-    if (this.byKey.get(key) === entry) this.byKey.delete(key);
+    if (this.isCurrent(entry)) this.byKey.delete(keyOf(entry.groupId, entry.partition));
+    this.deadLetters.forget(entry);
     this.locks.cancel(entry.lockDeadline);
     this.waiting.wake(entry.groupId, entry.partition);
   }

@@ -1,4 +1,4 @@
-/** Reads `group.consumer.assignors`, which lists assignors by their short names or by Apache Kafka's class names. */
+/** Reads the broker configs that name the group coordinator's plug-ins, by short names or by Apache Kafka's class names. */
 
 const NAME_BY_ENTRY: ReadonlyMap<string, string> = new Map([
   ['uniform', 'uniform'],
@@ -11,3 +11,10 @@ const NAME_BY_ENTRY: ReadonlyMap<string, string> = new Map([
 export function assignorNames(configured: readonly string[]): string[] {
   return configured.flatMap((entry) => NAME_BY_ENTRY.get(entry) ?? []);
 }
+
+/** The name of the only task assignor for streams groups. */
+export const TASK_ASSIGNOR = 'sticky';
+
+export const TOPOLOGY_PLUGIN_CONFIG = 'group.streams.topology.description.plugin.class';
+/** The only topology description plug-in that is implemented. */
+export const TOPOLOGY_PLUGIN = 'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin';

@@ -312,6 +312,10 @@ function checkGroups(config: ConfigReader): void {
   }
   const standby = 'group.streams.num.standby.replicas';
   requireOrder(config, standby, 'group.streams.max.standby.replicas', standby);
+  const warmup = 'group.streams.num.warmup.replicas';
+  requireOrder(config, warmup, 'group.streams.max.warmup.replicas', warmup);
+  const offsetInterval = 'group.streams.task.offset.interval.ms';
+  requireOrder(config, 'group.streams.min.task.offset.interval.ms', offsetInterval, offsetInterval);
   const protocols = 'group.coordinator.rebalance.protocols';
   const classic = config.list(protocols).includes('classic');
   const message = "Disabling the 'classic' protocol is not supported.";

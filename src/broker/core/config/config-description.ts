@@ -15,6 +15,7 @@ import {
   defaultConfigValue,
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
+import { TASK_ASSIGNOR } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import {
   brokerConfigByTopicConfig,
@@ -230,8 +231,7 @@ export function describeGroupConfigs(
       ? brokerSynonyms(broker, brokerName)
       : [{ name, value: definition.defaultValue, source: ConfigSource.DEFAULT_CONFIG }];
     const ofBroker = hasBrokerConfig ? broker.text(brokerName) : definition.defaultValue;
-    // The first of the broker's assignors is the default.
-    const inherited = isAssignor ? ofBroker!.split(',')[0]! : ofBroker;
+    const inherited = isAssignor ? TASK_ASSIGNOR : ofBroker;
     const value = own === undefined ? inherited : textOf(definition, own);
     if (own !== undefined) synonyms.unshift({ name, value, source: ConfigSource.GROUP_CONFIG });
     described.push(describe(name, definition, value, false, synonyms));

@@ -12,7 +12,7 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
-import { assignorNames } from './assignor-names.ts';
+import { assignorNames, TOPOLOGY_PLUGIN, TOPOLOGY_PLUGIN_CONFIG } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { KEEPS_RECORDS } from './topic-config.ts';
 
@@ -46,17 +46,27 @@ function nodeConfigNames(): string[] {
   return [...configDefinitions('broker').keys(), ...configDefinitions('odradek').keys()];
 }
 
-/** Returns one warning that lists all static configs without effect, and one for each unknown assignor. */
+/** Returns one warning that lists all static configs without effect, and one for each unknown group plug-in. */
 export function configWarnings(config: KafkaConfig): string[] {
   const idle = findIneffectiveConfigs(ConfigResourceType.BROKER, config.staticProperties);
-  const ofAssignors = config
+  const ofPlugins = pluginWarnings(config);
+  return idle.size === 0 ? ofPlugins : [ineffectiveConfigsText(idle), ...ofPlugins];
+}
+
+function pluginWarnings(config: KafkaConfig): string[] {
+  const warnings = config
     .list('group.consumer.assignors')
     .filter((name) => assignorNames([name]).length === 0)
     .map(
       (name) =>
         `group.consumer.assignors: ${name} is ignored, because only uniform and range are supported`,
     );
-  return idle.size === 0 ? ofAssignors : [ineffectiveConfigsText(idle), ...ofAssignors];
+  const plugin = config.text(TOPOLOGY_PLUGIN_CONFIG);
+  if (plugin && plugin !== TOPOLOGY_PLUGIN)
+    warnings.push(
+      `${TOPOLOGY_PLUGIN_CONFIG}: ${plugin} is ignored, because only ${TOPOLOGY_PLUGIN} is supported`,
+    );
+  return warnings;
 }
 
 /** Returns a resource's configs that have no effect, each with the reason. Configs set to their default are skipped. */

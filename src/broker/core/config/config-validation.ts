@@ -18,6 +18,7 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { TASK_ASSIGNOR } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { checkKeptListeners } from './listener-change.ts';
 import { topicConfigDefault } from './topic-config.ts';
@@ -188,34 +189,57 @@ export function validateGroupConfig(
   return rejectionOf(() => {
     const own = parseAll('group', overrides);
     for (const [name, value] of own) {
-      if (typeof value !== 'number') continue;
-      const bound = exceededBound(name, value, broker);
-      if (bound === null) continue;
-      const than = bound.value > value ? 'greater' : 'less';
-      return invalidConfig(`${name} must be ${than} than or equal to ${bound.name}`);
+      if (typeof value !== 'number' || exceededBound(name, value, broker) === null) continue;
+      return invalidConfig(`${name} must be ${rangeText(boundsOf(name, broker))}`);
     }
-    return validateGroupHeartbeats(own, broker);
+    const deadLetterTopic = 'errors.deadletterqueue.topic.name';
+    if (String(own.get(deadLetterTopic)).startsWith('__'))
+      return invalidConfig(`${deadLetterTopic}: DLQ topic name must not start with '__'`);
+    return validateTaskAssignment(overrides) ?? validateGroupHeartbeats(own, broker);
   });
 }
 
+function validateTaskAssignment(overrides: Overrides): ConfigRejection | null {
+  const tagsConfig = 'streams.rack.aware.assignment.tags';
+  if (hasDuplicateEntries(overrides.get(tagsConfig) ?? ''))
+    return invalidConfig(`${tagsConfig} must not contain duplicate tag keys.`);
+  const assignor = overrides.get('streams.assignor.name')?.trim() ?? TASK_ASSIGNOR;
+  if (assignor === TASK_ASSIGNOR) return null;
+  return invalidConfig(
+    `streams.assignor.name '${assignor}' is not a registered task assignor. Registered assignors are: [${TASK_ASSIGNOR}].`,
+  );
+}
+
+/** Checks the text of a list config, because parsing removes duplicates. */
+function hasDuplicateEntries(text: string): boolean {
+  const entries = text.split(',').map((entry) => entry.trim());
+  return new Set(entries).size < entries.length;
+}
+
+/** A broker config that limits a group config. */
+type Bound = { readonly name: string; readonly value: number };
+type Bounds = { readonly min: Bound | null; readonly max: Bound | null };
+
 /** Returns the broker's min or max config that a group config value violates, or null if the value is within bounds. */
-export function exceededBound(
-  name: string,
-  value: number,
-  broker: KafkaConfig,
-): { readonly name: string; readonly value: number } | null {
-  const [kind, ...rest] = name.split('.');
-  const what = rest.join('.');
-  const min = `group.${kind}.min.${what}`;
-  const max = `group.${kind}.max.${what === 'num.standby.replicas' ? 'standby.replicas' : what}`;
-  const definitions = configDefinitions('broker');
-  if (definitions.has(min) && value < broker.int(min)) {
-    return { name: min, value: broker.int(min) };
-  }
-  if (definitions.has(max) && value > broker.int(max)) {
-    return { name: max, value: broker.int(max) };
-  }
-  return null;
+export function exceededBound(name: string, value: number, broker: KafkaConfig): Bound | null {
+  const { min, max } = boundsOf(name, broker);
+  if (min !== null && value < min.value) return min;
+  return max !== null && value > max.value ? max : null;
+}
+
+function boundsOf(groupConfig: string, broker: KafkaConfig): Bounds {
+  const [kind, ...rest] = groupConfig.replace('.num.', '.').split('.');
+  const find = (end: string): Bound | null => {
+    const name = `group.${kind}.${end}.${rest.join('.')}`;
+    return configDefinitions('broker').has(name) ? { name, value: broker.int(name) } : null;
+  };
+  return { min: find('min'), max: find('max') };
+}
+
+function rangeText({ min, max }: Bounds): string {
+  if (min === null) return `less than or equal to ${max!.value}`;
+  if (max === null) return `greater than or equal to ${min.value}`;
+  return `in the range ${min.value} to ${max.value} inclusive.`;
 }
 
 function validateGroupHeartbeats(

@@ -25,6 +25,8 @@ export interface ClusterView {
    * Returns the value of a dynamic group config, or `undefined` if the group does not override the broker's default.
    */
   findGroupConfig(groupId: string, name: string): number | undefined;
+  /** Like `findGroupConfig`, for a config that is a list. */
+  findGroupListConfig(groupId: string, name: string): readonly string[] | undefined;
 }
 
 export const EMPTY_CLUSTER: ClusterView = {
@@ -35,4 +37,5 @@ export const EMPTY_CLUSTER: ClusterView = {
   topicNames: () => [],
   mayDescribe: () => true,
   findGroupConfig: () => undefined,
+  findGroupListConfig: () => undefined,
 };

@@ -66,6 +66,7 @@ import { activateStreamsGroups, onStreamsInitialDelay } from './streams/streams-
 import { describeStreamsGroup } from './streams/streams-describe.ts';
 import { streamsHeartbeat } from './streams/streams-heartbeat.ts';
 import { onStreamsTimer } from './streams/streams-membership.ts';
+import { updateDescription } from './streams/topology-description.ts';
 import { commitTxnOffsets } from './txn-offsets.ts';
 
 export function newGroupSoft(
@@ -149,6 +150,9 @@ export function decide(
       return;
     case 'streamsHeartbeat':
       streamsHeartbeat(d, command);
+      return;
+    case 'streamsDescription':
+      updateDescription(d, command);
       return;
     case 'streamsDescribe':
       describeStreamsGroup(d, command);

@@ -10,6 +10,10 @@ import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { Re2 } from '../../../base/text/re2.ts';
 import type { Uuid } from '../../../base/uuid.ts';
+import type {
+  StreamsGroupDescribeResponseTaskOffset as TaskOffset,
+  StreamsGroupDescribeResponseTopologyDescription as TopologyDescription,
+} from '../../../protocol/generated/streams-group-describe.ts';
 import type { Outbox } from '../outbox.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ConsumerGroup, ConsumerGroupView } from './consumer/consumer-hard.ts';
@@ -34,7 +38,7 @@ export type GroupConfig = {
   readonly writeTimeoutMs: number;
   /** Removes a dynamic member when the connection it joined on closes (not in Apache Kafka). */
   readonly evictOnDisconnect: boolean;
-  /** `odradek.strict`: heartbeat intervals are never shortened, and a full streams group rejects every join. */
+  /** `odradek.strict`: heartbeat intervals are never shortened, and the assignment interval always applies. */
   readonly isStrict: boolean;
   readonly consumer: ConsumerGroupConfig;
   readonly share: ShareGroupConfig;
@@ -67,6 +71,12 @@ export type ShareGroupConfig = ModernGroupConfig & {
 export type StreamsGroupConfig = ModernGroupConfig & {
   readonly initialRebalanceDelayMs: number;
   readonly standbyReplicas: number;
+  readonly taskOffsetIntervalMs: number;
+  readonly acceptableRecoveryLag: number;
+  /** The client tags that every member is expected to have. */
+  readonly rackAwareTags: readonly string[];
+  /** Whether members are asked for topology descriptions, which StreamsGroupDescribe then returns. */
+  readonly storesDescriptions: boolean;
 };
 
 /** How long a new member's JoinGroup may stay pending. Such a member has no id yet, so it cannot send heartbeats. */
@@ -161,6 +171,8 @@ export type ShareSoft = {
   } | null;
   /** For each topic, when to retry the initialization of its share state after a failure or a missing response. */
   readonly retryAtMsByTopic: Map<Uuid, number>;
+  /** The partition count of each topic when the group began to use it, if that happened under this coordinator. */
+  readonly firstCountByTopic: Map<Uuid, number>;
 };
 
 /** A topology resolved against the cluster's topics, with the metadata hash of the topics that it requires. */
@@ -182,6 +194,17 @@ export type StreamsSoft = {
    * change.
    */
   endpointEpoch: number;
+  readonly offsetsByMember: Map<string, ReportedOffsets>;
+  /** The description of the group's topology that a member has sent, or null. */
+  description: TopologyDescription | null;
+  /** The earliest time at which a member is asked for the description. */
+  descriptionDueMs: number;
+};
+
+/** The changelog offsets of a member's local state, and the changelogs' end offsets, as last reported for each task. */
+export type ReportedOffsets = {
+  readonly taskOffsets: readonly TaskOffset[];
+  readonly taskEndOffsets: readonly TaskOffset[];
 };
 
 /** The state of a classic group, spelled as Kafka returns it in DescribeGroups and ListGroups responses. */

@@ -269,3 +269,8 @@ export function metadataVersionOf(image: MetadataImageView): number {
 export function hasShareGroups(image: MetadataImageView): boolean {
   return (image.features.get(SHARE_VERSION_FEATURE) ?? 0) >= 1;
 }
+
+/** Returns whether the cluster's `share.version` enables dead-letter queues (ShareVersion.SV_2). */
+export function hasDeadLetterQueues(image: MetadataImageView): boolean {
+  return (image.features.get(SHARE_VERSION_FEATURE) ?? 0) >= 2;
+}

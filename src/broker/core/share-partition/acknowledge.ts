@@ -105,6 +105,9 @@ function applyAcknowledgeType(
   const transition = { id, memberId, lockedUntilMs };
   const free = released(run, config);
   if (type === AcknowledgeType.RELEASE) return { ...free, transition };
+  if (type === AcknowledgeType.REJECT && config.hasDeadLetterQueue) {
+    return { ...free, state: DeliveryState.ARCHIVING, isRejected: true, transition };
+  }
   const isAccepted = type === AcknowledgeType.ACCEPT;
   const state = isAccepted ? DeliveryState.ACKNOWLEDGED : DeliveryState.ARCHIVED;
   return { ...free, state, transition };

@@ -178,6 +178,7 @@ class RecordAcquirer {
       lockedUntilMs: this.lockedUntilMs,
       transition: null,
       batchRecords: lastOffset - firstOffset + 1,
+      isRejected: false,
     };
   }
 

@@ -6,10 +6,17 @@
 import type { StateBatch } from '../share-state/state-batches.ts';
 
 /** Apache Kafka's RecordState, with the values used in records and requests. */
-export const DeliveryState = { AVAILABLE: 0, ACQUIRED: 1, ACKNOWLEDGED: 2, ARCHIVED: 4 } as const;
+export const DeliveryState = {
+  AVAILABLE: 0,
+  ACQUIRED: 1,
+  ACKNOWLEDGED: 2,
+  /** The records will not be delivered again, and are archived once their dead letters are written (KIP-1191). */
+  ARCHIVING: 3,
+  ARCHIVED: 4,
+} as const;
 export type DeliveryState = (typeof DeliveryState)[keyof typeof DeliveryState];
 
-/** An acknowledgement that is being persisted, with the previous owner and lock to restore if the write fails. */
+/** A state change that is being persisted, with the previous owner and lock to restore if the write fails. */
 export type Transition = {
   readonly id: number;
   readonly memberId: string;
@@ -33,6 +40,8 @@ export type InFlightRange = {
    * redelivered in ever smaller fractions of this size.
    */
   readonly batchRecords: number;
+  /** Whether the records are archiving because a member rejected them. This is not persisted. */
+  readonly isRejected: boolean;
 };
 
 export function countOf({
@@ -101,7 +110,8 @@ function isSame(a: InFlightRange, b: InFlightRange): boolean {
     a.memberId === b.memberId &&
     a.lockedUntilMs === b.lockedUntilMs &&
     a.transition === b.transition &&
-    a.batchRecords === b.batchRecords
+    a.batchRecords === b.batchRecords &&
+    a.isRejected === b.isRejected
   );
 }
 

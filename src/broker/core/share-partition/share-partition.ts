@@ -6,8 +6,13 @@
  * `complete`. Until then its records cannot be acquired. A lock timeout or a departing member releases records
  * immediately. If that change is not persisted, the records are simply delivered again after a restart.
  *
+ * With a dead-letter queue (KIP-1191), a record that is rejected or reaches the delivery count limit becomes ARCHIVING
+ * instead of ARCHIVED. That change is always a transition, so a dead letter is written only for a persisted state, which
+ * a deposed leader cannot produce. Only `archiveDeadLetters` ends the state.
+ *
  * Invariants: `runs` covers `startOffset` to `nextOffset` without gaps; the first run is not complete, unless its state
- * is being persisted; an acquired record has exactly one owner and a lock that expires.
+ * is being persisted; an acquired record has exactly one owner and a lock that expires; the start offset never passes
+ * an archiving record.
  */
 import { assert } from '../../../base/assert.ts';
 import { combineBatches, type StateBatch } from '../share-state/state-batches.ts';
@@ -32,6 +37,7 @@ export type SharePartitionConfig = {
   readonly lockMs: number;
   /** `share.renew.acknowledge.enable`: whether members may renew their acquisition locks (KIP-1222). */
   readonly isRenewEnabled: boolean;
+  readonly hasDeadLetterQueue: boolean;
 };
 
 export type SharePartitionState = {
@@ -41,6 +47,16 @@ export type SharePartitionState = {
   runs: readonly InFlightRange[];
   nextTransitionId: number;
 };
+
+/** Records that were released without an acknowledgement. */
+export type Freed = {
+  /** The id to pass to `complete` if some of the records are now archiving, and null otherwise. */
+  readonly transitionId: number | null;
+  readonly stateBatches: readonly StateBatch[];
+};
+
+/** The delay before another attempt to persist that records are archiving. */
+const ARCHIVING_RETRY_MS = 1000;
 
 /** Creates a share-partition from the state that the share coordinator returned. */
 export function newSharePartition(
@@ -69,10 +85,12 @@ export function newSharePartition(
     const { firstOffset, lastOffset, deliveryState, deliveryCount } = batch;
     // Offsets in a gap between the persisted state batches were never acknowledged, so they are available for delivery.
     if (firstOffset > nextOffset) add(nextOffset, firstOffset - 1, DeliveryState.AVAILABLE, 0);
-    // No acquisition lock survives a reload, so records in any state but a final one are available too.
-    const isFinal =
-      deliveryState === DeliveryState.ACKNOWLEDGED || deliveryState === DeliveryState.ARCHIVED;
-    add(firstOffset, lastOffset, isFinal ? deliveryState : DeliveryState.AVAILABLE, deliveryCount);
+    // No acquisition lock survives a reload, so records in any other state are available too.
+    const isKept =
+      deliveryState === DeliveryState.ACKNOWLEDGED ||
+      deliveryState === DeliveryState.ARCHIVING ||
+      deliveryState === DeliveryState.ARCHIVED;
+    add(firstOffset, lastOffset, isKept ? deliveryState : DeliveryState.AVAILABLE, deliveryCount);
     nextOffset = lastOffset + 1;
   }
   const partition = { startOffset, nextOffset, runs, nextTransitionId: 1 };
@@ -80,7 +98,12 @@ export function newSharePartition(
   return partition;
 }
 
-const FREE = { memberId: '', lockedUntilMs: Infinity, transition: null } as const;
+const FREE = {
+  memberId: '',
+  lockedUntilMs: Infinity,
+  transition: null,
+  isRejected: false,
+} as const;
 
 /**
  * Returns the offset to read from for the next acquisition. Returns null if the in-flight limit is reached and no
@@ -95,16 +118,25 @@ export function fetchOffset(
   return partition.nextOffset - partition.startOffset < inFlightMax ? partition.nextOffset : null;
 }
 
-/** Advances the start offset to the log start offset, dropping earlier records even if they are acquired. */
+/**
+ * Advances the start offset to the log start offset, dropping earlier records even if they are acquired. It stops at an
+ * archiving record, whose dead letter is still due.
+ */
 export function moveStart(partition: SharePartitionState, logStartOffset: number): void {
-  if (logStartOffset <= partition.startOffset) return;
-  partition.startOffset = logStartOffset;
-  partition.nextOffset = Math.max(partition.nextOffset, logStartOffset);
-  partition.runs = partition.runs
-    .filter(({ lastOffset }) => lastOffset >= logStartOffset)
-    .map((run) =>
-      run.firstOffset >= logStartOffset ? run : { ...run, firstOffset: logStartOffset },
-    );
+  const { startOffset, nextOffset } = partition;
+  if (logStartOffset <= startOffset) return;
+  const deleted = { firstOffset: startOffset, lastOffset: logStartOffset - 1 };
+  const runs = [
+    ...changeRanges(partition.runs, [deleted], (run) =>
+      run.state === DeliveryState.ARCHIVING ? run : archived(run),
+    ),
+  ];
+  if (nextOffset < logStartOffset) {
+    const unread = { ...deleted, firstOffset: nextOffset, deliveryCount: 0, batchRecords: 1 };
+    runs.push({ ...unread, ...FREE, state: DeliveryState.ARCHIVED });
+    partition.nextOffset = logStartOffset;
+  }
+  partition.runs = runs;
   dropDone(partition);
 }
 
@@ -125,15 +157,15 @@ export function archived(run: InFlightRange): InFlightRange {
 }
 
 /**
- * Returns a copy of the offset range without its acquisition lock. Its records are available again, or archived if they
- * have reached the delivery count limit.
+ * Returns a copy of the offset range without its acquisition lock. Its records are available again, or archived (archiving
+ * with a dead-letter queue) if they have reached the delivery count limit.
  */
 export function released(
   run: InFlightRange,
-  { deliveryCountMax }: SharePartitionConfig,
+  { deliveryCountMax, hasDeadLetterQueue }: SharePartitionConfig,
 ): InFlightRange {
-  const isSpent = run.deliveryCount >= deliveryCountMax;
-  const state = isSpent ? DeliveryState.ARCHIVED : DeliveryState.AVAILABLE;
+  const spent = hasDeadLetterQueue ? DeliveryState.ARCHIVING : DeliveryState.ARCHIVED;
+  const state = run.deliveryCount >= deliveryCountMax ? spent : DeliveryState.AVAILABLE;
   return { ...run, ...FREE, state };
 }
 
@@ -152,7 +184,7 @@ export function expireLocks(
   partition: SharePartitionState,
   config: SharePartitionConfig,
   nowMs: number,
-): StateBatch[] {
+): Freed {
   return free(partition, config, ({ lockedUntilMs }) => lockedUntilMs <= nowMs);
 }
 
@@ -161,7 +193,7 @@ export function releaseMember(
   partition: SharePartitionState,
   config: SharePartitionConfig,
   memberId: string,
-): StateBatch[] {
+): Freed {
   return free(partition, config, (run) => run.memberId === memberId);
 }
 
@@ -169,12 +201,18 @@ function free(
   partition: SharePartitionState,
   config: SharePartitionConfig,
   shouldRelease: (run: InFlightRange) => boolean,
-): StateBatch[] {
+): Freed {
+  let transitionId: number | null = null;
   const freed: InFlightRange[] = [];
   const runs: InFlightRange[] = [];
   for (const run of partition.runs) {
     if (run.state === DeliveryState.ACQUIRED && shouldRelease(run)) {
-      const next = released(run, config);
+      let next = released(run, config);
+      if (next.state === DeliveryState.ARCHIVING) {
+        transitionId ??= partition.nextTransitionId++;
+        // No member owns the records if the write fails: their lock ends again, which repeats the write.
+        next = { ...next, transition: { id: transitionId, memberId: '', lockedUntilMs: 0 } };
+      }
       freed.push(next);
       addInFlightRange(runs, next);
     } else {
@@ -183,7 +221,7 @@ function free(
   }
   partition.runs = runs;
   dropDone(partition);
-  return stateBatchesOf(freed);
+  return { transitionId, stateBatches: stateBatchesOf(freed) };
 }
 
 export function nextLockEndMs({ runs }: SharePartitionState): number {
@@ -193,7 +231,7 @@ export function nextLockEndMs({ runs }: SharePartitionState): number {
 }
 
 /**
- * Finishes an acknowledgement after the share coordinator's write. If the write failed (`isStored` is false), the
+ * Finishes a transition after the share coordinator's write. If the write failed (`isStored` is false), the
  * records are again acquired by the same member, or are released if the acquisition lock has expired meanwhile.
  */
 export function complete(
@@ -227,8 +265,36 @@ function rolledBack(
     memberId,
     lockedUntilMs,
     transition: null,
+    isRejected: false,
   };
-  return lockedUntilMs <= nowMs ? released(acquired, config) : acquired;
+  if (lockedUntilMs > nowMs) return acquired;
+  const next = released(acquired, config);
+  if (next.state !== DeliveryState.ARCHIVING) return next;
+  return { ...acquired, memberId: '', lockedUntilMs: nowMs + ARCHIVING_RETRY_MS };
+}
+
+/** Returns the records whose dead letters are due: they are archiving, and that state is persisted. */
+export function dueDeadLetters({ runs }: SharePartitionState): InFlightRange[] {
+  return runs.filter(isDeadLetterDue);
+}
+
+function isDeadLetterDue({ state, transition }: InFlightRange): boolean {
+  return state === DeliveryState.ARCHIVING && transition === null;
+}
+
+/** Archives the records in `ranges`, whose dead letters are written. Returns the state batches to persist. */
+export function archiveDeadLetters(
+  partition: SharePartitionState,
+  ranges: readonly Pick<InFlightRange, 'firstOffset' | 'lastOffset'>[],
+): StateBatch[] {
+  const done: InFlightRange[] = [];
+  partition.runs = changeRanges(partition.runs, ranges, (run) => {
+    assert(isDeadLetterDue(run), 'a dead letter is written only for an archiving record');
+    done.push(archived(run));
+    return done.at(-1)!;
+  });
+  dropDone(partition);
+  return stateBatchesOf(done);
 }
 
 /**

@@ -160,6 +160,12 @@ function findRefusal(
   if (command.partition < 0) {
     return [ErrorCode.INVALID_REQUEST, 'The partition id cannot be a negative number.'];
   }
+  if ((kind === 'read' || kind === 'write') && command.leaderEpoch < 0) {
+    return [ErrorCode.INVALID_REQUEST, 'The leader epoch cannot be a negative number.'];
+  }
+  if ((kind === 'initialize' || kind === 'write') && command.stateEpoch < 0) {
+    return [ErrorCode.INVALID_REQUEST, 'The state epoch cannot be a negative number.'];
+  }
   if (state === undefined && (kind === 'read' || kind === 'write')) {
     const what = kind === 'read' ? 'Read' : 'Write';
     return [
@@ -223,11 +229,7 @@ function recordFor(
     }
     case 'write': {
       const { snapshotEpoch, leaderEpoch } = state!.snapshot;
-      // A retried write may arrive after a newer one. The start offset must not move back.
-      const isLate =
-        command.startOffset !== NO_START_OFFSET &&
-        command.startOffset < state!.snapshot.startOffset;
-      const { startOffset, deliveryCompleteCount } = isLate ? state!.snapshot : command;
+      const { startOffset, deliveryCompleteCount } = laterProgress(state!.snapshot, command);
       const stateBatches = combineBatches([], command.stateBatches, startOffset);
       const update = {
         snapshotEpoch,
@@ -239,7 +241,7 @@ function recordFor(
       return changed(state!, update, soft.config, wallMs);
     }
     case 'read': {
-      if (command.leaderEpoch === -1 || command.leaderEpoch === state!.leaderEpoch) return null;
+      if (command.leaderEpoch === state!.leaderEpoch) return null;
       // A new leader reads before it writes. Persisting its epoch fences the old leader.
       const { snapshotEpoch, startOffset, deliveryCompleteCount } = state!.snapshot;
       const { leaderEpoch } = command;
@@ -259,6 +261,16 @@ function recordFor(
     default:
       return unreachable(command);
   }
+}
+
+type Progress = Pick<ShareUpdate, 'startOffset' | 'deliveryCompleteCount'>;
+
+/** A retried write may arrive after a newer one. It must not move the start offset back, or raise the lag. */
+function laterProgress(known: Progress, written: Progress): Progress {
+  const lead =
+    written.startOffset - known.startOffset ||
+    written.deliveryCompleteCount - known.deliveryCompleteCount;
+  return lead < 0 ? known : written;
 }
 
 function changed(

@@ -9,7 +9,7 @@ export type StateBatch = {
   readonly firstOffset: number;
   /** The last offset of the batch, inclusive. */
   readonly lastOffset: number;
-  /** The delivery state of the records: 0 (available), 2 (acknowledged) or 4 (archived). */
+  /** The delivery state of the records: 0 (available), 2 (acknowledged), 3 (archiving) or 4 (archived). */
   readonly deliveryState: number;
   readonly deliveryCount: number;
 };

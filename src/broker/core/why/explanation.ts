@@ -16,6 +16,7 @@ export type Cause =
   | 'notAskedFor'
   | 'stuckRecord'
   | 'recordsHeld'
+  | 'deadLettersBlocked'
   /** Causes that concern a partition. */
   | 'noLeader'
   | 'logDirectoryFailed'

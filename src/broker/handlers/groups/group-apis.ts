@@ -22,6 +22,7 @@ import { shareGroupDescribeApi } from '../../../protocol/generated/share-group-d
 import { shareGroupHeartbeatApi } from '../../../protocol/generated/share-group-heartbeat.ts';
 import { streamsGroupDescribeApi } from '../../../protocol/generated/streams-group-describe.ts';
 import { streamsGroupHeartbeatApi } from '../../../protocol/generated/streams-group-heartbeat.ts';
+import * as descriptions from '../../../protocol/generated/streams-group-topology-description-update.ts';
 import { syncGroupApi } from '../../../protocol/generated/sync-group.ts';
 import type { FollowUps } from '../../node/internal-tickets.ts';
 import { type ServedApi, serve } from '../served-api.ts';
@@ -73,6 +74,7 @@ import {
   onStreamsTopicsCreated,
   respondToStreamsGroupHeartbeat,
 } from './streams-group-heartbeat.ts';
+import { handleTopologyDescriptionUpdate } from './streams-topology-description.ts';
 import { handleSyncGroup } from './sync-group.ts';
 
 export const groupApis: readonly ServedApi<GroupPorts>[] = [
@@ -96,6 +98,11 @@ export const groupApis: readonly ServedApi<GroupPorts>[] = [
   serve(deleteShareGroupOffsetsApi, handleDeleteShareGroupOffsets, 'byHandler'),
   serve(streamsGroupHeartbeatApi, handleStreamsGroupHeartbeat, 'byHandler'),
   serve(streamsGroupDescribeApi, streamsGroupDescribe.handle, 'byHandler'),
+  serve(
+    descriptions.streamsGroupTopologyDescriptionUpdateApi,
+    handleTopologyDescriptionUpdate,
+    'byHandler',
+  ),
 ];
 
 export const groupFollowUps: FollowUps<GroupPorts, GroupFollowUp> = {

@@ -25,7 +25,7 @@ const HIDDEN_TOPOLOGY =
 /** The behaviour that differs between ConsumerGroupDescribe, ShareGroupDescribe and StreamsGroupDescribe. */
 type DescribeRules<Group> = {
   readonly protocol: GroupProtocol;
-  readonly commandOf: (groupId: string) => DescribeCommand;
+  readonly commandOf: (groupId: string, request: DescribeRequest) => DescribeCommand;
   readonly errorOf: (
     groupId: string,
     errorCode: ErrorCode,
@@ -39,6 +39,8 @@ type DescribeRules<Group> = {
 type DescribeRequest = {
   readonly groupIds: readonly string[];
   readonly includeAuthorizedOperations: boolean;
+  /** Only in StreamsGroupDescribe. */
+  readonly includeTopologyDescription?: boolean;
 };
 
 type DescribeHandler<Group> = {
@@ -73,7 +75,11 @@ export const shareGroupDescribe: DescribeHandler<ShareGroupDescribeResponseDescr
 export const streamsGroupDescribe: DescribeHandler<StreamsGroupDescribeResponseDescribedGroup> =
   describeHandler({
     protocol: 'streams',
-    commandOf: (groupId) => ({ kind: 'streamsDescribe', groupId }),
+    commandOf: (groupId, { includeTopologyDescription = false }) => ({
+      kind: 'streamsDescribe',
+      groupId,
+      includeTopologyDescription,
+    }),
     errorOf: describedStreamsError,
     topicsOf: ({ topology }) => namedTopics(topology?.subtopologies ?? []),
     hiddenMessage: HIDDEN_TOPOLOGY,
@@ -84,7 +90,8 @@ function describeHandler<Group extends { readonly groupId: string }>(
 ): DescribeHandler<Group> {
   const { protocol, commandOf, errorOf, topicsOf, hiddenMessage } = rules;
   return {
-    handle(broker, context, { groupIds, includeAuthorizedOperations }) {
+    handle(broker, context, request) {
+      const { groupIds, includeAuthorizedOperations } = request;
       const accepted: string[] = [];
       const refused: PendingDescribe['refused'][number][] = [];
       for (const groupId of groupIds) {
@@ -101,7 +108,7 @@ function describeHandler<Group extends { readonly groupId: string }>(
         accepted,
         includeAuthorizedOperations,
         followUp,
-        commandOf,
+        (groupId) => commandOf(groupId, request),
       );
     },
     answer(broker, { context, refused }, parts) {

@@ -46,6 +46,7 @@ export function handleStreamsGroupHeartbeat(
   broker.groups.submit(groupId, {
     kind: 'streamsHeartbeat',
     ticket,
+    apiVersion: context.apiVersion,
     ...memberClient(context),
     ...request,
   });

@@ -92,10 +92,12 @@ describe('a share group', () => {
     const { memberEpoch } = group.join('a');
     const remove = () =>
       group.sim.request(group.connection, 'DeleteGroups', 2, { groupsNames: ['g'] }).results;
-    expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NON_EMPTY_GROUP }]);
+    expect(remove()).toEqual([
+      { groupId: 'g', errorCode: ErrorCode.NON_EMPTY_GROUP, errorMessage: null },
+    ]);
     expect(group.beat('a', -1)).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: -1 });
     expect(group.beat('a', memberEpoch).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-    expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NONE }]);
+    expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NONE, errorMessage: null }]);
     expect(group.describe()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
     const topics = [{ topicId: group.topicId, partitions: [{ partition: 0, leaderEpoch: 0 }] }];
     const read = { groupId: 'g', topics };

@@ -1,6 +1,7 @@
 /**
  * A scripted exchange about streams groups (KIP-1071) that runs against this broker and against Apache Kafka. It covers
- * invalid requests, internal topics, each step of a task move, standby tasks, endpoints, offsets, and protocol changes.
+ * invalid requests, internal topics, each step of a task move, standby tasks, endpoints, offsets, protocol changes,
+ * static members, task offsets, group configs, and topology descriptions.
  */
 import type { StreamsGroupHeartbeatRequestTopology } from '../../../../src/protocol/generated/streams-group-heartbeat.ts';
 import { createTopicsRequest } from '../../../simulator/topics.ts';
@@ -10,7 +11,7 @@ import { GroupConversationBase } from './group-conversation-base.ts';
 
 const GROUP_CONFIG = 32;
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
-const GROUPS = ['sg', 'sb', 'sm'];
+const GROUPS = ['sg', 'sb', 'sm', 'ss', 'so', 'sr'];
 const INTERNAL_TOPICS = ['sg-by-key', 'sg-counts'];
 
 export class StreamsConversation extends GroupConversationBase {
@@ -24,6 +25,11 @@ export class StreamsConversation extends GroupConversationBase {
     await conversation.standbyTasks();
     await conversation.missingTopics();
     await conversation.otherProtocols();
+    await conversation.staticMembers();
+    await conversation.roleChanges();
+    await conversation.taskOffsets();
+    await conversation.groupConfigs();
+    await conversation.descriptions();
     await conversation.client.close();
     return conversation.lines;
   }
@@ -38,7 +44,7 @@ export class StreamsConversation extends GroupConversationBase {
     const resources = GROUPS.map((resourceName) => {
       const values = {
         ...common,
-        'streams.num.standby.replicas': resourceName === 'sb' ? '1' : '0',
+        'streams.num.standby.replicas': ['sb', 'sr'].includes(resourceName) ? '1' : '0',
       };
       const configs = Object.entries(values).map(([name, value]) => {
         return { name, configOperation: 0, value };
@@ -63,14 +69,11 @@ export class StreamsConversation extends GroupConversationBase {
       return { topology: { epoch: 0, subtopologies: [{ ...first!, sourceTopics }, second!] } };
     };
     const tasks = [{ subtopologyId: '0', partitions: [0] }];
-    const offsets = [{ subtopologyId: '0', partition: 0, offset: 1 }];
     for (const changes of [
       { groupId: '' },
       { memberId: ' ' },
       { rackId: '' },
-      { instanceId: 'i' },
-      { taskOffsets: offsets },
-      { taskEndOffsets: offsets },
+      { instanceId: ' ' },
       { warmupTasks: tasks },
       { activeTasks: tasks },
       { standbyTasks: null },
@@ -182,18 +185,161 @@ export class StreamsConversation extends GroupConversationBase {
     await this.beat({ groupId: 'sm' });
   }
 
+  private async staticMembers(): Promise<void> {
+    const of = (memberId: string, instanceId: string): Message => {
+      return {
+        groupId: 'ss',
+        memberId,
+        instanceId,
+        processId: instanceId,
+        topology: mapTopology(),
+      };
+    };
+    const next = (memberId: string, instanceId: string | null, epoch: number): Message => {
+      return { ...steady(epoch), groupId: 'ss', memberId, instanceId };
+    };
+    for (const changes of [
+      { ...of('m1', 'i1'), userEndpoint: { host: 'a.example', port: 1 } },
+      of('m1', 'i1'),
+      of('m2', 'i1'),
+      next('m2', 'i1', 2),
+      next('m2', 'i1', -2),
+      next('m1', 'i9', 2),
+      next('m1', 'i9', -1),
+      next('m1', 'i1', 7),
+      next('m1', null, 2),
+      next('m1', 'i1', -2),
+      next('m1', 'i1', 2),
+    ])
+      await this.beat(changes, 1);
+    await this.describe('ss', 1);
+    for (const changes of [
+      // A restart on another port, and one without an endpoint, keep the group epoch.
+      { ...of('m2', 'i1'), userEndpoint: { host: 'a.example', port: 2 } },
+      next('m2', 'i1', -2),
+      of('m6', 'i1'),
+      // The member leaves while it is revoking tasks, which frees them.
+      of('m3', 'i2'),
+      next('m6', 'i1', 2),
+      next('m6', 'i1', -2),
+      next('m3', 'i2', 3),
+      of('m4', 'i1'),
+      next('m4', 'i1', -2),
+      { ...of('m5', 'i1'), processId: 'another' },
+      next('m3', 'i2', -1),
+    ])
+      await this.beat(changes, 1);
+    await this.describe('ss', 1);
+  }
+
+  /** Two members each apply what they are told, while tasks change between active and standby. */
+  private async roleChanges(): Promise<void> {
+    const reportById: Map<string, Message> = new Map();
+    const step = async (memberId: string): Promise<void> => {
+      const before = reportById.get(memberId);
+      const response = await this.beat(
+        { groupId: 'sr', memberId, processId: memberId, ...before },
+        1,
+      );
+      const { memberEpoch, activeTasks, standbyTasks, warmupTasks } = response;
+      const tasks = activeTasks === null ? {} : { activeTasks, standbyTasks, warmupTasks };
+      reportById.set(memberId, { ...steady(0), ...before, ...tasks, memberEpoch });
+    };
+    for (const memberId of ['a', 'a', 'b', 'a', 'b', 'a', 'b', 'a', 'b']) await step(memberId);
+    await this.beat({ ...steady(-1), groupId: 'sr', memberId: 'a' }, 1);
+    await step('b');
+    await this.describe('sr', 1);
+  }
+
+  /** A new member gets the tasks whose state it reports. */
+  private async taskOffsets(): Promise<void> {
+    const offsets = (...tasks: number[]): Message[] =>
+      tasks.map((partition) => ({ subtopologyId: '0', partition, offset: 10 * partition }));
+    const join = { groupId: 'so', topology: mapTopology() };
+    await this.beat(join, 1);
+    await this.beat({ ...join, memberId: 'm2', processId: 'p2', taskOffsets: offsets(3, 9) }, 1);
+    await this.beat({ ...join, memberId: 'm3', processId: 'p3', taskOffsets: offsets(2) }, 1);
+    const next = { ...steady(4), groupId: 'so', memberId: 'm3' };
+    await this.beat({ ...next, taskEndOffsets: offsets(2, 1) }, 1);
+    await this.beat({ ...next, taskOffsets: offsets(1, 1) }, 1);
+    await this.describe('so', 1);
+  }
+
+  private async groupConfigs(): Promise<void> {
+    for (const [name, value] of [
+      ['assignor.name', 'range'],
+      ['assignor.name', ''],
+      ['assignor.name', ' sticky'],
+      ['rack.aware.assignment.tags', 'zone, zone'],
+      ['rack.aware.assignment.tags', 'zone,,rack'],
+      ['rack.aware.assignment.tags', 'zone, rack,cell'],
+      ['acceptable.recovery.lag', '9223372036854775807'],
+      ['task.offset.interval.ms', '20000'],
+    ]) {
+      const configs = [{ name: `streams.${name}`, configOperation: 0, value }];
+      const resources = [{ resourceType: GROUP_CONFIG, resourceName: 'so', configs }];
+      await this.say('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    }
+    // The broker applies the configs shortly after the controller has accepted them.
+    const configurationKeys = ['streams.task.offset.interval.ms'];
+    const resources = [{ resourceType: GROUP_CONFIG, resourceName: 'so', configurationKeys }];
+    for (let text = ''; !text.includes('20000'); )
+      text = JSON.stringify(await this.client.requestAny('DescribeConfigs', 4, { resources }));
+    const join = {
+      groupId: 'so',
+      memberId: 'm4',
+      topology: mapTopology(),
+      clientTags: [{ key: 'rack', value: 'r' }],
+    };
+    await this.beat(join, 1);
+    await this.beat(join, 0);
+  }
+
+  private async descriptions(): Promise<void> {
+    const none = { sourceTopics: [], sinkTopic: null, stores: [], successors: [] };
+    const source = {
+      ...none,
+      name: 'in',
+      nodeType: 1,
+      sourceTopics: ['sg-in'],
+      successors: ['map'],
+    };
+    const processor = { ...none, name: 'map', nodeType: 2, stores: ['s'], successors: ['out'] };
+    const sink = { ...none, name: 'out', nodeType: 3, sinkTopic: 'sg-out' };
+    const describing = (nodes: Message[], globalStores: Message[]): Message => {
+      return {
+        topologyDescription: { subtopologies: [{ subtopologyId: '0', nodes }], globalStores },
+      };
+    };
+    const valid = describing([source, processor, sink], [{ source, processor }]);
+    for (const changes of [
+      { groupId: '' },
+      { memberId: '' },
+      { groupId: 'none' },
+      { memberId: 'm9' },
+      { topologyEpoch: 1 },
+      describing([{ ...sink, nodeType: 4 }], []),
+      describing([], [{ source, processor: sink }]),
+      {},
+    ]) {
+      const request = { groupId: 'so', memberId: 'm1', topologyEpoch: 0, ...valid, ...changes };
+      await this.say('StreamsGroupTopologyDescriptionUpdate', 0, request);
+    }
+    await this.describe('so', 1);
+  }
+
   /** Sends a heartbeat. Its interval is not recorded, because Odradek shortens it while a change is pending. */
-  private async beat(changes: Message): Promise<Message> {
-    const response = await this.say('StreamsGroupHeartbeat', 0, { ...full(), ...changes });
+  private async beat(changes: Message, version: number = 0): Promise<Message> {
+    const response = await this.say('StreamsGroupHeartbeat', version, { ...full(), ...changes });
     const last = this.lines.length - 1;
     const interval = `"heartbeatIntervalMs":${response['heartbeatIntervalMs']},`;
     this.lines[last] = this.lines[last]!.replace(interval, '');
     return response;
   }
 
-  private async describe(groupId: string): Promise<void> {
-    const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-    await this.say('StreamsGroupDescribe', 0, request);
+  private async describe(groupId: string, version: number = 0): Promise<void> {
+    const request = { groupIds: [groupId], includeTopologyDescription: version > 0 };
+    await this.say('StreamsGroupDescribe', version, request);
   }
 
   private async commit(version: number, memberId: string, epoch: number): Promise<void> {
@@ -236,6 +382,12 @@ function countTopology(): StreamsGroupHeartbeatRequestTopology {
       },
     ],
   };
+}
+
+/** Builds a topology without state or internal topics. */
+function mapTopology(): StreamsGroupHeartbeatRequestTopology {
+  const [first] = countTopology().subtopologies;
+  return { epoch: 0, subtopologies: [{ ...first!, repartitionSinkTopics: [] }] };
 }
 
 function full(): Message {

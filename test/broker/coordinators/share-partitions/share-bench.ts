@@ -24,7 +24,6 @@ export class Bench {
       properties: { 'share.coordinator.state.topic.num.partitions': '1', ...properties },
     });
     this.topicId = createSimTopic(this.sim, this.sim.connect(), 't', 1);
-    (this.sim.broker.image.features as Map<string, number>).set('share.version', 1);
     const key = `${GROUP}:${this.topicId}:0`;
     this.sim.request(this.sim.connect(), 'FindCoordinator', 6, {
       keyType: 2,

@@ -131,9 +131,21 @@ describe('the state of a share group', () => {
     write(10, 2, []);
     expect(write(5, 4, [{ ...BATCH, firstOffset: 8 }])).toMatchObject(DONE);
     const stored = { startOffset: 10, stateBatches: [{ ...BATCH, firstOffset: 10 }] };
-    expect(it.ask('read', { leaderEpoch: -1 })).toMatchObject(stored);
+    expect(it.ask('read', { leaderEpoch: 0 })).toMatchObject(stored);
     const summary = { startOffset: 10, deliveryCompleteCount: 2 };
     expect(it.ask('summarize', { leaderEpoch: -1 })).toMatchObject(summary);
+    write(10, 1, []);
+    expect(it.ask('summarize', { leaderEpoch: -1 })).toMatchObject(summary);
+  });
+
+  it('rejects negative epochs, which would bypass fencing', () => {
+    const it = new Coordinator();
+    it.ask('initialize', { stateEpoch: 1, startOffset: 0 });
+    const refused = { errorCode: ErrorCode.INVALID_REQUEST };
+    expect(it.ask('initialize', { stateEpoch: -1 })).toMatchObject(refused);
+    expect(it.ask('read', { leaderEpoch: -1 })).toMatchObject(refused);
+    expect(it.ask('write', { stateEpoch: 1, leaderEpoch: -1 })).toMatchObject(refused);
+    expect(it.ask('write', { stateEpoch: -1, leaderEpoch: 0 })).toMatchObject(refused);
   });
 
   it('rejects requests for uninitialized or unknown partitions', () => {
@@ -172,12 +184,12 @@ describe('the state of a share group', () => {
     expect(it.log.flushedEndOffset).toBeGreaterThan(it.log.logStartOffset);
     // A snapshot and at most ten updates.
     expect(it.log.logEndOffset - it.log.logStartOffset).toBeLessThanOrEqual(11);
-    expect(it.ask('read', { leaderEpoch: -1 })).toMatchObject({ ...DONE, startOffset: 100 });
+    expect(it.ask('read', { leaderEpoch: 0 })).toMatchObject({ ...DONE, startOffset: 100 });
     // Without further writes, a cold-partition snapshot lets the updates be pruned.
     it.sim.runFor(100_000);
     it.sim.runFor(100_000);
     expect(it.log.logEndOffset - it.log.logStartOffset).toBe(1);
     it.sim.restart('process');
-    expect(it.ask('read', { leaderEpoch: -1 })).toMatchObject({ ...DONE, startOffset: 100 });
+    expect(it.ask('read', { leaderEpoch: 0 })).toMatchObject({ ...DONE, startOffset: 100 });
   });
 });

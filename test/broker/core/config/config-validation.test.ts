@@ -1,4 +1,4 @@
-// Compares with Apache Kafka 4.3.1's results for the same configs: `test/fixtures/configs/validation.jsonl`.
+// Compares with Apache Kafka 4.3.1's results (4.4.0's for groups): `test/fixtures/configs/validation.jsonl`.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {

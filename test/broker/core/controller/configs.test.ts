@@ -129,7 +129,7 @@ describe('incremental changes', () => {
     [change(GROUP, 'g', ['nope', SET, '1']), '40 Unknown group config name: nope'],
     [
       change(GROUP, 'g', ['consumer.session.timeout.ms', SET, '1']),
-      '40 consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+      '40 consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
     ],
     [change(METRICS, '', ['metrics', SET, 'a']), "42 Subscription name can't be empty"],
     [

@@ -6,7 +6,7 @@ export class FakeCluster implements ClusterView {
   version = 0;
   private readonly topics = new Map<string, TopicFacts>();
   private readonly hashes = new Map<TopicFacts, bigint>();
-  private readonly configs = new Map<string, number>();
+  private readonly configs = new Map<string, string>();
 
   /** Creates or resizes a topic. Its id is derived from its name, so that transcripts are readable. */
   setTopic(name: string, partitionCount: number): void {
@@ -15,7 +15,7 @@ export class FakeCluster implements ClusterView {
   }
 
   setGroupConfig(groupId: string, name: string, value: string): void {
-    this.configs.set(`${groupId}:${name}`, Number(value));
+    this.configs.set(`${groupId}:${name}`, value);
   }
 
   removeTopic(name: string): void {
@@ -50,7 +50,12 @@ export class FakeCluster implements ClusterView {
   }
 
   findGroupConfig(groupId: string, name: string): number | undefined {
-    return this.configs.get(`${groupId}:${name}`);
+    const text = this.configs.get(`${groupId}:${name}`);
+    return text === undefined ? undefined : Number(text);
+  }
+
+  findGroupListConfig(groupId: string, name: string): readonly string[] | undefined {
+    return this.configs.get(`${groupId}:${name}`)?.split(',');
   }
 }
 

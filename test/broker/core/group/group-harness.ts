@@ -73,6 +73,10 @@ export const defaultGroupConfig: GroupConfig = {
     assignmentIntervalMs: 1000,
     initialRebalanceDelayMs: 3000,
     standbyReplicas: 0,
+    taskOffsetIntervalMs: 60_000,
+    acceptableRecoveryLag: 10_000,
+    rackAwareTags: [],
+    storesDescriptions: false,
   },
 };
 

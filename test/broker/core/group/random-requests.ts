@@ -175,7 +175,7 @@ export class RandomRequest extends Choices {
       ...EMPTY_HEARTBEAT,
       ...heartbeat,
       groupId: this.usually(this.groupId, [''], ODD / 4),
-      instanceId: this.usually(null, ['i1'], ODD / 4),
+      instanceId: this.usually(member?.instanceId ?? null, ['i1', 'i2'], isJoining ? 0.4 : ODD),
       endpointInformationEpoch: this.prng.below(3) - 1,
       topology: this.usually(isJoining ? topology : null, [null, topology]),
       activeTasks: reports ? report('active') : null,

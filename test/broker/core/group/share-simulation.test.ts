@@ -233,7 +233,7 @@ class Simulation {
     expect([...this.kept]).toEqual([]);
     if (toDelete.length > 0) {
       const { results } = this.askToDelete(true).response;
-      expect(results).toEqual([{ groupId: GROUP, errorCode: ErrorCode.NONE }]);
+      expect(results).toEqual([{ groupId: GROUP, errorCode: ErrorCode.NONE, errorMessage: null }]);
     }
     expect(this.harness.hard.shareGroupById.size).toBe(0);
   }

@@ -20,6 +20,7 @@ const NOTHING: Tasks = { active: [], standby: [] };
 export class StreamsClient {
   readonly memberId: string;
   readonly processId: string;
+  readonly instanceId: string | null;
   epoch = 0;
   /** The ticket of the client's request in flight, whose response may be lost. */
   ticket = 0;
@@ -34,7 +35,8 @@ export class StreamsClient {
   /** An assignment that the coordinator withdrew without waiting, while the client was still applying it. */
   private withdrawn: Tasks | null = null;
 
-  constructor(memberId: string, processId: string) {
+  constructor(memberId: string, processId: string, instanceId: string | null = null) {
+    this.instanceId = instanceId;
     this.memberId = memberId;
     this.processId = processId;
   }
@@ -73,7 +75,10 @@ export class StreamsClient {
   }: StreamsGroupHeartbeatResponse): void {
     if (errorCode !== ErrorCode.NONE) {
       const { FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND } = ErrorCode;
-      expect([FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND]).toContain(errorCode);
+      const expected: number[] = [FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND];
+      // Kafka Streams exits after this error. Joining again stands for its restart.
+      if (this.instanceId !== null) expected.push(ErrorCode.UNRELEASED_INSTANCE_ID);
+      expect(expected).toContain(errorCode);
       this.epoch = 0;
       this.tasks = NOTHING;
       this.told = NOTHING;

@@ -32,10 +32,12 @@ class Simulation {
   readonly harness: GroupHarness;
   readonly clients: StreamsClient[] = [];
   private readonly isSlow: boolean;
+  private readonly staticChance: number;
   private nextTicket = 1;
   private nextMember = 1;
 
-  constructor(seed: number) {
+  constructor(seed: number, staticChance: number = 0) {
+    this.staticChance = staticChance;
     this.prng = new Prng(seed);
     this.isSlow = this.prng.chance(0.5);
     this.cluster.setTopic('t', 1 + this.prng.below(6));
@@ -100,15 +102,25 @@ class Simulation {
   }
 
   private addClient(): void {
-    const client = new StreamsClient(`m${this.nextMember++}`, `p${this.prng.below(4)}`);
+    const memberId = `m${this.nextMember++}`;
+    const isStatic = this.staticChance > 0 && this.prng.chance(this.staticChance);
+    this.start(
+      new StreamsClient(memberId, `p${this.prng.below(4)}`, isStatic ? `i${memberId}` : null),
+    );
+  }
+
+  private start(client: StreamsClient): void {
     this.clients.push(client);
     this.beat(client);
   }
 
   private leave(client: StreamsClient): void {
     if (client.epoch === 0) return;
-    this.send(client, { memberEpoch: -1 });
+    const { processId, instanceId } = client;
+    this.send(client, { memberEpoch: instanceId === null ? -1 : -2 });
     this.remove(client);
+    if (instanceId !== null && this.prng.chance(0.8))
+      this.start(new StreamsClient(`m${this.nextMember++}`, processId, instanceId));
   }
 
   private remove(client: StreamsClient): void {
@@ -136,7 +148,10 @@ class Simulation {
     this.deliver(0);
   }
 
-  private send({ memberId }: StreamsClient, changes: Partial<StreamsHeartbeatCommand>): number {
+  private send(
+    { memberId, instanceId }: StreamsClient,
+    changes: Partial<StreamsHeartbeatCommand>,
+  ): number {
     const ticket = this.nextTicket++;
     this.harness.run({
       ...EMPTY_HEARTBEAT,
@@ -146,6 +161,7 @@ class Simulation {
       clientHost: '/h',
       groupId: GROUP,
       memberId,
+      instanceId,
       ...changes,
     });
     return ticket;
@@ -174,7 +190,17 @@ class Simulation {
     for (const { processId, assigned, pendingRevocation } of group.memberById.values()) {
       for (const { active, standby } of [assigned, pendingRevocation]) {
         for (const [id, epochs] of active) held.add(processId, id, [...epochs.keys()], true);
-        for (const [id, tasks] of standby) held.add(processId, id, tasks, false);
+        for (const [id, tasks] of standby) {
+          // A member is assigned the standby of an active task while it revokes that task.
+          const demoted =
+            standby === assigned.standby ? pendingRevocation.active.get(id) : undefined;
+          held.add(
+            processId,
+            id,
+            tasks.filter((task) => !demoted?.has(task)),
+            false,
+          );
+        }
       }
     }
     const run = new Held();
@@ -220,6 +246,10 @@ class Held {
 
 it('streams groups keep their invariants in a seeded simulation', () => {
   runSeeds(seedsOf(4, 40), (seed) => new Simulation(seed).run());
+});
+
+it('streams groups with static members keep their invariants in a seeded simulation', () => {
+  runSeeds(seedsOf(3, 40), (seed) => new Simulation(seed, 0.7).run());
 });
 
 it('a member that reports only its kept tasks is not waited for, although it is starting another', () => {

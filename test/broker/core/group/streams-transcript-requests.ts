@@ -42,10 +42,12 @@ export const STREAMS_TRANSCRIPT_REQUESTS: Readonly<
     ticket: line.ticket,
     groupId: line.groupId,
     authorizedOperations: 0,
+    includeTopologyDescription: false,
   }),
 };
 
-export const EMPTY_HEARTBEAT: StreamsGroupHeartbeatRequest = {
+export const EMPTY_HEARTBEAT: StreamsGroupHeartbeatRequest & { readonly apiVersion: number } = {
+  apiVersion: 1,
   groupId: '',
   memberId: '',
   memberEpoch: 0,

@@ -1,15 +1,20 @@
 /**
  * A seeded simulation of one share-partition. Members acquire, acknowledge, time out and leave, the share coordinator
  * persists late or fails, and the leader restarts from the persisted state. In the end every record must be accepted,
- * rejected or at the delivery count limit, and no record may have been locked by two members at once.
+ * rejected or at the delivery count limit, and no record may have been locked by two members at once. With a
+ * dead-letter queue, the persisted state may never be past a record that is neither accepted nor in that queue.
  */
 import { Prng } from '../../../../src/base/prng.ts';
 import { acknowledge } from '../../../../src/broker/core/share-partition/acknowledge.ts';
 import { acquire } from '../../../../src/broker/core/share-partition/acquire.ts';
+import { DeliveryState } from '../../../../src/broker/core/share-partition/deliveries.ts';
 import {
+  archiveDeadLetters,
   complete,
   deliveryCompleteCountOf,
+  dueDeadLetters,
   expireLocks,
+  type Freed,
   fetchOffset,
   newSharePartition,
   nextLockEndMs,
@@ -40,11 +45,13 @@ export class SharePartitionSimulation {
   private readonly held: Map<number, Held> = new Map();
   private readonly deliveries: number[] = new Array(RECORDS).fill(0);
   private readonly done: Set<number> = new Set();
+  private readonly accepted: Set<number> = new Set();
+  private readonly deadLetters: Set<number> = new Set();
   private writes: Write[] = [];
   private stored: { startOffset: number; batches: readonly StateBatch[] };
   private nowMs = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, hasDeadLetterQueue: boolean) {
     this.prng = new Prng(seed + 1);
     const deliveryCountMax = 2 + this.prng.below(5);
     this.config = {
@@ -52,6 +59,7 @@ export class SharePartitionSimulation {
       deliveryCountMax,
       lockMs: 100,
       isRenewEnabled: true,
+      hasDeadLetterQueue,
     };
     this.partition = newSharePartition(0, []);
     this.stored = { startOffset: 0, batches: [] };
@@ -67,6 +75,8 @@ export class SharePartitionSimulation {
       const isSpent = this.deliveries[offset]! >= this.config.deliveryCountMax;
       if (!this.done.has(offset) && !isSpent) throw new Error(`record ${offset} is lost`);
     }
+    if (this.config.hasDeadLetterQueue && this.deadLetters.size === 0)
+      throw new Error('no record was dead-lettered');
   }
 
   private step(): void {
@@ -76,11 +86,45 @@ export class SharePartitionSimulation {
     if (dice < 35) this.take(memberId);
     else if (dice < 70) this.say(memberId);
     else if (dice < 90) this.store();
-    else if (dice < 94) this.keep(expireLocks(this.partition, this.config, this.nowMs), null);
+    else if (dice < 94) this.free(expireLocks(this.partition, this.config, this.nowMs));
     else if (dice < 96) this.leave(memberId);
     else if (dice < 97) this.restart();
     else if (dice === 97)
       this.nowMs = Math.max(this.nowMs, Math.min(this.nowMs + 200, nextLockEndMs(this.partition)));
+    if (this.config.hasDeadLetterQueue && this.prng.chance(0.1)) this.writeDeadLetters();
+  }
+
+  /** Writes some of the due dead letters. The leader may miss the response, and then writes them again. */
+  private writeDeadLetters(): void {
+    const ranges = dueDeadLetters(this.partition).slice(0, 1 + this.prng.below(5));
+    for (const { firstOffset, lastOffset } of ranges) {
+      for (let offset = firstOffset; offset <= lastOffset; offset++) {
+        if (this.storedStateOf(offset) !== DeliveryState.ARCHIVING)
+          throw new Error(`record ${offset} got a dead letter before its state was persisted`);
+        this.deadLetters.add(offset);
+      }
+    }
+    if (this.prng.chance(0.8)) this.keep(archiveDeadLetters(this.partition, ranges), null);
+  }
+
+  private storedStateOf(offset: number): number {
+    const { startOffset, batches } = this.stored;
+    if (offset < startOffset) return DeliveryState.ARCHIVED;
+    const batch = batches.find((it) => it.firstOffset <= offset && offset <= it.lastOffset);
+    return batch?.deliveryState ?? DeliveryState.AVAILABLE;
+  }
+
+  private checkDeadLetters(): void {
+    for (let offset = 0; offset < this.partition.nextOffset; offset++) {
+      if (this.accepted.has(offset) || this.deadLetters.has(offset)) continue;
+      if (this.storedStateOf(offset) === DeliveryState.ARCHIVED)
+        throw new Error(`record ${offset} is archived without a dead letter`);
+    }
+  }
+
+  private free({ stateBatches, transitionId }: Freed): void {
+    for (const { firstOffset, lastOffset } of stateBatches) this.letGo(firstOffset, lastOffset);
+    this.keep(stateBatches, transitionId);
   }
 
   private take(memberId: string): void {
@@ -138,9 +182,6 @@ export class SharePartitionSimulation {
   }
 
   private keep(stateBatches: readonly StateBatch[], transitionId: number | null): void {
-    if (transitionId === null) {
-      for (const { firstOffset, lastOffset } of stateBatches) this.letGo(firstOffset, lastOffset);
-    }
     const { startOffset } = this.partition;
     this.writes.push({ transitionId, startOffset, stateBatches });
   }
@@ -158,6 +199,7 @@ export class SharePartitionSimulation {
       const { startOffset } = write;
       const batches = combineBatches(this.stored.batches, write.stateBatches, startOffset);
       this.stored = { startOffset, batches };
+      if (this.config.hasDeadLetterQueue) this.checkDeadLetters();
     }
     if (write.transitionId === null) return;
     if (isStored) {
@@ -165,6 +207,7 @@ export class SharePartitionSimulation {
         this.letGo(firstOffset, lastOffset);
         for (let offset = firstOffset; offset <= lastOffset && deliveryState !== 0; offset++) {
           this.done.add(offset);
+          if (deliveryState === DeliveryState.ACKNOWLEDGED) this.accepted.add(offset);
         }
       }
     }
@@ -172,7 +215,7 @@ export class SharePartitionSimulation {
   }
 
   private leave(memberId: string): void {
-    this.keep(releaseMember(this.partition, this.config, memberId), null);
+    this.free(releaseMember(this.partition, this.config, memberId));
   }
 
   private restart(): void {

@@ -23,6 +23,7 @@ const CONFIG: SharePartitionConfig = {
   deliveryCountMax: 5,
   lockMs: 30_000,
   isRenewEnabled: true,
+  hasDeadLetterQueue: false,
 };
 const { ACCEPT, RELEASE, REJECT, RENEW } = AcknowledgeType;
 
@@ -83,7 +84,7 @@ describe('a share partition', () => {
     expect(say(partition, 'a', 8, 19, RENEW)).toBe(ErrorCode.NONE);
     expireLocks(partition, CONFIG, 29_999);
     expect(take(partition, 'b', { recordsMax: 1, isStrict: true })).toBe('20-20 x1');
-    expect(expireLocks(partition, CONFIG, 30_000)).toHaveLength(3);
+    expect(expireLocks(partition, CONFIG, 30_000).stateBatches).toHaveLength(3);
     expect(take(partition, 'b', { recordsMax: 8, isStrict: true })).toBe('0-4 x2, 5-5 x3, 8-9 x2');
     releaseMember(partition, CONFIG, 'b');
     expect(take(partition, 'c', { recordsMax: 5 })).toBe('0-4 x3');
@@ -133,7 +134,7 @@ describe('a share partition', () => {
     for (const nowMs of [100, 30_000]) {
       const outcome = acknowledge(partition, CONFIG, 'a', [accept], 0);
       if (outcome.kind === 'refused') throw new Error(outcome.errorMessage);
-      expect(expireLocks(partition, CONFIG, nowMs)).toEqual([]);
+      expect(expireLocks(partition, CONFIG, nowMs).stateBatches).toEqual([]);
       expect(say(partition, 'a', 0, 9, ACCEPT)).toBe(ErrorCode.INVALID_RECORD_STATE);
       complete(partition, CONFIG, outcome.transitionId, false, nowMs);
     }
@@ -197,6 +198,10 @@ describe('a share partition', () => {
   });
 
   it.each(seedsOf(20, 40))('loses no record and never locks one for two members, seed %i', (seed) =>
-    new SharePartitionSimulation(seed).run(),
+    new SharePartitionSimulation(seed, false).run(),
+  );
+
+  it.each(seedsOf(10, 40))('archives no record without its dead letter, seed %i', (seed) =>
+    new SharePartitionSimulation(seed, true).run(),
   );
 });

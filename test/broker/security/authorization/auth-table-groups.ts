@@ -90,4 +90,15 @@ export const streamsGroupRows: readonly AuthRow[] = [
     ),
     before: { apiKey: ApiKey.StreamsGroupHeartbeat, request: streamsHeartbeat },
   },
+  authRow(
+    ApiKey.StreamsGroupTopologyDescriptionUpdate,
+    GROUP_AUTHORIZATION_FAILED,
+    [`READ GROUP ${GROUP}`],
+    {
+      groupId: GROUP,
+      memberId: 'm',
+      topologyEpoch: 0,
+      topologyDescription: { subtopologies: [], globalStores: [] },
+    },
+  ),
 ];

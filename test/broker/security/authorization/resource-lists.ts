@@ -333,4 +333,11 @@ export const OTHER_LISTS: Readonly<Record<string, readonly string[]>> = {
       'taskEndOffsets',
     ].map((path) => `StreamsGroupHeartbeat.${path}`),
   ],
+  'the names only label a graph, and the broker does not access the topics': [
+    'subtopologies',
+    'subtopologies.nodes',
+    ...['subtopologies.nodes', 'globalStores.source', 'globalStores.processor'].flatMap((node) =>
+      ['sourceTopics', 'stores', 'successors'].map((list) => `${node}.${list}`),
+    ),
+  ].map((path) => `StreamsGroupTopologyDescriptionUpdate.topologyDescription.${path}`),
 };

@@ -50,7 +50,7 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
     refuse('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
-  const full = checkGroupSize(d, work.group, memberId);
+  const full = checkGroupSize(d, work.group, memberId, command.groupInstanceId);
   const subscription = readSubscription(command.protocols[0]?.metadata ?? Buffer.alloc(0));
   if (full !== null) {
     refuse('', full.errorCode);

@@ -5,11 +5,12 @@
 
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { cancelMemberTimers, confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
-import { hashOfTopics } from '../modern/modern-epochs.ts';
+import { emptyTargetRecord, hashOfTopics } from '../modern/modern-epochs.ts';
 import { bumpGroupEpoch } from './consumer-epochs.ts';
 import { downgradeWithout } from './consumer-migration.ts';
 import { forgetUnusedRegexes } from './consumer-regex.ts';
 import {
+  emit,
   emitMemberTombstones,
   openConsumerWorkingState,
   subscribedTopicNames,
@@ -28,6 +29,8 @@ export function fenceMembers(work: ConsumerWorkingState, memberIds: ReadonlySet<
   }
   forgetUnusedRegexes(work, patterns);
   bumpGroupEpoch(work, hashOfTopics(d, subscribedTopicNames(work.group)));
+  if (work.group.memberById.size === 0)
+    emit(work, emptyTargetRecord('consumer', groupId, work.group.groupEpoch));
 }
 
 /** Fences a member whose session, rebalance, join or sync timeout has expired. */

@@ -26,7 +26,11 @@ import {
   type Refusal,
   refusal,
 } from '../modern/refusal.ts';
-import { updateSubscriptionMetadata, updateTargetAssignment } from './consumer-epochs.ts';
+import {
+  preferredAssignor,
+  updateSubscriptionMetadata,
+  updateTargetAssignment,
+} from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
 import {
   type ConsumerMember,
@@ -111,7 +115,7 @@ function joinOrHeartbeat(
   const regexError = findInvalidRegex(d, command);
   const work = openForHeartbeat(d, command, regexError);
   if (isRefusal(work)) return work;
-  const full = checkGroupSize(d, work.group, command.memberId);
+  const full = checkGroupSize(d, work.group, command.memberId, command.instanceId);
   if (full !== null) return full;
   const memberId = command.memberId === '' ? randomUuid(d.soft.prng) : command.memberId;
   const member = subscribe(work, {
@@ -200,6 +204,8 @@ export function applyMetadata(
   metadata: ConsumerMemberMetadata,
   principal: string,
 ): boolean {
+  const isNewVote = metadata.serverAssignor !== (before?.serverAssignor ?? null);
+  const assignorBefore = isNewVote ? preferredAssignor(work.d, work.group) : null;
   if (before === undefined || !isSameMetadata(before, metadata)) {
     emitMember(work, memberId, metadata);
   }
@@ -209,9 +215,10 @@ export function applyMetadata(
   );
   const after = work.group.memberById.get(memberId)!;
   const regexChange = updateRegexSubscription(work, before, after, principal);
+  const hasOtherAssignor = isNewVote && preferredAssignor(work.d, work.group) !== assignorBefore;
   // Do not bump the group epoch for a new regex whose matching topics are not known yet. `resolveRegexes` bumps it
   // later.
-  const mustBump = namesChanged || regexChange === 'updatedAndResolved';
+  const mustBump = namesChanged || hasOtherAssignor || regexChange === 'updatedAndResolved';
   if (mustBump || hasMetadataExpired(work.d, work.groupId))
     updateSubscriptionMetadata(work, mustBump);
   return namesChanged || regexChange !== 'none';

@@ -3,19 +3,19 @@
  * ConsumerGroupHeartbeat and the requests of the classic protocol. Share and streams groups have no static
  * members, so their checks are simpler.
  */
-import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { EMPTY_TARGET } from '../modern/assignment.ts';
 import { cancelMemberTimers, updateRebalanceTimeout } from '../modern/member-timers.ts';
 import { LEAVE_GROUP_STATIC_EPOCH, MemberState } from '../modern/modern-hard.ts';
 import {
   fencedMemberEpoch,
+  findInstanceError,
   groupFull,
   isPreviousEpoch,
   isRefusal,
   type Refusal,
-  refusal,
   unknownMember,
+  unreleasedInstance,
 } from '../modern/refusal.ts';
 import { type ConsumerGroupView, type ConsumerMember, newConsumerMember } from './consumer-hard.ts';
 import {
@@ -34,15 +34,17 @@ import {
   subscribedTopicIds,
 } from './consumer-working-state.ts';
 
-/** Returns GROUP_MAX_SIZE_REACHED if the group is full and `memberId` is not already a member, and null otherwise. */
+/** Returns GROUP_MAX_SIZE_REACHED if the group is full and has neither this member nor this instance, and null otherwise. */
 export function checkGroupSize(
   d: Decision,
   group: ConsumerGroupView,
   memberId: string,
+  instanceId: string | null,
 ): Refusal | null {
   const { maxSize } = d.soft.config.consumer;
   if (group.memberById.size < maxSize) return null;
   if (memberId !== '' && group.memberById.has(memberId)) return null;
+  if (instanceId !== null && group.memberIdByInstance.has(instanceId)) return null;
   return groupFull('consumer', maxSize);
 }
 
@@ -65,12 +67,7 @@ export function validateStaticMember(
   instanceId: string,
 ): ConsumerMember | Refusal {
   const member = findStaticMember(group, instanceId);
-  if (member === undefined) {
-    return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
-  }
-  if (member.memberId === memberId) return member;
-  const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`;
-  return refusal(ErrorCode.FENCED_INSTANCE_ID, message);
+  return findInstanceError(member, memberId, instanceId) ?? member!;
 }
 
 /** Returns the member that a request identifies, or an error. An instance id must match the member id. */
@@ -148,10 +145,7 @@ function replaceStaticMember(
   const { memberId } = joiner;
   const { groupId } = work;
   if (!joiner.isClassic && old.classic === null && old.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
-    const message =
-      `Static member ${memberId} with instance id ${instanceId} cannot join the group because ` +
-      `the instance id is owned by ${old.memberId} member.`;
-    return refusal(ErrorCode.UNRELEASED_INSTANCE_ID, message);
+    return unreleasedInstance(old.memberId, memberId, instanceId);
   }
   if (joiner.refusal !== null) return joiner.refusal;
   const target = work.group.targetByMember.get(old.memberId) ?? EMPTY_TARGET;

@@ -72,3 +72,15 @@ export function targetRecords<Type extends ModernGroupType, Target>(
   records.push({ kind: `${type}Target`, groupId, value: epoch });
   return records;
 }
+
+/**
+ * Returns the record of the trivial target assignment of a group whose last member has left. It has no timestamp, so the
+ * assignment interval does not delay the next member.
+ */
+export function emptyTargetRecord<Type extends ModernGroupType>(
+  type: Type,
+  groupId: string,
+  assignmentEpoch: number,
+): RecordOfGroup<`${Type}Target`, TargetEpoch> {
+  return { kind: `${type}Target`, groupId, value: { assignmentEpoch, assignmentTimestampMs: 0 } };
+}

@@ -68,3 +68,23 @@ export function fencedMemberEpoch(
 export function isBlank(text: string | null): boolean {
   return text !== null && text.trim() === '';
 }
+
+/** Returns the error for a request of a static member, or null. `owner` is the member that has the instance id. */
+export function findInstanceError(
+  owner: { readonly memberId: string } | undefined,
+  memberId: string,
+  instanceId: string,
+): Refusal | null {
+  if (owner === undefined)
+    return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
+  if (owner.memberId === memberId) return null;
+  const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${owner.memberId}.`;
+  return refusal(ErrorCode.FENCED_INSTANCE_ID, message);
+}
+
+export function unreleasedInstance(ownerId: string, memberId: string, instanceId: string): Refusal {
+  const message =
+    `Static member ${memberId} with instance id ${instanceId} cannot join the group because ` +
+    `the instance id is owned by ${ownerId} member.`;
+  return refusal(ErrorCode.UNRELEASED_INSTANCE_ID, message);
+}

@@ -19,7 +19,7 @@ import {
   type MemberTimeout,
   scheduleMember,
 } from '../modern/member-timers.ts';
-import { hashOfTopics } from '../modern/modern-epochs.ts';
+import { emptyTargetRecord, hashOfTopics } from '../modern/modern-epochs.ts';
 import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
 import { heartbeatError } from '../modern/modern-responses.ts';
 import {
@@ -45,6 +45,7 @@ import {
 import type { ShareMember } from './share-hard.ts';
 import {
   findUninitializedPartitions,
+  firstAddedPartition,
   isInitializing,
   shareSoftOf,
   startInitializing,
@@ -180,10 +181,15 @@ function updateMember(
 function initializeStates(work: ShareWorkingState): readonly SharePartitionInit[] {
   const topics = findUninitializedPartitions(work);
   if (topics.size === 0) return [];
+  const toInitialize = [...topics].flatMap(([topicId, { partitions }]) => {
+    const firstAdded = firstAddedPartition(work, topicId);
+    // A partition that is added to a known topic starts at its first record, whatever `share.auto.offset.reset` says.
+    return partitions.map((partition) => {
+      return { topicId, partition, startOffset: partition < firstAdded ? -1 : 0 };
+    });
+  });
   startInitializing(work, topics);
-  return [...topics].flatMap(([topicId, { partitions }]) =>
-    partitions.map((partition) => ({ topicId, partition, startOffset: -1 })),
-  );
+  return toInitialize;
 }
 
 /**
@@ -235,5 +241,7 @@ function fenceShareMember(work: ShareWorkingState, memberId: string): void {
   const { d, groupId } = work;
   for (const record of memberTombstones('share', groupId, memberId)) emitShare(work, record);
   bumpShareEpoch(work, hashOfTopics(d, shareTopicNames(work.group)));
+  if (work.group.memberById.size === 0)
+    emitShare(work, emptyTargetRecord('share', groupId, work.group.groupEpoch));
   cancelMemberTimers(d, groupId, memberId);
 }

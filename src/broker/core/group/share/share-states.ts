@@ -31,7 +31,7 @@ const RETRY_MS = 1000;
 export function shareSoftOf(soft: GroupSoft, groupId: string): ShareSoft {
   let share = soft.shareSoftByGroup.get(groupId);
   if (share === undefined) {
-    share = { settled: null, retryAtMsByTopic: new Map() };
+    share = { settled: null, retryAtMsByTopic: new Map(), firstCountByTopic: new Map() };
     soft.shareSoftByGroup.set(groupId, share);
   }
   return share;
@@ -66,12 +66,32 @@ export function findUninitializedPartitions({ d, groupId, group }: ShareWorkingS
   return missing;
 }
 
+/**
+ * Returns the lowest partition that may have been added since the group began to use the topic. A coordinator that has
+ * taken the group over does not know the first partition count, and errs towards delivering records.
+ */
+export function firstAddedPartition(
+  { d, groupId, group }: ShareWorkingState,
+  topicId: Uuid,
+): number {
+  if (!hasStates(group.states, topicId)) return Infinity;
+  return shareSoftOf(d.soft, groupId).firstCountByTopic.get(topicId) ?? 0;
+}
+
+function hasStates({ initialized, initializing }: SharePartitionStates, topicId: Uuid): boolean {
+  return initialized.has(topicId) || initializing.has(topicId);
+}
+
 export function startInitializing(work: ShareWorkingState, topics: StateTopics): void {
   const { initializing, initialized, deleting } = work.group.states;
-  const { retryAtMsByTopic } = shareSoftOf(work.d.soft, work.groupId);
+  const { retryAtMsByTopic, firstCountByTopic } = shareSoftOf(work.d.soft, work.groupId);
   const { nowMs, soft } = work.d;
   const retryAtMs = nowMs + soft.config.share.initializeRetryIntervalMs;
-  for (const topicId of topics.keys()) retryAtMsByTopic.set(topicId, retryAtMs);
+  for (const topicId of topics.keys()) {
+    retryAtMsByTopic.set(topicId, retryAtMs);
+    if (!hasStates(work.group.states, topicId))
+      firstCountByTopic.set(topicId, soft.cluster.findTopicById(topicId)!.partitionCount);
+  }
   emitStates(work, {
     initializing: joined(initializing, topics),
     initialized,
@@ -123,8 +143,11 @@ export function onShareTopicsDeleted(d: Decision, topicIds: readonly Uuid[]): vo
       initialized: new Map([...initialized].filter(isLeft)),
       deleting: new Map([...deleting].filter(isLeft)),
     });
-    const { retryAtMsByTopic } = shareSoftOf(d.soft, groupId);
-    for (const topicId of topicIds) retryAtMsByTopic.delete(topicId);
+    const { retryAtMsByTopic, firstCountByTopic } = shareSoftOf(d.soft, groupId);
+    for (const topicId of topicIds) {
+      retryAtMsByTopic.delete(topicId);
+      firstCountByTopic.delete(topicId);
+    }
   }
 }
 

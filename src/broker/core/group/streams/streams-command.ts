@@ -4,10 +4,12 @@ import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../../protocol/generated/streams-group-heartbeat.ts';
+import type * as generated from '../../../../protocol/generated/streams-group-topology-description-update.ts';
 
 export type StreamsHeartbeatCommand = Readonly<StreamsGroupHeartbeatRequest> & {
   readonly kind: 'streamsHeartbeat';
   readonly ticket: number;
+  readonly apiVersion: number;
   readonly clientId: string;
   readonly clientHost: string;
 };
@@ -17,9 +19,19 @@ export type StreamsDescribeCommand = {
   readonly ticket: number;
   readonly groupId: string;
   readonly authorizedOperations: number;
+  readonly includeTopologyDescription: boolean;
 };
 
-export type StreamsRequest = StreamsHeartbeatCommand | StreamsDescribeCommand;
+export type StreamsDescriptionCommand =
+  Readonly<generated.StreamsGroupTopologyDescriptionUpdateRequest> & {
+    readonly kind: 'streamsDescription';
+    readonly ticket: number;
+  };
+
+export type StreamsRequest =
+  | StreamsHeartbeatCommand
+  | StreamsDescribeCommand
+  | StreamsDescriptionCommand;
 
 /** A heartbeat response, with the internal topics that the broker must create using the member's authorization. */
 export type StreamsHeartbeatReply = {

@@ -9,13 +9,16 @@ import type {
   StreamsGroupDescribeResponseMember,
   StreamsGroupDescribeResponseTopicInfo,
   StreamsGroupDescribeResponseTopology,
+  StreamsGroupDescribeResponseTaskOffset as TaskOffset,
 } from '../../../../protocol/generated/streams-group-describe.ts';
-import type { Decision } from '../group-state.ts';
+import { TopologyDescriptionStatus } from '../../../../protocol/streams-status.ts';
+import type { Decision, ReportedOffsets } from '../group-state.ts';
 import { groupNotFound } from '../modern/refusal.ts';
 import type { StreamsDescribeCommand } from './streams-command.ts';
 import type { StreamsGroupView, StreamsMember } from './streams-hard.ts';
 import { isReconciledToTasks, taskIdsOf } from './streams-reconcile.ts';
 import { wireTaskAssignment } from './streams-record-codec.ts';
+import { reportedOffsets } from './streams-soft.ts';
 import { NO_TASKS, type TaskAssignment } from './task-assignor.ts';
 import type { Subtopology, Topology } from './topology.ts';
 
@@ -43,7 +46,7 @@ export function describedStreamsError(
     members: [],
     authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
     topologyDescription: null,
-    topologyDescriptionStatus: 0,
+    topologyDescriptionStatus: TopologyDescriptionStatus.NOT_REQUESTED,
     assignorName: null,
   };
 }
@@ -63,7 +66,7 @@ export function streamsGroupState(group: StreamsGroupView): StreamsGroupState {
 
 function describeOne(
   d: Decision,
-  { groupId, authorizedOperations }: StreamsDescribeCommand,
+  { groupId, authorizedOperations, includeTopologyDescription }: StreamsDescribeCommand,
 ): StreamsGroupDescribeResponseDescribedGroup {
   const group = d.hard.streamsGroupById.get(groupId);
   if (group === undefined) {
@@ -78,10 +81,29 @@ function describeOne(
     assignmentEpoch: group.assignmentEpoch,
     topology: topology && describeTopology(d, group, topology),
     members: [...group.memberById.values()].map((member) =>
-      describeMember(member, group.targetByMember.get(member.memberId) ?? NO_TASKS),
+      describeMember(
+        member,
+        group.targetByMember.get(member.memberId) ?? NO_TASKS,
+        reportedOffsets(d.soft, groupId, member.memberId),
+      ),
     ),
     authorizedOperations,
+    assignorName: 'sticky',
+    ...(includeTopologyDescription && storedDescription(d, groupId)),
   };
+}
+
+function storedDescription(
+  d: Decision,
+  groupId: string,
+): Pick<
+  StreamsGroupDescribeResponseDescribedGroup,
+  'topologyDescription' | 'topologyDescriptionStatus'
+> {
+  const { AVAILABLE, NOT_STORED } = TopologyDescriptionStatus;
+  const topologyDescription = d.soft.streamsSoftByGroup.get(groupId)?.description ?? null;
+  const topologyDescriptionStatus = topologyDescription === null ? NOT_STORED : AVAILABLE;
+  return { topologyDescription, topologyDescriptionStatus };
 }
 
 /**
@@ -119,9 +141,15 @@ function byName(a: { readonly name: string }, b: { readonly name: string }): num
   return a.name < b.name ? -1 : 1;
 }
 
+function byTask(a: TaskOffset, b: TaskOffset): number {
+  if (a.subtopologyId === b.subtopologyId) return a.partition - b.partition;
+  return a.subtopologyId < b.subtopologyId ? -1 : 1;
+}
+
 function describeMember(
   member: StreamsMember,
   target: TaskAssignment,
+  { taskOffsets, taskEndOffsets }: ReportedOffsets,
 ): StreamsGroupDescribeResponseMember {
   const { active, standby, warmup } = member.assigned;
   return {
@@ -135,8 +163,8 @@ function describeMember(
     processId: member.processId,
     userEndpoint: member.userEndpoint,
     clientTags: member.clientTags,
-    taskOffsets: [],
-    taskEndOffsets: [],
+    taskOffsets: [...taskOffsets].sort(byTask),
+    taskEndOffsets: [...taskEndOffsets].sort(byTask),
     assignment: wireTaskAssignment({ active: taskIdsOf(active), standby, warmup }),
     targetAssignment: wireTaskAssignment(target),
     isClassic: false,

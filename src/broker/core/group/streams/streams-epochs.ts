@@ -22,8 +22,8 @@ import type {
   StreamsMember,
   StreamsRecord,
 } from './streams-hard.ts';
-import { isSameAssignment } from './streams-reconcile.ts';
-import { streamsSoftOf } from './streams-soft.ts';
+import { isSameAssignment, tasksOf } from './streams-reconcile.ts';
+import { reportedOffsets, streamsSoftOf } from './streams-soft.ts';
 import {
   assignTasks,
   NO_TASKS,
@@ -39,6 +39,13 @@ import {
 } from './topology.ts';
 
 const STANDBY_REPLICAS = 'num.standby.replicas';
+const RACK_AWARE_TAGS = 'rack.aware.assignment.tags';
+
+/** Returns the client tags that the group expects of every member. */
+export function rackAwareTags({ soft }: Decision, groupId: string): readonly string[] {
+  const own = soft.cluster.findGroupListConfig(groupId, `streams.${RACK_AWARE_TAGS}`);
+  return own ?? soft.config.streams.rackAwareTags;
+}
 
 /** Returns the topology resolved against the cluster's topics. The result is cached until those topics change. */
 export function resolveCachedTopology(
@@ -77,6 +84,8 @@ export function nextGroupEpoch(
     config.streams.standbyReplicas;
   const validatedTopologyEpoch = configured.status === null ? configured.topologyEpoch : -1;
   const assignmentConfigs = new Map([[STANDBY_REPLICAS, String(standbyReplicas)]]);
+  const tags = rackAwareTags(d, group.groupId);
+  if (tags.length > 0) assignmentConfigs.set(RACK_AWARE_TAGS, tags.join(','));
   const mustBump =
     hasMemberChanged ||
     metadataHash !== group.metadataHash ||
@@ -127,7 +136,7 @@ export function updateTargets(
   }
   const members = new Map(group.memberById);
   if (member !== null) members.set(member.memberId, member);
-  const targets = targetsOf(group, epoch, configured, members);
+  const targets = targetsOf(d, groupId, epoch, configured, members);
   const targetEpoch = { assignmentEpoch: epoch.groupEpoch, assignmentTimestampMs: d.wallMs };
   return {
     assignmentEpoch: epoch.groupEpoch,
@@ -147,7 +156,8 @@ function delayed(by: string): TopologyStatus {
 
 /** Runs the task assignor. No member gets tasks while the topology is not ready. */
 function targetsOf(
-  group: StreamsGroupView,
+  { soft }: Decision,
+  groupId: string,
   { assignmentConfigs }: Omit<StreamsEpoch, 'metadataHash'>,
   { status, subtopologyById }: ConfiguredTopology,
   members: ReadonlyMap<string, StreamsMember>,
@@ -156,9 +166,9 @@ function targetsOf(
     return new Map([...members.keys()].map((memberId) => [memberId, NO_TASKS]));
   }
   const memberById: Map<string, TaskAssignorMember> = new Map();
-  for (const [memberId, { processId }] of members) {
-    const target = group.targetByMember.get(memberId) ?? NO_TASKS;
-    memberById.set(memberId, { processId, target });
+  for (const [memberId, { processId, assigned }] of members) {
+    const { taskOffsets } = reportedOffsets(soft, groupId, memberId);
+    memberById.set(memberId, { processId, tasks: tasksOf(assigned), taskOffsets });
   }
   const standbyReplicas = Number(assignmentConfigs.get(STANDBY_REPLICAS) ?? 0);
   return assignTasks({ memberById, subtopologyById, standbyReplicas });

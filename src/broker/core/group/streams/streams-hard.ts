@@ -85,7 +85,8 @@ export type StreamsGroup = ModernGroup & {
   topology: Topology | null;
   readonly memberById: Map<string, StreamsMember>;
   readonly targetByMember: Map<string, TaskAssignment>;
-  /** Derived from the members. */
+  /** Derived from the members, like `holders`. */
+  readonly memberIdByInstance: Map<string, string>;
   readonly holders: {
     readonly active: Map<string, number>;
     readonly byProcess: Map<string, number>;
@@ -93,7 +94,11 @@ export type StreamsGroup = ModernGroup & {
 };
 
 export type StreamsGroupView = ModernGroupView<StreamsMember, TaskAssignment> &
-  StreamsEpoch & { readonly topology: Topology | null; readonly holders: TaskHolders };
+  StreamsEpoch & {
+    readonly topology: Topology | null;
+    readonly memberIdByInstance: ReadonlyMap<string, string>;
+    readonly holders: TaskHolders;
+  };
 
 export type StreamsRecord =
   | RecordOfGroup<'streamsGroup', StreamsEpoch>
@@ -124,6 +129,7 @@ export function newStreamsGroup(groupId: string): StreamsGroup {
     topology: null,
     memberById: new Map(),
     targetByMember: new Map(),
+    memberIdByInstance: new Map(),
     holders: { active: new Map(), byProcess: new Map() },
   };
 }
@@ -179,8 +185,8 @@ export function replayStreams(groupById: Map<string, StreamsGroup>, record: Stre
 }
 
 /**
- * Applies a change to a member and updates the group's counts of task owners (`holders`). A `change` of `undefined`
- * removes the member.
+ * Applies a change to a member, and updates the group's index of instances and its counts of task owners (`holders`).
+ * A `change` of `undefined` removes the member.
  */
 function putMember(
   group: StreamsGroup,
@@ -189,12 +195,18 @@ function putMember(
 ): void {
   const before = group.memberById.get(memberId);
   if (before !== undefined) countHolder(group, before, -1);
+  const { memberIdByInstance } = group;
+  const instanceId = before?.instanceId ?? null;
+  // In a compacted log, the record of a static member's replacement can precede the member's tombstone.
+  if (instanceId !== null && memberIdByInstance.get(instanceId) === memberId)
+    memberIdByInstance.delete(instanceId);
   if (change === undefined) {
     group.memberById.delete(memberId);
     return;
   }
   const after = { ...(before ?? newStreamsMember(memberId)), ...change };
   group.memberById.set(memberId, after);
+  if (after.instanceId !== null) memberIdByInstance.set(after.instanceId, memberId);
   countHolder(group, after, 1);
 }
 

@@ -22,22 +22,28 @@ import {
   isRefusal,
   type Refusal,
   refusal,
-  unknownMember,
 } from '../modern/refusal.ts';
 import type { StreamsHeartbeatCommand, StreamsHeartbeatReply } from './streams-command.ts';
 import { endpointPartitions } from './streams-endpoints.ts';
-import { nextGroupEpoch, resolveCachedTopology, updateTargets } from './streams-epochs.ts';
+import {
+  nextGroupEpoch,
+  rackAwareTags,
+  resolveCachedTopology,
+  updateTargets,
+} from './streams-epochs.ts';
 import {
   newStreamsGroup,
   newStreamsMember,
   type StreamsGroupView,
   type StreamsMember,
   StreamsMemberState,
-  type StreamsRecord,
 } from './streams-hard.ts';
 import {
   fenceStreamsMember,
+  findIdentityError,
   findMembershipError,
+  isSameEndpoint,
+  isSameForAssignor,
   isSameMetadata,
   metadataFrom,
   ownedTasks,
@@ -50,9 +56,16 @@ import {
   taskIdsOf,
 } from './streams-reconcile.ts';
 import { encodeStreamsValue, wireTasks } from './streams-record-codec.ts';
-import { streamsSoftOf } from './streams-soft.ts';
+import { forgetStreamsMember, noteOffsets, streamsSoftOf } from './streams-soft.ts';
+import {
+  findStaticMember,
+  type GroupChange,
+  leaveTemporarily,
+  replaceStaticMember,
+} from './streams-static.ts';
 import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
 import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
+import { askForDescription } from './topology-description.ts';
 
 /**
  * The minimum heartbeat interval while topics of the topology are missing. Kafka Streams waits only two heartbeat
@@ -63,7 +76,7 @@ const MISSING_TOPICS_INTERVAL_MS = 5000;
 export function streamsHeartbeat(d: Decision, command: StreamsHeartbeatCommand): void {
   const outcome =
     findInvalidHeartbeat(command) ??
-    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : joinOrHeartbeat(d, command));
+    (command.memberEpoch < JOIN_GROUP_EPOCH ? leave(d, command) : joinOrHeartbeat(d, command));
   const response = isRefusal(outcome)
     ? streamsHeartbeatError(outcome.errorCode, outcome.message)
     : outcome;
@@ -100,8 +113,10 @@ function leave(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatR
   const group = d.hard.streamsGroupById.get(groupId);
   if (group === undefined) return groupNotFound(d, 'streams', groupId);
   if (shutdownApplication) streamsSoftOf(d.soft, groupId).shutdownMemberId ??= memberId;
-  if (!group.memberById.has(memberId)) return unknownMember(groupId, memberId);
-  fenceStreamsMember(d, group, memberId);
+  const refused = findIdentityError(group, command);
+  if (refused !== null) return refused;
+  if (memberEpoch === LEAVE_GROUP_EPOCH) fenceStreamsMember(d, group, memberId);
+  else leaveTemporarily(d, group, group.memberById.get(memberId)!);
   const reply = streamsHeartbeatError(ErrorCode.NONE, null);
   return { ...reply, response: { ...reply.response, memberId, memberEpoch } };
 }
@@ -111,24 +126,34 @@ function joinOrHeartbeat(
   d: Decision,
   command: StreamsHeartbeatCommand,
 ): StreamsHeartbeatReply | Refusal {
-  const { groupId, memberId } = command;
+  const { groupId, memberId, instanceId } = command;
   const refused = findMembershipError(d, command);
   if (refused !== null) return refused;
-  const group = d.hard.streamsGroupById.get(groupId) ?? newStreamsGroup(groupId);
-  const topology = topologyOf(group, command.topology);
+  const stored = d.hard.streamsGroupById.get(groupId) ?? newStreamsGroup(groupId);
+  const topology = topologyOf(stored, command.topology);
   if (isRefusal(topology)) return topology;
-  const resolvedTopology = resolveCachedTopology(d, group, topology);
+  const resolvedTopology = resolveCachedTopology(d, stored, topology);
   const { configured } = resolvedTopology;
   const invalidTask = configured.status === null ? findInvalidTask(command, configured) : null;
   if (invalidTask !== null) return invalidTask;
 
-  const records: StreamsRecord[] = [];
+  const isJoining = command.memberEpoch === JOIN_GROUP_EPOCH;
+  const replaced = isJoining ? findStaticMember(stored, instanceId) : undefined;
+  const { group, records }: GroupChange =
+    replaced === undefined
+      ? { group: stored, records: [] }
+      : replaceStaticMember(stored, replaced, memberId);
+  if (replaced !== undefined) forgetStreamsMember(d, groupId, replaced.memberId);
+  noteOffsets(d.soft, command);
   const before = group.memberById.get(memberId) ?? newStreamsMember(memberId);
   const metadata = metadataFrom(before, command);
   const hasChanged = !isSameMetadata(before, metadata);
-  if (hasChanged) records.push({ kind: 'streamsMember', groupId, memberId, value: metadata });
+  if (hasChanged || replaced !== undefined)
+    records.push({ kind: 'streamsMember', groupId, memberId, value: metadata });
   if (group.topology === null) records.push({ kind: 'streamsTopology', groupId, value: topology });
-  const epoch = nextGroupEpoch(d, group, resolvedTopology, hasChanged);
+  // A static member that restarts on another host or port causes no rebalance.
+  const needsAssignment = instanceId === null ? hasChanged : !isSameForAssignor(before, metadata);
+  const epoch = nextGroupEpoch(d, group, resolvedTopology, needsAssignment);
   const isBumped = epoch.groupEpoch > group.groupEpoch;
   if (isBumped) records.push({ kind: 'streamsGroup', groupId, value: epoch });
 
@@ -141,12 +166,12 @@ function joinOrHeartbeat(
     assignmentEpoch: update.assignmentEpoch,
     target: update.target,
     owned: ownedTasks(command),
-    isJoining: command.memberEpoch === JOIN_GROUP_EPOCH,
+    isJoining,
     holders: group.holders,
   });
   if (current === null) return unknownState();
   const member = { ...updated, ...current };
-  if (!isSameCurrentTasks(member, before)) {
+  if (!isSameCurrentTasks(member, before) || replaced !== undefined) {
     const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
     const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
     records.push({ kind: 'streamsCurrent', groupId, memberId, value });
@@ -158,10 +183,23 @@ function joinOrHeartbeat(
   if (classic !== undefined) dropClassicGroup(d, classic);
   for (const record of records) d.out.records.push(record);
 
-  const { sessionTimeoutMs, heartbeatIntervalMs } = groupTimeouts(d, groupId, 'streams');
+  const { sessionTimeoutMs } = groupTimeouts(d, groupId, 'streams');
   scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
+  return withInterval(d, response, member, configured, update.delayMs, groupId);
+}
+
+/** Completes the response with the heartbeat interval, which depends on what the member is waiting for. */
+function withInterval(
+  d: Decision,
+  response: StreamsGroupHeartbeatResponse,
+  member: StreamsMember,
+  configured: ConfiguredTopology,
+  delayMs: number | null,
+  groupId: string,
+): StreamsHeartbeatReply {
+  const { heartbeatIntervalMs } = groupTimeouts(d, groupId, 'streams');
   const intervalMsMax = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : Infinity;
   const intervalMsMin = d.soft.config.isStrict ? 0 : MISSING_TOPICS_INTERVAL_MS;
   const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, intervalMsMin);
@@ -171,7 +209,7 @@ function joinOrHeartbeat(
       heartbeatIntervalMs:
         configured.status?.statusCode === StreamsStatus.MISSING_SOURCE_TOPICS
           ? missingTopicsIntervalMs
-          : shortenedIntervalMs(d, heartbeatIntervalMs, update.delayMs ?? intervalMsMax),
+          : shortenedIntervalMs(d, heartbeatIntervalMs, delayMs ?? intervalMsMax),
     },
     topicsToCreate: configured.internalTopicsToCreate,
     missingTopicsIntervalMs,
@@ -236,6 +274,20 @@ function staleStatus(
   };
 }
 
+function missingTagsStatus(
+  required: readonly string[],
+  { clientTags }: StreamsMember,
+): TopologyStatus | null {
+  const missing = required.filter((tag) => !clientTags.some(({ key }) => key === tag));
+  if (missing.length === 0) return null;
+  return {
+    statusCode: StreamsStatus.MISSING_CLIENT_TAGS,
+    statusDetail:
+      `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. ` +
+      "Configure them via 'client.tag.<tagKey>' in your Streams config.",
+  };
+}
+
 function shutdownStatus(memberId: string | null): TopologyStatus | null {
   if (memberId === null) return null;
   const reason = 'encountered a fatal error and requested a shutdown for the entire application.';
@@ -261,17 +313,31 @@ function respond(
   const streams = streamsSoftOf(d.soft, groupId);
   if (command.shutdownApplication) streams.shutdownMemberId ??= memberId;
   const { assigned } = member;
-  const hasNewTasks =
-    command.memberEpoch === JOIN_GROUP_EPOCH || !isSameHeld(before.assigned, assigned);
-  const includesAssignment = hasNewTasks || needsAssignmentResend(member, ownedTasks(command));
+  const hasNewTasks = !isSameHeld(before.assigned, assigned);
+  const includesAssignment =
+    command.memberEpoch === JOIN_GROUP_EPOCH ||
+    hasNewTasks ||
+    needsAssignmentResend(member, ownedTasks(command));
   const isNew = group.topology === null;
-  if (hasNewTasks && member.userEndpoint !== null && !isNew) streams.endpointEpoch++;
+  const hasMoved = !isSameEndpoint(before, member) || (hasNewTasks && member.userEndpoint !== null);
+  if (hasMoved && !isNew) streams.endpointEpoch++;
   const { endpointEpoch } = streams;
-  const all = [...statuses, shutdownStatus(streams.shutdownMemberId)];
+  const isV1 = command.apiVersion >= 1;
+  const tagsStatus = isV1 ? missingTagsStatus(rackAwareTags(d, groupId), member) : null;
+  const all = [...statuses, shutdownStatus(streams.shutdownMemberId), tagsStatus];
+  const { cluster, config } = d.soft;
   return {
     ...streamsHeartbeatError(ErrorCode.NONE, null).response,
     memberId,
     memberEpoch: member.memberEpoch,
+    taskOffsetIntervalMs:
+      cluster.findGroupConfig(groupId, 'streams.task.offset.interval.ms') ??
+      config.streams.taskOffsetIntervalMs,
+    acceptableRecoveryLag:
+      cluster.findGroupConfig(groupId, 'streams.acceptable.recovery.lag') ??
+      config.streams.acceptableRecoveryLag,
+    topologyDescriptionRequired:
+      isV1 && staleStatus(group, member) === null && askForDescription(d, groupId),
     status: all.filter((status) => status !== null),
     activeTasks: includesAssignment ? wireTasks(taskIdsOf(assigned.active)) : null,
     standbyTasks: includesAssignment ? wireTasks(assigned.standby) : null,

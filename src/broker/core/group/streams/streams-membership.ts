@@ -7,27 +7,31 @@ import { assert } from '../../../../base/assert.ts';
 import type { StreamsGroupHeartbeatRequestTaskIds } from '../../../../protocol/generated/streams-group-heartbeat.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
-import { cancelMemberTimers, confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
-import { JOIN_GROUP_EPOCH } from '../modern/modern-hard.ts';
+import { confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
+import { emptyTargetRecord } from '../modern/modern-epochs.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/modern-hard.ts';
 import {
   fencedMemberEpoch,
+  findInstanceError,
   groupFull,
   groupNotFound,
   isPreviousEpoch,
   type Refusal,
   unknownMember,
+  unreleasedInstance,
 } from '../modern/refusal.ts';
 import { membershipTombstones, memberTombstones } from '../modern/tombstones.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
 import type { StreamsGroupView, StreamsMember, StreamsMemberMetadata } from './streams-hard.ts';
 import { isTaskSubset, taskIdsOf } from './streams-reconcile.ts';
 import { readTasks } from './streams-record-codec.ts';
-import { forgetStreamsSoft, streamsSoftOf } from './streams-soft.ts';
+import { forgetStreamsMember, forgetStreamsSoft } from './streams-soft.ts';
+import { endShutdownAfter, findStaticMember } from './streams-static.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
 
 /** Returns the error that rejects the member, or null. Checks in Apache Kafka's order: group, size, member, epoch. */
 export function findMembershipError(d: Decision, command: StreamsHeartbeatCommand): Refusal | null {
-  const { groupId, memberId, memberEpoch } = command;
+  const { groupId, memberId, instanceId, memberEpoch } = command;
   const isJoining = memberEpoch === JOIN_GROUP_EPOCH;
   const group = d.hard.streamsGroupById.get(groupId);
   if (group === undefined) {
@@ -36,13 +40,26 @@ export function findMembershipError(d: Decision, command: StreamsHeartbeatComman
     return groupNotFound(d, 'streams', groupId, 'Streams group');
   }
   const member = group.memberById.get(memberId);
-  if (!isJoining) {
-    return member === undefined ? unknownMember(groupId, memberId) : findFenced(member, command);
+  if (!isJoining) return findIdentityError(group, command) ?? findFenced(member!, command);
+  const owner = findStaticMember(group, instanceId);
+  if (owner !== undefined) {
+    const hasLeft = owner.memberEpoch === LEAVE_GROUP_STATIC_EPOCH;
+    return hasLeft ? null : unreleasedInstance(owner.memberId, memberId, instanceId!);
   }
-  // A member that rejoins already counts towards the limit, but Apache Kafka rejects it too.
-  if (member !== undefined && !d.soft.config.isStrict) return null;
+  // A member that rejoins already counts towards the limit.
+  if (member !== undefined) return null;
   const { maxSize } = d.soft.config.streams;
   return group.memberById.size < maxSize ? null : groupFull('streams', maxSize);
+}
+
+/** Returns an error unless the group has the member, with the instance id if the heartbeat has one. */
+export function findIdentityError(
+  group: StreamsGroupView,
+  { groupId, memberId, instanceId }: StreamsHeartbeatCommand,
+): Refusal | null {
+  if (instanceId !== null)
+    return findInstanceError(findStaticMember(group, instanceId), memberId, instanceId);
+  return group.memberById.has(memberId) ? null : unknownMember(groupId, memberId);
 }
 
 /**
@@ -81,15 +98,16 @@ export function metadataFrom(
   command: StreamsHeartbeatCommand,
 ): StreamsMemberMetadata {
   const { rebalanceTimeoutMs, clientTags, clientId, clientHost } = command;
+  const isJoining = command.memberEpoch === JOIN_GROUP_EPOCH;
   return {
-    instanceId: null,
+    instanceId: command.instanceId ?? before.instanceId,
     rackId: command.rackId ?? before.rackId,
     clientId,
     clientHost,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: command.topology?.epoch ?? before.topologyEpoch,
     processId: command.processId ?? before.processId,
-    userEndpoint: command.userEndpoint ?? before.userEndpoint,
+    userEndpoint: command.userEndpoint ?? (isJoining ? null : before.userEndpoint),
     clientTags:
       clientTags === null
         ? before.clientTags
@@ -99,14 +117,28 @@ export function metadataFrom(
 
 export function isSameMetadata(a: StreamsMemberMetadata, b: StreamsMemberMetadata): boolean {
   return (
-    a.rackId === b.rackId &&
+    a.instanceId === b.instanceId &&
     a.clientId === b.clientId &&
     a.clientHost === b.clientHost &&
     a.rebalanceTimeoutMs === b.rebalanceTimeoutMs &&
+    isSameEndpoint(a, b) &&
+    isSameForAssignor(a, b)
+  );
+}
+
+export function isSameEndpoint(
+  { userEndpoint: a }: StreamsMemberMetadata,
+  { userEndpoint: b }: StreamsMemberMetadata,
+): boolean {
+  return a?.host === b?.host && a?.port === b?.port;
+}
+
+/** Compares the metadata that an assignment can depend on. */
+export function isSameForAssignor(a: StreamsMemberMetadata, b: StreamsMemberMetadata): boolean {
+  return (
+    a.rackId === b.rackId &&
     a.topologyEpoch === b.topologyEpoch &&
     a.processId === b.processId &&
-    a.userEndpoint?.host === b.userEndpoint?.host &&
-    a.userEndpoint?.port === b.userEndpoint?.port &&
     a.clientTags.length === b.clientTags.length &&
     a.clientTags.every(({ key, value }, i) => {
       const other = b.clientTags[i]!;
@@ -119,9 +151,10 @@ export function fenceStreamsMember(d: Decision, group: StreamsGroupView, memberI
   const { groupId } = group;
   d.out.records.push(...memberTombstones('streams', groupId, memberId));
   bumpStreamsEpoch(d, group);
-  cancelMemberTimers(d, groupId, memberId);
-  // The last member is leaving, so clear the shutdown request: the next member is a new run of the application.
-  if (group.memberById.size === 1) streamsSoftOf(d.soft, groupId).shutdownMemberId = null;
+  if (group.memberById.size === 1)
+    d.out.records.push(emptyTargetRecord('streams', groupId, group.groupEpoch + 1));
+  forgetStreamsMember(d, groupId, memberId);
+  endShutdownAfter(d, group, memberId);
 }
 
 export function bumpStreamsEpoch(d: Decision, group: StreamsGroupView): void {
@@ -135,6 +168,9 @@ export function bumpStreamsEpoch(d: Decision, group: StreamsGroupView): void {
 export function onStreamsTimer(d: Decision, timer: MemberTimeout): void {
   const group = d.hard.streamsGroupById.get(timer.groupId);
   if (confirmTimeout(d, group, timer)) fenceStreamsMember(d, group!, timer.memberId);
+  // The member's record was never written.
+  else if (group?.memberById.has(timer.memberId) !== true)
+    d.soft.streamsSoftByGroup.get(timer.groupId)?.offsetsByMember.delete(timer.memberId);
 }
 
 /** Emits the tombstones that delete the group. Its committed offsets are not deleted. */

@@ -3,7 +3,10 @@
  *
  * Revocation comes first: while a member may still own a task that it must revoke, it keeps its epoch and is sent only
  * the tasks that it may keep. It receives a new active task only when no other member holds it as active. It never
- * receives a task that its own process holds in another role, because a task has one state directory per process.
+ * receives a task that another member of its process holds, because a task has one state directory per process.
+ *
+ * A task that changes its role within a member is never taken away in between, so that its state stays open: an active
+ * task becomes a standby as it is revoked, and a standby stays until it can become active.
  */
 import { assert } from '../../../../base/assert.ts';
 import {
@@ -18,6 +21,7 @@ import {
   taskKey,
 } from './streams-hard.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
+import { allTasks, commonTasks, filterTasks, type TaskTest, testFor } from './task-sets.ts';
 
 export type TaskReconciliation = {
   readonly member: StreamsMember;
@@ -98,13 +102,25 @@ export function isReconciledToTasks(
 function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrentAssignment {
   const { member, target, holders, assignmentEpoch } = r;
   const { assigned, processId } = member;
-  const isProcessHolding = (subtopologyId: string, task: number): boolean =>
-    holders.byProcess.has(processTaskKey(processId, subtopologyId, task));
-  const isHeld = (subtopologyId: string, task: number): boolean =>
-    holders.active.has(taskKey(subtopologyId, task)) || isProcessHolding(subtopologyId, task);
-  const active = difference(taskIdsOf(assigned.active), target.active, isHeld);
-  const standby = difference(assigned.standby, target.standby, isProcessHolding);
-  const warmup = difference(assigned.warmup, target.warmup, isProcessHolding);
+  const current = tasksOf(assigned);
+  const promoted = commonTasks(current.standby, target.active);
+  const demoted = commonTasks(current.active, target.standby);
+  /** Returns a test of whether the process holds a task, other than as one of the member's tasks in `own`. */
+  const heldBeside = (own: TaskIds): TaskTest => {
+    const isOwn = testFor(own);
+    return (id, task) =>
+      (holders.byProcess.get(processTaskKey(processId, id, task)) ?? 0) > (isOwn(id, task) ? 1 : 0);
+  };
+  const isProcessHolding = heldBeside(promoted);
+  const isHeld: TaskTest = (id, task) =>
+    holders.active.has(taskKey(id, task)) || isProcessHolding(id, task);
+  const active = difference(current.active, target.active, isHeld);
+  const standby = difference(
+    current.standby,
+    allTasks(target.standby, promoted),
+    heldBeside(demoted),
+  );
+  const warmup = difference(current.warmup, target.warmup, heldBeside(new Map()));
   const epochs = (tasks: TaskIds): TaskEpochs =>
     withEpochs(tasks, assigned.active, assignmentEpoch);
   const pendingRevocation: HeldTasks = {
@@ -119,16 +135,22 @@ function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrentAs
       memberEpoch,
       previousMemberEpoch,
       state: StreamsMemberState.UNREVOKED_TASKS,
-      assigned: { ...kept, active: epochs(kept.active) },
+      assigned: {
+        active: epochs(kept.active),
+        standby: allTasks(kept.standby, commonTasks(demoted, standby.next)),
+        warmup: kept.warmup,
+      },
       pendingRevocation,
     };
   }
+  const isGranted = testFor(active.next);
+  const standbyNext = filterTasks(standby.next, (id, task) => !isGranted(id, task));
   const isWaiting = active.isWaiting || standby.isWaiting || warmup.isWaiting;
   return {
     memberEpoch: assignmentEpoch,
     previousMemberEpoch,
     state: isWaiting ? StreamsMemberState.UNRELEASED_TASKS : StreamsMemberState.STABLE,
-    assigned: { active: epochs(active.next), standby: standby.next, warmup: warmup.next },
+    assigned: { active: epochs(active.next), standby: standbyNext, warmup: warmup.next },
     pendingRevocation: NOTHING_HELD,
   };
 }
@@ -190,11 +212,7 @@ export function isTaskSubset(tasks: TaskIds, others: TaskIds): boolean {
 }
 
 function overlap(a: TaskIds, b: TaskIds): boolean {
-  for (const [subtopologyId, tasks] of a) {
-    const others = new Set(b.get(subtopologyId));
-    if (tasks.some((task) => others.has(task))) return true;
-  }
-  return false;
+  return commonTasks(a, b).size > 0;
 }
 
 type Difference = {
@@ -211,41 +229,19 @@ type Difference = {
   readonly isWaiting: boolean;
 };
 
-function difference(
-  current: TaskIds,
-  target: TaskIds,
-  isHeld: (subtopologyId: string, task: number) => boolean,
-): Difference {
-  const kept: Map<string, readonly number[]> = new Map();
-  const revoked: Map<string, readonly number[]> = new Map();
-  const next: Map<string, readonly number[]> = new Map();
-  let isWaiting = false;
-  const put = (to: Map<string, readonly number[]>, id: string, tasks: readonly number[]): void => {
-    if (tasks.length > 0) to.set(id, tasks);
+function difference(current: TaskIds, target: TaskIds, isHeld: TaskTest): Difference {
+  const isWanted = testFor(target);
+  const isKept = testFor(current);
+  const isFree: TaskTest = (id, task) => isKept(id, task) || !isHeld(id, task);
+  return {
+    kept: filterTasks(current, isWanted),
+    revoked: filterTasks(current, (id, task) => !isWanted(id, task)),
+    next: filterTasks(target, isFree),
+    isWaiting: [...target].some(([id, tasks]) => tasks.some((task) => !isFree(id, task))),
   };
-  for (const [subtopologyId, tasks] of current) {
-    const wanted = new Set(target.get(subtopologyId));
-    put(
-      kept,
-      subtopologyId,
-      tasks.filter((task) => wanted.has(task)),
-    );
-    put(
-      revoked,
-      subtopologyId,
-      tasks.filter((task) => !wanted.has(task)),
-    );
-  }
-  for (const [subtopologyId, tasks] of target) {
-    const has = new Set(kept.get(subtopologyId));
-    const free = tasks.filter((task) => has.has(task) || !isHeld(subtopologyId, task));
-    if (free.length < tasks.length) isWaiting = true;
-    put(next, subtopologyId, free);
-  }
-  return { kept, revoked, next, isWaiting };
 }
 
-function tasksOf({ active, standby, warmup }: HeldTasks): TaskAssignment {
+export function tasksOf({ active, standby, warmup }: HeldTasks): TaskAssignment {
   return { active: taskIdsOf(active), standby, warmup };
 }
 

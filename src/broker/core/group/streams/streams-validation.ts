@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/modern-hard.ts';
 import { invalidRequest, isBlank, type Refusal, refusal } from '../modern/refusal.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
+import { taskKey } from './streams-hard.ts';
 import { type ConfiguredTopology, findTopologyError, type Topology } from './topology.ts';
 
 type NamedTopics = {
@@ -26,25 +27,31 @@ export function namedTopics(subtopologies: readonly NamedTopics[]): ReadonlySet<
 
 export function findInvalidHeartbeat(command: StreamsHeartbeatCommand): Refusal | null {
   const { topology, memberEpoch } = command;
-  const reason = findUnsupported(command) ?? findBlankId(command) ?? findInvalidField(command);
+  const reason =
+    findUnsupported(command) ??
+    findBlankId(command) ??
+    findInvalidField(command) ??
+    findDuplicateOffset(command);
   if (reason !== null) return invalidRequest(reason);
   if (topology === null || memberEpoch !== JOIN_GROUP_EPOCH) return null;
   return findInvalidTopology(topology);
 }
 
-/** Returns an error message if the request uses a feature of KIP-1071 that Apache Kafka 4.3 does not support yet. */
+/** Returns an error message if the request uses a feature of KIP-1071 that Apache Kafka does not support yet. */
 function findUnsupported(command: StreamsHeartbeatCommand): string | null {
-  if (command.instanceId !== null) return 'Static membership is not yet supported.';
-  if (command.taskOffsets !== null) return 'TaskOffsets are not supported yet.';
-  if (command.taskEndOffsets !== null) return 'TaskEndOffsets are not supported yet.';
-  if ((command.warmupTasks ?? []).length > 0) return 'WarmupTasks are not supported yet.';
   const hasRegex = command.topology?.subtopologies.some((it) => it.sourceTopicRegex.length > 0);
   return hasRegex ? 'Regular expressions for source topics are not supported yet.' : null;
 }
 
-function findBlankId({ memberId, groupId, rackId }: StreamsHeartbeatCommand): string | null {
+function findBlankId({
+  memberId,
+  groupId,
+  instanceId,
+  rackId,
+}: StreamsHeartbeatCommand): string | null {
   if (isBlank(memberId)) return "MemberId can't be empty.";
   if (isBlank(groupId)) return "GroupId can't be empty.";
+  if (isBlank(instanceId)) return "InstanceId can't be empty.";
   return isBlank(rackId) ? "RackId can't be empty." : null;
 }
 
@@ -58,7 +65,7 @@ function findInvalidField(command: StreamsHeartbeatCommand): string | null {
     if (warmupTasks?.length !== 0) return 'WarmupTasks must be empty when (re-)joining.';
     if (topology === null) return 'Topology must be non-null when (re-)joining.';
   } else if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH) {
-    return "InstanceId can't be null.";
+    if (command.instanceId === null) return "InstanceId can't be null.";
   } else if (memberEpoch < LEAVE_GROUP_STATIC_EPOCH) {
     return `MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`;
   }
@@ -71,6 +78,22 @@ function findInvalidField(command: StreamsHeartbeatCommand): string | null {
   }
   const keys = (clientTags ?? []).map(({ key }) => key);
   return new Set(keys).size < keys.length ? 'ClientTags must have different keys.' : null;
+}
+
+function findDuplicateOffset({
+  taskOffsets,
+  taskEndOffsets,
+}: StreamsHeartbeatCommand): string | null {
+  for (const offsets of [taskOffsets, taskEndOffsets]) {
+    const keys: Set<string> = new Set();
+    for (const { subtopologyId, partition } of offsets ?? []) {
+      const key = taskKey(subtopologyId, partition);
+      if (keys.has(key))
+        return `Task offsets contain a duplicate entry for subtopology ${subtopologyId} and partition ${partition}.`;
+      keys.add(key);
+    }
+  }
+  return null;
 }
 
 function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null {

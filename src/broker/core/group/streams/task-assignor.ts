@@ -1,11 +1,11 @@
 /**
  * The `sticky` task assignor for streams groups (StickyTaskAssignor, KIP-1071).
  *
- * An active task stays with its previous member, or moves to a member that had it as a standby, as long as that member
+ * An active task stays with its previous member, or moves to a member that has its state, as long as that member
  * is below its quota. The remaining tasks go to the process with the fewest tasks per member. Standby tasks are then
  * assigned in the same way, and a process never gets the same task twice.
  */
-import { inHashOrder } from '../../../../base/text/java-hash.ts';
+import { inComputedHashOrder, inHashOrder } from '../../../../base/text/java-hash.ts';
 import { JavaQueue } from './java-order.ts';
 import { type TaskOwner, TaskProcess, taskCountOf } from './task-process.ts';
 import type { ConfiguredSubtopology } from './topology.ts';
@@ -16,7 +16,7 @@ export type TaskIds = ReadonlyMap<string, readonly number[]>;
 export type TaskAssignment = {
   readonly active: TaskIds;
   readonly standby: TaskIds;
-  /** Warm-up tasks. Always empty, because Kafka 4.3 does not assign any. */
+  /** Warm-up tasks. Always empty, because Apache Kafka does not assign any. */
   readonly warmup: TaskIds;
 };
 
@@ -29,8 +29,14 @@ export const NO_TASKS: TaskAssignment = {
 export type TaskAssignorMember = {
   /** The id of the member's process. Members of one process share its local state. */
   readonly processId: string;
-  /** The member's current target assignment, which the assignor preserves as far as balance allows. */
-  readonly target: TaskAssignment;
+  /** The member's current tasks, which the assignor preserves as far as balance allows. */
+  readonly tasks: TaskAssignment;
+  /** The sum of the changelog offsets of each task whose state the member has reported. */
+  readonly taskOffsets: readonly {
+    readonly subtopologyId: string;
+    readonly partition: number;
+    readonly offset: number;
+  }[];
 };
 
 export type TaskAssignorInput = {
@@ -55,8 +61,11 @@ type Task = {
   readonly partition: number;
   readonly isStateful: boolean;
   activeBefore: TaskOwner | null;
-  readonly standbyBefore: TaskOwner[];
+  /** The members that have the task's state: first its standbys, and among equals the most recent state first. */
+  readonly candidates: Candidate[];
 };
+
+type Candidate = { readonly owner: TaskOwner; readonly isStandby: boolean; offset: number };
 
 /**
  * The task quota of a member. `perMember` is `taskCount / memberCount`, rounded up. Both counts exclude the members
@@ -94,24 +103,34 @@ function openDraft({ memberById, subtopologyById, standbyReplicas }: TaskAssigno
     firstById.set(subtopologyId, { first: tasks.length, count: numberOfTasks });
     if (isStateful) standbyCount += numberOfTasks * standbyReplicas;
     for (let partition = 0; partition < numberOfTasks; partition++) {
-      const before = { activeBefore: null, standbyBefore: [] };
+      const before = { activeBefore: null, candidates: [] };
       tasks.push({ subtopologyId, order, partition, isStateful, ...before });
     }
   }
   const processById: Map<string, TaskProcess> = new Map();
   const owners = inHashOrder(memberById.keys()).map((memberId) => {
-    const { processId, target } = memberById.get(memberId)!;
+    const { processId, tasks: current, taskOffsets } = memberById.get(memberId)!;
     const process = processById.get(processId) ?? new TaskProcess();
     processById.set(processId, process);
     const owner = process.addMember(memberId);
-    for (const task of tasksOf(target.active)) task.activeBefore = owner;
-    for (const task of tasksOf(target.standby)) task.standbyBefore.push(owner);
+    for (const task of tasksOf(current.active)) task.activeBefore = owner;
+    for (const task of tasksOf(current.standby))
+      task.candidates.push({ owner, isStandby: true, offset: 0 });
+    for (const { subtopologyId, partition, offset } of taskOffsets) {
+      const candidates = findTask(subtopologyId, partition)?.candidates;
+      const last = candidates?.at(-1);
+      if (last?.owner === owner) last.offset = offset;
+      else candidates?.push({ owner, isStandby: false, offset });
+    }
     return owner;
   });
+  const processIds = owners.map(({ memberId }) => memberById.get(memberId)!.processId);
+  for (const { candidates } of tasks)
+    candidates.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
   return {
     tasks,
     owners,
-    processes: inHashOrder(processById.keys(), memberById.size).map((id) => processById.get(id)!),
+    processes: inComputedHashOrder(processIds, memberById.size).map((id) => processById.get(id)!),
     activeQuota: quotaOf(tasks.length, owners.length),
     totalQuota: quotaOf(tasks.length + standbyCount, owners.length),
   };
@@ -119,9 +138,16 @@ function openDraft({ memberById, subtopologyById, standbyReplicas }: TaskAssigno
   /** Yields the tasks for these ids, skipping tasks that no longer exist. */
   function* tasksOf(ids: TaskIds): Generator<Task> {
     for (const [subtopologyId, partitions] of ids) {
-      const { first, count } = firstById.get(subtopologyId) ?? { first: 0, count: 0 };
-      for (const partition of partitions) if (partition < count) yield tasks[first + partition]!;
+      for (const partition of partitions) {
+        const task = findTask(subtopologyId, partition);
+        if (task !== undefined) yield task;
+      }
     }
+  }
+
+  function findTask(subtopologyId: string, partition: number): Task | undefined {
+    const { first, count } = firstById.get(subtopologyId) ?? { first: 0, count: 0 };
+    return partition >= 0 && partition < count ? tasks[first + partition] : undefined;
   }
 }
 
@@ -141,7 +167,7 @@ function assignActive(draft: Draft): void {
   const rest = all
     .sort((a, b) => byPartition(tasks[a]!, tasks[b]!))
     .filter((number) => !keep(number, tasks[number]!.activeBefore))
-    .filter((number) => !keep(number, leastLoaded(tasks[number]!.standbyBefore, null)))
+    .filter((number) => !keep(number, leastLoaded(tasks[number]!.candidates, null)))
     .sort((a, b) => a - b);
   const byLoad = new JavaQueue(processes, (process) => process.load);
   for (const number of rest) {
@@ -162,11 +188,11 @@ function assignStandby(draft: Draft, standbyReplicas: number): void {
   const stateful = tasks.flatMap(({ isStateful }, number) => (isStateful ? [number] : []));
   const missing: { number: number; replicas: number }[] = [];
   for (const number of stateful.sort((a, b) => byPartition(tasks[b]!, tasks[a]!))) {
-    const { activeBefore, standbyBefore } = tasks[number]!;
+    const { activeBefore, candidates } = tasks[number]!;
     let replicas = standbyReplicas;
     while (
       replicas > 0 &&
-      (keep(number, activeBefore) || keep(number, leastLoaded(standbyBefore, number)))
+      (keep(number, activeBefore) || keep(number, leastLoaded(candidates, number)))
     )
       replicas--;
     if (replicas > 0) missing.push({ number, replicas });
@@ -196,20 +222,19 @@ function giveStandby(byLoad: JavaQueue<TaskProcess>, number: number, totalQuota:
 }
 
 /**
- * Returns the least loaded of a task's previous standby `owners`, or null if there are none. If `task` is not null,
- * owners whose process already has that task are skipped.
- *
- * Two quirks match Kafka: the result is null if the first owner's process has the task, and a later owner replaces an
- * earlier one only if both its process load and its own task count are lower.
+ * Returns the least loaded of a task's candidates, or null if there are none. If `task` is not null, members whose
+ * process already has that task are skipped. As in Kafka, a later candidate replaces an earlier one only if both its
+ * process load and its own task count are lower.
  */
-function leastLoaded(owners: readonly TaskOwner[], task: number | null): TaskOwner | null {
-  const first = owners[0];
-  if (first === undefined || (task !== null && first.process.hasTask(task))) return null;
-  let least = first;
-  for (const owner of owners) {
-    if (owner.process.load >= least.process.load) continue;
+function leastLoaded(candidates: readonly Candidate[], task: number | null): TaskOwner | null {
+  let least: TaskOwner | null = null;
+  for (const { owner } of candidates) {
     if (task !== null && owner.process.hasTask(task)) continue;
-    if (taskCountOf(owner) < taskCountOf(least)) least = owner;
+    if (
+      least === null ||
+      (owner.process.load < least.process.load && taskCountOf(owner) < taskCountOf(least))
+    )
+      least = owner;
   }
   return least;
 }

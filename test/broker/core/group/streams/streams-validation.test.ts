@@ -7,6 +7,7 @@ import { EMPTY_HEARTBEAT, topologyOf } from '../streams-transcript-requests.ts';
 const topology = topologyOf(['t'], []);
 const [subtopology] = topology.subtopologies;
 const TASKS = [{ subtopologyId: '0', partitions: [0] }];
+const OFFSET = { subtopologyId: '0', partition: 0, offset: 1 };
 const NO_TASKS = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
 const BEAT = { ...EMPTY_HEARTBEAT, groupId: 'g', memberId: 'm', memberEpoch: 1 };
 const JOIN = { ...BEAT, ...NO_TASKS, memberEpoch: 0, rebalanceTimeoutMs: 1, topology };
@@ -29,9 +30,13 @@ it.each<[string, object]>([
   ['', { ...BEAT, ...NO_TASKS, rackId: 'r', clientTags: tags('a', 'b') }],
   ['', { ...BEAT, memberEpoch: -1 }],
   ['', copartitioning([0])],
-  ['TaskOffsets are not supported', { ...BEAT, taskOffsets: [] }],
-  ['TaskEndOffsets are not supported', { ...BEAT, taskEndOffsets: [] }],
-  ['WarmupTasks are not supported', { ...BEAT, ...NO_TASKS, warmupTasks: TASKS }],
+  [
+    '',
+    { ...BEAT, ...NO_TASKS, warmupTasks: TASKS, taskOffsets: [OFFSET], taskEndOffsets: [OFFSET] },
+  ],
+  ['', { ...BEAT, memberEpoch: -2, instanceId: 'i' }],
+  ['Task offsets contain a duplicate', { ...BEAT, taskEndOffsets: [OFFSET, OFFSET] }],
+  ["InstanceId can't be empty", { ...BEAT, instanceId: ' ' }],
   ["MemberId can't be empty", { ...BEAT, memberId: ' ' }],
   ["GroupId can't be empty", { ...BEAT, groupId: '' }],
   ["RackId can't be empty", { ...BEAT, rackId: '' }],

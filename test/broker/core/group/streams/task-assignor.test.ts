@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import {
   assignTasks,
   NO_TASKS,
+  type TaskAssignorMember,
   type TaskAssignorOutput,
   type TaskIds,
 } from '../../../../../src/broker/core/group/streams/task-assignor.ts';
@@ -15,6 +16,8 @@ type Answer = {
   /** For each subtopology: the number of tasks, and 1 if it is stateful. */
   readonly subtopologies: Record<string, [number, number]>;
   readonly processByMember: Record<string, string>;
+  /** The reported offsets, by member, subtopology and partition. */
+  readonly offsetsByMember: Record<string, Record<string, Record<string, number>>>;
   readonly tasksByMember: Record<string, string>;
 };
 
@@ -27,6 +30,17 @@ const ANSWERS: Answer[] = gunzipSync(readFileSync(file))
 
 function print(ids: TaskIds): string {
   return [...ids].flatMap(([id, tasks]) => tasks.map((task) => `${id}_${task}`)).join(' ');
+}
+
+function offsetsOf(answer: Answer, memberId: string): TaskAssignorMember['taskOffsets'] {
+  return Object.entries(answer.offsetsByMember[memberId] ?? {}).flatMap(
+    ([subtopologyId, offsets]) =>
+      Object.entries(offsets).map(([task, offset]) => ({
+        subtopologyId,
+        partition: Number(task),
+        offset,
+      })),
+  );
 }
 
 function subtopologiesOf(
@@ -48,7 +62,10 @@ it('assigns the same tasks as Apache Kafka', () => {
     const members = Object.entries(answer.processByMember);
     targets = assignTasks({
       memberById: new Map(
-        members.map(([id, processId]) => [id, { processId, target: targets.get(id) ?? NO_TASKS }]),
+        members.map(([id, processId]) => [
+          id,
+          { processId, tasks: targets.get(id) ?? NO_TASKS, taskOffsets: offsetsOf(answer, id) },
+        ]),
       ),
       subtopologyById: subtopologiesOf(answer),
       standbyReplicas: answer.standbyReplicas,

@@ -1,0 +1,173 @@
+/** What a share group does when its dead letters cannot be written as they are (KIP-1191). */
+import { describe, expect, it } from 'vitest';
+import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { fetch, recordsOf } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
+import { Bench, GROUP, Member } from './share-bench.ts';
+
+const { ACCEPT, REJECT } = AcknowledgeType;
+const NAME = 'errors.deadletterqueue.topic.name';
+const ENABLE = 'errors.deadletterqueue.group.enable';
+const TOPIC = 'dlq.t';
+
+type Configs = Readonly<Record<string, string | null>>;
+
+class QueueBench extends Bench {
+  readonly member: Member = new Member(this, 'a');
+
+  /** The dead-letter topic is not created if `topicConfigs` is null. */
+  constructor(
+    topicConfigs: Readonly<Record<string, string>> | null,
+    topic = TOPIC,
+    properties = {},
+  ) {
+    super(properties);
+    if (topicConfigs !== null)
+      createSimTopic(this.sim, this.sim.connect(), topic, 1, { [ENABLE]: 'true', ...topicConfigs });
+    this.alter(GROUP, { [NAME]: topic, 'errors.deadletterqueue.copy.record.enable': 'true' });
+  }
+
+  alter(resourceName: string, values: Configs): void {
+    const resourceType = ConfigResourceType[resourceName === GROUP ? 'GROUP' : 'TOPIC'];
+    const configs = Object.entries(values).map(([name, value]) => {
+      return { name, value, configOperation: value === null ? 1 : 0 };
+    });
+    const request = { resources: [{ resourceType, resourceName, configs }] };
+    const { responses } = this.sim.request(
+      this.sim.connect(),
+      'IncrementalAlterConfigs',
+      1,
+      request,
+    );
+    expect(responses[0]!.errorCode).toBe(ErrorCode.NONE);
+  }
+
+  reject(...values: string[]): void {
+    this.produce(...values);
+    expect(this.member.take()).toBe(`0-${values.length - 1} x1`);
+    expect(this.member.acknowledge([0, values.length - 1, REJECT])).toBe(ErrorCode.NONE);
+  }
+
+  /** The persisted start offset, and the state of each persisted batch. */
+  get stored(): string {
+    const partitions = [{ partition: 0, leaderEpoch: 0 }];
+    const request = { groupId: GROUP, topics: [{ topicId: this.topicId, partitions }] };
+    const { results } = this.sim.request(this.sim.connect(), 'ReadShareGroupState', 0, request);
+    const { startOffset, stateBatches } = results[0]!.partitions[0]!;
+    const batches = stateBatches.map(
+      (it) => `${it.firstOffset}-${it.lastOffset}:${it.deliveryState}`,
+    );
+    return [startOffset, ...batches].join(' ');
+  }
+
+  get findings(): string[] {
+    return [...this.sim.broker.findings.values()].map(({ sentence }) => sentence);
+  }
+
+  waitUntilBlocked(): string {
+    this.sim.runUntil(() => this.findings.length > 0, 'a finding');
+    return this.findings[0]!;
+  }
+
+  /** Waits until the group has reached this offset, and returns the offset and value of each dead letter. */
+  lettersAt(startOffset: number): string[] {
+    this.sim.runUntil(() => this.stored === String(startOffset), 'the start offset');
+    expect(this.findings).toEqual([]);
+    return recordsOf(fetch(this.sim, this.sim.connect(), TOPIC, 0, 0)).map(
+      ({ headers, value }) => `${headers[2]!.value} ${value?.toString().slice(0, 5) ?? null}`,
+    );
+  }
+}
+
+describe('a dead-letter queue', () => {
+  it.each([
+    ['is missing', null, TOPIC, 'it does not exist, and errors.deadletterqueue.auto.create'],
+    ['is not enabled', { [ENABLE]: 'false' }, TOPIC, `its config ${ENABLE} is not true`],
+    ['lacks the prefix', {}, 'other', 'its name does not start with dlq.'],
+    ['needs keys', { 'cleanup.policy': 'compact' }, TOPIC, 'INVALID_RECORD (Compacted topic'],
+    ['takes no batch', { 'max.message.bytes': '100' }, TOPIC, 'MESSAGE_TOO_LARGE'],
+  ])('keeps records archiving, and says why, if the topic %s', (_, configs, topic, reason) => {
+    const bench = new QueueBench(configs, topic);
+    bench.reject('a', 'b');
+    expect(bench.waitUntilBlocked()).toContain(`of t-0 to topic ${topic}: ${reason}`);
+    expect(bench.stored).toBe('0 0-1:3');
+  });
+
+  it('delivers later records meanwhile, and catches up after the last member has left', () => {
+    const bench = new QueueBench({ [ENABLE]: 'false' });
+    bench.reject('a', 'b');
+    bench.produce('c');
+    expect(bench.member.take()).toBe('2-2 x1');
+    expect(bench.member.acknowledge([2, 2, ACCEPT])).toBe(ErrorCode.NONE);
+    bench.member.connection.cut();
+    bench.waitUntilBlocked();
+    bench.alter(TOPIC, { [ENABLE]: 'true' });
+    expect(bench.lettersAt(3)).toEqual(['0 a', '1 b']);
+    expect([...bench.sim.broker.sharePartitions.values()]).toEqual([]);
+  });
+
+  it('follows a reset of the offsets while dead letters are blocked', () => {
+    const bench = new QueueBench(null);
+    bench.reject('a', 'b');
+    bench.member.connection.cut();
+    bench.waitUntilBlocked();
+    const partitions = [{ partition: 0, stateEpoch: 2, startOffset: 1 }];
+    const request = { groupId: GROUP, topics: [{ topicId: bench.topicId, partitions }] };
+    bench.sim.request(bench.sim.connect(), 'InitializeShareGroupState', 0, request);
+    expect(new Member(bench, 'b').take()).toBe('1-1 x1');
+    expect(bench.findings).toEqual([]);
+  });
+
+  it('archives blocked records with a warning once the group has no dead-letter queue', () => {
+    const bench = new QueueBench({ [ENABLE]: 'false' });
+    bench.reject('a');
+    bench.waitUntilBlocked();
+    bench.alter(GROUP, { [NAME]: null });
+    expect(bench.lettersAt(1)).toEqual([]);
+    expect(bench.sim.linesWith('archived records without dead letters')).toHaveLength(1);
+  });
+
+  it('writes a dead letter for a record that was deleted while it was archiving', () => {
+    const bench = new QueueBench({ [ENABLE]: 'false' });
+    bench.reject('a');
+    bench.produce('b', 'c');
+    bench.produce('d');
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 3 }] }];
+    bench.sim.request(bench.sim.connect(), 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    expect(bench.member.take()).toBe('3-3 x1');
+    expect(bench.member.acknowledge([3, 3, REJECT])).toBe(ErrorCode.NONE);
+    bench.alter(TOPIC, { [ENABLE]: 'true' });
+    expect(bench.lettersAt(4)).toEqual(['0 null', '3 d']);
+    expect(bench.sim.linesWith('dead letters without key and value')).toHaveLength(1);
+  });
+
+  it("splits batches at the topic's limit, and omits a copy that exceeds it", () => {
+    const bench = new QueueBench({ 'max.message.bytes': '1000' });
+    bench.reject('a'.repeat(600), 'b'.repeat(600), 'c'.repeat(900), 'd');
+    expect(bench.lettersAt(4)).toEqual(['0 aaaaa', '1 bbbbb', '2 null', '3 d']);
+    const [warning] = bench.sim.linesWith('dead letters without key and value');
+    expect(warning!.fields).toMatchObject({ firstOffset: 2, records: 1 });
+  });
+
+  it('writes a dead letter when the lock of the last delivery expires', () => {
+    const bench = new QueueBench({}, TOPIC, { 'group.share.delivery.count.limit': '2' });
+    bench.produce('a');
+    expect(bench.member.take()).toBe('0-0 x1');
+    expect(bench.member.take([], { maxWaitMs: 40_000 })).toBe('0-0 x2');
+    expect(bench.member.take([], { maxWaitMs: 40_000 })).toBe('nothing');
+    expect(bench.lettersAt(1)).toEqual(['0 a']);
+  });
+
+  it('is not used below share.version 2', () => {
+    const bench = new QueueBench({});
+    const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 1, upgradeType: 2 }];
+    bench.sim.request(bench.sim.connect(), 'UpdateFeatures', 1, {
+      featureUpdates,
+      timeoutMs: 1000,
+    });
+    bench.reject('a');
+    expect(bench.stored).toBe('0 0-0:4');
+  });
+});
