@@ -87,7 +87,7 @@ export const PortResult = {
   keyStores: 60,
   /** Fault injection holds a request. Nothing is recorded for a request that it does not hold. */
   faultHolds: 61,
-  /** The findings of a test broker's audit, when a client asks for diagnostics. */
+  /** The findings of a test broker's audit, when a client asks for diagnostics. Nothing is recorded for none. */
   auditFacts: 62,
   memoryPressure: 63,
 } as const;

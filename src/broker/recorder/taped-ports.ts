@@ -200,7 +200,11 @@ function tapedAudit(tape: Tape, audit: AuditPort | undefined): AuditPort {
     onAppend: (append) => audit?.onAppend(append),
     onUnsentErrors: (ticket, response) => audit?.onUnsentErrors(ticket, response),
     onClosed: (requester) => audit?.onClosed(requester),
-    facts: (wallMs) => tape.value(PortResult.auditFacts, () => audit?.facts(wallMs) ?? []),
+    facts: (wallMs) => {
+      const facts = audit?.facts(wallMs) ?? [];
+      if (!tape.flag(PortResult.auditFacts, () => facts.length > 0)) return [];
+      return tape.value(PortResult.auditFacts, () => facts);
+    },
   };
 }
 

@@ -1,8 +1,13 @@
 /** The audit's rules for producers. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { findStuck } from '../../../src/cli/why/why.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { startTestCluster, type TestBroker } from '../../../src/testing/index.ts';
+import { runCommand } from '../../cli/run-command.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { found, RawClient, startKafka, TOPIC } from './raw-clients.ts';
 
@@ -200,6 +205,21 @@ describe('a transaction', () => {
     await expect.poll(() => found(kafka)).toEqual(['transactionAbandoned 0 [0-1] x2']);
     expect(kafka.audit().risks[0]!.sentence).toContain(reason);
   });
+});
+
+it('a replay matches a recording in which why has asked for the findings', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-audit-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const record = join(directory, 'run.odr');
+  const kafka = await startKafka({ record });
+  const why = (): Promise<string[]> =>
+    findStuck({ bootstrapServer: kafka.bootstrapServers }, false);
+  expect(await why()).toEqual([]);
+  kafka.faults.add(REFUSE);
+  await (await RawClient.open(kafka)).produce(['a']);
+  expect(await why()).toContainEqual(expect.stringContaining('notResent'));
+  await kafka.stop();
+  expect((await runCommand(['replay', record])).stderr).toContain('the output is identical');
 });
 
 it('accept moves findings by kind and topic, and clearAudit forgets them', async () => {
