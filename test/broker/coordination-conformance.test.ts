@@ -1,4 +1,4 @@
-/** Compares the responses with those recorded from Apache Kafka 4.3.1. */
+/** Compares the responses with those recorded from Apache Kafka 4.3.1. Manual assignments to a cordoned broker fail as in 4.4. */
 import { it } from 'vitest';
 import { expectSameResponses } from './conformance.ts';
 import { CoordinationConversation } from './coordination-conversation.ts';

@@ -242,6 +242,18 @@ function list(controller: ControllerHarness): object[] {
 }
 
 describe('reassignments', () => {
+  it('a fully cordoned broker may keep its replica, but gets no new one', () => {
+    const controller = cluster(4);
+    for (const brokerId of [3, 4]) {
+      const cordonedLogDirs = [...controller.image.brokers.get(brokerId)!.logDirs];
+      controller.heartbeat(brokerId, { cordonedLogDirs });
+    }
+    expect(reassign(controller, [1, 2, 4])).toBe(
+      '39 The manual partition assignment includes broker 4, but all its log directories are cordoned.',
+    );
+    expect(reassign(controller, [3, 2, 1])).toBe('0');
+  });
+
   it('reassignments add the new replicas, wait until they are in sync, then drop the old ones', () => {
     const controller = cluster(5);
     expect(reassign(controller, [4, 5, 3])).toBe('0');

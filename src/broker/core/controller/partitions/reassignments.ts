@@ -119,7 +119,7 @@ function changeTarget(
   replicas: readonly number[],
   mayChangeFactor: boolean,
 ): PartitionTarget | ApiError {
-  const error = replicaListError(image, replicas);
+  const error = replicaListError(image, replicas, partition.replicas);
   if (error !== null) return error;
   const factor = targetReplicationFactor(partition);
   if (!mayChangeFactor && factor !== replicas.length) {

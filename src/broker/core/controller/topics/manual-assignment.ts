@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { MetadataImageView } from '../../metadata/image.ts';
 import { type ApiError, apiError } from '../api-error.ts';
 import { isActive } from '../brokers/broker-state.ts';
+import { hasUsableDirectory } from '../brokers/directories.ts';
 
 /**
  * Validates one partition's manual replica assignment. `replicaCount` is the number of replicas of the preceding
@@ -14,7 +15,7 @@ export function manualAssignmentError(
   brokerIds: readonly number[],
   replicaCount: number,
 ): ApiError | null {
-  const error = replicaListError(image, brokerIds);
+  const error = replicaListError(image, brokerIds, []);
   if (error !== null) return error;
   if (replicaCount >= 0 && brokerIds.length !== replicaCount) {
     return refused(
@@ -33,17 +34,25 @@ export function manualAssignmentError(
 
 const INCLUDES = 'The manual partition assignment includes';
 
-/** Checks that the list is not empty and contains only registered brokers, each once. */
+/**
+ * Checks that the list is not empty and contains only registered brokers, each once. A broker whose directories are all
+ * cordoned may keep a replica in `currentIds`, but gets no new one. Apache Kafka refuses both.
+ */
 export function replicaListError(
   image: MetadataImageView,
   brokerIds: readonly number[],
+  currentIds: readonly number[],
 ): ApiError | null {
   if (brokerIds.length === 0) return refused(`${INCLUDES} an empty replica list.`);
   const sorted = [...brokerIds].sort((a, b) => a - b);
   for (let at = 0; at < sorted.length; at++) {
     const brokerId = sorted[at]!;
-    if (!image.brokers.has(brokerId)) {
+    const broker = image.brokers.get(brokerId);
+    if (broker === undefined) {
       return refused(`${INCLUDES} broker ${brokerId}, but no such broker is registered.`);
+    }
+    if (!hasUsableDirectory(broker) && !currentIds.includes(brokerId)) {
+      return refused(`${INCLUDES} broker ${brokerId}, but all its log directories are cordoned.`);
     }
     if (at > 0 && sorted[at - 1] === brokerId) {
       return refused(`${INCLUDES} the broker ${brokerId} more than once.`);
