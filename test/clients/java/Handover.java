@@ -242,7 +242,7 @@ public final class Handover {
         producer.partitionsFor("transactional");
         Object manager = field(producer, "transactionManager");
         transitionTo(manager, "INITIALIZING");
-        var kind = Class.forName("org.apache.kafka.common.utils.ProducerIdAndEpoch");
+        Class<?> kind = field(manager, "producerIdAndEpoch").getClass();
         setField(manager, "producerIdAndEpoch", kind.getConstructor(long.class, short.class)
             .newInstance(described.producerId(), (short) described.producerEpoch()));
         Method version = manager.getClass().getMethod("maybeUpdateTransactionV2Enabled", boolean.class);
