@@ -9,6 +9,7 @@
 import { assert, unreachable } from '../base/assert.ts';
 import { type Connection, isFetchNext, isProduce } from './connections/connection.ts';
 import { resumeFetch } from './handlers/records/fetch.ts';
+import { updatePressure } from './handlers/records/fetch-memory.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
 import type { Parts } from './parts.ts';
 import type { PeerOutcome } from './peers/peers.ts';
@@ -51,6 +52,7 @@ export function tickBroker(broker: Parts, nowMs: number, wallMs: number): number
   const hasCompletions = takeCompletions(broker);
   broker.quotas.onDeadlines(nowMs);
   broker.admission.advance(nowMs);
+  if (broker.logs.store.coldReads.isScarce) updatePressure(broker);
   wakeStarvedFetches(broker);
   takeFrames(broker);
   runDeadlines(broker, hasCompletions);

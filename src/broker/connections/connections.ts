@@ -182,8 +182,11 @@ export class Connections {
     return frames.size === 0 && slots.size === 0 && throttledUntilMs === 0 && !isHeld;
   }
 
-  memoryPressure(): MemoryPressure {
-    return this.transport.memory?.pressure() ?? MemoryPressure.none;
+  /** With a memory budget, the pressure is at least high while consumers have a backlog of disk reads. */
+  memoryPressure(hasReadBacklog = false): MemoryPressure {
+    const pressure = this.transport.memory?.pressure();
+    if (pressure === MemoryPressure.none && hasReadBacklog) return MemoryPressure.high;
+    return pressure ?? MemoryPressure.none;
   }
 
   isMemoryExhausted(): boolean {

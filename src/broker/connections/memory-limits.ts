@@ -11,6 +11,8 @@ export type MemoryLimits = {
   readonly otherRequestBytes: number;
   /** The memory that unsent responses reference. */
   readonly responseBytes: number;
+  /** The number of connections that may use `LARGE_COPY_BYTES`. */
+  readonly largeCopierCount: number;
   /** Idle buffers for later requests. */
   readonly receivePoolBytes: number;
   /** Disk reads in flight. Their cache and their idle buffers may take 4.5 times as much again (`ColdReads`). */
@@ -19,6 +21,13 @@ export type MemoryLimits = {
 
 /** A request up to this size is read without a reservation, so heartbeats, commits and most fetches never wait. */
 export const SMALL_REQUEST_BYTES_MAX: number = 64 * 1024;
+
+/**
+ * The bytes that a connection encrypts, or reads from a file, at a time. TLS keeps a buffer of that size for the life of the
+ * connection. The small size is one TLS record, and takes about half as much CPU time again for each byte.
+ */
+export const SMALL_COPY_BYTES: number = 16 * 1024;
+export const LARGE_COPY_BYTES: number = 256 * 1024;
 
 /**
  * How much of the response memory is in use. From a quarter on it is `high`, and consumers get records that need little
@@ -34,6 +43,7 @@ export function memoryLimits(config: KafkaConfig): MemoryLimits {
     produceBytes: queuedBytes > 0 ? queuedBytes : 4 * shareBytes,
     otherRequestBytes: shareBytes,
     responseBytes: 4 * shareBytes,
+    largeCopierCount: Math.floor((2 * shareBytes) / LARGE_COPY_BYTES),
     receivePoolBytes: 4 * shareBytes,
     coldReadBytes: 2 * shareBytes,
   };

@@ -12,6 +12,8 @@ import type { FrameBuffers } from './frame-buffers.ts';
 const LENGTH_BYTES = 4;
 const API_KEY_BYTES = 2;
 const FIRST_ASSEMBLY_BYTES = 64 * 1024;
+/** A gate has reserved the frame's size. A usual frame then gets its final buffer at once, which leaves no garbage. */
+const GATED_ASSEMBLY_BYTES = 2 * 1024 * 1024;
 const PRE_AUTH_ASSEMBLY_BYTES = 4 * 1024;
 /** The buffer for a partly received frame grows to at most this multiple of the bytes received so far. */
 const TRUST_FACTOR = 4;
@@ -67,6 +69,11 @@ function otherProtocol(frameBytes: number): string | null {
   return /^[A-Z]{3}[A-Z ]$/.test(word.toString('latin1')) ? 'HTTP' : null;
 }
 
+/** Returns the bytes in memory that the next read does not overwrite. */
+function owned(chunk: Buffer): Buffer {
+  return chunk.buffer === shared.buffer ? Buffer.from(chunk) : chunk;
+}
+
 /** Decides when large frames may be received. */
 export interface FrameGate {
   /** The size up to which a frame needs no permission. */
@@ -101,7 +108,7 @@ export class FrameSplitter {
   /** What the current frame still needs from `gate`. */
   private permission: 'none' | 'unasked' | 'awaited' = 'none';
   /** The bytes that have arrived since the length prefix of a frame without permission. */
-  private held: Buffer | null = null;
+  private held: Buffer[] | null = null;
 
   constructor(
     frameBytesMax: number,
@@ -131,8 +138,10 @@ export class FrameSplitter {
 
   /** Continues with the frame that `gate` has delayed. Throws like `push`. */
   admit(): void {
+    const { held } = this;
     this.permission = 'none';
-    this.push(Buffer.alloc(0));
+    this.held = null;
+    for (const chunk of held ?? []) this.push(chunk);
   }
 
   /** Releases the memory of an incomplete frame, after the connection has closed. */
@@ -172,8 +181,15 @@ export class FrameSplitter {
    * that is negative or above the limit.
    */
   push(chunk: Buffer): void {
-    if (this.held !== null) chunk = Buffer.concat([this.held, chunk]);
-    this.held = null;
+    if (this.held !== null) {
+      if (this.permission === 'awaited') {
+        this.held.push(owned(chunk));
+        return;
+      }
+      // The API key was incomplete.
+      chunk = Buffer.concat([...this.held, chunk]);
+      this.held = null;
+    }
     let position = 0;
     while (position < chunk.length) {
       if (this.frameBytes < 0) {
@@ -181,7 +197,7 @@ export class FrameSplitter {
         if (this.frameBytes < 0) return;
       }
       if (this.permission !== 'none' && !this.askPermission(chunk, position)) {
-        this.held = Buffer.from(chunk.subarray(position));
+        this.held = [owned(chunk.subarray(position))];
         return;
       }
       const wanted = this.frameBytes - this.assembledBytes;
@@ -201,7 +217,7 @@ export class FrameSplitter {
   }
 
   private askPermission(chunk: Buffer, position: number): boolean {
-    if (this.permission === 'awaited' || chunk.length - position < API_KEY_BYTES) return false;
+    if (chunk.length - position < API_KEY_BYTES) return false;
     const isAllowed = this.gate!.reserve(this.frameBytes, chunk.readInt16BE(position));
     this.permission = isAllowed ? 'none' : 'awaited';
     return isAllowed;
@@ -260,7 +276,8 @@ export class FrameSplitter {
     const needed = this.assembledBytes + sizeBytes;
     const { assembly, buffers } = this;
     if (assembly !== null && assembly.length >= needed) return assembly;
-    const firstBytes = this.preAuthMemory !== null ? PRE_AUTH_ASSEMBLY_BYTES : FIRST_ASSEMBLY_BYTES;
+    const usualBytes = this.gate !== null ? GATED_ASSEMBLY_BYTES : FIRST_ASSEMBLY_BYTES;
+    const firstBytes = this.preAuthMemory !== null ? PRE_AUTH_ASSEMBLY_BYTES : usualBytes;
     const trusted = Math.max(needed, firstBytes, TRUST_FACTOR * this.assembledBytes);
     const size = Math.min(trusted, this.frameBytes);
     const grown =

@@ -19,15 +19,23 @@ const RANGES_BYTES_MAX = 8 * 1024 * 1024;
 /** The response size above which no further records are read from disk, to be verified or sent. */
 const DISK_BYTES_MAX = 1024 * 1024;
 
+/** Returns the current pressure, and limits the memory for disk reads accordingly. */
+export function updatePressure(broker: Pick<RecordPorts, 'connections' | 'logs'>): MemoryPressure {
+  const { coldReads } = broker.logs.store;
+  const pressure = broker.connections.memoryPressure(coldReads.checkBacklog());
+  coldReads.isScarce = pressure !== MemoryPressure.none;
+  return pressure;
+}
+
 /** Returns the allowance for one attempt to read a fetch, or null if it needs none. Followers never wait for memory. */
 export function allowanceOf(
-  { connections }: RecordPorts,
+  broker: RecordPorts,
   { plan, ticket }: ParkedFetch,
 ): FetchAllowance | null {
-  const pressure = plan.replicaId < 0 ? connections.memoryPressure() : MemoryPressure.none;
+  const pressure = plan.replicaId < 0 ? updatePressure(broker) : MemoryPressure.none;
   if (pressure === MemoryPressure.none) return null;
   const isExhausted = pressure === MemoryPressure.exhausted;
-  return new FetchAllowance(isExhausted, connections.acceptsCopiedRanges(ticket));
+  return new FetchAllowance(isExhausted, broker.connections.acceptsCopiedRanges(ticket));
 }
 
 export class FetchAllowance {

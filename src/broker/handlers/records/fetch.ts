@@ -6,7 +6,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
-import { allowanceOf } from './fetch-memory.ts';
+import { allowanceOf, updatePressure } from './fetch-memory.ts';
 import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
 import { readPlan, updateFollowerFetchState } from './fetch-read.ts';
 import { failedFetch, rejectFetch, respondToFetch } from './fetch-response.ts';
@@ -45,6 +45,10 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
   const { plan, ticket } = fetch;
   const allowance = allowanceOf(broker, fetch);
   const result = readPlan(broker, plan, allowance);
+  if (result.pendingReadIds.length > 0 && plan.replicaId < 0) {
+    broker.logs.store.coldReads.onConsumerRequest();
+    updatePressure(broker);
+  }
   const isStarved = allowance?.isStarved === true && result.sizeBytes === 0;
   if (isStarved) broker.connections.onStarved();
   if (result.waitsForTier && result.sizeBytes === 0 && !result.mustRespond && !broker.isStopping) {

@@ -70,6 +70,10 @@ const SYNC_BYTES_PER_TICK_MAX = 8 * 1024 * 1024;
 const SPARE_FACTOR = 3;
 /** The same for the cache of synchronous reads. */
 const CACHE_FACTOR = 1.5;
+/** The same for the reads in flight, and for the cache, while memory is scarce. */
+const SCARCE_FACTOR = 1 / 4;
+/** So many reads of the usual megabyte fill the cache at its default size. */
+const BACKLOG_COUNT_MIN = 24;
 const PASSED_COUNT_MAX = 256;
 
 export class ColdReads {
@@ -82,6 +86,10 @@ export class ColdReads {
   private readonly queue: ColdRead[];
   /** Whether a read was queued since the last `startQueued`. */
   hasNew: boolean;
+  /** Whether clients compete for memory. Their records are then sent from the page cache, so this cache can be small. */
+  isScarce = false;
+  /** True from when consumers have requested more reads than the cache keeps, until no read is pending. */
+  private hasBacklog = false;
   /** Cached reads, oldest first. */
   private readonly kept: ColdRead[];
   /**
@@ -122,6 +130,16 @@ export class ColdReads {
     return this.inFlight.size + this.queue.length;
   }
 
+  /** Reports that a consumer has requested reads. */
+  onConsumerRequest(): void {
+    this.hasBacklog ||= this.pendingCount >= BACKLOG_COUNT_MIN;
+  }
+
+  checkBacklog(): boolean {
+    this.hasBacklog &&= this.pendingCount > 0;
+    return this.hasBacklog;
+  }
+
   /** Returns a cached read of this segment that contains the batch with `offset`. */
   find(segment: Segment, offset: number): ColdRead | undefined {
     for (const read of this.kept) {
@@ -155,7 +173,8 @@ export class ColdReads {
    * response is built, because only then does `isHeld` know all buffers that responses still use.
    */
   dropOldest(): void {
-    for (let i = 0; this.keptAtOnceBytes > this.window.sizeBytes; ) {
+    const keptBytesMax = this.limit(this.window.sizeBytes);
+    for (let i = 0; this.keptAtOnceBytes > keptBytesMax; ) {
       if (this.kept[i]!.isSync) this.drop(i);
       else i++;
     }
@@ -218,7 +237,7 @@ export class ColdReads {
     while (this.queue.length > 0 && this.inFlight.size < this.files.inFlightMax) {
       const read = this.queue[0]!;
       const memoryBytes = capacityFor(read.sizeBytes);
-      const fits = this.inFlightBytes + memoryBytes <= this.sizeBytesMax;
+      const fits = this.inFlightBytes + memoryBytes <= this.limit(this.sizeBytesMax);
       if (!fits && this.inFlight.size > 0) return;
       this.queue.shift();
       if (this.files.isGone(read.segment.file)) {
@@ -246,7 +265,7 @@ export class ColdReads {
     this.finish(read);
     if (!isFailed && !read.isStale) {
       this.accept(read, sizeBytes);
-      const keptBytesMax = Math.max(this.sizeBytesMax, this.window.sizeBytes);
+      const keptBytesMax = this.limit(Math.max(this.sizeBytesMax, this.window.sizeBytes));
       while (this.keptBytes > keptBytesMax && this.kept.length > 1) this.drop(this.firstServed());
     }
     return read;
@@ -260,6 +279,10 @@ export class ColdReads {
     }
     for (const read of this.inFlight.values()) if (read.log === log) read.isStale = true;
     for (const read of this.queue) if (read.log === log) read.isStale = true;
+  }
+
+  private limit(sizeBytes: number): number {
+    return this.isScarce ? Math.min(sizeBytes, SCARCE_FACTOR * this.sizeBytesMax) : sizeBytes;
   }
 
   private adjustWindow(segment: Segment, offset: number, sizeBytes: number): void {

@@ -8,7 +8,12 @@
  */
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { setImmediate, setTimeout } from '../../../platform/real-time.ts';
-import type { MemoryLimits, MemoryPressure } from '../../connections/memory-limits.ts';
+import {
+  LARGE_COPY_BYTES,
+  type MemoryLimits,
+  type MemoryPressure,
+  SMALL_COPY_BYTES,
+} from '../../connections/memory-limits.ts';
 import type { MemoryUsage, TransportMemory } from '../../connections/transport.ts';
 import { CHECK_INTERVAL_MS } from './progress.ts';
 import { RequestMemory, type RequestSender } from './request-memory.ts';
@@ -21,6 +26,8 @@ export class MemoryBudget implements TransportMemory {
   private readonly produceRequests: RequestMemory;
   private readonly otherRequests: RequestMemory;
   private readonly responses: ResponseMemory;
+  private readonly largeCopiers: Set<ResponseReceiver> = new Set();
+  private readonly largeCopierCountMax: number;
   private readonly wake: () => void;
   private isGrantScheduled = false;
   private isCheckScheduled = false;
@@ -31,6 +38,7 @@ export class MemoryBudget implements TransportMemory {
     this.produceRequests = new RequestMemory(limits.produceBytes);
     this.otherRequests = new RequestMemory(limits.otherRequestBytes);
     this.responses = new ResponseMemory(limits.responseBytes);
+    this.largeCopierCountMax = limits.largeCopierCount;
     this.wake = wake;
   }
 
@@ -95,6 +103,17 @@ export class MemoryBudget implements TransportMemory {
     const wasExhausted = this.responses.isExhausted;
     this.responses.release(receiver, chunks);
     if (wasExhausted && !this.responses.isExhausted) this.wake();
+  }
+
+  /** Returns the bytes that the receiver may copy at a time, until `releaseLargeCopies`. */
+  reserveLargeCopies(receiver: ResponseReceiver): number {
+    if (this.largeCopiers.size >= this.largeCopierCountMax) return SMALL_COPY_BYTES;
+    this.largeCopiers.add(receiver);
+    return LARGE_COPY_BYTES;
+  }
+
+  releaseLargeCopies(receiver: ResponseReceiver): void {
+    this.largeCopiers.delete(receiver);
   }
 
   /** Returns whether an unsent response references `memory`. */

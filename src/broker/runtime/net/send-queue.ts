@@ -26,13 +26,19 @@ export interface RangeSender {
   count(file: RangeFile, change: 1 | -1): void;
 }
 
+export interface QueueOwner {
+  readonly socket: Socket;
+  /** How many bytes may be encrypted, or read from a file, at a time. */
+  readonly copyBytes: number;
+  /** Called when the queue becomes empty after it had to wait for the socket. */
+  onDrained(): void;
+}
+
 /** Consecutive buffers, and the callback that releases their memory. */
 type Buffers = { readonly chunks: readonly Uint8Array[]; readonly onLeft: () => void };
 
 /** The bytes that are copied to learn when a socket takes `sendfile` again. */
 const PROBE_BYTES = 4096;
-/** A stalled connection holds two pieces of this size: a range's next bytes, and their encryption. */
-const SMALL_PIECE_BYTES = 32 * 1024;
 /** A plaintext write needs no memory of its own, so the usual Fetch response of a megabyte stays one system call. */
 const PLAINTEXT_PIECE_BYTES = 1280 * 1024;
 
@@ -40,9 +46,9 @@ export function isEncrypted(socket: Socket): boolean {
   return 'encrypted' in socket;
 }
 
-/** Returns the size of the largest single write. */
-export function pieceBytesOf(socket: Socket): number {
-  return isEncrypted(socket) ? SMALL_PIECE_BYTES : PLAINTEXT_PIECE_BYTES;
+/** Returns the size of the largest single write, for a connection that may copy `copyBytes` at a time. */
+export function pieceBytesOf(socket: Socket, copyBytes: number): number {
+  return isEncrypted(socket) ? copyBytes : PLAINTEXT_PIECE_BYTES;
 }
 
 /**
@@ -73,9 +79,9 @@ export class SendQueue {
   /** Every file that the socket was given a range of. */
   readonly files: WeakSet<RangeFile> = new WeakSet();
   private readonly socket: Socket;
+  private readonly owner: QueueOwner;
   private readonly sender: RangeSender;
   private readonly leaving: UnsentChunks;
-  private readonly onEmptied: () => void;
   private readonly items: RingQueue<FileRange | Buffers> = new RingQueue();
   /** The chunks of the first item that have been sent. */
   private doneCount = 0;
@@ -85,12 +91,11 @@ export class SendQueue {
   /** The buffer through which ranges are copied. It is dropped when the queue is empty. */
   private piece: Buffer | null = null;
 
-  /** `onEmptied` is called when the queue becomes empty after it had to wait for the socket. */
-  constructor(socket: Socket, sender: RangeSender, leaving: UnsentChunks, onEmptied: () => void) {
-    this.socket = socket;
+  constructor(owner: QueueOwner, sender: RangeSender, leaving: UnsentChunks) {
+    this.socket = owner.socket;
+    this.owner = owner;
     this.sender = sender;
     this.leaving = leaving;
-    this.onEmptied = onEmptied;
   }
 
   send(chunks: readonly Chunk[]): void {
@@ -145,7 +150,7 @@ export class SendQueue {
 
   private sendBuffers({ chunks, onLeft }: Buffers): void {
     const piece: Uint8Array[] = [];
-    let leftBytes = pieceBytesOf(this.socket);
+    let leftBytes = pieceBytesOf(this.socket, this.owner.copyBytes);
     while (leftBytes > 0 && this.doneCount < chunks.length) {
       const chunk = chunks[this.doneCount]!;
       const part = chunk.subarray(this.doneBytes, this.doneBytes + leftBytes);
@@ -172,7 +177,7 @@ export class SendQueue {
     let sentBytes =
       descriptor < 0 ? 0 : this.sender.transfer(descriptor, file, startBytes, leftBytes);
     if (sentBytes < leftBytes) {
-      const pieceBytes = descriptor < 0 ? SMALL_PIECE_BYTES : PROBE_BYTES;
+      const pieceBytes = descriptor < 0 ? this.owner.copyBytes : PROBE_BYTES;
       const sizeBytes = Math.min(leftBytes - sentBytes, pieceBytes);
       sentBytes += this.copy(file, startBytes + sentBytes, sizeBytes);
     }
@@ -204,6 +209,6 @@ export class SendQueue {
     if (error || this.socket.destroyed) return;
     this.isWaiting = false;
     this.flush();
-    if (this.items.size === 0) this.onEmptied();
+    if (this.items.size === 0) this.owner.onDrained();
   };
 }

@@ -13,7 +13,7 @@ import {
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { Chunk, RangeFile } from '../../../protocol/file-range.ts';
-import { SMALL_REQUEST_BYTES_MAX } from '../../connections/memory-limits.ts';
+import { SMALL_COPY_BYTES, SMALL_REQUEST_BYTES_MAX } from '../../connections/memory-limits.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
 import type { MemoryBudget } from '../memory/memory-budget.ts';
 import type { RequestSender } from '../memory/request-memory.ts';
@@ -23,6 +23,7 @@ import { type Receiver, receiveDirectly } from './direct-receive.ts';
 import {
   isEncrypted,
   pieceBytesOf,
+  type QueueOwner,
   type RangeSender,
   SendQueue,
   writeChunks,
@@ -60,11 +61,16 @@ export type ListenerContext = {
 const CLOSE_TIMEOUT_MS = 10_000;
 /** Behind so many unsent bytes, even small responses are queued, which charges them to the memory budget. */
 const BACKLOG_BYTES_MIN = 32 * 1024;
+/** More than the kernel buffers for a client that does not read. */
+const PROVEN_READER_BYTES = 12 * 1024 * 1024;
 
-export class ServerConnection implements Receiver, FrameGate, RequestSender, ResponseReceiver {
+export class ServerConnection
+  implements Receiver, FrameGate, RequestSender, ResponseReceiver, QueueOwner
+{
   readonly socket: Socket;
   isPaused = false;
   hasCompletedLargeRequest = false;
+  copyBytes: number = SMALL_COPY_BYTES;
   private readonly connectionId: number;
   readonly commons: ListenerContext;
   private readonly splitter: FrameSplitter;
@@ -124,7 +130,7 @@ export class ServerConnection implements Receiver, FrameGate, RequestSender, Res
     let sizeBytes = 0;
     for (let i = 0; i < chunks.length; i++) sizeBytes += chunks[i]!.length;
     const isBackedUp = this.isQueuing || socket.writableLength >= BACKLOG_BYTES_MIN;
-    if (isBackedUp || sizeBytes > pieceBytesOf(socket)) {
+    if (isBackedUp || sizeBytes > pieceBytesOf(socket, this.copyBytes)) {
       this.enqueue(chunks);
       return;
     }
@@ -136,14 +142,9 @@ export class ServerConnection implements Receiver, FrameGate, RequestSender, Res
 
   /** Like `send`, for chunks that may include file ranges. */
   enqueue(chunks: readonly Chunk[]): void {
+    if (this.needsLargeCopies()) this.copyBytes = this.commons.budget.reserveLargeCopies(this);
     if (!this.beginResponse(chunks.reduce((sum, { length }) => sum + length, 0))) return;
-    const { socket, commons } = this;
-    this.queue ??= new SendQueue(
-      socket,
-      commons.ranges,
-      this.unsentChunks(),
-      this.onDrained.bind(this),
-    );
+    this.queue ??= new SendQueue(this, this.commons.ranges, this.unsentChunks());
     this.queue.send(chunks);
   }
 
@@ -236,6 +237,12 @@ export class ServerConnection implements Receiver, FrameGate, RequestSender, Res
     return this.queue !== null && this.queue.sizeBytes > 0;
   }
 
+  private needsLargeCopies(): boolean {
+    if (this.copyBytes !== SMALL_COPY_BYTES || this.socket.destroyed) return false;
+    const isCopied = isEncrypted(this.socket) || !this.commons.ranges.canTransfer;
+    return isCopied && this.writtenBytes >= PROVEN_READER_BYTES;
+  }
+
   private unsentChunks(): UnsentChunks {
     this.leaving ??= new UnsentChunks(this.commons.budget, this);
     return this.leaving;
@@ -277,7 +284,7 @@ export class ServerConnection implements Receiver, FrameGate, RequestSender, Res
     else destroyAfter(socket.pause(), delayMs);
   }
 
-  private onDrained(): void {
+  onDrained(): void {
     if (this.isQueuing) return;
     if (this.reservation === 'waiting') this.commons.budget.reconsider();
     if (this.isClosing) this.socket.destroySoon();
@@ -289,6 +296,7 @@ export class ServerConnection implements Receiver, FrameGate, RequestSender, Res
     // TLS can deliver the end of the stream while paused. A producer with acks=0 expects its last requests to be handled.
     while (this.reservation === 'waiting') this.admitLastBytes();
     if (this.reservation !== 'none') commons.budget.releaseRequest(this);
+    commons.budget.releaseLargeCopies(this);
     commons.forget(connectionId);
     this.queue?.clear();
     this.leaving?.clear();

@@ -1,5 +1,5 @@
 /** Fetches while the memory for responses is scarce. The test sets the pressure. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { MemoryPressure } from '../../../../src/broker/connections/memory-limits.ts';
 import type { MemoryUsage } from '../../../../src/broker/connections/transport.ts';
 import { FileRange } from '../../../../src/protocol/file-range.ts';
@@ -87,6 +87,38 @@ describe('a fetch under memory pressure', () => {
     setPressure(sim, MemoryPressure.high);
     sim.settle();
     expect(connection.unsentBytes).toBeGreaterThan(unsentBytes);
+  });
+
+  it('consumers that queue many disk reads get few of them at a time, and all get records', () => {
+    const sim = new SimBroker({ properties: { 'odradek.buffer.bytes': String(32 << 20) } });
+    const connection = sim.connect();
+    createSimTopic(sim, connection, 't', 48);
+    const batch = batchOf(['x'.repeat(100_000)]);
+    for (let i = 0; i < 48; i++) produce(sim, connection, 't', i, batch);
+    sim.restart('clean');
+    setPressure(sim, MemoryPressure.none);
+    vi.spyOn(sim.disk, 'tryRead').mockReturnValue(null);
+    const consumers = [0, 12, 24, 36].map((first) => {
+      const partitions = Array.from({ length: 12 }, (_, i) => {
+        return { partition: first + i, partitionMaxBytes: 1 << 20 };
+      });
+      const consumer = sim.connect();
+      consumer.send('Fetch', 12, fetchRequest('t', 0, 0, { topics: [{ topic: 't', partitions }] }));
+      return consumer;
+    });
+    const { coldReads } = sim.broker.logs.store;
+    let peakBytes = 0;
+    sim.runUntil(() => {
+      peakBytes = Math.max(peakBytes, coldReads.allocatedBytes);
+      return coldReads.pendingCount === 0 && consumers.every(({ replies }) => replies.length > 0);
+    });
+    expect(peakBytes).toBeLessThan(3 << 20);
+    for (const consumer of consumers) {
+      const { partitions } = consumer.takeReply('Fetch').responses[0]!;
+      expect(partitions.flatMap((it) => valuesOf(it)).length).toBeGreaterThan(0);
+    }
+    sim.tick();
+    expect(coldReads.isScarce).toBe(false);
   });
 
   it('a share fetch acquires nothing until there is memory', () => {

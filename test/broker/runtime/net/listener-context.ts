@@ -22,6 +22,7 @@ export function listenerContext(
     produceBytes: 4 * MIB,
     otherRequestBytes: MIB,
     responseBytes: 64 * MIB,
+    largeCopierCount: 1,
     receivePoolBytes: 4 * MIB,
     coldReadBytes: 0,
   };

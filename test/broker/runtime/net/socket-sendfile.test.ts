@@ -8,6 +8,10 @@ import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadPackage } from '../../../../src/base/load-package.ts';
+import {
+  LARGE_COPY_BYTES,
+  SMALL_COPY_BYTES,
+} from '../../../../src/broker/connections/memory-limits.ts';
 import { processDescriptors } from '../../../../src/broker/runtime/descriptor-budget.ts';
 import {
   HAS_LINUX_CALLS,
@@ -132,6 +136,29 @@ describe('without the native package', () => {
     const logger = new CapturingLogger();
     const sendfile = new SocketSendfile(new Map(), logger, () => expect.fail('loaded'), readFile);
     expect([sendfile.prepare(MIB), logger.lines]).toEqual([false, []]);
+  });
+});
+
+describe('a connection that copies its ranges', () => {
+  it('copies large pieces once its client has proved to read, within the budget', async () => {
+    const { whole, connection, budget, client, closed } = await serve(() => {
+      throw new Error('not installed');
+    });
+    const other = { writtenBytes: 0, isController: false, evict: () => {} };
+    const sendAll = async (): Promise<number> => {
+      connection.enqueue([whole]);
+      await expect.poll(() => connection.unsentBytes).toBe(0);
+      return connection.copyBytes;
+    };
+    client.resume();
+    expect(await sendAll()).toBe(SMALL_COPY_BYTES);
+    budget.reserveLargeCopies(other);
+    expect(await sendAll()).toBe(SMALL_COPY_BYTES);
+    budget.releaseLargeCopies(other);
+    expect(await sendAll()).toBe(LARGE_COPY_BYTES);
+    client.destroy();
+    await closed;
+    expect(budget.reserveLargeCopies(other)).toBe(LARGE_COPY_BYTES);
   });
 });
 
