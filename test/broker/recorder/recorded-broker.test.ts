@@ -72,8 +72,10 @@ describe('a replay matches the recording', () => {
     expect(stderr).toMatch(/^\d+ ticks replayed to the end: the output is identical\n$/);
     expect(stdout.toString()).toMatch(/ request .* api=JoinGroup .*"groupId":"billing"/);
     expect(stdout.toString()).toMatch(/ answer .* api=JoinGroup .*"generationId":1/);
-    const stopped = await runCommand(['replay', record, '--until', '20', '--print', 'state']);
-    expect(JSON.parse(stopped.stdout.toString())).toMatchObject({ ticks: 20, tickets: [] });
+    // In an earlier tick, a request may be in flight.
+    const ticks = recording.ticks - 1;
+    const stopped = await runCommand(['replay', record, '--until', `${ticks}`, '--print', 'state']);
+    expect(JSON.parse(stopped.stdout.toString())).toMatchObject({ ticks, tickets: [] });
   });
 
   it('a replay matches a recording of snapshots, faults, virtual time and power cuts', async () => {
