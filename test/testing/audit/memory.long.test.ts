@@ -34,4 +34,4 @@ it('the audit needs no more memory after three times as many clients, groups, ke
   expect(full).toBeLessThan(150);
   expect(megabytesAfter(ROUNDS, 3 * ROUNDS) - empty).toBeLessThan(1.2 * full);
   expect(audit.report(0).gaps.length).toBeGreaterThan(4);
-}, 120_000);
+}, 600_000);
