@@ -1,14 +1,17 @@
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Prints what a KRaft broker of the release on the class path offers to clients: `KEY:VERSION` for the latest stable
- * version of each API, and `FEATURE=LEVEL` for the highest production level of each feature. It uses reflection,
- * because it runs on every release from 3.0.
+ * version of each API, `FEATURE=LEVEL` for the highest production level of each feature, and `topic/NAME` for each
+ * topic config. It uses reflection, because it runs on every release from 3.0.
  */
 public class Release {
     static final String COMMON = "org.apache.kafka.server.common.";
@@ -21,6 +24,11 @@ public class Release {
             if (latest >= api.oldestVersion()) System.out.println(api.id + ":" + latest);
         }
         features().forEach((name, level) -> System.out.println(name + "=" + level));
+        TreeSet<String> configs = new TreeSet<>();
+        for (Field field : TopicConfig.class.getFields()) {
+            if (field.getName().endsWith("_CONFIG")) configs.add((String) field.get(null));
+        }
+        configs.forEach(name -> System.out.println("topic/" + name));
     }
 
     static Map<String, Object> features() throws Exception {

@@ -40,7 +40,7 @@ function runJava(program: string, jars: string): string {
 
 function addToReleases(version: string, jars: string): void {
   const path = join(schemaFolder(), 'releases.table');
-  const words = runJava('Release.java', jars).match(/^(\d+:|[a-z.]+=)\d+/gm)!;
+  const words = runJava('Release.java', jars).match(/^(\d+:|[a-z.]+=)\d+|^topic\/[\w.]+/gm)!;
   writeFileSync(path, withRelease(readFileSync(path, 'utf8'), version, words));
 }
 

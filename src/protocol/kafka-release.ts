@@ -1,5 +1,6 @@
 /** What a release of Apache Kafka offers to clients. A broker with `odradek.kafka.version` offers no more. */
 import { ConfigError } from './config/config-value.ts';
+import { KAFKA_RELEASE } from './generated/kafka-version.ts';
 import { releaseRows } from './generated/release-rows.ts';
 
 export const KAFKA_VERSION_CONFIG = 'odradek.kafka.version';
@@ -11,6 +12,8 @@ export type KafkaRelease = {
   readonly maxVersionByApi: ReadonlyMap<number, number>;
   /** The highest level of each feature that the release has. */
   readonly maxLevelByFeature: ReadonlyMap<string, number>;
+  /** The topic configs that later releases have added. */
+  readonly laterTopicConfigs: ReadonlySet<string>;
 };
 
 /** Returns the release for `3.6` or `3.6.2`. Throws a `ConfigError` for any other text, or an unknown release. */
@@ -24,9 +27,16 @@ export function parseKafkaRelease(text: string): KafkaRelease {
   }
   const apis = [...row.matchAll(/(\d+):(\d+)/g)];
   const features = [...row.matchAll(/(\S+)=(\d+)/g)];
+  const own = topicConfigsOf(row);
+  const latest = topicConfigsOf(releaseRows.get(KAFKA_RELEASE)!);
   return {
     name,
     maxVersionByApi: new Map(apis.map(([, key, version]) => [Number(key), Number(version)])),
     maxLevelByFeature: new Map(features.map(([, feature, level]) => [feature!, Number(level)])),
+    laterTopicConfigs: new Set(latest.filter((config) => !own.includes(config))),
   };
+}
+
+function topicConfigsOf(row: string): string[] {
+  return row.match(/(?<=topic\/)\S+/g) ?? [];
 }

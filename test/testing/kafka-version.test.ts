@@ -59,6 +59,19 @@ it('every minor release from 3.0 has a row, and new clusters get its features', 
   ]);
 });
 
+it('a limited broker describes a later topic config only if the topic sets it', () => {
+  const sim = brokerOf('3.6');
+  const configs = [{ name: 'compression.lz4.level', value: '3' }];
+  const topics = [{ name: 't', numPartitions: 1, replicationFactor: 1, configs }];
+  const created = sim.requestOnce('CreateTopics', 7, { topics, timeoutMs: 1000 }).topics[0]!;
+  const resources = [{ resourceType: 2, resourceName: 't', configurationKeys: null }];
+  const described = sim.requestOnce('DescribeConfigs', 4, { resources }).results[0]!;
+  for (const { configs } of [created, described]) {
+    const names = configs!.map(({ name }) => name).filter((it) => it.startsWith('compression.'));
+    expect(names.sort()).toEqual(['compression.lz4.level', 'compression.type']);
+  }
+});
+
 it('a limited broker refuses newer APIs, versions and feature levels', async () => {
   await using broker = await startBroker({ port: 0, kafkaVersion: '3.9.1' });
   const open = (): Promise<TcpClient> => TcpClient.open(broker.listeners[0]!.port);

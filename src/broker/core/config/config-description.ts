@@ -20,6 +20,7 @@ import type { KafkaConfig } from './kafka-config.ts';
 import {
   brokerConfigByTopicConfig,
   effectiveTopicValues,
+  isUnlisted,
   parseTopicOverride,
 } from './topic-config.ts';
 
@@ -99,8 +100,7 @@ export function describeTopicConfigs(
     if (!isWanted(names, name)) continue;
     const own = overrides.get(name);
     const isOwn = own !== undefined && parseTopicOverride(definition, own) !== null;
-    // An internal config is listed only if the topic overrides it.
-    if (definition.internal && !isOwn) continue;
+    if (!isOwn && isUnlisted(definition, broker)) continue;
     const brokerName = brokerConfigByTopicConfig.get(name);
     const synonyms = brokerName === undefined ? [] : brokerSynonyms(broker, brokerName);
     const value = values.get(name)!.text;

@@ -249,3 +249,8 @@ function toTopicConfig(
     uncleanLeaderElectionEnable: boolean('unclean.leader.election.enable'),
   };
 }
+
+/** Whether a topic's description has the config only if the topic overrides it: it is internal, or too new for clients. */
+export function isUnlisted({ name, internal }: ConfigDefinition, broker: KafkaConfig): boolean {
+  return internal || broker.kafkaRelease?.laterTopicConfigs.has(name) === true;
+}

@@ -8,7 +8,11 @@ import { configDefinitions } from '../../../../protocol/config/config-definition
 import { ConfigSource } from '../../../../protocol/config/config-source.ts';
 import type { ParsedConfig } from '../../../../protocol/config/config-value.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
-import { brokerConfigByTopicConfig, effectiveTopicValues } from '../../config/topic-config.ts';
+import {
+  brokerConfigByTopicConfig,
+  effectiveTopicValues,
+  isUnlisted,
+} from '../../config/topic-config.ts';
 
 export type EffectiveConfig = {
   readonly name: string;
@@ -27,7 +31,7 @@ export function effectiveTopicConfigs(
     const value = overrides.get(name);
     if (value !== undefined) {
       entries.push({ name, value, source: ConfigSource.DYNAMIC_TOPIC_CONFIG });
-    } else if (!definition.internal) {
+    } else if (!isUnlisted(definition, config)) {
       entries.push(inherited(config, name, parsed));
     }
   }
