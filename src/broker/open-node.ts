@@ -8,6 +8,7 @@ import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
+import type { KafkaRelease } from '../protocol/kafka-release.ts';
 import { memoryLimits } from './connections/memory-limits.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
@@ -27,6 +28,7 @@ import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
 import { checkMetadata, findUnsupported, type MetadataCheck } from './storage/metadata-check.ts';
 import { recoverMetadata } from './storage/metadata-repair.ts';
+import type { MetadataSupport } from './storage/metadata-support.ts';
 import {
   checkMetaProperties,
   openStorage,
@@ -117,20 +119,22 @@ export function openNode(
 function checkSupportedMetadata(disk: Disk, config: KafkaConfig): MetadataCheck | null {
   const { metadataLogDir, isController, kafkaRelease } = config;
   const check = checkMetadata(disk, metadataLogDir, false);
-  const unsupported = findUnsupported(disk, metadataLogDir, check, isController);
-  if (unsupported !== null) {
-    throw new StorageError(
-      `${unsupported}. No data was changed: run the release that wrote it, or a newer Odradek.`,
-    );
-  }
-  if (kafkaRelease === null) return check;
-  const tooNew = findUnsupported(disk, metadataLogDir, check, isController, (support) =>
-    support.problemFor(kafkaRelease),
+  const refusal = findUnsupported(disk, metadataLogDir, check, isController, (support) =>
+    refusalOf(support, kafkaRelease),
   );
-  if (tooNew === null) return check;
-  throw new StorageError(
+  if (refusal !== null) throw new StorageError(refusal);
+  return check;
+}
+
+function refusalOf(support: MetadataSupport, release: KafkaRelease | null): string | null {
+  if (support.problem !== null) {
+    return `${support.problem}. No data was changed: run the release that wrote it, or a newer Odradek.`;
+  }
+  const tooNew = release === null ? null : support.problemFor(release);
+  if (tooNew === null) return null;
+  return (
     `${tooNew}. No data was changed: use --memory or a new data directory, ` +
-      'or start without --kafka-version (odradek.kafka.version).',
+    'or start without --kafka-version (odradek.kafka.version).'
   );
 }
 

@@ -6,6 +6,7 @@ import { VERSION } from '../../base/version.ts';
 import type { Broker } from '../../broker/broker.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import { isSharingViolation } from '../../platform/files/sharing-violation.ts';
+import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import { systemSecrets } from '../runtime/secrets.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
@@ -28,6 +29,8 @@ export type RecordedStart = DiskTraits & {
   /** The odradek version that made the recording. `nodeVersion` is the Node version. */
   readonly version: string;
   readonly nodeVersion: string;
+  /** The release of Apache Kafka that the recording broker implemented. Undefined in recordings before Kafka 4.4. */
+  readonly kafkaRelease?: string;
   readonly nowMs: number;
   readonly wallMs: number;
   readonly seed: number;
@@ -187,6 +190,7 @@ export class Recorder {
     const start: RecordedStart = {
       version: VERSION,
       nodeVersion: process.version,
+      kafkaRelease: KAFKA_RELEASE,
       nowMs,
       wallMs,
       seed,

@@ -8,6 +8,9 @@ import { Prng } from '../../base/prng.ts';
 import { MemoryPressure } from '../../broker/connections/memory-limits.ts';
 import type { Transport, TransportMemory } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
+import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
+import { releaseRows } from '../../protocol/generated/release-rows.ts';
+import { KAFKA_VERSION_CONFIG } from '../../protocol/kafka-release.ts';
 import { KafkaConfig } from '../core/config/kafka-config.ts';
 import { MemoryDisk } from '../runtime/disk/memory-disk.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
@@ -52,10 +55,10 @@ export function replayedOptions(
   written: WrittenBytes,
   watcher: ReplayWatcher,
 ): BrokerOptions {
-  const { seed, properties, hostName, endPoints, controllerEndPoints } = start;
+  const { seed, hostName, endPoints, controllerEndPoints } = start;
   const { hidesSecrets } = start;
   const options: BrokerOptions = {
-    config: new KafkaConfig(properties, hostName),
+    config: new KafkaConfig(replayedProperties(start), hostName),
     disk: new MemoryDisk(),
     transport: newTransport(watcher, start),
     prng: new Prng(seed),
@@ -80,6 +83,15 @@ export function replayedOptions(
   const isWatched = watcher.onRequest !== undefined || watcher.onAnswer !== undefined;
   if (!isWatched) return taped;
   return { ...taped, faultPort: new WatchedFaultPort(watcher, taped.faultPort ?? null) };
+}
+
+/** Limits the broker to the Kafka release of an earlier Odradek, whose APIs and feature levels are in the recording. */
+function replayedProperties({
+  properties,
+  kafkaRelease = '4.3',
+}: RecordedStart): ReadonlyMap<string, string> {
+  const isEarlier = kafkaRelease !== KAFKA_RELEASE && releaseRows.has(kafkaRelease);
+  return isEarlier ? new Map([[KAFKA_VERSION_CONFIG, kafkaRelease], ...properties]) : properties;
 }
 
 /** Creates the `Transport` of a replay. It does no I/O: it passes sent bytes to `onSent` and never has unsent data. */
