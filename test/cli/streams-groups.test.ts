@@ -1,4 +1,5 @@
 // Tests `odradek groups` and `odradek kafka-streams-groups` with a word-count topology.
+import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { Client } from '../../src/client/client.ts';
@@ -9,12 +10,15 @@ import {
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeat,
 } from '../../src/protocol/generated/streams-group-heartbeat.ts';
+import { streamsGroupTopologyDescriptionUpdate } from '../../src/protocol/generated/streams-group-topology-description-update.ts';
 import { runCommand } from './run-command.ts';
 
 let broker: Broker;
 let client: Client;
 
 const CONFIG = {
+  'group.streams.topology.description.plugin.class':
+    'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.min.assignment.interval.ms': '0',
   'group.streams.assignment.interval.ms': '0',
@@ -192,8 +196,38 @@ describe('a streams group', () => {
       / 0 {14}member-1 +streams +\d+ +process-1 .*TARGET-ACTIVE: 0:\[0,1\]; 1:\[0,1\]; \n/,
     );
     expect(columns(await run(`${describe} --state`))[1]).toMatch(
-      /^words 127\.0\.0\.1:\d+ \(1\) Stable 1$/,
+      /^words 127\.0\.0\.1:\d+ \(1\) sticky Stable 1$/,
     );
+  });
+
+  it('shows the instance id of a static member, and the topology description once it is sent', async () => {
+    expect((await beat({ ...JOIN, instanceId: 'pod-0' })).topologyDescriptionRequired).toBe(true);
+    expect(await run('groups describe words --members')).toMatch(/INSTANCE\n +member-1 .* pod-0\n/);
+    const describe = 'kafka-streams-groups --describe --group words --topology';
+    expect(await run(describe)).toContain(
+      "No topology description is stored for streams group 'words'.",
+    );
+    expect(process.exitCode).toBe(1);
+    const none = { sourceTopics: [], sinkTopic: null, stores: [], successors: [] };
+    const source = {
+      ...none,
+      name: 'in',
+      nodeType: 1,
+      sourceTopics: ['sg-in'],
+      successors: ['map'],
+    };
+    const processor = { ...none, name: 'map', nodeType: 2, stores: ['s'], successors: ['out'] };
+    const sink = { ...none, name: 'out', nodeType: 3, sinkTopic: 'sg-out' };
+    const subtopologies = [{ subtopologyId: '0', nodes: [source, processor, sink] }];
+    await client.requestFrom(1, streamsGroupTopologyDescriptionUpdate, {
+      groupId: 'words',
+      memberId: 'member-1',
+      topologyEpoch: 0,
+      topologyDescription: { subtopologies, globalStores: [{ source, processor }] },
+    });
+    // The file has the output of Apache Kafka 4.4.0's tool for this description.
+    const printed = new URL('../fixtures/groups/streams/topology.txt', import.meta.url);
+    expect(await run(describe)).toBe(readFileSync(printed, 'utf8'));
   });
 
   it('neither resets nor deletes a streams group while it has members', async () => {

@@ -18,6 +18,8 @@ export function streamsMemberJson({
 
 export function printStreamsMembers({ members }: StreamsGroup, isVerbose: boolean): void {
   const headings = ['  MEMBER', 'CLIENT', 'HOST', 'PROCESS', 'ACTIVE', 'STANDBY'];
+  const hasStaticMembers = members.some(({ instanceId }) => instanceId !== null);
+  if (hasStaticMembers) headings.push('INSTANCE');
   if (isVerbose) headings.push('EPOCH', 'TARGET-ACTIVE', 'TARGET-STANDBY');
   const cellOf = (tasks: readonly StreamsGroupDescribeResponseTaskIds[]): Cell =>
     taskNames(tasks).join(' ') || null;
@@ -27,6 +29,7 @@ export function printStreamsMembers({ members }: StreamsGroup, isVerbose: boolea
       const { assignment, targetAssignment } = member;
       const row: Cell[] = [`  ${member.memberId}`, member.clientId, member.clientHost];
       row.push(member.processId, cellOf(assignment.activeTasks), cellOf(assignment.standbyTasks));
+      if (hasStaticMembers) row.push(member.instanceId);
       if (!isVerbose) return row;
       const { activeTasks, standbyTasks } = targetAssignment;
       return [...row, member.memberEpoch, cellOf(activeTasks), cellOf(standbyTasks)];

@@ -104,7 +104,7 @@ export function fromStreamsGroup(
 ): DescribedGroup {
   return {
     ...groupFields('streams', group, group.coordinatorId),
-    assignor: '',
+    assignor: group.assignorName ?? '',
     members: group.members.map((member) => ({
       ...memberFields(member),
       instanceId: member.instanceId,

@@ -38,16 +38,19 @@ export class StreamsGroupAdmin {
 
   /**
    * Describes a streams group. Returns null if there is none with this id, or if the broker does not support streams
-   * groups.
+   * groups. `includeTopologyDescription` needs Apache Kafka 4.4.
    */
-  async find(groupId: string): Promise<StreamsGroup | null> {
+  async find(
+    groupId: string,
+    includeTopologyDescription: boolean = false,
+  ): Promise<StreamsGroup | null> {
     const group = await withGroupCoordinator(this.client, groupId, async (coordinatorId) => {
       const connection = await this.client.connectionTo(coordinatorId);
       if (!connection.supportsApi(streamsGroupDescribe)) return null;
       const { groups } = await connection.request(streamsGroupDescribe, {
         groupIds: [groupId],
         includeAuthorizedOperations: false,
-        includeTopologyDescription: false,
+        includeTopologyDescription,
       });
       return { ...groups[0]!, coordinatorId };
     });

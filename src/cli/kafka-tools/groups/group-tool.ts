@@ -47,11 +47,13 @@ export function requireOneOf(options: ToolOptions, action: string, names: readon
   throw new UsageError(`Option [${action}] takes one of these options: ${listed}`);
 }
 
-export function checkDescribeView(options: ToolOptions): void {
-  if (['members', 'offsets', 'state'].filter((view) => options.has(view)).length > 1) {
-    throw new UsageError(
-      'Option [describe] takes at most one of these options: [members], [offsets], [state]',
-    );
+export function checkDescribeView(
+  options: ToolOptions,
+  views: readonly string[] = ['members', 'offsets', 'state'],
+): void {
+  if (views.filter((view) => options.has(view)).length > 1) {
+    const names = views.map((view) => `[${view}]`).join(', ');
+    throw new UsageError(`Option [describe] takes at most one of these options: ${names}`);
   }
   if (options.find('state') !== undefined) {
     throw new UsageError('Option [describe] does not take a value for [state]');

@@ -10,7 +10,7 @@ import { printLine } from '../../output.ts';
 import { printTable } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
 import { deleteEach, messageOf, printDeletions } from './group-deletion.ts';
-import { printResets, resetOptions } from './offset-reset.ts';
+import { printCsv, printResets, resetOptions } from './offset-reset.ts';
 
 export async function resetShareOffsets(
   admin: Admin,
@@ -21,11 +21,15 @@ export async function resetShareOffsets(
   if (group !== null && group.groupState !== 'Empty') {
     throw new UserError(`Share group '${groupId}' is not empty.`);
   }
-  const isAll = !options.has('topic');
+  const isAll = !options.has('topic') && !options.has('from-file');
   for (const argument of options.all('topic')) await checkPartitions(admin, argument);
-  printResets(
-    await runReset(admin, [groupId], { ...resetOptions(options), allTopics: isAll, share: true }),
-  );
+  const resets = await runReset(admin, [groupId], {
+    ...resetOptions(options),
+    allTopics: isAll,
+    share: true,
+  });
+  if (options.has('export')) printCsv(resets, false);
+  else printResets(resets);
 }
 
 /** Throws the errors of Kafka's tool for a topic or partition that does not exist. */
@@ -47,7 +51,7 @@ export async function deleteShareGroups(
   const deletions = await deleteEach(admin, groupIds, async (groupId) => {
     const group = known.find((one) => one.groupId === groupId);
     if (group === undefined) {
-      return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`;
+      return `org.apache.kafka.common.errors.GroupIdNotFoundException: Group '${groupId}' is not a share group.`;
     }
     const exception = 'org.apache.kafka.common.errors.GroupNotEmptyException';
     return group.groupState === 'Empty'

@@ -20,13 +20,19 @@ import {
 } from './share-group-changes.ts';
 import { describeShareGroups } from './share-group-tables.ts';
 
-const RESET_TARGETS = ['to-datetime', 'to-earliest', 'to-latest'];
+const RESET_TARGETS = [
+  'from-file',
+  'to-current',
+  'to-datetime',
+  'to-earliest',
+  'to-latest',
+  'to-offset',
+];
+const RESET_SCOPES = ['all-topics', 'from-file', 'topic'];
 const STATES = ['Stable', 'Dead', 'Empty'];
 
 export const shareGroupsTool: KafkaTool = {
-  about:
-    'This tool helps to list all share groups, describe a share group, delete share group info, or reset share ' +
-    'group offsets.',
+  about: 'This tool helps to list, describe, delete and manage the offsets of share groups.',
   options: {
     ...CONNECTION_OPTIONS,
     list: 'List share groups.',
@@ -41,6 +47,10 @@ export const shareGroupsTool: KafkaTool = {
     timeout: ['ms', 'Ignored. Accepted for compatibility.'],
     'dry-run': 'With --reset-offsets: only show the new offsets.',
     execute: 'With --reset-offsets: commit the new offsets.',
+    export: 'With --reset-offsets: print the new offsets as CSV, for --from-file.',
+    'from-file': ['file', 'Reset to the offsets in a CSV file.'],
+    'to-offset': ['offset', 'Reset to this offset.'],
+    'to-current': 'Reset to the current start offset.',
     'to-datetime': ['time', 'Reset to a time, such as 2026-11-20T12:00:00.000.'],
     'to-earliest': 'Reset to the earliest offset.',
     'to-latest': 'Reset to the latest offset.',
@@ -54,7 +64,7 @@ export const shareGroupsTool: KafkaTool = {
   },
   actionsByOption: {
     timeout: [],
-    ...forAction('reset-offsets', ['all-topics', 'dry-run', 'execute', ...RESET_TARGETS]),
+    ...forAction('reset-offsets', ['all-topics', 'dry-run', 'execute', 'export', ...RESET_TARGETS]),
   },
   async run(options) {
     options.findNumber('timeout');
@@ -85,13 +95,13 @@ const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
   },
   delete(options) {
     if (!options.has('group') && !options.has('all-groups')) {
-      throw new UsageError('Option [delete] takes the options [group] or [all-groups]');
+      throw new UsageError('Option [delete] takes the options [group] or [all-groups].');
     }
     if (options.has('group') && options.has('all-groups')) {
       throw new UsageError('Option [delete] takes either [group] or [all-groups], not both.');
     }
-    if (options.has('topic')) {
-      throw new UsageError('Option [delete] does not take the option: [topic]');
+    if (options.has('topic') || options.has('all-topics')) {
+      throw new UsageError('Option [delete] does not take the options [topic] or [all-topics].');
     }
   },
   'delete-offsets'(options) {
@@ -104,7 +114,10 @@ const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
     if (!options.has('group')) {
       throw new UsageError('Option [reset-offsets] takes the option: [group]');
     }
-    requireOneOf(options, 'reset-offsets', ['all-topics', 'topic']);
+    requireOneOf(options, 'reset-offsets', RESET_SCOPES);
+    // Kafka 4.3 accepts --all-topics beside --topic, and ignores it.
+    options.checkExclusive('topic', ['from-file']);
+    options.checkExclusive('all-topics', ['from-file']);
     requireOneOf(options, 'reset-offsets', RESET_TARGETS);
     for (const target of RESET_TARGETS) options.checkExclusive(target, RESET_TARGETS);
   },

@@ -21,7 +21,7 @@ import { describeStreamsGroups } from './streams-tables.ts';
 const STATES = ['Empty', 'NotReady', 'Stable', 'Assigning', 'Reconciling', 'Dead'];
 
 export const streamsGroupsTool: KafkaTool = {
-  about: 'This tool helps to list, or describe streams groups.',
+  about: 'This tool helps to list, describe, delete and manage the offsets of streams groups.',
   options: {
     ...CONNECTION_OPTIONS,
     list: 'List streams groups.',
@@ -50,6 +50,7 @@ export const streamsGroupsTool: KafkaTool = {
       '[states]',
       'With --describe: show the state. With --list: show states, or filter by these states.',
     ],
+    topology: 'With --describe: show the processor topology, if the broker stores descriptions.',
     verbose: 'With --describe: also show epochs and target assignments.',
   },
   actionsByOption: {
@@ -61,18 +62,27 @@ export const streamsGroupsTool: KafkaTool = {
   async run(options) {
     options.findNumber('timeout');
     checkOptions(options);
-    return (await tryAction('streams', options, runAction)) ? 0 : 1;
+    let isComplete = true;
+    const hasRun = await tryAction('streams', options, async (admin) => {
+      if (!options.has('describe')) return runAction(admin, options);
+      isComplete = await describeStreamsGroups(
+        admin,
+        await selectedGroups(admin, options),
+        options,
+      );
+    });
+    return hasRun && isComplete ? 0 : 1;
   },
 };
 
 /**
- * Rejects `--members`, `--offsets`, `--state` and `--verbose` if the chosen action does not use them. Kafka's tool
- * makes this check before it validates any other option.
+ * Rejects `--members`, `--offsets`, `--state`, `--topology` and `--verbose` if the chosen action does not use them.
+ * Kafka's tool makes this check before it validates any other option.
  */
 function checkAvailable(options: ToolOptions): void {
   const isIdle = (name: string): boolean =>
     options.has(name) && !options.has('describe') && !(name === 'state' && options.has('list'));
-  const idle = ['members', 'offsets', 'state', 'verbose'].filter(isIdle);
+  const idle = ['members', 'offsets', 'state', 'topology', 'verbose'].filter(isIdle);
   if (idle.length === 0) return;
   const names = `[${idle.join(', ')}]`;
   throw new UsageError(
@@ -85,7 +95,7 @@ function checkOptions(options: ToolOptions): void {
   checkConnection(options);
   if (options.has('describe')) {
     requireGroup(options, 'describe');
-    checkDescribeView(options);
+    checkDescribeView(options, ['members', 'offsets', 'state', 'topology']);
   }
   if (options.has('delete')) {
     requireGroup(options, 'delete');
@@ -154,15 +164,17 @@ function checkInternalTopics(options: ToolOptions): void {
   }
 }
 
+async function selectedGroups(admin: Admin, options: ToolOptions): Promise<string[]> {
+  if (!options.has('all-groups')) return [...new Set(options.all('group'))];
+  return (await admin.groups.list({ types: ['streams'] })).map(({ groupId }) => groupId);
+}
+
 async function runAction(admin: Admin, options: ToolOptions): Promise<void> {
   if (options.has('list')) {
     const states = parseList(options.find('state'), STATES, 'state');
     return printGroupList(await admin.groups.list({ states, types: ['streams'] }), options);
   }
-  const groupIds = options.has('all-groups')
-    ? (await admin.groups.list({ types: ['streams'] })).map(({ groupId }) => groupId)
-    : [...new Set(options.all('group'))];
-  if (options.has('describe')) return describeStreamsGroups(admin, groupIds, options);
+  const groupIds = await selectedGroups(admin, options);
   if (options.has('delete')) {
     const hasTopics = options.has('delete-all-internal-topics');
     return deleteStreamsGroups(admin, groupIds, hasTopics);

@@ -6,22 +6,27 @@ import { type Cell, printLine } from '../../output.ts';
 import { type ColumnWidth, printColumns } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
 import { brokerAddress, groupNotFound } from './group-tool.ts';
+import { printTopology } from './streams-topology.ts';
 
+/** Returns false if a group lacks the topology description that `--topology` asks for. */
 export async function describeStreamsGroups(
   admin: Admin,
   groupIds: readonly string[],
   options: ToolOptions,
-): Promise<void> {
+): Promise<boolean> {
   const isVerbose = options.has('verbose');
+  let isComplete = true;
   for (const groupId of groupIds) {
-    const group = await admin.streamsGroups.find(groupId);
+    const group = await admin.streamsGroups.find(groupId, options.has('topology'));
     if (group === null) throw groupNotFound(groupId);
-    if (options.has('state')) await printState(admin, group, isVerbose);
+    if (options.has('topology')) isComplete = printTopology(group) && isComplete;
+    else if (options.has('state')) await printState(admin, group, isVerbose);
     // Kafka's tool prints neither members nor offsets for an empty group.
     else if (group.members.length === 0) continue;
     else if (options.has('members')) printMembers(group, isVerbose);
     else await printOffsets(admin, group, isVerbose);
   }
+  return isComplete;
 }
 
 async function printOffsets(admin: Admin, group: StreamsGroup, isVerbose: boolean): Promise<void> {
@@ -109,13 +114,13 @@ async function printState(admin: Admin, group: StreamsGroup, isVerbose: boolean)
   const coordinator = `${address} (${coordinatorId})`;
   const epochs = isVerbose ? [groupEpoch, assignmentEpoch] : [];
   printTable(
-    [15, 25, 25, ...(isVerbose ? [15, 25] : []), null],
+    [15, 25, 15, 25, ...(isVerbose ? [15, 25] : []), null],
     [
-      ...['GROUP', 'COORDINATOR (ID)', 'STATE'],
+      ...['GROUP', 'COORDINATOR (ID)', 'ASSIGNOR', 'STATE'],
       ...(isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
       '#MEMBERS',
     ],
-    [[groupId, coordinator, groupState, ...epochs, members.length]],
+    [[groupId, coordinator, group.assignorName ?? '', groupState, ...epochs, members.length]],
   );
 }
 
