@@ -71,12 +71,14 @@ export const LAYERS: Record<string, readonly string[]> = {
 
   start: [...SHARED, ...BROKER, 'services', 'schema-registry/start', 'console'],
   'testing/audit/core': [...PURE, 'broker/core'],
+  'testing/chaos/core': ['base'],
   testing: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
-    'testing/audit/core',
+    ...['testing/audit/core', 'testing/chaos/core'],
   ],
   cli: [
-    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing/audit/core', 'testing'],
+    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
+    ...['testing/audit/core', 'testing/chaos/core'],
     ...[
       'connect/data',
       'connect/core',

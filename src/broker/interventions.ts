@@ -21,6 +21,7 @@ export type Intervention =
   | { readonly kind: 'closeConnections' }
   /** Closes the connections on which fault injection has stopped all requests and responses. */
   | { readonly kind: 'closeSilent' }
+  | { readonly kind: 'closeConnection'; readonly connectionId: number }
   /** Lets the broker handle the requests of a connection that fault injection holds. */
   | { readonly kind: 'releaseRequests'; readonly connectionId: number }
   /** Evicts a member of a group that this broker coordinates, or makes the group rebalance. */
@@ -83,6 +84,9 @@ export function intervene(broker: Parts, intervention: Intervention): void {
       for (const connection of [...connections.values()]) {
         if (connection.isSilent) connections.closeAtOnce(connection);
       }
+      return;
+    case 'closeConnection':
+      connections.closeAtOnce(connections.find(intervention.connectionId)!);
       return;
     case 'releaseRequests':
       releaseRequests(broker, intervention.connectionId);

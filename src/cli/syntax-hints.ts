@@ -1,4 +1,5 @@
 /** Suggests the `odradek` syntax when a user types the options of one of Apache Kafka's tools. */
+import { shellWord } from './shell-word.ts';
 
 type ToolSyntax = {
   /** The Kafka tool that corresponds to the command. */
@@ -82,10 +83,5 @@ export function findHint(words: readonly string[]): string | null {
   const isUnchanged = action === typedAction && named.length === 0 && !hasRenamed;
   if (isUnchanged) return null;
   const typed = [command, ...(action === undefined ? [] : [action]), ...named, ...options];
-  return `try: odradek ${typed.map(quoted).join(' ')}\nor, with Kafka's options: odradek ${tool} …`;
-}
-
-/** Quotes an argument, if necessary, so that a shell reads it as one word. */
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return `try: odradek ${typed.map(shellWord).join(' ')}\nor, with Kafka's options: odradek ${tool} …`;
 }

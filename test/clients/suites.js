@@ -3,6 +3,7 @@
 // ones.
 import { join } from 'node:path';
 import { CURRENT_KAFKA, PREVIOUS_KAFKA } from '../support/kafka-releases.js';
+import { chaosSuites } from './chaos.js';
 import { runCheckersSuite } from './checkers.js';
 import { runClientMetricsSuite } from './client-metrics.js';
 import { runClusterKillSuite } from './cluster-kill.js';
@@ -346,6 +347,7 @@ const all = [
   ...groupSuites,
   testingSuite,
   readySuite,
+  ...chaosSuites({ python, go }),
   ...eosLoops,
   {
     name: 'streams',
@@ -588,7 +590,7 @@ const SHORT = [
   ...['java', 'confluent-python', 'kafkajs', 'platformatic', 'franz-go', 'sarama-newest', 'kcat'],
   ...['group-java-consumer', 'group-confluent-classic', 'franz-go-share', 'eos-franz-go'],
   ...['security', 'kill', 'own-client', 'checkers', 'golden', 'quorum-two-of-ours'],
-  ...['in-tests-kafkajs', 'schema-registry', 'rest'],
+  ...['in-tests-kafkajs', 'schema-registry', 'rest', 'chaos'],
 ];
 
 export const suites = takeTurns(

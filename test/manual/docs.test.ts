@@ -214,7 +214,9 @@ describe.each([...pages, 'test/bench/README.md', 'test/bench/RESULTS.md'])('%s',
   });
 
   it('command lines parse', async () => {
-    const lines = codeOf(page).filter((line) => /^(?:[A-Z_]+=\S+ )*(?:npx )?odradek \S/.test(line));
+    const lines = codeOf(page).filter((line) =>
+      /^(?:[A-Z_]+=\S+ )*(?:npx )?odradek (?!\w+: )\S/.test(line),
+    );
     const refusals = await Promise.all(lines.map(refusalOf));
     expect(refusals.filter((refusal) => refusal !== undefined)).toEqual([]);
   });

@@ -140,6 +140,9 @@ const TESTING: readonly Row[] = [
   ['GET /testing/faults/:id', 'open', OWN_FAULT],
   ['DELETE /testing/faults/:id', 'open', OWN_FAULT],
   ['DELETE /testing/faults', 'open'],
+  // This seed's empty selection leaves the traffic of the other rows alone.
+  ['POST /testing/chaos', 'open', { body: { seed: 1, faults: [] } }],
+  ['GET /testing/chaos', 'open'],
   ['GET /testing/requests', 'open'],
   ['DELETE /testing/requests', 'open'],
   ['GET /testing/audit', 'open'],

@@ -216,6 +216,11 @@ describe('a broker', () => {
     await ok(`DELETE faults/${fault.id}`);
     expect(await refusal(`GET faults/${fault.id}`)).toMatch(/^404/);
     await ok('DELETE faults');
+    expect(await refusal('POST chaos', { seed: 1, faults: ['write-1-5'] })).toMatch(
+      /^400 seed 1 has no fault/,
+    );
+    await ok('POST chaos', { seed: 1, faults: [] });
+    expect((await ok('GET chaos')).items).toEqual([]);
     expect(await ok('POST time', { frozen: true })).toEqual(await ok('GET time'));
     const { id } = await ok('POST snapshots');
     expect((await ok('GET snapshots')).items).toMatchObject([{ id }]);

@@ -1,5 +1,5 @@
 /** Runs the user's command as a shell would: with this process's standard streams, its signals and its exit status. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { loadPackage } from '../../base/load-package.ts';
@@ -30,22 +30,52 @@ const SHELL_SYNTAX = /\s|^\w+=/;
 const SHELL_ADVICE =
   'The command does not run in a shell: pass each word as its own argument, and set variables with --env NAME=TEXT';
 
-/** With `keepsStdoutFree`, the command's standard output goes to standard error. */
+/** Where the command's output goes. `stderr` keeps standard output free for a report. With `none`, it has no input either. */
+export type CommandOutput = 'inherit' | 'stderr' | 'none';
+
+const STDIO: Readonly<Record<CommandOutput, StdioOptions>> = {
+  inherit: 'inherit',
+  stderr: [0, 2, 2],
+  none: 'ignore',
+};
+/** How long a command that has reached its time limit may take to shut down. */
+const KILL_DELAY_MS = 10_000;
+
+export type CommandSettings = {
+  readonly output: CommandOutput;
+  /** After this time, the command and its descendants get SIGTERM, and then SIGKILL. */
+  readonly limitMs?: number | undefined;
+  /** Called when a user or a supervisor signals this process, besides passing the signal on. */
+  readonly onSignal?: (signal: NodeJS.Signals) => void;
+};
+
 export async function runInForeground(
   [name = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
-  keepsStdoutFree: boolean = false,
+  { output, limitMs, onSignal }: CommandSettings,
 ): Promise<ExitStatus> {
   // Node's own `spawn` cannot run the `.cmd` files through which Windows provides npm, Maven and Gradle.
   const start = IS_WINDOWS ? (loadPackage('cross-spawn') as typeof spawn) : spawn;
   // Node makes a pipe non-blocking when it first uses it, which would also affect a running command. `spawn` undoes that.
   void process.stderr;
+  // A shell does not pass signals on, so a time limit reaches the tests behind `npm test` only through a process group.
+  const detached = limitMs !== undefined && !IS_WINDOWS;
   let child: ChildProcess | undefined;
-  const stopForwarding = forwardSignals((signal) => child?.kill(signal));
-  if (isForegroundScript(process.env)) onPackageManagerExit(() => child?.kill('SIGTERM'));
+  const send = (signal: NodeJS.Signals): void => {
+    if (detached && child?.pid !== undefined) signalGroup(child.pid, signal);
+    else child?.kill(signal);
+  };
+  const stopForwarding = forwardSignals(send, !detached, onSignal);
+  const stopWatching = isForegroundScript(process.env)
+    ? onPackageManagerExit(() => {
+        onSignal?.('SIGTERM');
+        send('SIGTERM');
+      })
+    : null;
+  const endLimit = limitMs === undefined ? null : enforceLimit(limitMs, send);
   try {
     return await new Promise<ExitStatus>((resolve, reject) => {
-      child = start(name, args, { env, stdio: keepsStdoutFree ? [0, 2, 2] : 'inherit' });
+      child = start(name, args, { env, stdio: STDIO[output], detached });
       child.on('error', reject).once('exit', (code, signal) => resolve(code ?? signal!));
     });
   } catch (error) {
@@ -56,6 +86,31 @@ export async function runInForeground(
     return code === 'ENOENT' ? EXIT_CODE_NOT_FOUND : EXIT_CODE_NOT_EXECUTABLE;
   } finally {
     stopForwarding();
+    stopWatching?.();
+    endLimit?.();
+  }
+}
+
+/** Returns the function to call when the command has exited. After a timeout, it kills the remaining descendants. */
+function enforceLimit(limitMs: number, send: (signal: NodeJS.Signals) => void): () => void {
+  let hasExpired = false;
+  let timer = setTimeout(() => {
+    hasExpired = true;
+    send('SIGTERM');
+    timer = setTimeout(() => send('SIGKILL'), KILL_DELAY_MS);
+  }, limitMs);
+  return () => {
+    clearTimeout(timer);
+    if (hasExpired) send('SIGKILL');
+  };
+}
+
+function signalGroup(leaderId: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(-leaderId, signal);
+  } catch (error) {
+    // All processes of the group have exited. macOS reports EPERM while they are zombies.
+    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }
 
@@ -65,9 +120,14 @@ export async function runInForeground(
  * A terminal sends Ctrl-C to the command too, and a duplicate would make a test runner skip its cleanup. The first
  * keyboard signal is therefore not passed on if there is a terminal. On Windows, every signal comes from the console.
  */
-function forwardSignals(send: (signal: NodeJS.Signals) => void): () => void {
-  let skipsNextKey = [0, 1, 2].some((fd) => isatty(fd));
+function forwardSignals(
+  send: (signal: NodeJS.Signals) => void,
+  sharesTerminal: boolean,
+  onSignal: CommandSettings['onSignal'],
+): () => void {
+  let skipsNextKey = sharesTerminal && [0, 1, 2].some((fd) => isatty(fd));
   const forward = (signal: NodeJS.Signals): void => {
+    onSignal?.(signal);
     if (skipsNextKey && KEYBOARD_SIGNALS.includes(signal)) skipsNextKey = false;
     else if (!IS_WINDOWS) send(signal);
   };

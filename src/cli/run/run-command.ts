@@ -6,6 +6,7 @@ import {
   parsedOptionsOf,
   refuseOptionsAsValues,
 } from '../start/broker-options.ts';
+import { addChaosOptions, takeChaosOptions } from './chaos/chaos-options.ts';
 import type { Variable } from './run-environment.ts';
 
 const HELP = `
@@ -33,22 +34,24 @@ export function addRun(program: Command): Command {
       '--json',
       "with --audit: print the report as JSON, and the command's output on standard error",
     );
-  return refuseOptionsAsValues(addBrokerOptions(run, true))
+  return refuseOptionsAsValues(addBrokerOptions(addChaosOptions(run), true))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
+      const [chaos, others] = takeChaosOptions(run, parsedOptionsOf(run));
       const {
         env: variables = [],
-        audit: isAudited,
+        audit: isAudited = chaos !== null,
         accept,
         json,
         ...options
-      } = parsedOptionsOf(run);
+      } = others;
       if (isAudited !== true && (accept ?? json) !== undefined)
         run.error(`error: ${accept === undefined ? '--json' : '--accept'} requires --audit`);
       const audit = isAudited === true ? { accept: accept ?? [], isJson: json === true } : null;
       const showsLog = run.getOptionValueSource('logLevel') !== 'default';
-      const { runWithBroker } = await import('./run.ts');
-      await runWithBroker(command, { options, variables, showsLog, audit });
+      const settings = { options, variables, showsLog, audit };
+      if (chaos === null) await (await import('./run.ts')).runWithBroker(command, settings);
+      else await (await import('./chaos/chaos-run.ts')).runWithChaos(command, settings, chaos);
     });
 }
 

@@ -38,7 +38,9 @@ export async function runWithBroker(
   if (!showsLog) for (const warning of announcement.warnings) printNote(`odradek: ${warning}`);
   if (announcement.consoleUrl !== null) printNote(`odradek: console on ${announcement.consoleUrl}`);
   const env = { ...process.env, ...brokerVariables(announcement, variables, process.env) };
-  const status = await runInForeground(command, env, audit?.isJson === true);
+  const status = await runInForeground(command, env, {
+    output: audit?.isJson === true ? 'stderr' : 'inherit',
+  });
   const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
   const hasDied = !broker.isRunning;
   if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);

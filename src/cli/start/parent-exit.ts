@@ -75,17 +75,20 @@ function onParentExit(onExit: () => void): void {
 
 /**
  * Calls `onExit` once, when the package script's shell or the package manager exits. Their ancestors are not watched,
- * so `nohup npm start &` keeps running.
+ * so `nohup npm start &` keeps running. Returns a function that stops watching.
  */
-export function onPackageManagerExit(onExit: () => void): void {
-  watchAncestors(({ commandLine }) => SHELL.test(commandLine), onExit);
+export function onPackageManagerExit(onExit: () => void): () => void {
+  return watchAncestors(({ commandLine }) => SHELL.test(commandLine), onExit);
 }
 
 /**
  * Calls `onExit` once, when the parent process or a watched ancestor exits. Whenever a watched process is a launcher (a
  * shell or package manager, according to `isLauncher`), its own parent is also watched.
  */
-function watchAncestors(isLauncher: (ancestor: ProcessInfo) => boolean, onExit: () => void): void {
+function watchAncestors(
+  isLauncher: (ancestor: ProcessInfo) => boolean,
+  onExit: () => void,
+): () => void {
   const chain = [process.pid, process.ppid];
   const timer = setInterval(() => {
     if (chain.slice(1).every((parentId, at) => isChildOf(chain[at]!, parentId))) return;
@@ -98,4 +101,5 @@ function watchAncestors(isLauncher: (ancestor: ProcessInfo) => boolean, onExit: 
     if (chain.push(ancestor.parentId) <= LAUNCHERS_MAX) await extendChain();
   };
   void extendChain();
+  return () => clearInterval(timer);
 }

@@ -2,6 +2,7 @@
  * Makes events happen in a test broker or cluster. Brokers change only between their ticks, through interventions and
  * ordinary requests, so a recording replays every event.
  */
+import type { Requester } from '../../broker/connections/request-context.ts';
 import type { GroupEvent } from '../../broker/core/group/group-command.ts';
 import { isPrepared } from '../../broker/core/transaction/transaction-hard.ts';
 import type { Parts } from '../../broker/parts.ts';
@@ -86,6 +87,18 @@ export class ClusterEvents {
       return isLeader ? { instead: 'its metadata is behind' } : { found: undefined };
     });
     return { from, to };
+  }
+
+  /** Closes the selected connections that have had no request for `idleMs`. It must not be called inside a tick. */
+  closeIdle(idleMs: number, isSelected: (requester: Requester) => boolean): void {
+    for (const process of this.processes()) {
+      const { connections, nowMs } = process.broker!;
+      for (const { requester, slots, frames, lastActiveAtMs } of [...connections.values()]) {
+        const isIdle = slots.size + frames.size === 0 && nowMs - lastActiveAtMs >= idleMs;
+        if (isIdle && isSelected(requester))
+          process.intervene({ kind: 'closeConnection', connectionId: requester.connectionId });
+      }
+    }
   }
 
   /** Lets the broker handle a request that has waited for events. */

@@ -7,7 +7,7 @@ import type { Trigger } from './trigger.ts';
 
 export class Triggers {
   private readonly events: ClusterEvents;
-  private readonly all: Trigger[] = [];
+  private all: readonly Trigger[] = [];
   /** The connections whose next request has been held, and so has been seen. */
   private readonly held: WeakSet<Requester> = new WeakSet();
 
@@ -16,7 +16,11 @@ export class Triggers {
   }
 
   add(trigger: Trigger): void {
-    this.all.push(trigger);
+    this.all = [...this.all, trigger];
+  }
+
+  remove(trigger: Trigger): void {
+    this.all = this.all.filter((it) => it !== trigger);
   }
 
   /** Implements `FaultPort.holds`. */

@@ -58,6 +58,19 @@ const COUNTER: Schema = { ...WHOLE_NUMBER, readOnly: true };
 const FAULT_SCHEMAS: Properties = {
   Fault: objectOf({}, { id: COUNTER, hits: COUNTER, ...propertiesOf(FAULT_FIELDS) }),
   FaultList: listOf('Fault'),
+  Chaos: objectOf(
+    { seed: WHOLE_NUMBER },
+    { faults: described(arrayOf(TEXT), 'The ids of the only faults to inject') },
+  ),
+  ChaosFault: objectOf({
+    id: TEXT,
+    moment: TEXT,
+    action: TEXT,
+    clientId: TEXT,
+    text: TEXT,
+    isLastWrite: FLAG,
+  }),
+  ChaosFaultList: listOf('ChaosFault'),
   SentRequest: objectOf(
     {
       api: TEXT,

@@ -58,6 +58,16 @@ const FAULTS: Operations = {
     returns: ref('Fault'),
   },
   'DELETE /testing/faults/:id': { id: 'removeFault', summary: 'Remove a fault' },
+  'POST /testing/chaos': {
+    id: 'startChaos',
+    summary: 'Inject the faults of a seed into all further traffic, as odradek run --chaos does',
+    body: ref('Chaos'),
+  },
+  'GET /testing/chaos': {
+    id: 'listChaosFaults',
+    summary: 'List the faults that chaos has injected',
+    returns: ref('ChaosFaultList'),
+  },
   'GET /testing/requests': {
     id: 'listRequests',
     summary: 'List recent client requests, oldest first',

@@ -14,6 +14,7 @@ import { reportOf } from '../failure-report.ts';
 import { localGroupInspector } from '../groups/group-inspector.ts';
 import { addAuditRoutes } from './audit-routes.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
+import { addChaosRoutes } from './chaos-routes.ts';
 import { checkQuery } from './check-query.ts';
 import { addClusterRoutes } from './cluster-routes.ts';
 import { addConnectRoutes } from './connect-routes.ts';
@@ -66,6 +67,7 @@ function addRoutes(
     return insight.positions(groupId);
   });
   addFaultRoutes(app, faults);
+  addChaosRoutes(app, faults);
   addAuditRoutes(app, target);
   addClusterRoutes(app, target);
   const findAccess = adminCallerAccess(view, adminHost, CLIENT_ID);

@@ -1,0 +1,83 @@
+/** The options of `odradek run --chaos`, and the command line that repeats a run. */
+import { type Command, Option, type OptionValues } from 'commander';
+import { isPlanned, SEED_MAX } from '../../../testing/chaos/core/schedule.ts';
+import { wholeNumber } from '../../client-command.ts';
+import { shellWord } from '../../shell-word.ts';
+
+export type ChaosSettings = {
+  /** The first seed. */
+  readonly seed: number;
+  /** The number of seeds to try. Null for a single run, which has no run without faults and no reduction. */
+  readonly runCount: number | null;
+  /** The only faults to inject, or null for all of the seed. */
+  readonly only: readonly string[] | null;
+};
+
+const RUNS_MAX = 10_000;
+/** A random seed is below this, so that it is easy to type. */
+const RANDOM_SEED_LIMIT = 100_000;
+const OWN_OPTION = /^--(?:seed|runs|faults)(=|$)/;
+
+export function addChaosOptions(run: Command): Command {
+  return run
+    .option('--chaos', 'inject the faults of a rolling restart into the traffic; includes --audit')
+    .option(
+      '--seed <number>',
+      'with --chaos: the seed that selects the faults (default: random)',
+      wholeNumber(0, SEED_MAX - RUNS_MAX),
+    )
+    .option(
+      '--runs <count>',
+      'with --chaos: run without faults, then with this many seeds, and reduce a failure',
+      wholeNumber(1, RUNS_MAX),
+    )
+    .addOption(
+      new Option('--faults <ids>', 'with --seed: inject only these faults, as a report lists them')
+        .argParser((text) => text.split(',').map((id) => id.trim()))
+        .conflicts('runs'),
+    );
+}
+
+/** Separates the options of chaos from the others. Exits with a usage error if they do not fit together. */
+export function takeChaosOptions(
+  run: Command,
+  all: OptionValues,
+): [ChaosSettings | null, OptionValues] {
+  const { chaos, seed, runs, faults, ...others } = all;
+  if (chaos !== true) {
+    const name = ['seed', 'runs', 'faults'].find((it) => all[it] !== undefined);
+    if (name !== undefined) run.error(`error: --${name} requires --chaos`);
+    return [null, others];
+  }
+  if (faults !== undefined && seed === undefined) run.error('error: --faults requires --seed');
+  const unknown = (faults as string[] | undefined)?.find((id) => !isPlanned(seed, id));
+  if (unknown !== undefined)
+    run.error(`error: seed ${seed} has no fault ${JSON.stringify(unknown)}`);
+  if (others['dataDir'] !== undefined) {
+    run.error(
+      'error: --chaos cannot be combined with --data-dir, because each run needs a new broker: use --from',
+    );
+  }
+  if (others['record'] !== undefined && runs !== undefined) {
+    run.error(
+      'error: --record cannot be combined with --runs: record the command that repeats a failure',
+    );
+  }
+  const first = seed ?? Math.floor(Math.random() * RANDOM_SEED_LIMIT);
+  return [{ seed: first, runCount: runs ?? null, only: faults ?? null }, others];
+}
+
+/** Returns the command line of `words`, which begin with `run`, for one seed and optionally only some of its faults. */
+export function repeatingCommand(
+  words: readonly string[],
+  seed: number,
+  only: readonly string[] | null,
+): string {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const isOwn = (at: number): boolean =>
+    OWN_OPTION.test(words[at]!) || OWN_OPTION.exec(words[at - 1] ?? '')?.[1] === '';
+  const own = ['--seed', String(seed), ...(only === null ? [] : ['--faults', only.join(',')])];
+  const kept = words.filter((_, at) => at >= end || !isOwn(at));
+  kept.splice(kept.indexOf('--chaos') + 1, 0, ...own);
+  return ['odradek', ...kept].map(shellWord).join(' ');
+}

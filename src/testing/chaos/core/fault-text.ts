@@ -1,0 +1,65 @@
+/** Describes the faults that chaos has injected, in plain sentences. */
+import { unreachable } from '../../../base/assert.ts';
+import type { PlannedFault } from './schedule.ts';
+
+/** A fault that has hit a request. */
+export type Strike = PlannedFault & {
+  readonly clientId: string;
+  /** The topic of a write or read, the group of a commit, or the transactional id. */
+  readonly resource: string;
+  /** The groups that lost a member or rebalanced, or the partition whose leader moved. */
+  readonly target?: string;
+  /** The brokers between which a leader or coordinator has moved. Null for a single broker. */
+  readonly move?: { readonly from: number; readonly to: number } | null;
+};
+
+/** A fault as the testing API and `odradek run` report it. */
+export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'action' | 'clientId'> & {
+  readonly text: string;
+  /** Whether the fault has hit a write, and the client has not written to that topic since. */
+  readonly isLastWrite: boolean;
+};
+
+export function strikeText(strike: Strike): string {
+  const { action, moment, clientId, resource, target, move } = strike;
+  const request = requestText(strike);
+  const way = move ? ` from broker ${move.from} to ${move.to}` : '';
+  const moved = move === null ? 'moved away and back' : `moved${way}`;
+  const evicted = `Client ${clientId} was evicted from group ${target}`;
+  if (moment === 'start') {
+    return `${evicted} before its first commit, and got no records of ${resource} until it rejoined.`;
+  }
+  switch (action) {
+    case 'loseAck':
+      return `The broker handled ${request}, but the acknowledgement was lost.`;
+    case 'dropConnection':
+      return `The connection dropped during ${request}.`;
+    case 'moveLeader':
+      return `The leader of ${target} ${moved} during ${request}.`;
+    case 'moveCoordinator':
+      return `The coordinator ${moved} just before ${request}.`;
+    case 'evictBefore':
+      return `${evicted} just before ${request}.`;
+    case 'evictAfter':
+      return `${evicted} just after ${request}.`;
+    case 'rebalance':
+      return `Group ${target} rebalanced just after ${request}.`;
+    default:
+      return unreachable(action);
+  }
+}
+
+function requestText({ moment, position, clientId, resource, target }: Strike): string {
+  const nth = ordinal(position);
+  if (moment === 'write') return `the ${nth} write of client ${clientId} to ${resource}`;
+  if (moment === 'transaction') return `the ${nth} commit or abort of transactional id ${resource}`;
+  if (moment !== 'commit') return `the ${nth} fetch that returned records of ${resource}`;
+  return target === resource
+    ? `the group's ${nth} commit`
+    : `the ${nth} commit of group ${resource}`;
+}
+
+function ordinal(count: number): string {
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  return `${count}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][count % 10]) ?? 'th'}`;
+}
