@@ -44,7 +44,7 @@ export const PLAN = {
   console: { seconds: [5, 15] },
   connect: { seconds: [5, 45] },
   'connect-mysql': { seconds: [15, 55] },
-  stalls: { seconds: [0, 60] },
+  stalls: { seconds: [0, 90] },
   'groups-large': { seconds: [0, 12] },
   embedded: { seconds: [60, 30] },
 };

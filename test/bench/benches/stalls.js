@@ -7,7 +7,7 @@ import { usualLauncher } from '../broker.js';
 import { loopSeconds } from '../machine.js';
 import { WireClient } from '../wire.js';
 
-const GROUPS = ['logs', 'admin', 'cluster'];
+const GROUPS = ['logs', 'admin', 'cluster', 'memory'];
 /** These groups run only with `--full`, or when `--case` selects their cases. */
 const FULL_GROUPS = ['services'];
 const STALL_GOAL_MS = 50;
