@@ -30,12 +30,16 @@ export type RedpandaOptions = {
   readonly restProxies: readonly HostAndPort[];
 };
 
-/** The config for each cluster property that has an equivalent. */
+/** The config for each cluster property that is translated. */
 const CONFIG_BY_PROPERTY: ReadonlyMap<string, string> = new Map([
   ['auto_create_topics_enabled', 'auto.create.topics.enable'],
   ['default_topic_partitions', 'num.partitions'],
   ['default_topic_replications', 'default.replication.factor'],
   ['kafka_batch_max_bytes', 'message.max.bytes'],
+  ['log_cleanup_policy', 'log.cleanup.policy'],
+  ['log_compression_type', 'compression.type'],
+  ['log_retention_ms', 'log.retention.ms'],
+  ['log_segment_ms', 'log.roll.ms'],
 ]);
 /** Properties that ask for what Odradek always does. */
 const ALWAYS_ON =
@@ -73,7 +77,7 @@ export function redpandaOptions(
   properties.set('auto.create.topics.enable', 'true');
   for (const [property, key] of CONFIG_BY_PROPERTY) {
     const value = cluster[property] ?? node[property];
-    if (value !== undefined) properties.set(key, String(value));
+    if (value !== undefined && value !== null) properties.set(key, String(value));
   }
   for (const [name, text] of given) if (name === 'set') applySet(properties, text, warn);
   const logDirs = [properties.get('log.dirs')!];
@@ -88,7 +92,7 @@ function applySet(properties: Map<string, string>, text: string, warn: Warn): vo
   const [name = '', value = ''] = text.split(/=(.*)/s);
   const property = name.replace(/^redpanda\./, '');
   const key = CONFIG_BY_PROPERTY.get(property);
-  if (key !== undefined) properties.set(key, value);
+  if (key !== undefined && value !== 'null') properties.set(key, value);
   else if (!ALWAYS_ON.test(property)) {
     const isSecurity = /sasl|auth|tls/.test(property);
     warn(`--set ${name} is ignored${isSecurity ? ': every client has full access' : ''}`);

@@ -86,6 +86,19 @@ schema_registry:
   });
 });
 
+it("rpk redpanda start applies Redpanda's log defaults", () => {
+  const sets = [
+    'cleanup_policy=compact',
+    'compression_type=lz4',
+    'retention_ms=-1',
+    'segment_ms=9',
+  ];
+  const { config, warnings } = read(sets.map((it) => `--set redpanda.log_${it}`).join(' '));
+  const keys = ['log.cleanup.policy', 'compression.type', 'log.retention.ms', 'log.roll.ms'];
+  expect(keys.map((key) => config.text(key))).toEqual(['compact', 'lz4', '-1', '9']);
+  expect(warnings).toEqual([]);
+});
+
 it('rpk redpanda start applies the properties of --set that it knows, and warns about the others', () => {
   const sets = ['default_topic_partitions=3', 'enable_idempotence=true', 'enable_sasl=true'];
   const { config, warnings } = read(sets.map((it) => `--set redpanda.${it}`).join(' '));
