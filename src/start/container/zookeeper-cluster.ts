@@ -4,6 +4,7 @@
  * is derived. Numbered host names together with a replicated offsets topic supply it too.
  */
 import { UserError } from '../../base/user-error.ts';
+import { isLoopback } from '../../services/client-listener.ts';
 import type { Warn } from './container-files.ts';
 import { entriesOf, findVoterPort, hostOf, nodeIdOf } from './container-listeners.ts';
 
@@ -48,7 +49,10 @@ export function completeQuorum(
     );
     return;
   }
-  const lines = linesToAdd(properties, listener, hostById);
+  // Brokers that reach both ZooKeeper and each other on localhost share the host's network, which has no service names.
+  const isOnHost =
+    isLoopback(hostOf(listener)) && isLoopback(properties.get('zookeeper.connect')!.split(':')[0]!);
+  const lines = linesToAdd(properties, listener, isOnHost ? () => hostOf(listener) : hostById);
   if (replicas > 1 && facts.storage === 'new') {
     throw new UserError(
       `${OFFSETS_REPLICAS}=${replicas} needs several brokers, but zookeeper.connect cannot connect them: ` +

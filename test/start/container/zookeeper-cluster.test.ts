@@ -104,6 +104,13 @@ describe('brokers whose settings do not prove that there are others', () => {
     }
   });
 
+  it("a broker on the host's network prints voters on localhost", () => {
+    const variables = broker(2, 'localhost', { KAFKA_ZOOKEEPER_CONNECT: 'localhost:22181' });
+    expect(printedLines(translate(variables).warnings)).toEqual({
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:19201,2@localhost:19202,3@localhost:19203',
+    });
+  });
+
   it('a broker without an id is told to set one', () => {
     const { warnings } = translate({ KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', KAFKA_BROKER_ID: '-1' });
     expect(printedLines(warnings)).toHaveProperty('KAFKA_BROKER_ID');
