@@ -243,6 +243,11 @@ const REASONS = [
       "Spring Boot's own startup takes over 3 s, which is more than the goal allows even for a broker that starts in no time.",
   },
   {
+    bench: 'stalls',
+    row: /longest stall$/,
+    reason: 'The [manual](/docs/reference/benchmarks.md#stalls) has the cause of each long turn.',
+  },
+  {
     bench: 'connect',
     row: /first record$/,
     reason:
