@@ -27,6 +27,7 @@ class Bench {
       nowMs: 0,
       nodeId: 1,
       config: {
+        kafkaRelease: null,
         int: () => 2000,
         long: () => 30_000,
         nullableString: () => null,

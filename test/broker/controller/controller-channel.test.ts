@@ -25,7 +25,7 @@ class Bench {
   readonly node = {
     nodeId: 1,
     nowMs: 0,
-    config: { int: () => SOCKET_TIMEOUT_MS },
+    config: { kafkaRelease: null, int: () => SOCKET_TIMEOUT_MS },
     image: { controllers: new Map<number, object>() },
   };
   readonly sent: PeerRequest<ControllerTag>[] = [];
