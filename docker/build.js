@@ -88,6 +88,7 @@ function install(packed, architecture) {
   for (const path of rest) rmSync(path, { recursive: true });
   trimSqliteDriver(join(prefix, 'lib', 'node_modules', 'better-sqlite3'), architecture);
   removeDevelopmentFiles(join(prefix, 'lib', 'node_modules'));
+  removeReadmes(join(prefix, 'lib', 'node_modules'));
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
     // The worker threads of the services load ES modules, although the command itself is CommonJS.
@@ -96,14 +97,23 @@ function install(packed, architecture) {
   }
 }
 
-/** Removes the type declarations, source maps and change logs of every installed package. */
+/** Removes the type declarations, C headers, source maps and change logs of every installed package. */
 function removeDevelopmentFiles(directory) {
   const paths = readdirSync(directory, { recursive: true }).filter((path) =>
-    /^(?:dist-types|change(?:log|s)\.md|.*\.d\.[cm]?ts|.*\.(?:[cm]?js|ts)\.map)$/i.test(
+    /^(?:dist-types|change(?:log|s)\.md|.*\.h|.*\.d\.[cm]?ts|.*\.(?:[cm]?js|ts)\.map)$/i.test(
       basename(path),
     ),
   );
   for (const path of paths) rmSync(join(directory, path), { recursive: true, force: true });
+}
+
+/** Removes the README of each package that has a license file. In other packages, it may hold the license. */
+function removeReadmes(directory) {
+  for (const path of readdirSync(directory, { recursive: true })) {
+    if (!/^readme\.md$/i.test(basename(path))) continue;
+    const siblings = readdirSync(join(directory, path, '..'));
+    if (siblings.some((name) => /^licen[cs]e/i.test(name))) rmSync(join(directory, path));
+  }
 }
 
 /** Removes the driver's C sources, and its binaries for other platforms. */
