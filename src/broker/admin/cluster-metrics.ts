@@ -5,6 +5,7 @@ import type { LifecyclePhase } from '../../broker/controller/broker-lifecycle.ts
 import { type Metric, metadataMetrics } from '../../broker/inspect/metadata-metrics.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
+import { METADATA_METRIC_HELP } from './metadata-metric-help.ts';
 
 /** The values of Apache Kafka's BrokerState. */
 const BROKER_STATES: { readonly [phase in LifecyclePhase]: number } = {
@@ -45,7 +46,10 @@ export function writeClusterMetrics(text: MetricsText, broker: Parts, view: Proc
   }
   for (const [name, metrics] of families) {
     const { group, name: ownName } = metrics[0]!;
-    text.beginGauge(name, `${ownName} of Apache Kafka's ${group}.`);
+    text.beginGauge(
+      name,
+      METADATA_METRIC_HELP[ownName] ?? `${ownName} of Apache Kafka's ${group}.`,
+    );
     for (const { value, tags } of metrics) text.sample(name, value, tags);
   }
 }

@@ -5,7 +5,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { generateConfigPages, generateConfigRows, parseConfigTable } from './config-rows.ts';
+import { generateConfigPages } from './config-pages.ts';
+import { generateConfigRows, parseConfigTable } from './config-rows.ts';
 import { emitApi, variableOf } from './emit-api.ts';
 import { emitApiShapes } from './emit-api-shapes.ts';
 import { emitErrorPaths } from './emit-error-paths.ts';
@@ -170,7 +171,12 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
   const configs = parseConfigTable(table('configs.table'));
   files.set(`${OUTPUT}/config-rows.ts`, generateConfigRows(configs));
   const version = table('kafka-version').trim();
-  const pages = generateConfigPages(configs, table('own-configs.table'), version);
+  const pages = generateConfigPages(
+    configs,
+    table('own-configs.table'),
+    table('config-meanings.table'),
+    version,
+  );
   for (const page of pages) files.set(...page);
   files.set(`${OUTPUT}/kafka-version.ts`, emitKafkaVersion(version));
   files.set(`${OUTPUT}/feature-rows.ts`, emitFeatureRows(table('features.table')));
