@@ -195,12 +195,44 @@ function render({ name, source, statement, node }) {
     signature = `${signature.slice(0, start - node.start)}{ … }${signature.slice(end - node.start)}`;
   }
   signature = bodies.length > 0 ? oneLine(signature).replace(/;$/, '') : signatureOf(source, node);
-  const members = membersOf(node).map((member) => {
-    const code = signatureOf(source, member).replace(/^(?:readonly|override) /, '');
-    const doc = docOf(source, member).replace(/\n(?=.)/g, '\n  ');
-    return `- ${inline(code)}${doc === '' ? '' : `\n\n  ${doc}`}`;
+  /** @type {(member: Node) => string} */
+  const codeOf = (member) =>
+    inline(signatureOf(source, member).replace(/^(?:readonly|override) /, ''));
+  const members = membersOf(node);
+  const properties = members
+    .filter((it) => !isMethod(it))
+    .map((member) => {
+      const doc = docOf(source, member).replace(/\n(?=.)/g, '\n  ');
+      return `- ${codeOf(member)}${doc === '' ? '' : `\n\n  ${doc}`}`;
+    });
+  const methods = members.filter(isMethod).flatMap((member, index, all) => {
+    const isOverload = all[index - 1]?.key.name === member.key.name;
+    return [
+      isOverload ? '' : `#### ${name}.${member.key.name}`,
+      codeOf(member),
+      docOf(source, member),
+    ];
   });
-  return joined([`### ${name}`, inline(signature), docOf(source, statement), ...members]);
+  return joined([
+    `### ${name}`,
+    inline(signature),
+    docOf(source, statement),
+    ...properties,
+    ...methods,
+  ]);
+}
+
+/**
+ * A method gets a heading, so that a link can lead to it. An optional one, which the user passes in, is listed as a property.
+ * @type {(member: Node) => boolean}
+ */
+function isMethod({ type, kind, computed, optional }) {
+  return (
+    /^(?:TSMethodSignature|MethodDefinition)$/.test(type) &&
+    kind === 'method' &&
+    !computed &&
+    !optional
+  );
 }
 
 /** @type {(code: string) => string} */
