@@ -91,6 +91,7 @@ it("the README's test passes", async () => {
   writeFileSync(join(directory, 'retry.test.mjs'), code);
   const lines = await run('node --test --test-reporter=tap retry.test.mjs', process.env);
   expect(lines).toContain('# pass 1');
+  expect(lines.filter((line) => line.includes('kafkajs'))).toEqual([]);
 });
 
 it('the Node program of docs/connecting.md produces its record under odradek run', async () => {
