@@ -42,8 +42,8 @@ export const LAYERS: Record<string, readonly string[]> = {
 
   'broker/core': PURE,
   'broker/log': PURE,
-  // Broker-side schema validation replays `_schemas` with the registry's core.
-  broker: [...PURE, 'broker/core', 'broker/log', 'schema/core', 'schema-registry/core'],
+  // Broker-side schema validation replays `_schemas`.
+  broker: [...PURE, 'broker/core', 'broker/log', 'schema/core'],
   'broker/runtime': [...PURE, 'platform', 's3', 'broker/core', 'broker/log', 'broker'],
   'broker/admin': [...PURE, 'http', 'broker'],
   services: [...SHARED, 'broker/core', 'broker'],
@@ -58,7 +58,13 @@ export const LAYERS: Record<string, readonly string[]> = {
   'connect/start': [...SHARED, 'services', 'connect/core', 'connect'],
 
   'schema-registry': [...SHARED, 'schema/core', 'schema-registry/core'],
-  'schema-registry/start': [...SHARED, 'services', 'schema-registry/core', 'schema-registry'],
+  'schema-registry/start': [
+    ...SHARED,
+    'services',
+    'schema/core',
+    'schema-registry/core',
+    'schema-registry',
+  ],
 
   rest: [...SHARED, ...SCHEMAS],
   'rest/start': [...SHARED, ...SCHEMAS, 'services', 'rest'],

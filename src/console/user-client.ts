@@ -11,8 +11,8 @@ import {
 import type { Client } from '../client/client.ts';
 import { UnauthorizedError } from '../http/query.ts';
 import { DIAGNOSTICS_CLIENT_ID } from '../protocol/describe-diagnostics.ts';
+import type { RegistryView } from '../schema/core/registry/registry-state.ts';
 import type { Serde } from '../schema/serde.ts';
-import type { RegistryView } from '../schema-registry/core/registry-state.ts';
 import { listConnectors } from './connect/connectors.ts';
 import type { ServiceName } from './console-host.ts';
 import type { HttpServices, ServiceCall, ServiceUse } from './http-services.ts';

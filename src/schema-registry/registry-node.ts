@@ -10,28 +10,32 @@ import { RefusedRecordsError } from '../client/producer/producer-types.ts';
 import { type LogEntry, TopicLog } from '../client/topic-log.ts';
 import { readTopicConfig } from '../client/topic-setup.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
+import type { RegistryConfig } from '../schema/core/registry/entities.ts';
 import {
-  type CommandResult,
-  type CommandResults,
-  decide,
-  type RegistryCommand,
-} from './core/decide.ts';
-import type { RegistryConfig } from './core/entities.ts';
-import { ParsedSchemaCache } from './core/parsed-schemas.ts';
-import { notPermitted, RegistryError, schemaTooLarge } from './core/registry-error.ts';
+  notPermitted,
+  RegistryError,
+  schemaTooLarge,
+} from '../schema/core/registry/registry-error.ts';
 import {
   type RegistryRecord,
   readRecord,
   recordKey,
   recordValue,
   SCHEMAS_TOPIC_NAME,
-} from './core/registry-record.ts';
+} from '../schema/core/registry/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from './core/registry-state.ts';
+} from '../schema/core/registry/registry-state.ts';
+import {
+  type CommandResult,
+  type CommandResults,
+  decide,
+  type RegistryCommand,
+} from './core/decide.ts';
+import { ParsedSchemaCache } from './core/parsed-schemas.ts';
 import { LeaderElection, type RegistryAddress, urlOf } from './leader-election.ts';
 
 /**

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { encodeBySubject } from '../../src/console/schemas/encode.ts';
 import { sampleOfSubject } from '../../src/console/schemas/subjects.ts';
-import { readRecord } from '../../src/schema-registry/core/registry-record.ts';
-import { newRegistryState, replay } from '../../src/schema-registry/core/registry-state.ts';
+import { readRecord } from '../../src/schema/core/registry/registry-record.ts';
+import { newRegistryState, replay } from '../../src/schema/core/registry/registry-state.ts';
 
 function sampleOf(schemaType: string, schema: object | string): unknown {
   const state = newRegistryState();

@@ -3,14 +3,14 @@
 import { Scratch } from '../../protocol/compression/scratch.ts';
 import { RecordCursor } from '../../protocol/records/record-cursor.ts';
 import type { RecordError } from '../../protocol/records/validation-result.ts';
-import { findSchemaId, SCHEMA_ID_HEADERS } from '../../schema/core/schema-id.ts';
-import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import {
   type RecordSide,
   type SchemaRules,
   type SubjectRule,
   schemaProblem,
-} from '../../schema-registry/core/schema-rules.ts';
+} from '../../schema/core/registry/schema-rules.ts';
+import { findSchemaId, SCHEMA_ID_HEADERS } from '../../schema/core/schema-id.ts';
 
 const cursor: RecordCursor = new RecordCursor(new Scratch());
 

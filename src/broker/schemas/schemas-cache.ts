@@ -1,12 +1,12 @@
 /** This broker's in-memory copy of `_schemas`, for one topic id. */
 import type { Uuid } from '../../base/uuid.ts';
-import { readRecord } from '../../schema-registry/core/registry-record.ts';
+import { readRecord } from '../../schema/core/registry/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../../schema-registry/core/registry-state.ts';
+} from '../../schema/core/registry/registry-state.ts';
 import { type RecordReader, readBatches } from '../coordinators/shards/shard-batches.ts';
 
 export class SchemasCache implements RecordReader {

@@ -4,8 +4,8 @@ import { BadRequestError } from '../../http/query.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { KAFKA_SERDES } from '../../schema/core/kafka-serdes.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { findVersion } from '../../schema-registry/core/lookup.ts';
-import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import {
   DECODER_NAMES,
   type DecoderName,

@@ -15,13 +15,13 @@ import { checkResponse, responseError } from '../../client/kafka-error.ts';
 import { AclOperation } from '../../protocol/acl.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
-import { readRecord, SCHEMAS_TOPIC_NAME } from '../../schema-registry/core/registry-record.ts';
+import { readRecord, SCHEMAS_TOPIC_NAME } from '../../schema/core/registry/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../../schema-registry/core/registry-state.ts';
+} from '../../schema/core/registry/registry-state.ts';
 
 const PARTITION = 0;
 

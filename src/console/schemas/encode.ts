@@ -3,9 +3,9 @@
 import { BadRequestError } from '../../http/query.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { findVersion } from '../../schema-registry/core/lookup.ts';
-import { RegistryError } from '../../schema-registry/core/registry-error.ts';
-import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { schemaOfVersion } from './record-schemas.ts';
 
 const REASONS = [InvalidRecordError, InvalidSchemaError, RegistryError];

@@ -6,15 +6,15 @@ import type { DataCodec } from '../../schema/core/data/codec.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
+import type { SchemaVersion } from '../../schema/core/registry/entities.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { type Framed, framedPart, type SchemaId, schemaKey } from '../../schema/core/schema-id.ts';
 import { contextPrefix } from '../../schema/core/subject-name.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import type { Serde } from '../../schema/serde.ts';
-import type { SchemaVersion } from '../../schema-registry/core/entities.ts';
 import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
-import { RegistryError } from '../../schema-registry/core/registry-error.ts';
-import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
 

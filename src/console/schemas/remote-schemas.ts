@@ -6,14 +6,14 @@
 import { inBatches } from '../../base/collections/batches.ts';
 import { NotFoundError } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import { ALL_CONTEXTS } from '../../schema/core/subject-name.ts';
-import { readRecord } from '../../schema-registry/core/registry-record.ts';
+import { readRecord } from '../../schema/core/registry/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../../schema-registry/core/registry-state.ts';
+} from '../../schema/core/registry/registry-state.ts';
+import { ALL_CONTEXTS } from '../../schema/core/subject-name.ts';
 import { callForJson, pathSegment, type ServiceCall } from '../http-services.ts';
 
 type RestSchema = { readonly subject: string; readonly version: number; readonly ts?: number };

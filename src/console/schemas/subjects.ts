@@ -3,14 +3,14 @@
 import { BadRequestError, NotFoundError, type Page, paginate } from '../../http/query.ts';
 import { sampleValue } from '../../schema/core/data/sample-value.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import type { SchemaContents } from '../../schema/core/registry/entities.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
 import { ALL_CONTEXTS } from '../../schema/core/subject-name.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
-import type { SchemaContents } from '../../schema-registry/core/entities.ts';
 import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
 import { ParsedSchemaCache, referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
-import { RegistryError } from '../../schema-registry/core/registry-error.ts';
-import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { configInScope } from '../../schema-registry/core/settings.ts';
 import type {
   NewSchema,

@@ -1,11 +1,16 @@
 /** Checks a schema against the earlier versions of its subject, under the subject's config. */
+
+import type {
+  RegistryConfig,
+  SchemaContents,
+  SchemaVersion,
+} from '../../schema/core/registry/entities.ts';
+import { versionNotFound } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
+import { inheritMetadataAndRules } from '../../schema/core/registry/schema-contents.ts';
 import { checkCompatibility, topLevelFields } from '../../schema/core/schema.ts';
-import type { RegistryConfig, SchemaContents, SchemaVersion } from './entities.ts';
 import { findVersion, type VersionSelector, versionsOf } from './lookup.ts';
 import type { CanonicalSchema, ParsedSchemaCache } from './parsed-schemas.ts';
-import { versionNotFound } from './registry-error.ts';
-import type { RegistryView } from './registry-state.ts';
-import { inheritMetadataAndRules } from './schema-contents.ts';
 import { configInScope, validatesNewSchemas } from './settings.ts';
 
 /** The metadata property that lists, separated by commas, the field names that must stay unused. */

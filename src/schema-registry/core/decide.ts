@@ -3,17 +3,12 @@
  * implement it. The caller applies those records to the registry state, in order, before it passes the next command.
  */
 import { unreachable } from '../../base/assert.ts';
-import { contextPrefix } from '../../schema/core/subject-name.ts';
-import type { Mode, RegistryConfig, SchemaVersion, TagRequest } from './entities.ts';
-import {
-  findVersion,
-  hasSubject,
-  referrersOf,
-  type VersionSelector,
-  versionsOf,
-} from './lookup.ts';
-import type { ParsedSchemaCache } from './parsed-schemas.ts';
-import { decideRegister, type Registration, recordOf } from './register.ts';
+import type {
+  Mode,
+  RegistryConfig,
+  SchemaVersion,
+  TagRequest,
+} from '../../schema/core/registry/entities.ts';
 import {
   contextNotEmpty,
   notPermitted,
@@ -24,9 +19,19 @@ import {
   versionNotFound,
   versionNotSoftDeleted,
   versionSoftDeleted,
-} from './registry-error.ts';
-import type { RegistryRecord } from './registry-record.ts';
-import { type RegistryView, selectsSubject } from './registry-state.ts';
+} from '../../schema/core/registry/registry-error.ts';
+import type { RegistryRecord } from '../../schema/core/registry/registry-record.ts';
+import { type RegistryView, selectsSubject } from '../../schema/core/registry/registry-state.ts';
+import { contextPrefix } from '../../schema/core/subject-name.ts';
+import {
+  findVersion,
+  hasSubject,
+  referrersOf,
+  type VersionSelector,
+  versionsOf,
+} from './lookup.ts';
+import type { ParsedSchemaCache } from './parsed-schemas.ts';
+import { decideRegister, type Registration, recordOf } from './register.ts';
 import { modeInScope, ownConfig, ownMode } from './settings.ts';
 import { draftOfTagRequest } from './tags.ts';
 

@@ -3,6 +3,9 @@
  * default context is looked up in the others, so that clients need not know about contexts.
  */
 
+import type { SchemaVersion } from '../../schema/core/registry/entities.ts';
+import { invalidVersion } from '../../schema/core/registry/registry-error.ts';
+import { type RegistryView, subjectVersionKey } from '../../schema/core/registry/registry-state.ts';
 import {
   ALL_CONTEXTS,
   contextOf,
@@ -10,9 +13,6 @@ import {
   DEFAULT_CONTEXT,
   parseSubject,
 } from '../../schema/core/subject-name.ts';
-import type { SchemaVersion } from './entities.ts';
-import { invalidVersion } from './registry-error.ts';
-import { type RegistryView, subjectVersionKey } from './registry-state.ts';
 
 export type VersionSelector = number | 'latest';
 

@@ -1,6 +1,13 @@
 /** Parses schemas together with their references. Parsing dominates the registry's work, so results are cached. */
 import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
 import { md5 } from '../../base/hash.ts';
+import type {
+  Reference,
+  SchemaContents,
+  SchemaVersion,
+} from '../../schema/core/registry/entities.ts';
+import { invalidSchema, RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import {
   catchStackOverflow,
   InvalidSchemaError,
@@ -11,11 +18,8 @@ import {
   serializeProtobufSchema,
 } from '../../schema/core/schema.ts';
 import { resolveSubjectName } from '../../schema/core/subject-name.ts';
-import type { Reference, SchemaContents, SchemaVersion } from './entities.ts';
 import { estimateHeapBytes } from './heap-size.ts';
 import { findVersion } from './lookup.ts';
-import { invalidSchema, RegistryError } from './registry-error.ts';
-import type { RegistryView } from './registry-state.ts';
 
 const CACHE_BYTES_MAX = 96 * 1024 * 1024;
 /**

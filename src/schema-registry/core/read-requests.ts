@@ -13,7 +13,7 @@ import {
   RULE_LISTS,
   type SchemaDraft,
   type TagRequest,
-} from './entities.ts';
+} from '../../schema/core/registry/entities.ts';
 import {
   type Fields,
   readConfig,
@@ -27,9 +27,13 @@ import {
   readSchemaType,
   readText,
   readTextList,
-} from './read-entities.ts';
-import { invalidMode, invalidRuleSet, RegistryError } from './registry-error.ts';
-import { checkRuleSet } from './schema-contents.ts';
+} from '../../schema/core/registry/read-entities.ts';
+import {
+  invalidMode,
+  invalidRuleSet,
+  RegistryError,
+} from '../../schema/core/registry/registry-error.ts';
+import { checkRuleSet } from '../../schema/core/registry/schema-contents.ts';
 
 /**
  * The allowed field names of a request object. Each name maps to the shape of its value or of its list items, or to

@@ -1,14 +1,28 @@
 /** Registers a schema as a version of a subject. The checks run in the same order as in Confluent Schema Registry. */
 
-import { contextOf, DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
-import { findIncompatibilities } from './compatibility.ts';
 import type {
   Mode,
   RegistryConfig,
   SchemaContents,
   SchemaDraft,
   SchemaVersion,
-} from './entities.ts';
+} from '../../schema/core/registry/entities.ts';
+import {
+  incompatibleSchema,
+  invalidSchema,
+  notPermitted,
+  RegistryError,
+} from '../../schema/core/registry/registry-error.ts';
+import type { RegistryRecord } from '../../schema/core/registry/registry-record.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
+import {
+  guidOf,
+  hasVersionProperty,
+  inheritMetadataAndRules,
+  withoutVersionProperty,
+} from '../../schema/core/registry/schema-contents.ts';
+import { contextOf, DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
+import { findIncompatibilities } from './compatibility.ts';
 import { versionsOf } from './lookup.ts';
 import {
   type CanonicalSchema,
@@ -16,20 +30,6 @@ import {
   type ParsedSchemaCache,
   rethrowAsInvalid,
 } from './parsed-schemas.ts';
-import {
-  incompatibleSchema,
-  invalidSchema,
-  notPermitted,
-  RegistryError,
-} from './registry-error.ts';
-import type { RegistryRecord } from './registry-record.ts';
-import type { RegistryView } from './registry-state.ts';
-import {
-  guidOf,
-  hasVersionProperty,
-  inheritMetadataAndRules,
-  withoutVersionProperty,
-} from './schema-contents.ts';
 import { configInScope, modeInScope, validatesNewSchemas } from './settings.ts';
 import { applyTagChanges } from './tags.ts';
 

@@ -1,8 +1,8 @@
 /** Resolves config and mode: the subject's own, else its context's, else the global one. */
 
+import type { Mode, RegistryConfig } from '../../schema/core/registry/entities.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
-import type { Mode, RegistryConfig } from './entities.ts';
-import type { RegistryView } from './registry-state.ts';
 
 /** The context whose settings apply to all other contexts. */
 const GLOBAL_CONTEXT = '.__GLOBAL';

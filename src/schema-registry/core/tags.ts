@@ -1,19 +1,23 @@
 /** Applies the tag changes that a request asks for to a schema's text, before it is registered. */
 
 import type { EntityTags } from '../../schema/core/inline-tags.ts';
-import { editSchemaTags, listSchemaTags } from '../../schema/core/schema-tags.ts';
 import {
   RULE_LISTS,
   type RuleSet,
   type SchemaDraft,
   type SchemaVersion,
   type TagRequest,
-} from './entities.ts';
+} from '../../schema/core/registry/entities.ts';
+import {
+  invalidSchema,
+  subjectNotFound,
+  versionNotFound,
+} from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
+import { mergeRuleSets } from '../../schema/core/registry/schema-contents.ts';
+import { editSchemaTags, listSchemaTags } from '../../schema/core/schema-tags.ts';
 import { findVersion, hasSubject, type VersionSelector } from './lookup.ts';
 import { type ParsedSchemaCache, referencedSchemas, rethrowAsInvalid } from './parsed-schemas.ts';
-import { invalidSchema, subjectNotFound, versionNotFound } from './registry-error.ts';
-import type { RegistryView } from './registry-state.ts';
-import { mergeRuleSets } from './schema-contents.ts';
 
 export type { EntityTags };
 

@@ -7,9 +7,9 @@ import { type CallerAccess, isCallerAuthorized } from '../../client/caller-autho
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { parseSubject } from '../../schema/core/subject-name.ts';
-import { RegistryError } from '../core/registry-error.ts';
-import type { RegistryView } from '../core/registry-state.ts';
 import { aliasedSubject, subjectOf } from './routes.ts';
 
 /** Confluent Schema Registry's code for a denied operation. */

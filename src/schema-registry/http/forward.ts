@@ -3,7 +3,7 @@
 import type { Request } from '../../http/fastify.ts';
 import { forwardedParts } from '../../http/forward-request.ts';
 import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
-import { RegistryError } from '../core/registry-error.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 
 /** Marks a forwarded request, so that it is not forwarded again. Confluent's registries use the same header. */
 const FORWARDED_HEADER = 'x-forward';

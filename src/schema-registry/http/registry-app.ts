@@ -13,7 +13,7 @@ import {
   sendError,
 } from '../../http/service-app.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
-import { RegistryError } from '../core/registry-error.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
 import { forward } from './forward.ts';
 import { chooseResponseType } from './media-types.ts';

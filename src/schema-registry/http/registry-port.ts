@@ -1,7 +1,8 @@
 /** The interface between the HTTP API and a registry node. Tests substitute their own implementation. */
+
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import type { CommandResults, RegistryCommand } from '../core/decide.ts';
 import type { ParsedSchemaCache } from '../core/parsed-schemas.ts';
-import type { RegistryView } from '../core/registry-state.ts';
 
 export type RegistryPort = {
   readonly view: RegistryView;

@@ -1,6 +1,6 @@
 /** Parses request bodies, and checks their depth and the size of their schema before any other work. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { RegistryError, schemaTooLarge } from '../core/registry-error.ts';
+import { RegistryError, schemaTooLarge } from '../../schema/core/registry/registry-error.ts';
 import { isRequestType } from './media-types.ts';
 import type { RegistryPort } from './registry-port.ts';
 

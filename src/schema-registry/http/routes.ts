@@ -2,11 +2,11 @@
 
 import type { Request } from '../../http/fastify.ts';
 import { queryValues, stringParam } from '../../http/query.ts';
+import type { SchemaVersion } from '../../schema/core/registry/entities.ts';
+import { RegistryError } from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { normalizeSubject, resolveSubjectName } from '../../schema/core/subject-name.ts';
-import type { SchemaVersion } from '../core/entities.ts';
 import { inFormat } from '../core/parsed-schemas.ts';
-import { RegistryError } from '../core/registry-error.ts';
-import type { RegistryView } from '../core/registry-state.ts';
 import { tagsOfVersion } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
 import type { FormattedVersion } from './schema-json.ts';

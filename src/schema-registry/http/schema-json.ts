@@ -1,5 +1,9 @@
 /** Builds the JSON of responses. Empty fields are omitted. */
-import type { SchemaContents, SchemaDraft, SchemaVersion } from '../core/entities.ts';
+import type {
+  SchemaContents,
+  SchemaDraft,
+  SchemaVersion,
+} from '../../schema/core/registry/entities.ts';
 import { changesTags, type EntityTags } from '../core/tags.ts';
 
 type Json = { readonly [name: string]: unknown };

@@ -1,9 +1,19 @@
 /** Routes for schemas by id and GUID, and for compatibility checks. */
 
 import type { Request } from '../../http/fastify.ts';
+import {
+  RULE_LISTS,
+  SCHEMA_TYPES,
+  type SchemaVersion,
+} from '../../schema/core/registry/entities.ts';
+import {
+  INVALID_SCHEMA,
+  RegistryError,
+  schemaNotFound,
+} from '../../schema/core/registry/registry-error.ts';
+import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
 import { contextOf, contextPrefix, normalizeSubject } from '../../schema/core/subject-name.ts';
 import { testCompatibility } from '../core/compatibility.ts';
-import { RULE_LISTS, SCHEMA_TYPES, type SchemaVersion } from '../core/entities.ts';
 import {
   type ContextId,
   findById,
@@ -14,8 +24,6 @@ import {
   type VersionSelector,
 } from '../core/lookup.ts';
 import { readDraft } from '../core/read-requests.ts';
-import { INVALID_SCHEMA, RegistryError, schemaNotFound } from '../core/registry-error.ts';
-import type { RegistryView } from '../core/registry-state.ts';
 import { applyTagChanges } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {

@@ -1,20 +1,20 @@
 /** Routes for config and mode (global, per context, per subject), contexts and server metadata. */
 import { VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
-import {
-  isValidSubject,
-  normalizeContext,
-  normalizeSubject,
-} from '../../schema/core/subject-name.ts';
-import type { RegistryConfig } from '../core/entities.ts';
-import { listContexts } from '../core/lookup.ts';
-import { readConfigUpdate, readModeUpdate } from '../core/read-requests.ts';
+import type { RegistryConfig } from '../../schema/core/registry/entities.ts';
 import {
   compatibilityNotConfigured,
   invalidSubject,
   modeNotConfigured,
   RegistryError,
-} from '../core/registry-error.ts';
+} from '../../schema/core/registry/registry-error.ts';
+import {
+  isValidSubject,
+  normalizeContext,
+  normalizeSubject,
+} from '../../schema/core/subject-name.ts';
+import { listContexts } from '../core/lookup.ts';
+import { readConfigUpdate, readModeUpdate } from '../core/read-requests.ts';
 import { configInScope, modeInScope, ownConfig, ownMode } from '../core/settings.ts';
 import type { RegistryPort } from './registry-port.ts';
 import { flagOf, pageOf, type ReadRoute, textOf, type WriteRoute } from './routes.ts';

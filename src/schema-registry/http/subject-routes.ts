@@ -2,8 +2,15 @@
 
 import type { Request } from '../../http/fastify.ts';
 import { queryValues } from '../../http/query.ts';
+import type { SchemaVersion } from '../../schema/core/registry/entities.ts';
+import {
+  invalidSubject,
+  schemaNotFound,
+  subjectNotFound,
+  versionNotFound,
+} from '../../schema/core/registry/registry-error.ts';
+import { checkRuleSet } from '../../schema/core/registry/schema-contents.ts';
 import { ALL_CONTEXTS, isValidSubject } from '../../schema/core/subject-name.ts';
-import type { SchemaVersion } from '../core/entities.ts';
 import {
   type DeletedFilter,
   findByProperties,
@@ -17,13 +24,6 @@ import {
 } from '../core/lookup.ts';
 import { readDraft, readTagRequest } from '../core/read-requests.ts';
 import { findRegistered, lookUpSchema, type Registration } from '../core/register.ts';
-import {
-  invalidSubject,
-  schemaNotFound,
-  subjectNotFound,
-  versionNotFound,
-} from '../core/registry-error.ts';
-import { checkRuleSet } from '../core/schema-contents.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,

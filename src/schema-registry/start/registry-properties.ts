@@ -1,11 +1,11 @@
 /** Confluent Schema Registry's settings: `schema-registry.properties` and `SCHEMA_REGISTRY_*`. */
 import { UserError } from '../../base/user-error.ts';
+import { COMPATIBILITY_LEVELS } from '../../schema/core/registry/entities.ts';
 import { readCors, rejectUnsupportedSecurity } from '../../services/settings/server-properties.ts';
 import {
   ServiceProperties,
   type ServiceSources,
 } from '../../services/settings/service-properties.ts';
-import { COMPATIBILITY_LEVELS } from '../core/entities.ts';
 import type { RegistryBehavior } from './registry-service.ts';
 
 export function registryProperties(sources: ServiceSources): ServiceProperties {

@@ -5,7 +5,7 @@ import {
   readRecord,
   recordKey,
   recordValue,
-} from '../../../src/schema-registry/core/registry-record.ts';
+} from '../../../src/schema/core/registry/registry-record.ts';
 
 const version = {
   subject: 'orders-value',

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { openDataCodec } from '../../../src/schema/core/data/data-codec.ts';
+import { guidOf } from '../../../src/schema/core/registry/schema-contents.ts';
 import { serializeProtobufSchema } from '../../../src/schema/core/schema.ts';
 import { testCompatibility } from '../../../src/schema-registry/core/compatibility.ts';
 import { inFormat } from '../../../src/schema-registry/core/parsed-schemas.ts';
@@ -10,7 +11,6 @@ import {
   lookUpSchema,
   recordOf,
 } from '../../../src/schema-registry/core/register.ts';
-import { guidOf } from '../../../src/schema-registry/core/schema-contents.ts';
 import { captureError, draft, TestRegistry } from './test-registry.ts';
 
 type Stored = { name: string; registered: string; stored: string; normalized: string };

@@ -1,8 +1,8 @@
 /** The records that release 0.1.0 wrote to `_schemas` load, and their schemas keep their ids. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { readRecord } from '../../../src/schema/core/registry/registry-record.ts';
 import { listSchemas } from '../../../src/schema-registry/core/lookup.ts';
-import { readRecord } from '../../../src/schema-registry/core/registry-record.ts';
 import { ownConfig } from '../../../src/schema-registry/core/settings.ts';
 import { TestRegistry } from './test-registry.ts';
 

@@ -1,6 +1,6 @@
 /** Inline tags: changed by a registration or by the tags API, and propagated to the next version. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { SchemaVersion } from '../../../src/schema-registry/core/entities.ts';
+import type { SchemaVersion } from '../../../src/schema/core/registry/entities.ts';
 import { readTagRequest } from '../../../src/schema-registry/core/read-requests.ts';
 import { tagsOfVersion } from '../../../src/schema-registry/core/tags.ts';
 import { captureError, record, TestRegistry } from './test-registry.ts';

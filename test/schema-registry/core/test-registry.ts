@@ -1,25 +1,25 @@
 /** A registry without a topic: each command is decided and replayed, and its records are kept. */
 import { expect } from 'vitest';
-import {
-  type CommandResults,
-  decide,
-  type RegistryCommand,
-} from '../../../src/schema-registry/core/decide.ts';
-import type { SchemaDraft, SchemaVersion } from '../../../src/schema-registry/core/entities.ts';
-import { ParsedSchemaCache } from '../../../src/schema-registry/core/parsed-schemas.ts';
-import { readDraft } from '../../../src/schema-registry/core/read-requests.ts';
-import { RegistryError } from '../../../src/schema-registry/core/registry-error.ts';
+import type { SchemaDraft, SchemaVersion } from '../../../src/schema/core/registry/entities.ts';
+import { RegistryError } from '../../../src/schema/core/registry/registry-error.ts';
 import {
   type RegistryRecord,
   readRecord,
   recordKey,
   recordValue,
-} from '../../../src/schema-registry/core/registry-record.ts';
+} from '../../../src/schema/core/registry/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   replay,
-} from '../../../src/schema-registry/core/registry-state.ts';
+} from '../../../src/schema/core/registry/registry-state.ts';
+import {
+  type CommandResults,
+  decide,
+  type RegistryCommand,
+} from '../../../src/schema-registry/core/decide.ts';
+import { ParsedSchemaCache } from '../../../src/schema-registry/core/parsed-schemas.ts';
+import { readDraft } from '../../../src/schema-registry/core/read-requests.ts';
 
 type Entry = readonly [key: string, value: string | null];
 

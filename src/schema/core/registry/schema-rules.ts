@@ -5,7 +5,7 @@
  * https://docs.confluent.io/platform/current/schema-registry/schema-validation.html
  */
 
-import { DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
+import { DEFAULT_CONTEXT } from '../subject-name.ts';
 import { SCHEMAS_TOPIC_NAME } from './registry-record.ts';
 import type { RegistryView } from './registry-state.ts';
 

@@ -1,10 +1,6 @@
 /** The registry's entities, with the field names of Confluent's REST API and `_schemas` records. */
-import type { EntityTags } from '../../schema/core/inline-tags.ts';
-import type {
-  CompatibilityLevel,
-  CompatibilityPolicy,
-  SchemaType,
-} from '../../schema/core/schema.ts';
+import type { EntityTags } from '../inline-tags.ts';
+import type { CompatibilityLevel, CompatibilityPolicy, SchemaType } from '../schema.ts';
 
 export type Reference = {
   /** The name by which the schema's text refers to the other schema. */

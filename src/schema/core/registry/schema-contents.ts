@@ -2,7 +2,7 @@
  * The identity and inheritance of a schema: its GUID, and its metadata and rules merged with those of the subject's
  * config and the previous version (Metadata, RuleSet and Schema.updateHash of Confluent Schema Registry).
  */
-import { md5 } from '../../base/hash.ts';
+import { md5 } from '../../../base/hash.ts';
 import {
   type Metadata,
   type RegistryConfig,

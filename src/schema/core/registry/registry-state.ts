@@ -3,7 +3,7 @@
  * Confluent Schema Registry). It is hard state: every node that reads the topic builds identical state.
  */
 
-import { contextOf, parseSubject, resolveSubjectName } from '../../schema/core/subject-name.ts';
+import { contextOf, parseSubject, resolveSubjectName } from '../subject-name.ts';
 import type { Mode, RegistryConfig, SchemaVersion } from './entities.ts';
 import type { RegistryRecord } from './registry-record.ts';
 

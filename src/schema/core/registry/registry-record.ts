@@ -3,7 +3,7 @@
  * registries must write byte-identical keys.
  */
 
-import { DEFAULT_CONTEXT } from '../../schema/core/subject-name.ts';
+import { DEFAULT_CONTEXT } from '../subject-name.ts';
 import { MODES, type Mode, type RegistryConfig, type SchemaVersion } from './entities.ts';
 import {
   type Fields,

@@ -2,9 +2,9 @@
  * Reads entities from the JSON of requests and of `_schemas`. Unknown fields are skipped, because a
  * newer registry may have written the record. A value of the wrong type is an error that names the field.
  */
-import { isObject } from '../../base/json/is-object.ts';
-import { excerpt } from '../../base/text/excerpt.ts';
-import type { CompatibilityLevel, SchemaType } from '../../schema/core/schema.ts';
+import { isObject } from '../../../base/json/is-object.ts';
+import { excerpt } from '../../../base/text/excerpt.ts';
+import type { CompatibilityLevel, SchemaType } from '../schema.ts';
 import {
   COMPATIBILITY_LEVELS,
   type Metadata,
