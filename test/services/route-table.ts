@@ -122,6 +122,8 @@ const MONITORING: readonly Row[] = [
   ['GET /health/ready', 'open'],
   ['GET /health/in-sync', 'open'],
   ['GET /health/cluster', 'open'],
+  ['GET /v1/status/ready', 'open'],
+  ['GET /v1/cluster/health_overview', 'open'],
   ['GET /metrics', 'open'],
   ['GET /inspect/tickets', 'open'],
   ['GET /inspect/tickets/:ticket', 'open', MISSING],
