@@ -15,7 +15,6 @@ import {
   invalidRequest,
   isBlank,
   type Refusal,
-  refusal,
   unknownMember,
 } from '../modern/refusal.ts';
 import type { StreamsDescriptionCommand } from './streams-command.ts';
@@ -53,10 +52,6 @@ export function descriptionResponse(
 
 function findRefusal(d: Decision, command: StreamsDescriptionCommand): Refusal | null {
   const { groupId, memberId, topologyEpoch } = command;
-  if (!d.soft.config.streams.storesDescriptions) {
-    const message = 'The broker has no streams group topology description plugin configured.';
-    return refusal(ErrorCode.UNSUPPORTED_VERSION, message);
-  }
   if (isBlank(memberId)) return invalidRequest("MemberId can't be empty.");
   if (isBlank(groupId)) return invalidRequest("GroupId can't be empty.");
   const group = d.hard.streamsGroupById.get(groupId);
