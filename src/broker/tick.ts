@@ -176,6 +176,8 @@ function takeFetched(broker: Parts, leaderId: number, outcome: PeerOutcome<unkno
   if (frame !== null) broker.logs.offer(frame, 'untilWritten');
   broker.follower.onFetched(leaderId, outcome);
   if (frame !== null && !broker.logs.endOffer()) broker.connections.release(frame);
+  // A follower fills its memory without a producer of its own.
+  broker.memorySpace?.check(broker.nowMs);
 }
 
 /** Reports newly failed log directories, and wakes the requests that wait for their partitions. */

@@ -32,9 +32,14 @@ export class MemorySpace {
 
   /** Returns whether a producer may append records. */
   hasRoom(nowMs: number): boolean {
+    return this.check(nowMs) < 1;
+  }
+
+  /** Starts to reclaim memory if it is nearly full. Returns the used fraction. */
+  check(nowMs: number): number {
     const fraction = this.usedFraction();
     if (fraction >= NEARLY_FULL && this.nextDeadlineMs === Infinity) this.nextDeadlineMs = nowMs;
-    return fraction < 1;
+    return fraction;
   }
 
   onRejected(nowMs: number): void {

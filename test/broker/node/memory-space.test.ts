@@ -5,7 +5,9 @@ import { Prng } from '../../../src/base/prng.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { startBroker } from '../../../src/index.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, fetch, produce, produceRequest, valuesOf } from '../../simulator/topics.ts';
 import {
   endTransaction,
@@ -14,7 +16,11 @@ import {
   readCommitted,
   TRANSACTION_PROPERTIES,
 } from '../../simulator/transactions.ts';
-import { createSimTopic, createTopicOverTcp } from '../../support/create-topic.ts';
+import {
+  createSimClusterTopic,
+  createSimTopic,
+  createTopicOverTcp,
+} from '../../support/create-topic.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const LIMIT_BYTES = 2 * 1024 * 1024;
@@ -83,6 +89,27 @@ describe('a broker whose memory is full', () => {
     expect(append('other').errorCode).toBe(NONE);
     expect(sim.disk.space!.usedBytes).toBeLessThan(LIMIT_BYTES / 4);
     expect(sim.broker.memorySpace!.nextDeadlineMs).toBe(Infinity);
+  });
+});
+
+describe('a follower whose memory is nearly full', () => {
+  it.each(['DeleteTopics', 'DeleteRecords'])('%s frees the memory within seconds', (api) => {
+    const cluster = new SimCluster().start();
+    const { disk } = cluster.node(2).sim;
+    cluster.stopCleanly(2);
+    (disk as MemoryDisk).handOver(() => {}, LIMIT_BYTES);
+    cluster.restart(2);
+    cluster.start();
+    createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 2]] });
+    let offset = 0;
+    for (; disk.space!.usedBytes < LIMIT_BYTES * 0.8 && offset < 100; offset++)
+      requestNode(cluster, 1, 'Produce', 9, produceRequest('t', 0, BATCH));
+    expect(offset).toBeLessThan(100);
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset }] }];
+    if (api === 'DeleteRecords') requestNode(cluster, 1, api, 2, { topics, timeoutMs: 1000 });
+    else requestNode(cluster, 1, 'DeleteTopics', 4, { topicNames: ['t'], timeoutMs: 1000 });
+    cluster.runFor(3000);
+    expect(disk.space!.usedBytes).toBeLessThan(LIMIT_BYTES / 4);
   });
 });
 
