@@ -174,6 +174,10 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     this.loop!.wake();
   }
 
+  get isInPass(): boolean {
+    return this.broker?.logs.housekeeping.isBusy === true;
+  }
+
   followClock(): Promise<void> {
     return followClock([this]);
   }

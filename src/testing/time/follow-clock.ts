@@ -3,11 +3,15 @@
 export interface ClockFollower {
   /** The number of ticks that the broker has run so far. */
   readonly tickCount: number;
+  /** Whether retention or another pass over the logs has started and not ended. */
+  readonly isInPass: boolean;
   onClockSet(): void;
   nextTurn(): Promise<void>;
 }
 
 const TURNS_MAX = 2000;
+/** Retention takes a few turns for each partition. This limit only ends the wait for a disk that a fault has stalled. */
+const PASS_TURNS_MAX = 100_000;
 /**
  * The number of consecutive event loop turns without a tick after which brokers count as idle. A response from another
  * broker takes one or two turns, and a new connection takes more.
@@ -27,7 +31,11 @@ export async function followClock(brokers: readonly ClockFollower[]): Promise<vo
 export async function untilIdle(brokers: readonly ClockFollower[]): Promise<void> {
   let seen = -1;
   let quietTurns = 0;
-  for (let turn = 0; turn < TURNS_MAX && quietTurns < QUIET_TURNS; turn++) {
+  let turns = 0;
+  let passTurns = 0;
+  while (turns < TURNS_MAX && passTurns < PASS_TURNS_MAX && quietTurns < QUIET_TURNS) {
+    if (brokers.some(({ isInPass }) => isInPass)) passTurns++;
+    else turns++;
     const tickCount = brokers.reduce((sum, broker) => sum + broker.tickCount, 0);
     quietTurns = tickCount === seen ? quietTurns + 1 : 0;
     seen = tickCount;
