@@ -4,7 +4,7 @@ import { topicIdOf } from './fake-cluster.ts';
 import { defaultGroupConfig, GroupHarness } from './group-harness.ts';
 import { TRANSCRIPT_REQUESTS, TranscriptLine } from './transcript-requests.ts';
 
-/** Returns a coordinator with 250 offsets without a topic id, as transactions commit them. */
+/** Returns a coordinator with 250 offsets without a topic id, as older releases stored them. */
 function withOffsets() {
   const harness = new GroupHarness(defaultGroupConfig, 1);
   const send = (name: string, args: Record<string, string>): void =>
