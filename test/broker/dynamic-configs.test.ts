@@ -3,11 +3,13 @@
  * IncrementalAlterConfigs, and the test records which keys are then read from the config that the broker has adopted.
  * A read shows that the change reaches the code that uses it. The tests of that code check what it does with the value.
  */
+
 import { readFileSync } from 'node:fs';
 import { connect, type TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { areBytesEqual, pbkdf2 } from '../../src/base/hash.ts';
+import { findTopicProblem } from '../../src/broker/coordinators/share-partitions/dead-letter-topic.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { readTlsConfig } from '../../src/broker/core/config/listener-tls-config.ts';
 import { brokerConfigByTopicConfig } from '../../src/broker/core/config/topic-config.ts';
@@ -189,6 +191,8 @@ async function exercise(sim: SimBroker, peerLogins: PeerAuthenticator): Promise<
   peerLogins.newLogin('broker', 'localhost');
   await readConnectionLimits(sim.broker.config, sim.broker.logger);
   readTlsConfig(sim.broker.config, 'SSL');
+  // A share group checks its dead-letter topic like this before each write.
+  findTopicProblem(sim.broker, 'dlq.t');
 }
 
 function start(): SimBroker {
