@@ -3,10 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { describeTopicConfigs } from '../../src/broker/core/config/config-description.ts';
+import { validateTopicConfig } from '../../src/broker/core/config/config-validation.ts';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { startBroker } from '../../src/index.ts';
 import { apiName } from '../../src/protocol/api-keys.ts';
+import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { ApiVersionsResponse } from '../../src/protocol/generated/api-versions.ts';
 import { describeTopicPartitions } from '../../src/protocol/generated/describe-topic-partitions.ts';
@@ -59,17 +62,41 @@ it('every minor release from 3.0 has a row, and new clusters get its features', 
   ]);
 });
 
-it('a limited broker describes a later topic config only if the topic sets it', () => {
+it('a limited broker neither describes nor accepts a later topic config', () => {
   const sim = brokerOf('3.6');
+  const topic = { numPartitions: 1, replicationFactor: 1 };
   const configs = [{ name: 'compression.lz4.level', value: '3' }];
-  const topics = [{ name: 't', numPartitions: 1, replicationFactor: 1, configs }];
-  const created = sim.requestOnce('CreateTopics', 7, { topics, timeoutMs: 1000 }).topics[0]!;
-  const resources = [{ resourceType: 2, resourceName: 't', configurationKeys: null }];
-  const described = sim.requestOnce('DescribeConfigs', 4, { resources }).results[0]!;
-  for (const { configs } of [created, described]) {
-    const names = configs!.map(({ name }) => name).filter((it) => it.startsWith('compression.'));
-    expect(names.sort()).toEqual(['compression.lz4.level', 'compression.type']);
+  const topics = [
+    { name: 't', ...topic },
+    { name: 'later', ...topic, configs },
+  ];
+  const [created, refused] = sim.requestOnce('CreateTopics', 7, { topics, timeoutMs: 1000 }).topics;
+  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: 't' };
+  const change = { resources: [{ ...resource, configs }] };
+  for (const result of [
+    refused,
+    sim.requestOnce('AlterConfigs', 2, change).responses[0],
+    sim.requestOnce('IncrementalAlterConfigs', 1, change).responses[0],
+  ]) {
+    expect(result).toMatchObject({
+      errorCode: ErrorCode.INVALID_CONFIG,
+      errorMessage: 'Unknown topic config name: compression.lz4.level',
+    });
   }
+  const resources = [{ ...resource, configurationKeys: null }];
+  const described = sim.requestOnce('DescribeConfigs', 4, { resources }).results[0]!;
+  for (const { configs } of [created!, described]) {
+    const names = configs!.map(({ name }) => name).filter((it) => it.startsWith('compression.'));
+    expect(names).toEqual(['compression.type']);
+  }
+});
+
+it('a later config that a topic already has is described, and does not block other changes', () => {
+  const config = brokerOf('3.6').broker.config;
+  const stored = new Map([['compression.lz4.level', '3']]);
+  expect(describeTopicConfigs(stored, config, [...stored.keys()])).toMatchObject([{ value: '3' }]);
+  const changed = new Map([...stored, ['retention.ms', '7']]);
+  expect(validateTopicConfig(changed, config, stored)).toBeNull();
 });
 
 it('a limited broker refuses newer APIs, versions and feature levels', async () => {

@@ -68,6 +68,18 @@ function findUnknownName(set: ConfigSet, overrides: Overrides): string | undefin
   return undefined;
 }
 
+/** Returns a config that the change sets although the release of `odradek.kafka.version` lacks it. */
+function findLaterName(
+  overrides: Overrides,
+  existing: Overrides,
+  { kafkaRelease }: KafkaConfig,
+): string | undefined {
+  for (const name of kafkaRelease?.laterTopicConfigs ?? []) {
+    if (overrides.has(name) && overrides.get(name) !== existing.get(name)) return name;
+  }
+  return undefined;
+}
+
 /**
  * Validates a topic's overrides and returns null if they are valid. `existing` holds the overrides before the change.
  */
@@ -76,7 +88,7 @@ export function validateTopicConfig(
   broker: KafkaConfig,
   existing: Overrides = NONE,
 ): ConfigRejection | null {
-  const unknown = findUnknownName('topic', overrides);
+  const unknown = findUnknownName('topic', overrides) ?? findLaterName(overrides, existing, broker);
   if (unknown !== undefined) return invalidConfig(`Unknown topic config name: ${unknown}`);
   return rejectionOf(() => {
     const own = parseAll('topic', overrides);
