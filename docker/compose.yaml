@@ -105,6 +105,8 @@ services:
       <<: *cluster
       KAFKA_NODE_ID: 3
       KAFKA_ADVERTISED_LISTENERS: OUTSIDE://localhost:19094,INSIDE://beside:9093
+      # If this node is the first leader, the cluster gets its feature levels, which Apache Kafka must support.
+      STORAGE_FORMAT_ARGS: --release-version 4.3
       KAFKA_CONTROLLER_QUORUM_VOTERS: *beside
     healthcheck: *healthy
 

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { describeTopicConfigs } from '../../src/broker/core/config/config-description.ts';
 import { validateTopicConfig } from '../../src/broker/core/config/config-validation.ts';
 import { Client } from '../../src/client/client.ts';
@@ -97,6 +98,14 @@ it('a later config that a topic already has is described, and does not block oth
   expect(describeTopicConfigs(stored, config, [...stored.keys()])).toMatchObject([{ value: '3' }]);
   const changed = new Map([...stored, ['retention.ms', '7']]);
   expect(validateTopicConfig(changed, config, stored)).toBeNull();
+});
+
+// The first leader's bootstrap records set the levels of the whole cluster.
+it('the mixed cluster of compose.yaml formats its Odradek node for the release of its other nodes', () => {
+  const text = readFileSync(new URL('../../docker/compose.yaml', import.meta.url), 'utf8');
+  const { services } = parse(text, { merge: true });
+  const [, release] = /apache\/kafka:(\d+\.\d+)/.exec(services['apache-1'].image)!;
+  expect(services.beside.environment.STORAGE_FORMAT_ARGS).toBe(`--release-version ${release}`);
 });
 
 it('a limited broker refuses newer APIs, versions and feature levels', async () => {
