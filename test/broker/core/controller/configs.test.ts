@@ -166,6 +166,9 @@ describe('incremental changes', () => {
     expect(controller.alterConfigs([change(TOPIC, 'a', [name, SET, '2.8'])]).map(outcome)).toEqual([
       `40 Unknown topic config name: ${name}`,
     ]);
+    const deletion = change(TOPIC, 'a', [name, DELETE, null]);
+    expect(controller.alterConfigs([deletion]).map(outcome)).toEqual(['0']);
+    expect(valuesOf(controller, TOPIC, 'a')).toEqual({ 'retention.ms': '7', 'segment.ms': '6' });
   });
 
   it('incremental config changes reject cordoned.log.dirs below metadata.version 4.3-IV0', () => {

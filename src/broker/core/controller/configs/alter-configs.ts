@@ -87,13 +87,16 @@ function alterOne(
   records: MetadataRecord[],
 ): ApiError {
   const { resourceType, resourceName } = resource;
-  const existing = supportedConfigs(resourceType, configsOf(image, resourceType, resourceName));
+  const stored = configsOf(image, resourceType, resourceName);
+  const existing = supportedConfigs(resourceType, stored);
   const changed: ChangedValue[] = [];
   for (const change of resource.changes) {
     const current = existing.get(change.name) ?? null;
     const next = changedValue(resourceType, change, current);
     if (typeof next !== 'string' && next !== null) return next;
-    if (next === current && resourceType !== ConfigResourceType.BROKER) continue;
+    // Unlike in Apache Kafka, a stored config that this release does not know can be deleted.
+    const isUnchanged = next === null ? !stored.has(change.name) : next === current;
+    if (isUnchanged && resourceType !== ConfigResourceType.BROKER) continue;
     changed.push({ name: change.name, value: next });
   }
   if (resource.isReplacement) {
