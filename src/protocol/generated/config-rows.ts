@@ -31,7 +31,6 @@ export const configReasons: ReadonlyMap<string, string> = new Map([
   ["moves","moves between log directories are throttled evenly, without quota windows"],
   ["oauth","OAUTHBEARER is not supported for authentication between nodes"],
   ["own","not an Apache Kafka config, and described to clients only when set; enables or configures schema validation"],
-  ["pending","not implemented yet"],
   ["preallocate","files grow as they are written"],
   ["protocols","a dynamic change may only concern listeners that are added or removed"],
   ["providers","Apache Kafka's Env, File and Directory providers are supported in a properties file"],
