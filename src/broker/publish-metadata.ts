@@ -99,7 +99,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     updateDynamicConfig(broker, image);
     broker.replicas.loadAll(image);
     broker.logEnds.loadAll();
-    broker.idleConfigs.warnAboutResources([...image.configs.values()]);
+    broker.idleConfigs.warnAboutResources(image, [...image.configs.values()]);
     if (broker.tier === null && broker.config.boolean('remote.log.storage.system.enable')) {
       const reason = 'remote.log.storage.manager.class.name is not set, so logs stay in log.dirs';
       broker.idleConfigs.warnOnce('remote.log.storage.system.enable', reason);
@@ -111,7 +111,7 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
   } else if (delta !== null) {
     if (changesConfig(delta, ConfigResourceType.BROKER)) updateDynamicConfig(broker, image);
     if (changesConfig(delta, ConfigResourceType.CLIENT_METRICS)) updateSubscriptions(broker, image);
-    broker.idleConfigs.warnAboutResources(changedResources(image, delta));
+    broker.idleConfigs.warnAboutResources(image, affectedResources(image, delta));
     const opened = broker.replicas.applyDelta(image, delta);
     broker.logEnds.applyDelta({
       ...delta,
@@ -121,10 +121,12 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
   }
 }
 
-function changedResources(
+/** Returns the resources whose configs have changed, or all of them if a feature level has. */
+function affectedResources(
   image: MetadataImageView,
-  { changedConfigs }: MetadataDelta,
+  { changedConfigs, featuresChanged }: MetadataDelta,
 ): ConfigResourceView[] {
+  if (featuresChanged) return [...image.configs.values()];
   return changedConfigs.flatMap(({ resourceType, resourceName }) => {
     return image.configs.get(configResourceKey(resourceType, resourceName)) ?? [];
   });

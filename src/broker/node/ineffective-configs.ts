@@ -12,7 +12,11 @@ import {
   ineffectiveConfigsText,
   resourceKindOf,
 } from '../core/config/config-effects.ts';
-import type { ConfigResourceView } from '../core/metadata/image.ts';
+import {
+  type ConfigResourceView,
+  hasDeadLetterQueues,
+  type MetadataImageView,
+} from '../core/metadata/image.ts';
 
 /** An upgraded cluster can have the same removed config on thousands of topics. */
 const NAMES_PER_WARNING = 100;
@@ -26,8 +30,8 @@ export class IneffectiveConfigs {
     this.loggedKeys = new Set();
   }
 
-  warnAboutResources(resources: readonly ConfigResourceView[]): void {
-    this.warnOfUnusable(resources);
+  warnAboutResources(image: MetadataImageView, resources: readonly ConfigResourceView[]): void {
+    this.warnOfUnusable(resources, hasDeadLetterQueues(image));
     const news = new Map<string, string>();
     for (const { resourceType, values } of resources) {
       if (values.size === 0) continue;
@@ -43,10 +47,10 @@ export class IneffectiveConfigs {
     if (!this.loggedKeys.has(name)) this.warnOf(new Map([[name, reason]]));
   }
 
-  private warnOfUnusable(resources: readonly ConfigResourceView[]): void {
+  private warnOfUnusable(resources: readonly ConfigResourceView[], hasQueues: boolean): void {
     const resourcesByWarning = new Map<string, string[]>();
     for (const { resourceType, resourceName, values } of resources) {
-      for (const [name, reason] of findUnusableConfigs(resourceType, values)) {
+      for (const [name, reason] of findUnusableConfigs(resourceType, values, hasQueues)) {
         const warning = `cannot apply the stored ${resourceKindOf(resourceType)} config ${name}: ${reason}`;
         const key = `${warning} ${resourceName}`;
         if (this.loggedKeys.has(key)) continue;

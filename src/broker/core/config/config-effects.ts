@@ -28,6 +28,8 @@ const SET_BY_RESOURCE_TYPE: { readonly [resourceType: number]: ConfigSet } = {
  */
 const TYPOS_MAX = 3;
 
+const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name';
+
 /**
  * Returns the warning for an unknown config key. If one of `names` (by default, all node configs) is similar, the
  * warning suggests it. `place` says where the key was set.
@@ -85,14 +87,20 @@ export function findIneffectiveConfigs(
 }
 
 /**
- * Returns the stored configs of a resource that another release has accepted, but this one cannot apply. Each comes with
- * the reason. A broker reports its own invalid values when it applies them.
+ * Returns the stored configs of a resource that this release cannot apply, or that need a higher feature level. Each comes
+ * with the reason. A broker reports its own invalid values when it applies them.
  */
 export function findUnusableConfigs(
   resourceType: number,
   values: ReadonlyMap<string, string>,
+  hasDeadLetterQueues: boolean,
 ): Map<string, string> {
   const textByName = new Map<string, string>();
+  const isGroup = resourceType === ConfigResourceType.GROUP;
+  if (isGroup && !hasDeadLetterQueues && values.get(DEAD_LETTER_TOPIC)?.trim()) {
+    const reason = 'it needs share.version 2, so records are archived without dead letters';
+    textByName.set(DEAD_LETTER_TOPIC, reason);
+  }
   for (const [name, text] of values) {
     const definition = findDefinition(resourceType, name);
     try {

@@ -11,6 +11,7 @@ const { ACCEPT, REJECT } = AcknowledgeType;
 const NAME = 'errors.deadletterqueue.topic.name';
 const ENABLE = 'errors.deadletterqueue.group.enable';
 const TOPIC = 'dlq.t';
+const UNSUPPORTED = `cannot apply the stored group config ${NAME}: it needs share.version 2, so records are archived without dead letters. It is set on ${GROUP}`;
 
 type Configs = Readonly<Record<string, string | null>>;
 
@@ -169,5 +170,13 @@ describe('a dead-letter queue', () => {
     });
     bench.reject('a');
     expect(bench.stored).toBe('0 0-0:4');
+    expect(bench.sim.linesWith('cannot apply')).toMatchObject([{ message: UNSUPPORTED }]);
+  });
+
+  it('causes a warning when it is set below share.version 2, and at each startup', () => {
+    const { sim } = new QueueBench(null, TOPIC, { 'odradek.kafka.version': '4.3' });
+    expect(sim.linesWith('cannot apply')).toMatchObject([{ message: UNSUPPORTED }]);
+    sim.restart('clean');
+    expect(sim.linesWith('cannot apply')).toHaveLength(2);
   });
 });
