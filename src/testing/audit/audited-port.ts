@@ -16,6 +16,7 @@ import type {
 } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import type { ProduceResponse } from '../../protocol/generated/produce.ts';
+import { BatchCopies } from './batch-copies.ts';
 import type { Audit } from './core/audit.ts';
 import { ProduceWatch } from './produce-watch.ts';
 import { partitionNameOf, type Watch, watchAdministration, watchClient } from './request-watch.ts';
@@ -41,6 +42,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   private readonly rules: () => Audit;
   private readonly connections: WeakMap<Requester, Connection> = new WeakMap();
   private readonly byTicket: Map<number, InFlight> = new Map();
+  private readonly copies: BatchCopies = new BatchCopies();
 
   constructor(port: FaultPort, rules: () => Audit) {
     this.port = port;
@@ -68,8 +70,8 @@ export class AuditedPort implements FaultPort, AuditPort {
     };
     let watch: Watch | null;
     if (!isClientRequest(clientId)) watch = watchAdministration(apiKey, watched);
-    else
-      watch = apiKey === ApiKey.Produce ? new ProduceWatch(watched) : watchClient(apiKey, watched);
+    else if (apiKey === ApiKey.Produce) watch = new ProduceWatch(watched, this.copies);
+    else watch = watchClient(apiKey, watched);
     const entry: InFlight = { ticket, connection, watch, state: 'waiting' };
     connection.inFlight.push(entry);
     this.byTicket.set(ticket, entry);

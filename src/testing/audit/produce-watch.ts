@@ -1,20 +1,23 @@
 /** Follows the batches of one Produce request, from their arrival to what the client learns about them. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceRequest, ProduceResponse } from '../../protocol/generated/produce.ts';
+import type { BatchCopies } from './batch-copies.ts';
 import type { PartitionName } from './core/partition-history.ts';
 import type { Append, SentBatch } from './core/sent-batch.ts';
 import { partitionNameOf, type Watch, type Watched } from './request-watch.ts';
 
 export class ProduceWatch implements Watch {
   private readonly watched: Omit<Watched, 'request'>;
+  private readonly copies: BatchCopies;
+  private copyCount: number = 0;
   /** The batches by `batchKey`. Of a partition that is listed twice, the broker too keeps the last. */
   private readonly batches: Map<string, SentBatch> = new Map();
   private handled: ReadonlyMap<string, number> | null = null;
   private sent: ReadonlyMap<string, number> | null = null;
 
-  constructor({ request, ...watched }: Watched) {
-    this.watched = watched;
-    const { audit, client, node } = watched;
+  constructor({ audit, client, node, request }: Watched, copies: BatchCopies) {
+    this.watched = { audit, client, node };
+    this.copies = copies;
     const { transactionalId, acks, topicData } = request as ProduceRequest;
     const transaction = transactionalId
       ? audit.transactions.onProduce(client, transactionalId, node.wallMs)
@@ -22,9 +25,8 @@ export class ProduceWatch implements Watch {
     for (const topic of topicData) {
       for (const { index, records } of topic.partitionData) {
         if (records === null) continue;
-        // The broker reuses the request's memory. A pooled copy would keep the whole pool alive.
-        const bytes = Buffer.allocUnsafeSlow(records.length);
-        records.copy(bytes);
+        const bytes = copies.copy(records);
+        this.copyCount++;
         const name = partitionNameOf(node, topic, index);
         this.batches.set(batchKey(name), { client, name, acks, bytes, transaction, append: null });
       }
@@ -57,16 +59,16 @@ export class ProduceWatch implements Watch {
       const errorCode = (batch.acks === 0 ? own : told) ?? null;
       this.watched.audit.onResult(batch, { errorCode, isAcknowledged: own === ErrorCode.NONE });
     }
+    this.copies.release(this.copyCount);
   }
 
   private errorsOf({ responses }: Pick<ProduceResponse, 'responses'>): Map<string, number> {
-    return new Map(
-      responses.flatMap((topic) =>
-        topic.partitionResponses.map(({ index, errorCode }) => {
-          return [batchKey(partitionNameOf(this.watched.node, topic, index)), errorCode] as const;
-        }),
-      ),
-    );
+    const errors = new Map<string, number>();
+    for (const topic of responses) {
+      for (const { index, errorCode } of topic.partitionResponses)
+        errors.set(batchKey(partitionNameOf(this.watched.node, topic, index)), errorCode);
+    }
+    return errors;
   }
 }
 

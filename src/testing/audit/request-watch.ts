@@ -1,9 +1,7 @@
 /** Translates requests other than Produce, and their responses, into the events of the audit's rules. */
-import { assert } from '../../base/assert.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { FileRange } from '../../protocol/file-range.ts';
 import type { DeleteGroupsRequest } from '../../protocol/generated/delete-groups.ts';
 import type { DeleteRecordsResponse } from '../../protocol/generated/delete-records.ts';
 import type { EndTxnRequest, EndTxnResponse } from '../../protocol/generated/end-txn.ts';
@@ -25,10 +23,9 @@ import type {
   OffsetFetchResponse,
 } from '../../protocol/generated/offset-fetch.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
-import { batchSizeBytes, hasWholeBatch, lastOffset } from '../../protocol/records/record-batch.ts';
-import type { RecordsData } from '../../protocol/wire-writer.ts';
 import type { Audit } from './core/audit.ts';
 import type { AuditClient, PartitionHistory, PartitionName } from './core/partition-history.ts';
+import { endOffsetOf } from './end-offset.ts';
 
 export type Watch = {
   /** Receives the broker's own response before a fault changes it, or null if there is none. */
@@ -144,19 +141,6 @@ function watchFetch(watched: Watched): Watch {
     }
   };
   return { onSent };
-}
-
-/** Returns the offset after the last complete batch, or -1 if there is none. */
-function endOffsetOf(records: RecordsData): number {
-  if (records === null) return -1;
-  assert(!(records instanceof FileRange), 'a broker with a fault port does not use sendfile');
-  const pieces = [records].flat();
-  const bytes = pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces);
-  let endOffset = -1;
-  for (let at = 0; hasWholeBatch(bytes, at, bytes.length); at += batchSizeBytes(bytes, at)) {
-    endOffset = lastOffset(bytes, at) + 1;
-  }
-  return endOffset;
 }
 
 function watchListOffsets(watched: Watched): Watch {

@@ -2,20 +2,31 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { BatchCopies } from '../../../src/testing/audit/batch-copies.ts';
 import { Audit } from '../../../src/testing/audit/core/audit.ts';
 import { FINDINGS_PER_KIND_MAX } from '../../../src/testing/audit/core/finding-log.ts';
-import { KEYS_MAX } from '../../../src/testing/audit/core/key-rule.ts';
+import { KEYS_MAX, WRITER_RECORDS_MAX } from '../../../src/testing/audit/core/key-rule.ts';
 import * as ranges from '../../../src/testing/audit/core/offset-ranges.ts';
 import { PARTITIONS_MAX } from '../../../src/testing/audit/core/partition-history.ts';
-import { STORED_BYTES_MAX } from '../../../src/testing/audit/core/produce-rules.ts';
 import { READERS_MAX } from '../../../src/testing/audit/core/read-rules.ts';
+import { STORED_BYTES_MAX } from '../../../src/testing/audit/core/stored-batches.ts';
 import { TRANSACTIONAL_IDS_MAX } from '../../../src/testing/audit/core/transaction-rules.ts';
 import { UNCONFIRMED_BATCHES_MAX } from '../../../src/testing/audit/core/unconfirmed-batches.ts';
+import { endOffsetOf } from '../../../src/testing/audit/end-offset.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT, NAME, send } from './core-events.ts';
 
 function times(count: number, act: (index: number) => void): void {
   for (let i = 0; i < count; i++) act(i);
+}
+
+/** Stores `count` records with the keys from `first` on in one of two partitions, over a new connection. */
+function sendKeys(audit: Audit, first: number, count: number): void {
+  const records = Array.from({ length: count }, (_, i) => ({ key: `${first + i}`, value: '' }));
+  send(audit, batchOf(records), {
+    offset: first,
+    client: { ...CLIENT, connection: { isOpen: true } },
+  });
 }
 
 it('the operations on ranges agree with those on sets', () => {
@@ -61,12 +72,18 @@ it.each<[string, (audit: Audit) => void]>([
   ],
   [
     'keys',
-    (audit) =>
-      send(
-        audit,
-        batchOf(Array.from({ length: KEYS_MAX + 1 }, (_, i) => ({ key: `${i}`, value: '' }))),
-        { offset: 0 },
-      ),
+    (audit) => {
+      const share = WRITER_RECORDS_MAX / 2;
+      times(KEYS_MAX / share + 1, (i) => sendKeys(audit, i * share, share));
+    },
+  ],
+  [
+    'records from each connection',
+    (audit) => {
+      sendKeys(audit, 0, WRITER_RECORDS_MAX);
+      expect(audit.report(0).gaps).toEqual([]);
+      sendKeys(audit, WRITER_RECORDS_MAX, 1);
+    },
   ],
   [
     'failed batches',
@@ -109,4 +126,58 @@ it('follows a retry from a broker that did not know the topic id yet', () => {
   send(audit, batchOf(['a']), { offset: 0 });
   expect(audit.report(0).risks).toEqual([]);
   expect(audit.partitions.of(unknown).name).toEqual(NAME);
+});
+
+it('compares a retry with its own first attempt, although a former leader has used the same offset', () => {
+  const audit = new Audit();
+  const batch = batchOf(['a'], { producerId: 1 });
+  send(audit, batch, { offset: 0, errorCode: null });
+  send(audit, batchOf(['b'], { producerId: 2 }), {
+    offset: 0,
+    errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  });
+  send(audit, batch, { offset: 0, isDuplicate: true });
+  expect(audit.report(0)).toMatchObject({ losses: [], gaps: [] });
+});
+
+it('tells retries from reused sequence numbers in all recent batches, while it reuses their memory', () => {
+  const audit = new Audit();
+  const prng = new Prng(1);
+  const batchAt = (baseSequence: number, value: string): Buffer =>
+    batchOf([value], { producerId: 1, baseSequence });
+  const batches = Array.from({ length: 80 }, (_, i) =>
+    batchAt(i, `${i}`.padEnd(prng.below(1_200_000), '.')),
+  );
+  for (const [offset, batch] of batches.entries()) send(audit, batch, { offset });
+  let offset = batches.length - 1;
+  for (let bytes = 0; bytes < STORED_BYTES_MAX; bytes += batches[offset--]!.length)
+    send(audit, batches[offset]!, { offset, isDuplicate: true });
+  expect(audit.report(0)).toMatchObject({ losses: [], gaps: [] });
+  send(audit, batchAt(offset + 1, 'other'), { offset: offset + 1, isDuplicate: true });
+  expect(audit.report(0).losses).toMatchObject([{ kind: 'sequenceReused', recordCount: 1 }]);
+});
+
+it('the copy of a batch in flight stays intact until it is released', () => {
+  const prng = new Prng(1);
+  const copies = new BatchCopies();
+  const open: { original: Buffer; copy: Buffer }[] = [];
+  times(200, (i) => {
+    const original = Buffer.alloc(prng.below(i % 40 === 39 ? 8_000_000 : 100_000), i);
+    open.push({ original, copy: copies.copy(original) });
+    while (open.length > 0 && prng.chance(0.6)) {
+      const [ended] = open.splice(prng.below(open.length), 1);
+      expect(ended!.copy.equals(ended!.original)).toBe(true);
+      copies.release(1);
+    }
+  });
+});
+
+it('finds the last complete batch of a response, wherever its pieces are cut', () => {
+  const first = batchOf(['a', 'b']);
+  const bytes = Buffer.concat([first, batchOf(['c'], { baseOffset: 2 })]);
+  times(bytes.length + 1, (cut) => {
+    const [head, rest] = [bytes.subarray(0, cut), bytes.subarray(cut)];
+    expect(endOffsetOf([head, rest.subarray(0, 9), rest.subarray(9)])).toBe(3);
+    expect(endOffsetOf(head)).toBe(cut < first.length ? -1 : cut < bytes.length ? 2 : 3);
+  });
 });

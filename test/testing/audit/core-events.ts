@@ -14,6 +14,7 @@ type Fate = {
   acks?: number;
   partition?: number;
   name?: typeof NAME;
+  client?: typeof CLIENT;
 };
 
 export function send(audit: Audit, bytes: Buffer, fate: Fate): void {
@@ -24,9 +25,10 @@ export function send(audit: Audit, bytes: Buffer, fate: Fate): void {
     acks = -1,
     partition = 0,
     name = NAME,
+    client = CLIENT,
   } = fate;
   const batch = {
-    client: CLIENT,
+    client,
     name: { ...name, partition },
     acks,
     bytes,

@@ -17,8 +17,13 @@ it('the audit needs no more memory after three times as many clients, groups, ke
     for (let i = from; i < to; i++) {
       const client = { clientId: `client ${i}`, connection: { isOpen: true } };
       const bytes = batchOf([{ key: `key ${i}`, value: `value ${i}` }], { producerId: i });
-      send(audit, bytes, { offset: 2 * i, errorCode: i % 2 === 0 ? null : ErrorCode.NONE });
-      send(audit, bytes, { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, acks: 0, partition: i + 1 });
+      send(audit, bytes, { client, offset: 2 * i, errorCode: i % 2 === 0 ? null : ErrorCode.NONE });
+      send(audit, bytes, {
+        client,
+        errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
+        acks: 0,
+        partition: i + 1,
+      });
       const history = audit.partitions.of({ ...NAME, topicId: `topic ${i}` });
       audit.transactions.onProduce(client, `id ${i}`, 0).add(history, [[0, 1]]);
       audit.reads.onMembership(`group ${i}`, 'joined');
@@ -27,11 +32,14 @@ it('the audit needs no more memory after three times as many clients, groups, ke
       audit.reads.onFetched(client, history, 5, false);
     }
     collect();
-    return process.memoryUsage().heapUsed / 2 ** 20;
+    // The second collection waits until the buffers that the first has found are freed.
+    collect();
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    return (heapUsed + arrayBuffers) / 2 ** 20;
   };
   const empty = megabytesAfter(0, 0);
   const full = megabytesAfter(0, ROUNDS) - empty;
   expect(full).toBeLessThan(150);
   expect(megabytesAfter(ROUNDS, 3 * ROUNDS) - empty).toBeLessThan(1.2 * full);
   expect(audit.report(0).gaps.length).toBeGreaterThan(4);
-}, 600_000);
+});

@@ -65,10 +65,10 @@ export class Audit {
     batch.append = { firstOffset, lastOffset, isDuplicate };
     if (isDuplicate) return;
     this.onOtherAppend(name, bytes, append);
-    if (isTransactional(bytes, 0))
-      transaction?.add(this.partitions.of(name), rangeOf(firstOffset, lastOffset + 1));
+    const history = this.partitions.of(name);
+    if (isTransactional(bytes, 0)) transaction?.add(history, rangeOf(firstOffset, lastOffset + 1));
     this.produces.onStored(batch);
-    this.keys.onStored(batch, firstOffset, partitionCount);
+    this.keys.onStored(batch, history, firstOffset, partitionCount);
   }
 
   onResult(batch: SentBatch, result: ProduceResult): void {

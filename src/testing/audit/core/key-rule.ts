@@ -3,19 +3,24 @@
  *
  * An application may also choose partitions itself, or spread keys on purpose. A conflict therefore counts only if each
  * producer keeps every key in one partition, and a well-known partitioner explains all keys of at least one of them.
+ *
+ * A partitioner shows in a producer's first records, so the rule decodes only those.
  */
 import { md5 } from '../../../base/hash.ts';
 import { crc32 } from '../../../base/zlib.ts';
 import { formatPartition } from '../../../broker/core/why/formatting.ts';
 import { murmur2 } from '../../../protocol/murmur2.ts';
+import { recordCount } from '../../../protocol/records/record-batch.ts';
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts';
 import { clientText, type Evidence } from './finding-kinds.ts';
 import type { FindingLog } from './finding-log.ts';
 import { rangeOf } from './offset-ranges.ts';
-import type { AuditConnection } from './partition-history.ts';
+import type { AuditConnection, PartitionHistory } from './partition-history.ts';
 import type { SentBatch } from './sent-batch.ts';
 
 export const KEYS_MAX = 50_000;
+/** The records that are checked of one connection's writes to one topic. Each partition has an equal share. */
+export const WRITER_RECORDS_MAX = 2000;
 /** A longer key is kept as its digest. */
 const KEY_BYTES_MAX = 32;
 /** Two connections with one client id may be one producer, so each needs enough keys to rule out chance. */
@@ -45,6 +50,8 @@ type TopicKeys = {
   /** The number of partitions, or -1 once it has changed: keys then move, whatever the partitioner. */
   partitionCount: number;
   readonly writers: WeakMap<AuditConnection, Writer>;
+  writerCount: number;
+  hasUncheckedRecords: boolean;
   readonly firstByKey: Map<string, Placement>;
   /** For each key, the first write of another writer. */
   readonly secondByKey: Map<string, Placement>;
@@ -53,6 +60,9 @@ type TopicKeys = {
 export class KeyRule {
   private readonly log: FindingLog;
   private readonly topics: Map<string, TopicKeys> = new Map();
+  /** The number of records that each connection has stored in each partition. */
+  private readonly counts: WeakMap<PartitionHistory, WeakMap<AuditConnection, number>> =
+    new WeakMap();
   private keyCount: number = 0;
 
   constructor(log: FindingLog) {
@@ -60,32 +70,36 @@ export class KeyRule {
   }
 
   /** Handles a valid batch that the log has stored from `firstOffset` on. */
-  onStored({ client, name, bytes }: SentBatch, firstOffset: number, partitionCount: number): void {
+  onStored(
+    batch: SentBatch,
+    history: PartitionHistory,
+    firstOffset: number,
+    partitionCount: number,
+  ): void {
     if (partitionCount === 1 || this.keyCount > KEYS_MAX) return;
-    const { topic, topicId, partition } = name;
+    const { topic, topicId } = batch.name;
     const keys = this.topics.get(topicId) ?? newTopicKeys(topic, partitionCount);
     if (keys.partitionCount !== partitionCount) {
       keys.partitionCount = -1;
       return;
     }
-    const { clientId, connection } = client;
-    const fresh = { clientId, partitioners: PARTITIONERS, keyCount: 0, spreadsKeys: false };
-    const writer = keys.writers.get(connection) ?? fresh;
-    keys.writers.set(connection, writer);
-    const cursor = new RecordCursor();
-    cursor.reset(bytes, 0);
-    while (this.keyCount <= KEYS_MAX && cursor.next()) {
-      // Clients disagree on whether an empty key is a key.
-      if (cursor.keySizeBytes <= 0) continue;
-      this.place(keys, cursor.key()!, {
-        writer,
-        partition,
-        offset: firstOffset + cursor.offsetDelta,
-      });
-    }
-    if (keys.firstByKey.size > 0) this.topics.set(topicId, keys);
+    const counts = this.counts.get(history) ?? new WeakMap<AuditConnection, number>();
+    this.counts.set(history, counts);
+    const before = counts.get(batch.client.connection) ?? 0;
+    const after = before + recordCount(batch.bytes, 0);
+    counts.set(batch.client.connection, after);
+    const share = Math.ceil(WRITER_RECORDS_MAX / partitionCount);
+    if (before < share) this.check(keys, batch, firstOffset, share - before);
+    if (keys.firstByKey.size === 0) return;
+    this.topics.set(topicId, keys);
+    keys.hasUncheckedRecords ||= after > share;
     if (this.keyCount > KEYS_MAX)
       this.log.gaps.add(`only the first ${KEYS_MAX} keys were checked for different partitioners`);
+    // A single writer has nobody to disagree with.
+    else if (keys.hasUncheckedRecords && keys.writerCount > 1)
+      this.log.gaps.add(
+        `only the first ${WRITER_RECORDS_MAX} records from each connection to a topic were checked for different partitioners`,
+      );
   }
 
   *pending(): Generator<Evidence> {
@@ -108,6 +122,32 @@ export class KeyRule {
           detail,
         };
       }
+    }
+  }
+
+  /** Places the keys of a batch's first `countMax` records. */
+  private check(
+    keys: TopicKeys,
+    { client: { clientId, connection }, name: { partition }, bytes }: SentBatch,
+    firstOffset: number,
+    countMax: number,
+  ): void {
+    const known = keys.writers.get(connection);
+    const writer = known ?? {
+      clientId,
+      partitioners: PARTITIONERS,
+      keyCount: 0,
+      spreadsKeys: false,
+    };
+    keys.writers.set(connection, writer);
+    if (known === undefined) keys.writerCount++;
+    const cursor = new RecordCursor();
+    cursor.reset(bytes, 0);
+    for (let i = 0; i < countMax && this.keyCount <= KEYS_MAX && cursor.next(); i++) {
+      // Clients disagree on whether an empty key is a key.
+      if (cursor.keySizeBytes <= 0) continue;
+      const offset = firstOffset + cursor.offsetDelta;
+      this.place(keys, cursor.key()!, { writer, partition, offset });
     }
   }
 
@@ -147,6 +187,8 @@ function newTopicKeys(topic: string, partitionCount: number): TopicKeys {
     topic,
     partitionCount,
     writers: new WeakMap(),
+    writerCount: 0,
+    hasUncheckedRecords: false,
     firstByKey: new Map(),
     secondByKey: new Map(),
   };

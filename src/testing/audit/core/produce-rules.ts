@@ -15,22 +15,16 @@ import type { FindingLog } from './finding-log.ts';
 import { boundedSubset, type Ranges, rangeOf, union } from './offset-ranges.ts';
 import { type PartitionName, partitionKey } from './partition-history.ts';
 import { type Append, countByDigest, type ProduceResult, type SentBatch } from './sent-batch.ts';
+import { StoredBatches } from './stored-batches.ts';
 import { type Unconfirmed, UnconfirmedBatches } from './unconfirmed-batches.ts';
 
-/** The size of one generation of the stored batches. Two generations are kept. */
-export const STORED_BYTES_MAX: number = 16 * 1024 * 1024;
-/** An estimate of the memory that a stored batch needs besides its bytes. */
-const ENTRY_BYTES = 400;
 /** A client that stops after this many retries has used them up, and tells the application. */
 const RETRIES_OF_A_CAREFUL_CLIENT = 3;
 
 export class ProduceRules {
   private readonly log: FindingLog;
   private readonly unconfirmed: UnconfirmedBatches;
-  /** The recent batches of idempotent producers, by partition and first offset. */
-  private stored: Map<string, Buffer> = new Map();
-  private storedBefore: Map<string, Buffer> = new Map();
-  private storedBytes: number = 0;
+  private readonly stored: StoredBatches = new StoredBatches();
 
   constructor(log: FindingLog) {
     this.log = log;
@@ -47,7 +41,7 @@ export class ProduceRules {
   onStored(batch: SentBatch): void {
     const { append, bytes } = batch;
     assert(append !== null && !append.isDuplicate, 'the batch is new to the log');
-    if (hasProducerId(bytes, 0)) this.keep(batch, append);
+    if (hasProducerId(bytes, 0)) this.stored.add(batch, append);
     if (!this.unconfirmed.hasWaitingRecords) return;
     for (const [index, digest] of recordDigests(bytes).entries()) {
       if (this.takeRefused(batch, digest) !== undefined) continue;
@@ -101,8 +95,7 @@ export class ProduceRules {
     const { append, name, bytes } = batch;
     const digests = recordDigests(bytes);
     if (append === null) return digests;
-    const key = storedKey(name, append);
-    const original = this.stored.get(key) ?? this.storedBefore.get(key);
+    const original = this.stored.find(batch, append);
     if (original === undefined && isToldSuccess)
       this.log.gaps.add('a retry could not be compared with its first attempt, which was too old');
     const counts = countByDigest(original ?? bytes);
@@ -155,24 +148,10 @@ export class ProduceRules {
     const defaults = { waiting: new Map(), isStored: false, retryCount: 0, detail: '', found: [] };
     this.unconfirmed.add({ ...batch, ...defaults, isDurable: result.isAcknowledged, ...fields });
   }
-
-  private keep({ name, bytes }: SentBatch, append: Append): void {
-    if (this.storedBytes > STORED_BYTES_MAX) {
-      this.storedBefore = this.stored;
-      this.stored = new Map();
-      this.storedBytes = 0;
-    }
-    this.stored.set(storedKey(name, append), bytes);
-    this.storedBytes += bytes.length + ENTRY_BYTES;
-  }
 }
 
 function causeOf({ errorCode }: ProduceResult): string {
   return errorCode === null ? 'the connection failed' : errorName(errorCode);
-}
-
-function storedKey(name: PartitionName, { firstOffset }: Append): string {
-  return `${partitionKey(name)} ${firstOffset}`;
 }
 
 function offsetsOf({ firstOffset, lastOffset }: Append): Ranges {

@@ -14,7 +14,7 @@ export type SentBatch = {
   readonly client: AuditClient;
   readonly name: PartitionName;
   readonly acks: number;
-  /** A copy of the batch. It may be malformed. */
+  /** The batch, which may be malformed. Its memory is reused when the request has ended. */
   readonly bytes: Buffer;
   readonly transaction: Transaction | null;
   /** Null unless the log has accepted the batch. */
