@@ -1,4 +1,5 @@
 /** Tests the commands that the health checks and set-up steps of Compose files run. */
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
@@ -100,6 +101,8 @@ describe('rpk', () => {
   it.each([
     ['--offset start --num 2 --format %v\\n', 'first\nsécond\n'],
     ['-o :end -f %o=%k;', '0=k;1=k;'],
+    ['--from-beginning --exit', 'first\nsécond\n'],
+    ['-o beginning --num 1 -f %s;', 'first;'],
     ['-o -1 -n=1 -f %t/%p/%o', 'events/0/1'],
     [
       '-o 1:end --pretty-print=false --meta-only',
@@ -107,6 +110,14 @@ describe('rpk', () => {
     ],
   ])('rpk topic consume %s', async (options, expected) => {
     expect(await run(`rpk topic consume events ${options}`)).toEqual(expected);
+  });
+
+  it('rpk topic produce -f takes a file, as odradek produce does', async () => {
+    await run('rpk topic create files');
+    await run(`rpk topic produce files -f ${import.meta.filename}`);
+    expect(await run('rpk topic consume files -n 1 -f %v')).toBe(
+      readFileSync(import.meta.filename, 'utf8'),
+    );
   });
 
   it.each(['-o 1:5', '-f %v{hex}'])('rpk topic consume refuses %s', async (options) => {

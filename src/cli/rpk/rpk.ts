@@ -14,6 +14,7 @@ const COMMANDS: { readonly [words: string]: Words } = {
   'topic ls': ['topics', 'list'],
   'topic alter-config': ['topics', 'alter'],
   'topic produce': ['produce'],
+  'topic consume': ['consume'],
   'group list': ['groups', 'list'],
   'group describe': ['groups', 'describe'],
 };
@@ -21,6 +22,7 @@ const OPTIONS: { readonly [option: string]: string } = {
   '--replicas': '--replication-factor',
   '--topic-config': '--config',
   '--set': '--config',
+  '--num': '--max-records',
   '--delete': '--delete-config',
 };
 
@@ -49,11 +51,12 @@ export async function runRpk(
   }
   const connection = bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer];
   if (command === 'topic consume') {
-    return (await import('./topic-consume.ts')).consumeAsRpk([...connection, ...rest]);
+    const { consumeAsRpk, isOwnSyntax } = await import('./topic-consume.ts');
+    if (!isOwnSyntax(rest)) return consumeAsRpk([...connection, ...rest]);
   }
   const own = COMMANDS[command];
   if (own === undefined) {
-    const known = ['redpanda start', 'cluster health', 'cluster info', 'topic consume'];
+    const known = ['redpanda start', 'cluster health', 'cluster info'];
     throw new UserError(
       `rpk ${command.trim()} is not supported. Supported commands: ${[...known, ...Object.keys(COMMANDS)].join(', ')}`,
     );
@@ -68,7 +71,10 @@ function ownOption(word: string): Words {
   return [OPTIONS[option] ?? option, ...(value === undefined ? [] : [value])];
 }
 
-/** Translates the options of `rpk topic produce` whose values differ: `-H key:value`, and `-f '%k %v\n'`. */
+/**
+ * Translates the options of `rpk topic produce` whose values differ: `-H key:value`, and `-f '%k %v\n'`. Without a
+ * token, `-f` names a file, as in `odradek produce`.
+ */
 function produceOptions(given: Words): Words {
   const words = given.flatMap(ownOption);
   const options: string[] = [];
@@ -76,7 +82,7 @@ function produceOptions(given: Words): Words {
     const word = words[at]!;
     if (word === '-H' || word === '--header') {
       options.push(word, (words[++at] ?? '').replace(/^([^=:]*):/, '$1='));
-    } else if (word === '-f' || word === '--format') {
+    } else if (word === '--format' || (word === '-f' && words[at + 1]?.includes('%') === true)) {
       const format = words[++at] ?? '';
       const match = /^(?:%k([^%{]+))?%v(?:\\n|\n)$/.exec(format);
       if (match === null) {

@@ -22,8 +22,8 @@ const TOKENS: { readonly [token: string]: string } = {
   '%': '%',
 };
 
-export async function consumeAsRpk(words: readonly string[]): Promise<void> {
-  const command = connectionOptions(new Command('rpk topic consume'))
+function newCommand(): Command {
+  return connectionOptions(new Command('rpk topic consume'))
     .exitOverride()
     .argument('<topics...>')
     .option('-o, --offset <offset>', 'start, end, N, -N or @TIME, with :end to exit there', 'start')
@@ -36,13 +36,28 @@ export async function consumeAsRpk(words: readonly string[]): Promise<void> {
     .option('--meta-only', 'in JSON, print the size of each value instead of the value')
     .option('--pretty-print', 'print JSON on several lines (default)')
     .option('--no-pretty-print', 'print JSON on one line; also --pretty-print=false');
-  const plain = words.map((it) =>
+}
+
+function plainWords(words: readonly string[]): string[] {
+  return words.map((it) =>
     it
       .replace(/^--pretty-print=false$/, '--no-pretty-print')
       .replace(/^(--pretty-print)=true$/, '$1')
       .replace(/^(-[a-z])=/, '$1'),
   );
-  const { args: topics } = command.parse(plain, { from: 'user' });
+}
+
+/** Returns whether the arguments are meant for `odradek consume`: they have an option or a `%s` that rpk lacks. */
+export function isOwnSyntax(words: readonly string[]): boolean {
+  const command = newCommand();
+  const { unknown } = command.parseOptions(plainWords(words));
+  const hasOwnOption = unknown.some((it) => it !== '-h' && it !== '--help');
+  return hasOwnOption || command.opts()['format'].replaceAll('%%', '').includes('%s');
+}
+
+export async function consumeAsRpk(words: readonly string[]): Promise<void> {
+  const command = newCommand();
+  const { args: topics } = command.parse(plainWords(words), { from: 'user' });
   const options = command.opts();
   const { group = null, partitions, num, regex } = options;
   if (group !== null && partitions !== undefined) {
