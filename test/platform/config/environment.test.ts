@@ -26,6 +26,8 @@ describe('KAFKA_ variables', () => {
       KAFKA_VERSION: '4.3.1',
       KAFKA_LOG4J_ROOT_LOGLEVEL: 'WARN',
       KAFKA_BOOTSTRAP_SERVERS: 'localhost:9092',
+      KAFKA_BOOTSTRAP: 'localhost:9092',
+      KAFKA_BROKER: 'localhost:9092',
       KAFKA_LOG_DIRS: '',
       KAFKA_ROLE: undefined,
       PATH: '/bin',
