@@ -140,6 +140,7 @@ async function playZookeeperCluster() {
       KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
       KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://node${id}:9092`,
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3,
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@node1:19201,2@node2:19202,3@node3:19203',
       KAFKA_CREATE_TOPICS: 'events:3:3',
     },
   });
@@ -165,6 +166,7 @@ async function playZookeeperCluster() {
 
 async function refuseUnknownBrokers() {
   const options = variables({
+    KAFKA_BROKER_ID: '2',
     KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
     KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3',
   });

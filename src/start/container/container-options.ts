@@ -19,7 +19,11 @@ import {
   warnOfUnusedVolumes,
 } from './data-volumes.ts';
 import { isNonConfigVariable } from './non-config-variables.ts';
-import { translateWurstmeister, warnOfGuessedPort } from './wurstmeister-variables.ts';
+import {
+  keepStoredId,
+  translateWurstmeister,
+  warnOfGuessedPort,
+} from './wurstmeister-variables.ts';
 import { completeQuorum, interBrokerName } from './zookeeper-cluster.ts';
 
 export type ContainerInput = {
@@ -80,7 +84,10 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
     ...(input.configFile === undefined ? input.environment : {}),
     ...Object.fromEntries(settings.filter(isVariable)),
   };
-  const variables = translateWurstmeister(given, input.run, input.warn);
+  const paths = input.configFile === undefined ? findMountedConfigs(files) : [input.configFile];
+  const inFiles = paths.flatMap((path) => [...parseProperties(files.readText(path))]);
+  const others = new Map([...inFiles, ...settings]);
+  const variables = translateWurstmeister(given, others, input.run, input.warn);
   if (files.mounts.some(({ path }) => path.endsWith('/docker.sock')))
     warnOfGuessedPort(given, variables, input.warn);
   const ofConfigs = Object.entries(variables).filter(([name, value]) => {
@@ -88,12 +95,8 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
     return !isTranslated && !isNonConfigVariable(name, value ?? '');
   });
   const environment = Object.fromEntries(ofConfigs.filter(([it]) => !ZOOKEEPER_VARIABLE.test(it)));
-  const paths = input.configFile === undefined ? findMountedConfigs(files) : [input.configFile];
   const fromVariables = propertiesFromEnvironment(Object.fromEntries(ofConfigs));
-  const said = new Map([
-    ...paths.flatMap((path) => [...parseProperties(files.readText(path))]),
-    ...fromVariables,
-  ]);
+  const said = new Map([...inFiles, ...fromVariables]);
   const properties = new Map(said);
   // Parse escapes as in a properties file, because Kafka's image copies each variable into such a file unescaped.
   for (const [key, text] of fromVariables) properties.set(key, parsePropertyValue(text));
@@ -101,7 +104,7 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   const clusterId = variables['CLUSTER_ID']?.trim();
   if (clusterId) properties.set(CLUSTER_ID, uuidText(clusterId));
   for (const setting of settings) if (!isVariable(setting)) properties.set(...setting);
-  completeNode(properties, input, files);
+  completeNode(properties, { ...input, environment: given }, files);
   if (asksForTls(properties)) addSecrets(properties, variables, files);
   addBitnamiUsers(properties, variables, input.warn);
   if (ZOOKEEPER_AUTHORIZERS.includes(properties.get('authorizer.class.name')?.trim() ?? '')) {
@@ -166,21 +169,24 @@ function addSecrets(
 /** Sets the data directory, the quorum of a node that does not describe one, and the cluster id. */
 function completeNode(
   properties: Map<string, string>,
-  { configFile, hostName, warn }: ContainerInput,
+  { environment, configFile, hostName, warn }: ContainerInput,
   files: ContainerFiles,
 ): void {
   const logDirs = properties.get('log.dirs') ?? properties.get('log.dir') ?? findDataDir(files);
   if (!properties.has('log.dir')) properties.set('log.dirs', logDirs);
   const directories = [...entriesOf(properties.get('metadata.log.dir')), ...entriesOf(logDirs)];
-  const storedId = readStoredIds(entriesOf(logDirs), files)?.get('cluster.id');
+  const stored = readStoredIds(entriesOf(logDirs), files);
+  const storedId = stored?.get('cluster.id');
+  keepStoredId(properties, environment, stored?.get('node.id'), warn);
   const describesQuorum =
     QUORUM_CONFIGS.some((key) => properties.has(key)) ||
     /\bCONTROLLER:\/\//.test(properties.get('listeners') ?? '');
   completeListeners(properties);
   if (!describesQuorum) {
     const isSingle =
-      storedId !== DEFAULT_CLUSTER_ID &&
-      (storedId !== properties.get(CLUSTER_ID) || hasVotersInLog(directories[0] ?? '', files));
+      storedId === properties.get(CLUSTER_ID)
+        ? hasVotersInLog(directories[0] ?? '', files)
+        : storedId !== DEFAULT_CLUSTER_ID;
     const storage = storedId === undefined ? 'new' : isSingle ? 'single' : 'member';
     completeQuorum(properties, { hostName, storage }, warn);
   } else if (properties.has('zookeeper.connect')) {

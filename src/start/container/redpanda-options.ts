@@ -5,6 +5,8 @@
 import { basename, dirname } from 'node:path/posix';
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
+import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
+import { ConfigError, parseConfigValue } from '../../protocol/config/config-value.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../node-properties.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
@@ -77,7 +79,7 @@ export function redpandaOptions(
   properties.set('auto.create.topics.enable', 'true');
   for (const [property, key] of CONFIG_BY_PROPERTY) {
     const value = cluster[property] ?? node[property];
-    if (value !== undefined && value !== null) properties.set(key, String(value));
+    if (value !== undefined && value !== null) setProperty(properties, key, String(value), warn);
   }
   for (const [name, text] of given) if (name === 'set') applySet(properties, text, warn);
   const logDirs = [properties.get('log.dirs')!];
@@ -92,10 +94,27 @@ function applySet(properties: Map<string, string>, text: string, warn: Warn): vo
   const [name = '', value = ''] = text.split(/=(.*)/s);
   const property = name.replace(/^redpanda\./, '');
   const key = CONFIG_BY_PROPERTY.get(property);
-  if (key !== undefined && value !== 'null') properties.set(key, value);
+  if (key !== undefined && value !== 'null') setProperty(properties, key, value, warn);
   else if (!ALWAYS_ON.test(property)) {
     const isSecurity = /sasl|auth|tls/.test(property);
     warn(`--set ${name} is ignored${isSecurity ? ': every client has full access' : ''}`);
+  }
+}
+
+/** Sets the equivalent of a cluster property, unless Kafka has no such value. */
+function setProperty(
+  properties: Map<string, string>,
+  key: string,
+  value: string,
+  warn: Warn,
+): void {
+  const text = key === 'compression.type' && value === 'none' ? 'uncompressed' : value;
+  try {
+    parseConfigValue(findBrokerDefinition(key)!, text);
+    properties.set(key, text);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    warn(`a cluster property is ignored: ${error.message}`);
   }
 }
 

@@ -1,7 +1,9 @@
 /** The variables of wurstmeister/kafka: values that a command prints, addresses from before `listeners`, and topics. */
 import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
-import { DEFAULT_PORT, hostAndPortText } from '../../protocol/config/endpoints.ts';
+import { configNameOf } from '../../platform/config/environment.ts';
+import { DEFAULT_PORT, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import { WILDCARD_ADVERTISED_HOST } from '../node-properties.ts';
 import type { Warn } from './container-files.ts';
 
 /** The variables whose command prints the value of another variable. Bitnami's image has those with the prefix. */
@@ -14,6 +16,7 @@ const TARGET_BY_COMMAND: ReadonlyMap<string, string> = new Map([
   ['HOSTNAME_COMMAND', 'KAFKA_ADVERTISED_HOST_NAME'],
   ['PORT_COMMAND', 'KAFKA_ADVERTISED_PORT'],
 ]);
+const PORT_MAX = 65_535;
 const ADDRESS_VARIABLES: readonly string[] = [
   'KAFKA_ADVERTISED_HOST_NAME',
   'KAFKA_ADVERTISED_PORT',
@@ -23,10 +26,12 @@ const ADDRESS_VARIABLES: readonly string[] = [
 
 /**
  * Returns the variables with those of wurstmeister/kafka replaced by their equivalents. `run` returns the output of a
- * shell command. Throws a `UserError` if a placeholder such as `_{HOSTNAME_COMMAND}` has no value.
+ * shell command, and `others` has the configs of files and arguments. Throws a `UserError` if a placeholder such as
+ * `_{HOSTNAME_COMMAND}` has no value.
  */
 export function translateWurstmeister(
   given: Environment,
+  others: ReadonlyMap<string, string>,
   run: (command: string) => string,
   warn: Warn,
 ): Environment {
@@ -43,16 +48,19 @@ export function translateWurstmeister(
     if (output === '' && users.length > 0) {
       throw new UserError(`${name} printed nothing: replace ${placeholder} in ${users.join(', ')}`);
     }
-    if (output === '')
-      warn(`${name} is ignored, because it printed nothing: set ${target} instead`);
     for (const user of users) variables[user] = variables[user]!.split(placeholder).join(output);
-    if (users.length === 0) variables[target] = output;
+    if (users.length > 0) continue;
+    if (target.endsWith('_ID') ? /^\d{1,9}$/.test(output) : output !== '')
+      variables[target] = output;
+    else warn(`${name} is ignored, because it printed "${output}": set ${target} instead`);
   }
   // With ZooKeeper, -1 asks for a generated id.
   for (const name of ['KAFKA_BROKER_ID', 'KAFKA_CFG_BROKER_ID']) {
     if (variables[name]?.trim() === '-1') delete variables[name];
   }
-  translateAddress(variables, isSet);
+  if (!others.has('listeners') && !others.has('advertised.listeners')) {
+    translateAddress(variables, isSet, warn);
+  }
   return variables;
 }
 
@@ -60,6 +68,7 @@ export function translateWurstmeister(
 function translateAddress(
   variables: Record<string, string | undefined>,
   isSet: (name: string) => boolean,
+  warn: Warn,
 ): void {
   const [host, advertisedPort, boundHost, boundPort] = ADDRESS_VARIABLES.map((it) => variables[it]);
   // On its own, KAFKA_PORT is more likely a variable of an application.
@@ -71,9 +80,40 @@ function translateAddress(
   for (const name of ADDRESS_VARIABLES) delete variables[name];
   if (isAdvertised) return;
   const port = listenerPort ?? /^\d+$/.exec(boundPort ?? '')?.[0] ?? DEFAULT_PORT;
-  if (listeners === '') variables['KAFKA_LISTENERS'] = `PLAINTEXT://0.0.0.0:${port}`;
-  const address = hostAndPortText(host || boundHost || 'localhost', Number(advertisedPort || port));
+  const name = (host || boundHost || '').trim();
+  const published = (advertisedPort || String(port)).trim();
+  if (!/^[\w.:-]*$/.test(name) || !/^[1-9]\d*$/.test(published) || Number(published) > PORT_MAX) {
+    warn(
+      `the advertised address "${name}:${published}" is invalid, and is ignored: set KAFKA_ADVERTISED_LISTENERS`,
+    );
+    return;
+  }
+  // Listeners that are derived from the advertised one also include the controller's.
+  if (listeners === '' && published !== String(port)) {
+    variables['KAFKA_LISTENERS'] = `PLAINTEXT://0.0.0.0:${port}`;
+  }
+  const address = hostAndPortText(
+    isAnyHost(name) ? WILDCARD_ADVERTISED_HOST : name,
+    Number(published),
+  );
   variables['KAFKA_ADVERTISED_LISTENERS'] = `PLAINTEXT://${address}`;
+}
+
+/** Keeps the id of existing data if a command has printed another, as it may in each new container. */
+export function keepStoredId(
+  properties: Map<string, string>,
+  given: Environment,
+  storedId: string | undefined,
+  warn: Warn,
+): void {
+  for (const [name, target] of TARGET_BY_COMMAND) {
+    const isFixed = given[target] || given[target.replace('KAFKA_', 'KAFKA_CFG_')];
+    if (storedId === undefined || !target.endsWith('_ID') || !given[name] || isFixed) continue;
+    const key = configNameOf(target);
+    if (properties.get(key) === storedId) continue;
+    properties.set(key, storedId);
+    warn(`${name} is ignored, because the data directory belongs to broker ${storedId}`);
+  }
 }
 
 /** Warns where wurstmeister/kafka would have asked the Docker socket for the published port. */

@@ -1,7 +1,8 @@
 /**
  * Turns brokers that were configured for ZooKeeper into a KRaft cluster. ZooKeeper told them of each other, so the
  * settings of one container rarely name the others. `controller.quorum.voters` alone supplies that, and everything else
- * is derived. Numbered host names together with a replicated offsets topic supply it too.
+ * is derived. The voters are never guessed: the first of several brokers has the same settings as a single one, which
+ * must not wait for others.
  */
 import { UserError } from '../../base/user-error.ts';
 import { isLoopback } from '../../services/client-listener.ts';
@@ -11,6 +12,7 @@ import { entriesOf, findVoterPort, hostOf, nodeIdOf } from './container-listener
 const VOTERS = 'controller.quorum.voters';
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 const OFFSETS_REPLICAS = 'offsets.topic.replication.factor';
+const ONE_REPLICA = 'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1';
 /** Each node adds its id to this port, because containers may share the host's network. */
 const CONTROLLER_PORT_BASE = 19200;
 const USUAL_VOTER_COUNT = 3;
@@ -39,30 +41,22 @@ export function completeQuorum(
   const id = Number(nodeIdOf(properties));
   const listener = interBrokerListener(properties);
   const hostById = numberedHosts(hostOf(listener) || facts.hostName, id);
-  // Broker 1 cannot know whether there is a broker 0, so only ids that start at 1 give all nodes the same voters.
-  if (replicas > 1 && facts.storage !== 'single' && hostById !== null && id > 0) {
-    properties.set(VOTERS, votersText(1, Math.min(replicas, USUAL_VOTER_COUNT), hostById));
-    joinVoters(properties, facts);
-    warn(
-      `ZooKeeper is not used. The controllers are taken to be ${properties.get(VOTERS)}. ` +
-        'If the brokers have other names or ids, set KAFKA_CONTROLLER_QUORUM_VOTERS on all of them',
-    );
-    return;
-  }
   // Brokers that reach both ZooKeeper and each other on localhost share the host's network, which has no service names.
   const isOnHost =
     isLoopback(hostOf(listener)) && isLoopback(properties.get('zookeeper.connect')!.split(':')[0]!);
   const lines = linesToAdd(properties, listener, isOnHost ? () => hostOf(listener) : hostById);
-  if (replicas > 1 && facts.storage === 'new') {
+  // A single broker may have Kafka's default factor of 3, or any id. Only a later broker of a cluster has both.
+  if (id > 1 && id <= replicas && facts.storage === 'new') {
     throw new UserError(
-      `${OFFSETS_REPLICAS}=${replicas} needs several brokers, but zookeeper.connect cannot connect them: ` +
-        `Odradek does not use ZooKeeper. For a single broker, set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1. Otherwise ${lines}`,
+      `broker ${id} with ${OFFSETS_REPLICAS}=${replicas} is one of several brokers, but zookeeper.connect cannot ` +
+        `connect them: Odradek does not use ZooKeeper. For a single broker, set ${ONE_REPLICA}. Otherwise ${lines}`,
     );
   }
+  const groups =
+    replicas > 1 ? `Its consumer groups do not work until you set ${ONE_REPLICA}. ` : '';
   warn(
-    'ZooKeeper is not used, so this broker is a cluster of its own. ' +
-      `If other brokers share ${properties.get('zookeeper.connect')}, ` +
-      `remove their volumes (docker compose down --volumes) and ${lines}`,
+    `ZooKeeper is not used, so this broker is a cluster of its own. ${groups}` +
+      `If other brokers share ${properties.get('zookeeper.connect')}, ${lines}`,
   );
 }
 
@@ -79,7 +73,8 @@ function linesToAdd(
     : votersText(1, USUAL_VOTER_COUNT, (it) => `SERVICE${it}`);
   const hasId = properties.has('broker.id') || properties.has('node.id');
   return [
-    'add this to the environment of every broker, with an entry ID@SERVICE:PORT for each:',
+    'remove the volumes of all brokers (docker compose down --volumes), ' +
+      'and add this to the environment of every broker, with an entry ID@SERVICE:PORT for each:',
     ...(hasId ? [] : ['  KAFKA_BROKER_ID: 1    # 2, 3 and so on for the others']),
     `  KAFKA_CONTROLLER_QUORUM_VOTERS: ${voters}`,
     ...(isKnown

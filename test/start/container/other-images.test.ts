@@ -86,6 +86,7 @@ describe('wurstmeister', () => {
       9097,
       'b:9097',
     ],
+    [{ KAFKA_ADVERTISED_HOST_NAME: '0.0.0.0' }, 9092, 'localhost:9092'],
     [{ HOSTNAME_COMMAND: 'echo c' }, 9092, 'c:9092'],
     [{ HOSTNAME_COMMAND: 'false' }, 9092, 'localhost:9092'],
     [
@@ -109,6 +110,40 @@ describe('wurstmeister', () => {
     const config = configOf(commands, {}, { run });
     expect([config.nodeId, config.text('broker.rack')]).toEqual([7, 'west']);
     expect(configOf({ ...commands, KAFKA_BROKER_ID: '3' }, {}, { run }).nodeId).toBe(3);
+  });
+
+  it.each([
+    [{ HOSTNAME_COMMAND: 'echo 10.0.0.2 10.0.1.2' }, '"10.0.0.2 10.0.1.2:9092" is invalid'],
+    [{ KAFKA_ADVERTISED_PORT: 'tcp://a:1' }, '":tcp://a:1" is invalid'],
+    [{ BROKER_ID_COMMAND: 'echo 0a1b2c' }, 'BROKER_ID_COMMAND is ignored'],
+  ])('a broker with %j starts with its defaults, and warns', (variables, warning) => {
+    const { config, warnings } = translate(variables, {}, { run });
+    expect(config.nodeId).toBe(1);
+    expect(config.advertisedListeners).toMatchObject([{ host: 'localhost', port: 9092 }]);
+    expect(warnings).toContain(warning);
+  });
+
+  it('existing data keeps its id if a command prints another', () => {
+    const files = { '/var/lib/kafka/data/meta.properties': 'cluster.id=a\nnode.id=1' };
+    const { config, warnings } = translate({ BROKER_ID_COMMAND: 'echo 7' }, files, { run });
+    expect(config.nodeId).toBe(1);
+    expect(warnings).toContain('belongs to broker 1');
+  });
+
+  it("KAFKA_ADVERTISED_HOST_NAME leaves a controller's listener and those of a file in place", () => {
+    const host = { KAFKA_ADVERTISED_HOST_NAME: 'a' };
+    const kraft = {
+      KAFKA_NODE_ID: '1',
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093',
+    };
+    expect(configOf({ ...host, ...kraft }).listeners).toMatchObject([
+      { port: 9092 },
+      { port: 9093 },
+    ]);
+    const files = { '/mnt/shared/config/server.properties': 'listeners=PLAINTEXT://:9095' };
+    expect(configOf(host, files).listeners).toMatchObject([{ port: 9095 }]);
   });
 
   it('a broker that relied on the Docker socket for its port is told to set the port', () => {

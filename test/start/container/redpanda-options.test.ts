@@ -106,6 +106,15 @@ it('rpk redpanda start applies the properties of --set that it knows, and warns 
   expect(warnings).toEqual(['--set redpanda.enable_sasl is ignored: every client has full access']);
 });
 
+it('rpk redpanda start runs with values of properties that Kafka does not have', () => {
+  const { config, warnings } = read(
+    '--set redpanda.log_compression_type=none --set redpanda.log_cleanup_policy=none',
+  );
+  expect(config.text('compression.type')).toBe('uncompressed');
+  expect(config.text('log.cleanup.policy')).toBe('delete');
+  expect(warnings).toEqual([expect.stringMatching(/ignored: .*none.*log\.cleanup\.policy/)]);
+});
+
 describe('several Redpanda nodes', () => {
   const flags = (host: string): string =>
     `--kafka-addr out://0.0.0.0:19092,in://0.0.0.0:9092 --advertise-kafka-addr out://localhost:19092,in://${host}:9092 --advertise-rpc-addr ${host}:33145`;

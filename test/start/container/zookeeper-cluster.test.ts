@@ -4,6 +4,8 @@ import { zookeeperPorts } from '../../../src/start/container/placeholder-ports.t
 import { configOf, translate, type Variables } from './fake-container.ts';
 
 const REPLICATED = { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' };
+const VOTERS = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka1:19201,2@kafka2:19202,3@kafka3:19203' };
+const DEFAULT_ID = '5L6g3nShT-eMCtK--X86sw';
 const DATA = '/var/lib/kafka/data';
 /** The files of a broker that has run as a cluster of its own. */
 const singleNode = (clusterId: string): Variables => ({
@@ -31,20 +33,31 @@ function printedLines(message: string): Variables {
   );
 }
 
-describe('brokers with numbered names and a replicated offsets topic', () => {
+function refusalOf(variables: Variables): string {
+  try {
+    configOf(variables);
+  } catch (error) {
+    return (error as Error).message;
+  }
+  return '';
+}
+
+describe('brokers with a replicated offsets topic', () => {
   it.each([
     ['kafka-#', 'kafka-1 kafka-2 kafka-3'],
     ['broker0#.example', 'broker01.example broker02.example broker03.example'],
   ])(
-    'ZooKeeper-style brokers named %s agree on one quorum and one cluster id',
+    'ZooKeeper-style brokers named %s are refused with a line that gives them one quorum and one cluster id',
     (pattern, hosts) => {
-      const nodes = [1, 2, 3, 4].map((id) =>
-        configOf(broker(id, pattern.replace('#', `${id}`), REPLICATED)),
-      );
+      const all = [1, 2, 3, 4].map((id) => broker(id, pattern.replace('#', `${id}`), REPLICATED));
+      const line = printedLines(refusalOf(all[1]!));
+      expect(printedLines(refusalOf(all[2]!))).toEqual(line);
+      expect(printedLines(translate(all[0]!).warnings)).toEqual(line);
+      const nodes = all.map((it) => configOf({ ...it, ...line }));
       for (const node of nodes) {
         expect(node.quorumVoters.map(({ host }) => host)).toEqual(hosts.split(' '));
         expect(node.quorumVoters).toEqual(nodes[0]!.quorumVoters);
-        expect(node.text('odradek.cluster.id')).toBe('5L6g3nShT-eMCtK--X86sw');
+        expect(node.text('odradek.cluster.id')).toBe(DEFAULT_ID);
         expect(node.unknownKeys).toEqual([]);
       }
       const ports = nodes.map((it) => it.controllerListeners[0]?.port);
@@ -53,24 +66,28 @@ describe('brokers with numbered names and a replicated offsets topic', () => {
   );
 
   it('a ZooKeeper-style broker finds its quorum again after a restart', () => {
-    const files = { [`${DATA}/meta.properties`]: 'cluster.id=5L6g3nShT-eMCtK--X86sw' };
-    expect(configOf(broker(2, 'kafka2', REPLICATED), files).quorumVoters).toHaveLength(3);
+    const files = { [`${DATA}/meta.properties`]: `cluster.id=${DEFAULT_ID}` };
+    expect(configOf(broker(2, 'kafka2', VOTERS), files).quorumVoters).toHaveLength(3);
+  });
+
+  it.each(['kafka', '10.0.0.2'])('broker 2 at %s is refused with the line to add', (host) => {
+    expect(refusalOf(broker(2, host, REPLICATED))).toMatch(
+      /several brokers.*zookeeper.connect.*down --volumes.*\n {2}KAFKA_CONTROLLER_QUORUM_VOTERS: 1@/,
+    );
   });
 
   it.each([
     [1, 'kafka'],
+    [1, 'kafka1'],
     [1, '10.0.0.1'],
     [0, 'kafka0'],
-  ])(
-    'broker %i at %s cannot derive the others, and is refused with the line to add',
-    (id, host) => {
-      expect(() => configOf(broker(id, host, REPLICATED))).toThrow(
-        new RegExp(
-          `needs several brokers.*zookeeper.connect[^]*\\n  KAFKA_CONTROLLER_QUORUM_VOTERS: ${id}@`,
-        ),
-      );
-    },
-  );
+    [1001, 'kafka1001'],
+  ])('broker %i at %s may be the only one, so it starts and warns', (id, host) => {
+    const { config, warnings } = translate(broker(id, host, REPLICATED));
+    expect(config.isStandalone).toBe(true);
+    expect(warnings).toMatch(/a cluster of its own.*KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1/);
+    expect(printedLines(warnings)).toHaveProperty('KAFKA_CONTROLLER_QUORUM_VOTERS');
+  });
 
   it.each([{}, { CLUSTER_ID: 'own' }])(
     'a broker with the data of a single node keeps it, and warns: %j',
@@ -116,9 +133,11 @@ describe('brokers whose settings do not prove that there are others', () => {
     expect(printedLines(warnings)).toHaveProperty('KAFKA_BROKER_ID');
   });
 
-  it('the voters are refused on the data of a single node, which would stay a cluster of its own', () => {
-    const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:19201,2@b:19202' };
-    expect(() => configOf(broker(2, 'b', voters), singleNode('own'))).toThrow(
+  it.each([
+    ['own', {}],
+    [DEFAULT_ID, { CLUSTER_ID: DEFAULT_ID }],
+  ])('the voters are refused on the data of the single-node cluster %s', (storedId, id) => {
+    expect(() => configOf(broker(2, 'kafka2', { ...VOTERS, ...id }), singleNode(storedId))).toThrow(
       'holds a single-node cluster',
     );
   });
@@ -127,7 +146,7 @@ describe('brokers whose settings do not prove that there are others', () => {
 it('the added controller listener requires the credentials of the inter-broker listener', () => {
   const config = configOf(
     broker(1, 'kafka1', {
-      ...REPLICATED,
+      ...VOTERS,
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:PLAINTEXT,IN:SASL_PLAINTEXT',
       KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN',
       KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: 'PLAIN',
