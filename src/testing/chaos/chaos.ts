@@ -11,6 +11,7 @@ import { FaultRule } from '../faults/fault-rule.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import { type FetchedPartition, partitionsOf, type SeenRequest } from '../faults/seen-request.ts';
 import type { FaultOptions } from '../faults/types.ts';
+import { AbortRaces } from './abort-races.ts';
 import { type ChaosFault, type Strike, strikeText } from './core/fault-text.ts';
 import type { ChaosSchedule, Moment } from './core/schedule.ts';
 import { LatestStarts } from './latest-starts.ts';
@@ -40,6 +41,7 @@ export class Chaos implements Trigger {
   private readonly outages: Outages;
   private readonly leaks: LeakedConnections;
   private readonly starts: LatestStarts = new LatestStarts();
+  private readonly races: AbortRaces = new AbortRaces();
   private readonly injected: Map<string, Omit<ChaosFault, 'isLastWrite'>> = new Map();
   /** The ids of the faults that no unharmed write has followed, by the key of their stream. */
   private readonly lastWrites: Map<string, string> = new Map();
@@ -70,13 +72,15 @@ export class Chaos implements Trigger {
   }
 
   watches(apiKey: number): boolean {
-    return MOMENT_BY_API.has(apiKey) || apiKey === ApiKey.ListOffsets || this.outages.isActive;
+    const awaitsClient = this.outages.isActive || this.races.awaitsRejoin;
+    return MOMENT_BY_API.has(apiKey) || apiKey === ApiKey.ListOffsets || awaitsClient;
   }
 
   beforeRequest(seen: SeenRequest): Promise<void>[] {
     if (!isApplication(seen)) return [];
     this.outages.endBefore(seen);
     this.starts.observe(seen);
+    this.races.observe(seen);
     const moment = MOMENT_BY_API.get(seen.api.key);
     if (moment === undefined) return [];
     const due = this.findDue(moment, seen, moment === 'write' ? partitionsOf(seen)[0] : undefined);
@@ -108,10 +112,13 @@ export class Chaos implements Trigger {
     if (typeof resource !== 'string') return null;
     // A test that fills a topic must not use up the faults of the application that writes to it too.
     const key = moment === 'write' ? `${resource} ${clientId}` : resource;
-    const fault = this.schedule.next(moment, key);
+    const planned = this.schedule.next(moment, key);
+    const fault = planned === null || this.races.forbids(planned, seen) ? null : planned;
     if (moment === 'write') {
+      const fails = fault !== null || this.outages.affects(seen, resource);
+      this.races.noteWrite(seen, fails);
       if (fault !== null) this.lastWrites.set(key, fault.id);
-      else if (!this.outages.affects(seen, resource)) this.lastWrites.delete(key);
+      else if (!fails) this.lastWrites.delete(key);
     }
     return fault && { strike: { ...fault, clientId, resource }, seen, partition };
   }
@@ -129,7 +136,7 @@ export class Chaos implements Trigger {
     const due = this.findDue('start', seen, partition);
     if (due === null) return false;
     this.outages.pauseReads(seen, partition.topic, membership);
-    this.changeGroups(due.strike, [membership]);
+    this.changeGroups(due, [membership]);
     return true;
   }
 
@@ -148,7 +155,7 @@ export class Chaos implements Trigger {
           .filter((it) => events.hasCoordinator(it))
           .map((it) => this.track(strike, events.moveCoordinator(it)));
       default:
-        return this.changeGroups(strike, this.membershipsOf(seen, partition));
+        return this.changeGroups(due, this.membershipsOf(seen, partition));
     }
   }
 
@@ -194,12 +201,17 @@ export class Chaos implements Trigger {
     return [];
   }
 
-  private changeGroups(planned: Strike, memberships: readonly Membership[]): Promise<void>[] {
+  private changeGroups(
+    { strike: planned, seen }: Due,
+    memberships: readonly Membership[],
+  ): Promise<void>[] {
     if (memberships.length === 0) return [];
     // In the newer protocols, a rebalance revokes nothing unless the members change.
     const isClassic = memberships.every(({ group }) => group.protocol === 'classic');
     const action = planned.action === 'rebalance' && !isClassic ? 'evictAfter' : planned.action;
     const kind = action === 'rebalance' ? 'rebalance' : 'evict';
+    if (kind === 'evict')
+      for (const { group } of memberships) this.races.noteEviction(group.groupId, seen);
     const changes = memberships.map(({ group: { groupId }, member: { memberId } }) =>
       this.faults.events.applyToGroup({ kind, groupId, memberId }),
     );

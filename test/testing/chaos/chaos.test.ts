@@ -43,6 +43,7 @@ beforeAll(async () => {
   broker = newTestingProcess({ config: new KafkaConfig(properties), logger });
   await broker.start();
   raw = await TcpClient.open(broker.listeners[0]!.port);
+  await createTopicOverTcp(raw, TOPIC);
 });
 
 afterAll(async () => {
@@ -165,7 +166,6 @@ describe('a write', () => {
 
 it('a single broker loses the acknowledgement of a transactional write without closing the connection', async () => {
   const shop = await RawClient.open({ bootstrapServers: `127.0.0.1:${broker.listeners[0]!.port}` });
-  await createTopicOverTcp(raw, TOPIC);
   const producer = await shop.init();
   await shop.begin(producer);
   await inject('write', 'loseAck');
@@ -212,6 +212,56 @@ it.each<[ChaosAction, string, number, string, string]>([
   await expect.poll(member.heartbeat).toBe(heartbeat);
   expect(await committedOffset()).toBe(offset);
   expect(await sentences()).toEqual([expect.stringContaining(sentence)]);
+});
+
+describe('an eviction and a failed write in a transaction', () => {
+  /** Starts chaos with an eviction before the next commit, and a fault at the next write. */
+  async function prepare() {
+    const member = await newMember();
+    const bootstrapServers = `127.0.0.1:${broker.listeners[0]!.port}`;
+    const shop = await RawClient.open({ bootstrapServers });
+    const producer = await shop.init(name);
+    await shop.begin(producer);
+    const first = (seed: number, moment: Moment) => planStream(seed, moment, 1)[0]!;
+    const seed = [...Array(1000).keys()].find((it) => {
+      const [commit, write] = [first(it, 'commit'), first(it, 'write')];
+      return commit.action === 'evictBefore' && commit.position <= 2 && write.position <= 2;
+    })!;
+    const [commit, write] = [first(seed, 'commit'), first(seed, 'write')];
+    await post({ seed, faults: [commit.id, write.id] });
+    const send = () => shop.produce(['a'], producer);
+    if (commit.position === 2) await member.commit();
+    if (write.position === 2) await send();
+    return { commit: member.commit, send };
+  }
+
+  it('the write is spared until the member has rejoined', async () => {
+    const { commit, send } = await prepare();
+    expect([await commit(), await send()]).toEqual(['UNKNOWN_MEMBER_ID', ErrorCode.NONE]);
+    expect(await injected()).toMatchObject([{ moment: 'commit' }]);
+  });
+
+  it('the write fails after the member has rejoined', async () => {
+    const { commit, send } = await prepare();
+    await commit();
+    await join();
+    expect(await send()).not.toBe(ErrorCode.NONE);
+    expect(await injected()).toMatchObject([{ moment: 'commit' }, { moment: 'write' }]);
+  });
+
+  it('the member is spared until the write has been retried', async () => {
+    const { commit, send } = await prepare();
+    expect(await send()).not.toBe(ErrorCode.NONE);
+    expect(await commit()).toBe('NONE');
+    expect(await injected()).toMatchObject([{ moment: 'write' }]);
+  });
+
+  it('the member is evicted after the write has been retried', async () => {
+    const { commit, send } = await prepare();
+    await send();
+    await expect.poll(send, { timeout: 10_000 }).toBe(ErrorCode.NONE);
+    expect(await commit()).toBe('UNKNOWN_MEMBER_ID');
+  });
 });
 
 describe('a member that starts at the end of the log', () => {
