@@ -20,6 +20,7 @@ import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { callApi, tokenOf } from '../console/api-client.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
@@ -106,6 +107,30 @@ it('the mixed cluster of compose.yaml formats its Odradek node for the release o
   const { services } = parse(text, { merge: true });
   const [, release] = /apache\/kafka:(\d+\.\d+)/.exec(services['apache-1'].image)!;
   expect(services.beside.environment.STORAGE_FORMAT_ARGS).toBe(`--release-version ${release}`);
+});
+
+it('a broker whose metadata has no log directories moves a replica without reporting it', () => {
+  const properties = { 'odradek.kafka.version': '3.6', 'log.dirs': '/a,/b' };
+  const sim = new SimBroker({ properties });
+  createSimTopic(sim, sim.connect(), 't', 1);
+  const pathOf = (): string => sim.broker.partitions.find('t', 0)!.log!.logDirectory.path;
+  const path = pathOf() === '/a' ? '/b' : '/a';
+  const dirs = [{ path, topics: [{ name: 't', partitions: [0] }] }];
+  sim.requestOnce('AlterReplicaLogDirs', 2, { dirs });
+  sim.runUntil(() => pathOf() === path, 'the move');
+  expect(sim.linesWith('AssignReplicasToDirs')).toEqual([]);
+});
+
+it('why reports no voter if DescribeQuorum has no fetch times, as in Kafka 3.0', async () => {
+  await using broker = await startBroker({ port: 0, kafkaVersion: '3.0' });
+  const { stdout } = await runCommand(['why', '-b', broker.bootstrapServers]);
+  expect(`${stdout}`).not.toContain('voter');
+});
+
+it('a share consumer names the feature that a cluster of Kafka 4.1 lacks', async () => {
+  await using kafka = await startTestBroker({ kafkaVersion: '4.1', topics: { jobs: {} } });
+  const words = ['consume', 'jobs', '--share', 'workers', '-x', '-b', kafka.bootstrapServers];
+  await expect(runCommand(words)).rejects.toThrow('share groups need share.version 1 or higher');
 });
 
 it('a limited broker refuses newer APIs, versions and feature levels', async () => {

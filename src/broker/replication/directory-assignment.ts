@@ -11,6 +11,8 @@ import {
   assignReplicasToDirs,
 } from '../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
+import { MetadataVersion } from '../core/metadata/features.ts';
+import { DIRECTORY_LOST, metadataVersionOf } from '../core/metadata/image.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -59,11 +61,17 @@ export class DirectoryAssignment {
     const misplaced = manager.takeDirectoryAssignments();
     const completed = logs.moves.takeCompleted();
     if (misplaced.length + completed.length === 0) return;
-    const replicas = [...misplaced];
+    // Older metadata has no directories, so the controller refuses every report. A lost replica is still sent, so that
+    // the refusal is logged.
+    const isTracked = metadataVersionOf(this.node.image) >= MetadataVersion.DIRECTORY_ASSIGNMENT;
+    const replicas = misplaced.filter((it) => isTracked || it.directoryId === DIRECTORY_LOST);
     for (const { log, future } of completed) {
       const { topicId, partition: partitionIndex } = log;
-      replicas.push({ topicId, partitionIndex, directoryId: future.logDirectory.directoryId });
+      const { directoryId } = future.logDirectory;
+      if (isTracked) replicas.push({ topicId, partitionIndex, directoryId });
+      else logs.moves.onAssigned(log, directoryId);
     }
+    if (replicas.length === 0) return;
     const ticket = this.tickets.open(NO_TICKET, { kind: 'directoriesAssigned' });
     const request = requestOf(this.node, replicas);
     this.channel.send(ticket, assignReplicasToDirs, request, TIMEOUT_MS);

@@ -165,7 +165,10 @@ export class ShareMember {
   }
 
   private errorOf({ errorCode, errorMessage }: ShareGroupHeartbeatResponse): RefusedError {
-    const why = errorMessage === null ? '' : `: ${errorMessage}`;
+    const isDisabled = errorCode === ErrorCode.UNSUPPORTED_VERSION;
+    const reason =
+      errorMessage ?? (isDisabled ? 'share groups need share.version 1 or higher' : null);
+    const why = reason === null ? '' : `: ${reason}`;
     return new RefusedError(
       `share group ${this.groupId}${why} (${errorName(errorCode)})`,
       errorCode,

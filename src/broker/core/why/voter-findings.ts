@@ -11,6 +11,8 @@ export type VoterFinding = NodeFinding & { readonly nodeId: number };
 export function voterFindings({ currentVoters, observers }: QuorumFacts): VoterFinding[] {
   // The leader lists itself with its current time, so the caller's clock does not matter.
   const nowMs = Math.max(...[...currentVoters, ...observers].map((it) => it.lastFetchTimestamp));
+  // DescribeQuorum version 0 has no fetch times, so it says nothing about the voters.
+  if (nowMs < 0) return [];
   const isFetching = (lastFetchMs: number): boolean =>
     lastFetchMs >= 0 && nowMs - lastFetchMs < VOTER_SILENCE_MS;
   return currentVoters.flatMap((voter): VoterFinding[] => {
