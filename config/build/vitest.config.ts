@@ -45,7 +45,7 @@ function filesMatching(pattern: RegExp): string[] {
 /** These files replace or reload modules, which works only for modules that vitest has transformed. */
 const MOCKING = filesMatching(/\bvi\.(mock|doMock|resetModules)\(/);
 /** These files measure memory, which the garbage of other files would distort. */
-const MEASURING = filesMatching(/\bmemoryUsage\(/);
+const MEASURING = filesMatching(/\b(memoryUsage|writeHeapSnapshot)\(/);
 /** The files that need their own process. */
 export const ALONE: string[] = [...MOCKING, ...MEASURING];
 

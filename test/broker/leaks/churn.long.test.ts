@@ -1,12 +1,17 @@
 /** A broker forgets the clients, topics, groups, producers and transactions that are gone. */
-import { expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { writeHeapSnapshot } from 'node:v8';
+import { expect, it, onTestFinished } from 'vitest';
 import { takeCensus } from './census.ts';
 import { Churn, HOUR_MS } from './churn.ts';
+import { measureHeap } from './heap-size.ts';
 
 const DAY_MS = 24 * HOUR_MS;
 
 /** Caches that a few weeks do not fill, with their limits. */
-const BOUNDED_CACHES: ReadonlySet<string> = new Set([
+const BOUNDED_CACHES: readonly string[] = [
   // `odradek.tail.bytes`
   'LogTail.entries',
   // `SPARE_STALE_NAMES`
@@ -15,10 +20,30 @@ const BOUNDED_CACHES: ReadonlySet<string> = new Set([
   'RecentItems.byKey',
   // 4,096 batches
   'RecordMarks.batches',
-]);
+  // `odradek.buffer.bytes`
+  'ColdReads.kept',
+];
 
 /** A compacted log keeps an entry for each election, as in Apache Kafka. Each jump of the clock causes one, and no client does. */
 const LEADER_EPOCHS = 'LeaderEpochs.entries';
+
+/**
+ * Each connection has these, in a fixed size. A node connects to another on first use, so the number of connections depends
+ * on who has led the quorum. The collections that hold the connections are still checked.
+ */
+const PARTS_OF_CONNECTIONS: readonly string[] = [
+  'Connection.requester',
+  'PeerConnection.peerVersions',
+];
+
+const EXCLUDED: ReadonlySet<string> = new Set([
+  ...BOUNDED_CACHES,
+  LEADER_EPOCHS,
+  ...PARTS_OF_CONNECTIONS,
+]);
+
+/** Room for hash tables that have doubled, and for a few connections between nodes. */
+const HEAP_GROWTH_BYTES_MAX = 32 * 1024;
 
 /** Runs the clients over a week, and then waits until everything of theirs has expired. */
 function runWeeks(churn: Churn, clientCount: number): void {
@@ -40,22 +65,40 @@ function censusOf({ sims }: Churn): Map<string, number> {
   );
 }
 
-/** Returns the fields that have gained an entry for at least every third client. */
-function findGrowth(churn: Churn, clientCount: number): Record<string, number> {
-  const before = censusOf(churn);
-  runWeeks(churn, clientCount);
-  const growth = [...censusOf(churn)].map(
-    ([it, count]) => [it, count - (before.get(it) ?? 0)] as const,
-  );
-  return Object.fromEntries(
-    growth.filter(
-      ([it, count]) => count >= clientCount / 3 && !BOUNDED_CACHES.has(it) && it !== LEADER_EPOCHS,
-    ),
-  );
+/** Returns the fields that have gained at least `growthMin`. */
+function findGrowth(
+  before: ReadonlyMap<string, number>,
+  after: ReadonlyMap<string, number>,
+  growthMin: number,
+): Record<string, number> {
+  const growth = [...after].map(([it, size]) => [it, size - (before.get(it) ?? 0)] as const);
+  return Object.fromEntries(growth.filter(([it, size]) => size >= growthMin && !EXCLUDED.has(it)));
 }
 
-it('no collection of a broker grows with clients that come and go for weeks', () => {
-  const churn = new Churn(1);
-  runWeeks(churn, 1100);
-  expect(findGrowth(churn, 1000)).toEqual({});
-});
+function totalOf(bytesByField: ReadonlyMap<string, number>): number {
+  return [...bytesByField.values()].reduce((sum, bytes) => sum + bytes, 0);
+}
+
+it.each([
+  { nodes: 1, warmUpCount: 250, clientCount: 1000 },
+  { nodes: 3, warmUpCount: 14, clientCount: 70 },
+])(
+  'the collections and the heap of $nodes node(s) return to their size after $clientCount clients',
+  ({ nodes, warmUpCount, clientCount }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'odradek-churn-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const churn = new Churn(nodes);
+    runWeeks(churn, warmUpCount);
+    const censusBefore = censusOf(churn);
+    const pathBefore = writeHeapSnapshot(join(directory, 'before.heapsnapshot'));
+    runWeeks(churn, clientCount);
+    const pathAfter = writeHeapSnapshot(join(directory, 'after.heapsnapshot'));
+
+    expect.soft(findGrowth(censusBefore, censusOf(churn), clientCount / 3)).toEqual({});
+    const before = measureHeap(pathBefore, Churn.name, EXCLUDED);
+    const after = measureHeap(pathAfter, Churn.name, EXCLUDED);
+    expect(totalOf(before)).toBeGreaterThan(10 * HEAP_GROWTH_BYTES_MAX);
+    const grown = JSON.stringify(findGrowth(before, after, 1024));
+    expect(totalOf(after) - totalOf(before), grown).toBeLessThan(HEAP_GROWTH_BYTES_MAX);
+  },
+);
