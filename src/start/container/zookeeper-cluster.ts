@@ -16,6 +16,7 @@ const ONE_REPLICA = 'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1';
 /** Each node adds its id to this port, because containers may share the host's network. */
 const CONTROLLER_PORT_BASE = 19200;
 const USUAL_VOTER_COUNT = 3;
+const ANONYMOUS = 'User:ANONYMOUS';
 
 export type NodeFacts = {
   readonly hostName: string;
@@ -136,6 +137,27 @@ function joinVoters(properties: Map<string, string>, { storage }: NodeFacts): vo
     properties.set('listeners', [...listeners, `CONTROLLER://0.0.0.0:${port}`].join(','));
   }
   secureController(properties);
+  if (port !== null && !isOnlyVoter) requireSuperUser(properties);
+}
+
+/** Throws if the voters would deny each other's requests: until they have elected a leader, they have no ACLs. */
+function requireSuperUser(properties: ReadonlyMap<string, string>): void {
+  if (!properties.get('authorizer.class.name')?.trim()) return;
+  const users = (properties.get('super.users') ?? '')
+    .split(';')
+    .map((it) => it.trim())
+    .filter((it) => it !== '');
+  const isPlaintext = entriesOf(properties.get(PROTOCOL_MAP)).includes('CONTROLLER:PLAINTEXT');
+  if (isPlaintext ? users.includes(ANONYMOUS) : users.length > 0) return;
+  throw new UserError(
+    [
+      'with an authorizer, the controllers can elect a leader only as super users. Set this on every broker:',
+      `  KAFKA_SUPER_USERS: ${[...users, isPlaintext ? ANONYMOUS : 'User:NAME'].join(';')}`,
+      isPlaintext
+        ? 'ACLs then do not restrict clients that do not authenticate. To avoid that, use SASL between the brokers'
+        : 'NAME is the principal as which the brokers authenticate to each other',
+    ].join('\n'),
+  );
 }
 
 /** Gives the controller listener the security of the inter-broker listener, because it accepts admin requests too. */

@@ -162,3 +162,32 @@ it("the ports of a ZooKeeper ensemble on the host's network stay free", () => {
   expect(zookeeperPorts('localhost:2181')).toMatchObject([{ port: 2181 }]);
   expect(zookeeperPorts('localhost:22181,localhost:32181')).toEqual([]);
 });
+
+describe('brokers with an authorizer', () => {
+  const ACLS = {
+    ...VOTERS,
+    KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer',
+    KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND: 'true',
+  };
+
+  it.each([
+    [{}, 'User:ANONYMOUS'],
+    [{ KAFKA_SUPER_USERS: 'User:admin' }, 'User:admin;User:ANONYMOUS'],
+  ])('voters that would deny each other are refused with the line to add: %o', (given, users) => {
+    const lines = printedLines(refusalOf(broker(1, 'kafka1', { ...ACLS, ...given })));
+    expect(lines).toEqual({ KAFKA_SUPER_USERS: users });
+    expect(configOf(broker(1, 'kafka1', { ...ACLS, ...lines })).isController).toBe(true);
+  });
+
+  it('voters that authenticate need a super user', () => {
+    const tls = { ...ACLS, KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:PLAINTEXT,IN:SSL' };
+    expect(refusalOf(broker(1, 'kafka1', tls))).toContain('KAFKA_SUPER_USERS: User:NAME');
+    const named = { ...tls, KAFKA_SUPER_USERS: 'User:CN=kafka' };
+    expect(refusalOf(broker(1, 'kafka1', named))).not.toContain('KAFKA_SUPER_USERS');
+  });
+
+  it('the only voter and a broker that does not vote need no super user', () => {
+    const one = { ...ACLS, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka1:19201' };
+    expect([1, 2].map((id) => refusalOf(broker(id, `kafka${id}`, one)))).toEqual(['', '']);
+  });
+});
