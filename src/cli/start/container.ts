@@ -18,7 +18,7 @@ import { writeLocalBroker } from '../../start/container/local-broker.ts';
 import { openPlaceholderPort, zookeeperPorts } from '../../start/container/placeholder-ports.ts';
 import { kafkaReadyLines, REDPANDA_READY_LINES } from '../../start/container/ready-log-lines.ts';
 import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
-import { redpandaOptions } from '../../start/container/redpanda-options.ts';
+import { redpandaOptions, warnOfKafkaVariables } from '../../start/container/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
 import { listedTopics } from '../../start/container/wurstmeister-variables.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
@@ -142,6 +142,7 @@ export async function startAsRedpanda(words: readonly string[]): Promise<void> {
     hostname(),
     printWarning,
   );
+  warnOfKafkaVariables(process.env, printWarning);
   const path = process.env['ODRADEK_TOPICS_FILE'];
   await start({
     ...options,

@@ -5,6 +5,8 @@
 import { basename, dirname } from 'node:path/posix';
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import { propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { ConfigError, parseConfigValue } from '../../protocol/config/config-value.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
@@ -12,6 +14,7 @@ import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../node-properties.t
 import type { ContainerFiles, Warn } from './container-files.ts';
 import { entriesOf } from './container-listeners.ts';
 import { readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
+import { isNonConfigVariable } from './non-config-variables.ts';
 import { joinSeeds, type RedpandaNode } from './redpanda-cluster.ts';
 
 const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';
@@ -46,6 +49,9 @@ const CONFIG_BY_PROPERTY: ReadonlyMap<string, string> = new Map([
 /** Properties that ask for what Odradek always does. */
 const ALWAYS_ON =
   /^(?:enable_idempotence|enable_transactions|developer_mode|empty_seed_starts_cluster)$/;
+/** The settings that describe a node in redpanda.yaml, as opposed to cluster properties. */
+const NODE_SETTING =
+  /^(?:data_directory|node_id|seed_servers|admin|rpc_server|kafka_api(?:_tls)?|advertised_\w+)$/;
 
 /** Returns the options for the arguments of `rpk redpanda start`. */
 export function redpandaOptions(
@@ -81,12 +87,34 @@ export function redpandaOptions(
     const value = cluster[property] ?? node[property];
     if (value !== undefined && value !== null) setProperty(properties, key, String(value), warn);
   }
+  warnOfIgnoredProperties({ ...node, ...cluster }, warn);
   for (const [name, text] of given) if (name === 'set') applySet(properties, text, warn);
   const logDirs = [properties.get('log.dirs')!];
   const stored = readStoredIds(logDirs, files);
   joinSeeds(properties, { ...clusterSettings(node, flags), hostName, stored }, warn);
   warnOfUnusedVolumes(logDirs, files, warn);
   return { options: { overrides: properties }, ...otherServers(config, flags) };
+}
+
+/** Warns about `KAFKA_*` configs, which a user may have added to secure the broker. */
+export function warnOfKafkaVariables(environment: Environment, warn: Warn): void {
+  const names = Object.entries(environment)
+    .filter(([name, value]) => propertiesFromEnvironment({ [name]: value }).size > 0)
+    .filter(([name, value]) => !isNonConfigVariable(name, value!))
+    .map(([name]) => name);
+  if (names.length === 0) return;
+  warn(
+    `redpanda start ignores ${names.join(', ')}, and every client has full access. ` +
+      'To configure the broker with KAFKA_* variables, remove that command',
+  );
+}
+
+function warnOfIgnoredProperties(given: Table, warn: Warn): void {
+  const ignored = Object.keys(given).filter(
+    (it) => !CONFIG_BY_PROPERTY.has(it) && !ALWAYS_ON.test(it) && !NODE_SETTING.test(it),
+  );
+  if (ignored.length === 0) return;
+  warn(`these properties in Redpanda's files are ignored: ${ignored.join(', ')}`);
 }
 
 /** Applies `--set redpanda.PROPERTY=VALUE`. */
@@ -173,7 +201,7 @@ function readYaml(path: string, files: ContainerFiles): Table {
 /** Throws for Redpanda's security settings. Ignoring them would admit clients that Redpanda refuses. */
 function refuseUnsupported(node: Table, cluster: Table): void {
   const refuse = (what: string): UserError => {
-    const instead = "configure it with the KAFKA_* variables of Apache Kafka's image instead";
+    const instead = "remove that command, and use the KAFKA_* variables of Apache Kafka's image";
     return new UserError(`${what} is not supported by rpk redpanda start: ${instead}`);
   };
   const methods = listOf(node['kafka_api']).map((one) => one['authentication_method'] ?? 'none');

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
-import { redpandaOptions } from '../../../src/start/container/redpanda-options.ts';
+import {
+  redpandaOptions,
+  warnOfKafkaVariables,
+} from '../../../src/start/container/redpanda-options.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { filesOf } from './fake-container.ts';
 
@@ -113,6 +116,27 @@ it('rpk redpanda start runs with values of properties that Kafka does not have',
   expect(config.text('compression.type')).toBe('uncompressed');
   expect(config.text('log.cleanup.policy')).toBe('delete');
   expect(warnings).toEqual([expect.stringMatching(/ignored: .*none.*log\.cleanup\.policy/)]);
+});
+
+it('rpk redpanda start warns about the cluster properties in its files that it ignores', () => {
+  const { warnings } = read('', {
+    [CONFIG]: 'redpanda: { developer_mode: true, node_id: 0, retention_bytes: 9 }',
+    '/etc/redpanda/.bootstrap.yaml': 'log_segment_ms: 9\nlog_segment_size: 9',
+  });
+  expect(warnings).toEqual([
+    "these properties in Redpanda's files are ignored: retention_bytes, log_segment_size",
+  ]);
+});
+
+it('rpk redpanda start warns that it does not read the variables of a Kafka broker', () => {
+  const warnings: string[] = [];
+  const others = { KAFKA_HOME: '/opt/kafka', KAFKA_PORT: 'tcp://10.0.0.1:9092', PATH: '/bin' };
+  warnOfKafkaVariables(others, (it) => warnings.push(it));
+  expect(warnings).toEqual([]);
+  warnOfKafkaVariables({ ...others, KAFKA_CLIENT_USERS: 'shop' }, (it) => warnings.push(it));
+  expect(warnings).toEqual([
+    expect.stringMatching(/^redpanda start ignores KAFKA_CLIENT_USERS, and every client has full/),
+  ]);
 });
 
 describe('several Redpanda nodes', () => {
