@@ -50,6 +50,7 @@ describe('rejects invalid arguments with the reason', () => {
     ['start --override nonsense', 'expected key=value, got nonsense'],
     ['start --config /no/such/file', 'cannot read /no/such/file'],
     ['start --override num.partitions=0', 'Value must be at least 1'],
+    ['start --topics /no/a --topics /no/b', 'Only one file is read: merge it with /no/a'],
     ['topics create', "missing required argument 'names'"],
     ['topics create a -p 0', 'It must be a whole number, at least 1.'],
     ['topics lst', 'Did you mean list?'],

@@ -22,6 +22,14 @@ it('gives the same topics with a BOM, CRLF or UTF-16', () => {
   expect(read(Buffer.from(`\ufeff${text}`, 'utf16le'))).toEqual(clean);
 });
 
+it('reads the euro sign and the quotes of a file that Windows has saved as ANSI', () => {
+  const bytes = Buffer.from(
+    '{ "a": { "records": [{ "value": "\x93caf\xe9\x94 5 \x80" }] } }',
+    'latin1',
+  );
+  expect(read(bytes)).toMatchObject({ a: { records: [{ value: '“café” 5 €' }] } });
+});
+
 it('keeps every digit of a config', () => {
   const { orders } = read('{ "orders": { "config": { "retention.ms": 9223372036854775807 } } }');
   expect(orders!.config).toEqual({ 'retention.ms': '9223372036854775807' });
@@ -35,6 +43,11 @@ it.each([
   ['{ "a": { "partition": 3 } }', 'partition'],
   ['{ "a": { "config": { "cleanup.policy": ["compact"] } } }', 'topic a: cleanup.policy must be'],
   ['{ "a": { "records": [{ "vlaue": 1 }] } }', 'vlaue'],
+  [
+    '{ "a": { "records": [{ "value": "x" }, {}] } }',
+    'topic a: record 2: a record requires a value',
+  ],
+  ['{ "topics": [{ "name": "a" }] }', 'expected an object of topics'],
 ])('refuses %s', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });

@@ -67,6 +67,7 @@ function addNodeOptions(command: Command, isTemporary: boolean): Command {
     .option(
       '--topics <file>',
       'create the topics of this JSON file, with their configs and records',
+      onlyFile,
     )
     .option('-c, --config <file>', 'read configs from a server.properties file')
     .option(
@@ -132,6 +133,11 @@ export function runsConnect({
   connectPlugin,
 }: OptionValues): boolean {
   return [connect, connectPort, connectWorker, connectPlugin[0]].some((it) => it !== undefined);
+}
+
+function onlyFile(path: string, previous: string | undefined): string {
+  if (previous === undefined || previous === path) return path;
+  throw new InvalidArgumentError(`Only one file is read: merge it with ${previous}.`);
 }
 
 function collectTopic(text: string, previous: InitialTopics | undefined): InitialTopics {

@@ -18,7 +18,7 @@ export type TopicsFile = {
 
 /** Validates all that needs no broker, so that a bad file fails before a data directory is formatted. */
 export function readTopicsFile(path: string): TopicsFile {
-  const json = readUserText(path);
+  const json = readUserText(path, 'windows-1252');
   try {
     return { path, topics: Object.fromEntries(topicsOf(json)) };
   } catch (error) {
@@ -28,7 +28,8 @@ export function readTopicsFile(path: string): TopicsFile {
 }
 
 function topicsOf(json: string): Map<string, TestTopic> {
-  if (!isObject(JSON.parse(json))) {
+  const parsed: unknown = JSON.parse(json);
+  if (!isObject(parsed) || Object.values(parsed).some(Array.isArray)) {
     throw new TypeError('expected an object of topics, such as { "orders": { "partitions": 3 } }');
   }
   const topics = new Map<string, TestTopic>();
@@ -49,6 +50,12 @@ function checked(topic: TestTopic): TestTopic {
   overridesFrom(topic.config ?? {});
   // Records with a schema are checked when the schema registry is running.
   if (topic.keySchema !== undefined || topic.valueSchema !== undefined) return topic;
-  for (const record of topic.records ?? []) checkRecord(record as NewRecord);
+  for (const [at, record] of (topic.records ?? []).entries()) {
+    try {
+      checkRecord(record as NewRecord);
+    } catch (error) {
+      throw new TypeError(`record ${at + 1}: ${messageOf(error)}`);
+    }
+  }
   return topic;
 }

@@ -1,6 +1,6 @@
 /** Reads a file that the user has named. An unreadable file is a `UserError`, because the user can fix it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { decodeText } from '../../base/text/decode-text.ts';
+import { decodeText, type LegacyEncoding } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 
 export function readUserFile(path: string): Buffer {
@@ -12,8 +12,8 @@ export function readUserFile(path: string): Buffer {
 }
 
 /** Reads a text file that the user has named, in any encoding that `decodeText` detects. */
-export function readUserText(path: string): string {
-  const text = decodeText(readUserFile(path));
+export function readUserText(path: string, legacy?: LegacyEncoding): string {
+  const text = decodeText(readUserFile(path), legacy);
   if (!text.includes('\0')) return text;
   throw new UserError(
     `${path} is binary, or UTF-16 without a byte-order mark: save it as UTF-8 text`,
