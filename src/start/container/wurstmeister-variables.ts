@@ -139,12 +139,16 @@ export type ListedTopic = {
   readonly cleanupPolicy: string | undefined;
 };
 
+/** Matches a comma, except the one in the policy `compact,delete`. */
+const COMMA_BETWEEN_TOPICS = /,(?!(?<=:(?:compact|delete),)(?:compact|delete)\s*(?:,|$))/;
+
 /** Parses `KAFKA_CREATE_TOPICS`, a list of `name:partitions:replicas:cleanup.policy`. It skips an invalid entry. */
 export function listedTopics(variables: Environment, warn: Warn): ListedTopic[] {
   const separator = variables['KAFKA_CREATE_TOPICS_SEPARATOR'] || ',';
   // Compose files give a line break as the shell would write it, and often leave quotes around the list.
   const list = (variables['KAFKA_CREATE_TOPICS'] ?? '').trim().replace(/^(["'])(.*)\1$/s, '$2');
-  const entries = list.split(separator.includes('\\n') ? '\n' : separator).map((it) => it.trim());
+  const splitter = separator === ',' ? COMMA_BETWEEN_TOPICS : separator;
+  const entries = list.split(separator.includes('\\n') ? '\n' : splitter).map((it) => it.trim());
   return entries.filter(Boolean).flatMap((entry) => {
     const match = /^([\w.-]+)(?::(\d{1,9})?(?::(\d{1,4})?(?::([a-z,]+)?)?)?)?$/.exec(entry);
     if (match === null) {

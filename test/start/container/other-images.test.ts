@@ -172,6 +172,17 @@ describe('wurstmeister', () => {
     expect(configOf(variables).unknownKeys).toEqual([]);
   });
 
+  it('KAFKA_CREATE_TOPICS keeps two cleanup policies together', () => {
+    const variables = { KAFKA_CREATE_TOPICS: 'a:2:1:compact,delete,b:1:1:compact,delete:1:1' };
+    expect(
+      listedTopics(variables, expect.unreachable).map((it) => [it.name, it.cleanupPolicy]),
+    ).toEqual([
+      ['a', 'compact,delete'],
+      ['b', 'compact'],
+      ['delete', undefined],
+    ]);
+  });
+
   it('KAFKA_CREATE_TOPICS may have one topic on each line', () => {
     const variables = {
       KAFKA_CREATE_TOPICS: 'a:1:1:compact,delete\nb:2:1\n',
