@@ -1,6 +1,6 @@
 /**
  * Tests the console in a browser, against a broker with active clients. Some clients use `<img src=x onerror=…>` for
- * every name. With SCREENSHOTS=1, the tests also write the screenshots of docs/operating/console.md.
+ * every name. With SCREENSHOTS=1, the tests also write the screenshots of docs/data/console.md.
  */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

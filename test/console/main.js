@@ -2,7 +2,7 @@
 //
 //   npm run test:console -- --suite manage --case PATTERN   one file, and only the tests whose names match
 //   npm run test:console -- --all                           also against Apache Kafka, which needs Java and Maven
-//   SCREENSHOTS=1 npm run test:console                      also write the screenshots of docs/operating/console.md
+//   SCREENSHOTS=1 npm run test:console                      also write the screenshots of docs/data/console.md
 //   REVIEW=DIR npm run test:console                         also write screenshots of many pages: wide and narrow, light and dark
 import { existsSync, readdirSync } from 'node:fs';
 import { installDebianPackages, runVitest } from '../support/run.js';

@@ -1,5 +1,5 @@
 /**
- * The two views of a record's data (docs/reference/values.md).
+ * The two views of a record's data (docs/data/values.md).
  *
  * - `encoded` is the JSON encoding that the schema type specifies. In Avro, a union value names its branch, a decimal is
  *   a string of bytes, a date is a number, and every field is present.
