@@ -111,7 +111,9 @@ public final class Fault {
         return with("nth", position);
     }
 
-    /** Ends the fault after this many requests. The default is 1 with {@link #nth} or an event, and otherwise unlimited. */
+    /**
+     * Ends the fault after this many requests. The default is 1 with {@link #nth} or an event, and otherwise unlimited.
+     */
     public Fault times(int count) {
         return with("times", count);
     }
@@ -176,7 +178,9 @@ public final class Fault {
         return with("when", "before");
     }
 
-    /** Makes the broker execute the request, although the client does not learn that it succeeded. An event follows it. */
+    /**
+     * Makes the broker execute the request, although the client does not learn that it succeeded. An event follows it.
+     */
     public Fault afterRequest() {
         return with("when", "after");
     }
