@@ -23,6 +23,7 @@ import {
 import { cacheChunks } from './cached-chunks.js';
 import { constantExports } from './constant-exports.js';
 import { licenseEntry } from './license-entry.js';
+import { smallEntries } from './small-entries.js';
 
 /**
  * The CLI's modules, from which the chunk groups are derived. By default the bundler emits a chunk for each set of
@@ -114,7 +115,7 @@ for (const [format, ending] of [
   await build({
     ...common,
     input: { streams: 'dist/streams/index.js' },
-    plugins: [findLazyPackages, takeBuiltins],
+    plugins: [findLazyPackages, takeBuiltins, smallEntries],
     output: { ...output, ...format, chunkFileNames: `streams-[name]-[hash].${ending}` },
   });
 }
@@ -122,12 +123,13 @@ for (const [format, ending] of [
 await build({
   ...common,
   input: { connect: 'dist/connect/index.js' },
-  plugins: [findLazyPackages, takeBuiltins],
+  plugins: [findLazyPackages, takeBuiltins, smallEntries],
   output: { ...output, ...commonJs },
 });
 const others = await build({
   ...common,
   input: lazyPackages,
+  plugins: [smallEntries],
   // npm's HTTP client works without this optional package of character sets, which is a third of its size.
   external: (id) => id === 'iconv-lite' || common.external(id),
   output: { ...output, ...commonJs, chunkFileNames: 'packages/[name]-[hash].cjs' },

@@ -156,6 +156,16 @@ it('bundles no dynamic import, which cached scripts cannot use on Node 20', () =
   expect(importing).toEqual([]);
 });
 
+it("gives each large script a name with a hash, because Deno's cache compares only their lengths", () => {
+  buildProgram();
+  const bundle = fileURLToPath(new URL('../../dist/bundle', import.meta.url));
+  const large = readdirSync(bundle, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.cjs') && readFileSync(join(bundle, name)).length > 16_383,
+  );
+  expect(large.length).toBeGreaterThan(10);
+  expect(large.filter((name) => !/-[\w-]{8}\.cjs$/.test(name))).toEqual([]);
+});
+
 it('keeps the testing API out of the chunk that every client command loads', () => {
   buildProgram();
   const bundle = fileURLToPath(new URL('../../dist/bundle', import.meta.url));
