@@ -1,9 +1,11 @@
 /** Translates the options that Kafka 3 and 4 removed from their tools, and that set-up scripts still use. */
+
 import { UserError } from '../../base/user-error.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { readLocalBroker } from '../../start/container/local-broker.ts';
 import { findBootstrapServers } from '../client-options.ts';
 import { printNote } from '../output.ts';
+import { shellWord } from '../shell-word.ts';
 import type { OptionTable } from './tool-options.ts';
 
 const NEW_NAMES: ReadonlyMap<string, string> = new Map([
@@ -63,6 +65,5 @@ function parseConnect(text: string): { hosts: string[]; chroot: string } {
 
 /** Quotes an argument for a shell. It hides a SCRAM password, because the message ends up in the container's log. */
 function quoted(word: string): string {
-  const shown = word.replace(/password=[^,\]]*/g, 'password=PASSWORD');
-  return /^[\w.,:=/@-]+$/.test(shown) ? shown : `'${shown.replaceAll("'", "'\\''")}'`;
+  return shellWord(word.replace(/password=[^,\]]*/g, 'password=PASSWORD'));
 }

@@ -224,7 +224,7 @@ function validateTaskAssignment(overrides: Overrides): ConfigRejection | null {
 
 /** Checks the text of a list config, because parsing removes duplicates. */
 function hasDuplicateEntries(text: string): boolean {
-  const entries = text.split(',').map((entry) => entry.trim());
+  const entries = parseList(text.trim());
   return new Set(entries).size < entries.length;
 }
 
@@ -388,9 +388,7 @@ export function validateBrokerConfig(
 
 /** Apache Kafka rejects a repeated list entry in a dynamic broker config. Odradek ignores it, except in strict mode. */
 function repeatsEntry({ name, type }: ConfigDefinition, text: string): boolean {
-  if (type !== 'LIST' || name === 'config.providers') return false;
-  const entries = parseList(text.trim());
-  return new Set(entries).size < entries.length;
+  return type === 'LIST' && name !== 'config.providers' && hasDuplicateEntries(text);
 }
 
 /** The `ssl.*` configs that can be changed dynamically, per listener (SslConfigs.RECONFIGURABLE_CONFIGS). */
