@@ -227,8 +227,8 @@ function readTickTimes(directory) {
 
 /**
  * Starts a broker, and resolves when it has responded to an ApiVersions request. `readyMs` is the time from exec until
- * then. `configs` and `hasTls` apply to a new directory only. `nodeOptions`, `launcher` and `startArguments` apply to
- * Odradek only, as does `executable`, a single executable's `path` and `cache` directory.
+ * then. `configs` and `hasTls` apply to a new directory only. `node`, `nodeOptions`, `launcher` and `startArguments`
+ * apply to Odradek only, as does `executable`, a single executable's `path` and `cache` directory.
  */
 export async function startBroker(
   kind,
@@ -236,6 +236,7 @@ export async function startBroker(
   {
     configs = {},
     hasTls = false,
+    node = process.execPath,
     nodeOptions = [],
     launcher = usualLauncher,
     startArguments = [],
@@ -250,7 +251,7 @@ export async function startBroker(
     kind === 'kafka'
       ? ['java', [...KAFKA_JVM_OPTIONS, ...javaArguments('kafka.Kafka', [file])]]
       : [
-          executable?.path ?? process.execPath,
+          executable?.path ?? node,
           [
             ...(executable === undefined ? [...nodeOptions, launcher] : []),
             ...['start', '--config', file, '--log-level', 'debug'],

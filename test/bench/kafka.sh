@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs Apache Kafka 4.3.1 for the benchmarks, from the jars that the client suites download from Maven Central.
+# Runs the current Apache Kafka for the benchmarks, from the jars that the client suites download from Maven Central.
 #
 #   kafka.sh jars            download the jars once, and print the class path
 #   kafka.sh format FILE     format the data directory that the properties file names
@@ -9,7 +9,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 clients=$here/../clients/java
 command=${1:-}
 shift || true
-class_path=$(KAFKA_VERSION=4.3.1 bash "$clients/kafka.sh" jars)
+class_path=$(bash "$clients/kafka.sh" jars)
 run_java() { java -Dlog4j2.configurationFile="$clients/log4j2.yaml" -cp "$class_path" "$@"; }
 case $command in
   jars) echo "$class_path" ;;

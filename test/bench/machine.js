@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
 
 /** /proc reports CPU time in hundredths of a second, regardless of the kernel's tick rate. */
 const TICKS_PER_SECOND = 100;
@@ -128,6 +129,6 @@ export function describeMachine() {
   const java = versionOf('java', ['-version'], /version "([^"]+)"/);
   return (
     `${model}, ${availableParallelism()} CPUs, ${gigabytes} GB; Linux ${release()}; ` +
-    `Node ${process.versions.node}, Java ${java} (Apache Kafka's heap: 1 GB)`
+    `Node ${process.versions.node}; Apache Kafka ${CURRENT_KAFKA} on Java ${java}`
   );
 }

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { findCommit, findMeasuredCommit } from './commits.js';
 import { describeMachine } from './machine.js';
 import { buildCommit } from './other-build.js';
+import { MANUAL } from './page.js';
 import { CORE, PLAN } from './plan.js';
 import { publish } from './publish.js';
 import { markdownTable, tickText } from './report.js';
@@ -14,11 +15,13 @@ import { chooseBenches, measureWithin } from './within.js';
 /** All published benchmarks and profiles, in the order in which they run. */
 const ALL = Object.keys(PLAN);
 const BENCHES = ALL.filter((name) => !name.includes(' '));
+const SETS = new Map(Object.entries({ core: CORE, manual: MANUAL }));
 /** These benchmarks have cases that `--case` can select. */
 const WITH_CASES = ['produce', 'replicated', 'stalls'];
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
 npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
+npm run bench -- manual        those of docs/reference/benchmarks.md: about 35 minutes
 npm run bench -- NAME...       these only
 npm run bench -- profile LOAD  where our own broker spends its time: produce, consume, latency, ...
 npm run bench -- guard [COMMIT]  this build and another in turn: which rows are worse; usual: where the branch has left main
@@ -44,6 +47,7 @@ const WITHOUT_DATA = [
   'connect',
   'connect-mysql',
   'streams',
+  'streams-state',
   'groups-large',
   'checksums',
   'tests',
@@ -95,9 +99,9 @@ function parseOptions() {
   const isWhole = WITH_ARGUMENT.includes(positionals[0]);
   const names = isWhole
     ? [positionals.join(' ')]
-    : positionals.flatMap((name) => (name === 'core' ? CORE : name));
+    : positionals.flatMap((name) => SETS.get(name) ?? name);
   // With a budget, each benchmark runs in its own process, so a failure does not end the others.
-  if (!isWhole && positionals.includes('core')) options.minutes ??= Infinity;
+  if (!isWhole && positionals.some((name) => SETS.has(name))) options.minutes ??= Infinity;
   return { options, names, isHelp: values.help };
 }
 

@@ -46,7 +46,6 @@ class Member {
     this.isJoining = false;
     this.intervalMs = CLASSIC_INTERVAL_MS;
     this.latenciesMs = [];
-    this.sendDelaysMs = [];
   }
 
   async join() {
@@ -56,13 +55,12 @@ class Member {
   }
 
   /**
-   * Sends a heartbeat. Latency counts from the send, because the delay between `dueMs` and the send is the load
+   * Sends a heartbeat. Latency counts from the send, because the delay between its due time and the send is the load
    * generator's own: timer resolution and garbage collection. This omits no stall of the broker, since each member has
    * its own connection and sends on schedule while other members wait.
    */
-  async beatOnce(dueMs) {
+  async beatOnce() {
     const sentMs = performance.now();
-    this.sendDelaysMs.push(sentMs - dueMs);
     await this.heartbeat();
     this.latenciesMs.push(performance.now() - sentMs);
   }
@@ -232,10 +230,10 @@ export function beat(members) {
   let isStopped = false;
   const failures = [];
   const inFlight = new Map();
-  const send = (member, dueMs) => {
+  const send = (member) => {
     if (member.isJoining || inFlight.has(member)) return;
     const answered = member
-      .beatOnce(dueMs)
+      .beatOnce()
       .catch((error) => failures.push(error))
       .finally(() => inFlight.delete(member));
     inFlight.set(member, answered);
@@ -245,7 +243,7 @@ export function beat(members) {
     for (let turn = 0; !isStopped && failures.length === 0; turn++) {
       const member = members[turn % members.length];
       while (performance.now() < dueMs) await sleep(1);
-      send(member, dueMs);
+      send(member);
       dueMs += member.intervalMs / members.length;
     }
   };

@@ -1,23 +1,18 @@
-// Generates the sections of docs/reference/benchmarks.md that contain figures. Goals, raw tables and profiles are
-// in results-page.js.
+// Generates the sections of docs/reference/benchmarks.md that contain figures: one median for each measurement, with the
+// cause beside each row that is behind or misses its goal. Ranges, goals and all other benchmarks are in results-page.js.
 import { findReason } from './reasons.js';
-import { formatNumber, kindNames, roundsOf, spreadText, tableLine } from './report.js';
+import { formatNumber, tableLine } from './report.js';
 
 const FOLDER = 'docs/reference';
 const NOT_PUBLISHED = 'No figures are published.';
-const notPublished = (name) =>
-  `${NOT_PUBLISHED} To measure them, run \`npm run bench -- ${name}\`.\n`;
 const NO_REASON = 'No cause has been established.';
 
-/** The rows of the summary: each title maps to a benchmark and the label of its row. */
-const SUMMARY = {
+/** Each title maps to a benchmark and the label of its row. */
+const TIMES = {
   'Startup, until the first response': ['startup', 'exec to ApiVersions, new directory'],
   'Idle memory': ['startup', 'resident memory, idle'],
-  'Produce throughput, 1 KB records': ['produce', '1 KB: throughput'],
-  'Consume throughput, 1 KB records': ['consume', 'catch-up: throughput'],
   'End-to-end latency at 1,000 records/s, p50': ['latency', 'alone: p50'],
   'End-to-end latency at 1,000 records/s, p99': ['latency', 'alone: p99'],
-  'Produce throughput with three replicas': ['replicated', '1 KB, call per record: throughput'],
   'Failover after `kill -9` of a leader': [
     'cluster',
     'kill -9 of a leader to the next acknowledgement',
@@ -26,53 +21,117 @@ const SUMMARY = {
     'restart',
     'exec to the first record acknowledged',
   ],
-  'Startup to the first record of a new group, kafkajs': [
+};
+
+/** Each title maps to a benchmark and a load, which has a row for its throughput and one for its CPU time. */
+const LOADS = {
+  Produce: ['produce', '1 KB'],
+  'Produce, 100 B records': ['produce', '100 B'],
+  'Produce, 8 producers': ['produce', '1 KB, 8 producers'],
+  'Produce, lz4': ['produce', '1 KB, lz4'],
+  'Produce, snappy': ['produce', '1 KB, snappy'],
+  'Produce, zstd': ['produce', '1 KB, zstd'],
+  'Produce, gzip': ['produce', '1 KB, gzip'],
+  'Produce, TLS': ['tls', 'produce'],
+  'Produce, to a disk': ['disk', 'produce'],
+  'Produce, 3 replicas': ['replicated', '1 KB'],
+  Consume: ['consume', 'catch-up'],
+  'Consume, 4 groups': ['consume', 'catch-up, 4 groups'],
+  'Consume, TLS': ['tls', 'catch-up'],
+  'Consume, cold from a disk': ['disk', 'cold catch-up'],
+  'Consume, share group of 4': ['share', 'share group'],
+};
+
+const LIBRARIES = {
+  'Time that a broker in each of 100 test files adds, against kfake': [
     'suite',
-    'exec to the first record of a new group, kafkajs',
+    '100 test files with a broker each: time added to the run',
+  ],
+  'CPU time per record of a Streams pipeline, against Kafka Streams': [
+    'streams',
+    'pipeline: CPU per record, warm',
   ],
 };
 
-/** The benchmarks in the table of loads, each with the words that precede the labels of its rows. */
-const LOADS = {
-  produce: 'produce, ',
-  replicated: 'three replicas, ',
-  consume: '',
-  tls: 'TLS, ',
-  disk: 'disk, ',
+/** The figures of the README. */
+const HEADLINE = {
+  'starts in': TIMES['Startup, until the first response'],
+  'idles in': TIMES['Idle memory'],
+  'accepts 1 KB records at': ['produce', '1 KB: throughput'],
 };
 
-/** The figures of the README: each phrase maps to a title in the summary. */
-const HEADLINE = {
-  'starts in': 'Startup, until the first response',
-  'idles in': 'Idle memory',
-  'accepts 1 KB records at': 'Produce throughput, 1 KB records',
-};
+const OLDEST_NODE = 'oldest-node';
+
+/** The benchmarks that the page shows. `npm run bench -- manual` measures them in one run. */
+export const MANUAL = [
+  ...new Set([TIMES, LOADS, LIBRARIES].flatMap(Object.values).map(([name]) => name)),
+  OLDEST_NODE,
+];
 
 export function withUnit(value, unit) {
   return Number.isFinite(value) ? `${formatNumber(value)} ${unit}`.trim() : '-';
 }
 
-function figureOf({ samples, unit }, kind) {
-  return spreadText(samples[kind], unit);
+function findRow(reports, name, label) {
+  return reports.find((it) => it.name === name)?.rows.find((it) => it.label === label);
 }
 
-function table(head, rows) {
-  const alignment = `|---|${'---:|'.repeat(head.length - 1)}`;
-  return `${[tableLine(head), alignment, ...rows.map(tableLine)].join('\n')}\n`;
+/** Returns whether the other broker is better in this row. Figures whose ratio prints as 1.00 are a tie. */
+function isBehind({ better, ratio }) {
+  if (!Number.isFinite(ratio) || formatNumber(ratio) === '1.00') return false;
+  return better === 'higher' ? ratio < 1 : ratio > 1;
 }
 
-function summaryRows(reports) {
-  return Object.entries(SUMMARY).flatMap(([title, [name, label]]) => {
-    const report = reports.find((it) => it.name === name);
-    const row = report?.rows.find((it) => it.label === label);
-    return row === undefined ? [] : [{ title, row, report }];
+/** Returns a table of lines with `cells` and `causes`. It has a column for the causes only if there are any. */
+function table(head, lines) {
+  if (lines.length === 0)
+    return `${NOT_PUBLISHED} To measure them, run \`npm run bench -- manual\`.\n`;
+  const hasCauses = lines.some(({ causes }) => causes.length > 0);
+  const rows = lines.map(({ cells, causes }) => (hasCauses ? [...cells, causes.join(' ')] : cells));
+  const alignment = `|---|${'---:|'.repeat(head.length - 1)}${hasCauses ? '---|' : ''}`;
+  const top = tableLine(hasCauses ? [...head, 'What limits Odradek'] : head);
+  return `${[top, alignment, ...rows.map(tableLine)].join('\n')}\n`;
+}
+
+function causesOf(name, rows) {
+  return [...new Set(rows.map(({ label }) => findReason(name, label, FOLDER) ?? NO_REASON))];
+}
+
+const fallsShort = (row) => isBehind(row) || row.isMet === false;
+
+function figuresOf({ ours, theirs, ratio, unit }) {
+  return [withUnit(ours, unit), withUnit(theirs, unit), formatNumber(ratio)];
+}
+
+function comparisons(reports, titles, needsCause) {
+  return Object.entries(titles).flatMap(([title, [name, label]]) => {
+    const row = findRow(reports, name, label);
+    if (row === undefined) return [];
+    return { cells: [title, ...figuresOf(row)], causes: causesOf(name, [row].filter(needsCause)) };
+  });
+}
+
+function loads(reports) {
+  return Object.entries(LOADS).flatMap(([title, [name, load]]) => {
+    const [rate, cpu] = ['throughput', 'CPU'].map((it) => findRow(reports, name, `${load}: ${it}`));
+    if (rate === undefined || cpu === undefined) return [];
+    const figures = [rate.ours, rate.theirs, rate.ratio, cpu.ratio].map(formatNumber);
+    return { cells: [title, ...figures], causes: causesOf(name, [rate, cpu].filter(fallsShort)) };
+  });
+}
+
+function oldestNode(reports) {
+  const { rows = [] } = reports.find((it) => it.name === OLDEST_NODE) ?? {};
+  return rows.map(({ label, unit, ours, medians: { oldest } }) => {
+    const figures = [withUnit(oldest, unit), withUnit(ours, unit), formatNumber(oldest / ours)];
+    return { cells: [label, ...figures], causes: [] };
   });
 }
 
 /** Describes the hardware and the software versions that were measured, and which benchmarks ran on each other machine. */
 export function environment(reports) {
   const namesOn = (machine) => reports.filter((it) => it.machine === machine).map((it) => it.name);
-  const [first, ...others] = new Set(reports.map(({ machine }) => machine));
+  const [first = '', ...others] = new Set(reports.map(({ machine }) => machine));
   const parts = first.split('; ');
   const differences = others.map((machine) => {
     const different = machine.split('; ').filter((part) => !parts.includes(part));
@@ -81,109 +140,47 @@ export function environment(reports) {
   return `Measured on: ${first}.${differences.join('')}`;
 }
 
-export function isEmpty(section) {
-  return section.startsWith(NOT_PUBLISHED);
+/** Returns the page's generated sections by name. */
+export function sectionsOf(reports) {
+  const rates = ['Odradek, MB/s', 'Apache Kafka, MB/s', 'Ratio', 'CPU ratio'];
+  return {
+    machine: `${environment(reports.filter(({ name }) => MANUAL.includes(name)))}\n`,
+    times: table(
+      ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio'],
+      comparisons(reports, TIMES, isBehind),
+    ),
+    loads: table(['Load', ...rates], loads(reports)),
+    libraries: table(
+      ['Measurement', 'Odradek', 'The other', 'Ratio'],
+      comparisons(reports, LIBRARIES, fallsShort),
+    ),
+    node: table(['Measurement', 'Node 20', 'Node 24', 'Ratio'], oldestNode(reports)),
+  };
 }
 
-export function summary(reports) {
-  const found = summaryRows(reports);
-  if (found.length === 0) return notPublished('core');
-  const rows = found.map(({ title, row, report }) => {
-    const figures = [figureOf(row, 'odradek'), figureOf(row, 'kafka')];
-    return [title, ...figures, formatNumber(row.ratio), roundsOf(report)];
-  });
-  const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds'];
-  return `${table(head, rows)}\n${environment(reports)}\n`;
-}
-
-/** Returns a table with a line for each produce and consume load: its throughput, and the ratio of its CPU time per GB. */
-export function loads(reports) {
-  const lines = Object.entries(LOADS).flatMap(([name, prefix]) => {
-    const { rows = [] } = reports.find((it) => it.name === name) ?? {};
-    return rows
-      .filter(({ label, ratio }) => label.endsWith(': throughput') && Number.isFinite(ratio))
-      .map((row) => {
-        const load = row.label.replace(/: throughput$/, '');
-        const cpu = rows.find(({ label }) => label === `${load}: CPU`);
-        const rates = ['odradek', 'kafka'].map((kind) => spreadText(row.samples[kind]));
-        return [prefix + load, ...rates, formatNumber(row.ratio), formatNumber(cpu?.ratio)];
-      });
-  });
-  if (lines.length === 0) return notPublished(Object.keys(LOADS).join(' '));
-  return table(['Load', 'Odradek, MB/s', 'Apache Kafka, MB/s', 'Ratio', 'CPU ratio'], lines);
+/** Returns a line for each thing that the page lacks: a benchmark, a cause, or a common run of all its figures. */
+export function findGaps(reports) {
+  const shown = reports.filter(({ name }) => MANUAL.includes(name));
+  const absent = MANUAL.filter((name) => !shown.some((it) => it.name === name));
+  const runs = new Set(shown.map(({ commit, machine }) => `${commit} ${machine}`));
+  const lines = Object.values(sectionsOf(reports)).flatMap((text) => text.split('\n'));
+  return [
+    ...(absent.length > 0 ? [`The manual has no figures of ${absent.join(', ')}`] : []),
+    ...(runs.size > 1 ? ["The manual's figures are of several commits or machines"] : []),
+    ...lines
+      .filter((line) => line.includes(NO_REASON))
+      .map((line) => `No reason in test/bench/reasons.js for "${line.split('|')[1].trim()}"`),
+  ];
 }
 
 /** Returns the README's sentence with those of its figures that were measured. */
 export function headline(reports) {
-  const rows = summaryRows(reports);
-  const phrases = Object.entries(HEADLINE).flatMap(([phrase, title]) => {
-    const { row } = rows.find((it) => it.title === title) ?? {};
+  const phrases = Object.entries(HEADLINE).flatMap(([phrase, [name, label]]) => {
+    const row = findRow(reports, name, label);
     if (row === undefined) return [];
-    return `${phrase} ${withUnit(row.ours, row.unit)} (Apache Kafka: ${withUnit(row.theirs, row.unit)})`;
+    const [ours, theirs] = figuresOf(row);
+    return `${phrase} ${ours} (Apache Kafka: ${theirs})`;
   });
   if (phrases.length === 0) return '';
   return `In the benchmarks, Odradek ${new Intl.ListFormat('en').format(phrases)}.\n`;
-}
-
-/** Returns the anchor that code hosts derive from the heading of a report's table in RESULTS.md. */
-export function anchorOf({ name, title }) {
-  const kept = `${name}: ${title}`.toLowerCase().replace(/[^\p{L}\p{N}\- ]/gu, '');
-  return `#${kept.replaceAll(' ', '-')}`;
-}
-
-function provenance(report) {
-  return `Rounds: ${roundsOf(report)}. [Details](../../test/bench/RESULTS.md${anchorOf(report)}).`;
-}
-
-/** Returns whether any other broker is better in this row. Figures whose ratio prints as 1.00 are a tie. */
-function isBehind({ better, ours, medians }) {
-  return Object.values(medians).some((theirs) => {
-    if (!Number.isFinite(ours) || !Number.isFinite(theirs)) return false;
-    if (formatNumber(ours / theirs) === '1.00') return false;
-    return better === 'higher' ? ours < theirs : ours > theirs;
-  });
-}
-
-/** Returns a table of the rows, with a column for each broker that has a figure in any of them. */
-function comparison({ kinds }, rows) {
-  const shown = kinds.filter((kind) => rows.some(({ medians }) => Number.isFinite(medians[kind])));
-  const hasRatio = shown.length === 2 && shown.includes('kafka');
-  const head = shown.map((kind) => kindNames[kind]);
-  return table(
-    ['Measurement', ...head, ...(hasRatio ? ['Ratio'] : [])],
-    rows.map((row) => [
-      row.label,
-      ...shown.map((kind) => figureOf(row, kind)),
-      ...(hasRatio ? [formatNumber(row.ratio)] : []),
-    ]),
-  );
-}
-
-/**
- * Lists every row in which another broker is better, whether or not the row has a goal. `missing` names the rows
- * that have no explanation in reasons.js.
- */
-export function behind(reports) {
-  const missing = [];
-  const sections = reports.flatMap((report) => {
-    const { name } = report;
-    const rows = report.rows.filter(isBehind);
-    if (rows.length === 0) return [];
-    const reasons = rows.map(({ label }) => {
-      const reason = findReason(name, label, FOLDER);
-      if (reason === undefined) missing.push(`${name}: ${label}`);
-      return reason ?? NO_REASON;
-    });
-    const paragraphs = [...new Set(reasons), provenance(report)].join('\n\n');
-    return [`### Benchmark \`${name}\`\n\n${comparison(report, rows)}\n${paragraphs}\n`];
-  });
-  return { text: sections.join('\n') || 'Odradek is behind in no row.\n', missing };
-}
-
-/** Returns a table of the rows of one benchmark whose labels match. It links to all rows and the notes on the method. */
-export function excerpt(reports, name, pattern = /./) {
-  const report = reports.find((it) => it.name === name);
-  const rows = report?.rows.filter(({ label }) => pattern.test(label)) ?? [];
-  if (rows.length === 0) return notPublished(name);
-  return `${comparison(report, rows)}\n${provenance(report)}\n`;
 }

@@ -15,15 +15,15 @@ type Report = {
 };
 type Reporting = { Report: new (name: string, title: string, kinds: string[]) => Report };
 type Page = {
-  summary(reports: object[]): string;
-  behind(reports: object[]): Listing;
+  sectionsOf(reports: object[]): Record<string, string>;
+  findGaps(reports: object[]): string[];
 };
 type ResultsPage = { missedGoals(reports: object[]): Listing };
 type Listing = { text: string; missing: string[] };
 
 // The benchmarks are plain JavaScript, so that they run on any Node without a build.
 const { Report } = (await import(`${import.meta.dirname}/report.js`)) as Reporting;
-const { behind, summary } = (await import(`${import.meta.dirname}/page.js`)) as Page;
+const { findGaps, sectionsOf } = (await import(`${import.meta.dirname}/page.js`)) as Page;
 const { missedGoals } = (await import(`${import.meta.dirname}/results-page.js`)) as ResultsPage;
 
 /** Returns the report as `publish` reads it, from JSON. */
@@ -41,37 +41,41 @@ function latency(): Report {
   return report;
 }
 
-it('summarizes a row with its median, range, ratio and number of runs', () => {
-  expect(summary([kept(latency())])).toContain(
-    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms (1.00 to 3.00) | 3.00 ms | 0.67 | 2 |',
+it('shows one median for each broker, and no causes where Odradek is ahead', () => {
+  expect(sectionsOf([kept(latency())]).times).toContain(
+    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms | 3.00 ms | 0.67 |\n',
   );
 });
 
-it('lists every row in which another broker is better, with or without a goal', () => {
-  const groups = new Report('groups', 'members', ['odradek', 'kafka']);
-  for (const [label, better, ours, theirs] of [
-    ['heartbeat p99', 'lower', 6, 2],
-    ['commit p99', 'lower', 2, 6],
-    ['slower', 'higher', 2, 6],
-    ['faster', 'higher', 6, 2],
-    ['tie', 'higher', 19_995, 19_997],
+it('gives the cause beside each load that is behind or misses its goal', () => {
+  const produce = new Report('produce', 'one broker', ['odradek', 'kafka']);
+  for (const [load, rate, ratioMin] of [
+    ['1 KB', 19_995, undefined],
+    ['100 B', 10_000, undefined],
+    ['1 KB, gzip', 21_000, 1.1],
   ] as const) {
-    groups.add('odradek', label, 'ms', ours, { better });
-    groups.add('kafka', label, 'ms', theirs, { better });
+    const more = { better: 'higher', ...(ratioMin === undefined ? {} : { goal: { ratioMin } }) };
+    produce.add('odradek', `${load}: throughput`, 'MB/s', rate, more);
+    produce.add('kafka', `${load}: throughput`, 'MB/s', 19_997, more);
+    produce.add('odradek', `${load}: CPU`, 's/GB', 1);
+    produce.add('kafka', `${load}: CPU`, 's/GB', 2);
   }
-  const suite = new Report('suite', 'tests', ['odradek', 'kafka', 'kfake']);
-  for (const [kind, ms] of Object.entries({ odradek: 8, kafka: 100, kfake: 4 })) {
-    suite.add(kind, 'first record', 'ms', ms);
-  }
-  const { text, missing } = behind([kept(latency()), kept(groups), kept(suite)]);
-  expect(text.match(/^\| .* ms .*/gm)).toEqual([
-    '| heartbeat p99 | 6.00 ms | 2.00 ms | 3.00 |',
-    '| slower | 2.00 ms | 6.00 ms | 0.33 |',
-    '| first record | 8.00 ms | 100 ms | 4.00 ms |',
+  expect(sectionsOf([kept(produce)]).loads?.match(/^\| Produce.*/gm)).toEqual([
+    '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
+    expect.stringMatching(/^\| Produce, 100 B records .* 0.50 \| The producer is the bottleneck/),
+    expect.stringMatching(/^\| Produce, gzip .* 1.05 \| 0.50 \| The producer compresses/),
   ]);
-  expect(text).toContain('kfake is a native executable');
-  expect(text).toContain('The profile has no hot spot');
-  expect(missing).toEqual(['groups: slower']);
+});
+
+it('reports absent benchmarks, figures of several commits, and rows without a cause', () => {
+  const cluster = new Report('cluster', 'three nodes', ['odradek', 'kafka']);
+  for (const [kind, seconds] of Object.entries({ odradek: 8, kafka: 4 }))
+    cluster.add(kind, 'kill -9 of a leader to the next acknowledgement', 's', seconds);
+  expect(findGaps([kept(latency()), { ...kept(cluster), commit: 'def5678' }])).toEqual([
+    expect.stringMatching(/^The manual has no figures of startup, restart, /),
+    "The manual's figures are of several commits or machines",
+    'No reason in test/bench/reasons.js for "Failover after `kill -9` of a leader"',
+  ]);
 });
 
 it('explains why a row misses its goal, and reports rows without an explanation', () => {

@@ -1,7 +1,7 @@
 // Lists the benchmarks of `npm run bench` in order of importance, and selects those that fit into a time budget.
 import { PUBLISHED_ROUNDS } from './report.js';
 
-/** `npm run bench -- core`: the benchmarks of a single broker that the manual's summary is made of. */
+/** `npm run bench -- core`: the benchmarks of a single broker that matter most. */
 export const CORE = ['startup', 'produce', 'consume', 'groups', 'suite', 'latency'];
 
 /**
@@ -25,7 +25,9 @@ export const PLAN = {
   'profile latency': { seconds: [20, 0] },
   'profile produce': { seconds: [12, 0] },
   'profile produce-small': { seconds: [15, 0], megabytes: 1000 },
-  streams: { seconds: [130, 170] },
+  streams: { seconds: [70, 35] },
+  'oldest-node': { seconds: [15, 24] },
+  'streams-state': { seconds: [60, 135] },
   compaction: { seconds: [0, 80] },
   transactions: { seconds: [0, 80] },
   metadata: { seconds: [0, 70] },
@@ -34,7 +36,7 @@ export const PLAN = {
   disk: { seconds: [40, 18] },
   cores: { seconds: [0, 45], megabytes: 500 },
   tls: { seconds: [40, 11] },
-  share: { seconds: [0, 60], megabytes: 200 },
+  share: { seconds: [60, 20] },
   tiered: { seconds: [60, 10] },
   recording: { seconds: [0, 8] },
   snapshots: { seconds: [0, 4] },

@@ -69,7 +69,7 @@ function drawRow(row, y) {
 }
 
 function isDrawn(row) {
-  return row.goal !== undefined && row.ratio !== null && row.ratio > 0;
+  return row.goal !== undefined && 'kafka' in row.medians && row.ratio > 0;
 }
 
 function drawGrid(bottom) {
@@ -109,7 +109,7 @@ export function plotSvg(reports) {
     y += 8;
   }
   const width = 2 * MARGIN + LABEL_WIDTH + PLOT_WIDTH + FIGURE_WIDTH;
-  const heading = 'Odradek beside Apache Kafka 4.3.1';
+  const heading = 'Odradek beside Apache Kafka';
   const parts = [
     textAt(MARGIN, 26, heading, 'class="section" font-size="15"'),
     ...drawLegend(26),

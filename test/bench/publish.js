@@ -2,16 +2,19 @@
 // the plots, and the marked sections of docs/reference/benchmarks.md and README.md.
 //
 // A published figure comes from at least five rounds, without --quick, --case or --only, of a build without
-// uncommitted changes. Each table names its commit.
+// uncommitted changes, on the image's Node. Each table names its commit.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './commits.js';
 import { growthSvg } from './growth-plot.js';
-import { behind, excerpt, headline, isEmpty, loads, summary } from './page.js';
+import { findGaps, headline, sectionsOf } from './page.js';
 import { plotSvg } from './plot.js';
 import { readPublished, withResults, writePublished } from './published.js';
 import { PUBLISHED_ROUNDS, withEnoughRounds } from './report.js';
 import { missedGoals, resultsPage } from './results-page.js';
+
+const DOCKERFILE = readFileSync(join(root, 'docker/Dockerfile'), 'utf8');
+const [, IMAGE_NODE] = /^FROM node:(\d+)/m.exec(DOCKERFILE);
 
 /** Replaces the text between `<!-- begin NAME -->` and `<!-- end NAME -->`, for each name in `sections`. */
 function replaceSections(path, sections) {
@@ -25,28 +28,6 @@ function replaceSections(path, sections) {
   writeFileSync(path, page);
 }
 
-function sectionsOf(reports) {
-  return {
-    summary: summary(reports),
-    loads: loads(reports),
-    behind: behind(reports).text,
-    cluster: excerpt(reports, 'cluster', /^(?!.*(event loops|kill -9))/),
-    suite: excerpt(reports, 'suite', /each: (time added to|peak)/),
-    embedded: excerpt(reports, 'embedded', /first record/),
-    snapshots: excerpt(reports, 'snapshots'),
-    recording: excerpt(reports, 'recording', /lost to recording/),
-    streams: excerpt(reports, 'streams', /^pipeline|^10M|^1M keys in memory/),
-    sql: excerpt(reports, 'sql'),
-    console: excerpt(
-      reports,
-      'console',
-      /^(text search from the beginning|CSV export): (time|peak)/,
-    ),
-    connect: excerpt(reports, 'connect'),
-    'connect-mysql': excerpt(reports, 'connect-mysql'),
-  };
-}
-
 /** Splits saved results into publishable reports and profiles. `omitted` says what was left out, and why. */
 function select(results) {
   const selected = { reports: [], profiles: [], omitted: [] };
@@ -54,6 +35,8 @@ function select(results) {
   for (const result of results) {
     if (result.isPartial) omit(result.name, 'measured with --quick, --case or --only');
     else if (result.commit === null) omit(result.name, 'the build had uncommitted changes');
+    else if (!result.machine.includes(`Node ${IMAGE_NODE}.`))
+      omit(result.name, `not measured on the image's Node ${IMAGE_NODE}`);
     else if (result.rows === undefined) selected.profiles.push(result);
     else {
       const report = withEnoughRounds(result);
@@ -66,21 +49,19 @@ function select(results) {
   return selected;
 }
 
-/** Generates every page and plot, and returns a line for each section without figures and each row without a reason. */
+/** Generates every page and plot, and returns a line for each thing that the pages lack. */
 function writePages(at, { reports, profiles }) {
-  const sections = sectionsOf(reports);
-  replaceSections(at('docs/reference/benchmarks.md'), sections);
+  replaceSections(at('docs/reference/benchmarks.md'), sectionsOf(reports));
   replaceSections(at('README.md'), { headline: headline(reports) });
   writeFileSync(at('test/bench/RESULTS.md'), resultsPage(reports, profiles));
   writeFileSync(at('test/bench/results.svg'), plotSvg(reports));
   const growth = reports.find(({ name }) => name === 'growth');
   if (growth === undefined) rmSync(at('test/bench/growth.svg'), { force: true });
   else writeFileSync(at('test/bench/growth.svg'), growthSvg(growth));
-  const empty = Object.keys(sections).filter((name) => isEmpty(sections[name]));
-  const missing = new Set([...behind(reports).missing, ...missedGoals(reports).missing]);
+  const { missing } = missedGoals(reports);
   return [
-    ...empty.map((name) => `No figures in the section "${name}" of the manual`),
-    ...[...missing].map((row) => `No reason in test/bench/reasons.js for ${row}`),
+    ...findGaps(reports),
+    ...missing.map((row) => `No reason in test/bench/reasons.js for ${row}`),
   ];
 }
 

@@ -32,7 +32,7 @@ function saved(name: string, commit: string | null, roundsByLabel: Record<string
       report.add('kafka', label, 'MB', 10);
     }
   }
-  const whole = { ...report.data(), commit, command: name, machine: 'a machine' };
+  const whole = { ...report.data(), commit, command: name, machine: 'a machine; Node 24.1.0' };
   return JSON.parse(JSON.stringify(whole));
 }
 
@@ -46,11 +46,10 @@ it('publishes rows of five rounds with their range and commit, and no rows of fe
   const text = publish(results, directory);
   expect(text).toContain('Published startup, sql.');
   expect(text).toContain('Omitted 1 of 2 rows of startup: fewer than 5 rounds');
-  expect(read(PAGE)).toContain('| Idle memory | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 | 5 |');
-  expect(text).toContain('No figures in the section "recording"');
-  expect(read(PAGE)).toContain(`Rounds: 5. [Details](../../${RESULTS}#sql-title).`);
+  expect(read(PAGE)).toContain('| Idle memory | 3.00 MB | 10.0 MB | 0.30 |');
+  expect(text).toContain('The manual has no figures of latency');
   expect(read(RESULTS)).toContain('Commit: bbbbbbb.');
-  expect(read(PAGE)).toContain('<!-- begin recording -->\n\nNo figures are published.');
+  expect(read(PAGE)).toContain('<!-- begin loads -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
   expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB: throughput/);
   expect(read('README.md')).toContain('Odradek idles in 3.00 MB (Apache Kafka: 10.0 MB).\n');
@@ -58,15 +57,15 @@ it('publishes rows of five rounds with their range and commit, and no rows of fe
 
 it('keeps the published figures of the benchmarks that have no new results', () => {
   const sectionOf = (name: string): string => read(PAGE).split(` ${name} -->`)[1]!;
-  const kept = ['connect', 'streams', 'suite', 'cluster', 'console', 'embedded', 'loads'];
+  const kept = ['loads', 'libraries'];
   publish([], directory);
   const before = kept.map(sectionOf);
   publish([saved('sql', 'bbbbbbb', { query: 5 })], directory);
   publish([saved('startup', 'aaaaaaa', { [IDLE]: 5 })], directory);
   expect(kept.map(sectionOf)).toEqual(before);
   for (const section of before) expect(section).toMatch(/^\| .* \d.* \|$/m);
-  expect(sectionOf('sql')).toContain('| query | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 |');
-  expect(read(RESULTS)).toContain('### groups: ');
+  expect(read(RESULTS)).toContain('| query | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |');
+  expect(read(RESULTS)).toContain('### groups\n');
 });
 
 it('changes no figure if no result can be published', () => {
@@ -76,6 +75,7 @@ it('changes no figure if no result can be published', () => {
     saved('startup', null, { [IDLE]: 5 }),
     { ...saved('sql', 'aaaaaaa', { query: 5 }), isPartial: true },
     saved('console', 'aaaaaaa', { search: 4 }),
+    { ...saved('tls', 'aaaaaaa', { produce: 5 }), machine: 'a machine; Node 20.1.0' },
   ];
   expect(publish(results, directory)).toContain('No new results.');
   expect([PAGE, RESULTS, PUBLISHED].map(read)).toEqual(before);

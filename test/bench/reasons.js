@@ -124,12 +124,6 @@ const REASONS = [
       'generator uses as much CPU time as the broker.',
   },
   {
-    bench: 'groups',
-    row: /send delay/,
-    reason:
-      'This row measures the load generator, not the broker: how long after its scheduled time a heartbeat was sent.',
-  },
-  {
     bench: 'memory',
     row: /^increase with/,
     reason:
@@ -209,13 +203,13 @@ const REASONS = [
       'socket writes about 10 % each. Both libraries commit every second, so on a busy machine their caches collapse few updates.',
   },
   {
-    bench: 'streams',
+    bench: 'streams-state',
     row: /written/,
     reason:
       'Odradek writes a sorted run every five seconds and merges these runs, while RocksDB writes only when a memtable is full.',
   },
   {
-    bench: 'streams',
+    bench: 'streams-state',
     row: /peak memory$/,
     reason:
       "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
@@ -245,7 +239,8 @@ const REASONS = [
   {
     bench: 'stalls',
     row: /longest stall$/,
-    reason: 'The [manual](/docs/reference/benchmarks.md#stalls) has the cause of each long turn.',
+    reason:
+      'The [manual](/docs/internals/long-work.md#measured-stalls) has the cause of each long turn.',
   },
   {
     bench: 'connect',

@@ -6,12 +6,12 @@ import { median } from './median.js';
 /** The goal for the longest tick, in CPU time. */
 export const TICK_GOAL_MS = 20;
 
-/** The commit that `suite` compares the cost of a test file with: a build without a code cache for the library. */
-export const BASELINE_COMMIT = 'b41cc394';
+/** The oldest major version of Node that Odradek supports. */
+export const OLDEST_NODE_MAJOR = 20;
 
 export const kindNames = {
-  baseline: `Odradek at ${BASELINE_COMMIT}`,
   odradek: 'Odradek',
+  oldest: `Odradek on Node ${OLDEST_NODE_MAJOR}`,
   kafka: 'Apache Kafka',
   other: 'the other build',
   kfake: 'kfake',
@@ -81,7 +81,7 @@ export class Report {
 
   /**
    * Adds one sample. `better` is 'lower' or 'higher'. `goal` limits Odradek's figure (`max`, `min`) or its ratio to
-   * Apache Kafka's (`ratioMax`, `ratioMin`), or requires it to beat every other broker (`isAhead`).
+   * Apache Kafka's, or else kfake's (`ratioMax`, `ratioMin`), or requires it to beat every other broker (`isAhead`).
    */
   add(kind, label, unit, value, { better = 'lower', goal = undefined } = {}) {
     let row = this.rowByLabel.get(label);
@@ -113,7 +113,7 @@ export class Report {
       const medians = {};
       for (const [kind, samples] of Object.entries(row.samples)) medians[kind] = median(samples);
       const { odradek: ours = Number.NaN } = medians;
-      const theirs = medians.kafka ?? medians.other ?? Number.NaN;
+      const theirs = medians.kafka ?? medians.other ?? medians.kfake ?? Number.NaN;
       const ratio = ours / theirs;
       const others = Object.keys(medians).filter((kind) => kind !== 'odradek');
       const verdict = isMet(
@@ -149,7 +149,7 @@ function judgeCurve({ samplesBySize }, riseMax) {
 /** Renders the result of `Report.data`, either directly or after a round trip through JSON. */
 export function markdownTable(report) {
   const { name, title, notes, curves, rows } = report;
-  const lines = [`### ${name}: ${title}`, ''];
+  const lines = [`### ${name}`, '', `${title[0].toUpperCase()}${title.slice(1)}.`, ''];
   if (curves.length > 0) lines.push(...curveLines(report), '');
   if (rows.length > 0) lines.push(...rowLines(report), '');
   lines.push(

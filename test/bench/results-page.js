@@ -1,5 +1,5 @@
 // Generates test/bench/RESULTS.md: the goals, every raw table, the longest ticks and the profiles.
-import { anchorOf, environment, withUnit } from './page.js';
+import { environment, withUnit } from './page.js';
 import { findReason } from './reasons.js';
 import {
   formatNumber,
@@ -16,7 +16,7 @@ const INTRODUCTION = `# Benchmark results
 \`npm run bench -- publish\` generates this file. The manual has the [summary and the method](../../docs/reference/benchmarks.md), and
 [README.md](README.md) explains how to run the benchmarks.`;
 
-const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's. A goal that ends in "x" is a limit for that ratio. Any other goal is a
+const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's, or by kfake's for test files. A goal that ends in "x" is a limit for that ratio. Any other goal is a
 limit for Odradek's own figure. "Ahead of each" means better than every other broker in the table. The goals for the
 [longest ticks](#longest-ticks) are counted separately.`;
 
@@ -46,7 +46,7 @@ function metText(goals) {
 export function missedGoals(reports) {
   const goals = reports.flatMap(goalsOf);
   const lines = [`${metText(goals)} goals are met. The table lists the others.`, ''];
-  lines.push('| measurement | Odradek | Apache Kafka | ratio | goal | cause |');
+  lines.push('| measurement | Odradek | the other | ratio | goal | cause |');
   lines.push('|---|---:|---:|---:|---|---|');
   const missing = [];
   let previous;
@@ -67,7 +67,7 @@ function contents(reports) {
   for (const report of reports) {
     const { name, title, command } = report;
     const goals = goalsOf(report);
-    const link = `[${name}](${anchorOf(report)}): ${title}`;
+    const link = `[${name}](#${name}): ${title}`;
     lines.push(tableLine([link, goals.length === 0 ? '' : metText(goals), `\`${command}\``]));
   }
   return lines.join('\n');

@@ -8,6 +8,8 @@ export const PROMPT_DELETION = {
   'log.segment.delete.delay.ms': '100',
   'log.initial.task.delay.ms': '100',
 };
+export const CALL_PER_RECORD_NOTE =
+  '"Call per record" copies each record, and deletes nothing between rounds.';
 const DELETION_TIMEOUT_MS = 120_000;
 const DELETION_POLL_MS = 20;
 

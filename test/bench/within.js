@@ -1,4 +1,4 @@
-// Implements `--minutes N` and `core`: runs benchmarks within a time budget, each in its own process, so that a failure or
+// Implements `--minutes N`, `core` and `manual`: runs benchmarks within a time budget, each in its own process, so that a failure or
 // hang does not affect the others. Results are saved immediately, so the same command resumes after an interruption.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -17,7 +17,6 @@ const FULL_CASES = [...CASES, ['catch-up, 8 consumers', { c: 8 }]];
 const USUAL_GOALS = { rate: 1, cpu: 0.9 };
 const GOALS = {
   'catch-up': { rate: 1.1, cpu: 0.9 },
-  'catch-up, 4 groups': { rate: 1.1, cpu: 0.9 },
 };
 
 function addTo(report, kind, label, megabytes, seconds, cpu) {

@@ -60,7 +60,7 @@ async function measureWarm(bench, report, brokers, megabytes) {
   await bench.alternate(bench.rounds(5), async (kind) => {
     const figures = await produceAndConsume(brokers.get(kind), megabytes, true);
     addLoad(report, kind, 'produce', figures.produced);
-    addLoad(report, kind, 'cold catch-up', figures.consumed);
+    addLoad(report, kind, 'cold catch-up', figures.consumed, { rate: 1 });
     if (figures.coldShare < COLD_SHARE_MIN) {
       report.note(`In some rounds, ${kind} read most of the data from memory, not from the disk.`);
     }

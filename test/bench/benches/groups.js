@@ -30,10 +30,7 @@ async function measureHeartbeats(report, broker, protocol, members) {
   const { kind } = broker;
   const durationMs = members[0].intervalMs;
   const cpuBefore = broker.cpuSeconds();
-  for (const member of members) {
-    member.latenciesMs = [];
-    member.sendDelaysMs = [];
-  }
+  for (const member of members) member.latenciesMs = [];
   await sleep(durationMs);
   const percent = ((broker.cpuSeconds() - cpuBefore) / durationMs) * 1e5;
   const latencies = members.flatMap((member) => member.latenciesMs).sort((a, b) => a - b);
@@ -42,8 +39,6 @@ async function measureHeartbeats(report, broker, protocol, members) {
   report.add(kind, `${protocol}: heartbeat p99`, 'ms', quantile(latencies, 0.99), {
     goal: { ratioMax: 1 },
   });
-  const delays = members.flatMap((member) => member.sendDelaysMs).sort((a, b) => a - b);
-  report.add(kind, `${protocol}: load generator's send delay p99`, 'ms', quantile(delays, 0.99));
 }
 
 async function measureCommits(bench, report, broker, protocol, members) {

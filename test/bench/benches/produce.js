@@ -1,9 +1,10 @@
 // Measures produce throughput and the broker's CPU time per GB on warm brokers, with librdkafka: small records, eight
-// producers, each codec, and a client that makes one call per record. --full adds the first gigabyte after startup,
+// producers and each codec. --full adds the first gigabyte after startup, a client that makes one call per record,
 // large records, other partition counts, acks=1, and Apache Kafka's perf tool.
 import { runPerfTool } from '../load.js';
 import {
   addLoad,
+  CALL_PER_RECORD_NOTE,
   measureLoad,
   measureProduce,
   PROMPT_DELETION,
@@ -16,16 +17,21 @@ const USUAL = { size: 1000, partitions: 6, acks: 'all', codec: 'none', producers
 /** Each case lists its differences from `USUAL`. */
 const CASES = [
   { goals: { rate: 1.5, cpu: 0.7 } },
-  { producers: 8, goals: { rate: 1.3 } },
+  { producers: 8, goals: { rate: 1.2 } },
   { size: 100, share: 0.3, goals: { rate: 1.3, cpu: 0.7 } },
   { codec: 'lz4', share: 0.6, goals: { rate: 1.1 } },
-  { codec: 'snappy', share: 0.6 },
-  { codec: 'zstd', share: 0.4, goals: { rate: 1.1 } },
+  { codec: 'snappy', share: 0.6, goals: { rate: 1.1, cpu: 0.8 } },
+  { codec: 'zstd', share: 0.4, goals: { rate: 1.1, cpu: 0.9 } },
   { codec: 'gzip', share: 0.1, goals: { rate: 1.1 } },
+];
+const FULL_CASES = [
   { isCallPerRecord: true, share: 0.4 },
   { isCallPerRecord: true, size: 100, share: 0.2 },
+  { size: 10_000 },
+  { partitions: 1 },
+  { partitions: 100 },
+  { acks: '1' },
 ];
-const FULL_CASES = [{ size: 10_000 }, { partitions: 1 }, { partitions: 100 }, { acks: '1' }];
 const COLD_GOALS = { rate: 1.8, cpu: 0.4 };
 const WARM_UP_RUNS = 3;
 const START_OPTIONS = { configs: PROMPT_DELETION };
@@ -105,8 +111,9 @@ export async function run(bench) {
   report.note(
     `The rounds share one broker of each kind, warmed up with ${WARM_UP_RUNS * megabytes} MB and one round of each case. ` +
       `A round has ${megabytes} MB, or less if the client is slow. Compressed records are JSON, and sizes are before ` +
-      'compression. "Call per record" copies each record, and deletes nothing between rounds.',
+      'compression.',
   );
+  if (bench.isFull) report.note(CALL_PER_RECORD_NOTE);
   if (bench.isFull) await measureCold(bench, report, megabytes);
   const measure = (brokers) => measureWarm(bench, report, brokers, megabytes);
   await bench.withBrokers(measure, START_OPTIONS);

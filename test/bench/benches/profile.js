@@ -8,6 +8,7 @@ import { Cluster } from '../cluster.js';
 import { findMeasuredCommit } from '../commits.js';
 import { profileTable, summarize } from '../cpu-profile.js';
 import { runLoad } from '../load.js';
+import { describeMachine } from '../machine.js';
 import { keep } from '../results.js';
 import { WireClient } from '../wire.js';
 import { produceReplicated, warmUp } from './cluster.js';
@@ -112,6 +113,12 @@ export async function run(bench) {
   const short = profileTable('function', summary.functions, PUBLISHED_ROWS);
   const commit = findMeasuredCommit();
   const text = `${heading}\n${short}`;
-  const published = { name: `profile of ${name}`, commit, isPartial: bench.isQuick, text };
+  const published = {
+    name: `profile of ${name}`,
+    commit,
+    machine: describeMachine(),
+    isPartial: bench.isQuick,
+    text,
+  };
   keep(`profile ${name}`, 'json', JSON.stringify(published));
 }

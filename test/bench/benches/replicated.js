@@ -1,8 +1,10 @@
 // Measures produce with three replicas and acks=all on warm clusters: the throughput, and the CPU time of all nodes per
 // GB. Three JVMs on a small machine compile code for gigabytes, so the rounds share one cluster of each kind.
+// --full adds a client that makes one call per record.
 import { Cluster } from '../cluster.js';
 import { availableBytes } from '../machine.js';
 import {
+  CALL_PER_RECORD_NOTE,
   measureLoad,
   measureProduce,
   PROMPT_DELETION,
@@ -15,17 +17,18 @@ const REPLICAS = 3;
 const GOALS = { rate: 2, cpu: 0.45 };
 const WARM_UP_RUNS = 5;
 
-function loadsOf(megabytes) {
+function loadsOf(megabytes, isFull) {
   const usual = { partitions: PARTITIONS, goals: GOALS };
+  const loads = [{ ...usual, label: '1 KB', flags: recordsOf(megabytes, 1000) }];
   const callPerRecord = (label, records) => {
     const flags = { ...records, e: true };
     return { ...usual, label: `${label}, call per record`, flags, isKept: true };
   };
-  return [
-    { ...usual, label: '1 KB', flags: recordsOf(megabytes, 1000) },
-    callPerRecord('1 KB', recordsOf(megabytes, 1000)),
-    callPerRecord('100 B', recordsOf(megabytes / 2, 100)),
-  ];
+  if (isFull) {
+    loads.push(callPerRecord('1 KB', recordsOf(megabytes, 1000)));
+    loads.push(callPerRecord('100 B', recordsOf(megabytes / 2, 100)));
+  }
+  return loads;
 }
 
 async function warmUp(cluster, megabytes) {
@@ -44,13 +47,14 @@ function checkMemory(bench, megabytes) {
 
 export async function run(bench) {
   const megabytes = bench.options.megabytes ?? (bench.isQuick ? 100 : 400);
-  checkMemory(bench, megabytes);
+  if (bench.isFull) checkMemory(bench, megabytes);
   const report = bench.report('replicated', `three replicas, ${PARTITIONS} partitions, acks=all`);
   report.note(
     `The rounds share one cluster of each kind, warmed up with ${WARM_UP_RUNS * megabytes} MB and one round of each case. ` +
-      `A round has ${megabytes} MB in 1 KB records, or ${megabytes / 2} MB in 100-byte records. "Call per record" copies ` +
-      'each record, and deletes nothing between rounds. CPU is that of all three nodes, which share the machine with the client.',
+      `A round has ${megabytes} MB. CPU is that of all three nodes, which share the machine with the client.`,
   );
+  if (bench.isFull)
+    report.note(`${CALL_PER_RECORD_NOTE} Its rounds of 100-byte records are half as large.`);
   const clusters = new Map();
   try {
     for (const kind of bench.kinds) {
@@ -58,7 +62,7 @@ export async function run(bench) {
       clusters.set(kind, await Cluster.start(bench, kind, undefined, PROMPT_DELETION));
       await warmUp(clusters.get(kind), megabytes);
     }
-    for (const load of loadsOf(megabytes)) {
+    for (const load of loadsOf(megabytes, bench.isFull)) {
       if (bench.includes(load.label)) await measureProduce(bench, report, clusters, load);
     }
   } finally {

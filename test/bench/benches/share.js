@@ -1,7 +1,8 @@
-// Measures four share consumers (KIP-932) on one partition with Apache Kafka's perf tool: records per second, and the
-// broker's CPU time per GB.
+// Measures four share consumers (KIP-932) on one partition with Apache Kafka's perf tool: the throughput, and the
+// broker's CPU time per GB. Each round is a new group on a warm broker.
 import { javaArguments } from '../broker.js';
 import { runClient, runLoad } from '../load.js';
+import { addLoad } from '../throughput.js';
 import { WireClient } from '../wire.js';
 
 const RECORD_BYTES = 1000;
@@ -13,7 +14,8 @@ const CONFIGS = {
   'group.share.heartbeat.interval.ms': '200',
   'share.coordinator.state.topic.num.partitions': '5',
 };
-const GOALS = { rate: { ratioMin: 1 }, cpu: { ratioMax: 0.8 } };
+const GOALS = { rate: 1, cpu: 0.8 };
+const WARM_UP_GROUPS = 2;
 
 /** Consumes the whole topic with four members of a new share group. Returns records per second and CPU seconds. */
 export async function readShared(broker, client, topic, groupId, records) {
@@ -34,29 +36,41 @@ export async function readShared(broker, client, topic, groupId, records) {
   return { rate: Number(fields[4]), cpu };
 }
 
-async function measure(bench, report, broker, megabytes) {
-  const { kind } = broker;
+/** Fills the broker's topic and warms it up. Returns a client that knows the topic. */
+async function warmUp(broker, records) {
   const client = await WireClient.open(broker.port);
   await client.createTopic(TOPIC, 1);
-  const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
   await runLoad('produce', broker, TOPIC, { n: records, s: RECORD_BYTES });
-  await readShared(broker, client, TOPIC, 'warm', records);
-  bench.progress('read');
-  const { rate, cpu } = await readShared(broker, client, TOPIC, 'measured', records);
-  report.add(kind, 'throughput', 'records/s', rate, { better: 'higher', goal: GOALS.rate });
-  report.add(kind, 'CPU', 's/GB', cpu / (megabytes / 1000), { goal: GOALS.cpu });
-  client.close();
+  for (let group = 0; group < WARM_UP_GROUPS; group++)
+    await readShared(broker, client, TOPIC, `warm-${group}`, records);
+  return client;
+}
+
+async function measure(bench, report, brokers, megabytes) {
+  const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
+  const clients = new Map();
+  for (const [kind, broker] of brokers) {
+    bench.progress(`warming ${kind} up`);
+    clients.set(kind, await warmUp(broker, records));
+  }
+  await bench.alternate(bench.rounds(5), async (kind, round) => {
+    const [broker, client] = [brokers.get(kind), clients.get(kind)];
+    const { rate, cpu } = await readShared(broker, client, TOPIC, `round-${round}`, records);
+    const figures = { rate: (rate * RECORD_BYTES) / 1e6, cpu: cpu / (megabytes / 1000) };
+    addLoad(report, kind, 'share group', figures, GOALS);
+  });
+  for (const client of clients.values()) client.close();
 }
 
 export async function run(bench) {
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 100 : 500);
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 100 : 1000);
   const what = `${CONSUMERS} share consumers, 1 partition, ${megabytes} MB, 1 KB records`;
   const report = bench.report('share', what);
-  report.note('After one group that is left out.');
-  await bench.alternateFresh(
-    bench.rounds(5),
-    (broker) => measure(bench, report, broker, megabytes),
-    { configs: CONFIGS },
+  report.note(
+    `The rounds share one broker of each kind, warmed up with ${WARM_UP_GROUPS} groups. The consumers are Java's.`,
   );
+  await bench.withBrokers((brokers) => measure(bench, report, brokers, megabytes), {
+    configs: CONFIGS,
+  });
   return report;
 }

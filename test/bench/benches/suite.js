@@ -1,5 +1,5 @@
 // Measures what a test suite experiences: the wait for the first record of a new group, and the time that a broker in
-// each test file adds to a run. It compares Odradek with Apache Kafka, kfake and an earlier Odradek, each run in its
+// each test file adds to a run. It compares Odradek with Apache Kafka and kfake, each run in its
 // usual way: in the test's process or as a separate program. --full adds librdkafka's mock cluster, more clients, and
 // the times of an import and of a start.
 import { spawn, spawnSync } from 'node:child_process';
@@ -12,8 +12,7 @@ import { root } from '../commits.js';
 import { driverPath, runClient } from '../load.js';
 import { treeMegabytes } from '../machine.js';
 import { median } from '../median.js';
-import { buildCommit } from '../other-build.js';
-import { BASELINE_COMMIT, kindNames } from '../report.js';
+import { kindNames } from '../report.js';
 import { startServer } from '../server.js';
 import { WireClient } from '../wire.js';
 
@@ -133,17 +132,13 @@ async function runFiles(bench, count, broker) {
   return { seconds: (performance.now() - startMs) / 1000, peakMegabytes };
 }
 
-/** Returns the environment of with-broker.js for each kind. A clone without the baseline commit omits that kind. */
+/** Returns the environment of with-broker.js for each kind that can run in a test file. */
 function findTestBrokers(kinds) {
-  const libraryOf = (directory) => ({
-    LIBRARY: pathToFileURL(join(directory, 'dist', 'bundle', 'testing.js')).href,
-  });
+  const library = pathToFileURL(join(root, 'dist', 'bundle', 'testing.js')).href;
   const brokers = new Map();
   for (const kind of kinds) {
-    if (kind === 'odradek') brokers.set(kind, libraryOf(root));
+    if (kind === 'odradek') brokers.set(kind, { LIBRARY: library });
     if (PROGRAMS.includes(kind)) brokers.set(kind, { PROGRAM: driverPath(kind) });
-    const baseline = kind === 'baseline' ? buildCommit(BASELINE_COMMIT) : null;
-    if (baseline !== null) brokers.set(kind, libraryOf(baseline.directory));
   }
   return brokers;
 }
@@ -153,23 +148,17 @@ async function measureFiles(bench, report, brokers, count) {
   const without = await runFiles(bench, count, {});
   const scale = FILES / count;
   report.add('odradek', `${FILES} test files without a broker`, 's', without.seconds * scale);
-  const added = {};
   for (const [kind, broker] of brokers) {
     const { seconds, peakMegabytes } = await runFiles(bench, count, broker);
-    added[kind] = (seconds - without.seconds) * scale;
-    report.add(kind, `${label}: time added to the run`, 's', added[kind]);
+    const added = (seconds - without.seconds) * scale;
+    report.add(kind, `${label}: time added to the run`, 's', added, { goal: { ratioMax: 2 } });
     report.add(kind, `${label}: peak memory of all processes`, 'MB', peakMegabytes);
   }
-  if (!brokers.has('baseline')) return;
-  const ratio = added.odradek / added.baseline;
-  report.add('odradek', `${label}: time added, relative to ${BASELINE_COMMIT}`, 'x', ratio, {
-    goal: { max: 0.5 },
-  });
 }
 
 function chooseKinds({ kinds, isFull }) {
   if (kinds.length === 1) return kinds;
-  return ['odradek', 'baseline', 'kafka', 'kfake', ...(isFull ? ['mock'] : [])];
+  return ['odradek', 'kafka', 'kfake', ...(isFull ? ['mock'] : [])];
 }
 
 export async function run(bench) {
@@ -189,7 +178,7 @@ export async function run(bench) {
       measureStarts(report);
     }
     for (const name of bench.isFull ? Object.keys(CLIENTS) : ['kafkajs']) {
-      for (const kind of kinds.filter((it) => it !== 'baseline')) {
+      for (const kind of kinds) {
         const pair = `${kind} ${name}`;
         if (silent.has(pair)) continue;
         if (!(await measureFirstRecord(bench, report, kind, name))) silent.add(pair);

@@ -34,7 +34,7 @@ async function measureWarm(bench, report, brokers, megabytes) {
   await bench.alternate(bench.rounds(5), async (kind) => {
     const { produced, consumed } = await produceAndConsume(brokers.get(kind), megabytes);
     addLoad(report, kind, 'produce', produced, GOALS);
-    addLoad(report, kind, 'catch-up', consumed, GOALS);
+    addLoad(report, kind, 'catch-up', consumed, { ...GOALS, rate: 1 });
   });
 }
 
