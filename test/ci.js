@@ -7,6 +7,7 @@
 //   .ci/run --list           list the stages
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { SUITES } from './suites.js';
 import { releaseDirectory } from './support/release.js';
 import { countVitest, root, run } from './support/run.js';
 import { addTotalsLine, parseOptions, runSuite, selectByName } from './support/suite.js';
@@ -25,23 +26,16 @@ const installations = new Map();
 let release;
 let networkTurn = Promise.resolve();
 
+const suites = SUITES.map((entry) => (entry.runsInTurn ? inTurn(suite(entry)) : suite(entry)));
+const firstWithRelease = SUITES.findIndex(({ needsRelease }) => needsRelease);
 /** Two stages run at a time, and the longest start first. The vitest stage uses every core by itself. */
 const STAGES = [
   { name: 'check', run: check },
   { name: 'test', run: test, isExclusive: true },
-  suite('connect', 'test/connect/suite/main.js'),
-  suite('clients', 'test/clients/main.js'),
+  ...suites.slice(0, firstWithRelease),
   { name: 'release', run: buildReleaseOnce },
-  suite('sdk', 'test/sdk/main.js', { needsRelease: true }),
-  inTurn(suite('image', 'test/image/main.js', { needsRelease: true })),
-  suite('install', 'test/install/main.js', { needsRelease: true }),
-  suite('streams', 'test/streams/suite/main.js'),
-  suite('deploy', 'test/deploy/main.js'),
-  inTurn(suite('console', 'test/console/main.js')),
-  suite('windows', 'test/windows/main.js', { needsRelease: true }),
+  ...suites.slice(firstWithRelease),
   { name: 'site', run: buildSite },
-  // In full, these tests use every core, and their own timeouts would expire beside another stage.
-  { ...suite('kafka', 'test/kafka/main.js'), isExclusive: options.all },
 ];
 
 async function check(totals) {
@@ -64,17 +58,17 @@ function buildSite(totals) {
   return show('site', totals, process.execPath, ['config/site/main.js']);
 }
 
-/** Defines the stage that runs the suite with this main file. */
-function suite(name, main, { needsRelease = false } = {}) {
+/** Defines the stage that runs a suite of suites.js. */
+function suite({ name, main, needsRelease, isExclusiveInFull }) {
   const runStage = async (totals) => {
     const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
     await installations.get(name);
     await show(name, totals, process.execPath, [main, ...tier, ...given]);
   };
-  return { name, main, run: runStage };
+  return { name, main, run: runStage, isExclusive: isExclusiveInFull && options.all };
 }
 
-/** Runs such stages in turn. Docker adds and removes network interfaces, and Chromium then aborts its requests. */
+/** Makes a stage wait for the earlier stages that also run in turn. */
 function inTurn(stage) {
   const runStage = (totals) => {
     const done = networkTurn.then(() => stage.run(totals));

@@ -60,8 +60,8 @@ jobs:
             deploy,
             console,
             windows,
-            site,
             kafka,
+            site,
           ]
     env:
       STAGE: ${{ matrix.stage }}
@@ -109,5 +109,5 @@ jobs:
         with:
           node-version: "20"
           cache: npm
-      - run: npm run simulate -- --seeds 10000 --minutes 60
-      - run: npm run soak -- --minutes 60
+      - run: npm run suite -- simulate --seeds 10000 --minutes 60
+      - run: npm run suite -- soak --minutes 60

@@ -33,7 +33,7 @@ jobs:
       - name: Check that the tag is the package's version
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
       - run: npm run release -- --platform all --out "$RUNNER_TEMP/release"
-      - run: npm run test:sdk -- --release "$RUNNER_TEMP/release"
+      - run: npm run suite -- sdk --release "$RUNNER_TEMP/release"
       - uses: actions/upload-artifact@v4
         with:
           name: release

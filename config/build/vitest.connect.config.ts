@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
-/** The config of `npm run test:connect`, which tests connectors against real servers. */
+/** The config of `npm run suite -- connect`, which tests connectors against real servers. */
 const config: ViteUserConfig = defineConfig({
   test: {
     root: fileURLToPath(new URL('../..', import.meta.url)),

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
-/** The config of `npm run test:console`, which tests the console's pages in a browser. */
+/** The config of `npm run suite -- console`, which tests the console's pages in a browser. */
 const config: ViteUserConfig = defineConfig({
   test: {
     root: fileURLToPath(new URL('../..', import.meta.url)),

@@ -1,4 +1,7 @@
-/** `gunzipInto` and `zstdDecompressInto` use a private Node API. `npm run test:install` runs this file on the newest Node, which has zstd. */
+/**
+ * `gunzipInto` and `zstdDecompressInto` use a private Node API. `npm run suite -- install` runs this file on the newest
+ * Node, which has zstd.
+ */
 import { expect, it } from 'vitest';
 import {
   gunzipInto,

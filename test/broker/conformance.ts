@@ -2,7 +2,7 @@
  * Compares this broker's responses in a scripted exchange with those recorded from Apache Kafka.
  *
  * KAFKA_PORT=… records the responses of a single Apache Kafka node with id 1 on that port. BROKER_PORT=… runs the
- * exchange against a broker that is already running (`npm run test:clients -- --suite conformance`).
+ * exchange against a broker that is already running (`npm run suite -- clients --suite conformance`).
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'vitest';

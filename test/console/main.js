@@ -1,9 +1,9 @@
 // Runs the console's browser tests. Installs Debian's Chromium if none is found. test/support/suite.js has the options.
 //
-//   npm run test:console -- --suite manage --case PATTERN   one file, and only the tests whose names match
-//   npm run test:console -- --all                           also against Apache Kafka, which needs Java and Maven
-//   SCREENSHOTS=1 npm run test:console                      also write the screenshots of docs/data/console.md
-//   REVIEW=DIR npm run test:console                         also write screenshots of many pages: wide and narrow, light and dark
+//   npm run suite -- console --suite manage --case PATTERN   one file, and only the tests whose names match
+//   npm run suite -- console --all                           also against Apache Kafka, which needs Java and Maven
+//   SCREENSHOTS=1 npm run suite -- console                   also write the screenshots of docs/data/console.md
+//   REVIEW=DIR npm run suite -- console                      also write screenshots of many pages, in two widths and themes
 import { existsSync, readdirSync } from 'node:fs';
 import { installDebianPackages, runVitest } from '../support/run.js';
 import { parseOptions, runSuite, selectByName } from '../support/suite.js';

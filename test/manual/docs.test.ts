@@ -11,6 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { ToolOptions } from '../../src/cli/kafka-tools/tool-options.ts';
 import { loadKafkaTool } from '../../src/cli/kafka-tools/tools.ts';
 import { newProgram } from '../../src/cli/program.ts';
+import { ON_DEMAND, SUITES } from '../suites.js';
 import { type CodeBlock, codeBlocksOf, pages, root, textOf, wordsOf } from './pages.ts';
 
 const scripts = JSON.parse(textOf('package.json')).scripts as object;
@@ -227,6 +228,10 @@ describe.each([...pages, 'test/bench/README.md', 'test/bench/RESULTS.md'])('%s',
       .flatMap((line) => [...line.matchAll(/\bnpm run (?:--silent )?([\w:-]+)/g)])
       .map(([, name]) => name!)
       .filter((name) => !(name in scripts));
-    expect([...missing, ...code.filter(isMissingPath)]).toEqual([]);
+    const unknownSuites = code
+      .flatMap((line) => [...line.matchAll(/\bnpm run suite -- ([a-z][\w-]*)/g)])
+      .map(([, name]) => name!)
+      .filter((name) => ![...SUITES, ...ON_DEMAND].some((entry) => entry.name === name));
+    expect([...missing, ...unknownSuites, ...code.filter(isMissingPath)]).toEqual([]);
   });
 });

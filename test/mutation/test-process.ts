@@ -24,7 +24,11 @@ export class TestProcess {
     this.stop();
     this.#child = fork(new URL('./worker.ts', import.meta.url), {
       cwd: root,
-      execArgv: [...process.execArgv, '--max-old-space-size=2000'],
+      execArgv: [
+        '--import',
+        new URL('../support/typescript.js', import.meta.url).href,
+        '--max-old-space-size=2000',
+      ],
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     const started = await this.#outcome(this.#child, LOAD_CPU_MS);

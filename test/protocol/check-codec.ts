@@ -1,4 +1,4 @@
-/** `npm run check:codec -- FILE...`: checks files of codec samples, .jsonl or .jsonl.gz. */
+/** `npm run suite -- recorded-codec FILE...`: checks files of codec samples, .jsonl or .jsonl.gz. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { parseSamples, SampleChecker } from './codec-samples.ts';
@@ -8,7 +8,7 @@ const PRINTED_MAX = 50;
 
 const paths = process.argv.slice(2);
 if (paths.length === 0) {
-  console.error('usage: npm run check:codec -- FILE...');
+  console.error('usage: npm run suite -- recorded-codec FILE...');
   process.exit(2);
 }
 const checker = new SampleChecker();

@@ -176,6 +176,6 @@ export function runFuzz(seed: number, firstCase: number, cases: number): FuzzRes
 
 export function describeFailure(failure: FuzzFailure): string {
   const { seed, caseNumber, message, version, problem, hex } = failure;
-  const again = `npm run fuzz -- --seed ${seed} --first ${caseNumber} --cases 1`;
+  const again = `npm run suite -- fuzz --seed ${seed} --first ${caseNumber} --cases 1`;
   return `seed ${seed} case ${caseNumber} ${message} v${version}: ${problem}\n  ${hex}\n  ${again}`;
 }

@@ -1,4 +1,4 @@
-/** `npm run fuzz -- --seed N --cases M [--first CASE]`: runs the fuzzer with any number of cases. */
+/** `npm run suite -- fuzz --seed N --cases M [--first CASE]`: runs the fuzzer with any number of cases. */
 import { parseArgs } from 'node:util';
 import { describeFailure, runFuzz } from './fuzz-run.ts';
 

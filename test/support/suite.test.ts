@@ -1,9 +1,10 @@
 /** The suite runner decides whether CI is green, so these tests run it as a process and read its output and exit code. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { ON_DEMAND, SUITES } from '../suites.js';
 
 function runNode(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
@@ -83,4 +84,17 @@ it('the GitHub workflow has a job for each stage of .ci/run', () => {
   const names = lines.map((line) => line.replace(' (with --all)', ''));
   // A job builds the release itself if its stage needs one.
   expect(stage).toEqual(names.filter((name) => name !== 'release'));
+});
+
+const RUNNER = fileURLToPath(new URL('../run-suite.js', import.meta.url));
+
+it('npm run suite lists programs that exist, and refuses any other name', () => {
+  const listed = runNode(RUNNER, '--list');
+  expect(listed.status).toBe(0);
+  for (const { name, main } of [...SUITES, ...ON_DEMAND]) {
+    expect(listed.lines).toContainEqual(expect.stringMatching(`^  ${name} `));
+    expect(existsSync(new URL(`../../${main}`, import.meta.url)), main).toBe(true);
+  }
+  const lines = ['unknown suite "client"', ...listed.lines];
+  expect(runNode(RUNNER, 'client')).toEqual({ status: 2, lines });
 });

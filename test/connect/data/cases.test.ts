@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-// @ts-expect-error The runner is JavaScript, because check:connect runs it without a compiler.
+// @ts-expect-error The runner is JavaScript, because main.js runs it without a compiler.
 import { openChecker, readCases } from './run-case.js';
 
 type Case = { id: string; kind: string; result?: unknown; error?: unknown };

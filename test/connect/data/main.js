@@ -1,4 +1,4 @@
-// npm run check:connect -- [FILE.jsonl.gz ...]
+// npm run suite -- recorded-connect [FILE.jsonl.gz ...]
 // Runs recorded results of Java's converters, transforms and predicates through the build. Default: the cases of the tests.
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

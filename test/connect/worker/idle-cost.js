@@ -1,6 +1,6 @@
 // Prints the CPU time that a broker and its Connect worker spend on idle FileStream connectors. It needs Linux.
 //
-//   npm run bench:idle-connectors -- source|sink [COUNT]
+//   npm run suite -- idle-connectors source|sink [COUNT]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

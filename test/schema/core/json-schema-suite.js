@@ -1,6 +1,6 @@
 // Runs the required cases of the official JSON Schema Test Suite, which is not part of this project:
 //
-//     npm run check:json-schema -- PATH
+//     npm run suite -- json-schema PATH
 //
 // PATH is a checkout of github.com/json-schema-org/JSON-Schema-Test-Suite, or a tar archive of its `tests` directory.
 // Each schema must pass the registry's parser, and each instance must get the expected result from the record encoder.
@@ -95,6 +95,6 @@ if (archive !== undefined) {
 } else if (path !== '' && existsSync(join(path, 'tests'))) {
   runSuite(path);
 } else {
-  console.error('usage: npm run check:json-schema -- PATH_OF_THE_TEST_SUITE');
+  console.error('usage: npm run suite -- json-schema PATH_OF_THE_TEST_SUITE');
   process.exitCode = 2;
 }

@@ -1,4 +1,4 @@
-/** `npm run simulate`: runs seeds of the cluster simulation, one after another in this process. */
+/** `npm run suite -- simulate`: runs seeds of the cluster simulation, one after another in this process. */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { simulateCluster } from './simulation.ts';
@@ -7,7 +7,7 @@ import { SITUATIONS } from './situations.ts';
 /** A run of this many seeds must reach every situation. */
 const COVERING_SEEDS = 1000;
 
-const USAGE = `Usage: npm run simulate -- [options]
+const USAGE = `Usage: npm run suite -- simulate [options]
 
   --seed N      the first seed. Default: a fresh one
   --seeds N     the number of seeds. Default: 1 with --seed, and otherwise ${COVERING_SEEDS}

@@ -26,7 +26,7 @@ export function simulateCluster(seed: number, print?: (text: string) => void): s
       `seed ${seed}: ${message}`,
       describeWorld(stage.world),
       stage.history.format(subject ?? LOGGED),
-      `Repeat it with: npm run simulate -- --seed ${seed} --history`,
+      `Repeat it with: npm run suite -- simulate --seed ${seed} --history`,
     ];
     throw new Error(lines.join('\n'), { cause });
   } finally {

@@ -1,4 +1,4 @@
-// npm run check:streams -- [FILE.jsonl.gz ...]
+// npm run suite -- recorded-streams [FILE.jsonl.gz ...]
 // Runs cases with the answers of Apache Kafka Streams through the built package. Default: the cases of the tests.
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,6 @@
 /**
  * Checks the promises of docs/operating/durability.md on a real disk: the write, its fsync and the directory's fsync come
- * before the response that depends on them. `npm run test:deploy` runs this file again under strace.
+ * before the response that depends on them. `npm run suite -- deploy` runs this file again under strace.
  */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';

@@ -1,10 +1,10 @@
-// .proto files that both `npm test` and the comparison with protoc in `test:clients` use.
+// .proto files that both `npm test` and the comparison with protoc in the clients suite use.
 import { readFileSync } from 'node:fs';
 import { OPTIONS_FILE, randomProto } from './random-proto.js';
 
 const fixtures = new URL('../../../fixtures/protoc/', import.meta.url);
 
-/** protoc's descriptor set for each of `sampleSets()`. `UPDATE=1 npm run test:clients -- --suite protoc` records it. */
+/** protoc's descriptor set for each of `sampleSets()`. `UPDATE=1 npm run suite -- clients --suite protoc` records it. */
 export const RECORDED_ANSWERS = new URL('descriptor-sets.json.gz', fixtures);
 
 const proto2 = (text) => `syntax = "proto2"; ${text}`;

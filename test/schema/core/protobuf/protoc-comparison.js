@@ -1,4 +1,4 @@
-// Compares the registry's descriptors with protoc's. `npm test` uses protoc's recorded output, and `test:clients` runs protoc.
+// Compares the registry's descriptors with protoc's. `npm test` uses protoc's recorded output, and the clients suite runs protoc.
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { createFileRegistry, fromBinary, toJson } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';

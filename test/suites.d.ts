@@ -1,0 +1,4 @@
+type Entry = { readonly name: string; readonly main: string };
+
+export const SUITES: readonly Entry[];
+export const ON_DEMAND: readonly Entry[];

@@ -1,0 +1,132 @@
+// The table of `npm run suite` (run-suite.js) and of the stages of `.ci/run` (ci.js).
+
+/**
+ * @typedef {object} Entry
+ * @property {string} name
+ * @property {string} main The program, relative to the project's root. Its header describes its options.
+ * @property {string} summary One line for `--list`.
+ * @property {boolean} [runsOnSources] The program needs no build.
+ * @property {boolean} [needsRelease] The suite takes `--release DIR`. CI builds one release for all such suites.
+ * @property {boolean} [runsInTurn] CI runs only one such suite at a time: Docker adds and removes network interfaces, and
+ *   Chromium then aborts its requests.
+ * @property {boolean} [isExclusiveInFull] With `--all`, the suite uses every core, and its timeouts would expire beside
+ *   another stage.
+ */
+
+/**
+ * The suites, which take the options of support/suite.js. Each is a stage of CI, and needs an entry in the matrix of
+ * .github/workflows/ci.yml. CI starts them in this order, so the longest come first.
+ * @type {Entry[]}
+ */
+export const SUITES = [
+  {
+    name: 'connect',
+    main: 'test/connect/suite/main.js',
+    summary: 'connectors against real servers',
+  },
+  {
+    name: 'clients',
+    main: 'test/clients/main.js',
+    summary: 'real clients, and Apache Kafka nodes',
+  },
+  {
+    name: 'sdk',
+    main: 'test/sdk/main.js',
+    summary: 'the executable, and the Python, Java and Go packages',
+    needsRelease: true,
+  },
+  {
+    name: 'image',
+    main: 'test/image/main.js',
+    summary: 'the container image',
+    needsRelease: true,
+    runsInTurn: true,
+  },
+  {
+    name: 'install',
+    main: 'test/install/main.js',
+    summary: 'the installed npm package',
+    needsRelease: true,
+  },
+  {
+    name: 'streams',
+    main: 'test/streams/suite/main.js',
+    summary: 'Streams applications while processes are killed',
+  },
+  { name: 'deploy', main: 'test/deploy/main.js', summary: 'the files in config/deploy' },
+  {
+    name: 'console',
+    main: 'test/console/main.js',
+    summary: 'the console in a browser',
+    runsInTurn: true,
+  },
+  {
+    name: 'windows',
+    main: 'test/windows/main.js',
+    summary: 'the package and the executable under Wine',
+    needsRelease: true,
+  },
+  {
+    name: 'kafka',
+    main: 'test/kafka/main.js',
+    summary: "Apache Kafka's own integration tests",
+    isExclusiveInFull: true,
+  },
+];
+
+/**
+ * The programs that `.ci/run` omits, because they search with fresh seeds, need outside files, or only measure.
+ * @type {Entry[]}
+ */
+export const ON_DEMAND = [
+  {
+    name: 'simulate',
+    main: 'test/simulator/cluster/main.ts',
+    summary: 'fresh seeds of the cluster simulation',
+  },
+  { name: 'soak', main: 'test/soak/main.js', summary: 'fresh seeds of every simulator' },
+  {
+    name: 'coverage',
+    main: 'test/soak/coverage.js',
+    summary: "the branches of the broker's cores that the simulators reach",
+    runsOnSources: true,
+  },
+  {
+    name: 'fuzz',
+    main: 'test/protocol/fuzz.ts',
+    summary: "the codec's fuzzer",
+    runsOnSources: true,
+  },
+  {
+    name: 'mutate',
+    main: 'test/mutation/main.ts',
+    summary: 'mutation tests of the broker',
+    runsOnSources: true,
+  },
+  {
+    name: 'recorded-codec',
+    main: 'test/protocol/check-codec.ts',
+    summary: "the codec against a file of Java's results",
+    runsOnSources: true,
+  },
+  {
+    name: 'recorded-connect',
+    main: 'test/connect/data/main.js',
+    summary: "converters and transforms against a file of Java's results",
+  },
+  {
+    name: 'recorded-streams',
+    main: 'test/streams/cases/main.js',
+    summary: "topologies against a file of Java's results",
+  },
+  {
+    name: 'json-schema',
+    main: 'test/schema/core/json-schema-suite.js',
+    summary: 'the validator against the official JSON Schema Test Suite',
+  },
+  {
+    name: 'idle-connectors',
+    main: 'test/connect/worker/idle-cost.js',
+    summary: 'the CPU time of idle connectors',
+  },
+];
