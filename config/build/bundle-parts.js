@@ -1,77 +1,15 @@
-// Options and plugins that all bundles share, and helpers for splitting them into chunks.
+// Options that all bundles share, and helpers for splitting them into chunks.
 import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseSync } from 'rolldown/utils';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 const { dependencies, optionalDependencies, peerDependencies } = readPackage(root);
 const installed = Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies });
-const isInstalled = (id) => isBuiltin(id) || installed.includes(id);
-
-/** The lazily loaded packages, by the name of their output file. */
-export const lazyPackages = {};
-export const findLazyPackages = {
-  name: 'find-lazy-packages',
-  transform(code) {
-    const found = code.replace(/\bloadPackage\('([^']+)'\)/g, (call, id) => {
-      if (isInstalled(id)) return call;
-      const name = `packages/${id.replace(/^@/, '').replaceAll('/', '-')}`;
-      lazyPackages[name] = id;
-      return `loadPackage('./${name}.cjs')`;
-    });
-    return found === code ? null : { code: found, map: null };
-  },
-};
-
-/**
- * Replaces imports of Node's built-in modules with `process.getBuiltinModule`. An `import` reads every export, and
- * `http.WebSocket` alone loads a whole HTTP client, which costs a fifth of the CPU time that a test needs to import the
- * package.
- *
- * Timers remain imports. Fake timers patch the module object but not existing import bindings, so the broker keeps the
- * real ones.
- */
-export const takeBuiltins = {
-  name: 'take-builtins',
-  renderChunk(code) {
-    const taken = code.replace(
-      /^import (?:\* as (\w+)|(\{[^}]*\})) from ["'](node:(?!timers)[\w/]+)["'];?$/gm,
-      (_, whole, names, id) => {
-        const wanted = whole ?? names.replaceAll(' as ', ': ');
-        return `const ${wanted} = process.getBuiltinModule("${id}");`;
-      },
-    );
-    const all = taken.replace(
-      /\bimport\(["'](node:[\w/]+)["']\)/g,
-      'process.getBuiltinModule("$1")',
-    );
-    return all === code ? null : { code: all, map: null };
-  },
-};
-
-const DEFERRED_BUILTIN =
-  /^let (\w+) = (require\("node:(?:crypto|fs\/promises|readline\/promises|tls)"\));$/gm;
-
-/**
- * Makes a CommonJS chunk load these built-in modules at their first use. Each takes milliseconds, and only a few of the
- * modules in a large chunk use it.
- */
-export const deferBuiltins = {
-  name: 'defer-builtins',
-  renderChunk(code) {
-    let deferred = code;
-    for (const [statement, name, load] of code.matchAll(DEFERRED_BUILTIN)) {
-      const mention = new RegExp(`(?<![\\w$.])${name}(?![\\w$])(\\.?)`, 'g');
-      // A chunk that uses the module object itself, and not only its properties, keeps loading it eagerly.
-      if ([...code.matchAll(mention)].filter(([, dot]) => dot === '').length > 1) continue;
-      deferred = deferred
-        .replace(statement, `let ${name};`)
-        .replace(mention, (text, dot) => (dot === '' ? text : `(${name} ??= ${load}).`));
-    }
-    return deferred === code ? null : { code: deferred, map: null };
-  },
-};
+/** Tells whether a user's installation has this module outside the bundle. */
+export const isInstalled = (id) => isBuiltin(id) || installed.includes(id);
 
 export const common = { cwd: root, platform: 'node', external: isInstalled, logLevel: 'warn' };
 export const output = {
@@ -126,6 +64,30 @@ export function reachedFrom(modules, importsOf) {
     for (const imported of importsOf(each)) reached.add(imported);
   }
   return reached;
+}
+
+/**
+ * Returns the imports and re-exports of a chunk. They come from a parser, so that they can verify what a regular
+ * expression has rewritten. `id` is undefined for a computed dynamic import, and `end` is the position after the import.
+ * @param {string} code
+ * @returns {{ id: string | undefined, kind: 'default' | 'static' | 'dynamic', end: number }[]}
+ */
+export function parseImports(code) {
+  const { module, errors } = parseSync('chunk.js', code);
+  if (errors.length > 0) throw new Error(`a rewritten chunk is invalid: ${errors[0].message}`);
+  const isDefault = (entries) => entries.length === 1 && entries[0].importName.kind === 'Default';
+  return [
+    ...module.staticImports.map(({ moduleRequest, entries, end }) => {
+      return { id: moduleRequest.value, kind: isDefault(entries) ? 'default' : 'static', end };
+    }),
+    ...module.staticExports
+      .flatMap(({ entries }) => entries.filter(({ moduleRequest }) => moduleRequest !== null))
+      .map(({ moduleRequest, end }) => ({ id: moduleRequest.value, kind: 'static', end })),
+    ...module.dynamicImports.map(({ moduleRequest: { start, end: idEnd }, end }) => {
+      const id = /^(["'`])([^$"'`]*)\1$/.exec(code.slice(start, idEnd))?.[2];
+      return { id, kind: 'dynamic', end };
+    }),
+  ];
 }
 
 function readPackage(directory) {

@@ -7,21 +7,19 @@
 import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
+import { deferBuiltins, takeBuiltins } from './builtins.js';
 import {
   common,
   commonJs,
-  deferBuiltins,
-  findLazyPackages,
-  lazyPackages,
   moduleGroup,
   output,
   reachedFrom,
   root,
   starters,
-  takeBuiltins,
 } from './bundle-parts.js';
 import { cacheChunks } from './cached-chunks.js';
 import { constantExports } from './constant-exports.js';
+import { findLazyPackages, lazyPackages } from './lazy-packages.js';
 import { licenseEntry } from './license-entry.js';
 import { smallEntries } from './small-entries.js';
 
@@ -95,7 +93,12 @@ const scripts = await build({
     'jest-environment': 'dist/testing/jest/environment.js',
     'jest-setup': 'dist/testing/jest/setup.js',
   },
-  plugins: [findLazyPackages, takeBuiltins, deferBuiltins, constantExports],
+  plugins: [
+    findLazyPackages,
+    takeBuiltins,
+    deferBuiltins(['main-parts', 'broker']),
+    constantExports,
+  ],
   output: { ...output, ...commonJs, codeSplitting },
 });
 // The worker threads of the services. A build of their own keeps them from splitting the chunks that a broker loads.

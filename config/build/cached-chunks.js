@@ -7,12 +7,15 @@
 //
 // `imports` in package.json selects one of the first two. Only runtimes set the `node-addons` condition, so a bundler
 // finds the body through an ordinary import.
+import { Script } from 'node:vm';
+import { parseImports } from './bundle-parts.js';
 import { checkExportsAreConstant } from './constant-exports.js';
 
 const IMPORT = /^import (?:(.+) from )?"[^"]+";\n/gm;
 const NAMED_IMPORT = /^import \{ (.+) \} from "\.\/([^"]+)";\n/gm;
 const EXPORT = /^export \{ (.+) \};\n?/m;
 const DYNAMIC_IMPORT = /\bimport\(("[^"]+")\)/g;
+const TAKE_DEFAULT = '.then((it) => it.default)';
 
 /** Returns the local names of `a, { b as c, d }` or `* as e`. */
 function localNames(clause = '') {
@@ -31,14 +34,32 @@ function importObjects(code, fileNames) {
       return `import ${object} from "./${fileName}";\nconst { ${names.replaceAll(' as ', ': ')} } = ${object};\n`;
     })
     .replace(DYNAMIC_IMPORT, (call, id) =>
-      fileNames.some((it) => id === `"./${it}"`) ? `${call}.then((it) => it.default)` : call,
+      fileNames.some((it) => id === `"./${it}"`) ? `${call}${TAKE_DEFAULT}` : call,
     );
+}
+
+/** Throws if the code still expects named exports from one of the cached chunks. */
+function checkImportsObjects(name, code, fileNames) {
+  for (const { id, kind, end } of parseImports(code)) {
+    if (kind === 'default' || !fileNames.some((it) => id === `./${it}`)) continue;
+    if (kind === 'dynamic' && code.startsWith(TAKE_DEFAULT, end)) continue;
+    throw new Error(`the chunk ${name} imports ${id} in an unknown form`);
+  }
+}
+
+/** Throws unless the function works as a script, which has no imports, no exports and no `import.meta`. */
+function checkIsScript(filename, source) {
+  new Script(source, { filename });
+  if (parseImports(source).length === 0) return;
+  throw new Error(`${filename} has a dynamic import in an unknown form`);
 }
 
 function splitChunk({ fileName, code }) {
   const imports = [...code.matchAll(IMPORT)];
   const imported = imports.flatMap(([, clause]) => localNames(clause));
-  const exported = EXPORT.exec(code)[1].replace(/([\w$]+) as ([\w$]+)/g, '$2: $1');
+  const exportList = EXPORT.exec(code)?.[1];
+  if (exportList === undefined) throw new Error(`${fileName} has exports in an unknown form`);
+  const exported = exportList.replace(/([\w$]+) as ([\w$]+)/g, '$2: $1');
   const lazy = new Set([...code.matchAll(DYNAMIC_IMPORT)].map(([, id]) => id));
   const statements = code
     .replace(IMPORT, '')
@@ -47,13 +68,15 @@ function splitChunk({ fileName, code }) {
     .replaceAll('import.meta.url', '__moduleUrl');
   const parameters = ['__moduleUrl', '__lazyImports', ...imported].join(', ');
   const lazyImports = `{ ${[...lazy].map((id) => `${id}: () => import(${id})`).join(', ')} }`;
+  const source = `(function (${parameters}) { "use strict";\n${statements}\nreturn { ${exported} };\n});\n`;
+  checkIsScript(fileName, source);
   return {
     facade: [
       ...imports.map(([statement]) => statement),
       `import __body from "#body/${fileName}";\n`,
       `export default __body(${['import.meta.url', lazyImports, ...imported].join(', ')});\n`,
     ].join(''),
-    body: `export default (function (${parameters}) { "use strict";\n${statements}\nreturn { ${exported} };\n});\n`,
+    body: `export default ${source}`,
     cached: [
       'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);\n',
       `const filename = require.resolve("./body-${fileName}");\n`,
@@ -62,16 +85,18 @@ function splitChunk({ fileName, code }) {
   };
 }
 
-/** Returns a rolldown plugin that splits the chunks with these names. */
+/** Returns a rolldown plugin that splits the chunks with these names, and fails on code that it cannot rewrite. */
 export function cacheChunks(names) {
   return {
     name: 'cache-chunks',
     generateBundle(_, bundle) {
       const chunks = Object.values(bundle);
       const cachedChunks = chunks.filter(({ name }) => names.includes(name));
+      if (cachedChunks.length !== names.length) this.error(`expected the chunks ${names}`);
       const fileNames = cachedChunks.map(({ fileName }) => fileName);
       for (const chunk of chunks) {
         const code = importObjects(chunk.code, fileNames);
+        checkImportsObjects(chunk.name, code, fileNames);
         if (!cachedChunks.includes(chunk)) {
           chunk.code = code;
           continue;

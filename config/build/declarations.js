@@ -7,6 +7,8 @@ import { fileURLToPath } from 'node:url';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 const types = join(dist, 'types');
 const copied = new Set();
+/** Matches a line outside comments that still names a TypeScript file or has a default export. */
+const UNPUBLISHABLE = /^(?!\s*\/?\*).*\.tsx?['"].*|^export (?:default|\{.*\bas default)\b.*/m;
 
 write('package.json', '{ "type": "commonjs" }\n');
 for (const entry of ['index', 'testing/index', 'testing/vitest/index', 'testing/vitest/setup']) {
@@ -29,7 +31,10 @@ function copy(name) {
   const imported = /(?<=\bfrom ')(\.[^']*)\.ts(?=')/g;
   // When a module has only a default export, the bundler assigns it to `module.exports`.
   const exported = text.replace(/^export default (?=\w+;$)/m, 'export = ');
-  write(`${name}.d.ts`, exported.replace(imported, '$1.js'));
+  const rewritten = exported.replace(imported, '$1.js');
+  const missed = UNPUBLISHABLE.exec(rewritten);
+  if (missed !== null) throw new Error(`${name}.d.ts has an unknown form: ${missed[0]}`);
+  write(`${name}.d.ts`, rewritten);
   for (const [, path] of text.matchAll(imported)) copy(join(dirname(name), path));
 }
 

@@ -40,6 +40,8 @@ export async function buildSnapshot(node, args, work, blob) {
 function checkIsClean(blob, work) {
   const properties = readFileSync(join(work, 'data', 'meta.properties'), 'utf8');
   const ids = properties.match(/(?<=^(cluster|directory)\.id=).+/gm) ?? [];
+  if (ids.length !== 2)
+    throw new Error('expected a cluster id and a directory id in meta.properties');
   const found = [join(work, 'data'), join(work, 'app'), ...ids].find((text) => blob.includes(text));
   if (found !== undefined) throw new Error(`the snapshot contains "${found}" from its build`);
 }

@@ -11,21 +11,34 @@ import { Script } from 'node:vm';
  *   The unpacked bundle. `scripts` loads its chunks with a code cache.
  */
 
+const OWN_REQUIRE = '(0, node_module.createRequire)(require("url").pathToFileURL(__filename).href)';
+/** Matches code that would bypass the chunk's `require`, or store a path of the build machine. */
+const BYPASS = /getBuiltinModule|__dirname|createRequire.*module\.filename/;
+
 /**
- * Compiles a chunk, so that running the script returns its `ChunkFunction`. All loads go through the function's `require`,
- * and the chunk's path is looked up when it is used.
+ * Compiles a chunk, so that running the script returns its `ChunkFunction`.
  * @param {string} name
  */
 export function compileChunk(name) {
   const filename = `dist/bundle/${name}`;
-  const source = readFileSync(join('app', filename), 'utf8')
-    .replaceAll(
-      '(0, node_module.createRequire)(require("url").pathToFileURL(__filename).href)',
-      'require',
-    )
+  const source = redirectLoads(name, readFileSync(join('app', filename), 'utf8'));
+  return new Script(`(function (exports, require, module) {${source}\n})`, { filename });
+}
+
+/**
+ * Rewrites a chunk so that all loads go through its `require`, and its path is looked up when it is used. Throws if a load
+ * has an unknown form.
+ * @param {string} name
+ * @param {string} code
+ */
+export function redirectLoads(name, code) {
+  const source = code
+    .replaceAll(OWN_REQUIRE, 'require')
     .replaceAll('process.getBuiltinModule(', 'require(')
     .replaceAll('__filename', 'module.filename');
-  return new Script(`(function (exports, require, module) {${source}\n})`, { filename });
+  const bypass = source.split('\n').find((line) => BYPASS.test(line));
+  if (bypass !== undefined) throw new Error(`${name} loads a module in an unknown form: ${bypass}`);
+  return source;
 }
 
 /**
