@@ -114,7 +114,7 @@ export class Parts extends NodeParts implements RequestPorts {
       losses,
     );
     const { replicas } = this;
-    this.repairs = new ReplicaRepairs(this, logs, partitions, replicas, peers);
+    this.repairs = new ReplicaRepairs(this, logs, partitions, replicas, this.lifecycle, peers);
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
     this.logEnds = new LogEndReporter(this, partitions, this.lifecycle, peers);
     this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, answers);

@@ -97,6 +97,8 @@ export class BrokerLifecycle {
   private registrationFailure: string;
   private heartbeatFailure: string;
   private logEnds: readonly LogEndReport[] = [];
+  /** Set from `requestFencing` until the controller has fenced the broker. */
+  private wantsFencing = false;
 
   constructor(
     node: NodeView,
@@ -178,6 +180,17 @@ export class BrokerLifecycle {
   reportLogEnds(reports: readonly LogEndReport[]): void {
     this.logEnds = reports;
     if (reports.length === 0) return;
+    this.isHeartbeatUrgent = true;
+    this.nextActionAtMs = this.node.nowMs;
+  }
+
+  /**
+   * Asks the controller to fence this broker, which moves the leadership of all its partitions to other members of
+   * their ISRs. The heartbeat after that unfences it.
+   */
+  requestFencing(): void {
+    if (this.phase !== 'running') return;
+    this.wantsFencing = true;
     this.isHeartbeatUrgent = true;
     this.nextActionAtMs = this.node.nowMs;
   }
@@ -298,6 +311,9 @@ export class BrokerLifecycle {
     } else if (this.phase === 'fenced') {
       if (!response.isFenced) this.phase = 'running';
       else this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
+    } else if (this.wantsFencing && response.isFenced) {
+      this.wantsFencing = false;
+      this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
     }
   }
 
@@ -377,7 +393,9 @@ export class BrokerLifecycle {
       brokerId: node.nodeId,
       brokerEpoch: this.brokerEpoch,
       currentMetadataOffset: image.metadataOffset,
-      wantFence: this.phase === 'fenced' && !this.isRegistrationApplied,
+      wantFence:
+        (this.phase === 'fenced' && !this.isRegistrationApplied) ||
+        (this.phase === 'running' && this.wantsFencing),
       wantShutDown: this.phase === 'stopping',
       offlineLogDirs,
       cordonedLogDirs:

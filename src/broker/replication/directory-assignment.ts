@@ -12,7 +12,7 @@ import {
 } from '../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import { MetadataVersion } from '../core/metadata/features.ts';
-import { DIRECTORY_LOST, metadataVersionOf } from '../core/metadata/image.ts';
+import { metadataVersionOf } from '../core/metadata/image.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -61,10 +61,9 @@ export class DirectoryAssignment {
     const misplaced = manager.takeDirectoryAssignments();
     const completed = logs.moves.takeCompleted();
     if (misplaced.length + completed.length === 0) return;
-    // Older metadata has no directories, so the controller refuses every report. A lost replica is still sent, so that
-    // the refusal is logged.
+    // Older metadata has no directories, so the controller refuses every report.
     const isTracked = metadataVersionOf(this.node.image) >= MetadataVersion.DIRECTORY_ASSIGNMENT;
-    const replicas = misplaced.filter((it) => isTracked || it.directoryId === DIRECTORY_LOST);
+    const replicas = isTracked ? [...misplaced] : [];
     for (const { log, future } of completed) {
       const { topicId, partition: partitionIndex } = log;
       const { directoryId } = future.logDirectory;

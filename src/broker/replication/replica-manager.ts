@@ -249,14 +249,8 @@ export class ReplicaManager {
     this.partitions.touch(partition);
   }
 
-  /**
-   * Asks the controller to elect another member of the ISR. No request does only that, so the replica is reported as lost
-   * (KIP-858). `noteDirectory` reports its real directory again once the metadata has changed.
-   */
-  yieldLeadership({ topic, topicId, partitionIndex }: Partition): void {
-    this.node.logger.warn(
-      `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
-    );
+  /** Reports the replica as lost. `noteDirectory` reports its real directory again once the metadata has changed. */
+  reportLost({ topicId, partitionIndex }: Partition): void {
     this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
   }
 

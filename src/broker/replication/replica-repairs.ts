@@ -9,7 +9,9 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../protocol/first-versions.ts';
 import { type FetchResponse, fetch } from '../../protocol/generated/fetch.ts';
 import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
-import type { PartitionImage } from '../core/metadata/image.ts';
+import type { BrokerLifecycle } from '../controller/broker-lifecycle.ts';
+import { MetadataVersion } from '../core/metadata/features.ts';
+import { metadataVersionOf, type PartitionImage } from '../core/metadata/image.ts';
 import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { RangeFetch } from '../log/repair/range-fetch.ts';
@@ -62,6 +64,7 @@ export class ReplicaRepairs {
   private readonly logs: LogManager;
   private readonly partitions: PartitionTable;
   private readonly replicas: ReplicaManager;
+  private readonly lifecycle: BrokerLifecycle | null;
   private readonly peers: PeerSender<RepairTag>;
   private readonly damaged: Map<Partition, DamagedReplica> = new Map();
   private attempt: Attempt | null = null;
@@ -72,12 +75,14 @@ export class ReplicaRepairs {
     logs: LogManager,
     partitions: PartitionTable,
     replicas: ReplicaManager,
+    lifecycle: BrokerLifecycle | null,
     peers: PeerSender<RepairTag>,
   ) {
     this.node = node;
     this.logs = logs;
     this.partitions = partitions;
     this.replicas = replicas;
+    this.lifecycle = lifecycle;
     this.peers = peers;
   }
 
@@ -218,7 +223,22 @@ export class ReplicaRepairs {
     const stopsFollower = log.damage.some(({ range: { startOffset, endOffset } }) =>
       partition.leader?.inSyncFollowersAt(startOffset).some((it) => it.logEndOffset < endOffset),
     );
-    if (stopsFollower) this.replicas.yieldLeadership(partition);
+    if (stopsFollower) this.yieldLeadership(partition);
+  }
+
+  /**
+   * Makes the controller elect another member of the ISR. No request does only that, so the replica is reported as lost
+   * (KIP-858). Older metadata has no directories, and the whole broker must then be fenced for a moment.
+   */
+  private yieldLeadership(partition: Partition): void {
+    const { logger, image } = this.node;
+    const { topic, partitionIndex } = partition;
+    logger.warn(
+      `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
+    );
+    if (metadataVersionOf(image) >= MetadataVersion.DIRECTORY_ASSIGNMENT)
+      this.replicas.reportLost(partition);
+    else this.lifecycle?.requestFencing();
   }
 
   private step(attempt: Attempt): void {

@@ -127,22 +127,28 @@ describe('a repair', () => {
     expect(cluster.bytesOf(1)).toBe(cluster.bytesOf(2));
   });
 
-  it('a leader whose uncommitted records are damaged yields to an in-sync follower, and rejoins the ISR', () => {
-    const cluster = filled(3, {});
-    const { logEndOffset } = cluster.log(1);
-    cluster.partitionOneWay(1, true);
-    cluster.partition([1]);
-    cluster.append();
-    cluster.append();
-    cluster.runFor(50);
-    cluster.flipAt(1, logEndOffset + 2);
-    cluster.heal();
-    cluster.runUntil(() => cluster.leaderId > 1, 'another leader');
-    cluster.awaitInSync();
-    expect(cluster.log(1).logEndOffset).toBe(logEndOffset + 2);
-    expect(cluster.bytesOf(1)).toBe(cluster.bytesOf(2));
-    cluster.awaitRepairs(1);
-  });
+  it.each([
+    ['the latest release', {}],
+    ['a release without directory ids', { 'odradek.kafka.version': '3.6' }],
+  ])(
+    'in %s, a leader whose uncommitted records are damaged yields to an in-sync follower, and rejoins the ISR',
+    (_, properties) => {
+      const cluster = filled(3, properties);
+      const { logEndOffset } = cluster.log(1);
+      cluster.partitionOneWay(1, true);
+      cluster.partition([1]);
+      cluster.append();
+      cluster.append();
+      cluster.runFor(50);
+      cluster.flipAt(1, logEndOffset + 2);
+      cluster.heal();
+      cluster.runUntil(() => cluster.leaderId > 1, 'another leader');
+      cluster.awaitInSync();
+      expect(cluster.log(1).logEndOffset).toBe(logEndOffset + 2);
+      expect(cluster.bytesOf(1)).toBe(cluster.bytesOf(2));
+      cluster.awaitRepairs(1);
+    },
+  );
 
   it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
     for (let changeCount = 0; ; changeCount += byTier(4, 1)) {
