@@ -2,8 +2,8 @@
  * Deletes the committed offsets of deleted topics (OffsetMetadataManager.onTopicsDeleted), a bounded number in each
  * decision. To clients the deletion is atomic: `isPurged` hides an offset until its tombstone is written.
  *
- * If the coordinator moves meanwhile, the remaining offsets stay until they expire, like those of a topic that was deleted
- * while the coordinator was loading.
+ * A coordinator that moves meanwhile, or is loading when the topic is deleted, leaves offsets behind. Those with a topic
+ * id never apply to a new topic of the same name, and stay until they expire. `resumePurge` deletes the others.
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
@@ -62,6 +62,31 @@ export function onTopicsDeleted(
   // The running pass has not looked for these topics in the groups that it has finished.
   if (purge.groupIds.length > 0) purge.mustRepeat = true;
   continuePurge(d);
+}
+
+/**
+ * After the log is loaded, starts to delete the offsets without a topic id whose topics no longer exist. Older releases
+ * stored such offsets, and the record of a commit with its own retention time has no field for the id.
+ *
+ * The metadata image is recent enough to decide that: it has this broker's election, which followed every commit.
+ */
+export function resumePurge({ hard, soft, nowMs }: Decision): void {
+  const { cluster, purge } = soft;
+  const note = (topic: string, offset: StoredOffset): void => {
+    if (offset.topicId !== ZERO_UUID || isPurged(soft, topic, offset)) return;
+    purge.deletionsByTopic.set(topic, [{ topicId: ZERO_UUID, endOffset: offset.recordOffset + 1 }]);
+  };
+  for (const byTopic of hard.offsetsByGroup.values()) {
+    for (const [topic, byPartition] of byTopic) {
+      if (cluster.findTopicByName(topic) !== undefined) continue;
+      for (const offset of byPartition.values()) note(topic, offset);
+    }
+  }
+  for (const pending of hard.pendingByProducer.values()) {
+    for (const { topic, value } of pending.values())
+      if (cluster.findTopicByName(topic) === undefined) note(topic, value);
+  }
+  if (purge.deletionsByTopic.size > 0) soft.timers.schedule(purge.timer, nowMs);
 }
 
 export function continuePurge(d: Decision): void {

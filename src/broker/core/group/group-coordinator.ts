@@ -32,7 +32,7 @@ import { describeConsumerGroups } from './consumer/consumer-describe.ts';
 import { onConsumerTimer } from './consumer/consumer-fence.ts';
 import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
 import { onRegexWriteFailed, resolveRegexes } from './consumer/consumer-regex.ts';
-import { continuePurge, onTopicsDeleted, revertPurge } from './deleted-topics.ts';
+import { continuePurge, onTopicsDeleted, resumePurge, revertPurge } from './deleted-topics.ts';
 import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
 import { cleanUp, skipCleanUp } from './group-cleanup.ts';
@@ -312,6 +312,7 @@ function activate(d: Decision): void {
   activateConsumerGroups(d);
   activateShareGroups(d);
   activateStreamsGroups(d);
+  resumePurge(d);
   for (const group of [...soft.groupById.values()]) {
     for (const member of group.memberById.values()) rescheduleSession(d, member);
     // Rebalance a group that exceeds `group.max.size`, which may have been lowered since the group was persisted.

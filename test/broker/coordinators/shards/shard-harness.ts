@@ -1,6 +1,7 @@
 /** One shard on a fake log that the test writes and commits. */
 import { expect } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import { GroupCore } from '../../../../src/broker/coordinators/groups/group-shard.ts';
 import type { ShardCore } from '../../../../src/broker/coordinators/shards/shard-core.ts';
 import { ShardHost } from '../../../../src/broker/coordinators/shards/shard-host.ts';
@@ -96,9 +97,15 @@ export class ShardHarness<Command extends object, Rec, Continuation> {
 
 export type GroupShardHarness = ShardHarness<GroupCommand, GroupRecord, GroupContinuation>;
 
+/** A cluster in which no committed offset belongs to a deleted topic. */
+const EVERY_TOPIC: ClusterView = {
+  ...EMPTY_CLUSTER,
+  findTopicByName: (name) => ({ name, topicId: ZERO_UUID, partitionCount: 1 }),
+};
+
 export function groupShardHarness(
   prepare?: (log: FakePartition) => void,
-  cluster: ClusterView = EMPTY_CLUSTER,
+  cluster: ClusterView = EVERY_TOPIC,
 ): GroupShardHarness {
   const config = { ...defaultGroupConfig, initialRebalanceDelayMs: 0 };
   const newCore = (): GroupCore => new GroupCore(() => config, new Prng(7), cluster);
