@@ -1,7 +1,7 @@
 /** DeleteGroups submits each group to its coordinator. Only empty groups are deleted. */
 
 import { AclOperation } from '../../../protocol/acl.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import type {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
@@ -91,18 +91,18 @@ export function onGroupStatesDeleted(
   { client, states, results }: FollowUpOf<GroupFollowUp, 'groupStatesDeleted'>,
   answers: readonly ShareStateResult[],
 ): void {
-  const errorByGroup: Map<string, ErrorCode> = new Map();
+  const failureByGroup: Map<string, DeleteGroupsResponseDeletableGroupResult> = new Map();
   states.forEach(({ groupId }, i) => {
-    const errorCode = errorByGroup.get(groupId) || deletionError(answers[i]!);
-    errorByGroup.set(groupId, errorCode);
+    const errorCode = deletionError(answers[i]!);
+    if (errorCode === ErrorCode.NONE || failureByGroup.has(groupId)) return;
+    const cause = answers[i]!.errorMessage ?? errorName(errorCode);
+    const errorMessage = `Failed to delete the group's state in the share coordinator: ${cause}`;
+    failureByGroup.set(groupId, { groupId, errorCode, errorMessage });
   });
-  const groupIds = [...errorByGroup.keys()].filter((it) => errorByGroup.get(it) === ErrorCode.NONE);
-  const failed = [...errorByGroup]
-    .filter(([, errorCode]) => errorCode !== ErrorCode.NONE)
-    .map(([groupId, errorCode]) => ({
-      groupId,
-      errorCode,
-      errorMessage: null,
-    }));
-  deleteAll(broker, client, { groupIds, areStatesDeleted: true, results: [...results, ...failed] });
+  const asked = new Set(states.map(({ groupId }) => groupId));
+  deleteAll(broker, client, {
+    groupIds: [...asked].filter((groupId) => !failureByGroup.has(groupId)),
+    areStatesDeleted: true,
+    results: [...results, ...failureByGroup.values()],
+  });
 }

@@ -1,5 +1,6 @@
 /** Share groups on a whole broker (KIP-932): members, their assignments, and their state in the share coordinator. */
 import { describe, expect, it } from 'vitest';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
@@ -104,6 +105,25 @@ describe('a share group', () => {
     const { results } = group.sim.request(group.connection, 'ReadShareGroupState', 0, read);
     expect(results[0]!.partitions[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
     expect(group.beat('a')).toMatchObject({ errorCode: ErrorCode.NONE, assignment: NOTHING });
+  });
+
+  it('a share group whose state cannot be deleted stays, and DeleteGroups says why', () => {
+    const group = new Group();
+    group.join('a');
+    group.beat('a', -1);
+    const configs = [{ name: 'max.message.bytes', value: '1', configOperation: 0 }];
+    const resourceType = ConfigResourceType.TOPIC;
+    const resources = [{ resourceType, resourceName: '__share_group_state', configs }];
+    group.sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
+    const { results } = group.sim.requestOnce('DeleteGroups', 3, { groupsNames: ['g'] });
+    expect(results).toEqual([
+      {
+        groupId: 'g',
+        errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
+        errorMessage: expect.stringContaining("Failed to delete the group's state in the share"),
+      },
+    ]);
+    expect(group.describe().groupState).toBe('Empty');
   });
 
   it('a share group is rejected if share.version is disabled', () => {
