@@ -22,6 +22,7 @@ import type { TransactionTag } from './coordinators/transactions/peer-transactio
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { newAuthorizer } from './core/metadata/authorizer.ts';
+import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
 import type { MetadataRecord } from './core/metadata/metadata-record.ts';
 import type { Disk } from './log/disk.ts';
@@ -236,10 +237,15 @@ export class NodeParts implements NodeView {
   }
 
   private findBootstrapRecords(): readonly MetadataRecord[] {
-    const { disk, logger, quorum, storage } = this;
+    const { config, disk, logger, quorum, storage } = this;
     return (
       quorum.bootstrapRecords ??
-      readBootstrapRecords(disk, storage.metadataLogDir, quorum.hasMetadata ? logger : null)
+      readBootstrapRecords(
+        disk,
+        storage.metadataLogDir,
+        quorum.hasMetadata ? logger : null,
+        latestMetadataVersion(config.kafkaRelease),
+      )
     );
   }
 

@@ -206,17 +206,19 @@ export function bootstrapRecords(
 }
 
 /**
- * Returns the records that initialize an empty metadata log: those of `bootstrap.checkpoint`, or the defaults. A node
- * that has metadata passes a logger, to which a damaged file is reported instead of failing startup.
+ * Returns the records that initialize an empty metadata log: those of `bootstrap.checkpoint`, or the defaults of
+ * `metadataVersion`. A node that has metadata passes a logger, to which a damaged file is reported instead of failing
+ * startup.
  */
 export function readBootstrapRecords(
   disk: Disk,
   metadataLogDir: string,
   logger: BrokerLogger | null = null,
+  metadataVersion: number = MetadataVersion.LATEST,
 ): MetadataRecord[] {
   const path = `${metadataLogDir}/${BOOTSTRAP_CHECKPOINT_FILE}`;
   const content = disk.readFile(path);
-  if (content === null) return bootstrapRecords();
+  if (content === null) return bootstrapRecords(metadataVersion);
   const bootstrap = decodeSnapshot(content);
   if (bootstrap !== null) return bootstrap.records;
   if (logger === null) {

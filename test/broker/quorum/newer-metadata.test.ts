@@ -225,3 +225,10 @@ it('stored topic configs that cannot be applied are named, delete nothing, and a
     { value: '1073741824', configSource: ConfigSource.DEFAULT_CONFIG },
   ]);
 });
+
+it('a broker that is limited to an older release starts at its level without bootstrap records', () => {
+  const sim = formattedBroker();
+  sim.disk.remove(BOOTSTRAP);
+  sim.revive({ 'odradek.kafka.version': '4.0' });
+  expect(metadataVersionName(metadataVersionOf(sim.broker.image))).toBe('4.0-IV3');
+});
