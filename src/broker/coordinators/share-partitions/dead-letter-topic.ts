@@ -6,6 +6,7 @@
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import type { CreateTopicsRequestCreatableTopic } from '../../../protocol/generated/create-topics.ts';
 import { configsOf } from '../../core/metadata/image.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import type { NodeView } from '../../node/node-view.ts';
 
 const ENABLE = 'errors.deadletterqueue.group.enable';
@@ -14,6 +15,8 @@ const AUTO_CREATE = 'errors.deadletterqueue.auto.create.topics.enable';
 
 /** Returns why the topic cannot be used, or null if it can be used or created. */
 export function findTopicProblem({ image, config }: NodeView, name: string): string | null {
+  const nameError = topicNameError(name);
+  if (nameError !== null) return nameError;
   if (name.startsWith('__')) return 'its name starts with __';
   const prefix = config.text(PREFIX) ?? '';
   if (!name.startsWith(prefix)) return `its name does not start with ${prefix} (${PREFIX})`;

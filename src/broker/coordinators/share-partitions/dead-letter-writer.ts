@@ -50,6 +50,8 @@ type Job = {
   startAtMs: number;
   /** The number of attempts that have failed in a row. */
   failures: number;
+  /** Since when the job has waited for the records to copy, or null if it does not. */
+  readingSinceMs: number | null;
   /** The batch in flight. */
   batch: DeadLetterBatch | null;
   /** Set while the batch is in a local log and waits for the high watermark. */
@@ -106,7 +108,14 @@ export class DeadLetterWriter {
   noteDue(entry: SharePartitionEntry): void {
     if (entry.state === null || this.has(entry) || dueDeadLetters(entry.state).length === 0) return;
     const startAtMs = this.host.nowMs;
-    this.jobByEntry.set(entry, { entry, startAtMs, failures: 0, batch: null, appended: null });
+    this.jobByEntry.set(entry, {
+      entry,
+      startAtMs,
+      failures: 0,
+      readingSinceMs: null,
+      batch: null,
+      appended: null,
+    });
   }
 
   has(entry: SharePartitionEntry): boolean {
@@ -226,9 +235,10 @@ export class DeadLetterWriter {
     if (log !== null && firstOffset < log.logStartOffset) return uncopied(log.logStartOffset);
     const read = log && this.read(partition, log, firstOffset);
     if (read?.kind === 'pending') {
-      job.startAtMs = this.host.nowMs + READ_POLL_MS;
+      this.awaitRead(job, firstOffset);
       return null;
     }
+    job.readingSinceMs = null;
     if (read?.kind === 'data') {
       const originals = originalsOf(read.chunks, due, validationOptions.decompressedBytesMax);
       // An empty read means that compaction has removed all the records.
@@ -247,6 +257,18 @@ export class DeadLetterWriter {
     }
     // A batch is corrupt, or the log has lost its end. Reading again would not help.
     return uncopied(due[0]!.lastOffset + 1);
+  }
+
+  /** A read stays pending for as long as the remote tier is unavailable, so a long wait is reported. */
+  private awaitRead(job: Job, offset: number): void {
+    const { nowMs } = this.host;
+    job.readingSinceMs ??= nowMs;
+    if (nowMs < job.readingSinceMs + TIMEOUT_MS) {
+      job.startAtMs = nowMs + READ_POLL_MS;
+      return;
+    }
+    job.readingSinceMs = null;
+    this.fail(job, `reading the record to copy, at offset ${offset}, has timed out`, true);
   }
 
   private read(partition: Partition, log: Log, offset: number): LogRead | RemoteRead {
@@ -348,7 +370,7 @@ export class DeadLetterWriter {
     this.owner.onDeadLetters(entry, ranges);
   }
 
-  /** `isLasting` is true for a problem that only the operator can solve. */
+  /** `isLasting` is true for a problem that only the operator can solve, or that has already lasted. */
   private fail(job: Job, problem: string, isLasting: boolean): void {
     const { host } = this;
     const { groupId, partition } = job.entry;

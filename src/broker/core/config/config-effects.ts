@@ -12,6 +12,7 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import { topicNameError } from '../topic-names.ts';
 import { assignorNames, TOPOLOGY_PLUGIN, TOPOLOGY_PLUGIN_CONFIG } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { KEEPS_RECORDS } from './topic-config.ts';
@@ -97,9 +98,12 @@ export function findUnusableConfigs(
 ): Map<string, string> {
   const textByName = new Map<string, string>();
   const isGroup = resourceType === ConfigResourceType.GROUP;
-  if (isGroup && !hasDeadLetterQueues && values.get(DEAD_LETTER_TOPIC)?.trim()) {
-    const reason = 'it needs share.version 2, so records are archived without dead letters';
-    textByName.set(DEAD_LETTER_TOPIC, reason);
+  const deadLetterTopic = isGroup ? values.get(DEAD_LETTER_TOPIC)?.trim() : undefined;
+  if (deadLetterTopic) {
+    const reason = hasDeadLetterQueues
+      ? topicNameError(deadLetterTopic)
+      : 'it needs share.version 2, so records are archived without dead letters';
+    if (reason !== null) textByName.set(DEAD_LETTER_TOPIC, reason);
   }
   for (const [name, text] of values) {
     const definition = findDefinition(resourceType, name);

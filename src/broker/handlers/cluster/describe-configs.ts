@@ -23,8 +23,8 @@ import {
 import { type ApiError, apiError, invalidRequest } from '../../core/controller/api-error.ts';
 import { ROOT_LOGGER } from '../../core/controller/configs/config-admin.ts';
 import { isBrokerId } from '../../core/controller/configs/config-rules.ts';
-import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import { configsOf } from '../../core/metadata/image.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import { rootLogLevel } from '../../node/broker-loggers.ts';
 import { configAccessError } from '../../security/authorization/config-access.ts';
 import type { ClusterPorts } from './cluster-ports.ts';

@@ -15,7 +15,7 @@ import type {
   DescribeTopicPartitionsResponseTopic,
 } from '../../../protocol/generated/describe-topic-partitions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import { viewPartition } from '../../node/metadata-view.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 

@@ -23,8 +23,8 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import { autoTopic } from '../../core/controller/topics/auto-topic-creation.ts';
 import { isCaseCollision } from '../../core/controller/topics/case-collisions.ts';
-import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { TopicView } from '../../core/metadata/image.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import { reachableBrokers, viewPartition } from '../../node/metadata-view.ts';
 import { NO_TICKET } from '../../node/response-queue.ts';
 import type { ClusterPorts, MetadataFollowUp } from './cluster-ports.ts';

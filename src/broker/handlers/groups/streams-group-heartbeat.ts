@@ -16,10 +16,10 @@ import type {
 } from '../../../protocol/generated/streams-group-heartbeat.ts';
 import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { StreamsHeartbeatReply } from '../../core/group/streams/streams-command.ts';
 import { streamsHeartbeatError } from '../../core/group/streams/streams-heartbeat.ts';
 import { namedTopics } from '../../core/group/streams/streams-validation.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { NO_TICKET } from '../../node/response-queue.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

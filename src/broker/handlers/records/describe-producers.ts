@@ -9,7 +9,7 @@ import type {
   DescribeProducersResponseProducerState,
 } from '../../../protocol/generated/describe-producers.ts';
 import type { RequestContext, Requester } from '../../connections/request-context.ts';
-import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import { topicNameError } from '../../core/topic-names.ts';
 import type { ProducerEntry } from '../../log/producers/producer-entry.ts';
 import type { RecordPorts } from './record-ports.ts';
 

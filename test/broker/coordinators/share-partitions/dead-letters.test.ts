@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { TIERED_BROKER, TIERED_TOPIC } from '../../../simulator/sim-object-store.ts';
 import { fetch, recordsOf } from '../../../simulator/topics.ts';
 import { createSimTopic } from '../../../support/create-topic.ts';
 import { Bench, GROUP, Member } from './share-bench.ts';
@@ -87,6 +88,7 @@ describe('a dead-letter queue', () => {
     ['is missing', null, TOPIC, 'it does not exist, and errors.deadletterqueue.auto.create'],
     ['is not enabled', { [ENABLE]: 'false' }, TOPIC, `its config ${ENABLE} is not true`],
     ['lacks the prefix', {}, 'other', 'its name does not start with dlq.'],
+    ['has an illegal name', null, 'dlq.a b', "Topic name is invalid: 'dlq.a b' contains"],
     ['needs keys', { 'cleanup.policy': 'compact' }, TOPIC, 'INVALID_RECORD (Compacted topic'],
     ['takes no batch', { 'max.message.bytes': '100' }, TOPIC, 'MESSAGE_TOO_LARGE'],
   ])('keeps records archiving, and says why, if the topic %s', (_, configs, topic, reason) => {
@@ -178,5 +180,46 @@ describe('a dead-letter queue', () => {
     expect(sim.linesWith('cannot apply')).toMatchObject([{ message: UNSUPPORTED }]);
     sim.restart('clean');
     expect(sim.linesWith('cannot apply')).toHaveLength(2);
+  });
+});
+
+it('an illegal name of a dead-letter topic is accepted, as by Apache Kafka, with a warning', () => {
+  const { sim } = new QueueBench(null, 'dlq.a b');
+  const message = expect.stringContaining(`${NAME}: Topic name is invalid: 'dlq.a b' contains`);
+  expect(sim.linesWith('cannot apply')).toMatchObject([{ message }]);
+});
+
+describe('dead letters of records that only the remote tier has', () => {
+  /** Returns a group that has acquired offsets 0 to 3, of which only the last is on the local disk. */
+  function tieredBench(): QueueBench {
+    const bench = new QueueBench({}, TOPIC, TIERED_BROKER);
+    const { sim } = bench;
+    const log = sim.broker.partitions.find('t', 0)!.log!;
+    for (const values of [['a', 'b'], ['c']]) {
+      bench.produce(...values);
+      log.roll(sim.clock.wallMs);
+    }
+    bench.produce('d');
+    expect(bench.member.take()).toBe('0-3 x1');
+    bench.alter('t', TIERED_TOPIC);
+    sim.runUntil(() => log.localLogStartOffset === 3, 'the deletion of the uploaded segments');
+    return bench;
+  }
+
+  it('have copies of the records', () => {
+    const bench = tieredBench();
+    expect(bench.member.acknowledge([0, 0, ACCEPT], [1, 3, REJECT])).toBe(ErrorCode.NONE);
+    expect(bench.lettersAt(4)).toEqual(['1 b', '2 c', '3 d']);
+  });
+
+  it('wait, with a finding, while the object store fails', () => {
+    const bench = tieredBench();
+    bench.store.failureProbability = 1;
+    expect(bench.member.acknowledge([0, 3, REJECT])).toBe(ErrorCode.NONE);
+    const problem = 'reading the record to copy, at offset 0, has timed out';
+    bench.sim.runUntil(() => bench.findings.some((it) => it.includes(problem)), 'a finding');
+    expect(bench.stored).toBe('0 0-3:3');
+    bench.store.failureProbability = 0;
+    expect(bench.lettersAt(4)).toEqual(['0 a', '1 b', '2 c', '3 d']);
   });
 });

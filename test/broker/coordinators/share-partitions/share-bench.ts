@@ -7,6 +7,7 @@ import type {
 } from '../../../../src/protocol/generated/share-fetch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { SimObjectStore } from '../../../simulator/sim-object-store.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
 import { createSimTopic } from '../../../support/create-topic.ts';
 
@@ -15,12 +16,15 @@ export const UNKNOWN_ID = 'xxxxxxxxxxxxxxxxxxxxxA';
 const { NONE } = ErrorCode;
 
 export class Bench {
+  /** The remote tier, if the properties enable one. */
+  readonly store: SimObjectStore = new SimObjectStore();
   readonly sim: SimBroker;
   readonly topicId: string;
 
   /** With a `startOffset` of -1, `share.auto.offset.reset` decides where the group starts. */
   constructor(properties: Readonly<Record<string, string>> = {}, startOffset = 0) {
     this.sim = new SimBroker({
+      objectStore: this.store,
       properties: { 'share.coordinator.state.topic.num.partitions': '1', ...properties },
     });
     this.topicId = createSimTopic(this.sim, this.sim.connect(), 't', 1);

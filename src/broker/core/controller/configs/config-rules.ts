@@ -17,8 +17,8 @@ import {
   validateTopicConfig,
 } from '../../config/config-validation.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
+import { topicNameError } from '../../topic-names.ts';
 import { type ApiError, apiError } from '../api-error.ts';
-import { topicNameError } from '../topics/topic-names.ts';
 
 type Values = ReadonlyMap<string, string>;
 

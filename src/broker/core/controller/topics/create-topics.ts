@@ -21,6 +21,7 @@ import { parseTopicConfig } from '../../config/topic-config.ts';
 import type { MetadataImageView } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { type MutationQuota, takeMutations } from '../../quota/mutation-quota.ts';
+import { collisionKey, hasCollisionChars, topicNameError } from '../../topic-names.ts';
 import { type ApiError, apiError, QUOTA_EXCEEDED } from '../api-error.ts';
 import { usableBrokers } from '../brokers/broker-state.ts';
 import { configResourceError } from '../configs/config-rules.ts';
@@ -33,7 +34,6 @@ import { manualAssignmentError } from './manual-assignment.ts';
 import { newPartitionRecord } from './new-partition.ts';
 import { placeReplicas } from './replica-placement.ts';
 import type { CreateTopicsAccess } from './topic-access.ts';
-import { collisionKey, hasCollisionChars, topicNameError } from './topic-names.ts';
 
 export const TOO_MANY_PARTITIONS: ApiError = apiError(
   ErrorCode.POLICY_VIOLATION,
