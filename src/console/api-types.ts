@@ -306,12 +306,20 @@ export type GroupView = {
   readonly groupId: string;
   readonly protocol: string;
   readonly state: string;
+  /** Empty if the cluster does not report one. */
+  readonly assignor: string;
   readonly members: readonly {
     readonly memberId: string;
+    /** The `group.instance.id` of a static member. */
+    readonly instanceId: string | null;
     readonly clientId: string;
     readonly host: string;
+    /** The task ids of a streams group's member. */
+    readonly tasks?: { readonly active: readonly string[]; readonly standby: readonly string[] };
   }[];
   readonly progress: readonly GroupProgress[];
+  /** The processor graph of a streams group, if its coordinator stores one. */
+  readonly topology: string | null;
 };
 
 export type OffsetReset = {

@@ -1,6 +1,8 @@
 /** The group page of the console: members, progress and offset resets, for a group of any type. */
 import type { Admin } from '../client/admin/admin.ts';
+import type { DescribedGroup } from '../client/admin/group-description.ts';
 import type { ResetTarget } from '../client/admin/offset-resets.ts';
+import { taskNames, topologyLines } from '../client/admin/streams-text.ts';
 import { checkResponse } from '../client/kafka-error.ts';
 import { topicPartitionKey } from '../client/partition-offsets.ts';
 import { BadRequestError, NotFoundError } from '../http/query.ts';
@@ -54,12 +56,26 @@ export async function describeGroup(admin: Admin, groupId: string): Promise<Grou
       progress.push({ topic, partition, offset, endOffset, lag, memberId });
     }
   }
-  const members = group.members.map(({ memberId, clientId, host }) => ({
-    memberId,
-    clientId,
-    host,
-  }));
-  return { groupId, protocol: group.type, state: group.state, members, progress };
+  const { type: protocol, state, assignor } = group;
+  const topology = protocol === 'streams' ? await topologyOf(admin, groupId) : null;
+  return { groupId, protocol, state, assignor, members: membersOf(group), progress, topology };
+}
+
+async function topologyOf(admin: Admin, groupId: string): Promise<string | null> {
+  const description = (await admin.streamsGroups.find(groupId, true))?.topologyDescription;
+  return description ? topologyLines(description).join('\n').trimEnd() : null;
+}
+
+function membersOf({ members, streams }: DescribedGroup): GroupView['members'] {
+  return members.map(({ memberId, instanceId, clientId, host }, at) => {
+    const member = { memberId, instanceId, clientId, host };
+    if (streams === undefined) return member;
+    const { activeTasks, standbyTasks } = streams.members[at]!.assignment;
+    return {
+      ...member,
+      tasks: { active: taskNames(activeTasks), standby: taskNames(standbyTasks) },
+    };
+  });
 }
 
 export async function deleteGroup(admin: Admin, groupId: string): Promise<void> {

@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
+import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
+import { describeGroup } from '../../src/console/groups.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import {
@@ -228,6 +230,19 @@ describe('a streams group', () => {
     // The file has the output of Apache Kafka 4.4.0's tool for this description.
     const printed = new URL('../fixtures/groups/streams/topology.txt', import.meta.url);
     expect(await run(describe)).toBe(readFileSync(printed, 'utf8'));
+    expect(await describeGroup(new Admin(client), 'words')).toMatchObject({
+      assignor: 'sticky',
+      members: [{ instanceId: 'pod-0' }],
+      topology: readFileSync(printed, 'utf8').trimEnd(),
+    });
+  });
+
+  it('has its tasks in the console', async () => {
+    await join();
+    expect(await describeGroup(new Admin(client), 'words')).toMatchObject({
+      members: [{ instanceId: null, tasks: { active: ['0_0', '0_1', '1_0', '1_1'], standby: [] } }],
+      topology: null,
+    });
   });
 
   it('neither resets nor deletes a streams group while it has members', async () => {

@@ -1,5 +1,6 @@
 /** Presents the members of a streams group (KIP-1071) with their tasks. */
 import type { StreamsGroup, StreamsTasks } from '../../client/admin/streams-groups.ts';
+import { taskNames } from '../../client/admin/streams-text.ts';
 import type { StreamsGroupDescribeResponseTaskIds } from '../../protocol/generated/streams-group-describe.ts';
 import { type Cell, printTable } from '../output.ts';
 
@@ -34,12 +35,5 @@ export function printStreamsMembers({ members }: StreamsGroup, isVerbose: boolea
       const { activeTasks, standbyTasks } = targetAssignment;
       return [...row, member.memberEpoch, cellOf(activeTasks), cellOf(standbyTasks)];
     }),
-  );
-}
-
-/** Names tasks as Kafka Streams does: `0_1`. */
-function taskNames(tasks: readonly StreamsGroupDescribeResponseTaskIds[]): string[] {
-  return tasks.flatMap(({ subtopologyId, partitions }) =>
-    partitions.map((partition) => `${subtopologyId}_${partition}`),
   );
 }

@@ -65,22 +65,13 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
               exceed the number of unread records.
             </small>
           </p>
-          <h2>Members</h2>
-          <Table
-            label="Members"
-            columns={{ Client: 'text', Host: 'text', Member: 'text' }}
-            empty="The group has no active members."
-          >
-            {answer.members.map(({ memberId, clientId, host }) => (
-              <tr key={memberId}>
-                <td class="name">
-                  <a href={linkTo('why', clientId)}>{clientId}</a>
-                </td>
-                <td>{host.replace(/^\//, '')}</td>
-                <td class="dim id">{memberId}</td>
-              </tr>
-            ))}
-          </Table>
+          <Members {...answer} />
+          {answer.topology !== null && (
+            <>
+              <h2>Topology</h2>
+              <pre class="text">{answer.topology}</pre>
+            </>
+          )}
           {answer.protocol === 'share' && <InFlight group={name} />}
         </>
       )}
@@ -93,6 +84,44 @@ function lagText({ progress }: GroupView): string {
   if (unknownCount === progress.length) return 'committed lag unknown';
   if (unknownCount === 0) return `committed lag ${formatNumber(known)}`;
   return `committed lag at least ${formatNumber(known)}, unknown in ${formatCount(unknownCount, 'partition')}`;
+}
+
+function Members({ protocol, assignor, members }: GroupView): JSX.Element {
+  const hasStaticMembers = members.some(({ instanceId }) => instanceId !== null);
+  return (
+    <>
+      <h2>Members</h2>
+      <Table
+        label="Members"
+        columns={{
+          Client: 'text',
+          Host: 'text',
+          ...(hasStaticMembers && { Instance: 'text' }),
+          ...(protocol === 'streams' && { 'Active tasks': 'text', 'Standby tasks': 'text' }),
+          Member: 'text',
+        }}
+        empty="The group has no active members."
+      >
+        {members.map(({ memberId, instanceId, clientId, host, tasks }) => (
+          <tr key={memberId}>
+            <td class="name">
+              <a href={linkTo('why', clientId)}>{clientId}</a>
+            </td>
+            <td>{host.replace(/^\//, '')}</td>
+            {hasStaticMembers && <td>{instanceId}</td>}
+            {tasks && <td>{tasks.active.join(' ')}</td>}
+            {tasks && <td>{tasks.standby.join(' ')}</td>}
+            <td class="dim id">{memberId}</td>
+          </tr>
+        ))}
+      </Table>
+      {assignor !== '' && members.length > 0 && (
+        <p class="note">
+          <small>Assignor: {assignor}</small>
+        </p>
+      )}
+    </>
+  );
 }
 
 function DeleteButton({ groupId, members }: GroupView): JSX.Element {
