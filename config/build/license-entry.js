@@ -10,7 +10,6 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
  */
 const ADDONS = [
   ['@antoniomuso/lz4-napi-', 'node_modules/lz4-napi'],
-  ['@napi-rs/snappy-', 'node_modules/snappy'],
   ['@node-rs/crc32-', 'node_modules/@node-rs/crc32'],
   ['@koromix/', 'config/release/koffi'],
 ];

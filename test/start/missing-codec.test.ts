@@ -1,6 +1,5 @@
-/** A broker whose native snappy addon is missing, as after an install on another platform. */
+/** A broker whose native lz4 addon is missing, as after an install on another platform. */
 import { expect, it, vi } from 'vitest';
-import { crc32c } from '../../src/base/crc32c.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { batchOf, PRODUCE_BY_NAME } from '../simulator/topics.ts';
@@ -9,30 +8,24 @@ import { createSimTopic } from '../support/create-topic.ts';
 vi.mock('../../src/base/load-package.ts', async (importOriginal) => {
   const original = await importOriginal<typeof import('../../src/base/load-package.ts')>();
   const loadPackage = (name: string): unknown => {
-    if (name === 'snappy') throw new Error('Cannot find native binding.\nRequire stack: …');
+    if (name === 'lz4-napi') throw new Error('Cannot find native binding.\nRequire stack: …');
     return original.loadPackage(name);
   };
   return { ...original, loadPackage };
 });
 
-const CRC_AT = 17;
-const ATTRIBUTES_AT = 21;
-const SNAPPY = 2;
-
 it('names the missing codec package in the response and in a warning', () => {
   const sim = new SimBroker();
   const connection = sim.connect();
-  createSimTopic(sim, connection, 'orders', 1);
-  const records = Buffer.from(batchOf(['x']));
-  records.writeInt16BE(SNAPPY, ATTRIBUTES_AT);
-  records.writeUInt32BE(crc32c(records, ATTRIBUTES_AT, records.length) >>> 0, CRC_AT);
+  createSimTopic(sim, connection, 'orders', 1, { 'compression.type': 'lz4' });
+  const records = batchOf(['x']);
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }];
   const { responses } = sim.request(connection, 'Produce', PRODUCE_BY_NAME, {
     acks: 1,
     timeoutMs: 1000,
     topicData,
   });
-  const reason = expect.stringMatching(/^snappy is unavailable: .* Cannot find native binding\.$/);
+  const reason = expect.stringMatching(/^lz4 is unavailable: .* Cannot find native binding\.$/);
   expect(responses[0]!.partitionResponses).toMatchObject([
     { errorCode: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, errorMessage: reason },
   ]);

@@ -8,13 +8,11 @@
  */
 import { CompressionError } from './compression-error.ts';
 import { Lz4Memory } from './lz4-memory.ts';
-import type { Scratch } from './scratch.ts';
+import { outputOfCodec, type Scratch } from './scratch.ts';
 import { xxHash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
 const UNCOMPRESSED_FLAG = 0x80000000;
-/** The maximum size of LZ4 decoder memory that is kept for reuse after a frame. It fits a block of the maximum size. */
-const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 type FrameHeader = {
   readonly blocksStart: number;
@@ -51,12 +49,6 @@ function readHeader(input: Buffer): FrameHeader {
 }
 
 /**
- * The LZ4 decoder memory for callers that pass no reusable memory (`scratch`) of their own. Because they share it,
- * these callers get a copy of the output.
- */
-let shared: Lz4Memory | null = null;
-
-/**
  * Decompresses an LZ4 frame. If the reusable memory `scratch` is given, the result is a view of it, which is valid
  * until the next call. Otherwise the result is a new buffer.
  */
@@ -66,15 +58,9 @@ export function decompressLz4Frame(
   scratch: Scratch | null,
 ): Buffer {
   const header = readHeader(input);
-  const memory = (scratch === null ? shared : scratch.lz4) ?? new Lz4Memory();
-  try {
-    const output = memory.output(decodeBlocks(input, header, maxOutputBytes, memory));
-    return scratch === null ? Buffer.from(output) : output;
-  } finally {
-    const kept = memory.sizeBytes > KEPT_BYTES_MAX ? null : memory;
-    if (scratch === null) shared = kept;
-    else scratch.lz4 = kept;
-  }
+  return outputOfCodec(Lz4Memory, scratch, (memory) =>
+    memory.view(0, decodeBlocks(input, header, maxOutputBytes, memory)),
+  );
 }
 
 /** Decodes all blocks into `memory` and returns the output size. */

@@ -3,20 +3,22 @@
  * and is freed late. For batches of 64 and 512 KB, reuse reduces the time per GB from 0.2 s to 0.05 s with LZ4, and
  * from 1.7 s to 1.5 s with zstd in WebAssembly.
  */
-import type { Lz4Memory } from './lz4-memory.ts';
+import type { CodecMemory } from './codec-memory.ts';
 
 /** The size of the largest decompression buffer that is kept for reuse. A batch that needs more gets a new buffer. */
 export const SCRATCH_BYTES_MAX: number = 4 * 1024 * 1024;
 const SIZE_BYTES_MIN = 64 * 1024;
+/** The size of the largest WebAssembly memory that is kept for reuse. It fits an LZ4 block of the maximum size. */
+const CODEC_MEMORY_BYTES_MAX = 8 * 1024 * 1024;
 
 export class Scratch {
   private kept: Buffer | null;
-  /** The LZ4 decoder's memory, or null until it is first needed. */
-  lz4: Lz4Memory | null;
+  /** The WebAssembly memories of the codecs that have been used, by their class. */
+  readonly codecMemories: Map<new () => CodecMemory, CodecMemory>;
 
   constructor() {
     this.kept = null;
-    this.lz4 = null;
+    this.codecMemories = new Map();
   }
 
   /** Returns a buffer of `sizeBytes` that is valid until the next call. */
@@ -34,4 +36,27 @@ export class Scratch {
 /** Returns an output buffer from `scratch`, or a new one if `scratch` is null. */
 export function outputOf(sizeBytes: number, scratch: Scratch | null): Buffer {
   return scratch === null ? Buffer.allocUnsafe(sizeBytes) : scratch.take(sizeBytes);
+}
+
+/** The memory of all callers that have no `Scratch`. They get a copy of their output. */
+const shared: Scratch = new Scratch();
+
+/**
+ * Calls `fill` with a reused instance of `Memory`, and returns the view that `fill` returns. If `scratch` is null, it
+ * returns a copy of that view.
+ */
+export function outputOfCodec<T extends CodecMemory>(
+  Memory: new () => T,
+  scratch: Scratch | null,
+  fill: (memory: T) => Buffer,
+): Buffer {
+  const { codecMemories } = scratch ?? shared;
+  const memory = (codecMemories.get(Memory) as T | undefined) ?? new Memory();
+  try {
+    const output = fill(memory);
+    return scratch === null ? Buffer.from(output) : output;
+  } finally {
+    if (memory.sizeBytes > CODEC_MEMORY_BYTES_MAX) codecMemories.delete(Memory);
+    else codecMemories.set(Memory, memory);
+  }
 }

@@ -1,7 +1,7 @@
 /** Avro object container files: https://avro.apache.org/docs/1.12.0/specification/#object-container-files */
 import { createHash } from 'node:crypto';
 import { crc32, deflateRawSync } from 'node:zlib';
-import { loadOptionalPackage } from '../../../platform/optional-package.ts';
+import { compressSnappyBlock } from '../../../protocol/compression/snappy.ts';
 import { type AvroSchema, parseAvroSchema } from '../../../schema/core/avro/avro-schema.ts';
 import { ByteWriter } from '../../../schema/core/data/byte-writer.ts';
 import type { Schema } from '../../data/data.ts';
@@ -81,13 +81,9 @@ function headerOf(schemaText: string, codec: string, marker: Buffer): Buffer {
 function compressorOf(codec: StorageConfig['avro.codec']): (block: Buffer) => Uint8Array {
   if (codec === 'null') return (block) => block;
   if (codec === 'deflate') return (block) => deflateRawSync(block);
-  const snappy = loadOptionalPackage<{ compressSync(input: Buffer): Buffer }>(
-    'snappy',
-    'avro.codec=snappy',
-  );
   return (block) => {
     const checksum = Buffer.alloc(4);
     checksum.writeUInt32BE(crc32(block));
-    return Buffer.concat([snappy.compressSync(block), checksum]);
+    return Buffer.concat([compressSnappyBlock(block), checksum]);
   };
 }
