@@ -80,7 +80,10 @@ function install(packed, architecture) {
   ]);
   const inPackage = (path) => join(prefix, 'lib', 'node_modules', 'odradek', path);
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
-  const unused = ['dist/types', 'docker', 'docs', 'node_modules/@bokuweb'];
+  const unused = ['dist/types', 'docker', 'docs'];
+  const zstd = 'node_modules/@bokuweb/zstd-wasm';
+  unused.push(`${zstd}/dist/esm`, `${zstd}/dist/web`);
+  cpSync(join(root, 'config/build/licenses/@bokuweb+zstd-wasm.txt'), inPackage(`${zstd}/LICENSE`));
   const koffi = `node_modules/@koromix/koffi-linux-${architecture}`;
   unused.push(`${koffi}/musl_${architecture}`);
   cpSync(join(root, 'config/release/koffi'), inPackage(koffi), { recursive: true });

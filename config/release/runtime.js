@@ -11,8 +11,9 @@ import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
 /** @import { Platform } from './platforms.js' */
 /** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry }} Runtime */
 
-/** Files that the command never loads: type declarations, documents, and zstd as WebAssembly, which Node 22 has built in. */
-const UNUSED = /\.d\.[cm]?ts$|\.md$|^docs\/|^package-lock\.json$|^node_modules\/(@bokuweb\/|\.)/;
+/** Files that the command never loads: type declarations, documents, and the zstd package's builds for other loaders. */
+const UNUSED =
+  /\.d\.[cm]?ts$|\.md$|^docs\/|^package-lock\.json$|^node_modules\/(@bokuweb\/zstd-wasm\/dist\/(esm|web)\/|\.)/;
 /** The Linux files need glibc, but koffi's package also has a binary for musl. */
 const MUSL = /\/musl_\w+\//;
 

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import kafkajs from 'kafkajs';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
 import { checkRun } from './workspace.js';
@@ -137,6 +138,26 @@ export const executableCases = {
       for (const codec of codecs) await odradek('produce', 'codecs', '-z', codec, codec);
       const values = await odradek('consume', 'codecs', '--from-beginning', '--exit');
       assert.equal(values, `${codecs.join('\n')}\n`);
+    });
+  },
+
+  "accepts a zstd batch of several frames, which Node's zstd does not decode"(workspace) {
+    const { CompressionCodecs, CompressionTypes, Kafka, logLevel, Partitioners } = kafkajs;
+    // Each frame holds one byte, in an uncompressed block.
+    const frameOf = (byte) => [...Buffer.from('28b52ffd0000090000', 'hex'), byte];
+    CompressionCodecs[CompressionTypes.ZSTD] = () => ({
+      compress: ({ buffer }) => Buffer.from([...buffer].flatMap(frameOf)),
+    });
+    return withBroker(workspace, [], /serving on (\S+)/, async (servers) => {
+      const odradek = (...args) => workspace.run(workspace.executable, [...args, '-b', servers]);
+      await odradek('topics', 'create', 'frames');
+      const kafka = new Kafka({ brokers: [servers], logLevel: logLevel.NOTHING });
+      const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+      await producer.connect();
+      await producer
+        .send({ topic: 'frames', compression: CompressionTypes.ZSTD, messages: [{ value: 'one' }] })
+        .finally(() => producer.disconnect());
+      assert.equal(await odradek('consume', 'frames', '--from-beginning', '--exit'), 'one\n');
     });
   },
 
