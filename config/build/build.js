@@ -4,7 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isBuildCurrent, markBuilt } from './build-state.js';
+import { builtCommit, isBuildCurrent, markBuilt } from './build-state.js';
+import { findCommit, writeCommit } from './commit.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -14,7 +15,11 @@ if (readFileSync(join(root, 'package.json'), 'utf8').includes('"prepare-clone":'
   run('config/build/packed-scripts.js', '--undo');
 }
 
-if (!isBuildCurrent()) {
+// A commit alone changes no source, so a build normally keeps the commit from which it was made. A release must name its own.
+const hasOtherCommit = () =>
+  process.argv.includes('--exact-commit') && builtCommit() !== findCommit(root);
+
+if (!isBuildCurrent() || hasOtherCommit()) {
   if (existsSync(compiler)) {
     build();
   } else {
@@ -26,11 +31,13 @@ if (!isBuildCurrent()) {
 function build() {
   console.error('odradek: building');
   const startedAt = new Date();
+  const commit = findCommit(root);
   rmSync(join(root, 'dist'), { recursive: true, force: true });
   run(compiler, '-p', 'config/build/tsconfig.build.json');
+  if (commit !== null) writeCommit(root, commit);
   run('config/build/bundle.js');
   run('config/build/declarations.js');
-  markBuilt(startedAt);
+  markBuilt(startedAt, commit);
 }
 
 function run(...args) {

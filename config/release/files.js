@@ -19,6 +19,13 @@ export const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8
 /** The timestamp of all zip entries, so that the same input produces the same archive. */
 const ZIP_TIME = new Date(2020, 0, 1);
 
+/** Returns the version in the form of PEP 440: `1.0.0-rc.1` becomes `1.0.0rc1`. */
+export function pythonVersion() {
+  const found = /^([\d.]+)(?:-(?:(a)lpha|(b)eta|(rc))\.(\d+))?$/.exec(version);
+  if (found !== null) return found.slice(1).join('');
+  throw new Error(`version ${version} has no Python form: use -alpha.N, -beta.N or -rc.N`);
+}
+
 /**
  * Runs a command and resolves to its standard output. Rejects with all of its output if it fails.
  * @param {string} command

@@ -1,7 +1,7 @@
 // Builds the Python wheel of one platform: src/sdk/python, with Node and the npm package as plain files. A wheel is a
 // zip file with four metadata files, so a Python build backend would only add a toolchain to the release.
 import { join } from 'node:path';
-import { below, readTree, root, sha256, textEntry, version, writeZip } from './files.js';
+import { below, pythonVersion, readTree, root, sha256, textEntry, writeZip } from './files.js';
 
 /** @import { Runtime } from './runtime.js' */
 
@@ -30,13 +30,6 @@ export async function buildWheel({ platform, node, app, licenses }, out) {
   const file = `${name}-${tag}.whl`;
   await writeZip(join(out, file), [...entries, record]);
   return file;
-}
-
-/** Returns the version in the form of PEP 440: `1.0.0-rc.1` becomes `1.0.0rc1`. */
-function pythonVersion() {
-  const found = /^([\d.]+)(?:-(?:(a)lpha|(b)eta|(rc))\.(\d+))?$/.exec(version);
-  if (found !== null) return found.slice(1).join('');
-  throw new Error(`version ${version} has no Python form: use -alpha.N, -beta.N or -rc.N`);
 }
 
 /** @param {string} tag */

@@ -3,6 +3,7 @@
  * `rpk`.
  */
 import { CommanderError } from 'commander';
+import { COMMIT } from '../base/version.ts';
 import { newProgram } from './program.ts';
 
 export async function runCommandLine(words: readonly string[]): Promise<void> {
@@ -23,6 +24,9 @@ export async function runCommandLine(words: readonly string[]): Promise<void> {
     // For a `CommanderError`, commander has already printed the error or the help text.
     if (!(error instanceof CommanderError)) throw error;
     process.exitCode = error.exitCode;
+    // Scripts compare the standard output of `--version` with a version, so the commit goes to standard error.
+    if (error.code === 'commander.version' && COMMIT !== null)
+      process.stderr.write(`commit ${COMMIT}\n`);
     if (error.exitCode === 0) return;
     const { findHint } = await import('./syntax-hints.ts');
     const hint = findHint(words);

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
+import { logVersion } from '../base/version.ts';
 import type { ClientOptions } from '../client/client.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
 import type { ServerSettings } from '../http/service-server.ts';
@@ -106,6 +107,7 @@ export async function withLogger(
   serve: (logger: BrokerLogger) => Promise<void>,
 ): Promise<void> {
   const logger = new LazyPinoLogger({ level, fd: 2, pretty: process.stderr.isTTY === true });
+  logVersion(logger);
   for (const warning of warnings) logger.warn(warning);
   await serve(logger).finally(() => logger.flush());
 }

@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { Durations } from '../base/durations.ts';
 import { type Labels, type MetricsFormat, MetricsText } from '../base/text/metrics-text.ts';
+import { COMMIT, VERSION } from '../base/version.ts';
 import type { Request, Url } from './fastify.ts';
 
 const CONTENT_TYPES: { readonly [format in MetricsFormat]: string } = {
@@ -101,6 +102,9 @@ export async function writeProcessMetrics(text: MetricsText): Promise<void> {
   text.gauge('nodejs_external_memory_bytes', offHeap, external);
   const buffers = 'The part of the external memory that ArrayBuffers use.';
   text.gauge('nodejs_array_buffers_bytes', buffers, arrayBuffers);
+  const build = 'The version of Odradek, and the Git commit of its build if that is known.';
+  text.beginGauge('odradek_build_info', build);
+  text.sample('odradek_build_info', 1, { version: VERSION, commit: COMMIT ?? '' });
   text.beginGauge('nodejs_version_info', 'The version of Node.js.');
   text.sample('nodejs_version_info', 1, { version: process.version });
   text.beginGauge('process_open_fds', 'Open file descriptors. Only Linux reports them.');

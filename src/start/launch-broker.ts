@@ -1,6 +1,7 @@
 /** Starts one broker in this process from a program's options. `startBroker` and the test library both use it. */
 
 import { hasSameEntries } from '../base/collections/maps.ts';
+import { logVersion } from '../base/version.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import type { BrokerProcessOptions, RunningBroker } from '../broker/runtime/broker-process.ts';
 import { LazyPinoLogger, LOG_LEVELS } from '../platform/process/pino-logger.ts';
@@ -78,6 +79,7 @@ export async function launchBroker<Running extends RunningBroker>(
   warnOfConfigs(config);
   warnOfUnusedDataDir(options);
   const logger = new LazyPinoLogger({ level: options.logLevel ?? 'silent', fd: 2, pretty: false });
+  logVersion(logger);
   const { unref = false, record, recordMegabytes } = options;
   const starting = start({ config, logger, startAdmin, unref, record, recordMegabytes });
   const running = await starting.catch((error: unknown) => {

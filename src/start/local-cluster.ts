@@ -4,6 +4,7 @@
  */
 
 import { inspect } from 'node:util';
+import { logVersion } from '../base/version.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
@@ -181,6 +182,7 @@ class Member implements ClusterBroker {
     this.bootstrapServers = hostAndPortText(listener!.host, listener!.port);
     this.config = config;
     this.logger = new LazyPinoLogger({ level: logLevel, fd: 2, pretty: false });
+    logVersion(this.logger);
     this.memoryDisk = new MemoryDisk();
     this.unref = unref;
     this.newProcess = newProcess;

@@ -20,6 +20,7 @@ const FILES = [
   'tsconfig.json',
   'config/build/build.js',
   'config/build/build-state.js',
+  'config/build/commit.js',
   'config/build/packed-scripts.js',
 ];
 

@@ -41,7 +41,7 @@ export const executableCases = {
   async 'the licences cover Node, the native addons and the bundled packages'(workspace) {
     const text = readFileSync(`${workspace.executable}-LICENSES.txt`, 'utf8');
     for (const name of ['Odradek', 'Node.js', 'lz4-napi', '@node-rs/crc32', 'fastify']) {
-      assert.match(text, new RegExp(`^${name} [\\d.]+ \\(.+\\)\n\n\\s*\\S`, 'm'), name);
+      assert.match(text, new RegExp(`^${name} \\d[\\w.-]+ \\(.+\\)\n\n\\s*\\S`, 'm'), name);
     }
     if (process.platform === 'linux') assert.match(text, /^@koromix\/koffi-.+\n\nMIT License/m);
   },

@@ -208,8 +208,6 @@ function reportEnding(
  */
 function versionsText(start: RecordedStart): string {
   const { version, nodeVersion } = start;
-  if (version === VERSION && isOfEarlierRelease(start))
-    return ' (recorded with an earlier release)';
   const [before, now] = [
     [version, nodeVersion],
     [VERSION, process.version],

@@ -4,6 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { HaltError } from '../../base/halt.ts';
+import { logVersion } from '../../base/version.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { RecordingOptions } from '../../broker/recorder/open-recorder.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
@@ -65,6 +66,7 @@ export async function start(options: StartOptions): Promise<void> {
   const { logLevel, startupLogLevel = logLevel, member } = options;
   const level = config.isStandalone || member !== undefined ? startupLogLevel : logLevel;
   const logger = new LazyPinoLogger({ level, fd: 2, pretty });
+  logVersion(logger);
   // The parent of a cluster prints the warnings once for all brokers.
   const warnings = member === undefined ? startupWarnings(config, options) : [];
   for (const warning of warnings) logger.warn(warning);

@@ -1,5 +1,5 @@
 /** Routes for config and mode (global, per context, per subject), contexts and server metadata. */
-import { VERSION } from '../../base/version.ts';
+import { COMMIT, VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
 import type { RegistryConfig } from '../../schema/core/registry/entities.ts';
 import {
@@ -30,7 +30,7 @@ export const settingReadRoutes: readonly ReadRoute[] = [
   {
     method: 'GET',
     path: '/v1/metadata/version',
-    handle: () => ({ version: VERSION, commitId: '' }),
+    handle: () => ({ version: VERSION, commitId: COMMIT ?? '' }),
   },
 ];
 

@@ -4,6 +4,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { compileGenerator } from '../../../src/connect/connectors/datagen/generator.ts';
 import plugins from '../../../src/connect/connectors/datagen/index.ts';
 import { QUICKSTARTS } from '../../../src/connect/connectors/datagen/quickstarts.ts';
+import { checkPluginVersion } from '../../../src/connect/core/plugin-version.ts';
 import {
   type Schema,
   type Struct,
@@ -33,6 +34,10 @@ function sample(type: unknown, count = 200): Value[] {
     return (value as Struct).get('f');
   });
 }
+
+it('a stored connector that pins connector.plugin.version=0.1.0 still finds the plug-in', () => {
+  expect(checkPluginVersion(datagen, '0.1.0')).toBeUndefined();
+});
 
 /** The key, record names, fields and types of each schema that Confluent's connector 0.7 publishes. */
 const PUBLISHED = readFileSync('test/fixtures/connect/datagen-quickstarts.tsv', 'utf8')

@@ -3,7 +3,6 @@ import { randomInt } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { Prng } from '../../../base/prng.ts';
 import { decodeText } from '../../../base/text/decode-text.ts';
-import { VERSION } from '../../../base/version.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { type ConfigOf, defineConfig, nonEmpty, setting } from '../../data/config.ts';
 import { type Data, fieldIndex, type Struct } from '../../data/data.ts';
@@ -60,7 +59,8 @@ const datagen: SourcePlugin<Config> = {
   kind: 'source',
   className: 'io.confluent.kafka.connect.datagen.DatagenConnector',
   taskClassName: 'io.confluent.kafka.connect.datagen.DatagenTask',
-  version: VERSION,
+  // Stored connectors may pin this in `connector.plugin.version`, so it does not follow Odradek's version.
+  version: '0.1.0',
   config: definition,
   files: ({ 'schema.filename': path }) => (path ? [{ key: 'schema.filename', path }] : []),
   exactlyOnce: () => true,
