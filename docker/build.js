@@ -3,10 +3,24 @@
 // Builds the container image. All network access happens here, before `docker build`: this script packs the package,
 // unless `--package` names a packed one, and installs it with its dependencies for each architecture.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import {
+  BILL_FILE,
+  billOfMaterials,
+  npmComponent,
+  packedComponents,
+} from '../config/build/bill-of-materials.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..');
@@ -23,12 +37,14 @@ const context = mkdtempSync(join(tmpdir(), 'odradek-image-'));
 try {
   const packed =
     givenPackage === undefined ? pack() : resolve(process.env['INIT_CWD'] ?? '', givenPackage);
-  for (const architecture of architectures()) install(packed, architecture);
+  const [version] = architectures().map((architecture) => install(packed, architecture));
   if (givenPackage === undefined) rmSync(packed);
-  for (const name of ['root', 'collect.sh', 'strip.js', 'Dockerfile']) {
+  for (const name of ['root', 'collect.sh', 'describe.js', 'strip.js', 'Dockerfile']) {
     cpSync(join(here, name), join(context, name), { recursive: true });
   }
-  run('docker', ['build', '--network', 'none', ...args, context]);
+  cpSync(join(root, 'config/build/bill-of-materials.js'), join(context, 'bill-of-materials.js'));
+  const label = `org.opencontainers.image.version=${version}`;
+  run('docker', ['build', '--network', 'none', '--label', label, ...args, context]);
 } finally {
   rmSync(context, { recursive: true, force: true });
 }
@@ -61,7 +77,10 @@ function pack() {
   );
 }
 
-/** Installs the package with `npm install --global`, then removes files that only library users or an older Node need. */
+/**
+ * Installs the package with `npm install --global`, then removes files that only library users or an older Node need.
+ * Returns the package's version.
+ */
 function install(packed, architecture) {
   const prefix = join(context, 'odradek', architecture);
   mkdirSync(prefix, { recursive: true });
@@ -98,6 +117,21 @@ function install(packed, architecture) {
     const isUnused = /^(?!service-|connect\.js$).*\.js$/.test(name);
     if (isUnused) rmSync(join(bundle, name));
   }
+  writeNotices(prefix, inPackage(''));
+  return npmComponent(inPackage('')).version;
+}
+
+/** Writes the NOTICE, and the bill of materials of the installed packages. describe.js adds those of the base image. */
+function writeNotices(prefix, odradek) {
+  const installed = readdirSync(prefix, { recursive: true })
+    .filter((path) =>
+      /node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path.replaceAll('\\', '/')),
+    )
+    .map((path) => npmComponent(join(prefix, path, '..')));
+  const directory = join(prefix, 'share', 'doc', 'odradek');
+  cpSync(join(odradek, 'NOTICE'), join(directory, 'NOTICE'));
+  const bill = billOfMaterials('odradek-image', [...packedComponents(odradek), ...installed]);
+  writeFileSync(join(directory, BILL_FILE), bill);
 }
 
 /** Removes the type declarations, C headers, source maps and change logs of every installed package. */

@@ -20,6 +20,7 @@ for name in bin sbin lib lib64; do ln -s "usr/$name" "$image/$name"; done
 copy() {
   mkdir -p "$image$(dirname "$1")"
   cp -L "$1" "$image$1"
+  realpath "$1" >>"$here/copied"
 }
 copy_program() {
   copy "$1"
@@ -41,6 +42,7 @@ for addon in $(find "$image/usr/local/lib/node_modules" -name '*.node'); do
   done
   node "$here/strip.js" "$addon"
 done
+node "$here/describe.js" "$image/usr/local/share/doc/odradek/sbom.cdx.json" "$here/copied"
 
 mkdir -p "$image/opt/kafka/bin"
 for tool in $KAFKA_TOOLS; do

@@ -7,6 +7,7 @@
 import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
+import { BILL_FILE, billOfMaterials, npmComponent } from './bill-of-materials.js';
 import { deferBuiltins, takeBuiltins } from './builtins.js';
 import {
   common,
@@ -111,16 +112,18 @@ const services = await build({
   output: { ...output, ...modules, chunkFileNames: 'service-[name]-[hash].js' },
 });
 // `odradek/streams` has bundles of its own, so that it shares no chunk with the broker and neither loads the other.
+const libraries = [];
 for (const [format, ending] of [
   [modules, 'js'],
   [commonJs, 'cjs'],
 ]) {
-  await build({
+  const streams = await build({
     ...common,
     input: { streams: 'dist/streams/index.js' },
     plugins: [findLazyPackages, takeBuiltins, smallEntries],
     output: { ...output, ...format, chunkFileNames: `streams-[name]-[hash].${ending}` },
   });
+  libraries.push(streams);
 }
 // Jest cannot load the ES module of `odradek/connect`, so a plug-in's unit tests get a CommonJS copy.
 await build({
@@ -148,24 +151,24 @@ const page = await build({
 for (const name of ['index.html', 'console.css']) {
   copyFileSync(join(root, 'src/console/page', name), join(root, 'dist/bundle/console', name));
 }
+const bundled = packagesOf(
+  [own, scripts, services, ...libraries, others, page].flatMap((it) => it.output),
+);
 writeFileSync(
   join(root, 'dist/bundle/LICENSES.txt'),
-  licensesOf([
-    ...own.output,
-    ...scripts.output,
-    ...services.output,
-    ...others.output,
-    ...page.output,
-  ]),
+  bundled.map(licenseEntry).join(`\n${'-'.repeat(80)}\n\n`),
+);
+writeFileSync(
+  join(root, 'dist/bundle', BILL_FILE),
+  billOfMaterials('odradek', bundled.map(npmComponent)),
 );
 
-/** Returns the licence texts of the packages in these chunks, which must be distributed with the bundle. */
-function licensesOf(chunks) {
+/** Returns the folders of the packages in these chunks, whose licences must be distributed with the bundle. */
+function packagesOf(chunks) {
   const directories = new Set();
   for (const id of chunks.flatMap(({ moduleIds }) => moduleIds ?? [])) {
     const found = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id);
     if (found !== null) directories.add(found[0]);
   }
-  const texts = [...directories].sort().map(licenseEntry);
-  return texts.join(`\n${'-'.repeat(80)}\n\n`);
+  return [...directories].sort();
 }

@@ -1,14 +1,14 @@
 // Builds the stand-alone command: a Node single executable application for Linux and Windows, and an archive for macOS.
 // Injecting into Node for macOS would break its code signature, and Node does not support injection on Intel Macs.
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { build } from 'rolldown';
 import { buildSnapshot } from './build-snapshot.js';
-import { below, indexOf, root, run, textEntry, version } from './files.js';
+import { below, indexOf, root, run, textEntry, version, writeTree } from './files.js';
 import { nodeBuild } from './node-build.js';
+import { notice, writeBill } from './notices.js';
 import { hostPlatform } from './platforms.js';
 
-/** @import { Entry } from './files.js' */
 /** @import { Runtime } from './runtime.js' */
 
 /** The marker in Node's executable that postject flips to announce an injected application. */
@@ -34,8 +34,11 @@ export function buildExecutable(runtime, out, work) {
  * @param {string} out
  * @param {string} work
  */
-async function buildSingleFile({ platform, node, app, licenses }, name, out, work) {
-  const assets = [indexOf([...app, licenses]), ...app, licenses];
+async function buildSingleFile({ platform, node, app, licenses, components }, name, out, work) {
+  const isWindows = platform.os === 'win32';
+  const file = isWindows ? `${name}.exe` : name;
+  const unpacked = [...app, notice, await writeBill(out, file, components), licenses];
+  const assets = [indexOf(unpacked), ...unpacked];
   writeTree(work, assets);
   const config = {
     output: join(work, 'blob'),
@@ -65,8 +68,6 @@ async function buildSingleFile({ platform, node, app, licenses }, name, out, wor
   } else {
     await run(hostNode.path, seaArgs, work);
   }
-  const isWindows = platform.os === 'win32';
-  const file = isWindows ? `${name}.exe` : name;
   const content = isWindows ? withoutSignature(node.content) : node.content;
   writeFileSync(join(out, file), content, { mode: 0o755 });
   const postject = join(root, 'node_modules/postject/dist/cli.js');
@@ -96,7 +97,8 @@ function withoutSignature(executable) {
  * @param {string} out
  * @param {string} work
  */
-async function buildArchive({ node, app, licenses }, name, out, work) {
+async function buildArchive({ node, app, licenses, components }, name, out, work) {
+  const file = `${name}.tar.gz`;
   const command = textEntry('bin/odradek', [
     '#!/bin/sh',
     '# Follows symbolic links to this script. `readlink -f` requires macOS 12.3.',
@@ -111,20 +113,11 @@ async function buildArchive({ node, app, licenses }, name, out, work) {
   const entries = [
     { ...command, isExecutable: true },
     licenses,
+    notice,
+    await writeBill(out, file, components),
     ...below('libexec', [node, ...app]),
   ];
   writeTree(join(work, name), entries);
-  await run('tar', ['czf', join(out, `${name}.tar.gz`), name], work);
-  return `${name}.tar.gz`;
-}
-
-/**
- * @param {string} directory
- * @param {readonly Entry[]} entries
- */
-function writeTree(directory, entries) {
-  for (const { path, content, isExecutable } of entries) {
-    mkdirSync(dirname(join(directory, path)), { recursive: true });
-    writeFileSync(join(directory, path), content, { mode: isExecutable ? 0o755 : 0o644 });
-  }
+  await run('tar', ['czf', join(out, file), name], work);
+  return file;
 }

@@ -1,8 +1,8 @@
 // File and process helpers of the release scripts.
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { createWriteStream, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { createWriteStream, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
 import { ZipFile } from 'yazl';
@@ -62,6 +62,17 @@ export function readTree(directory) {
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
     .sort()
     .map((path) => ({ path, content: readFileSync(join(directory, path)) }));
+}
+
+/**
+ * @param {string} directory
+ * @param {readonly Entry[]} entries
+ */
+export function writeTree(directory, entries) {
+  for (const { path, content, isExecutable } of entries) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), content, { mode: isExecutable ? 0o755 : 0o644 });
+  }
 }
 
 /**

@@ -3,22 +3,60 @@
 // the class path is what switches `@EmbeddedKafka` to Odradek.
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { below, indexOf, readTree, root, run, version, writeZip } from './files.js';
+import { below, indexOf, readTree, root, run, version, writeTree, writeZip } from './files.js';
+import { license, notice, writeBill } from './notices.js';
 
+/** @import { Component } from '../build/bill-of-materials.js' */
 /** @import { Entry } from './files.js' */
 /** @import { Runtime } from './runtime.js' */
+/** @typedef {{ files: string[], entries: Entry[], components: Component[] }} Library */
 
 const NAME = `odradek-junit-${version}`;
-const SPRING_JAR = `odradek-spring-${version}.jar`;
 
 /**
  * Writes the library's jar, its sources jar and the Spring jar to `out`. Resolves to their names and to the content of the
  * library.
  * @param {string} out
  * @param {string} work
+ * @returns {Promise<Library>}
  */
 export async function buildLibrary(out, work) {
-  // Maven runs in a copy, because new files in src/ would make the TypeScript build look out of date.
+  const [file, sources, spring] = [
+    `${NAME}.jar`,
+    `${NAME}-sources.jar`,
+    `odradek-spring-${version}.jar`,
+  ];
+  const project = copyProject(work);
+  const components = [shadedGson(readFileSync(join(project, 'pom.xml'), 'utf8'))];
+  const metaInf = join(project, 'src/main/resources/META-INF');
+  const content = Buffer.from(`${notice.content}\n${readFileSync(join(metaInf, notice.path))}`);
+  writeTree(metaInf, [license, { ...notice, content }, await writeBill(out, file, components)]);
+  await run('mvn', ['--batch-mode', '--quiet', 'package'], project);
+  copyFileSync(join(project, 'target', file), join(out, file));
+  /** @param {string} name A jar without third-party code. */
+  const noticesOf = async (name) =>
+    below('META-INF', [license, notice, await writeBill(out, name, [])]);
+  await writeZip(join(out, sources), [
+    ...readTree(join(project, 'src/main/java')),
+    ...(await noticesOf(sources)),
+  ]);
+  await writeJar(join(out, spring), [
+    ...readTree(join(project, 'src/spring')),
+    ...(await noticesOf(spring)),
+    ...below('odradek/spring', readTree(join(project, 'target/classes/odradek/spring'))),
+  ]);
+  const classes = join(work, 'classes');
+  mkdirSync(classes);
+  await run('jar', ['xf', join(out, file)], classes);
+  return { files: [file, sources, spring], entries: readTree(classes), components };
+}
+
+/**
+ * Returns a copy of the Maven project with the release's version. New files in src/ would make the TypeScript build look
+ * out of date.
+ * @param {string} work
+ */
+export function copyProject(work) {
   const project = join(work, 'java');
   cpSync(join(root, 'src/sdk/java'), project, {
     recursive: true,
@@ -26,35 +64,44 @@ export async function buildLibrary(out, work) {
   });
   const pom = readFileSync(join(project, 'pom.xml'), 'utf8');
   writeFileSync(join(project, 'pom.xml'), pom.replace('0-SNAPSHOT', version));
-  copyFileSync(join(root, 'LICENSE'), join(project, 'src/main/resources/META-INF/LICENSE'));
-  await run('mvn', ['--batch-mode', '--quiet', 'package'], project);
-  const jar = join(project, 'target', `${NAME}.jar`);
-  copyFileSync(jar, join(out, `${NAME}.jar`));
-  await writeZip(join(out, `${NAME}-sources.jar`), readTree(join(project, 'src/main/java')));
-  await writeJar(join(out, SPRING_JAR), [
-    ...readTree(join(project, 'src/spring')),
-    { path: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) },
-    ...below('odradek/spring', readTree(join(project, 'target/classes/odradek/spring'))),
-  ]);
-  const classes = join(work, 'classes');
-  mkdirSync(classes);
-  await run('jar', ['xf', jar], classes);
-  return { files: [`${NAME}.jar`, `${NAME}-sources.jar`, SPRING_JAR], entries: readTree(classes) };
+  return project;
+}
+
+/**
+ * @param {string} pom
+ * @returns {Component}
+ */
+function shadedGson(pom) {
+  const found = /<artifactId>gson<\/artifactId>\s*<version>(.+)<\/version>/.exec(pom)?.[1];
+  if (found === undefined) throw new Error("src/sdk/java/pom.xml does not have Gson's version");
+  return {
+    type: 'library',
+    name: 'com.google.code.gson:gson',
+    version: found,
+    purl: `pkg:maven/com.google.code.gson/gson@${found}`,
+    licenses: [{ license: { id: 'Apache-2.0' } }],
+  };
 }
 
 /**
  * Resolves to the name of the file that it has written to `out`.
  * @param {Runtime} runtime
- * @param {readonly Entry[]} library
+ * @param {Library} library
  * @param {string} out
  */
-export async function buildPlatformJar({ platform, node, app, licenses }, library, out) {
+export async function buildPlatformJar(
+  { platform, node, app, licenses, components },
+  library,
+  out,
+) {
+  const file = `${NAME}-${platform.name}.jar`;
+  const bill = await writeBill(out, file, [...library.components, ...components]);
   const runtime = [node, ...app, licenses];
   const entries = [
-    ...library,
+    ...library.entries.filter(({ path }) => path !== `META-INF/${bill.path}`),
+    ...below('META-INF', [bill]),
     ...below(`odradek/runtime/${platform.name}`, [indexOf(runtime), ...runtime]),
   ];
-  const file = `${NAME}-${platform.name}.jar`;
   await writeJar(join(out, file), entries);
   return file;
 }

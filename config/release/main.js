@@ -1,11 +1,13 @@
 // npm run release: builds the files of a release. See `USAGE` and docs/internals/releasing.md.
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { BILL_FILE } from '../build/bill-of-materials.js';
 import { buildExecutable } from './executable.js';
-import { root, run, sha256, version } from './files.js';
+import { readTree, root, run, sha256, version, writeTree } from './files.js';
 import { buildLibrary, buildPlatformJar } from './jars.js';
+import { billFileOf, license, notice, writeBill } from './notices.js';
 import { hostPlatform, PLATFORMS } from './platforms.js';
 import { buildRuntime } from './runtime.js';
 import { buildWheel } from './wheel.js';
@@ -75,21 +77,25 @@ async function build({ platforms, forms, out }) {
     forms.includes('jars') ? buildLibrary(out, work) : null,
     run('npm', ['pack', '--pack-destination', out], root),
   ]);
+  const bill = await run('tar', ['xzOf', packed, `package/dist/bundle/${BILL_FILE}`], out);
+  await writeBill(out, packed, JSON.parse(bill).components);
+  writeTree(out, [notice]);
   const files = [packed, ...(library?.files ?? [])];
+  const texts = [notice.path];
   if (forms.includes('go')) files.push(await buildGoModule(out));
-  if (forms.every((form) => form === 'npm')) return files;
-  for (const platform of platforms) {
+  for (const platform of forms.every((form) => form === 'npm') ? [] : platforms) {
     const runtime = await buildRuntime(platform, join(out, packed), work);
     const licenses = `odradek-${version}-${platform.name}-LICENSES.txt`;
     writeFileSync(join(out, licenses), runtime.licenses.content);
     const built = await Promise.all([
       forms.includes('executable') ? buildExecutable(runtime, out, work) : [],
       forms.includes('wheel') ? buildWheel(runtime, out) : [],
-      library === null ? [] : buildPlatformJar(runtime, library.entries, out),
+      library === null ? [] : buildPlatformJar(runtime, library, out),
     ]);
-    files.push(licenses, ...built.flat());
+    files.push(...built.flat());
+    texts.push(licenses);
   }
-  return files;
+  return [...files, ...files.map(billFileOf), ...texts];
 }
 
 /**
@@ -97,9 +103,9 @@ async function build({ platforms, forms, out }) {
  * @param {string} out
  */
 async function buildGoModule(out) {
-  cpSync(join(root, 'src/sdk/go'), join(work, 'odradektest'), { recursive: true });
-  cpSync(join(root, 'LICENSE'), join(work, 'odradektest', 'LICENSE'));
   const file = `odradektest-${version}.tar.gz`;
+  const notices = [license, notice, await writeBill(out, file, [])];
+  writeTree(join(work, 'odradektest'), [...readTree(join(root, 'src/sdk/go')), ...notices]);
   await run('tar', ['czf', join(out, file), 'odradektest'], work);
   return file;
 }

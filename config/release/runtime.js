@@ -2,14 +2,16 @@
 // platform, and the licences of both.
 import { copyFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { nodeComponent, npmComponent, packedComponents } from '../build/bill-of-materials.js';
 import { licenseEntry } from '../build/license-entry.js';
 import { below, readTree, root, run, version } from './files.js';
 import { nodeBuild } from './node-build.js';
 import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
 
+/** @import { Component } from '../build/bill-of-materials.js' */
 /** @import { Entry } from './files.js' */
 /** @import { Platform } from './platforms.js' */
-/** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry }} Runtime */
+/** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry, components: Component[] }} Runtime */
 
 /** Files that the command never loads: type declarations, documents, and the zstd package's builds for other loaders. */
 const UNUSED =
@@ -29,12 +31,13 @@ export async function buildRuntime(platform, packedFile, work) {
   const hostNode = await nodeBuild(hostPlatform());
   const [node] = await Promise.all([nodeBuild(platform), install(platform, packedFile, directory)]);
   const app = readTree(directory).filter(({ path }) => !UNUSED.test(path) && !MUSL.test(path));
+  const installed = app
+    .filter(({ path }) => /(^|\/)node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
+    .map(({ path }) => join(directory, path, '..'));
   const texts = [
     `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
     `Node.js ${NODE_VERSION} (MIT)\n\n${readFileSync(join(hostNode.directory, 'LICENSE'), 'utf8')}`,
-    ...app
-      .filter(({ path }) => /^node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
-      .map(({ path }) => licenseEntry(join(directory, path, '..'))),
+    ...installed.map(licenseEntry),
     readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
   ];
   return {
@@ -42,6 +45,11 @@ export async function buildRuntime(platform, packedFile, work) {
     node: { path: nodeFileName(platform), content: node.content, isExecutable: true },
     app: below('app', app),
     licenses: { path: 'LICENSES.txt', content: Buffer.from(texts.join(`\n${'-'.repeat(80)}\n\n`)) },
+    components: [
+      nodeComponent(NODE_VERSION),
+      ...packedComponents(directory),
+      ...installed.map(npmComponent),
+    ],
   };
 }
 

@@ -2,6 +2,7 @@
 // zip file with four metadata files, so a Python build backend would only add a toolchain to the release.
 import { join } from 'node:path';
 import { below, pythonVersion, readTree, root, sha256, textEntry, writeZip } from './files.js';
+import { notice, writeBill } from './notices.js';
 
 /** @import { Runtime } from './runtime.js' */
 
@@ -10,15 +11,21 @@ import { below, pythonVersion, readTree, root, sha256, textEntry, writeZip } fro
  * @param {Runtime} runtime
  * @param {string} out
  */
-export async function buildWheel({ platform, node, app, licenses }, out) {
+export async function buildWheel({ platform, node, app, licenses, components }, out) {
   const name = `odradek-${pythonVersion()}`;
   const tag = `py3-none-${platform.wheelTag}`;
+  const file = `${name}-${tag}.whl`;
   const sources = readTree(join(root, 'src/sdk/python/odradek')).filter(({ path }) =>
     /\.py$|^py\.typed$/.test(path),
   );
   const entries = [
     ...below('odradek', [...sources, ...below('_runtime', [node, ...app])]),
-    ...below(`${name}.dist-info`, [...metadata(tag), ...below('licenses', [licenses])]),
+    ...below(`${name}.dist-info`, [
+      ...metadata(tag),
+      ...below('licenses', [licenses, notice]),
+      // PEP 770 reserves this folder.
+      ...below('sboms', [await writeBill(out, file, components)]),
+    ]),
   ];
   const recordPath = `${name}.dist-info/RECORD`;
   const record = textEntry(recordPath, [
@@ -27,7 +34,6 @@ export async function buildWheel({ platform, node, app, licenses }, out) {
     }),
     `${recordPath},,`,
   ]);
-  const file = `${name}-${tag}.whl`;
   await writeZip(join(out, file), [...entries, record]);
   return file;
 }
@@ -41,6 +47,7 @@ function metadata(tag) {
       `Version: ${pythonVersion()}`,
       'Summary: An Apache-Kafka-compatible broker for tests, with a pytest plug-in',
       'License-File: LICENSES.txt',
+      'License-File: NOTICE',
       'Classifier: Framework :: Pytest',
       'Classifier: Typing :: Typed',
       'Requires-Python: >=3.10',

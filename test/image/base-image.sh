@@ -26,6 +26,14 @@ done
   grep -E '^(etc|usr/s?bin|usr/lib(64)?)/|^usr/share/doc/[^/]*/copyright$' | sort -u |
   while read -r path; do if [ ! -d "/$path" ] || [ -L "/$path" ]; then echo "$path"; fi; done >"$directory/files"
 tar c -C / --no-recursion --ignore-failed-read -T "$directory/files" 2>/dev/null | tar x -C "$root"
+# The image's bill of materials takes the versions of these packages from dpkg's database.
+mkdir -p "$root/var/lib/dpkg/info"
+cp /var/lib/dpkg/info/format "$root/var/lib/dpkg/info/"
+for package in $packages; do
+  dpkg-query --status "$package" >>"$root/var/lib/dpkg/status" 2>/dev/null || continue
+  echo >>"$root/var/lib/dpkg/status"
+  cp "/var/lib/dpkg/info/$(dpkg-query -W -f '${binary:Package}' "$package").list" "$root/var/lib/dpkg/info/"
+done
 for link in awk:mawk which:which.debianutils; do ln -sf "${link#*:}" "$root/usr/bin/${link%:*}"; done
 mkdir -p "$root"/{dev,proc,sys,run,root,tmp,var/tmp}
 chmod 1777 "$root/tmp" "$root/var/tmp"

@@ -16,6 +16,7 @@ import { contractCases } from './contracts.js';
 import { installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
+import { noticeCases } from './notices.js';
 import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
 import { sizeCases } from './size.js';
@@ -30,7 +31,13 @@ const options = parseOptions({
 const withFlags = (flags, cases) =>
   cases.map((each) => ({ ...flags, ...each, run: () => each.run() }));
 const cases = [
-  ...withFlags({}, [...contractCases, ...behaviourCases, ...actionCases, ...sizeCases]),
+  ...withFlags({}, [
+    ...contractCases,
+    ...behaviourCases,
+    ...actionCases,
+    ...sizeCases,
+    ...noticeCases,
+  ]),
   // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
   ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases, ...replacedImageCases]),
   ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),

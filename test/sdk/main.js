@@ -6,6 +6,7 @@ import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { executableCases } from './executable.js';
 import { goCases } from './go.js';
 import { javaCases, longJavaCases } from './java.js';
+import { noticeCases } from './notices.js';
 import { pythonCases } from './python.js';
 import { longSpringCases, springCases } from './spring.js';
 import { Workspace } from './workspace.js';
@@ -17,6 +18,7 @@ const CASES = {
   python: pythonCases,
   executable: executableCases,
   go: goCases,
+  notices: noticeCases,
 };
 /** The cases that run only with `--all`. */
 const LONG_CASES = { java: longJavaCases, spring: longSpringCases };
