@@ -45,8 +45,6 @@ async function buildSingleFile({ platform, node, app, licenses, components }, na
     disableExperimentalSEAWarning: true,
     assets: Object.fromEntries(assets.map(({ path }) => [path, join(work, path)])),
   };
-  // A blob without a snapshot is portable between platforms, but not between Node versions.
-  const hostNode = await nodeBuild(hostPlatform());
   const hasSnapshot = platform.name === SNAPSHOT_PLATFORM && platform === hostPlatform();
   // Relative paths keep the directories of the build machine out of the executable.
   const main = 'launcher.cjs';
@@ -66,6 +64,8 @@ async function buildSingleFile({ platform, node, app, licenses, components }, na
     writeTree(work, [node]);
     await buildSnapshot(join(work, node.path), seaArgs, work, config.output);
   } else {
+    // A blob without a snapshot is portable between platforms, but not between Node versions.
+    const hostNode = await nodeBuild(hostPlatform(), platform.nodeVersion);
     await run(hostNode.path, seaArgs, work);
   }
   const content = isWindows ? withoutSignature(node.content) : node.content;

@@ -6,7 +6,7 @@ import { nodeComponent, npmComponent, packedComponents } from '../build/bill-of-
 import { licenseEntry } from '../build/license-entry.js';
 import { below, readTree, root, run, version } from './files.js';
 import { nodeBuild } from './node-build.js';
-import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
+import { hostPlatform, nodeFileName } from './platforms.js';
 
 /** @import { Component } from '../build/bill-of-materials.js' */
 /** @import { Entry } from './files.js' */
@@ -27,16 +27,17 @@ const MUSL = /\/musl_\w+\//;
  */
 export async function buildRuntime(platform, packedFile, work) {
   const directory = mkdtempSync(join(work, 'app-'));
-  // The package of the Windows build lacks Node's licence, which is the same for all platforms.
-  const hostNode = await nodeBuild(hostPlatform());
   const [node] = await Promise.all([nodeBuild(platform), install(platform, packedFile, directory)]);
+  // The package of the Windows build lacks Node's licence, which is the same for all platforms.
+  const licensed =
+    platform.os === 'win32' ? await nodeBuild(hostPlatform(), platform.nodeVersion) : node;
   const app = readTree(directory).filter(({ path }) => !UNUSED.test(path) && !MUSL.test(path));
   const installed = app
     .filter(({ path }) => /(^|\/)node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
     .map(({ path }) => join(directory, path, '..'));
   const texts = [
     `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
-    `Node.js ${NODE_VERSION} (MIT)\n\n${readFileSync(join(hostNode.directory, 'LICENSE'), 'utf8')}`,
+    `Node.js ${platform.nodeVersion} (MIT)\n\n${readFileSync(join(licensed.directory, 'LICENSE'), 'utf8')}`,
     ...installed.map(licenseEntry),
     readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
   ];
@@ -46,7 +47,7 @@ export async function buildRuntime(platform, packedFile, work) {
     app: below('app', app),
     licenses: { path: 'LICENSES.txt', content: Buffer.from(texts.join(`\n${'-'.repeat(80)}\n\n`)) },
     components: [
-      nodeComponent(NODE_VERSION),
+      nodeComponent(platform.nodeVersion),
       ...packedComponents(directory),
       ...installed.map(npmComponent),
     ],
