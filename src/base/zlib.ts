@@ -101,25 +101,49 @@ export function zstdDecompress(input: Buffer, sizeBytesMax: number, boundBytes: 
   });
 }
 
+type ZstdStream = Zlib.ZstdDecompress & SyncApi;
+
 /**
- * The zstd stream that `zstdDecompressInto` reuses. It is null before the first call, and after a frame that the stream
- * did not decompress completely.
+ * The streams that `zstdDecompressInto` reuses, by the size of their sliding window. A stream serves only one size,
+ * because a frame could otherwise reference data beyond its window, in the larger window left by an earlier frame.
  */
-let zstdStream: (Zlib.ZstdDecompress & SyncApi) | null = null;
+const zstdStreams: Map<number, ZstdStream> = new Map();
+const ZSTD_STREAMS_MAX = 4;
+
+function dropZstdStream(slidingWindowBytes: number): void {
+  zstdStreams.get(slidingWindowBytes)!.destroy();
+  zstdStreams.delete(slidingWindowBytes);
+}
+
+function zstdStreamFor(slidingWindowBytes: number): ZstdStream {
+  let stream = zstdStreams.get(slidingWindowBytes);
+  if (stream === undefined) {
+    if (zstdStreams.size === ZSTD_STREAMS_MAX) dropZstdStream(zstdStreams.keys().next().value!);
+    stream = zlib()
+      .createZstdDecompress()
+      .on('error', () => {});
+    zstdStreams.set(slidingWindowBytes, stream);
+  }
+  return stream;
+}
 
 /**
  * Decompresses into the caller's buffer with a reused context. `zstdDecompress` allocates a new context, window and
  * output each time, which costs 30 us for the smallest frame and a full garbage collection for every dozen large ones.
  *
- * `frame` must be exactly one complete frame, including its checksum, whose content fits its window. Otherwise it could
- * reference data beyond its window, in the larger window left by an earlier frame.
+ * `frame` must be exactly one complete frame, including its checksum. `slidingWindowBytes` is its window size, or
+ * `Infinity` if all of its content fits into the window.
  *
  * Returns the decompressed size. Returns 0 if the caller must fall back to `zstdDecompress`: the frame is empty or
  * corrupt, it fills the output, or this Node version lacks the private API.
  */
-export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
-  const { createZstdDecompress, constants } = zlib();
-  zstdStream ??= createZstdDecompress().on('error', () => {});
+export function zstdDecompressInto(
+  frame: Buffer,
+  output: Buffer,
+  slidingWindowBytes: number,
+): number {
+  const { constants } = zlib();
+  const zstdStream = zstdStreamFor(slidingWindowBytes);
   const { _handle: handle, _writeState: left } = zstdStream;
   if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
   // Write the frame in two parts. Given a whole frame at once, zstd takes a shortcut that validates less than
@@ -139,8 +163,7 @@ export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
   const roomBytes = left[0]!;
   const hasEnded = !zstdStream.destroyed && roomBytes > 0 && left[1] === 0;
   if (hasEnded && roomBytes < output.length) return output.length - roomBytes;
-  zstdStream.destroy();
-  zstdStream = null;
+  dropZstdStream(slidingWindowBytes);
   return 0;
 }
 

@@ -28,7 +28,7 @@ if (hasZstd()) {
   it("Node's zstd decompresses into the caller's memory, frame after frame", () => {
     const output = Buffer.alloc(1000);
     for (const text of ['first '.repeat(50), 'second']) {
-      const sizeBytes = zstdDecompressInto(zstdCompress(Buffer.from(text), 3), output);
+      const sizeBytes = zstdDecompressInto(zstdCompress(Buffer.from(text), 3), output, Infinity);
       expect(output.toString('utf8', 0, sizeBytes)).toBe(text);
     }
   });

@@ -1,8 +1,10 @@
 /** Round trips, bounds and hostile inputs of the codecs. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import zlib from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
+import { hasZstd } from '../../src/base/zlib.ts';
 import {
   CompressionType,
   compress,
@@ -17,8 +19,10 @@ import { xxHash32 } from '../../src/protocol/compression/xxhash32.ts';
 import {
   compressZstdWasm,
   decompressZstd,
+  decompressZstdUnshared,
   decompressZstdWasm,
 } from '../../src/protocol/compression/zstd.ts';
+import { measureZstd } from '../../src/protocol/compression/zstd-frame.ts';
 import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 
 const { NONE, GZIP, SNAPPY, LZ4, ZSTD } = CompressionType;
@@ -322,6 +326,21 @@ function zstdFrameOf(header: string, ...blocks: readonly ZstdBlock[]): Buffer {
   return Buffer.from(`28b52ffd${header}${parts.join('')}`, 'hex');
 }
 
+/** Returns whether the outcomes with and without scratch memory are those of a decoder that has seen no other frame. */
+function isAsUnshared(frame: Buffer, bytesMax: number, scratch: Scratch): boolean {
+  let expected = '';
+  const kind = kindOf(() => {
+    const { isOneFrame, boundBytes } = measureZstd(frame);
+    const output =
+      hasZstd() && isOneFrame
+        ? decompressZstdUnshared(frame, bytesMax, boundBytes)
+        : decompressZstdWasm(frame, bytesMax);
+    expected = output.toString('latin1');
+  });
+  if (kind !== 'no error') expected = kind;
+  return [scratch, null].every((it) => outcomeOf(frame, bytesMax, it) === expected);
+}
+
 describe('zstd', () => {
   it('zstd round-trips between the default and WebAssembly implementations', () => {
     const prng = new Prng(11);
@@ -374,9 +393,37 @@ describe('zstd', () => {
     (_, frame) => {
       const scratch = new Scratch();
       expect(outcomeOf(zstdFrameOf('0058', [1, 3, '61']), 2 ** 30, scratch)).toBe('aaa');
-      expect(outcomeOf(frame, 2 ** 30, scratch) === outcomeOf(frame, 2 ** 30, null)).toBe(true);
+      // The content of this frame exceeds its window of 16 KB.
+      const sliding = zstdFrameOf('0020', [1, 10_000, '61'], [1, 10_000, '61']);
+      expect(outcomeOf(sliding, 2 ** 30, scratch)).toHaveLength(20_000);
+      expect(isAsUnshared(frame, 2 ** 30, scratch)).toBe(true);
     },
   );
+
+  it('zstd returns new memory to a caller without scratch memory', () => {
+    const outputs = ['one', 'two'].map((it) =>
+      decompress(ZSTD, compress(ZSTD, Buffer.from(it)), 3),
+    );
+    expect(outputs.map(String)).toEqual(['one', 'two']);
+  });
+
+  if (hasZstd()) {
+    it('zstd reuses memory for frames that exceed their window, as franz-go writes them', () => {
+      const prng = new Prng(14);
+      const scratch = new Scratch();
+      const input = words(prng, 150_000);
+      for (let i = 0; i < 30; i++) {
+        const params = {
+          [zlib.constants.ZSTD_c_windowLog]: 13 + prng.below(6),
+          [zlib.constants.ZSTD_c_contentSizeFlag]: prng.below(2),
+        };
+        const frame = zlib.zstdCompressSync(input, { params });
+        const output = decompressZstd(frame, 2 ** 30, scratch);
+        expect(output.equals(input), `frame ${i}`).toBe(true);
+        expect(output.buffer === scratch.take(1).buffer, `frame ${i}`).toBe(true);
+      }
+    });
+  }
 
   if (IS_FULL_TIER) {
     it('zstd gives the same result with and without scratch memory, regardless of the previous frame', () => {
@@ -400,8 +447,7 @@ describe('zstd', () => {
         const frame = compress(ZSTD, input, 1);
         const harmed = pick(harms)(frame);
         const bytesMax = pick([input.length >> 1, input.length, 2 ** 30]);
-        const isSame = outcomeOf(harmed, bytesMax, scratch) === outcomeOf(harmed, bytesMax, null);
-        expect(isSame, `frame ${i}`).toBe(true);
+        expect(isAsUnshared(harmed, bytesMax, scratch), `frame ${i}`).toBe(true);
         const output = decompressZstd(frame, input.length, scratch);
         expect(output.equals(input), `after frame ${i}`).toBe(true);
         if (input.length > 0) expect(output.buffer === scratch.take(1).buffer).toBe(true);

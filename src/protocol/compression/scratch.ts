@@ -39,7 +39,7 @@ export function outputOf(sizeBytes: number, scratch: Scratch | null): Buffer {
 }
 
 /** The memory of all callers that have no `Scratch`. They get a copy of their output. */
-const shared: Scratch = new Scratch();
+export const sharedScratch: Scratch = new Scratch();
 
 /**
  * Calls `fill` with a reused instance of `Memory`, and returns the view that `fill` returns. If `scratch` is null, it
@@ -50,7 +50,7 @@ export function outputOfCodec<T extends CodecMemory>(
   scratch: Scratch | null,
   fill: (memory: T) => Buffer,
 ): Buffer {
-  const { codecMemories } = scratch ?? shared;
+  const { codecMemories } = scratch ?? sharedScratch;
   const memory = (codecMemories.get(Memory) as T | undefined) ?? new Memory();
   try {
     const output = fill(memory);

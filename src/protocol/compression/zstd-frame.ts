@@ -16,10 +16,10 @@ export type ZstdSizes = {
   /** Upper bound on the decompressed size. */
   readonly boundBytes: number;
   /**
-   * True if the input is a single frame whose decompressed size (`boundBytes`) cannot exceed its window size, the
-   * distance that a match may reach back. The result is reliable only for a valid frame.
+   * The window size, the distance that a match may reach back, of a single frame whose decompressed size (`boundBytes`)
+   * can exceed it. Otherwise `Infinity`. The result is reliable only for a valid frame.
    */
-  readonly fitsWindow: boolean;
+  readonly slidingWindowBytes: number;
 };
 
 /** Measures the frames in `input`. Throws a `malformed` CompressionError unless it consists only of complete frames. */
@@ -35,7 +35,8 @@ export function measureZstd(input: Buffer): ZstdSizes {
     position = frame.end;
   } while (position < input.length);
   const isOneFrame = frameCount === 1 && input.readUInt32LE(0) === FRAME_MAGIC;
-  return { isOneFrame, boundBytes, fitsWindow: isOneFrame && boundBytes <= windowBytes(input) };
+  const isSliding = isOneFrame && boundBytes > windowBytes(input);
+  return { isOneFrame, boundBytes, slidingWindowBytes: isSliding ? windowBytes(input) : Infinity };
 }
 
 function measureFrame(input: Buffer, start: number): { end: number; boundBytes: number } {

@@ -17,7 +17,7 @@ import {
   zstdDecompressInto,
 } from '../../base/zlib.ts';
 import { CompressionError, missingPackage } from './compression-error.ts';
-import { outputOf, SCRATCH_BYTES_MAX, type Scratch } from './scratch.ts';
+import { outputOf, SCRATCH_BYTES_MAX, type Scratch, sharedScratch } from './scratch.ts';
 import { malformed, measureZstd } from './zstd-frame.ts';
 
 const PACKAGE = '@bokuweb/zstd-wasm';
@@ -125,16 +125,26 @@ export function decompressZstd(
 ): Buffer {
   if (!hasZstd()) return decompressZstdWasm(input, maxOutputBytes, scratch);
   // `measureZstd` also rejects input that Node's zstd accepts: a truncated frame, or trailing bytes after a frame.
-  const { isOneFrame, boundBytes, fitsWindow } = measureZstd(input);
+  const { isOneFrame, boundBytes, slidingWindowBytes } = measureZstd(input);
   // Use the WebAssembly build for multiple frames, because Node's handling of them depends on its version.
   if (!isOneFrame) return decompressZstdWasm(input, maxOutputBytes, scratch);
   // Add one byte, because a completely full output buffer could mean truncated output.
   const roomBytes = Math.min(boundBytes, maxOutputBytes) + 1;
-  if (scratch !== null && fitsWindow && roomBytes <= SCRATCH_BYTES_MAX) {
-    const output = scratch.take(roomBytes);
-    const sizeBytes = zstdDecompressInto(input, output);
-    if (sizeBytes > 0) return output.subarray(0, sizeBytes);
+  // Callers with and without `scratch` take the same path, so that the cleaner reads exactly what validation has read.
+  if (roomBytes <= SCRATCH_BYTES_MAX) {
+    const room = (scratch ?? sharedScratch).take(roomBytes);
+    const output = room.subarray(0, zstdDecompressInto(input, room, slidingWindowBytes));
+    if (output.length > 0) return scratch === null ? Buffer.from(output) : output;
   }
+  return decompressZstdUnshared(input, maxOutputBytes, boundBytes);
+}
+
+/** Decompresses one frame with a new context of Node's zstd. Exported as the tests' reference for reused contexts. */
+export function decompressZstdUnshared(
+  input: Buffer,
+  maxOutputBytes: number,
+  boundBytes: number,
+): Buffer {
   try {
     return zstdDecompress(input, maxOutputBytes, boundBytes);
   } catch (error) {
