@@ -2,6 +2,7 @@
 // half of the startup time. Node's own compile cache covers only the code that runs while a file loads, not functions
 // that run later, and Node 20 has none.
 'use strict';
+const { subscribe } = require('node:diagnostics_channel');
 const fs = require('node:fs');
 const Module = require('node:module');
 const { basename, dirname, join } = require('node:path');
@@ -19,8 +20,9 @@ const [BEFORE, AFTER] = ['(function (exports, require, module, __filename, __dir
 const SAVE_AFTER_MS = 1000;
 /** The text of a `body-*.js` file before its function. */
 const BODY_PREFIX = 'export default ';
-/** The diagnostics channel of src/platform/process/stop-channel.ts. */
+/** The diagnostics channels of src/platform/process/code-cache-channels.ts. */
 const BROKER_STOPPED = 'odradek:broker:stopped';
+const BROKER_RESTART = 'odradek:broker:restart';
 
 /** Runs the bundled CLI. `isStart` is true for `odradek start`. */
 function runCommand(dist, isStart) {
@@ -31,12 +33,15 @@ function runCommand(dist, isStart) {
  * Returns the loader of the CLI's scripts, and arranges for their caches to be saved. Other commands also use the cache that
  * `start` saved, but `start` does not use theirs, because they run few of the broker's functions. `moduleByName` has the
  * scripts that are already loaded, as in the executable's startup snapshot.
+ *
+ * A cache has only the functions that had run when it was saved, and a first startup checks and loads no logs. So the first
+ * restart saves the cache again, and every later startup prefers that one.
  */
 function openBundle(dist, isStart, moduleByName = new Map()) {
   const bundle = join(dist, 'bundle');
   const cacheDirectories = makeCacheDirectories(
     join(dist, 'compiled'),
-    isStart ? ['start'] : ['commands', 'start'],
+    isStart ? ['restart', 'start'] : ['commands', 'restart', 'start'],
   );
   // Node's cache (22.8 and later) covers the packages that commands load lazily, and everything if ours is unavailable.
   if (!isStart || cacheDirectories.length === 0) Module.enableCompileCache?.();
@@ -45,17 +50,21 @@ function openBundle(dist, isStart, moduleByName = new Map()) {
   }
   const scripts = new Scripts(bundle, cacheDirectories, moduleByName);
   if (isStart) {
+    let cacheName = 'start';
+    subscribe(BROKER_RESTART, () => {
+      cacheName = 'restart';
+    });
     const timer = setInterval(() => {
       // The process is not listening yet if it waits for another broker to exit, and never listens as the parent of a
       // cluster.
       if (!process.getActiveResourcesInfo().includes('TCPServerWrap')) return;
       clearInterval(timer);
-      scripts.saveCache();
+      scripts.saveCache(cacheName);
     }, SAVE_AFTER_MS).unref();
   } else {
     // A failed command has run too little code to be worth caching.
     process.once('beforeExit', (exitCode) => {
-      if (exitCode === 0) scripts.saveCache();
+      if (exitCode === 0) scripts.saveCache('commands');
     });
   }
   return scripts;
@@ -79,7 +88,6 @@ function loadChunkBody(filename, realm) {
   const cachedData = readCacheFile(path, seconds);
   const script = new vm.Script(text, { filename, cachedData });
   if (cachedData === undefined || script.cachedDataRejected) {
-    const { subscribe } = require('node:diagnostics_channel');
     const unsaved = [script];
     subscribe(BROKER_STOPPED, () => {
       for (const each of unsaved.splice(0)) writeCacheFile(path, seconds, each);
@@ -161,13 +169,13 @@ function readWrapped(filename) {
 
 /** Loads the scripts of one directory, which require each other. */
 class Scripts {
-  /** Caches are looked up in each of `cacheDirectories` in turn. New ones are written to the first. */
+  /** Caches are looked up in each of `cacheDirectories` in turn. */
   constructor(directory, cacheDirectories, moduleByName) {
     this.directory = directory;
     this.cacheDirectories = cacheDirectories;
     this.moduleByName = moduleByName;
-    /** The scripts that had no valid cache in this run. */
-    this.compiledNow = [];
+    /** The cacheable scripts of this run. `usedCache` is the name of the directory whose cache was valid, or null. */
+    this.unsaved = [];
     this.requireOthers = Module.createRequire(join(directory, 'main.cjs'));
   }
 
@@ -188,26 +196,31 @@ class Scripts {
   compile(name, filename) {
     const seconds = secondsOf(filename);
     const isCacheable = HAS_HASH.test(name) && this.cacheDirectories.length > 0;
-    const cachedData = isCacheable ? this.readCache(name, seconds) : undefined;
-    const script = new vm.Script(readWrapped(filename), { filename, cachedData });
-    const isCacheHit = cachedData !== undefined && !script.cachedDataRejected;
-    if (isCacheable && !isCacheHit) this.compiledNow.push({ name, seconds, script });
+    const cache = isCacheable ? this.readCache(name, seconds) : undefined;
+    const script = new vm.Script(readWrapped(filename), { filename, cachedData: cache?.code });
+    const usedCache = cache === undefined || script.cachedDataRejected ? null : cache.name;
+    if (isCacheable) this.unsaved.push({ name, seconds, script, usedCache });
     return script;
   }
 
   readCache(name, seconds) {
     for (const cacheDirectory of this.cacheDirectories) {
       const code = readCacheFile(join(cacheDirectory, name), seconds);
-      if (code !== undefined) return code;
+      if (code !== undefined) return { code, name: basename(cacheDirectory) };
     }
     return undefined;
   }
 
-  /** Saves the caches of the compiled scripts. Each write is atomic, even on power loss or with concurrent writers. */
-  async saveCache() {
+  /**
+   * Saves the caches that are missing, and at a restart also those from a first startup. Each write is atomic, even on
+   * power loss or with concurrent writers.
+   */
+  async saveCache(cacheName) {
     const { access, rename, rm, utimes, writeFile } = fs.promises;
-    const [cacheDirectory] = this.cacheDirectories;
-    for (const { name, seconds, script } of this.compiledNow.splice(0)) {
+    const cacheDirectory = this.cacheDirectories.find((it) => basename(it) === cacheName);
+    for (const { name, seconds, script, usedCache } of this.unsaved.splice(0)) {
+      const isWanted = usedCache === null || (usedCache === 'start' && cacheName === 'restart');
+      if (!isWanted || cacheDirectory === undefined) continue;
       const path = join(cacheDirectory, name);
       const temporaryPath = temporaryPathOf(path);
       try {
@@ -215,6 +228,9 @@ class Scripts {
         await writeFile(temporaryPath, script.createCachedData(), { flush: true });
         await utimes(temporaryPath, seconds, seconds);
         await rename(temporaryPath, path);
+        // The restart's cache was missing or invalid. An invalid one would hide this cache.
+        if (cacheName === 'start')
+          await rm(join(cacheDirectory, '../restart', name), { force: true });
       } catch {
         // The next run compiles the script again.
         await rm(temporaryPath, { force: true }).catch(() => {});

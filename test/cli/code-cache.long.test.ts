@@ -15,17 +15,18 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { buildProgram } from './program-process.ts';
+import { buildProgram, Program } from './program-process.ts';
 
 const runner = fileURLToPath(new URL('../../bin/compiled.cjs', import.meta.url));
 const RUN = 'require(process.argv[1]).runCommand(process.argv[2], false);';
-/** A script that listens like a broker until its code cache has been saved. */
-const START = `
+/** Returns a script that listens like a broker until its code cache has been saved under this name. */
+const brokerScript = (cacheName: 'start' | 'restart'): string => `
 const [runner, dist, name] = process.argv.slice(1);
 require(runner).runCommand(dist, true);
+require('node:diagnostics_channel').channel('odradek:broker:${cacheName}').publish();
 const server = require('node:net').createServer().listen(0, '127.0.0.1');
 const { readdirSync } = require('node:fs');
-const path = require('node:path').join('start', name);
+const path = require('node:path').join('/${cacheName}', name);
 const isKept = () => readdirSync(dist + '/compiled', { recursive: true }).some((it) => it.endsWith(path));
 const timer = setInterval(() => {
   if (!isKept()) return;
@@ -33,6 +34,7 @@ const timer = setInterval(() => {
   server.close();
 }, 20);
 `;
+const START = brokerScript('start');
 
 const OTHER = 'other-C-aAdejE.cjs';
 const SAID = 'first other main.cjs\n';
@@ -92,6 +94,38 @@ it('shares the cache of start with other commands, but not the reverse', () => {
   run();
   run(START);
   expect(keptFiles()).toHaveLength(2);
+});
+
+it('saves the cache again at the first restart, and shares that one with other commands', () => {
+  run(START);
+  const [first] = keptFiles();
+  expect(run(brokerScript('restart'))).toBe(SAID);
+  rmSync(first!);
+  expect(keptFiles()).toHaveLength(1);
+  expect(isKeptAnew()).toBe(false);
+});
+
+it("removes a restart's cache that Node rejects when it saves that of a first startup", () => {
+  run(brokerScript('restart'), '--no-opt');
+  const [rejected] = keptFiles();
+  run(START);
+  expect(keptFiles()).toEqual([rejected!.replace('restart', 'start')]);
+});
+
+it('odradek start announces a restart only on a directory where a node has run', async () => {
+  buildProgram();
+  const listener = join(dist, 'listener.cjs');
+  writeFileSync(
+    listener,
+    "require('node:diagnostics_channel').subscribe('odradek:broker:restart', () => console.log('RESTART'));",
+  );
+  const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(listener)}` };
+  for (const isRestart of [false, true]) {
+    const program = new Program(['start', '--port=0', `--data-dir=${join(dist, 'data')}`], { env });
+    await program.serving();
+    expect(await program.stop()).toBe(0);
+    expect(program.output.includes('RESTART')).toBe(isRestart);
+  }
 });
 
 it('recompiles a changed source, even if its length is the same', () => {

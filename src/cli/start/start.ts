@@ -8,8 +8,9 @@ import { logVersion } from '../../base/version.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { RecordingOptions } from '../../broker/recorder/open-recorder.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
-import { isUnformatted } from '../../broker/runtime/is-unformatted.ts';
+import { hasRunBefore, isUnformatted } from '../../broker/runtime/is-unformatted.ts';
 import { checkPortFree } from '../../platform/net/free-ports.ts';
+import { announceRestart } from '../../platform/process/code-cache-channels.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
 import { isAnyHost } from '../../protocol/config/endpoints.ts';
@@ -79,6 +80,7 @@ export async function start(options: StartOptions): Promise<void> {
   const forgetSignals = stopOnSignals(serviceGroup, logger);
   try {
     if (isUnformatted(config)) await checkServicePorts(config, options);
+    else if (hasRunBefore(config)) announceRestart();
     await broker.start();
   } catch (error) {
     forgetSignals();
