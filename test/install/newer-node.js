@@ -9,6 +9,7 @@ const FILES = [
   'base/decompress-into',
   'broker/runtime/net/direct-receive',
   'broker/runtime/tls/tls-listener',
+  'platform/net/listen',
 ];
 const VITEST = [
   'node_modules/vitest/vitest.mjs',
