@@ -19,10 +19,32 @@ export type Replacer = (name: string, value: unknown) => unknown;
 /** Matches text that may contain a number that a double cannot hold: over 15 digits, or a large exponent. */
 export const LONG_NUMBER: RegExp = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 /** Matches text that may contain an integer outside the safe range. */
-export const LONG_INTEGER: RegExp = /(?<![\d."])\d{16,}(?![\d."eE])/;
+const LONG_INTEGER = /(?<![\d."])\d{16,}(?![\d."eE])/;
+const LONG_INTEGER_DIGITS_MIN = 16;
 const INTEGER = /^-?\d+$/;
 /** The maximum argument of `Number.prototype.toPrecision`. */
 const PRECISION_MAX = 100;
+
+/**
+ * Returns whether the text may contain an integer outside the safe range. Such an integer covers one of every sixteen
+ * characters, so most text needs only those read. The pattern alone takes a third as long as `JSON.parse`.
+ */
+export function mayHaveLongInteger(text: string): boolean {
+  for (let at = 0; at < text.length; at += LONG_INTEGER_DIGITS_MIN) {
+    if (!isDigitAt(text, at)) continue;
+    let start = at;
+    let end = at + 1;
+    while (start > 0 && isDigitAt(text, start - 1)) start--;
+    while (end < text.length && isDigitAt(text, end)) end++;
+    if (end - start >= LONG_INTEGER_DIGITS_MIN) return LONG_INTEGER.test(text);
+  }
+  return false;
+}
+
+function isDigitAt(text: string, at: number): boolean {
+  const code = text.charCodeAt(at);
+  return code >= 0x30 && code <= 0x39;
+}
 
 /**
  * Parses JSON text. An integer outside the safe range becomes a `bigint`, and any other number that a double would
@@ -45,7 +67,7 @@ export function parseExactly(text: string): unknown {
  */
 export function parseWithBigInts(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  return LONG_INTEGER.test(text) ? parsePlainJson(text, integerOrDouble) : rounded;
+  return mayHaveLongInteger(text) ? parsePlainJson(text, integerOrDouble) : rounded;
 }
 
 /**
@@ -55,7 +77,7 @@ export function parseWithBigInts(text: string): unknown {
  */
 export function parsePreferringNumbers(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  if (!LONG_INTEGER.test(text)) return rounded;
+  if (!mayHaveLongInteger(text)) return rounded;
   return parsePlainJson(text, (number) =>
     String(number.value) === number.text ? number.value : integerOrDouble(number),
   );
@@ -78,7 +100,7 @@ export function stringifyExactly(value: unknown, replacer?: Replacer): string {
  */
 export function stringifyKeepingTypes(value: unknown): string {
   const text = stringifyExactly(value);
-  if (!LONG_INTEGER.test(text)) return text;
+  if (!mayHaveLongInteger(text)) return text;
   return stringifyNumbers(value, (member) =>
     Number.isInteger(member) && !Number.isSafeInteger(member)
       ? (member as number).toExponential()

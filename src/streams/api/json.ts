@@ -1,6 +1,6 @@
 /** JSON codecs. */
 import {
-  LONG_INTEGER,
+  mayHaveLongInteger,
   parsePreferringNumbers,
   parseWithBigInts,
   type Replacer,
@@ -189,7 +189,7 @@ const ROUNDING = uncheckedCodec(JSON.parse);
 export const DEFAULT_VALUE_CODEC: InternalCodec = jsonCodec(
   (value) => {
     const source = defined(stringifyKeepingTypes(requireLossless(value)), value);
-    return LONG_INTEGER.test(source) && hasBigInt(value) ? source + COMPLETE : source;
+    return mayHaveLongInteger(source) && hasBigInt(value) ? source + COMPLETE : source;
   },
   (source) => (source.endsWith(COMPLETE) ? parseWithBigInts : parsePreferringNumbers)(source),
 );
