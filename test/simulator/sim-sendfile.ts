@@ -13,7 +13,7 @@ const DELAY_PROBABILITY = 0.7;
 export class SimSendfile implements Sendfile {
   readonly rangeBytesMin = 1;
   readonly copiesRanges = true;
-  /** False simulates TLS connections. */
+  /** False simulates a system without `sendfile`. */
   isZeroCopy = true;
   /** The total over all restarts of the broker. */
   sentBytes = 0;

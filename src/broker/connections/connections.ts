@@ -288,7 +288,7 @@ export class Connections {
     return this.slotByTicket.get(ticket);
   }
 
-  /** Returns whether the response to a request may contain file ranges, and they would be sent without a copy. */
+  /** Returns whether the response to a request may contain file ranges, and they would save CPU time. */
   acceptsRanges(ticket: number): boolean {
     const slot = this.findNextSlot(ticket);
     return slot !== undefined && this.sendfile?.accepts(slot.connectionId) === true;

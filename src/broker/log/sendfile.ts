@@ -11,7 +11,7 @@ export interface Sendfile {
   readonly sentBytes: number;
   /** Whether every connection can be sent ranges, if necessary by copying them piece by piece. That saves only memory. */
   readonly copiesRanges: boolean;
-  /** Returns whether the connection can be sent file ranges without a copy. A TLS connection cannot. */
+  /** Returns whether file ranges save CPU time on the connection: they need no copy, or with TLS a cheaper one. */
   accepts(connectionId: number): boolean;
   /** Reports that about `sizeBytes` could be sent as a range, and returns whether the system call is available. */
   prepare(sizeBytes: number): boolean;

@@ -26,7 +26,7 @@ import type { RecordPorts } from './record-ports.ts';
 const DISK_BYTES_MAX_LOW_LATENCY = 1024 * 1024;
 const LOW_LATENCY_MS = 5;
 const DISK_BYTES_MAX_HIGH_LATENCY = 8 * 1024 * 1024;
-/** The same limit for file ranges, whose bytes never pass through the CPU cache. */
+/** The same limit for file ranges, which are not read until the socket takes their bytes. */
 const RANGES_BYTES_MAX = 8 * 1024 * 1024;
 
 /** How often a fetch reads the idle partitions of its session too (`SessionPartitions`). */

@@ -1,7 +1,7 @@
 /**
  * Implements the Sendfile port for the connections of a `TcpServer`. If the system call is unavailable or fails for any
  * reason other than the peer, the broker logs that once and copies records from then on. A range that cannot be transferred,
- * as on a TLS connection, is read from its file piece by piece.
+ * as on a TLS connection, is read from its file piece by piece. Each piece is then encrypted while it is still in the CPU cache.
  */
 import { constants } from 'node:os';
 import type { BrokerLogger } from '../../../base/logger.ts';
@@ -12,7 +12,7 @@ import type { Sendfile } from '../../log/sendfile.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
 import { ReadLatencyTracker } from '../disk/read-latency-tracker.ts';
 import type { LinuxCalls } from './linux-calls.ts';
-import { descriptorOf, type RangeSender } from './send-queue.ts';
+import { descriptorOf, isEncrypted, type RangeSender } from './send-queue.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 /** The native package is loaded after this many bytes were copied, so that a broker with little data never loads it. */
@@ -45,11 +45,14 @@ export class SocketSendfile implements Sendfile, RangeSender {
   private readonly load: (() => LinuxCalls) | null;
   private readonly readSync: Disk['readSync'];
   private readonly queuedCountByFile: Map<RangeFile, number> = new Map();
-  /** The durations of the system call, which waits for the disk if the bytes are not in the page cache. */
+  /** The durations of transfers and reads, which wait for the disk if the bytes are not in the page cache. */
   private readonly latency: ReadLatencyTracker = new ReadLatencyTracker();
   private calls: LinuxCalls | null = null;
   private isUnavailable: boolean;
   private copiedBytes = 0;
+  /** The pieces that `read` has not reported to `latency` yet. */
+  private unreportedBytes = 0;
+  private unreportedMs = 0;
 
   /** `load` is null if the system call must not be used. */
   constructor(
@@ -70,8 +73,9 @@ export class SocketSendfile implements Sendfile, RangeSender {
   }
 
   accepts(connectionId: number): boolean {
-    const connection = this.connections.get(connectionId);
-    return !this.isUnavailable && connection !== undefined && descriptorOf(connection.socket) >= 0;
+    const socket = this.connections.get(connectionId)?.socket;
+    if (this.isUnavailable || socket === undefined) return false;
+    return isEncrypted(socket) || descriptorOf(socket) >= 0;
   }
 
   prepare(sizeBytes: number): boolean {
@@ -133,7 +137,10 @@ export class SocketSendfile implements Sendfile, RangeSender {
   read({ handle }: RangeFile, positionBytes: number, target: Uint8Array): boolean {
     let reason = 'a segment file is shorter than expected';
     try {
-      if (this.readSync(handle, positionBytes, target) === target.length) return true;
+      const startMs = nowMs();
+      const sizeBytes = this.readSync(handle, positionBytes, target);
+      this.onPieceRead(sizeBytes, nowMs() - startMs);
+      if (sizeBytes === target.length) return true;
     } catch (error) {
       reason = (error as Error).message;
     }
@@ -151,6 +158,15 @@ export class SocketSendfile implements Sendfile, RangeSender {
     if (count > 0) queuedCountByFile.set(file, count);
     else queuedCountByFile.delete(file);
     processDescriptors().sendingCount += queuedCountByFile.size - size;
+  }
+
+  private onPieceRead(sizeBytes: number, tookMs: number): void {
+    this.unreportedBytes += sizeBytes;
+    this.unreportedMs += tookMs;
+    if (this.unreportedBytes < TIMED_BYTES) return;
+    this.latency.onReadInLoop(this.unreportedMs);
+    this.unreportedBytes = 0;
+    this.unreportedMs = 0;
   }
 
   private warn(reason: string): void {

@@ -1,12 +1,21 @@
 /** File ranges on real sockets and files. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, ftruncateSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  ftruncateSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TLSSocket } from 'node:tls';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { connect as connectTls, TLSSocket } from 'node:tls';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadPackage } from '../../../../src/base/load-package.ts';
 import {
   LARGE_COPY_BYTES,
@@ -33,6 +42,7 @@ const MIB = 1024 * 1024;
 /** More than the kernel buffers for a connection whose peer does not read. */
 const CONTENT = randomBytes(12 * MIB);
 const ID = 7;
+const KEYSTORES = fileURLToPath(new URL('../../../fixtures/keystores', import.meta.url));
 
 function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-sendfile-'));
@@ -96,11 +106,12 @@ function expectIncomplete(received: Buffer): void {
 }
 
 describe('a broker with a data directory', () => {
-  it.each([true, false])('serves the same records with odradek.sendfile=%s', async (isOn) => {
-    const config = { 'odradek.sendfile': String(isOn), 'odradek.tail.bytes': String(MIB) };
+  /** Produces and fetches 10 MB. Returns the bytes that the broker has sent with `sendfile`. */
+  async function readBack(configs: Record<string, string>, open = TcpClient.open): Promise<number> {
+    const config = { ...configs, 'odradek.tail.bytes': String(MIB) };
     const broker = await startBroker({ port: 0, adminPort: 0, dataDir: newDirectory(), config });
     onTestFinished(() => broker.stop());
-    const client = await TcpClient.open(broker.listeners[0]!.port);
+    const client = await open(broker.listeners[0]!.port);
     await createTopicOverTcp(client, 't');
     const values = Array.from({ length: 30 }, (_, i) => `${i},`.repeat(120_000));
     for (const value of values)
@@ -118,8 +129,28 @@ describe('a broker with a data directory', () => {
     await client.close();
     expect(read.every((value, i) => value === values[i])).toBe(true);
     const metrics = await (await fetch(`${broker.adminUrl}/metrics`)).text();
-    const sentBytes = Number(/^odradek_sendfile_bytes_total (\d+)/m.exec(metrics)![1]);
+    return Number(/^odradek_sendfile_bytes_total (\d+)/m.exec(metrics)![1]);
+  }
+
+  it.each([true, false])('serves the same records with odradek.sendfile=%s', async (isOn) => {
+    const sentBytes = await readBack({ 'odradek.sendfile': String(isOn) });
     expect(sentBytes > 0).toBe(isOn && HAS_LINUX_CALLS);
+  });
+
+  it('serves file ranges over TLS, without sendfile', async () => {
+    const read = vi.spyOn(SocketSendfile.prototype, 'read');
+    onTestFinished(() => read.mockRestore());
+    const configs = {
+      'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+      'ssl.keystore.location': join(KEYSTORES, 'broker.p12'),
+      'ssl.keystore.password': 'store-secret',
+      'ssl.keystore.type': 'PKCS12',
+    };
+    const ca = readFileSync(join(KEYSTORES, 'ca.pem'));
+    const sentBytes = await readBack(configs, (port) =>
+      TcpClient.over(connectTls({ port, host: '127.0.0.1', ca }), 'secureConnect'),
+    );
+    expect([sentBytes, read.mock.calls.length > 0]).toEqual([0, HAS_LINUX_CALLS]);
   });
 });
 
@@ -163,13 +194,14 @@ describe('a connection that copies its ranges', () => {
 });
 
 describe('a disk that makes sendfile wait', () => {
+  function waitForDisk(): number {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+    return MIB;
+  }
+
   /** Returns what the port reports about the page cache before a slow transfer, and for the reads after it. */
   function reportsAround(isCached: boolean | null): (boolean | null)[] {
     const file = { handle: 0 };
-    const waitForDisk = () => {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
-      return MIB;
-    };
     const calls = { sendfile: waitForDisk, isCached: () => isCached };
     const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls, readFile);
     sendfile.prepare(CONTENT.length);
@@ -180,6 +212,19 @@ describe('a disk that makes sendfile wait', () => {
 
   it('without cachestat, the next reads are copied before sendfile is tried again', () => {
     expect(reportsAround(null)).toEqual([null, ...new Array(16).fill(false), null]);
+  });
+
+  it('slow reads for TLS connections have the same effect, once they add up to a megabyte', () => {
+    const file = { handle: 0 };
+    const calls = { sendfile: () => expect.fail('transferred'), isCached: () => null };
+    const read = () => waitForDisk() / 2;
+    const sendfile = new SocketSendfile(new Map(), new CapturingLogger(), () => calls, read);
+    sendfile.prepare(CONTENT.length);
+    const reportAfterRead = (): boolean | null => {
+      sendfile.read(file, 0, Buffer.alloc(MIB / 2));
+      return sendfile.isCached(file, 0, MIB);
+    };
+    expect([reportAfterRead(), reportAfterRead()]).toEqual([null, false]);
   });
 
   it('with cachestat, the kernel alone decides', () => {
