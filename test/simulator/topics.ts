@@ -105,16 +105,16 @@ export function fetch(
   return response.responses[0]!.partitions[0]!;
 }
 
-export function batchesOf(partition: FetchedPartition): DecodedBatch[] {
+export function batchesOf(partition: Pick<FetchedPartition, 'records'>): DecodedBatch[] {
   const { records } = partition;
   if (records === null) return [];
   return decodeBatches(Buffer.isBuffer(records) ? records : Buffer.concat(records as Buffer[]));
 }
 
-export function recordsOf(partition: FetchedPartition): DecodedRecord[] {
+export function recordsOf(partition: Pick<FetchedPartition, 'records'>): DecodedRecord[] {
   return batchesOf(partition).flatMap((batch) => [...batch.records]);
 }
 
-export function valuesOf(partition: FetchedPartition): string[] {
+export function valuesOf(partition: Pick<FetchedPartition, 'records'>): string[] {
   return recordsOf(partition).map(({ value }) => value?.toString() ?? 'null');
 }

@@ -61,6 +61,8 @@ export interface Disk {
   readonly replaysWithoutChecksums?: boolean;
   /** Likewise for a release that had no budget for a tick, and whose retention and checkpoints blocked on their fsyncs. */
   readonly replaysWithoutSlices?: boolean;
+  /** Likewise for a release that never called `tryRead` for a ShareFetch. */
+  readonly replaysWithoutSyncShareReads?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;
   /** Opens for reading and writing; creates the file when it is missing and `create` is set. */

@@ -203,6 +203,7 @@ export class Recorder {
       hasRecoveryCheckpoints: true,
       hasChecksums: true,
       hasSlices: true,
+      hasSyncShareReads: true,
       spaceLimitBytes: disk.space?.limitBytes,
       hasMemoryBudget: options.transport.memory !== undefined,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>

@@ -48,6 +48,8 @@ export type DiskTraits = {
   readonly hasChecksums?: boolean;
   /** Missing in recordings of releases that had no budget for a tick. */
   readonly hasSlices?: boolean;
+  /** Missing in recordings of releases that read for a ShareFetch only in the thread pool. */
+  readonly hasSyncShareReads?: boolean;
   /** `DiskSpace.limitBytes`. Missing unless the data is in memory, and in recordings of releases without that limit. */
   readonly spaceLimitBytes?: number | undefined;
 };
@@ -71,6 +73,7 @@ export class TapedDisk implements Disk {
   readonly replaysEarlierRelease: boolean;
   readonly replaysWithoutChecksums: boolean;
   readonly replaysWithoutSlices: boolean;
+  readonly replaysWithoutSyncShareReads: boolean;
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
@@ -93,6 +96,7 @@ export class TapedDisk implements Disk {
     this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
     this.replaysWithoutChecksums = traits.hasChecksums !== true;
     this.replaysWithoutSlices = traits.hasSlices !== true;
+    this.replaysWithoutSyncShareReads = traits.hasSyncShareReads !== true;
     this.tape = tape;
     this.disk = disk;
     this.own = own;

@@ -149,6 +149,7 @@ function readPartitions(
     minBytes: request.minBytes,
     isMemoryExhausted: broker.connections.isMemoryExhausted(),
   };
+  if (!broker.logs.store.disk.replaysWithoutSyncShareReads) broker.logs.beginReply();
   for (const partition of partitions) {
     const entry = openPartition(broker, groupId, partition, result);
     if (entry !== null) readPartition(broker, entry, limits, result);
@@ -254,7 +255,10 @@ function readLocal(
   request: RemoteReadRequest,
 ): RemoteRead | { readonly kind: 'outOfRange' } {
   const offset = Math.max(request.offset, log.localLogStartOffset);
-  const read = log.read(offset, request.sizeBytesMax, request.endOffset, request.atLeastOne);
+  const { sizeBytesMax, endOffset, atLeastOne } = request;
+  const read = log.store.disk.replaysWithoutSyncShareReads
+    ? log.read(offset, sizeBytesMax, endOffset, atLeastOne)
+    : log.readToSend(offset, sizeBytesMax, endOffset, atLeastOne, true);
   if (read.kind !== 'data') return read;
   const { chunks, sizeBytes, nextOffset } = read;
   const needsAborted = request.isReadCommitted && sizeBytes > 0;

@@ -8,6 +8,7 @@ import type {
   AcknowledgeOutcome,
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { SharePartitions } from '../../coordinators/share-partitions/share-partitions.ts';
+import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
@@ -19,6 +20,7 @@ export interface ShareRecordPorts extends HandlerPorts {
   readonly tickets: TicketOpener<ShareRecordFollowUp>;
   readonly connections: Connections;
   readonly counters: BrokerCounters;
+  readonly logs: LogManager;
   readonly quotas: QuotaHost;
   readonly partitions: PartitionTable;
   readonly sharePartitions: SharePartitions;

@@ -2,14 +2,17 @@
 import { expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { batchOf, produce } from '../../../simulator/topics.ts';
+import { batchOf, produce, valuesOf } from '../../../simulator/topics.ts';
 import { createSimTopic } from '../../../support/create-topic.ts';
 import { byTier } from '../../../support/tier.ts';
 
 const PARTITIONS = 50;
 const BATCHES = 12;
 
-function filledBroker(batch: Buffer): { sim: SimBroker; topicId: string } {
+function filledBroker(batchOfPartition: (partition: number) => Buffer): {
+  sim: SimBroker;
+  topicId: string;
+} {
   const sim = new SimBroker({
     properties: {
       'share.coordinator.state.topic.num.partitions': '1',
@@ -24,6 +27,7 @@ function filledBroker(batch: Buffer): { sim: SimBroker; topicId: string } {
   const coordinatorKeys = [`g:${topicId}:0`];
   sim.request(connection, 'FindCoordinator', 6, { keyType: 2, coordinatorKeys });
   const partitions = Array.from({ length: PARTITIONS }, (_, partition) => {
+    const batch = batchOfPartition(partition);
     for (let i = 0; i < BATCHES; i++) produce(sim, connection, 't', partition, batch);
     return { partition, stateEpoch: 1, startOffset: 0 };
   });
@@ -45,7 +49,7 @@ it.each(
   'records of %i bytes in batches of %i, taken %i at a time, are read less than twice',
   (recordBytes, batchRecords, maxRecords) => {
     const batch = batchOf(new Array(batchRecords).fill('x'.repeat(recordBytes)));
-    const { sim, topicId } = filledBroker(batch);
+    const { sim, topicId } = filledBroker(() => batch);
     const reads = [vi.spyOn(sim.disk, 'requestRead'), vi.spyOn(sim.disk, 'tryRead')];
     const connection = sim.connect();
     let partitions = Array.from({ length: PARTITIONS }, (_, partitionIndex) => {
@@ -75,3 +79,36 @@ it.each(
     expect(shareSessionEpoch).toBeLessThan((1.3 * totalCount) / maxRecords);
   },
 );
+
+function fetchOf(topicId: string, partitionIndex: number) {
+  const topics = [{ topicId, partitions: [{ partitionIndex }] }];
+  return {
+    ...{ groupId: 'g', memberId: `member-${partitionIndex}`, shareSessionEpoch: 0, topics },
+    ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 1 << 20, maxRecords: BATCHES, batchSize: BATCHES },
+  };
+}
+
+it('read buffers are reused, except those of a response that is still being sent', () => {
+  const textOf = (partition: number) => String(partition % 10).repeat(20_000);
+  const { sim, topicId } = filledBroker((partition) => batchOf([textOf(partition)]));
+  const reads = [vi.spyOn(sim.disk, 'requestRead'), vi.spyOn(sim.disk, 'tryRead')];
+  const slow = sim.connect();
+  slow.isReading = false;
+  slow.send('ShareFetch', 2, fetchOf(topicId, 0));
+  sim.runUntil(() => slow.unsentBytes > 0);
+  for (let i = 1; i < 40; i++) sim.request(sim.connect(), 'ShareFetch', 2, fetchOf(topicId, i));
+  slow.isReading = true;
+  sim.runUntil(() => slow.replies.length > 0);
+  const values = valuesOf(slow.takeReply('ShareFetch').responses[0]!.partitions[0]!);
+  expect(values.map((it) => it === textOf(0))).toEqual(new Array(BATCHES).fill(true));
+  const memories = reads.flatMap(({ mock }) => mock.calls.map((call) => call[2].buffer));
+  expect(new Set(memories).size).toBeLessThan(memories.length / 2);
+});
+
+it('a replay of an earlier release makes no synchronous read, which its recording lacks', () => {
+  const { sim, topicId } = filledBroker(() => batchOf(['x'.repeat(5000)]));
+  Object.assign(sim.disk, { replaysWithoutSyncShareReads: true });
+  const reads = [vi.spyOn(sim.disk, 'requestRead'), vi.spyOn(sim.disk, 'tryRead')];
+  sim.request(sim.connect(), 'ShareFetch', 2, fetchOf(topicId, 0));
+  expect(reads.map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
+});
