@@ -1,9 +1,13 @@
 /** The digits of Java's `Float.toString`. They are apart from `java-number.ts`, which broker startup loads. */
 
+/** The smallest 32-bit float that has all 24 bits of precision. */
+const NORMAL_MIN = 2 ** -126;
+
 /** Returns the number with the fewest digits, but at least two, that rounds to the same 32-bit float. */
 export function shortestFloat(value: number): number {
   if (value === 0 || !Number.isFinite(value)) return value;
-  for (let digits = 2; digits <= 9; digits++) {
+  // With full precision, rounding to six digits also finds every shorter form.
+  for (let digits = Math.abs(value) < NORMAL_MIN ? 2 : 6; digits <= 9; digits++) {
     const short = roundHalfEven(value, digits);
     if (Math.fround(short) === value) return short;
   }

@@ -5,6 +5,7 @@
  * `jks-js` reads this format too, but it brings `node-forge` (1.8 MB) and `node-rsa` along to replace 100 lines.
  */
 import { createHash, createPrivateKey, type KeyObject } from 'node:crypto';
+import { ByteReader } from '../../base/bytes/byte-reader.ts';
 import { readDer } from '../../base/der/der.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';
 
@@ -32,18 +33,18 @@ export function readJks(bytes: Buffer, password: string | null, keyPassword: str
   }
   const reader = new Reader(bytes.subarray(0, end));
   reader.take(4);
-  const version = reader.uint32();
+  const version = reader.uintBE(4);
   const keys: KeyEntry[] = [];
   const trusted: { alias: string; certificate: Buffer }[] = [];
-  for (let left = reader.uint32(); left > 0; left--) {
-    const kind = reader.uint32();
-    const alias = reader.text();
+  for (let left = reader.uintBE(4); left > 0; left--) {
+    const kind = reader.uintBE(4);
+    const alias = reader.string();
     reader.take(8); // The creation time.
     if (kind === CERTIFICATE) trusted.push({ alias, certificate: reader.certificate(version) });
     else if (kind !== KEY) throw new KeyStoreError(`unknown entry type ${kind}`);
     else {
-      const hidden = reader.take(reader.uint32());
-      const chain = Array.from({ length: reader.uint32() }, () => reader.certificate(version));
+      const hidden = reader.take(reader.uintBE(4));
+      const chain = Array.from({ length: reader.uintBE(4) }, () => reader.certificate(version));
       keys.push({ alias, key: readKey(hidden, keyPassword), chain });
     }
   }
@@ -74,34 +75,18 @@ function utf16(text: string): Buffer {
   return Buffer.from(text, 'utf16le').swap16();
 }
 
-class Reader {
-  private readonly bytes: Buffer;
-  private position: number;
-
-  constructor(bytes: Buffer) {
-    this.bytes = bytes;
-    this.position = 0;
+class Reader extends ByteReader {
+  protected override truncatedError(): Error {
+    return new KeyStoreError('the data is truncated');
   }
 
-  take(sizeBytes: number): Buffer {
-    const end = this.position + sizeBytes;
-    if (end > this.bytes.length) throw new KeyStoreError('the data is truncated');
-    const taken = this.bytes.subarray(this.position, end);
-    this.position = end;
-    return taken;
-  }
-
-  uint32(): number {
-    return this.take(4).readUInt32BE();
-  }
-
-  text(): string {
-    return this.take(this.take(2).readUInt16BE()).toString('utf8');
+  string(): string {
+    return this.text(this.uintBE(2));
   }
 
   certificate(version: number): Buffer {
     // Skip the certificate type, which version 1 omits because it supports only X.509.
-    if (version > 1) this.text();
-    return this.take(this.uint32());
+    if (version > 1) this.string();
+    return this.take(this.uintBE(4));
   }
 }

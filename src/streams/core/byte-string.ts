@@ -88,8 +88,11 @@ export function prefixEnd(prefix: ByteString): ByteString | null {
   return null;
 }
 
-/** Reads fields in sequence, and throws a `RangeError` if the bytes end early. */
-export class ByteReader {
+/**
+ * Reads fields in sequence, and throws a `RangeError` if the bytes end early. `ByteReader` would copy each value to a
+ * `Buffer` and its fields back, which takes about half as long again for a record of a suppression buffer.
+ */
+export class ByteStringReader {
   private readonly bytes: ByteString;
   private position = 0;
 

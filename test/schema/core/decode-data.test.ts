@@ -22,6 +22,9 @@ describe('Avro', () => {
     ['long', 'fe ff ff ff ff ff ff ff ff 01', '9223372036854775807'],
     ['long', 'ff ff ff ff ff ff ff ff ff 01', '-9223372036854775808'],
     ['float', 'cd cc cc 3d', '0.1'],
+    // Java's `Float.MIN_VALUE`, and 2^-12, whose ninth digit is a tie.
+    ['float', '01 00 00 00', '1.4e-45'],
+    ['float', '00 00 80 39', '0.00024414062'],
     ['double', '00 00 00 00 00 00 f8 3f', '1.5'],
     ['double', '00 00 00 00 00 00 f0 7f', '"Infinity"'],
     ['string', '06 66 6f 6f', '"foo"'],

@@ -4,11 +4,10 @@ import { definitionOf } from '../../../schema/core/avro/avro-type.ts';
 import { ByteWriter } from '../../../schema/core/data/byte-writer.ts';
 import { DataReader } from '../../../schema/core/data/data-reader.ts';
 import type { Schema } from '../data.ts';
-import { fromPhysical } from '../schemas.ts';
 import type { AvroOptions } from './avro-constants.ts';
 import { connectSchemaOfAvro } from './avro-schema-reader.ts';
 import { printAvroSchema } from './avro-schema-writer.ts';
-import { readAnything, readAvro } from './avro-value-reader.ts';
+import { readConnectValue } from './avro-value-reader.ts';
 import { AvroValueWriter } from './avro-value-writer.ts';
 import type { DataFormat } from './data-format.ts';
 
@@ -32,13 +31,7 @@ export function avroFormat(options: AvroOptions): DataFormat {
         decode(payload) {
           if (decodedSchema === undefined)
             decodedSchema = connectSchemaOfAvro(type, options, version);
-          const schema = decodedSchema;
-          const from = new DataReader(payload);
-          if (schema === null) return { schema, value: readAnything(from) };
-          return {
-            schema,
-            value: isRaw ? fromPhysical(schema, payload) : readAvro(type, schema, from),
-          };
+          return { schema: decodedSchema, value: readConnectValue(payload, type, decodedSchema) };
         },
       };
     },

@@ -1,114 +1,99 @@
-/** Reads Connect values from binary Avro. */
+/** Builds Connect values from decoded Avro data. */
 import {
-  type AvroDefinition,
   type AvroType,
   type AvroUnion,
   definitionOf,
 } from '../../../schema/core/avro/avro-type.ts';
-import type { DataReader } from '../../../schema/core/data/data-reader.ts';
+import {
+  type AvroBuilder,
+  type AvroScalar,
+  type NonUnion,
+  readAvro,
+} from '../../../schema/core/data/avro-decoder.ts';
+import { DataReader } from '../../../schema/core/data/data-reader.ts';
 import { Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { fromPhysical } from '../schemas.ts';
 import { AvroMarker } from './avro-constants.ts';
-import { nonNullBranches } from './avro-schema-reader.ts';
-import { ANYTHING_FIELDS } from './avro-schema-writer.ts';
+import { isAnything, nonNullBranches } from './avro-schema-reader.ts';
 
-/** `schema` is the result of `connectSchemaOfAvro` for the type. */
-export function readAvro(use: AvroType, schema: Schema, from: DataReader): Value {
-  const type = definitionOf(use);
-  if (type.kind === 'union') return readUnion(type, schema, from);
-  if (type.kind === 'record' && schema.type === 'struct') {
+type StructSchema = Extract<Schema, { type: 'struct' }>;
+type Entry = [Value, Value];
+
+/**
+ * The context of a value is its Connect schema. A map whose keys are not strings is an Avro array of records with a key
+ * and a value. Those records have the schema of the map.
+ */
+const WITH_SCHEMA: AvroBuilder<Value, Schema> = {
+  scalar(scalar, type, _written, schema) {
+    const value = physicalValue(scalar, type);
+    return schema.name === undefined ? value : fromPhysical(schema, value);
+  },
+  array: (items, _type, schema) => (schema.type === 'map' ? new Map(items as Entry[]) : items),
+  map: (entries) => new Map(entries),
+  record: (fields, _type, schema) =>
+    schema.type === 'struct' ? new Struct(schema, fields) : fields,
+  union(value, branch, type, schema) {
+    if (branch.kind === 'null' || !isUnionStruct(schema)) return value;
+    const index = fieldIndex(type, branch);
     return new Struct(
       schema,
-      type.fields.map((field, index) => readAvro(field.type, schema.fields[index]!.schema, from)),
+      schema.fields.map((_, at) => (at === index ? value : null)),
     );
-  }
-  if (type.kind === 'array' && schema.type === 'array')
-    return readBlocks(from, () => readAvro(type.items, schema.values, from));
-  if (schema.type !== 'map') {
-    const value = readScalar(type, from);
-    return schema.name === undefined ? value : fromPhysical(schema, value);
-  }
-  const entry = type.kind === 'array' ? definitionOf(type.items) : type;
-  const readEntry = (): readonly [Value, Value] => {
-    if (entry.kind === 'record') {
-      return [
-        readAvro(entry.fields[0]!.type, schema.keys, from),
-        readAvro(entry.fields[1]!.type, schema.values, from),
-      ];
+  },
+  inner(schema, type, index) {
+    if (type.kind === 'union') {
+      const branch = type.branches[index]!;
+      if (branch.kind === 'null' || !isUnionStruct(schema)) return schema;
+      return schema.fields[fieldIndex(type, branch)]!.schema;
     }
-    return [
-      from.sized().toString(),
-      entry.kind === 'map' ? readAvro(entry.values, schema.values, from) : null,
-    ];
-  };
-  return new Map(readBlocks(from, readEntry));
+    if (schema.type === 'struct') return schema.fields[index]!.schema;
+    if (schema.type === 'array') return schema.values;
+    if (schema.type !== 'map' || type.kind === 'array') return schema;
+    return type.kind === 'record' && index === 0 ? schema.keys : schema.values;
+  },
+};
+
+/** Schemaless data is a record with a nullable field for each type. Its maps are arrays of records with a key and a value. */
+const SCHEMALESS: AvroBuilder<Value> = {
+  scalar(scalar, type) {
+    const value = physicalValue(scalar, type);
+    const isNarrow = type.kind === 'int' || type.kind === 'float';
+    return isNarrow ? new Narrow(`${type.kind}32` as 'int32' | 'float32', value as number) : value;
+  },
+  array(items, type) {
+    const item = definitionOf(type.items);
+    return item.kind === 'record' && !isAnything(item) ? new Map(items as Entry[]) : items;
+  },
+  map: (entries) => new Map(entries),
+  record: (fields, type) =>
+    isAnything(type) ? (fields.findLast((it) => it !== null) ?? null) : fields,
+  union: (value) => value,
+};
+
+/**
+ * Decodes a payload. `schema` is the result of `connectSchemaOfAvro` for the type. Trailing bytes are ignored, as in
+ * Confluent's converter, so that a pipeline that works there can move.
+ */
+export function readConnectValue(payload: Buffer, type: AvroType, schema: Schema | null): Value {
+  const from = new DataReader(payload);
+  if (schema === null) return readAvro(from, type, type, SCHEMALESS, undefined);
+  return readAvro(from, type, type, WITH_SCHEMA, schema);
 }
 
-/** Reads the record that stands for schemaless data. */
-export function readAnything(from: DataReader): Value {
-  let value: Value = null;
-  for (const kind of ANYTHING_FIELDS) {
-    if (from.length() === 0) continue;
-    if (kind === 'array') value = readBlocks(from, () => readAnything(from));
-    else if (kind === 'map')
-      value = new Map(readBlocks(from, () => [readAnything(from), readAnything(from)] as const));
-    else value = readScalar({ kind } as AvroDefinition, from);
-    if (kind === 'int' || kind === 'float') value = new Narrow(`${kind}32`, value as number);
-  }
-  return value;
+function physicalValue(scalar: AvroScalar, type: NonUnion): Value {
+  if (type.kind === 'long') return BigInt(scalar as number | bigint);
+  if (type.kind !== 'int') return scalar;
+  const value = Number(scalar);
+  if ((value | 0) === value) return value;
+  throw new DataError(`The Avro int ${scalar} does not fit in 32 bits`);
 }
 
-function readUnion(union: AvroUnion, schema: Schema, from: DataReader): Value {
-  const branch = union.branches[from.length()];
-  if (branch === undefined)
-    throw new DataError('The record selects a branch that its Avro union does not have');
-  if (branch.kind === 'null') return null;
-  if (schema.type !== 'struct' || schema.name !== AvroMarker.union)
-    return readAvro(branch, schema, from);
-  const index = nonNullBranches(union).indexOf(branch);
-  return new Struct(
-    schema,
-    schema.fields.map((field, at) => (at === index ? readAvro(branch, field.schema, from) : null)),
-  );
+function isUnionStruct(schema: Schema): schema is StructSchema {
+  return schema.type === 'struct' && schema.name === AvroMarker.union;
 }
 
-function readScalar(type: AvroDefinition, from: DataReader): Value {
-  switch (type.kind) {
-    case 'boolean':
-      return from.byte() !== 0;
-    case 'int':
-      return Number(from.zigzag()) | 0;
-    case 'long':
-      return BigInt(from.zigzag());
-    case 'float':
-      return from.float();
-    case 'double':
-      return from.double();
-    case 'string':
-      return from.sized().toString();
-    case 'bytes':
-      return from.sized();
-    case 'fixed':
-      return from.take(type.sizeBytes);
-    case 'enum': {
-      const symbol = type.symbols[from.length()];
-      if (symbol === undefined)
-        throw new DataError(`The record selects a symbol that ${type.name.fullName} does not have`);
-      return symbol;
-    }
-    default:
-      return null;
-  }
-}
-
-function readBlocks<Item>(from: DataReader, readItem: () => Item): Item[] {
-  const items: Item[] = [];
-  for (let count = Number(from.zigzag()); count !== 0; count = Number(from.zigzag())) {
-    // A negative count is followed by the block's size in bytes.
-    if (count < 0) from.zigzag();
-    from.expectItems(Math.abs(count));
-    for (let left = Math.abs(count); left > 0; left--) items.push(readItem());
-  }
-  return items;
+/** Returns the index of the field that holds a branch in the struct for a union. */
+function fieldIndex(union: AvroUnion, branch: AvroType): number {
+  return nonNullBranches(union).indexOf(branch);
 }

@@ -51,7 +51,7 @@ export function protobufFormat(options: ProtobufOptions): DataFormat {
           return {
             schema,
             value: readMessage(
-              loadReflection().reflect(type, fromBinary(type, from.take(from.left))),
+              loadReflection().reflect(type, fromBinary(type, from.rest())),
               schema,
             ),
           };

@@ -9,10 +9,12 @@ import {
   soleBranch,
 } from '../avro/avro-type.ts';
 import type { NamedSchema } from '../parsed-schema.ts';
-import { decodeAvro, encodeAvro } from './avro-data.ts';
+import { encodeAvro } from './avro-data.ts';
+import { decodeAvro } from './avro-decoder.ts';
 import { fromNatural } from './avro-input.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
-import { decodeAvroValue } from './avro-values.ts';
+import { AvroTextBuilder } from './avro-text.ts';
+import { AvroValueBuilder } from './avro-values.ts';
 import { type DataCodec, parseData, withNestingLimit } from './codec.ts';
 import { ANY, type ValueType } from './value-type.ts';
 import type { NaturalView, View } from './view.ts';
@@ -45,7 +47,7 @@ export class AvroCodec implements DataCodec {
   }
 
   decode(payload: Buffer, view: View = 'encoded'): string {
-    return withNestingLimit(() => decodeAvro(this.type, payload, view));
+    return decodeAvro(payload, this.type, this.type, new AvroTextBuilder(view));
   }
 
   encodeValue(value: unknown, view: NaturalView): Buffer {
@@ -54,7 +56,7 @@ export class AvroCodec implements DataCodec {
 
   decodeValue(payload: Buffer, view: NaturalView, writer: DataCodec): unknown {
     const written = (writer as AvroCodec).type;
-    return withNestingLimit(() => decodeAvroValue(written, this.type, payload, view));
+    return decodeAvro(payload, written, this.type, new AvroValueBuilder(view));
   }
 
   messageNameOf(): null {

@@ -1,4 +1,4 @@
-/** Converts Avro data between JSON and binary: https://avro.apache.org/docs/1.12.0/specification/#encodings */
+/** Encodes JSON as binary Avro: https://avro.apache.org/docs/1.12.0/specification/#encodings */
 
 import {
   isJsonObject,
@@ -6,26 +6,14 @@ import {
   JsonNumber,
   type JsonObject,
 } from '../../../base/json/lossless-json.ts';
-import {
-  type AvroDefinition,
-  type AvroType,
-  branchName,
-  definitionOf,
-  soleBranch,
-} from '../avro/avro-type.ts';
+import { type AvroDefinition, type AvroType, branchName, definitionOf } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { schemaMismatchError } from './codec.ts';
-import { DataReader } from './data-reader.ts';
 import { fieldPath, unexpected, wellFormed } from './input-node.ts';
-import type { View } from './view.ts';
 
 const INT_BITS = 32;
 const LONG_BITS = 64;
-/** A `float` has between 6 and 9 significant digits. */
-const SINGLE_DIGITS_MIN = 6;
-const SINGLE_DIGITS_MAX = 9;
 
 /**
  * Encodes a JSON value as Avro binary. A schema of type `bytes` has no length prefix, as in Confluent's serializers.
@@ -36,16 +24,6 @@ export function encodeAvro(type: AvroType, json: Json): Buffer {
   const out = new ByteWriter();
   write(type, json, '', out);
   return out.toBuffer();
-}
-
-/** Decodes Avro binary data and returns it as JSON text. Numbers keep all their digits. */
-export function decodeAvro(type: AvroType, bytes: Buffer, view: View): string {
-  const defined = definitionOf(type);
-  if (defined.kind === 'bytes') return valueText(defined, bytes, view);
-  const from = new DataReader(bytes);
-  const json = read(type, from, view);
-  from.end();
-  return json;
 }
 
 function write(type: AvroType, json: Json, path: string, out: ByteWriter): void {
@@ -188,111 +166,6 @@ export function kindMismatch(
   path: string,
 ): InvalidRecordError {
   return unexpected(logicalTypeOf(type)?.expected ?? `the type ${branchName(type)}`, found, path);
-}
-
-function read(type: AvroType, from: DataReader, view: View): string {
-  const defined = definitionOf(type);
-  switch (defined.kind) {
-    case 'null':
-      return 'null';
-    case 'boolean':
-      return from.byte() === 0 ? 'false' : 'true';
-    case 'int':
-    case 'long':
-      return valueText(defined, from.zigzag(), view);
-    case 'float':
-      return numberText(from.float(), true);
-    case 'double':
-      return numberText(from.double(), false);
-    case 'string':
-      return JSON.stringify(from.sized().toString('utf8'));
-    case 'bytes':
-      return valueText(defined, from.sized(), view);
-    case 'fixed':
-      return valueText(defined, from.take(defined.sizeBytes), view);
-    case 'enum':
-      return JSON.stringify(choose(defined.symbols, from, 'symbol'));
-    case 'array':
-      return `[${readItems(from, () => read(defined.items, from, view))}]`;
-    case 'map': {
-      const readMember = (): string => {
-        const name = JSON.stringify(from.sized().toString('utf8'));
-        return `${name}:${read(defined.values, from, view)}`;
-      };
-      return `{${readItems(from, readMember)}}`;
-    }
-    case 'union': {
-      const branch = choose(defined.branches, from, 'branch of a union');
-      const name = branchName(branch);
-      const value = read(branch, from, view);
-      const isPlain =
-        view !== 'encoded' && view.namesBranches !== true && soleBranch(defined) !== null;
-      return name === 'null' || isPlain ? value : `{${JSON.stringify(name)}:${value}}`;
-    }
-    case 'record': {
-      let members = '';
-      for (const { name, type: fieldType } of defined.fields) {
-        members += `${members === '' ? '' : ','}${JSON.stringify(name)}:${read(fieldType, from, view)}`;
-      }
-      return `{${members}}`;
-    }
-  }
-}
-
-/**
- * Returns the JSON text of a decoded `int`, `long`, `bytes` or `fixed` value. In the natural view, a value with a
- * logical type is printed as a date, a decimal and so on.
- */
-function valueText(type: AvroDefinition, value: number | bigint | Buffer, view: View): string {
-  const isEncoded =
-    view === 'encoded' || (view.hasNumericTimes === true && typeof value !== 'object');
-  const logical = isEncoded ? null : logicalTypeOf(type);
-  const natural = logical?.format(typeof value === 'number' ? BigInt(value) : value) ?? null;
-  if (natural !== null) return natural;
-  return typeof value === 'object' ? JSON.stringify(value.toString('latin1')) : String(value);
-}
-
-/**
- * Returns the items of an array or map, separated by commas. It concatenates them, because `join` would copy each item
- * once for every enclosing list.
- */
-function readItems(from: DataReader, readItem: () => string): string {
-  let items = '';
-  readBlocks(from, () => {
-    items += `${items === '' ? '' : ','}${readItem()}`;
-  });
-  return items;
-}
-
-/** Reads the blocks of an array or map up to the empty last block. */
-export function readBlocks(from: DataReader, readItem: () => void): void {
-  for (let count = Number(from.zigzag()); count !== 0; count = Number(from.zigzag())) {
-    // A negative count is followed by the block's size in bytes.
-    if (count < 0) from.zigzag();
-    from.expectItems(Math.abs(count));
-    for (let left = Math.abs(count); left > 0; left--) readItem();
-  }
-}
-
-export function choose<Choice>(choices: readonly Choice[], from: DataReader, what: string): Choice {
-  const choice = choices[from.length()];
-  if (choice !== undefined) return choice;
-  throw schemaMismatchError(`no such ${what}`);
-}
-
-/**
- * Formats a float or double as JSON, like Java: the shortest text that parses to the same value, with a decimal point,
- * and NaN and the infinities in quotes.
- */
-function numberText(value: number, isSingle: boolean): string {
-  if (!Number.isFinite(value)) return `"${value}"`;
-  let shown = value;
-  for (let digits = SINGLE_DIGITS_MIN; isSingle && digits <= SINGLE_DIGITS_MAX; digits++) {
-    shown = Number(value.toPrecision(digits));
-    if (Math.fround(shown) === value) break;
-  }
-  const text = Object.is(shown, -0) ? '-0' : String(shown);
-  return /^-?\d+$/.test(text) ? `${text}.0` : text;
 }
 
 function integerOf(json: Json, bits: number, path: string): bigint {

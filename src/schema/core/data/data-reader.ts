@@ -1,6 +1,7 @@
 /**
- * Reads the varints, floats and byte strings of binary Avro and Protobuf data. It is the counterpart of `ByteWriter`.
+ * Reads the varints and strings of binary Avro and Protobuf data. It is the counterpart of `ByteWriter`.
  */
+import { ByteReader } from '../../../base/bytes/byte-reader.ts';
 import { schemaMismatchError } from './codec.ts';
 
 /**
@@ -9,30 +10,16 @@ import { schemaMismatchError } from './codec.ts';
  */
 const EMPTY_ITEMS_MAX = 100_000;
 
-export class DataReader {
-  private readonly data: Buffer;
-  private at: number;
+export class DataReader extends ByteReader {
   private itemsLeft: number;
 
   constructor(data: Buffer) {
-    this.data = data;
-    this.at = 0;
+    super(data);
     this.itemsLeft = data.length + EMPTY_ITEMS_MAX;
   }
 
-  get left(): number {
-    return this.data.length - this.at;
-  }
-
-  take(sizeBytes: number): Buffer {
-    if (sizeBytes > this.left) throw schemaMismatchError('the record ends too early');
-    this.at += sizeBytes;
-    return this.data.subarray(this.at - sizeBytes, this.at);
-  }
-
-  byte(): number {
-    if (this.left === 0) throw schemaMismatchError('the record ends too early');
-    return this.data[this.at++]!;
+  protected override truncatedError(): Error {
+    return schemaMismatchError('the record ends too early');
   }
 
   /** Reads a 64-bit zigzag varint. Returns a number if it has up to four bytes, and a `bigint` otherwise. */
@@ -63,21 +50,18 @@ export class DataReader {
     return this.take(this.length());
   }
 
+  /** Reads UTF-8 that is prefixed with its length. */
+  string(): string {
+    return this.text(this.length());
+  }
+
   /** Checks that `count` more items are plausible for the size of the data. Call it before reading them. */
   expectItems(count: number): void {
     this.itemsLeft -= count;
     if (this.itemsLeft < 0) throw schemaMismatchError('there are more items than bytes');
   }
 
-  float(): number {
-    return this.take(4).readFloatLE();
-  }
-
-  double(): number {
-    return this.take(8).readDoubleLE();
-  }
-
   end(): void {
-    if (this.left > 0) throw schemaMismatchError(`${this.left} trailing bytes`);
+    if (this.remaining > 0) throw schemaMismatchError(`${this.remaining} trailing bytes`);
   }
 }

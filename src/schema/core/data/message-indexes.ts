@@ -113,7 +113,7 @@ export function writeIndexes(out: ByteWriter, indexes: readonly number[]): void 
 }
 
 function readIndexes(from: DataReader): number[] {
-  const count = from.left === 0 ? -1 : Number(from.zigzag());
+  const count = from.remaining === 0 ? -1 : Number(from.zigzag());
   if (count === 0) return [0];
   if (count < 0 || count > NESTED_MAX)
     throw new InvalidRecordError('the Protobuf message indexes are missing or invalid');

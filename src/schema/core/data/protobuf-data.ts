@@ -76,7 +76,7 @@ export class ProtobufCodec implements DataCodec {
   private read(type: DescMessage, from: DataReader): JsonValue {
     const { fromBinary, toJson } = loadProtobuf();
     const options = { registry: this.registry, alwaysEmitImplicit: true };
-    return asRecordError(type, () => toJson(type, fromBinary(type, from.take(from.left)), options));
+    return asRecordError(type, () => toJson(type, fromBinary(type, from.rest()), options));
   }
 }
 

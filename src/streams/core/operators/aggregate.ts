@@ -1,5 +1,5 @@
 /** Aggregations without windows, of streams and of regrouped tables. */
-import { ByteReader, type ByteString } from '../byte-string.ts';
+import { type ByteString, ByteStringReader } from '../byte-string.ts';
 import { byteStringCodec, decodeBytes, encodeBytes, type InternalCodec } from '../codec.ts';
 import { newMessage } from '../message.ts';
 import type { TableStore } from '../stores/key-value-store.ts';
@@ -132,7 +132,7 @@ export function regroupedCodec(inner: InternalCodec): InternalCodec {
       if (format === 0) return { oldValue: decodeBytes(inner, body), newValue: null };
       if (format === 1) return { oldValue: null, newValue: decodeBytes(inner, body) };
       if (format !== 2) throw new RangeError(`unknown format ${format} of a regrouped row`);
-      const reader = new ByteReader(body);
+      const reader = new ByteStringReader(body);
       const newValue = decodeBytes(inner, reader.take(readVarint(reader)));
       return { oldValue: decodeBytes(inner, reader.take(reader.remaining)), newValue };
     },
@@ -147,7 +147,7 @@ function varintBytes(size: number): ByteString {
   return bytes + String.fromCharCode(rest);
 }
 
-function readVarint(reader: ByteReader): number {
+function readVarint(reader: ByteStringReader): number {
   let raw = 0;
   for (let shift = 0; ; shift += 7) {
     const byte = reader.byte();

@@ -5,7 +5,7 @@
  * response to a second internal topic, on receiving the subscription and whenever the right row changes. Both messages
  * carry a hash of the left value, so a response to an outdated subscription is recognized and dropped.
  */
-import { ByteReader, type ByteString, int32Bytes, prefixEnd, sized } from '../byte-string.ts';
+import { type ByteString, ByteStringReader, int32Bytes, prefixEnd, sized } from '../byte-string.ts';
 import {
   byteStringCodec,
   decodeBytes,
@@ -66,7 +66,7 @@ const HASH_BYTES = 16;
 /** The flag in the version byte that marks a message without a hash. */
 const NO_HASH = 0x80;
 
-function versionAndHash(reader: ByteReader, versionMax: number): [number, boolean] {
+function versionAndHash(reader: ByteStringReader, versionMax: number): [number, boolean] {
   const first = reader.byte();
   const version = first & ~NO_HASH;
   if (version > versionMax) throw new RangeError(`unknown foreign-key join format ${version}`);
@@ -84,7 +84,7 @@ export function subscriptionCodec(keyCodec: InternalCodec): InternalCodec {
       encodeBytes(keyCodec, leftKey) +
       int32Bytes(partition),
     (bytes) => {
-      const reader = new ByteReader(bytes);
+      const reader = new ByteStringReader(bytes);
       const [version, hasHash] = versionAndHash(reader, 1);
       const instruction = reader.byte();
       const hash = hasHash ? reader.take(HASH_BYTES) : null;
@@ -105,7 +105,7 @@ export function responseCodec(valueCodec: InternalCodec): InternalCodec {
       (hash ?? '') +
       (encodeNullable(valueCodec, rightValue) ?? ''),
     (bytes) => {
-      const reader = new ByteReader(bytes);
+      const reader = new ByteStringReader(bytes);
       const hash = versionAndHash(reader, 0)[1] ? reader.take(HASH_BYTES) : null;
       const rest = reader.take(reader.remaining);
       return {

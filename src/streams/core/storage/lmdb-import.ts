@@ -6,7 +6,7 @@
  * format is that of the package's 64-bit builds: a B-tree whose keys are the task id, the table's name and the table's
  * key, separated by zero bytes.
  */
-import { ByteReader, type ByteString } from '../byte-string.ts';
+import { type ByteString, ByteStringReader } from '../byte-string.ts';
 import { DamagedStateError } from '../errors.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../stores/buffered-table.ts';
 import type { Checkpoint, Engine, Entry } from '../stores/engine.ts';
@@ -132,7 +132,7 @@ function* walk(
 }
 
 function withWholeKey(key: ByteString, value: ByteString): Entry {
-  const reader = new ByteReader(value);
+  const reader = new ByteStringReader(value);
   return [key.slice(0, KEY_HEAD_BYTES) + reader.sized(), reader.take(reader.remaining)];
 }
 

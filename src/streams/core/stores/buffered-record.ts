@@ -1,7 +1,7 @@
 /** A record that waits in the buffer of `suppress` or of a join, in Java's `BufferValue` format. */
 import {
-  ByteReader,
   type ByteString,
+  ByteStringReader,
   fromByteString,
   int32Bytes,
   int64Bytes,
@@ -43,7 +43,7 @@ export function encodeBufferedRecord(record: BufferedRecord): ByteString {
 }
 
 export function decodeBufferedRecord(bytes: ByteString): BufferedRecord {
-  const reader = new ByteReader(bytes);
+  const reader = new ByteStringReader(bytes);
   const timestamp = reader.int64();
   const offset = reader.int64();
   const topic = utf8Text(reader.sized() ?? '');

@@ -4,8 +4,8 @@
  * elements are the side followed by the value.
  */
 import {
-  ByteReader,
   type ByteString,
+  ByteStringReader,
   int32Bytes,
   int64At,
   int64Bytes,
@@ -93,7 +93,7 @@ function idOf(timestamp: number, isLeft: boolean, key: ByteString): ByteString {
 
 function parseList(list: ByteString | undefined): ByteString[] {
   if (list === undefined) return [];
-  const reader = new ByteReader(list.slice(1));
+  const reader = new ByteStringReader(list.slice(1));
   const elements: ByteString[] = [];
   for (let left = reader.int32(); left > 0; left--) elements.push(reader.sized() ?? '');
   return elements;

@@ -3,7 +3,7 @@
  * times. It carries stream time and the progress of emitted windows across restarts.
  */
 import {
-  ByteReader,
+  ByteStringReader,
   fromByteString,
   int32Bytes,
   int64Bytes,
@@ -32,7 +32,7 @@ export function encodeOffsetMetadata({ partitionTimeMs, timeByName }: OffsetMeta
 export function decodeOffsetMetadata(text: string): OffsetMetadata {
   const timeByName = new Map<string, number>();
   try {
-    const reader = new ByteReader(toByteString(Buffer.from(text, 'base64')));
+    const reader = new ByteStringReader(toByteString(Buffer.from(text, 'base64')));
     const version = reader.byte();
     if (version === 1 || version === 2) {
       const partitionTimeMs = reader.int64();

@@ -21,7 +21,7 @@ export function decimalReader(precision: number, scale: number): (reader: Reader
   const groups = [...whole, ...groupsOf(scale)];
   return (reader) => {
     // The first bit is inverted, and so are all bits of a negative number.
-    const isNegative = reader.bytes[reader.at]! < 0x80;
+    const isNegative = reader.bytes[reader.position]! < 0x80;
     let text = '';
     for (let index = 0; index < groups.length; index++) {
       const count = groups[index]!;
@@ -43,7 +43,7 @@ function readMicros(reader: Reader, digits: number): number {
 }
 
 export function readDate(reader: Reader): CivilTime {
-  const packed = reader.uint(3);
+  const packed = reader.uintLE(3);
   return { year: packed >> 9, month: (packed >> 5) & 15, day: packed & 31, seconds: 0, micros: 0 };
 }
 

@@ -155,11 +155,11 @@ function decodeBody(code: number, reader: Reader, serverId: number, end: number)
 }
 
 function decodeQuery(reader: Reader, extraBytes: number, isCompressed: boolean): Query {
-  const threadId = reader.uint(4);
+  const threadId = reader.uintLE(4);
   reader.skip(4);
-  const databaseBytes = reader.uint(1);
+  const databaseBytes = reader.uintLE(1);
   reader.skip(2);
-  const statusBytes = reader.uint(2);
+  const statusBytes = reader.uintLE(2);
   reader.skip(extraBytes);
   const status = new Reader(reader.take(statusBytes));
   const database = reader.text(databaseBytes);
@@ -169,13 +169,13 @@ function decodeQuery(reader: Reader, extraBytes: number, isCompressed: boolean):
   let serverCollation: number | null = null;
   let hasBackslashEscapes = true;
   // The variables have no lengths. These are the ones that can precede the character sets.
-  while (status.hasMore && clientCollation === null) {
-    const code = status.uint(1);
+  while (status.remaining > 0 && clientCollation === null) {
+    const code = status.uintLE(1);
     if (code === 0 || code === 3) status.skip(4);
     else if (code === 1) hasBackslashEscapes = (status.uint64() & NO_BACKSLASH_ESCAPES) === 0n;
-    else if (code === 6) status.skip(status.uint(1));
+    else if (code === 6) status.skip(status.uintLE(1));
     else if (code === 4)
-      [clientCollation, , serverCollation] = [status.uint(2), status.uint(2), status.uint(2)];
+      [clientCollation, , serverCollation] = [status.uintLE(2), status.uintLE(2), status.uintLE(2)];
     else break;
   }
   return {
@@ -190,11 +190,11 @@ function decodeQuery(reader: Reader, extraBytes: number, isCompressed: boolean):
 }
 
 function decodeTableMap(reader: Reader): TableMap {
-  const tableId = reader.uint(6);
+  const tableId = reader.uintLE(6);
   reader.skip(2);
-  const schema = reader.text(reader.uint(1));
+  const schema = reader.text(reader.uintLE(1));
   reader.skip(1);
-  const name = reader.text(reader.uint(1));
+  const name = reader.text(reader.uintLE(1));
   reader.skip(1);
   const columnTypes = reader.take(reader.packed());
   const metadata = reader.take(reader.packed());
@@ -212,9 +212,9 @@ function decodeTableMap(reader: Reader): TableMap {
 }
 
 function decodeRows(reader: Reader, op: Rows['op'], version: 1 | 2, isCompressed: boolean): Rows {
-  const tableId = reader.uint(6);
+  const tableId = reader.uintLE(6);
   reader.skip(2);
-  if (version === 2) reader.skip(reader.uint(2) - 2);
+  if (version === 2) reader.skip(reader.uintLE(2) - 2);
   const bitmapBytes = (reader.packed() + 7) >> 3;
   const present = [reader.take(bitmapBytes)];
   if (op === 'u') present.push(reader.take(bitmapBytes));
@@ -229,7 +229,7 @@ function decodeRows(reader: Reader, op: Rows['op'], version: 1 | 2, isCompressed
 
 /** Reads the rest of an event that MariaDB's `log_bin_compress` has compressed. */
 function inflate(reader: Reader): Buffer {
-  reader.skip(reader.uint(1) & 7);
+  reader.skip(reader.uintLE(1) & 7);
   return inflateSync(reader.rest(), { maxOutputLength: EVENT_BYTES_MAX });
 }
 
@@ -259,8 +259,8 @@ function decodeGtid(reader: Reader): EventBody {
   const source = formatUuid(reader.take(16));
   const number = reader.uint64();
   reader.skip(17);
-  if (!reader.hasMore) return mysqlGtid(source, number, null);
-  const readTime = (): bigint => BigInt(reader.uint(6)) | (BigInt(reader.uint(1)) << 48n);
+  if (reader.remaining === 0) return mysqlGtid(source, number, null);
+  const readTime = (): bigint => BigInt(reader.uintLE(6)) | (BigInt(reader.uintLE(1)) << 48n);
   // The highest bit of the commit time on this server announces the commit time on the original server.
   const immediate = readTime();
   return mysqlGtid(source, number, immediate >> 55n ? readTime() : immediate);
@@ -269,7 +269,7 @@ function decodeGtid(reader: Reader): EventBody {
 /** The fields are numbered, and each integer says with its lowest bits how many more bytes it has. */
 function decodeTaggedGtid(reader: Reader): EventBody {
   const varint = (): bigint => {
-    const first = reader.bytes[reader.at]!;
+    const first = reader.bytes[reader.position]!;
     const length = 32 - Math.clz32(~first & (first + 1));
     const value = BigInt(`0x${Buffer.from(reader.take(length)).reverse().toString('hex')}`);
     return value >> BigInt(Math.min(length, 8));
@@ -290,11 +290,11 @@ function decodeTaggedGtid(reader: Reader): EventBody {
 
 function decodeMariadbGtid(reader: Reader, serverId: number): EventBody {
   const number = reader.uint64();
-  const source = String(reader.uint(4));
-  const flags = reader.uint(1);
+  const source = String(reader.uintLE(4));
+  const flags = reader.uintLE(1);
   const begins = (flags & MARIADB_STANDALONE) === 0;
   if (flags & MARIADB_COMMIT_ID) reader.skip(8);
-  const extraFlags = reader.hasMore && !(flags & MARIADB_XA) ? reader.uint(1) : 0;
+  const extraFlags = reader.remaining > 0 && !(flags & MARIADB_XA) ? reader.uintLE(1) : 0;
   const isTentative = (extraFlags & (START_ALTER | ROLLBACK_ALTER)) !== 0;
   const gtid = { source, number, text: `${source}-${serverId}-${number}` };
   return { type: 'GTID', gtid, commitMicros: null, begins, isTentative };

@@ -195,7 +195,7 @@ function cellReader(column: Column, storage: LoggedColumn, charsets: Charsets): 
     case 'int32': {
       const length = { boolean: 1, int8: 1, int16: 2, int24: 3, int32: 4 }[family];
       return isUnsigned(column)
-        ? (reader) => reader.uint(length)
+        ? (reader) => reader.uintLE(length)
         : (reader) => reader.bytes.readIntLE(reader.skip(length), length);
     }
     case 'int64':
@@ -204,9 +204,7 @@ function cellReader(column: Column, storage: LoggedColumn, charsets: Charsets): 
         : (reader) => reader.bytes.readBigInt64LE(reader.skip(8));
     case 'float':
     case 'double':
-      return code === TypeCode.FLOAT
-        ? (reader) => reader.bytes.readFloatLE(reader.skip(4))
-        : (reader) => reader.bytes.readDoubleLE(reader.skip(8));
+      return code === TypeCode.FLOAT ? (reader) => reader.floatLE() : (reader) => reader.doubleLE();
     case 'decimal':
       return decimalReader(size, scale);
     case 'bit':
@@ -221,7 +219,7 @@ function cellReader(column: Column, storage: LoggedColumn, charsets: Charsets): 
       return (reader) => readTime(reader, size);
     case 'year':
       return (reader) => {
-        const since1900 = reader.uint(1);
+        const since1900 = reader.uintLE(1);
         return since1900 === 0 ? 0 : 1900 + since1900;
       };
     case 'enum':
@@ -245,7 +243,7 @@ function memberReader(column: Column, stored: LoggedColumn, charsets: Charsets):
   };
   if (familyOf(column) === 'enum') {
     const values = ['', ...members];
-    return (reader) => values[reader.uint(size)] ?? unknown();
+    return (reader) => values[reader.uintLE(size)] ?? unknown();
   }
   return (reader) => {
     const start = reader.skip(size);
@@ -266,14 +264,15 @@ function stringReader(column: Column, stored: LoggedColumn, charsets: Charsets):
   const { code, size } = stored;
   const lengthBytes = LARGE_TYPES.includes(code) ? size : size > 255 ? 2 : 1;
   const family = familyOf(column);
-  if (code === TypeCode.JSON) return (reader) => jsonText(reader.take(reader.uint(lengthBytes)));
+  if (code === TypeCode.JSON) return (reader) => jsonText(reader.take(reader.uintLE(lengthBytes)));
   if (family === 'text' || family === 'json') {
     const decode = decoderOf(column, stored, charsets);
-    return (reader) => decode(reader.bytes, reader.skip(reader.uint(lengthBytes)), reader.at);
+    return (reader) =>
+      decode(reader.bytes, reader.skip(reader.uintLE(lengthBytes)), reader.position);
   }
   // The binlog omits the trailing zeros of a fixed length. The copy lets go of the socket's buffer.
   const read = (reader: Reader): Buffer => {
-    const bytes = reader.take(reader.uint(lengthBytes));
+    const bytes = reader.take(reader.uintLE(lengthBytes));
     return Buffer.concat([bytes], code === STRING ? size : bytes.length);
   };
   return family === 'uuid' ? (reader) => formatUuid(read(reader)) : read;

@@ -52,8 +52,8 @@ export function describeTable(map: TableMap, isMariadb: boolean): LoggedTable {
     columns.filter(({ code }) => codes.includes(code));
   const strings = ofType(VARCHAR, STRING, BLOB, isMariadb ? GEOMETRY : VECTOR);
   const key: LoggedColumn[] = [];
-  for (const fields = new Reader(map.optionalMetadata); fields.hasMore; ) {
-    const field = fields.uint(1);
+  for (const fields = new Reader(map.optionalMetadata); fields.remaining > 0; ) {
+    const field = fields.uintLE(1);
     const value = new Reader(fields.take(fields.packed()));
     const text = (): Buffer => value.take(value.packed());
     switch (field) {
@@ -81,7 +81,7 @@ export function describeTable(map: TableMap, isMariadb: boolean): LoggedTable {
         break;
       case Field.KEY:
       case Field.KEY_WITH_PREFIX:
-        while (value.hasMore) {
+        while (value.remaining > 0) {
           key.push(columns[value.packed()]!);
           if (field === Field.KEY_WITH_PREFIX) value.packed();
         }
@@ -91,10 +91,10 @@ export function describeTable(map: TableMap, isMariadb: boolean): LoggedTable {
 }
 
 function readStorage(code: number, metadata: Reader): Storage {
-  if (code === VARCHAR) return { code, size: metadata.uint(2), scale: 0 };
+  if (code === VARCHAR) return { code, size: metadata.uintLE(2), scale: 0 };
   if (code !== STRING && code !== DECIMAL && code !== TypeCode.BIT)
-    return { code, size: WITH_SIZE.includes(code) ? metadata.uint(1) : 0, scale: 0 };
-  const [first, second] = [metadata.uint(1), metadata.uint(1)];
+    return { code, size: WITH_SIZE.includes(code) ? metadata.uintLE(1) : 0, scale: 0 };
+  const [first, second] = [metadata.uintLE(1), metadata.uintLE(1)];
   if (code === DECIMAL) return { code, size: first, scale: second };
   if (code === TypeCode.BIT) return { code, size: second * 8 + first, scale: 0 };
   // The first byte is the real type, CHAR, ENUM or SET. Two of its bits, inverted, extend the length.
@@ -119,7 +119,7 @@ function readCollations(
 ): void {
   const common = hasDefault ? value.packed() : null;
   for (const column of columns) column.collation = common ?? value.packed();
-  while (value.hasMore) {
+  while (value.remaining > 0) {
     const column = hasDefault ? columns[value.packed()] : undefined;
     if (column === undefined) throw new RangeError('a table map has a collation without a column');
     column.collation = value.packed();

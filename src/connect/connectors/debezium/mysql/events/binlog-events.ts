@@ -169,7 +169,7 @@ export class BinlogEvents {
       );
     const counts = present.map((bitmap) => decoder.countPresent(bitmap, mapping));
     const reader = new Reader(rows);
-    for (let index = 0; reader.hasMore; index++) {
+    for (let index = 0; reader.remaining > 0; index++) {
       at.place.row = index;
       const row = decoder.read(reader, present[0]!, counts[0]!);
       if (op === 'c') records.addWrite(mapping, op, null, row);

@@ -4,6 +4,7 @@
  * The library `pg-logical-replication` does not fit: it parses values with the global parsers of `pg`, which lose
  * digits, and its acknowledgements do not follow Connect's stored offsets.
  */
+import { ByteReader } from '../../../../../base/bytes/byte-reader.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 
 /** A column's text. Undefined stands for an unchanged TOAST value, which the log does not contain. */
@@ -49,56 +50,28 @@ export type LogMessage =
 const EPOCH_MICROS = 946_684_800_000_000n;
 const [NULL, UNCHANGED, NEW_TUPLE] = [...'nuN'].map((letter) => letter.charCodeAt(0));
 
-class Reader {
-  private readonly bytes: Buffer;
-  private at: number;
-
-  constructor(bytes: Buffer, at: number) {
-    this.bytes = bytes;
-    this.at = at;
-  }
-
-  /** Returns the position of the next `length` bytes, and moves behind them. */
-  skip(length: number): number {
-    this.at += length;
-    return this.at - length;
-  }
-
-  byte(): number {
-    return this.bytes[this.at++]!;
-  }
-
-  uint16(): number {
-    return this.bytes.readUInt16BE(this.skip(2));
-  }
-
-  uint32(): number {
-    return this.bytes.readUInt32BE(this.skip(4));
+class Reader extends ByteReader {
+  protected override truncatedError(): Error {
+    return new ConnectError('PostgreSQL sent a pgoutput message that ends early');
   }
 
   int64(): bigint {
     return this.bytes.readBigInt64BE(this.skip(8));
   }
 
-  text(length: number): string {
-    return this.bytes.toString('utf8', this.skip(length), this.at);
-  }
-
   name(): string {
-    const name = this.text(this.bytes.indexOf(0, this.at) - this.at);
-    this.at++;
+    const name = this.text(this.bytes.indexOf(0, this.position) - this.position);
+    this.skip(1);
     return name;
-  }
-
-  copy(length: number): Buffer {
-    return Buffer.from(this.bytes.subarray(this.skip(length), this.at));
   }
 
   tuple(): Tuple {
     const values: (string | null | undefined)[] = [];
-    for (let left = this.uint16(); left > 0; left--) {
+    for (let left = this.uintBE(2); left > 0; left--) {
       const kind = this.byte();
-      values.push(kind === NULL ? null : kind === UNCHANGED ? undefined : this.text(this.uint32()));
+      values.push(
+        kind === NULL ? null : kind === UNCHANGED ? undefined : this.text(this.uintBE(4)),
+      );
     }
     return values;
   }
@@ -120,7 +93,7 @@ export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
       return {
         type: 'BEGIN',
         timeMicros: reader.int64() + EPOCH_MICROS,
-        txId: BigInt(reader.uint32()),
+        txId: BigInt(reader.uintBE(4)),
       };
     case 'C':
       reader.skip(9);
@@ -130,9 +103,9 @@ export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
     case 'R':
       return { type: 'RELATION', relation: readRelation(reader) };
     case 'T': {
-      const length = reader.uint32();
+      const length = reader.uintBE(4);
       reader.skip(1);
-      return { type: 'TRUNCATE', relationIds: Array.from({ length }, () => reader.uint32()) };
+      return { type: 'TRUNCATE', relationIds: Array.from({ length }, () => reader.uintBE(4)) };
     }
     case 'M': {
       const isTransactional = reader.byte() === 1;
@@ -141,7 +114,7 @@ export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
         type: 'MESSAGE',
         isTransactional,
         prefix: reader.name(),
-        content: reader.copy(reader.uint32()),
+        content: Buffer.from(reader.take(reader.uintBE(4))),
       };
     }
     case 'Y':
@@ -152,7 +125,7 @@ export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
 }
 
 function readChange(reader: Reader, type: RowChange['type']): RowChange {
-  const relationId = reader.uint32();
+  const relationId = reader.uintBE(4);
   if (reader.byte() === NEW_TUPLE) return { type, relationId, before: null, after: reader.tuple() };
   const before = reader.tuple();
   if (type === 'DELETE') return { type, relationId, before, after: null };
@@ -162,15 +135,15 @@ function readChange(reader: Reader, type: RowChange['type']): RowChange {
 
 function readRelation(reader: Reader): Relation {
   return {
-    id: reader.uint32(),
+    id: reader.uintBE(4),
     schema: reader.name() || 'pg_catalog',
     name: reader.name(),
     hasFullIdentity: reader.text(1) === 'f',
-    columns: Array.from({ length: reader.uint16() }, () => ({
+    columns: Array.from({ length: reader.uintBE(2) }, () => ({
       isIdentity: reader.byte() === 1,
       name: reader.name(),
-      typeId: reader.uint32(),
-      modifier: reader.uint32() | 0,
+      typeId: reader.uintBE(4),
+      modifier: reader.uintBE(4) | 0,
     })),
   };
 }
