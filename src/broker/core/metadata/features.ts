@@ -113,6 +113,3 @@ export function bootstrapFeatureLevels(metadataVersion: number): [name: string, 
   const enabled = [...defaultFeatureLevels(metadataVersion)].filter(([, level]) => level > 0);
   return [[METADATA_VERSION_FEATURE, metadataVersion], ...enabled];
 }
-
-export const BOOTSTRAP_FEATURE_LEVELS: readonly (readonly [name: string, level: number])[] =
-  bootstrapFeatureLevels(MetadataVersion.LATEST);

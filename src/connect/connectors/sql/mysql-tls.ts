@@ -3,6 +3,19 @@ import { checkServerIdentity, type TLSSocket } from 'node:tls';
 import type mysql from 'mysql2';
 import { readStoredIdentity, readTrusted } from './tls-files.ts';
 
+/** The modes of Connector/J, and their names in MariaDB's driver. */
+export const MYSQL_SSL_MODES = {
+  disabled: 'disabled',
+  preferred: 'preferred',
+  required: 'required',
+  verify_ca: 'verify_ca',
+  verify_identity: 'verify_identity',
+  disable: 'disabled',
+  trust: 'required',
+  'verify-ca': 'verify_ca',
+  'verify-full': 'verify_identity',
+} as const;
+
 export type KeyStore = { readonly path: string; readonly password: string | null };
 
 export type MysqlTls = {

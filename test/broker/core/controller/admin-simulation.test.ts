@@ -7,7 +7,6 @@ import { assert } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import {
-  BOOTSTRAP_FEATURE_LEVELS,
   METADATA_CHANGING_VERSIONS,
   METADATA_VERSION_FEATURE,
 } from '../../../../src/broker/core/metadata/features.ts';
@@ -20,7 +19,7 @@ import { replay } from '../../../../src/broker/core/metadata/replay.ts';
 import { snapshotRecords } from '../../../../src/broker/core/metadata/snapshot-records.ts';
 import { Choices } from '../../../simulator/choices.ts';
 import { runSeeds, seedsOf } from '../../../support/seeds.ts';
-import { ControllerHarness } from './controller-harness.ts';
+import { BOOTSTRAP_FEATURE_LEVELS, ControllerHarness } from './controller-harness.ts';
 import { BROKER_IDS, RandomCommands } from './random-commands.ts';
 
 const STEPS = 600;

@@ -17,7 +17,8 @@ import { replayDecided } from '../../../../src/broker/core/controller/invariants
 import { nextDeadlineMs } from '../../../../src/broker/core/controller/periodic-tasks.ts';
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import {
-  BOOTSTRAP_FEATURE_LEVELS,
+  bootstrapFeatureLevels,
+  MetadataVersion,
   SUPPORTED_FEATURES,
 } from '../../../../src/broker/core/metadata/features.ts';
 import {
@@ -38,6 +39,10 @@ import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
 } from '../../../../src/protocol/generated/broker-heartbeat.ts';
+
+/** The feature levels of a new cluster. */
+export const BOOTSTRAP_FEATURE_LEVELS: readonly (readonly [name: string, level: number])[] =
+  bootstrapFeatureLevels(MetadataVersion.LATEST);
 
 export const LOG_DIR = 'DbiJ9RDYQHGau7vWAV4VCA';
 export const CLUSTER_ID = 'I8CNKE4CTCKkDKb5s4OkAQ';

@@ -1,11 +1,10 @@
 /** Delegation tokens on the active controller: lifetimes, ownership and expiry. */
 import { describe, expect, it } from 'vitest';
 import { tokenHmac } from '../../../../src/broker/core/metadata/delegation-token.ts';
-import { BOOTSTRAP_FEATURE_LEVELS } from '../../../../src/broker/core/metadata/features.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { CreateDelegationTokenResponse } from '../../../../src/protocol/generated/create-delegation-token.ts';
 import type { RenewDelegationTokenResponse } from '../../../../src/protocol/generated/renew-delegation-token.ts';
-import { ControllerHarness } from './controller-harness.ts';
+import { BOOTSTRAP_FEATURE_LEVELS, ControllerHarness } from './controller-harness.ts';
 
 const KEY = 'delegation.token.secret.key';
 const DAY_MS = 24 * 60 * 60 * 1000;

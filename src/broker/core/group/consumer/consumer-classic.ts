@@ -15,7 +15,7 @@ import { EMPTY_TARGET } from '../modern/assignment.ts';
 import { groupTimeouts } from '../modern/group-timeouts.ts';
 import { cancelMember, isMemberScheduled, scheduleMember } from '../modern/member-timers.ts';
 import { isWithinAssignmentInterval } from '../modern/modern-epochs.ts';
-import { MemberState } from '../modern/modern-hard.ts';
+import { findStaticMember, MemberState } from '../modern/modern-hard.ts';
 import { isRefusal } from '../modern/refusal.ts';
 import { updateTargetAssignment } from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
@@ -24,7 +24,6 @@ import { applyMetadata } from './consumer-heartbeat.ts';
 import {
   checkGroupSize,
   findRequestingMember,
-  findStaticMember,
   isHeldByAnother,
   reconcileMember,
   subscribe,
@@ -79,7 +78,7 @@ function joinAs(
 ): void {
   const { groupId, groupInstanceId: instanceId, ticket, apiVersion } = command;
   const work = openConsumerWorkingState(d, groupId);
-  const replaced = instanceId === null ? undefined : findStaticMember(work.group, instanceId);
+  const replaced = findStaticMember(work.group, instanceId);
   const member = subscribe(work, {
     memberId,
     instanceId,

@@ -6,7 +6,7 @@
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { EMPTY_TARGET } from '../modern/assignment.ts';
 import { cancelMemberTimers, updateRebalanceTimeout } from '../modern/member-timers.ts';
-import { LEAVE_GROUP_STATIC_EPOCH, MemberState } from '../modern/modern-hard.ts';
+import { findStaticMember, LEAVE_GROUP_STATIC_EPOCH, MemberState } from '../modern/modern-hard.ts';
 import {
   fencedMemberEpoch,
   findInstanceError,
@@ -50,14 +50,6 @@ export function checkGroupSize(
 
 export function findMember(group: ConsumerGroupView, memberId: string): ConsumerMember | Refusal {
   return group.memberById.get(memberId) ?? unknownMember(group.groupId, memberId);
-}
-
-export function findStaticMember(
-  group: ConsumerGroupView,
-  instanceId: string,
-): ConsumerMember | undefined {
-  const memberId = group.memberIdByInstance.get(instanceId);
-  return memberId === undefined ? undefined : group.memberById.get(memberId);
 }
 
 /** Returns the static member with this instance id, or an error if it is unknown or has a different member id. */

@@ -66,6 +66,15 @@ export type RecordOfMember<Kind extends string, Value> = RecordOfGroup<Kind, Val
   readonly memberId: string;
 };
 
+/** Returns the member of a consumer or streams group that holds this instance id. */
+export function findStaticMember<Member>(
+  group: ModernGroupView<Member> & { readonly memberIdByInstance: ReadonlyMap<string, string> },
+  instanceId: string | null,
+): Member | undefined {
+  const memberId = instanceId === null ? undefined : group.memberIdByInstance.get(instanceId);
+  return memberId === undefined ? undefined : group.memberById.get(memberId);
+}
+
 /** Returns the group that a record applies to, and creates it unless the record is a tombstone. */
 export function groupToReplay<Group>(
   groupById: Map<string, Group>,

@@ -15,7 +15,7 @@ import {
   shortenedIntervalMs,
 } from '../modern/group-timeouts.ts';
 import { scheduleMember, updateRebalanceTimeout } from '../modern/member-timers.ts';
-import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
+import { findStaticMember, JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
 import {
   groupNotFound,
   invalidRequest,
@@ -57,12 +57,7 @@ import {
 } from './streams-reconcile.ts';
 import { encodeStreamsValue, wireTasks } from './streams-record-codec.ts';
 import { forgetStreamsMember, noteOffsets, streamsSoftOf } from './streams-soft.ts';
-import {
-  findStaticMember,
-  type GroupChange,
-  leaveTemporarily,
-  replaceStaticMember,
-} from './streams-static.ts';
+import { type GroupChange, leaveTemporarily, replaceStaticMember } from './streams-static.ts';
 import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
 import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
 import { askForDescription } from './topology-description.ts';

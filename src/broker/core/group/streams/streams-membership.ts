@@ -9,7 +9,11 @@ import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
 import { confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
 import { emptyTargetRecord } from '../modern/modern-epochs.ts';
-import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/modern-hard.ts';
+import {
+  findStaticMember,
+  JOIN_GROUP_EPOCH,
+  LEAVE_GROUP_STATIC_EPOCH,
+} from '../modern/modern-hard.ts';
 import {
   fencedMemberEpoch,
   findInstanceError,
@@ -26,7 +30,7 @@ import type { StreamsGroupView, StreamsMember, StreamsMemberMetadata } from './s
 import { isTaskSubset, taskIdsOf } from './streams-reconcile.ts';
 import { readTasks } from './streams-record-codec.ts';
 import { forgetStreamsMember, forgetStreamsSoft } from './streams-soft.ts';
-import { endShutdownAfter, findStaticMember } from './streams-static.ts';
+import { endShutdownAfter } from './streams-static.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
 
 /** Returns the error that rejects the member, or null. Checks in Apache Kafka's order: group, size, member, epoch. */

@@ -17,14 +17,6 @@ import { NO_TASKS } from './task-assignor.ts';
 /** A group as it is after some records, which are not emitted yet. */
 export type GroupChange = { readonly group: StreamsGroupView; readonly records: StreamsRecord[] };
 
-export function findStaticMember(
-  group: StreamsGroupView,
-  instanceId: string | null,
-): StreamsMember | undefined {
-  const memberId = instanceId === null ? undefined : group.memberIdByInstance.get(instanceId);
-  return memberId === undefined ? undefined : group.memberById.get(memberId);
-}
-
 /** Releases the member's instance id, and the tasks that it was revoking. */
 export function leaveTemporarily(
   d: Decision,

@@ -11,7 +11,7 @@ import {
   setting,
 } from '../../../data/config.ts';
 import type { MysqlServer } from '../../sql/mysql-connection.ts';
-import type { KeyStore } from '../../sql/mysql-tls.ts';
+import { type KeyStore, MYSQL_SSL_MODES } from '../../sql/mysql-tls.ts';
 import { patternsSetting } from '../../sql/name-patterns.ts';
 import {
   COMMON_SETTINGS,
@@ -37,18 +37,6 @@ const SNAPSHOT_MODES = [
   'schema_only',
   'schema_only_recovery',
 ] as const;
-/** MySQL's names, and then MariaDB's. */
-const SSL_MODES = {
-  disabled: 'disabled',
-  preferred: 'preferred',
-  required: 'required',
-  verify_ca: 'verify_ca',
-  verify_identity: 'verify_identity',
-  disable: 'disabled',
-  trust: 'required',
-  'verify-ca': 'verify_ca',
-  'verify-full': 'verify_identity',
-} as const;
 
 type History<Name extends string> = `schema.history.internal.${Name}`;
 
@@ -71,7 +59,7 @@ export type MysqlConfig = CommonConfig &
       >
   > & {
     readonly converters: readonly string[];
-    readonly 'database.ssl.mode': keyof typeof SSL_MODES;
+    readonly 'database.ssl.mode': keyof typeof MYSQL_SSL_MODES;
     readonly 'snapshot.mode': (typeof SNAPSHOT_MODES)[number];
     readonly 'snapshot.locking.mode': 'minimal' | 'extended' | 'none';
     readonly 'bigint.unsigned.handling.mode': 'long' | 'precise';
@@ -182,7 +170,7 @@ const SETTINGS = {
 };
 
 export function mysqlConfig(flavor: Flavor): ConfigDefinition<MysqlConfig> {
-  const sslMode = setting.choice(Object.keys(SSL_MODES) as (keyof typeof SSL_MODES)[], {
+  const sslMode = setting.choice(Object.keys(MYSQL_SSL_MODES) as (keyof typeof MYSQL_SSL_MODES)[], {
     default: flavor === 'mysql' ? 'preferred' : 'disable',
     ignoreCase: true,
     doc: 'Whether TLS is used and verified.',
@@ -201,7 +189,7 @@ export function serverOf(config: MysqlConfig): MysqlServer {
     port: config['database.port'],
     user: config['database.user'],
     password: config['database.password'] ?? '',
-    sslMode: SSL_MODES[config['database.ssl.mode']],
+    sslMode: MYSQL_SSL_MODES[config['database.ssl.mode']],
     trustStore: store('database.ssl.truststore'),
     keyStore: store('database.ssl.keystore'),
     minTlsVersion: 'TLSv1.2',

@@ -8,6 +8,7 @@ import {
 } from '../../sql/driver-parameters.ts';
 import type { MysqlServer } from '../../sql/mysql-connection.ts';
 import type { KeyStore } from '../../sql/mysql-tls.ts';
+import { MYSQL_SSL_MODES } from '../../sql/mysql-tls.ts';
 import type { PostgresAddress } from '../../sql/postgres-connection.ts';
 import { SSL_MODES } from '../../sql/postgres-tls.ts';
 import { invalidUrl, Parameters } from './parameters.ts';
@@ -53,19 +54,6 @@ export type JdbcCredentials = {
   /** Driver properties, which have the names and the meaning of URL parameters. */
   readonly properties?: readonly (readonly [name: string, value: string])[];
 };
-
-/** The modes of Connector/J, and their names in MariaDB's driver. */
-const MYSQL_SSL_MODES = {
-  disabled: 'disabled',
-  preferred: 'preferred',
-  required: 'required',
-  verify_ca: 'verify_ca',
-  verify_identity: 'verify_identity',
-  disable: 'disabled',
-  trust: 'required',
-  'verify-ca': 'verify_ca',
-  'verify-full': 'verify_identity',
-} as const;
 
 const SSL_FACTORIES = [
   'org.postgresql.ssl.LibPQFactory',
