@@ -88,6 +88,16 @@ describe('rpk', () => {
     expect(await response.json()).toEqual({ status: 'ready' });
   });
 
+  it('rpk warns about each -X option that it ignores, without its value', async () => {
+    const line = `rpk topic list -X pass=secret -Xbrokers=${broker.bootstrapServers} -X=globals.retry_timeout=1s`;
+    const { stdout, stderr } = await runCommand(line.split(' '), [], runCommandLine);
+    expect(stdout.toString()).toContain('events');
+    expect(stderr.trimEnd().split('\n')).toEqual([
+      'odradek: rpk ignores -X pass: for SASL or TLS, run an odradek command with --user, --tls or --command-config',
+      'odradek: rpk ignores -X globals.retry_timeout: only brokers and admin.hosts are supported',
+    ]);
+  });
+
   it('rpk topic consume starts at the first record and prints JSON', async () => {
     const text = await run('rpk topic consume events -n 1');
     expect(text).toMatch(/^\{\n {2}"topic": "events",\n {2}"key": "k",\n {2}"value": "first",\n/);

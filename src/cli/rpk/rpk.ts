@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { readLocalBroker } from '../../start/container/local-broker.ts';
 import { findBootstrapServers } from '../client-options.ts';
+import { printNote } from '../output.ts';
 
 type Words = readonly string[];
 
@@ -30,7 +31,8 @@ export async function runRpk(
   words: Words,
   runOwn: (words: Words) => Promise<unknown>,
 ): Promise<void> {
-  const { brokers, admin, others } = takeAddresses(words);
+  const { brokers, admin, ignored, others } = takeAddresses(words);
+  for (const name of ignored) printNote(ignoredOptionWarning(name));
   const [group = '', action = '', ...rest] = others;
   const command = `${group} ${action}`;
   if (command === 'redpanda start') {
@@ -63,6 +65,17 @@ export async function runRpk(
   }
   const options = command === 'topic produce' ? produceOptions(rest) : rest.flatMap(ownOption);
   await runOwn([...own, ...options, ...connection]);
+}
+
+/**
+ * Credentials and TLS are not applied: `rpk redpanda start` enables neither, so a script that passes them would stop
+ * working.
+ */
+function ignoredOptionWarning(name: string): string {
+  const advice = /^(?:user|pass|sasl\..*|tls\..*)$/.test(name)
+    ? 'for SASL or TLS, run an odradek command with --user, --tls or --command-config'
+    : 'only brokers and admin.hosts are supported';
+  return `odradek: rpk ignores -X ${name}: ${advice}`;
 }
 
 /** Renames an option, and separates it from a value that follows `=`. */
@@ -99,6 +112,8 @@ function produceOptions(given: Words): Words {
 type Addresses = {
   readonly brokers: string | undefined;
   readonly admin: string | undefined;
+  /** The names of the other `-X` options, without their values, which may be passwords. */
+  readonly ignored: Words;
   readonly others: Words;
 };
 
@@ -107,6 +122,7 @@ function takeAddresses(words: Words): Addresses {
   const { env } = process;
   let brokers = env['RPK_BROKERS'] ?? env['REDPANDA_BROKERS'];
   let admin = env['RPK_ADMIN_HOSTS'] ?? env['REDPANDA_API_ADMIN_ADDRS'];
+  const ignored: string[] = [];
   const others: string[] = [];
   for (let at = 0; at < words.length; at++) {
     const [, option, attached] =
@@ -116,9 +132,10 @@ function takeAddresses(words: Words): Addresses {
       continue;
     }
     const value = attached ?? words[++at] ?? '';
-    const [name, address] = option === '-X' ? value.split(/=(.*)/s) : [option, value];
+    const [name = '', address] = option === '-X' ? value.split(/=(.*)/s) : [option, value];
     if (name === '--brokers' || name === 'brokers') brokers = address;
-    if (name === '--api-urls' || name === 'admin.hosts') admin = address;
+    else if (name === '--api-urls' || name === 'admin.hosts') admin = address;
+    else ignored.push(name);
   }
-  return { brokers, admin, others };
+  return { brokers, admin, ignored, others };
 }
