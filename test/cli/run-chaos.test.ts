@@ -1,7 +1,8 @@
 /** Tests the parts of `odradek run --chaos` that need no broker. */
 import { expect, it } from 'vitest';
 import { repeatingCommand } from '../../src/cli/run/chaos/chaos-options.ts';
-import { outcomeOf } from '../../src/cli/run/chaos/trial.ts';
+import { summaryLine, trialLine } from '../../src/cli/run/chaos/chaos-report.ts';
+import { outcomeOf, type Trial } from '../../src/cli/run/chaos/trial.ts';
 import type { AuditFinding, AuditKind } from '../../src/testing/audit/core/report-types.ts';
 import type { ChaosFault } from '../../src/testing/chaos/core/fault-text.ts';
 
@@ -28,6 +29,19 @@ it('a missing retry is no probable loss if another fault may have ended the comm
   expect(outcomeOf(true, audit, [write, commit])).toBe('failed');
   expect(outcomeOf(true, audit, [write])).toBe('lost');
   expect(outcomeOf(true, audit, [{ ...write, isLastWrite: false }, commit])).toBe('lost');
+});
+
+it('the report says which seeds passed without a fault', () => {
+  const trial = (seed: number | null, faults: object[]) =>
+    ({ seed, outcome: 'passed', faults, audit: { risks: [] } }) as unknown as Trial;
+  const seeded = [trial(1, []), trial(2, [{}])];
+  expect([trial(null, []), ...seeded].map(trialLine)).toEqual([
+    'odradek chaos: without faults: passed',
+    'odradek chaos: seed 1, 0 faults: passed, but no fault was injected, so this seed tested nothing',
+    'odradek chaos: seed 2, 1 fault: passed',
+  ]);
+  expect(summaryLine(seeded)).toContain('2 seeds: 2 passed (1 without any fault), 0 lost');
+  expect(summaryLine(seeded.slice(1))).toContain('1 seed: 1 passed, 0 lost');
 });
 
 it("the command that repeats a run replaces the options of chaos, but not the command's own", () => {

@@ -23,7 +23,15 @@ export function trialLine(trial: Trial): string {
     seed === null ? 'without faults' : `seed ${seed}, ${formatCount(faults.length, 'fault')}`;
   const { length } = audit.risks;
   const risks = outcome === 'passed' && length > 0 ? `, with ${formatCount(length, 'risk')}` : '';
-  return `odradek chaos: ${name}: ${outcomeText(trial)}${risks}`;
+  const caveat = isUntested(trial)
+    ? ', but no fault was injected, so this seed tested nothing'
+    : '';
+  return `odradek chaos: ${name}: ${outcomeText(trial)}${risks}${caveat}`;
+}
+
+/** Returns whether a seed passed only because the command's traffic reached none of its faults. */
+function isUntested({ seed, outcome, faults }: Trial): boolean {
+  return seed !== null && outcome === 'passed' && faults.length === 0;
 }
 
 function outcomeText({ outcome, audit, exitStatus, timedOut, durationMs }: Trial): string {
@@ -71,8 +79,10 @@ export function failureLines(failure: Failure): string[] {
 export function summaryLine(trials: readonly Trial[]): string {
   const count = (...outcomes: Trial['outcome'][]): number =>
     trials.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const untested = trials.filter(isUntested).length;
+  const caveat = untested === 0 ? '' : ` (${untested} without any fault)`;
   return (
-    `odradek chaos: ${formatCount(trials.length, 'seed')}: ${count('passed')} passed, ` +
+    `odradek chaos: ${formatCount(trials.length, 'seed')}: ${count('passed')} passed${caveat}, ` +
     `${count('lost', 'doubled')} lost or doubled records, ${count('failed')} only failed the command`
   );
 }
