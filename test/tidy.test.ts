@@ -254,6 +254,19 @@ describe('tidy', () => {
     expect(skipped).toEqual([]);
   });
 
+  it('a test file that needs its own process says so in its name', () => {
+    const unmarked = sized
+      .filter(({ path }) => /\.test\.[jt]s$/.test(path) && !path.includes('.mocking.'))
+      .flatMap(({ path, text }) => {
+        if (/\bvi\.(mock|doMock|resetModules)\(/.test(text))
+          return [`${path} mocks modules: rename it to *.mocking.test.ts`];
+        if (/\b(memoryUsage|writeHeapSnapshot)\(/.test(text) && !path.includes('.memory.'))
+          return [`${path} measures memory: rename it to *.memory.test.ts`];
+        return [];
+      });
+    expect(unmarked).toEqual([]);
+  });
+
   it('no test installs packages while others use them', () => {
     // The suites in test/install and test/clients may install packages, because they run alone.
     const installing = sourcesBelow('test')

@@ -1,8 +1,6 @@
 /** The config of `npm test`. test/support/tier.ts describes what `npm run test:all` adds. */
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node';
@@ -14,40 +12,25 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The slowest files. They start first, because vitest has no recorded durations on a clean machine. */
 const SLOWEST =
-  /(crash-explorer|cluster\/seeds|transaction-simulation|test-cluster|route-access|\.long)\.test\.[jt]s$/;
+  /(crash-explorer|cluster\/seeds|transaction-simulation|test-cluster\.memory|route-access|\.long)\.test\.[jt]s$/;
 
 const runsLongFiles = IS_FULL_TIER || process.argv.some((word) => word.includes('.long'));
 
 /** The suites in these folders have their own runners. */
 const SUITES = ['clients', 'install'];
 
-/** Every test file of this tier. Names that start with a dot are editors' lock files. */
-const FILES = readdirSync(join(root, 'test'))
-  .filter((name) => !SUITES.includes(name))
-  .flatMap((name) => (name.includes('.') ? [name] : filesBelow(name)))
-  .filter(
-    (path) =>
-      /(^|\/)[^./][^/]*\.test\.[jt]s$/.test(path) && (runsLongFiles || !path.includes('.long.')),
-  )
-  .map((path) => `test/${path}`);
-
-function filesBelow(folder: string): string[] {
-  const paths = readdirSync(join(root, 'test', folder), { recursive: true, encoding: 'utf8' });
-  return paths.map((path) => `${folder}/${path.replaceAll('\\', '/')}`);
-}
-
-const TEXTS = FILES.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
-
-function filesMatching(pattern: RegExp): string[] {
-  return TEXTS.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
-}
+/** Names that start with a dot are editors' lock files. */
+const EXCLUDED = ['**/.*', `test/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])];
 
 /** These files replace or reload modules, which works only for modules that vitest has transformed. */
-const MOCKING = filesMatching(/\bvi\.(mock|doMock|resetModules)\(/);
+const MOCKING = 'test/**/*.mocking{,.long}.test.{js,ts}';
 /** These files measure memory, which the garbage of other files would distort. */
-const MEASURING = filesMatching(/\b(memoryUsage|writeHeapSnapshot)\(/);
-/** The files that need their own process. */
-export const ALONE: string[] = [...MOCKING, ...MEASURING];
+const MEASURING = 'test/**/*.memory{,.long}.test.{js,ts}';
+/** The files that need their own process. `test/tidy.test.ts` fails if such a file lacks its mark. */
+export const ALONE: string[] = [MOCKING, MEASURING];
+
+/** Runs before each file in a shared process. */
+export const SHARED_SETUP: string = 'test/support/shared-process.ts';
 
 /** Coverage, `--changed` and watch mode need vitest's module graph of the sources. An outdated build is never tested. */
 const needsSources =
@@ -86,22 +69,17 @@ const config: ViteUserConfig = defineConfig({
     // There are more workers than CPUs, because many tests wait for timers and child processes.
     maxWorkers: availableParallelism() + 2,
     projects: [
-      { test: { ...COMMON, name: 'mocking', include: MOCKING } },
-      { plugins, test: { ...COMMON, name: 'memory', include: MEASURING, exclude: MOCKING } },
+      { test: { ...COMMON, name: 'mocking', include: [MOCKING], exclude: EXCLUDED } },
+      { plugins, test: { ...COMMON, name: 'memory', include: [MEASURING], exclude: EXCLUDED } },
       // These files share a process per worker, because most of them run faster than a new process loads the broker.
       {
         plugins,
         test: {
           ...COMMON,
           name: 'shared',
-          // Vitest prints these when a filter matches nothing, and `FILES` would bury its message.
           include: ['test/**/*.test.{js,ts}'],
-          exclude: [
-            ...ALONE,
-            '**/.*',
-            `test/{${SUITES}}/**`,
-            ...(runsLongFiles ? [] : ['**/*.long.*']),
-          ],
+          exclude: [...ALONE, ...EXCLUDED],
+          setupFiles: SHARED_SETUP,
           isolate: false,
         },
       },

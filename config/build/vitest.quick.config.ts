@@ -1,11 +1,12 @@
 /** The tests for the edit loop: the deterministic layers, the architecture rules and the manual. They need no build. */
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
-import { ALONE, COMMON } from './vitest.config.ts';
+import { ALONE, COMMON, SHARED_SETUP } from './vitest.config.ts';
 
 const config: ViteUserConfig = defineConfig({
   test: {
     ...COMMON,
     isolate: false,
+    setupFiles: SHARED_SETUP,
     maxWorkers: '100%',
     include: [
       'test/{base,protocol,broker}/**/*.test.ts',

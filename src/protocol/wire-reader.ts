@@ -21,7 +21,7 @@ const BUDGET_PER_BYTE = 8;
  */
 const BUDGET_BASE_BYTES = 256 * 1024;
 
-/** The V8 heap sizes of decoded values in bytes, measured on Node 20 and 22 (see test/protocol/wire-budget.test.ts). */
+/** The V8 heap sizes of decoded values in bytes, measured on Node 20 and 22 (test/protocol/wire-budget.memory.test.ts). */
 const STRING_HEADER_BYTES = 16;
 const UUID_BYTES = 40;
 const ARRAY_BYTES = 32;

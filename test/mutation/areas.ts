@@ -59,15 +59,13 @@ export function sourcesOf(area: Area): string[] {
     .map((path) => `src/broker/${path}`);
 }
 
-/** These files are in the long tier, test other areas, or plant bugs of their own. */
-const OTHER_TESTS = /\.long\.|\/(admin|recorder|runtime)\/|mutations\.test/;
+/** These files are in the long tier, test other areas, mock modules, or plant bugs of their own. */
+const OTHER_TESTS = /\.(long|mocking)\.|\/(admin|recorder|runtime)\/|mutations\.test/;
 
 /** Returns the broker's test files of the short tier, except those that need vitest to transform them. */
 export function testFiles(): string[] {
   return ['test/broker', 'test/simulator']
     .flatMap((folder) => filesBelow(folder).map((path) => `${folder}/${path}`))
     .filter((path) => path.endsWith('.test.ts') && !OTHER_TESTS.test(path))
-    .filter(
-      (path) => !/\bvi\.(mock|doMock)\(|await using /.test(readFileSync(join(root, path), 'utf8')),
-    );
+    .filter((path) => !readFileSync(join(root, path), 'utf8').includes('await using '));
 }

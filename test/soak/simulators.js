@@ -27,10 +27,10 @@ export const SIMULATORS = [
   ['log model', 'broker/log/model', 'random histories satisfy', 60],
   ['damaged logs', 'broker/log/damaged-files', 'the log survives .* seeds', 200],
   ['compaction', 'broker/log/compaction', 'compaction keeps the newest', 60],
-  ['random requests', 'broker/server/hostile-requests', 'end in responses', 12],
+  ['random requests', 'broker/server/hostile-requests.memory', 'end in responses', 12],
   ['SASL', 'simulator/sasl-fuzzer', 'serves no unauthenticated', 1],
   ['Connect', 'connect/core/connect-simulation', 'runs every task exactly once', 200],
-  ['Streams', 'streams/simulation', 'keeps its processing guarantee', 2],
+  ['Streams', 'streams/simulation.mocking', 'keeps its processing guarantee', 2],
 ].map(([name, file, title, count]) => ({
   name,
   file: `test/${file}.test.ts`,
