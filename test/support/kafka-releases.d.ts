@@ -1,4 +1,3 @@
 export const CURRENT_KAFKA: string;
 export const PREVIOUS_KAFKA: string;
 export const CONNECT_KAFKA: string;
-export const STREAMS_KAFKA: string;

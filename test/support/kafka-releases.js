@@ -9,8 +9,8 @@ export const CURRENT_KAFKA = readFileSync(versionFile, 'utf8').trim();
 /** The release before it, with which Odradek must still exchange data directories and share a quorum. */
 export const PREVIOUS_KAFKA = '4.3.1';
 
-/** The release of Java's Connect worker and connectors, which Odradek's Connect is compared with. */
+/**
+ * The release of Java's Connect worker and connectors, which Odradek's Connect is compared with. It is the latest one
+ * whose `connect-file` and `connect-mirror-client` are on Maven Central.
+ */
 export const CONNECT_KAFKA = '4.3.1';
-
-/** The release of Java's Kafka Streams, which Odradek's Streams is compared with. */
-export const STREAMS_KAFKA = '4.3.1';

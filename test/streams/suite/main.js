@@ -6,7 +6,6 @@
 //   --protocol classic|streams   the group protocol
 //   --seed N                     the seed of the input and the faults
 import { rmSync } from 'node:fs';
-import { STREAMS_KAFKA } from '../../support/kafka-releases.js';
 import { run, temporaryDirectory } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
 import { Cluster, kafkaScript } from './cluster.js';
@@ -79,6 +78,6 @@ const cases = scenarios.map((each) => ({
   ...each,
   run: () => runScenario({ ...defaults, ...each }),
 }));
-const prepare = () => run('bash', [kafkaScript, 'jars'], { env: { KAFKA_VERSION: STREAMS_KAFKA } });
+const prepare = () => run('bash', [kafkaScript, 'jars']);
 await runSuite({ cases: selectByPattern(cases, { ...options, all: isFull }), prepare }, options);
 process.exit();

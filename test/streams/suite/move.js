@@ -4,7 +4,6 @@ import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { streams, text, topic, tumbling } from 'odradek/streams';
 import { Program } from '../../clients/program.js';
-import { STREAMS_KAFKA } from '../../support/kafka-releases.js';
 import { until } from '../../support/until.js';
 import { createTopics, follow, kafkaScript, produce, TIMEOUT_MS } from './cluster.js';
 
@@ -39,7 +38,7 @@ function startJava(bootstrapServers, stateDir) {
     bootstrapServers,
     stateDir,
   ];
-  const environment = { JIT_LEVEL: '1', KAFKA_VERSION: STREAMS_KAFKA };
+  const environment = { JIT_LEVEL: '1' };
   const program = new Program('Java', ['bash', args], environment, () => false);
   const close = () => {
     program.isExpectedToEnd = true;
