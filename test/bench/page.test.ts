@@ -15,7 +15,7 @@ type Report = {
 };
 type Reporting = { Report: new (name: string, title: string, kinds: string[]) => Report };
 type Page = {
-  sectionsOf(reports: object[]): Record<string, string>;
+  sectionsOf(reports: object[]): { times: string; loads: string };
   findGaps(reports: object[]): string[];
 };
 type ResultsPage = { missedGoals(reports: object[]): Listing };
@@ -60,7 +60,7 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
     produce.add('odradek', `${load}: CPU`, 's/GB', 1);
     produce.add('kafka', `${load}: CPU`, 's/GB', 2);
   }
-  expect(sectionsOf([kept(produce)]).loads?.match(/^\| Produce.*/gm)).toEqual([
+  expect(sectionsOf([kept(produce)]).loads.match(/^\| Produce.*/gm)).toEqual([
     '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
     expect.stringMatching(/^\| Produce, 100 B records .* 0.50 \| The producer is the bottleneck/),
     expect.stringMatching(/^\| Produce, gzip .* 1.05 \| 0.50 \| The producer compresses/),
