@@ -12,6 +12,17 @@ export function loadPackage(specifier: string): unknown {
   return load(specifier);
 }
 
+/** Evaluates a package's CommonJS file that requires nothing. Unlike `loadPackage`, it shares no state with other callers. */
+export function loadPrivateCopy(path: string): unknown {
+  const vm = load('node:vm') as {
+    compileFunction(code: string, names: string[], options: object): (exports: object) => void;
+  };
+  const code = new TextDecoder().decode(readPackageFile(path));
+  const exports = {};
+  vm.compileFunction(code, ['exports'], { filename: path })(exports);
+  return exports;
+}
+
 /** Returns the path of a package's main file, to locate files that the package does not export. */
 export function resolvePackage(specifier: string): string {
   return load.resolve(specifier);

@@ -1,6 +1,7 @@
 /** Round trips, bounds and hostile inputs of the codecs. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import zlib from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
@@ -354,6 +355,14 @@ describe('zstd', () => {
     const packed = compressZstdWasm(Buffer.alloc(1000), 3);
     expect(kindOf(() => decompressZstdWasm(packed, 999))).toBe('tooLarge');
     expect(kindOf(() => decompressZstdWasm(packed.subarray(0, 8), 999))).toBe('malformed');
+  });
+
+  it('the WebAssembly build of zstd is not affected by another user of its package', async () => {
+    const input = Buffer.from('hello'.repeat(100));
+    const before = compressZstdWasm(input, 3);
+    await createRequire(import.meta.url)('@bokuweb/zstd-wasm').init();
+    expect(compressZstdWasm(input, 3)).toEqual(before);
+    expect(decompressZstdWasm(before, input.length)).toEqual(input);
   });
 
   it('zstd reads several frames, and skippable ones, as Apache Kafka does', () => {

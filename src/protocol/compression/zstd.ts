@@ -7,7 +7,7 @@
  * output. Node enforces the limit while decompressing. The WebAssembly build gets a buffer of the size that the block
  * headers allow, capped at the caller's limit.
  */
-import { loadPackage, readPackageFile, resolvePackage } from '../../base/load-package.ts';
+import { loadPrivateCopy, readPackageFile, resolvePackage } from '../../base/load-package.ts';
 import { instantiateWasm } from '../../base/web-assembly.ts';
 import {
   hasZstd,
@@ -42,7 +42,8 @@ let wasmModule: ZstdModule | null = null;
 
 function loadWasm(): ZstdModule {
   const directory = resolvePackage(PACKAGE).replace(/[^/\\]+$/, '');
-  const loaded = loadPackage(`${directory}module.js`) as { readonly Module: ZstdModule };
+  // After a second `init`, the module returns zeros. Each bundle of Odradek calls it, and the application may too.
+  const loaded = loadPrivateCopy(`${directory}zstd.js`) as { readonly Module: ZstdModule };
   const zstd = loaded.Module;
   const source = readPackageFile(`${directory}zstd.wasm`);
   zstd.instantiateWasm = (imports, receive) => {
