@@ -14,7 +14,7 @@ import {
   topic,
   tumbling,
 } from '../../src/streams/index.ts';
-import { input, output } from './instances.ts';
+import { input, loggerInto, output, start, startKafka } from './instances.ts';
 
 const late = topic('late', { key: text, value: text });
 const at = (...times: number[]) =>
@@ -87,13 +87,22 @@ it('a join accepts two codecs that give the same bytes', () => {
   expect(() => app.test({ partitions: 3 })).not.toThrow();
 });
 
-it('flatMapValues fails for a string instead of splitting it', async () => {
+it('flatMapValues warns once that it splits a string', async () => {
   const app = streams('app');
-  // @ts-expect-error A string is not a list.
-  app.stream(input).flatMapValues((line) => line);
-  await expect(app.test().send(input, at(1))).rejects.toThrow(
-    /returned a string instead of a list/,
-  );
+  app
+    .stream(input)
+    .flatMapValues((line) => line)
+    .to(output);
+  const kafka = await startKafka();
+  await kafka.produce('input', [
+    { key: 'k', value: 'ab' },
+    { key: 'k', value: 'c' },
+  ]);
+  const warnings: string[] = [];
+  await start(app, kafka, { logger: loggerInto(warnings) });
+  const records = await kafka.records('output', { count: 3, decode: String });
+  expect(records.map(({ value }) => value)).toEqual(['a', 'b', 'c']);
+  expect(warnings).toEqual([expect.stringContaining('splits a string or a Buffer')]);
 });
 
 it('the record cache keeps copies of keys and headers instead of views of the fetched bytes', async () => {

@@ -280,6 +280,7 @@ export class Driver {
     const records = task.state.outbox.splice(0);
     for (const record of records) this.produce(record, task.partition);
     this.skipped.push(...task.skipped.splice(0));
+    for (const warning of task.warnings.splice(0)) process.emitWarning(warning);
     calls.startNew();
     return records.length > 0;
   }

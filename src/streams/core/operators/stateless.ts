@@ -36,21 +36,17 @@ export function mapValues(mapper: Callback): Operator {
 }
 
 export function flatMapValues(mapper: Callback<Iterable<unknown>>): Operator {
-  return (_task, { next }, step) =>
+  return (task, { next }, step) =>
     (message) => {
-      for (const value of requireList(requireSync(mapper(message.value, message.key), step))) {
-        next(withValue(message, value));
+      const values = requireSync(mapper(message.value, message.key), step);
+      if (typeof values === 'string' || Buffer.isBuffer(values)) {
+        task.warn(
+          `step ${step} splits a string or a Buffer into characters or bytes: ` +
+            'return [value] to keep it whole, or [...value] to split it without this warning',
+        );
       }
+      for (const value of values) next(withValue(message, value));
     };
-}
-
-/** Throws for a string or a `Buffer`, which are iterable but would be split into characters or bytes. */
-function requireList(values: Iterable<unknown>): Iterable<unknown> {
-  if (typeof values !== 'string' && !Buffer.isBuffer(values)) return values;
-  const kind = typeof values === 'string' ? 'string' : 'Buffer';
-  throw new TypeError(
-    `the callback returned a ${kind} instead of a list: return [value], or [...value] to split it`,
-  );
 }
 
 export function selectKey(selector: Callback): Operator {
