@@ -95,15 +95,37 @@ describe('a scan of a large store in a processor', () => {
     await run((store) => expect(inspect(store.entries())).toContain(`key: '${keyAt(0)}'`));
   });
 
-  it('fails if a later callback reads it again after a loop has left it', async () => {
+  describe('that a loop has left', () => {
     let kept: StoreEntry<string, string>[];
+    let first: unknown;
     const leave = (store: WritableStore<string, string>): void => {
       kept = store.entries();
-      for (const _ of kept) break;
+      for (first of kept) break;
     };
-    await expect(run(leave, () => kept.length)).rejects.toThrow(
-      /keep \[...store.entries\(\)\] instead/,
-    );
+    const fillWith = (value: string) => (store: WritableStore<string, string>) => {
+      for (let at = 0; at <= ROWS; at++) store.put(keyAt(at), value);
+    };
+
+    it('still has the rows of its time in a later callback', async () => {
+      const scanAgain = (store: WritableStore<string, string>): void => {
+        for (const { key } of store.entries()) {
+          store.delete(key);
+          break;
+        }
+      };
+      // The large values make the task hand its uncommitted writes to the engine.
+      await run(leave, scanAgain, fillWith('n'.repeat(20_000)), () => {
+        expect([...kept].map(({ key, value }) => [key, value])).toEqual(
+          Array.from({ length: ROWS }, (_, at) => [keyAt(at), 'old']),
+        );
+        expect(kept[0]).toBe(first);
+      });
+    });
+
+    it('fails with advice once more than 32 MB of its rows have changed', async () => {
+      const steps = [fillWith('n'.repeat(20_000)), leave, fillWith('new'), () => kept.length];
+      await expect(run(...steps)).rejects.toThrow(/keep \[...store.entries\(\)\] instead/);
+    });
   });
 });
 

@@ -104,7 +104,7 @@ class Context implements ProcessorContext<unknown, unknown> {
     }
   }
 
-  /** Runs a callback of the processor, and then ends the snapshots of its scans. */
+  /** Runs a callback of the processor, and then closes its scans. */
   scanning<Result>(callback: () => Result): Result {
     const scans: LazyEntries<unknown>[] = [];
     this.#scans = scans;

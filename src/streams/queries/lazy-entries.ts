@@ -2,16 +2,22 @@
  * The result of a large scan in a processor: an array that a `for...of` loop reads without loading it.
  *
  * Any other use, such as `length` or `map`, loads all rows first. Either way it shows a snapshot of the store, so the
- * loop may write to the store. The snapshot ends with the processor's callback.
+ * loop may write to the store.
+ *
+ * Nothing tells whether a processor keeps a result that its loop has read, and loading each one would read the whole
+ * store for a loop that needs one row. The snapshot is therefore suspended until the result is used or garbage collected.
  */
 import { StreamsError } from '../core/errors.ts';
-import { ENTRY_OVERHEAD_BYTES } from '../core/stores/buffered-table.ts';
+import { entryBytes } from '../core/stores/engine.ts';
 import type { Row, StoreQuery, StoreSnapshot } from '../core/stores/store.ts';
+import { HISTORY_BYTES_MAX } from '../core/stores/table-history.ts';
 
-/** A loop keeps the entries that it has read up to this size, so that a smaller result can be used again later. */
+/** A loop keeps the entries that it has read up to this size, so that they are decoded once and keep their identity. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+
+const suspended = new FinalizationRegistry<StoreSnapshot>((snapshot) => snapshot.release());
 
 export type Scan<Item> = {
   readonly query: StoreQuery;
@@ -23,6 +29,9 @@ export class LazyEntries<Item> {
   readonly array: Item[];
   private readonly scan: Scan<Item>;
   private snapshot: StoreSnapshot | null;
+  private isSuspended = false;
+  /** The first entries, which a loop has decoded. */
+  private kept: Item[] = [];
   private readonly items: Item[] = [];
   private isLoaded = false;
   private readonly loopCounts = { begun: 0, ended: 0 };
@@ -48,31 +57,34 @@ export class LazyEntries<Item> {
     });
   }
 
-  /** Ends the snapshot. An array that no loop has finished with is being kept for later, so it is loaded. */
+  /** Ends the callback. An array that no loop has finished with is being kept for later, so it is loaded. */
   close(): void {
     const { begun, ended } = this.loopCounts;
     try {
       if (begun === 0 || ended < begun) this.load();
     } finally {
-      this.snapshot?.release();
-      this.snapshot = null;
+      if (this.snapshot !== null) {
+        this.snapshot.suspend();
+        this.isSuspended = true;
+        suspended.register(this, this.snapshot);
+      }
     }
   }
 
   private *iterate(): Generator<Item> {
-    const kept: Item[] = [];
     let [count, bytes] = [0, 0];
     this.loopCounts.begun++;
     try {
+      if (this.isSuspended) this.load();
       for (const row of this.isLoaded ? [] : this.rows()) {
-        const item = this.scan.decode(row);
-        bytes += row.key.length + row.value.length + ENTRY_OVERHEAD_BYTES;
-        if (bytes <= KEPT_BYTES_MAX) kept.push(item);
+        const item = this.kept[count] ?? this.scan.decode(row);
+        bytes += entryBytes(row.key, row.value);
+        if (bytes <= KEPT_BYTES_MAX) this.kept[count] = item;
         count++;
         yield item;
         if (this.isLoaded) break;
       }
-      if (!this.isLoaded && kept.length === count) this.fill(kept);
+      if (!this.isLoaded && this.kept.length === count) this.fill(this.kept);
       else while (count < this.items.length) yield this.items[count++]!;
     } finally {
       this.loopCounts.ended++;
@@ -80,25 +92,30 @@ export class LazyEntries<Item> {
   }
 
   private load(): Item[] {
-    if (!this.isLoaded) this.fill(Array.from(this.rows(), this.scan.decode));
+    if (!this.isLoaded)
+      this.fill(Array.from(this.rows(), (row, at) => this.kept[at] ?? this.scan.decode(row)));
     return this.items;
   }
 
   private fill(items: readonly Item[]): void {
     for (const item of items) this.items.push(item);
     this.isLoaded = true;
-    // Every write to the store updates each open snapshot.
-    this.snapshot?.release();
+    this.kept = [];
+    // Every write to the store records an old value while a snapshot is open.
+    this.snapshot!.release();
+    this.snapshot = null;
   }
 
   private *rows(): Generator<Row> {
-    if (this.snapshot === null) {
+    const snapshot = this.snapshot!;
+    if (this.isSuspended && !snapshot.resume()) {
       throw new StreamsError(
-        'a large result of entries() was read by a loop in an earlier callback: keep [...store.entries()] instead',
+        `over ${HISTORY_BYTES_MAX / 2 ** 20} MB of the store have changed since this result of entries() was returned: ` +
+          'keep [...store.entries()] instead',
       );
     }
     let left = this.scan.limit;
-    for (const row of this.snapshot.store.rows(this.scan.query)) {
+    for (const row of snapshot.store.rows(this.scan.query)) {
       yield row;
       if (--left === 0) return;
     }

@@ -3,7 +3,10 @@ import { Prng } from '../../../src/base/prng.ts';
 import { int64At, int64Bytes } from '../../../src/streams/core/byte-string.ts';
 import { Cursor } from '../../../src/streams/core/storage/cursor.ts';
 import { MemoryEngine } from '../../../src/streams/core/storage/memory-engine.ts';
-import { BufferedTable } from '../../../src/streams/core/stores/buffered-table.ts';
+import {
+  BufferedTable,
+  type TableSnapshot,
+} from '../../../src/streams/core/stores/buffered-table.ts';
 import { scan } from '../../../src/streams/core/stores/engine.ts';
 import { recordKeyOf, terminatedKey } from '../../../src/streams/core/stores/ordered-key.ts';
 import {
@@ -54,6 +57,7 @@ describe('a table with uncommitted writes', () => {
     const table = new BufferedTable(storage.table('t'));
     const model = new Map<string, string>();
     const sorted = () => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
+    const suspended: [TableSnapshot, [string, string][]][] = [];
     for (let round = 0; round < 150; round++) {
       const [snapshot, frozen] = [table.snapshot(), sorted()];
       for (let step = 0; step < 12; step++) {
@@ -68,11 +72,19 @@ describe('a table with uncommitted writes', () => {
           table.put(key, `${round}.${step}`);
           model.set(key, `${round}.${step}`);
         }
-        if (prng.chance(0.3)) expect([...scan(snapshot, '', null)]).toEqual(frozen);
+        if (prng.chance(0.3)) expect([...scan(snapshot.table, '', null)]).toEqual(frozen);
       }
+      snapshot.suspend();
+      suspended.push([snapshot, frozen]);
       storage.commit(new Map([['t', table.writes]]), new Map());
       table.rebase(storage.table('t'));
       expect([...scan(storage.table('t'), '', null)]).toEqual(sorted());
+      while (suspended.length > 0 && prng.chance(0.4)) {
+        const [old, rows] = suspended.splice(prng.below(suspended.length), 1)[0]!;
+        expect(old.resume()).toBe(true);
+        expect([...scan(old.table, '', null)]).toEqual(rows);
+        old.release();
+      }
     }
   });
 

@@ -8,8 +8,8 @@
  */
 import { type ByteString, ByteStringReader } from '../byte-string.ts';
 import { DamagedStateError } from '../errors.ts';
-import { ENTRY_OVERHEAD_BYTES } from '../stores/buffered-table.ts';
 import type { Checkpoint, Engine, Entry } from '../stores/engine.ts';
+import { entryBytes } from '../stores/engine.ts';
 import type { StoredFile } from './medium.ts';
 
 const MAGIC = 0xbeefc0de;
@@ -67,7 +67,7 @@ class TaskImport {
       return;
     }
     this.writes.set(table, (this.writes.get(table) ?? new Map()).set(key, value));
-    this.bufferedBytes += key.length + value.length + ENTRY_OVERHEAD_BYTES;
+    this.bufferedBytes += entryBytes(key, value);
     // Only the last commit has the checkpoints, so that incomplete state never counts as up to date.
     if (this.bufferedBytes >= BATCH_BYTES) this.commit(new Map());
   }

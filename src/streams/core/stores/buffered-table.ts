@@ -3,11 +3,20 @@
  * commit.
  */
 import { type ByteString, successor } from '../byte-string.ts';
-import { type Entry, type ReadableTable, scan } from './engine.ts';
+import { type Entry, entryBytes, type ReadableTable, scan } from './engine.ts';
 import { SortedMap } from './sorted-map.ts';
+import { TableHistory } from './table-history.ts';
 
-/** An estimate of the heap that a map entry with two strings takes beyond their contents. */
-export const ENTRY_OVERHEAD_BYTES = 96;
+/** A snapshot can be read until `suspend` or the next commit, and after `resume` until the next write. */
+export type Snapshot = {
+  /** Lets the snapshot outlive commits, for as long as the table's history has room. */
+  suspend(): void;
+  /** Makes a suspended snapshot readable. Returns false if it has expired. */
+  resume(): boolean;
+  release(): void;
+};
+
+export type TableSnapshot = Snapshot & { readonly table: BufferedTable };
 
 /** Receives the change in the memory of uncommitted writes, after each write. */
 export type UsageCounter = { addUsage(bytes: number): void };
@@ -25,6 +34,7 @@ export class BufferedTable implements ReadableTable {
   private pending: SortedMap<ByteString | null> = new SortedMap();
   /** The snapshots that read through `pending`. Before a key changes there, each gets the key's old value. */
   private snapshots: BufferedTable[] = [];
+  private readonly history: TableHistory = new TableHistory();
   /** The number of keys. It is null until `count` is first read, because keeping it costs a lookup for each write. */
   private keyCount: number | null = null;
   private readonly usage: UsageCounter;
@@ -53,9 +63,10 @@ export class BufferedTable implements ReadableTable {
 
   /** Buffers a write until the next commit. A null value deletes the key. */
   put(key: ByteString, value: ByteString | null): void {
-    if (this.keyCount !== null || this.snapshots.length > 0) this.noteChange(key, value);
+    if (this.keyCount !== null || this.snapshots.length > 0 || !this.history.isEmpty)
+      this.noteChange(key, value);
     const before = this.pending.get(key);
-    const beforeBytes = before === undefined ? 0 : bytesOf(key, before);
+    const beforeBytes = before === undefined ? 0 : entryBytes(key, before);
     if (value === null && before !== undefined && this.committed.get(key) === undefined) {
       // A key that was never committed needs no tombstone. Each record of a session window deletes such a key.
       this.pending.delete(key);
@@ -64,7 +75,7 @@ export class BufferedTable implements ReadableTable {
     }
     if (value !== null && (this.floor === null || key < this.floor)) this.floor = key;
     this.pending.set(key, value);
-    this.usage.addUsage(bytesOf(key, value) - beforeBytes);
+    this.usage.addUsage(entryBytes(key, value) - beforeBytes);
   }
 
   /** Continues on a table of the engine that includes `writes`. */
@@ -74,23 +85,34 @@ export class BufferedTable implements ReadableTable {
     this.snapshots = [];
   }
 
-  /** Returns a table that later writes do not change. It can be read until `release` or the next commit. */
-  snapshot(): BufferedTable {
+  /** Returns a table that later writes do not change. */
+  snapshot(): TableSnapshot {
     const base = new BufferedTable(this.committed);
     base.pending = this.pending;
-    const snapshot = new BufferedTable(base);
-    snapshot.floor = this.floor;
-    this.snapshots.push(snapshot);
-    return snapshot;
-  }
-
-  release(snapshot: BufferedTable): void {
-    this.snapshots = this.snapshots.filter((it) => it !== snapshot);
+    const table = new BufferedTable(base);
+    table.floor = this.floor;
+    this.snapshots.push(table);
+    const moment = this.history.open();
+    const suspend = (): void => {
+      this.snapshots = this.snapshots.filter((it) => it !== table);
+      table.rebase(this);
+    };
+    const resume = (): boolean => {
+      const values = this.history.valuesAt(moment);
+      for (const [key, old] of values ?? []) table.pending.set(key, old);
+      return values !== null;
+    };
+    const release = (): void => {
+      suspend();
+      this.history.release(moment);
+    };
+    return { table, suspend, resume, release };
   }
 
   private noteChange(key: ByteString, value: ByteString | null): void {
     const old = this.get(key) ?? null;
     if (this.keyCount !== null) this.keyCount += Number(value !== null) - Number(old !== null);
+    this.history.record(key, old);
     for (const { pending } of this.snapshots)
       if (pending.get(key) === undefined) pending.set(key, old);
   }
@@ -132,8 +154,4 @@ export class BufferedTable implements ReadableTable {
       else from = successor(lastKey);
     }
   }
-}
-
-function bytesOf(key: ByteString, value: ByteString | null): number {
-  return key.length + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
 }

@@ -7,6 +7,13 @@ import { type ByteString, successor } from '../byte-string.ts';
 
 export type Entry<Value = ByteString> = readonly [key: ByteString, value: Value];
 
+/** An estimate of the heap that a map entry with two strings takes beyond their contents. */
+export const ENTRY_OVERHEAD_BYTES = 96;
+
+export function entryBytes(key: ByteString, value: ByteString | null): number {
+  return key.length + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
+}
+
 /** A map that is ordered by the bytes of its keys. */
 export interface ReadableTable<Value = ByteString> {
   get(key: ByteString): Value | undefined;

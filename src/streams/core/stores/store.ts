@@ -17,7 +17,8 @@ import {
   type Origin,
   type Receiver,
 } from '../message.ts';
-import { type BufferedTable, ENTRY_OVERHEAD_BYTES } from './buffered-table.ts';
+import type { BufferedTable, Snapshot } from './buffered-table.ts';
+import { ENTRY_OVERHEAD_BYTES } from './engine.ts';
 
 /** What a task provides to one of its stores. */
 export type StoreHost = {
@@ -25,7 +26,7 @@ export type StoreHost = {
   readonly keyCodec: InternalCodec;
   readonly valueCodec: InternalCodec;
   table(name: string): BufferedTable;
-  /** Returns a copy of the store that later writes do not change. It can be read until `release` or the next commit. */
+  /** Returns a copy of the store that later writes do not change. */
   snapshot(): StoreSnapshot;
   /** Throws if the broker would refuse this changelog record. A store calls it before it changes anything. */
   check(
@@ -37,7 +38,7 @@ export type StoreHost = {
   log(key: ByteString, value: ByteString | null, timeMs: number, headers?: readonly Header[]): void;
 };
 
-export type StoreSnapshot = { readonly store: Store; release(): void };
+export type StoreSnapshot = Snapshot & { readonly store: Store };
 
 /** The operator that receives the updates of a table. */
 export type Downstream = { readonly next: Receiver; readonly sendsOldValues: boolean };

@@ -14,7 +14,7 @@ import {
   type OutputPort,
   type OutputRecord,
 } from '../message.ts';
-import { BufferedTable, type UsageCounter } from '../stores/buffered-table.ts';
+import { BufferedTable, type TableSnapshot, type UsageCounter } from '../stores/buffered-table.ts';
 import type { Checkpoint, TaskStorage, Writes } from '../stores/engine.ts';
 import type { Store, StoreHost, StoreSnapshot } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
@@ -141,15 +141,20 @@ export class TaskState implements UsageCounter {
 
 /** Opens a second instance of a store, on snapshots of its tables. */
 function openSnapshot(plan: StorePlan, host: StoreHost): StoreSnapshot {
-  const releases: (() => void)[] = [];
+  const snapshots: TableSnapshot[] = [];
   const table = (suffix: string): BufferedTable => {
-    const live = host.table(suffix);
-    const snapshot = live.snapshot();
-    releases.push(() => live.release(snapshot));
-    return snapshot;
+    const snapshot = host.table(suffix).snapshot();
+    snapshots.push(snapshot);
+    return snapshot.table;
   };
-  const release = (): void => {
-    for (const it of releases) it();
+  return {
+    store: plan.open({ ...host, table }),
+    suspend() {
+      for (const it of snapshots) it.suspend();
+    },
+    resume: () => snapshots.every((it) => it.resume()),
+    release() {
+      for (const it of snapshots) it.release();
+    },
   };
-  return { store: plan.open({ ...host, table }), release };
 }
