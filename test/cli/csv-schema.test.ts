@@ -114,6 +114,16 @@ it.each<[unknown, string, string]>([
   await expect(produce(withColumn(type), `n;a\n1;${cell}\n`)).rejects.toThrow(message);
 });
 
+it('reads a small number as the days of an Avro date, with a warning', async () => {
+  const topic = await produce(withColumn(logical('int', 'date')), 'n,a\n1,20484\n2,-1\n');
+  expect(await consume(topic)).toBe('{"n":1,"a":"2026-01-31"}\n{"n":2,"a":"1969-12-31"}');
+  const { stderr } = await runCommand([
+    ...['produce', topic, '--csv', join(directory, 'in.csv'), '-b', kafka.bootstrapServers],
+    ...['--schema', '--registry', kafka.schemaRegistryUrl],
+  ]);
+  expect(stderr).toContain('warning: line 2: "20484" in column a is read as days since 1970');
+});
+
 it('matches columns with fields, applies defaults, and encodes the key with its own schema', async () => {
   const schema = avro({ name: 'unit_price', type: PRICE }, { name: 'n', type: 'int', default: 1 });
   await register(`t${topicCount + 1}-key`, { schema: '"string"' });

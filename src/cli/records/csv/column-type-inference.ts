@@ -35,7 +35,7 @@ export class ColumnTypeInference {
   private readonly fits: readonly Fit[];
   /** The first cell to which two formats give different values. */
   private firstAmbiguous: Cell | null = null;
-  private firstRounded: Cell | null = null;
+  private firstWarning: string | null = null;
   private hasCodes = false;
   private hasOnlyDateSerials: boolean;
   /** The type that a schema gives the column, or null if there is no schema. */
@@ -59,7 +59,7 @@ export class ColumnTypeInference {
 
   add(text: string, line: number): void {
     this.cellCount++;
-    if (this.firstRounded === null && ROUNDED.test(text)) this.firstRounded = { line, text };
+    this.firstWarning ??= this.warningFor(text, line);
     this.hasCodes ||= CODE.test(text);
     this.hasOnlyDateSerials &&= DATE_SERIAL.test(text);
     let previous: string | null = null;
@@ -139,12 +139,14 @@ export class ColumnTypeInference {
 
   /** What the user should know about the column's cells, although they are valid. */
   get warnings(): string[] {
-    if (this.firstRounded === null) return [];
-    const { line, text } = this.firstRounded;
-    return [
-      `warning: line ${line}: "${text}" in column ${this.name} looks like a long number that a spreadsheet has rounded: ` +
-        'if it is an id, export the column again as text',
-    ];
+    return this.firstWarning === null ? [] : [this.firstWarning];
+  }
+
+  private warningFor(text: string, line: number): string | null {
+    const doubt = ROUNDED.test(text)
+      ? 'looks like a long number that a spreadsheet has rounded: if it is an id, export the column again as text'
+      : (this.declaredType?.doubt(text) ?? null);
+    return doubt && `warning: line ${line}: "${text}" in column ${this.name} ${doubt}`;
   }
 
   /** Throws if most cells are numbers. The others are then probably a units row, a totals row or `n/a`. */

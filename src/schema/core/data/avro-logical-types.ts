@@ -102,7 +102,7 @@ const INVALID_DECIMAL: LogicalType = {
 
 const DATE = temporal(
   'a date such as "2026-01-31"',
-  { kind: 'date' },
+  { kind: 'date', isEpochDays: true },
   (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),
   (text) => {
     const ms = parseDateTime(`${text}T00:00:00`, 3, false);
