@@ -49,6 +49,11 @@ export function loadOptionalPackage<Exports>(specifier: string, neededBy: string
   throw new MissingPackageError(`${neededBy} needs the package ${name}: run ${commands}`);
 }
 
+/** Returns whether `loadOptionalPackage` would find the package. */
+export function isInstalled(name: string): boolean {
+  return [...originsOf(name)].some((origin) => isResolvable(createRequire(origin), name));
+}
+
 function* originsOf(name: string): Generator<string> {
   yield import.meta.url;
   yield join(process.cwd(), 'package.json');

@@ -233,8 +233,11 @@ export function readsMysql(): void {
     expect(await first({ 'table.whitelist': `${other}.t` })).toEqual([7]);
     expect(await first({ 'table.include.list': `${other}\\..*` })).toEqual([7]);
     expect(await first({ 'catalog.pattern': other })).toEqual([7]);
-    for (const config of [{}, { 'table.whitelist': 't' }, { 'table.include.list': '.*\\.t' }])
-      await expect(first(config)).rejects.toThrow('No table matches');
+    for (const config of [{}, { 'table.whitelist': 't' }, { 'table.include.list': '.*\\.t' }]) {
+      const reader = await source({ mode: 'bulk', ...config });
+      expect(await reader.task.poll()).toEqual([]);
+      expect(reader.warnings[0]).toContain('No table matches');
+    }
   });
 
   it.each(['30:15:00', '-01:00:00'])(

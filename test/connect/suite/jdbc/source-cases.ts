@@ -33,11 +33,17 @@ export function selects(): void {
     expect(`${error.stack} ${error.cause}`).not.toContain('hidden_column');
   });
 
-  it('fails if no table matches, and warns of a listed table that is missing', async () => {
+  it('warns while no table matches, and reads a table that is created later', async () => {
+    await sql('create table gone (id int); drop table gone');
+    const reader = await source({ mode: 'bulk', 'table.poll.interval.ms': '10' });
+    expect(await reader.task.poll()).toEqual([]);
+    expect(reader.warnings).toEqual([expect.stringContaining('No table matches')]);
     await sql('create table items (id int); insert into items values (1)');
-    await expect(
-      (await source({ mode: 'bulk', 'table.whitelist': 'itmes' })).take(1),
-    ).rejects.toThrow('No table matches');
+    expect((await reader.take(1)).map(idOf)).toEqual([1]);
+  });
+
+  it('warns of a listed table that is missing', async () => {
+    await sql('create table items (id int); insert into items values (1)');
     const reader = await source({ mode: 'bulk', 'table.whitelist': 'items,itmes' });
     await reader.take(1);
     expect(reader.warnings).toEqual([expect.stringContaining('itmes')]);

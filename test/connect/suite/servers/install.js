@@ -71,17 +71,20 @@ export function mariadbPrograms() {
 }
 
 /**
- * Returns a project that has better-sqlite3, and installs it if necessary. It is no dependency of the repository,
- * because npm compiles it wherever its prebuilt binary cannot be downloaded.
+ * Returns a project that has only this SQLite driver, and installs it if necessary. better-sqlite3 is no dependency of the
+ * repository, because npm compiles it wherever its prebuilt binary cannot be downloaded.
  */
-export function sqliteDriverProject() {
-  const project = join(cacheDirectory, `better-sqlite3-12-abi-${process.versions.modules}`);
+export function sqliteDriverProject(name = 'better-sqlite3', version = '12.11.1') {
+  const project = join(
+    cacheDirectory,
+    `${name}-${Number.parseInt(version, 10)}-abi-${process.versions.modules}`,
+  );
   const complete = join(project, '.complete');
   if (existsSync(complete)) return project;
   mkdirSync(project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{}');
   const env = { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
-  run('npm', ['install', '--no-audit', '--no-fund', 'better-sqlite3@12.11.1'], {
+  run('npm', ['install', '--no-audit', '--no-fund', `${name}@${version}`], {
     cwd: project,
     env,
   });

@@ -3,28 +3,19 @@
  * of a killed process. `node:sqlite` is absent from Node 20, and libsql cuts text at a NUL character. The driver's calls
  * block, so the connectors keep them short.
  */
-import { loadOptionalPackage, MissingPackageError } from '../../../../platform/optional-package.ts';
+import {
+  isInstalled,
+  loadOptionalPackage,
+  MissingPackageError,
+} from '../../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
 import { ConflictError, TableError } from '../../sql/failures.ts';
 import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
 import type { Cell, Statement, TableName } from '../dialect.ts';
-import { replacePlaceholders } from '../placeholders.ts';
 import type { SqliteAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
-
-/** The part of better-sqlite3 that this file uses. */
-type Driver = new (path: string, options: { fileMustExist: boolean; timeout: number }) => Handle;
-type Handle = { prepare(sql: string): Prepared; pragma(text: string): unknown; close(): void };
-type Prepared = {
-  run(values: readonly Cell[]): { readonly changes: number };
-  raw(): Prepared;
-  safeIntegers(): Prepared;
-  all(values: readonly Cell[]): Row[];
-  iterate(values: readonly Cell[]): Iterator<Row>;
-  columns(): Origin[];
-};
-/** A result column. The type of an expression is null. */
-type Origin = { readonly name: string; readonly type: string | null };
+import { type Driver, describeAsView, type Handle, type Origin } from './sqlite-driver.ts';
+import { type WasmPackage, wasmDriver } from './sqlite-wasm.ts';
 
 /** How long a call blocks for another program's lock. After that, the worker retries. */
 const BUSY_TIMEOUT_MS = 100;
@@ -54,8 +45,18 @@ const FIND_ROW_ID = `SELECT max(name) FROM pragma_table_info(?) WHERE pk
 const COUNT_VIOLATIONS = `SELECT count(*) FROM sqlite_schema s, pragma_foreign_key_check(s.name)
   WHERE s.type = 'table' AND s.sql LIKE '%DEFERRED%' AND (SELECT foreign_keys FROM pragma_foreign_keys)`;
 
+/** Falls back on the driver of an earlier release. If that is missing too, the error names better-sqlite3. */
 export function loadSqliteDriver(): Driver {
   const subject = 'a connector for SQLite';
+  try {
+    return loadNativeDriver(subject);
+  } catch (error) {
+    if (!(error instanceof MissingPackageError && isInstalled('node-sqlite3-wasm'))) throw error;
+    return wasmDriver(loadOptionalPackage<WasmPackage>('node-sqlite3-wasm', subject));
+  }
+}
+
+function loadNativeDriver(subject: string): Driver {
   const { version } = loadOptionalPackage<{ version: string }>(
     'better-sqlite3/package.json',
     subject,
@@ -66,12 +67,16 @@ export function loadSqliteDriver(): Driver {
       `on Node 20, ${subject} needs version 12 of its driver: run "npm install better-sqlite3@12"`,
     );
   }
-  return loadOptionalPackage<Driver>('better-sqlite3', subject);
+  type Constructor = new (...args: Parameters<Driver['open']>) => Handle;
+  const Native = loadOptionalPackage<Constructor>('better-sqlite3', subject);
+  return { open: (path, options) => new Native(path, options) };
 }
 
 export function openSqlite({ path, pragmas }: SqliteAddress, fileMustExist: boolean): Database {
-  const Driver = loadSqliteDriver();
-  const handle = guarded(path, () => new Driver(path, { fileMustExist, timeout: BUSY_TIMEOUT_MS }));
+  const driver = loadSqliteDriver();
+  const handle = guarded(path, () =>
+    driver.open(path, { fileMustExist, timeout: BUSY_TIMEOUT_MS }),
+  );
   try {
     for (const pragma of pragmas) guarded(path, () => handle.pragma(pragma));
   } catch (error) {
@@ -97,7 +102,10 @@ class SqliteDatabase implements Database {
 
   async query({ sql, values }: Statement): Promise<Cursor> {
     const statement = guarded(this.path, () => this.handle.prepare(sql).raw().safeIntegers());
-    const columns = this.describe(statement.columns(), sql);
+    const columns = this.describe(
+      guarded(this.path, () => statement.columns()),
+      sql,
+    );
     const iterator = guarded(this.path, () => statement.iterate(values));
     this.reading = iterator;
     const read = (): Row[] => {
@@ -150,25 +158,16 @@ class SqliteDatabase implements Database {
     const required = this.all('SELECT name FROM pragma_table_info(?) WHERE "notnull" OR pk', [
       table.replaceAll('""', '"'),
     ]).flat();
-    const castTypes = origins.some(({ type }) => type === null) ? this.viewTypes(sql) : [];
+    const inView = origins.some(({ type }) => type === null)
+      ? guarded(this.path, () => describeAsView(this.handle, sql))
+      : [];
     return origins.map(({ name, type: declared }, index) => {
-      const type = String(declared ?? castTypes[index]).toUpperCase();
+      const type = String(declared ?? inView[index]?.type).toUpperCase();
       const [precision = 0, scale = 0] = /\(.*/.exec(type)?.[0].match(/\d+/g)?.map(Number) ?? [];
       const match = TYPES.find(([pattern]) => pattern.test(type));
       const isNullable = !required.includes(name);
       return { name, type: match?.[1] ?? 'string', isNullable, precision, scale };
     });
-  }
-
-  /** A statement has no type for an expression, but a view has the type of a CAST. A view takes no parameters. */
-  private viewTypes(sql: string): Cell[] {
-    const withoutParameters = replacePlaceholders(sql, 'sqlite', () => 'NULL');
-    const run = (text: string): unknown =>
-      guarded(this.path, () => this.handle.prepare(text).run([]));
-    run(`CREATE TEMP VIEW odradek_result AS ${withoutParameters}`);
-    const types = this.all("SELECT type FROM pragma_table_info('odradek_result', 'temp')");
-    run('DROP VIEW temp.odradek_result');
-    return types.flat();
   }
 
   private all(sql: string, values: readonly Cell[] = []): Row[] {

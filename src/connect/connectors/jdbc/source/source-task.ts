@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { nowMs } from '../../../../platform/real-time.ts';
 import { sleep } from '../../../../platform/timers.ts';
 import { NULL_DATA } from '../../../data/data.ts';
-import { ConnectError, RetriableError } from '../../../data/errors.ts';
+import { RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
 import { RetryLimit, TableError, UNLIMITED_RETRIES } from '../../sql/failures.ts';
@@ -141,12 +141,9 @@ export class JdbcSourceTask implements SourceTask {
     const tables = selection.choose(all);
     const isFirst = this.discoveryDueMs === 0;
     if (tables.length === 0) {
-      const message = "No table matches the connector's settings";
-      if (isFirst)
-        throw new ConnectError(
-          `${message}. Check its table lists, table.types and the user's privileges.`,
-        );
-      log.warn(message);
+      log.warn(
+        "No table matches the connector's settings yet. Check its table lists, table.types and the user's privileges.",
+      );
     }
     if (isFirst && taskId === 0) {
       for (const [setting, entry] of selection.unmatched(all, tables))

@@ -1,0 +1,151 @@
+/**
+ * node-sqlite3-wasm behind better-sqlite3's API, for installations that have only this driver of an earlier release.
+ * Its lock is the directory `PATH.lock`, and it never rolls back the journal of a killed process.
+ */
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import type { Cell } from '../dialect.ts';
+import type { Row } from './database.ts';
+import { type Driver, describeAsView, type Handle, type Prepared } from './sqlite-driver.ts';
+
+export type WasmPackage = {
+  Database: new (path: string, options: { fileMustExist: boolean }) => WasmDatabase;
+};
+type WasmDatabase = { prepare(sql: string): WasmStatement; close(): void };
+type WasmStatement = {
+  run(values: readonly Cell[]): { readonly changes: number };
+  iterate(values: readonly Cell[]): Iterable<Record<string, Cell>>;
+  finalize(): void;
+};
+
+const REPLACEMENT = 'run "npm install better-sqlite3", on Node 20 "npm install better-sqlite3@12"';
+
+/** The driver's errors have only SQLite's message. The first pattern that matches gives the code. */
+const CODES: readonly (readonly [RegExp, string])[] = [
+  [/is locked/, 'SQLITE_BUSY'],
+  [/disk is full/, 'SQLITE_FULL'],
+  [/^FOREIGN KEY constraint/, 'SQLITE_CONSTRAINT_FOREIGNKEY'],
+  [/^UNIQUE constraint/, 'SQLITE_CONSTRAINT_UNIQUE'],
+  [/^NOT NULL constraint/, 'SQLITE_CONSTRAINT_NOTNULL'],
+  [/constraint failed|cannot store/, 'SQLITE_CONSTRAINT'],
+  [/mismatch/, 'SQLITE_MISMATCH'],
+  [/too big/, 'SQLITE_TOOBIG'],
+];
+
+/** Finds the trigger that raises a message. */
+const FIND_RAISE = "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND instr(sql, quote(?))";
+
+export function wasmDriver({ Database }: WasmPackage): Driver {
+  return {
+    warning:
+      'node-sqlite3-wasm ignores the locks of other programs, cuts text that it reads at a NUL character, ' +
+      `and cannot recover from a crash: ${REPLACEMENT}`,
+    open(path, { fileMustExist }) {
+      // The driver would read, and write over, the pages of the unfinished transaction.
+      if (hasHotJournal(path)) {
+        const advice = `If its program has crashed, node-sqlite3-wasm cannot roll it back: ${REPLACEMENT}`;
+        throw coded(`the database has an unfinished transaction. ${advice}`, 'SQLITE_BUSY');
+      }
+      return new WasmHandle(new Database(path, { fileMustExist }), path);
+    },
+  };
+}
+
+class WasmHandle implements Handle {
+  private readonly database: WasmDatabase;
+  private readonly path: string;
+
+  constructor(database: WasmDatabase, path: string) {
+    this.database = database;
+    this.path = path;
+  }
+
+  prepare(sql: string): Prepared {
+    let names: string[] | null = null;
+    const prepared: Prepared = {
+      run: (values) => ({ changes: this.run(sql, values) }),
+      raw: () => prepared,
+      // The driver returns a bigint for each integer that a number cannot hold.
+      safeIntegers: () => prepared,
+      all: (values) => [...this.rows(sql, values, names)],
+      iterate: (values) => this.rows(sql, values, names),
+      columns: () => {
+        const columns = describeAsView(this, sql);
+        names = columns.map(({ name }) => name);
+        return columns;
+      },
+    };
+    return prepared;
+  }
+
+  pragma(text: string): Row[] {
+    return this.prepare(`PRAGMA ${text}`).all([]);
+  }
+
+  close(): void {
+    this.database.close();
+  }
+
+  private run(sql: string, values: readonly Cell[]): number {
+    if (values.some((it) => typeof it === 'string' && it.includes('\0'))) {
+      const message = `node-sqlite3-wasm would cut a text at its NUL character: ${REPLACEMENT}`;
+      throw coded(message, 'SQLITE_MISMATCH');
+    }
+    try {
+      const [changes] = this.using(sql, (statement) => [statement.run(values).changes]);
+      return changes!;
+    } catch (error) {
+      const { message, code } = error as Error & { code: string };
+      const isRaised =
+        code === 'SQLITE_ERROR' && this.prepare(FIND_RAISE).all([message]).length > 0;
+      throw isRaised ? coded(message, 'SQLITE_CONSTRAINT_TRIGGER') : error;
+    }
+  }
+
+  /** The driver returns objects, so `names` gives the order of columns whose names may be numbers. */
+  private *rows(sql: string, values: readonly Cell[], names: string[] | null): Generator<Row> {
+    for (const row of this.using(sql, (statement) => statement.iterate(values))) {
+      const cells = names?.map((name) => row[name]) ?? Object.values(row);
+      if (cells.includes(undefined))
+        throw new Error('node-sqlite3-wasm needs a unique name for each column: add them with AS');
+      yield cells as Row;
+    }
+  }
+
+  /** Finalizes the statement at the end, because it holds the lock until then. */
+  private *using<T>(sql: string, use: (statement: WasmStatement) => Iterable<T>): Generator<T> {
+    let statement: WasmStatement | undefined;
+    try {
+      statement = this.database.prepare(sql);
+      yield* use(statement);
+    } catch (error) {
+      const { message } = error as Error;
+      const code = CODES.find(([pattern]) => pattern.test(message))?.[1] ?? 'SQLITE_ERROR';
+      const hint =
+        code === 'SQLITE_BUSY' ? `. If no program uses it, remove ${this.path}.lock` : '';
+      throw coded(message + hint, code);
+    } finally {
+      try {
+        statement?.finalize();
+      } catch {
+        // `finalize` repeats the error of the statement's last step, which was thrown above.
+      }
+    }
+  }
+}
+
+/** A journal that needs no rollback is missing, empty, or begins with a zero byte. */
+function hasHotJournal(path: string): boolean {
+  if (!existsSync(`${path}-journal`)) return false;
+  const descriptor = openSync(`${path}-journal`, 'r');
+  try {
+    const first = Buffer.alloc(1);
+    readSync(descriptor, first);
+    return first[0] !== 0;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function coded(message: string, code: string): Error {
+  return Object.assign(new Error(message), { code });
+}
