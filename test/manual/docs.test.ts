@@ -179,7 +179,8 @@ it("the README's links lead to files of the npm package", () => {
 
 it("the users' pages describe the present, and name no commit", () => {
   const history = /\b(?:earlier|earliest) (?:release|build)|\bcommit:? `?[0-9a-f]{7,}\b/i;
-  const forUsers = pages.filter((page) => !page.startsWith('docs/internals/'));
+  // The upgrade page is ordered by version, and only its commit identifies a build before 1.0.
+  const forUsers = pages.filter((page) => !/^docs\/(internals\/|operating\/upgrading)/.test(page));
   expect(forUsers.filter((page) => history.test(textOf(page)))).toEqual([]);
 });
 
