@@ -68,7 +68,7 @@ type BindingServer = {
 
 /**
  * Binds `::1` without `listen` if it can. `listen` validates the address with a regular expression whose compilation takes
- * a fifth of a test broker's startup. A worker of `node:cluster` needs `listen`, which shares the port with other workers.
+ * over a tenth of a test broker's startup. A worker of `node:cluster` needs `listen`, which shares the port among workers.
  */
 function listenOnIpv6Loopback<Listening extends Server>(
   server: Listening,
