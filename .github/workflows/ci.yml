@@ -7,6 +7,8 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  # release.yml calls this workflow for a tag.
+  workflow_call:
 
 permissions:
   contents: read
@@ -65,7 +67,7 @@ jobs:
           ]
     env:
       STAGE: ${{ matrix.stage }}
-      TIER: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '--all' || '' }}
+      TIER: ${{ (contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) || github.ref_type == 'tag') && '--all' || '' }}
     steps:
       - uses: actions/checkout@v4
         with:

@@ -1,3 +1,4 @@
+# Tests a tagged commit, builds its release files and drafts the release. publish.yml runs when the owner publishes the draft.
 name: Release
 
 on:
@@ -7,18 +8,25 @@ on:
 permissions:
   contents: read
 
-env:
-  # NODE_VERSION in config/release/platforms.js.
-  BUNDLED_NODE: "22.23.3"
-
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      # The Windows executable is built with this machine's build of its Node version.
+      - id: windows
+        run: node -p "'node=' + require('./config/release/platforms.js').PLATFORMS.find((it) => it.os === 'win32').nodeVersion" >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ steps.windows.outputs.node }}
+      - name: Check that this Node is the Node project's build
+        run: node config/release/verify-node.js
       - uses: actions/setup-node@v4
         with:
           node-version: "24"
@@ -33,7 +41,10 @@ jobs:
       - name: Check that the tag is the package's version
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
       - run: npm run release -- --platform all --out "$RUNNER_TEMP/release"
+      - name: Check that the release reports the tag's commit
+        run: test "$("$RUNNER_TEMP/release/odradek-${GITHUB_REF_NAME#v}-linux-x64" --version 2>&1 >/dev/null)" = "commit $(git rev-parse HEAD)"
       - run: npm run suite -- sdk --release "$RUNNER_TEMP/release"
+      - run: npm run suite -- install --case Publishing --release "$RUNNER_TEMP/release"
       - uses: actions/upload-artifact@v4
         with:
           name: release
@@ -55,7 +66,13 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ env.BUNDLED_NODE }}
+          node-version: "24"
+      - id: bundled
+        shell: bash
+        run: node -p "'node=' + require('./config/release/platforms.js').hostPlatform().nodeVersion" >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ steps.bundled.outputs.node }}
       - name: Check that the bundled Node is the Node project's build
         run: node config/release/verify-node.js
       - uses: actions/setup-python@v5
@@ -75,7 +92,7 @@ jobs:
           odradek-*-macos-*/bin/odradek --version
 
   draft:
-    needs: verify
+    needs: [test, verify]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
@@ -85,7 +102,8 @@ jobs:
         with:
           name: release
           path: release
-      - run: gh release create "$GITHUB_REF_NAME" release/* --draft --verify-tag --generate-notes
+      - run: gh release create "$GITHUB_REF_NAME" release/* --draft --verify-tag --generate-notes --prerelease="$IS_PRERELEASE"
         env:
+          IS_PRERELEASE: ${{ contains(github.ref_name, '-') }}
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

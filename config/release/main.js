@@ -1,4 +1,4 @@
-// npm run release: builds the files of a release. See `USAGE` and docs/internals/releasing.md.
+// npm run release: builds the files of a release. See `USAGE`, and "Release files" in docs/internals/design.md.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -21,7 +21,9 @@ const USAGE = `usage: npm run release -- --out DIR [--platform NAME,...] [--only
 
   --out DIR       the directory for the release files
   --platform      all, or some of ${PLATFORM_NAMES.join(', ')} (default: this machine's)
-  --only          some of ${FORMS.join(', ')} (default: all); the npm package is always built`;
+  --only          some of ${FORMS.join(', ')} (default: all); the npm package is always built
+
+Node's builds are kept in RELEASE_CACHE (default: ~/.cache/odradek-release).`;
 
 const work = mkdtempSync(join(tmpdir(), 'odradek-release-'));
 try {

@@ -69,6 +69,11 @@ async function install({ path, add, start, environment }, isGit, major) {
   if (!isGit && /odradek@.*\(prepare/.test(said)) throw new Error(said);
   if (start === undefined) await run(node, ['smoke.cjs'], options);
   else await manage([...start, 'smoke.cjs']);
+  if (isGit && path === null) {
+    const commit = await run('git', ['rev-parse', 'HEAD'], { cwd: await repository() });
+    const output = await run(node, ['node_modules/odradek/bin/odradek.js', '--version'], options);
+    if (!output.includes(`commit ${commit}`)) throw new Error(`expected ${commit}, got ${output}`);
+  }
 }
 
 /** Expects the refusal. The test does not grant the approval; docs/installing.md names the setting for users. */

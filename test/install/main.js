@@ -1,13 +1,14 @@
 // Tests the package as users consume it: installing it, testing with it, and compiling against it. The short form uses this
-// Node and npm, every test runner, and the oldest and newest compilers. `--all` adds every package manager, git URLs, and
-// every Node and compiler. test/support/suite.js has the options, besides:
+// Node and npm, every test runner, and the oldest and newest compilers. `--all` adds every package manager, git URLs,
+// every Node and compiler, and the publishing rehearsal. test/support/suite.js has the options, besides:
 //
-//   --release DIR   take the npm package from the output of `npm run release`. Default: pack it
+//   --release DIR   the output of `npm run release`. Default: build what the cases need
 import { runSuite, selectByPattern } from '../support/suite.js';
 import { checkoutCases } from './checkout.js';
 import { installingCases } from './installing.js';
 import { newerNodeCases } from './newer-node.js';
 import { installTools, options } from './project.js';
+import { publishingCases } from './publishing.js';
 import { runnerCases } from './runners.js';
 import { runtimeCases } from './runtimes.js';
 import { streamsCases } from './streams.js';
@@ -21,6 +22,7 @@ const cases = [
   ...runtimeCases,
   ...checkoutCases,
   ...streamsCases,
+  ...publishingCases,
 ].map(({ table, row, column, isQuick, run }) => {
   return { name: `${table}: ${row}, ${column}`, isLong: !isQuick, run: () => run() };
 });

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { npmPackage } from '../support/release.js';
+import { npmPackage, releaseDirectory } from '../support/release.js';
 import { root, run as runCommand, temporaryDirectory } from '../support/run.js';
 import { parseOptions } from '../support/suite.js';
 
@@ -33,6 +33,12 @@ function once(make) {
 }
 
 export const packedFile = once(() => npmPackage(options.release));
+
+/** Resolves to the directory of a whole release. Packing modifies package.json, so the other readers of it go first. */
+export const releaseFiles = once(async () => {
+  await repository();
+  return releaseDirectory(options.release);
+});
 
 /** Creates a git repository from the working tree, including uncommitted changes. */
 export const repository = once(async () => {
