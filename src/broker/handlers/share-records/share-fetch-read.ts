@@ -149,9 +149,10 @@ function readPartitions(
     minBytes: request.minBytes,
     isMemoryExhausted: broker.connections.isMemoryExhausted(),
   };
+  // Open all partitions first. Opening one may append to the share state log, which can reuse memory that a read returned.
+  const entries = partitions.map((partition) => openPartition(broker, groupId, partition, result));
   if (!broker.logs.store.disk.replaysWithoutSyncShareReads) broker.logs.beginReply();
-  for (const partition of partitions) {
-    const entry = openPartition(broker, groupId, partition, result);
+  for (const entry of entries) {
     if (entry !== null) readPartition(broker, entry, limits, result);
   }
   return result;

@@ -112,3 +112,14 @@ it('a replay of an earlier release makes no synchronous read, which its recordin
   sim.request(sim.connect(), 'ShareFetch', 2, fetchOf(topicId, 0));
   expect(reads.map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
 });
+
+it('no share partition is opened after a read, because its state record could overwrite the records', () => {
+  const { sim, topicId } = filledBroker(() => batchOf(['x']));
+  const request = fetchOf(topicId, 0);
+  sim.request(sim.connect(), 'ShareFetch', 2, { ...request, maxRecords: 1, shareAcquireMode: 1 });
+  const open = vi.spyOn(sim.broker.sharePartitions, 'open');
+  const read = vi.spyOn(sim.broker.partitions.find('t', 0)!.log!, 'readToSend');
+  request.topics[0]!.partitions.push({ partitionIndex: 1 }, { partitionIndex: 2 });
+  sim.request(sim.connect(), 'ShareFetch', 2, { ...request, memberId: 'other' });
+  expect(open.mock.invocationCallOrder[2]).toBeLessThan(read.mock.invocationCallOrder[0]!);
+});
