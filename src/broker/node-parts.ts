@@ -273,8 +273,7 @@ function sendfileOf({ transport, faultPort = null }: BrokerOptions): Sendfile | 
 
 function frameMemory({ answers, connections }: NodeParts): FrameMemory {
   return {
-    // While any response is queued in `answers`, treat all memory as in use, since that response may reference it.
-    isHeld: (memory) => !answers.isEmpty || connections.holds(memory),
+    isHeld: (memory) => answers.holds(memory) || connections.holds(memory),
     releaseFrame: (frame) => connections.release(frame),
     sendfile: connections.sendfile,
   };

@@ -24,6 +24,16 @@ export type QueuedResponse = {
  */
 export const NO_TICKET = 0;
 
+/** What Fetch and ShareFetch responses have in common. No other response references memory that the logs reuse. */
+type WithRecords = {
+  readonly responses?: readonly {
+    readonly partitions?: readonly { readonly records?: unknown }[];
+  }[];
+};
+
+/** Allocating a buffer is faster than searching more responses than these. */
+const SEARCHED_COUNT_MAX = 32;
+
 export class ResponseQueue {
   private readonly box: RingQueue<QueuedResponse>;
 
@@ -50,12 +60,26 @@ export class ResponseQueue {
     this.box.push({ ticket, kind: 'refused', response: null });
   }
 
-  get isEmpty(): boolean {
-    return this.box.size === 0;
+  /** Returns whether the records of a queued response may reference `memory`. */
+  holds(memory: ArrayBufferLike): boolean {
+    const { box } = this;
+    if (box.size > SEARCHED_COUNT_MAX) return true;
+    for (let i = 0; i < box.size; i++) {
+      for (const { partitions = [] } of (box.at(i)!.response as WithRecords | null)?.responses ??
+        []) {
+        if (partitions.some(({ records }) => references(records, memory))) return true;
+      }
+    }
+    return false;
   }
 
   /** Removes and returns the oldest queued response. */
   take(): QueuedResponse | undefined {
     return this.box.shift();
   }
+}
+
+function references(records: unknown, memory: ArrayBufferLike): boolean {
+  if (Array.isArray(records)) return records.some((chunk) => references(chunk, memory));
+  return ArrayBuffer.isView(records) && records.buffer === memory;
 }
