@@ -2,18 +2,9 @@
 // and uses the native codecs.
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { keptPackages, nodeOf, ownNode } from '../support/kept-packages.js';
 import { temporaryDirectory } from '../support/run.js';
-import {
-  BUILD_TIMEOUT_MS,
-  here,
-  keptPackages,
-  nodeOf,
-  nodes,
-  ownNode,
-  packedFile,
-  repository,
-  run,
-} from './project.js';
+import { BUILD_TIMEOUT_MS, here, nodes, packedFile, repository, run } from './project.js';
 
 /** The error of each package manager that builds a git dependency only after the project has approved it. */
 const REFUSALS = { pnpm: /allowBuilds/ };

@@ -1,7 +1,8 @@
 // Runs the tests of the code that uses Node's private APIs on the other supported Node versions. Node 20 has no zstd,
 // so that code would otherwise never run.
 import { join } from 'node:path';
-import { here, nodeOf, nodes, ownNode, run } from './project.js';
+import { nodeOf, ownNode } from '../support/kept-packages.js';
+import { here, nodes, run } from './project.js';
 
 const root = join(here, '..', '..');
 const FILES = [

@@ -1,19 +1,16 @@
 // Provides the package as users get it, as a tarball and as a git repository, and runs commands against it.
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { ownNode } from '../support/kept-packages.js';
 import { npmPackage, releaseDirectory } from '../support/release.js';
 import { root, run as runCommand, temporaryDirectory } from '../support/run.js';
 import { parseOptions } from '../support/suite.js';
 
 export const options = parseOptions({ release: { type: 'string' } });
 export const here = import.meta.dirname;
-const cache = process.env['INSTALL_CACHE'] ?? join(homedir(), '.cache', 'odradek-install');
 /** The timeout for installs that download compilers and build the package. */
 export const BUILD_TIMEOUT_MS = 60 * 60_000;
 
-/** The major version of the Node that runs this suite. */
-export const ownNode = process.versions.node.split('.')[0];
 /** The Node versions to test: the oldest supported one, the later LTS releases, and the newest. */
 export const nodes = [...new Set([ownNode, '20', '22', '24', '26'])].sort();
 
@@ -81,26 +78,3 @@ export const examples = once(async () => {
   cpSync(join(root, 'docs', 'examples'), directory, { recursive: true });
   return directory;
 });
-
-/** Installs packages into a cache that is kept between runs, and resolves to its node_modules. */
-export function keptPackages(name, specs) {
-  const directory = join(cache, name);
-  kept[name] ??= (async () => {
-    const mark = join(directory, specs.join(' ').replaceAll('/', '+'));
-    if (!existsSync(mark)) {
-      mkdirSync(directory, { recursive: true });
-      writeFileSync(join(directory, 'package.json'), '{ "private": true }\n');
-      await run('npm', ['install', '--prefer-offline', ...specs], { cwd: directory });
-      writeFileSync(mark, '');
-    }
-    return join(directory, 'node_modules');
-  })();
-  return kept[name];
-}
-const kept = {};
-
-/** Returns the path of a Node executable with that major version, and installs it if necessary. */
-export async function nodeOf(major) {
-  if (major === ownNode) return process.execPath;
-  return join(await keptPackages(`node-${major}`, [`node@${major}`]), 'node', 'bin', 'node');
-}

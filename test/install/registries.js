@@ -9,9 +9,10 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { freePort } from '../support/free-port.js';
+import { keptPackages } from '../support/kept-packages.js';
 import { root, temporaryDirectory } from '../support/run.js';
 import { until } from '../support/until.js';
-import { keptPackages, run } from './project.js';
+import { run } from './project.js';
 
 export const USER = 'owner';
 export const PASSWORD = 'only-for-this-rehearsal';

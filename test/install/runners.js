@@ -1,6 +1,7 @@
 // Runs the examples in docs/examples, each with its test runner.
 import { join } from 'node:path';
-import { examples, here, nodeOf, nodes, ownNode, run } from './project.js';
+import { nodeOf, ownNode } from '../support/kept-packages.js';
+import { examples, here, nodes, run } from './project.js';
 
 const bin = (name, ...path) => join(here, 'node_modules', name, ...path);
 const ODRADEK = bin('odradek', 'bin', 'odradek.js');

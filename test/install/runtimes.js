@@ -1,6 +1,7 @@
 // Tests the installed package on Bun and Deno: an in-process broker, `odradek start`, and a round trip with each codec.
 import { join } from 'node:path';
-import { here, keptPackages, run, tools } from './project.js';
+import { keptPackages } from '../support/kept-packages.js';
+import { here, run, tools } from './project.js';
 
 const system = `${process.platform}-${process.arch}`;
 

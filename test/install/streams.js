@@ -1,8 +1,9 @@
 // `odradek/streams` from the packed file in an empty project, with state in memory and on disk.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ownNode } from '../support/kept-packages.js';
 import { temporaryDirectory } from '../support/run.js';
-import { ownNode, packedFile, run } from './project.js';
+import { packedFile, run } from './project.js';
 
 const PROGRAM = `
 import { startTestBroker } from 'odradek/testing';

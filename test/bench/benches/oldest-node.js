@@ -1,6 +1,6 @@
 // Measures what the oldest supported Node costs, by running this build on it and on the Node that runs the benchmarks.
-import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { nodeOf } from '../../support/kept-packages.js';
 import { OLDEST_NODE_MAJOR } from '../report.js';
 import { measureLoad, PROMPT_DELETION, recordsOf, withTopic } from '../throughput.js';
 
@@ -8,11 +8,6 @@ const KINDS = ['odradek', 'oldest'];
 const IDLE_MS = 3000;
 const PARTITIONS = 6;
 const LOADS = { 'Produce: CPU time': 'none', 'Produce with zstd: CPU time': 'zstd' };
-
-function installOldestNode() {
-  const args = ['--yes', `node@${OLDEST_NODE_MAJOR}`, '--print', 'process.execPath'];
-  return execFileSync('npx', args, { encoding: 'utf8' }).trim();
-}
 
 function produce(broker, codec, megabytes) {
   const flags = { ...recordsOf(megabytes, 1000), z: codec, j: codec !== 'none' };
@@ -35,7 +30,7 @@ export async function run(bench) {
   report.note(
     `Each round starts a new broker. A load has ${megabytes} MB, after as much to warm up.`,
   );
-  const nodes = { odradek: process.execPath, oldest: installOldestNode() };
+  const nodes = { odradek: process.execPath, oldest: await nodeOf(`${OLDEST_NODE_MAJOR}`) };
   const withBroker = async (kind, act) => {
     const broker = await bench.start('odradek', { node: nodes[kind], configs: PROMPT_DELETION });
     await act(broker);
