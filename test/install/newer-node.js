@@ -10,7 +10,6 @@ const FILES = [
   'base/decompress-into',
   'broker/runtime/net/direct-receive',
   'broker/runtime/tls/tls-listener',
-  'platform/net/listen',
 ];
 const VITEST = [
   'node_modules/vitest/vitest.mjs',

@@ -2,16 +2,14 @@
  * Binds servers to a configured host. Node binds a host name to its first address only, and for `localhost` that may be `::1`,
  * while clients try `127.0.0.1` or the reverse. `localhost` therefore gets one server for each loopback address.
  */
-import type { Cluster } from 'node:cluster';
 import { type AddressInfo, connect, type Server } from 'node:net';
-import { loadPackage } from '../../base/load-package.ts';
 
 export type BindAddress = {
   /** The host to bind, or empty for all interfaces. */
   readonly host: string;
   /** The port to bind, or 0 for any free port. */
   readonly port: number;
-  readonly backlog?: number | undefined;
+  readonly backlog?: number;
   /** Whether a server on `127.0.0.1` also gets the same port on `::1`, if that is available. */
   readonly addsIpv6Loopback?: boolean;
 };
@@ -30,7 +28,7 @@ export async function listenOn<Listening extends Server>(
   }
   const ipv4 = await listen(newServer(), { ...address, host: '127.0.0.1' });
   try {
-    return [ipv4, await listenOnIpv6Loopback(newServer(), portOf(ipv4), address.backlog)];
+    return [ipv4, await listen(newServer(), { ...address, host: '::1', port: portOf(ipv4) })];
   } catch (error) {
     if (isOptional) return [ipv4];
     // Any error other than EADDRINUSE means that IPv6 is unavailable, so listen on IPv4 only.
@@ -56,42 +54,9 @@ function listen<Listening extends Server>(
   server: Listening,
   { host, ...rest }: BindAddress,
 ): Promise<Listening> {
-  return untilListening(server, (onListening) =>
-    server.listen(host === '' ? rest : { host, ...rest }, onListening),
-  );
-}
-
-/** The private method that `listen` calls once it has resolved the host. */
-type BindingServer = {
-  _listen2?(address: string, port: number, family: 6, backlog: number | undefined): void;
-};
-
-/**
- * Binds `::1` without `listen` if it can. `listen` validates the address with a regular expression whose compilation takes
- * over a tenth of a test broker's startup. A worker of `node:cluster` needs `listen`, which shares the port among workers.
- */
-function listenOnIpv6Loopback<Listening extends Server>(
-  server: Listening,
-  port: number,
-  backlog: number | undefined,
-): Promise<Listening> {
-  const { _listen2: bind } = server as BindingServer;
-  const isNode = !('bun' in process.versions || 'deno' in process.versions);
-  if (!isNode || bind === undefined || (loadPackage('node:cluster') as Cluster).isWorker) {
-    return listen(server, { host: '::1', port, backlog });
-  }
-  return untilListening(server, (onListening) =>
-    bind.call(server.once('listening', onListening), '::1', port, 6, backlog),
-  );
-}
-
-function untilListening<Listening extends Server>(
-  server: Listening,
-  bind: (onListening: () => void) => void,
-): Promise<Listening> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    bind(() => {
+    server.listen(host === '' ? rest : { host, ...rest }, () => {
       server.off('error', reject);
       resolve(server);
     });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { listenOn } from '../../../src/platform/net/listen.ts';
@@ -85,21 +85,4 @@ it.runIf(hasIpv6)('a broker starts although another server has its port on ::1',
   await once(other, 'listening');
   await using broker = await startBroker({ port: port! });
   expect(await accepts(broker.bootstrapServers)).toBe(true);
-});
-
-it.runIf(hasIpv6)("::1 is bound without Node's slow validation of the address", async () => {
-  const hosts: unknown[] = [];
-  const newServer = (): Server => {
-    const server = createServer();
-    const listen = server.listen.bind(server);
-    vi.spyOn(server, 'listen').mockImplementation((options, onListening) => {
-      hosts.push(options.host);
-      return listen(options, onListening);
-    });
-    return server;
-  };
-  servers.push(...(await listenOn({ host: 'localhost', port: 0 }, newServer)));
-  const { port } = servers[0]!.address() as AddressInfo;
-  expect(servers[1]!.address()).toEqual({ address: '::1', family: 'IPv6', port });
-  expect(hosts).toEqual(['127.0.0.1']);
 });
