@@ -59,13 +59,13 @@ function buildSite(totals) {
 }
 
 /** Defines the stage that runs a suite of suites.js. */
-function suite({ name, main, needsRelease, isExclusiveInFull }) {
+function suite({ name, main, needsRelease, isExclusiveInFull, isLong }) {
   const runStage = async (totals) => {
     const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
     await installations.get(name);
     await show(name, totals, process.execPath, [main, ...tier, ...given]);
   };
-  return { name, main, run: runStage, isExclusive: isExclusiveInFull && options.all };
+  return { name, main, run: runStage, isLong, isExclusive: isExclusiveInFull && options.all };
 }
 
 /** Makes a stage wait for the earlier stages that also run in turn. */

@@ -11,6 +11,7 @@
  *   Chromium then aborts its requests.
  * @property {boolean} [isExclusiveInFull] With `--all`, the suite uses every core, and its timeouts would expire beside
  *   another stage.
+ * @property {boolean} [isLong] `.ci/run` runs the suite only with `--all`, or by name.
  */
 
 /**
@@ -71,6 +72,13 @@ export const SUITES = [
     main: 'test/kafka/main.js',
     summary: "Apache Kafka's own integration tests",
     isExclusiveInFull: true,
+  },
+  {
+    name: 'released',
+    main: 'test/released/main.js',
+    summary: "the examples and tests of released commits, against today's build",
+    isExclusiveInFull: true,
+    isLong: true,
   },
 ];
 

@@ -63,6 +63,7 @@ jobs:
             console,
             windows,
             kafka,
+            released,
             site,
           ]
     env:
@@ -72,6 +73,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # The suite of released commits reads them from the history.
+          fetch-depth: ${{ matrix.stage == 'released' && '0' || '1' }}
       - uses: actions/setup-node@v4
         with:
           node-version: "20"

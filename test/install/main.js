@@ -7,11 +7,12 @@ import { runSuite, selectByPattern } from '../support/suite.js';
 import { checkoutCases } from './checkout.js';
 import { installingCases } from './installing.js';
 import { newerNodeCases } from './newer-node.js';
-import { installTools, options } from './project.js';
+import { options } from './project.js';
 import { publishingCases } from './publishing.js';
 import { runnerCases } from './runners.js';
 import { runtimeCases } from './runtimes.js';
 import { streamsCases } from './streams.js';
+import { installTools } from './tools.js';
 import { typeCases } from './types.js';
 
 const cases = [

@@ -54,12 +54,6 @@ export const repository = once(async () => {
   return directory;
 });
 
-/** Installs the test runners and compilers. */
-export async function installTools() {
-  if (existsSync(join(here, 'node_modules', '.package-lock.json'))) return;
-  await run('npm', ['ci', '--prefer-offline']);
-}
-
 /** Unpacks the tarball next to the test runners and compilers. */
 export const tools = once(async () => {
   const directory = join(here, 'node_modules', 'odradek');

@@ -1,0 +1,34 @@
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { compiledModules } from './compiled-modules.ts';
+
+const { include = [], setupFiles = [] } = JSON.parse(process.env['RELEASED_TESTS'] ?? '{}') as {
+  include?: string[];
+  setupFiles?: string[];
+};
+
+/** This file counts the sockets of its process, and a listed failure of another file can leave some open. */
+const isAlone = (path: string): boolean => path.endsWith('/broker-in-tests.test.ts');
+
+const project = (name: string, isolate: boolean) => ({
+  plugins: [compiledModules(process.cwd())],
+  test: {
+    ...{ name, isolate, setupFiles },
+    include: include.filter((path) => isAlone(path) === isolate),
+    // The timeouts only catch hangs.
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 60_000 } },
+  },
+});
+
+/** The config of the suite `released`, which starts vitest in the folder of a release and chooses the files. */
+const config: ViteUserConfig = defineConfig({
+  test: {
+    root: process.cwd(),
+    // There are more workers than a small machine has CPUs, because many tests wait for timers and child processes.
+    maxWorkers: 4,
+    projects: [project('shared', false), project('alone', true)],
+  },
+});
+
+export default config;
