@@ -42,6 +42,20 @@ const PROBE_BYTES = 4096;
 /** A plaintext write needs no memory of its own, so the usual Fetch response of a megabyte stays one system call. */
 const PLAINTEXT_PIECE_BYTES = 1280 * 1024;
 
+/** The idle buffers for copied ranges, by size. A new one for each response would cause major garbage collections. */
+const sparePiecesBySize: Map<number, Buffer[]> = new Map();
+const SPARE_PIECES_MAX = 8;
+
+function takePiece(sizeBytes: number): Buffer {
+  return sparePiecesBySize.get(sizeBytes)?.pop() ?? Buffer.allocUnsafeSlow(sizeBytes);
+}
+
+function releasePiece(piece: Buffer): void {
+  const spares = sparePiecesBySize.get(piece.length) ?? [];
+  if (spares.length < SPARE_PIECES_MAX) spares.push(piece);
+  sparePiecesBySize.set(piece.length, spares);
+}
+
 export function isEncrypted(socket: Socket): boolean {
   return 'encrypted' in socket;
 }
@@ -88,7 +102,7 @@ export class SendQueue {
   /** The bytes of the first range, or of the next chunk, that have been sent. */
   private doneBytes = 0;
   private isWaiting = false;
-  /** The buffer through which ranges are copied. It is dropped when the queue is empty. */
+  /** The buffer with the bytes of a range that are being written. */
   private piece: Buffer | null = null;
 
   constructor(owner: QueueOwner, sender: RangeSender, leaving: UnsentChunks) {
@@ -131,7 +145,6 @@ export class SendQueue {
     if (item instanceof FileRange) this.sender.count(item.file, -1);
     this.doneCount = 0;
     this.doneBytes = 0;
-    if (this.items.size === 0) this.piece = null;
   }
 
   private flush(): void {
@@ -179,7 +192,8 @@ export class SendQueue {
     if (sentBytes < leftBytes) {
       const pieceBytes = descriptor < 0 ? this.owner.copyBytes : PROBE_BYTES;
       const sizeBytes = Math.min(leftBytes - sentBytes, pieceBytes);
-      sentBytes += this.copy(file, startBytes + sentBytes, sizeBytes);
+      this.piece = takePiece(pieceBytes);
+      sentBytes += this.copy(file, startBytes + sentBytes, this.piece.subarray(0, sizeBytes));
     }
     this.doneBytes += sentBytes;
     this.sizeBytes -= sentBytes;
@@ -187,17 +201,14 @@ export class SendQueue {
   }
 
   /** Copies bytes of a file into the stream, and returns their number. */
-  private copy(file: RangeFile, positionBytes: number, sizeBytes: number): number {
-    if (this.piece === null || this.piece.length < sizeBytes)
-      this.piece = Buffer.allocUnsafeSlow(sizeBytes);
-    const piece = this.piece.subarray(0, sizeBytes);
+  private copy(file: RangeFile, positionBytes: number, piece: Buffer): number {
     if (!this.sender.read(file, positionBytes, piece)) {
       // The response has announced its size, so it cannot be completed in any other way.
       this.socket.destroy();
       return 0;
     }
     this.writeAndWait([piece]);
-    return sizeBytes;
+    return piece.length;
   }
 
   private writeAndWait(chunks: readonly Uint8Array[]): void {
@@ -208,6 +219,8 @@ export class SendQueue {
   private readonly onWritten = (error?: Error | null): void => {
     if (error || this.socket.destroyed) return;
     this.isWaiting = false;
+    if (this.piece !== null) releasePiece(this.piece);
+    this.piece = null;
     this.flush();
     if (this.items.size === 0) this.owner.onDrained();
   };
