@@ -65,8 +65,8 @@ export class ResponseQueue {
     const { box } = this;
     if (box.size > SEARCHED_COUNT_MAX) return true;
     for (let i = 0; i < box.size; i++) {
-      for (const { partitions = [] } of (box.at(i)!.response as WithRecords | null)?.responses ??
-        []) {
+      const response = box.at(i)!.response as WithRecords | null;
+      for (const { partitions = [] } of response?.responses ?? []) {
         if (partitions.some(({ records }) => references(records, memory))) return true;
       }
     }

@@ -123,3 +123,16 @@ it('no share partition is opened after a read, because its state record could ov
   sim.request(sim.connect(), 'ShareFetch', 2, { ...request, memberId: 'other' });
   expect(open.mock.invocationCallOrder[2]).toBeLessThan(read.mock.invocationCallOrder[0]!);
 });
+
+it('responses that are queued together keep their records', () => {
+  const textOf = (partition: number) => String(partition % 10).repeat(20_000);
+  const { sim, topicId } = filledBroker((partition) => batchOf([textOf(partition)]));
+  const clients = Array.from({ length: 30 }, () => sim.connect());
+  for (const [i, client] of clients.entries()) client.send('ShareFetch', 2, fetchOf(topicId, i));
+  sim.runUntil(() => clients.every(({ replies }) => replies.length > 0));
+  const intactCounts = clients.map((client, i) => {
+    const values = valuesOf(client.takeReply('ShareFetch').responses[0]!.partitions[0]!);
+    return values.filter((it) => it === textOf(i)).length;
+  });
+  expect(intactCounts).toEqual(new Array(clients.length).fill(BATCHES));
+});

@@ -191,6 +191,17 @@ describe('a connection that copies its ranges', () => {
     await closed;
     expect(budget.reserveLargeCopies(other)).toBe(LARGE_COPY_BYTES);
   });
+
+  it('does not share the buffer of a piece that its client has not taken yet', async () => {
+    const missing = (): never => expect.fail('not installed');
+    const [slow, fast] = [await serve(missing), await serve(missing)];
+    slow.connection.enqueue([slow.whole]);
+    fast.connection.enqueue([fast.whole]);
+    for (const { connection, receive } of [fast, slow]) {
+      connection.close();
+      expect((await receive()).equals(CONTENT)).toBe(true);
+    }
+  });
 });
 
 describe('a disk that makes sendfile wait', () => {
