@@ -1,5 +1,6 @@
 /** A share group's settings: its group configs, with the broker configs as defaults (ShareGroupConfigProvider). */
 import { parseDurationMs } from '../../../base/text/java-duration.ts';
+import { javaTrim } from '../../../base/text/java-trim.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { exceededBound } from '../../core/config/config-validation.ts';
 import { configsOf, hasDeadLetterQueues } from '../../core/metadata/image.ts';
@@ -30,19 +31,21 @@ export function shareGroupSettings(
     // The value is clamped, as the controller that accepted it may have had different bounds (GroupConfig.evaluate).
     return exceededBound(name, Number(text), config)?.value ?? Number(text);
   };
-  const reset = (own.get('share.auto.offset.reset') ?? 'latest').toLowerCase();
+  // A value is stored as it was given, but validated without the spaces around it.
+  const trimmed = (name: string): string => javaTrim(own.get(name) ?? '');
+  const word = (name: string): string => trimmed(name).toLowerCase();
+  const reset = word('share.auto.offset.reset');
   const [, duration] = /^by_duration:(.*)$/.exec(reset) ?? [];
-  const deadLetterTopic = own.get('errors.deadletterqueue.topic.name')?.trim() ?? '';
+  const deadLetterTopic = trimmed('errors.deadletterqueue.topic.name');
   return {
     inFlightMax: int('share.partition.max.record.locks', 'group.share.partition.max.record.locks'),
     deliveryCountMax: int('share.delivery.count.limit', 'group.share.delivery.count.limit'),
     lockMs: int('share.record.lock.duration.ms', 'group.share.record.lock.duration.ms'),
-    isRenewEnabled: own.get('share.renew.acknowledge.enable')?.toLowerCase() !== 'false',
-    isReadCommitted: own.get('share.isolation.level')?.toLowerCase() === 'read_committed',
+    isRenewEnabled: word('share.renew.acknowledge.enable') !== 'false',
+    isReadCommitted: word('share.isolation.level') === 'read_committed',
     hasDeadLetterQueue: deadLetterTopic !== '' && hasDeadLetterQueues(image),
     deadLetterTopic,
-    copiesRecords:
-      own.get('errors.deadletterqueue.copy.record.enable')?.trim().toLowerCase() === 'true',
+    copiesRecords: word('errors.deadletterqueue.copy.record.enable') === 'true',
     begins:
       duration !== undefined
         ? { ageMs: parseDurationMs(duration) }

@@ -33,6 +33,7 @@ function offsetsOf(member: Member): number[] {
 
 it.each([
   ['read_committed', [1, 2, 6], [8, 9]],
+  [' read_committed ', [1, 2, 6], [8, 9]],
   ['read_uncommitted', [0, 1, 2, 3, 6, 8, 9], []],
 ])('share.isolation.level=%s delivers %j, and %j after the last commit', (level, first, second) => {
   const bench = new Bench(TRANSACTION_PROPERTIES);
@@ -79,6 +80,7 @@ describe('a group without a start offset', () => {
 
   it.each([
     ['earliest', [0, 1, 2]],
+    [' earliest ', [0, 1, 2]],
     ['latest', []],
     ['by_duration:PT150M', [1, 2]],
     ['by_duration:PT1M', []],
