@@ -256,7 +256,10 @@ export class DeadLetterWriter {
       return null;
     }
     // A batch is corrupt, or the log has lost its end. Reading again would not help.
-    return uncopied(due[0]!.lastOffset + 1);
+    const damage = log?.damage.find(
+      ({ range }) => range.startOffset <= firstOffset && firstOffset < range.endOffset,
+    );
+    return uncopied(damage?.range.endOffset ?? due[0]!.lastOffset + 1);
   }
 
   /** A read stays pending for as long as the remote tier is unavailable, so a long wait is reported. */

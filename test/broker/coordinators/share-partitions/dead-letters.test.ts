@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { batchPositions, flipBits } from '../../../simulator/file-damage.ts';
 import { TIERED_BROKER, TIERED_TOPIC } from '../../../simulator/sim-object-store.ts';
 import { fetch, recordsOf } from '../../../simulator/topics.ts';
 import { createSimTopic } from '../../../support/create-topic.ts';
@@ -73,10 +74,15 @@ class QueueBench extends Bench {
     return this.findings[0]!;
   }
 
-  /** Waits until the group has reached this offset, and returns the offset and value of each dead letter. */
+  /** Waits until the group has reached this offset, and returns its dead letters. */
   lettersAt(startOffset: number): string[] {
     this.sim.runUntil(() => this.stored === String(startOffset), 'the start offset');
     expect(this.findings).toEqual([]);
+    return this.letters;
+  }
+
+  /** The offset and value of each dead letter. */
+  get letters(): string[] {
     return recordsOf(fetch(this.sim, this.sim.connect(), TOPIC, 0, 0)).map(
       ({ headers, value }) => `${headers[2]!.value} ${value?.toString().slice(0, 5) ?? null}`,
     );
@@ -144,6 +150,22 @@ describe('a dead-letter queue', () => {
     bench.alter(TOPIC, { [ENABLE]: 'true' });
     expect(bench.lettersAt(4)).toEqual(['0 null', '3 d']);
     expect(bench.sim.linesWith('dead letters without key and value')).toHaveLength(1);
+  });
+
+  it('omits the copies of a damaged batch, but not those of the batches after it', () => {
+    const bench = new QueueBench({});
+    for (const value of ['a', 'b', 'c']) bench.produce(value);
+    expect(bench.member.take()).toBe('0-2 x1');
+    const { disk, broker } = bench.sim;
+    const path = '/data/t-0/00000000000000000000.log';
+    const valueAt = batchPositions(disk.readFile(path)!)[2]! - 2;
+    flipBits(disk, path, valueAt, 1);
+    broker.partitions.find('t', 0)!.log!.tail.clear();
+    expect(bench.member.acknowledge([0, 2, REJECT])).toBe(ErrorCode.NONE);
+    bench.sim.runUntil(() => bench.stored === '3', 'the start offset');
+    expect(bench.letters).toEqual(['0 a', '1 null', '2 c']);
+    const warnings = bench.sim.linesWith('dead letters without key and value');
+    expect(warnings).toMatchObject([{ fields: { firstOffset: 1, records: 1 } }]);
   });
 
   it("splits batches at the topic's limit, and omits a copy that exceeds it", () => {
