@@ -237,6 +237,20 @@ describe('a streams group', () => {
     });
   });
 
+  it('says that a broker before Kafka 4.4 cannot describe the topology', async () => {
+    await client.close();
+    await broker.stop();
+    broker = await startBroker({ port: 0, memory: true, config: CONFIG, kafkaVersion: '4.3' });
+    client = new Client(broker);
+    await run('topics create lines --partitions 2');
+    await join();
+    expect(await run('kafka-streams-groups --describe --group words --topology')).toContain(
+      'The broker does not support topology descriptions, which need Apache Kafka 4.4.',
+    );
+    expect(process.exitCode).toBe(1);
+    expect(await describeGroup(new Admin(client), 'words')).toMatchObject({ topology: null });
+  });
+
   it('has its tasks in the console', async () => {
     await join();
     expect(await describeGroup(new Admin(client), 'words')).toMatchObject({

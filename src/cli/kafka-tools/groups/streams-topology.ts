@@ -11,11 +11,21 @@ export function printTopology(group: StreamsGroup): boolean {
     for (const line of topologyLines(topologyDescription)) printLine(printableText(line));
     return true;
   }
-  printLine(
-    topologyDescriptionStatus === TopologyDescriptionStatus.ERROR
-      ? `\nError: The broker failed to fetch the topology description for streams group '${groupId}'. ` +
-          'See the broker logs for details.'
-      : `\nError: No topology description is stored for streams group '${groupId}'.`,
-  );
+  printLine(`\nError: ${reasonText(groupId, topologyDescriptionStatus)}`);
   return false;
+}
+
+function reasonText(groupId: string, status: number): string {
+  switch (status) {
+    // Version 0 of StreamsGroupDescribe cannot request the description.
+    case TopologyDescriptionStatus.NOT_REQUESTED:
+      return 'The broker does not support topology descriptions, which need Apache Kafka 4.4.';
+    case TopologyDescriptionStatus.ERROR:
+      return (
+        `The broker failed to fetch the topology description for streams group '${groupId}'. ` +
+        'See the broker logs for details.'
+      );
+    default:
+      return `No topology description is stored for streams group '${groupId}'.`;
+  }
 }
