@@ -60,6 +60,18 @@ describe('node-sqlite3-wasm', () => {
     await expect((await sink(BY_KEY)).put(item(1, 'a\0b'))).rejects.toThrow('NUL character');
   });
 
+  it('refuses to read a text that it would cut, but reads bytes with a zero', async () => {
+    await sql(`create table t (data blob, name text); insert into t values (x'610062', 'a;b')`);
+    const query = "select * from t where name <> ';'; -- the end";
+    expect((await (await source({ mode: 'bulk', query })).take(1)).map(valuesOf)).toEqual([
+      [expect.objectContaining({ length: 3 }), 'a;b'],
+    ]);
+    await sql("update t set name = 'a' || char(0) || 'b'");
+    await expect((await source({ mode: 'bulk' })).take(1)).rejects.toThrow(
+      'would cut a text of column name at its NUL character',
+    );
+  });
+
   it('keeps the order of columns whose names are numbers, and refuses a repeated name', async () => {
     await sql(`create table t (name text, "2026" text); insert into t values ('a', 'b')`);
     expect((await (await source({ mode: 'bulk' })).take(1)).map(valuesOf)).toEqual([['a', 'b']]);

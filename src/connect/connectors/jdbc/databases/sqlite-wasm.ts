@@ -4,6 +4,7 @@
  */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import type { Cell } from '../dialect.ts';
+import { firstStatement } from '../placeholders.ts';
 import type { Row } from './database.ts';
 import { type Driver, describeAsView, type Handle, type Prepared } from './sqlite-driver.ts';
 
@@ -36,9 +37,7 @@ const FIND_RAISE = "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND instr
 
 export function wasmDriver({ Database }: WasmPackage): Driver {
   return {
-    warning:
-      'node-sqlite3-wasm ignores the locks of other programs, cuts text that it reads at a NUL character, ' +
-      `and cannot recover from a crash: ${REPLACEMENT}`,
+    warning: `node-sqlite3-wasm ignores the locks of other programs, and cannot recover from a crash: ${REPLACEMENT}`,
     open(path, { fileMustExist }) {
       // The driver would read, and write over, the pages of the unfinished transaction.
       if (hasHotJournal(path)) {
@@ -61,13 +60,15 @@ class WasmHandle implements Handle {
 
   prepare(sql: string): Prepared {
     let names: string[] | null = null;
+    const read = (values: readonly Cell[]): Generator<Row> =>
+      names === null ? this.rows(sql, values) : this.checkedRows(sql, values, names);
     const prepared: Prepared = {
       run: (values) => ({ changes: this.run(sql, values) }),
       raw: () => prepared,
       // The driver returns a bigint for each integer that a number cannot hold.
       safeIntegers: () => prepared,
-      all: (values) => [...this.rows(sql, values, names)],
-      iterate: (values) => this.rows(sql, values, names),
+      all: (values) => [...read(values)],
+      iterate: read,
       columns: () => {
         const columns = describeAsView(this, sql);
         names = columns.map(({ name }) => name);
@@ -101,13 +102,34 @@ class WasmHandle implements Handle {
     }
   }
 
-  /** The driver returns objects, so `names` gives the order of columns whose names may be numbers. */
-  private *rows(sql: string, values: readonly Cell[], names: string[] | null): Generator<Row> {
-    for (const row of this.using(sql, (statement) => statement.iterate(values))) {
-      const cells = names?.map((name) => row[name]) ?? Object.values(row);
-      if (cells.includes(undefined))
-        throw new Error('node-sqlite3-wasm needs a unique name for each column: add them with AS');
-      yield cells as Row;
+  private *rows(sql: string, values: readonly Cell[]): Generator<Row> {
+    for (const row of this.using(sql, (statement) => statement.iterate(values)))
+      yield Object.values(row);
+  }
+
+  /**
+   * Reads the result of a query with these columns. The driver returns objects and cuts text at a NUL character, so an
+   * outer query numbers the columns, and adds the index of one that has such a text.
+   */
+  private *checkedRows(sql: string, values: readonly Cell[], names: string[]): Generator<Row> {
+    // A view appends a number to a repeated name.
+    const folded = new Set(names.map((it) => it.toLowerCase()));
+    if (names.some((it) => /:\d+$/.test(it) && folded.has(it.replace(/:\d+$/, '').toLowerCase())))
+      throw new Error('node-sqlite3-wasm needs a unique name for each column: add them with AS');
+    const columns = names.map((_, at) => `c${at}`);
+    const checks = columns.map(
+      (it, at) => `WHEN typeof(${it}) = 'text' AND instr(${it}, char(0)) THEN ${at}`,
+    );
+    const outer = `WITH odradek_rows (${columns}) AS (${firstStatement(sql, 'sqlite')}\n)
+      SELECT *, CASE ${checks.join(' ')} END AS cut FROM odradek_rows`;
+    for (const row of this.rows(outer, values)) {
+      const cutAt = row.at(-1) as number | null;
+      if (cutAt !== null) {
+        throw new Error(
+          `node-sqlite3-wasm would cut a text of column ${names[cutAt]} at its NUL character: ${REPLACEMENT}`,
+        );
+      }
+      yield row.slice(0, -1);
     }
   }
 
