@@ -86,7 +86,8 @@ describe('node-sqlite3-wasm', () => {
   });
 
   it('leaves a database alone whose writer was killed within a transaction', async () => {
-    await (await sink(BY_KEY)).put(...Array.from({ length: 2000 }, (_, id) => item(id, 'old')));
+    const running = await sink({ ...BY_KEY, 'retry.backoff.ms': '0' });
+    await running.put(...Array.from({ length: 2000 }, (_, id) => item(id, 'old')));
     // With a small cache, the transaction's pages reach the database file before its commit.
     const script = `new (require('node-sqlite3-wasm').Database)(process.argv[1])
         .exec("pragma cache_size = 2; begin; update items set name = printf('%900d', id)");
@@ -98,8 +99,8 @@ describe('node-sqlite3-wasm', () => {
     rmSync(`${path()}.lock`, { recursive: true });
     const before = readFileSync(path());
 
-    const writer = await sink(BY_KEY);
-    await expect(writer.put(item(2000, 'new'))).rejects.toThrow('unfinished transaction');
+    for (const writer of [running, await sink(BY_KEY)])
+      await expect(writer.put(item(2000, 'new'))).rejects.toThrow('unfinished transaction');
     expect(readFileSync(path()).equals(before)).toBe(true);
   });
 });

@@ -2,7 +2,7 @@
  * node-sqlite3-wasm behind better-sqlite3's API, for installations that have only this driver of an earlier release.
  * Its lock is the directory `PATH.lock`, and it never rolls back the journal of a killed process.
  */
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import type { Cell } from '../dialect.ts';
 import { firstStatement } from '../placeholders.ts';
 import type { Row } from './database.ts';
@@ -11,7 +11,11 @@ import { type Driver, describeAsView, type Handle, type Prepared } from './sqlit
 export type WasmPackage = {
   Database: new (path: string, options: { fileMustExist: boolean }) => WasmDatabase;
 };
-type WasmDatabase = { prepare(sql: string): WasmStatement; close(): void };
+type WasmDatabase = {
+  readonly inTransaction: boolean;
+  prepare(sql: string): WasmStatement;
+  close(): void;
+};
 type WasmStatement = {
   run(values: readonly Cell[]): { readonly changes: number };
   iterate(values: readonly Cell[]): Iterable<Record<string, Cell>>;
@@ -38,14 +42,7 @@ const FIND_RAISE = "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND instr
 export function wasmDriver({ Database }: WasmPackage): Driver {
   return {
     warning: `node-sqlite3-wasm ignores the locks of other programs, and cannot recover from a crash: ${REPLACEMENT}`,
-    open(path, { fileMustExist }) {
-      // The driver would read, and write over, the pages of the unfinished transaction.
-      if (hasHotJournal(path)) {
-        const advice = `If its program has crashed, node-sqlite3-wasm cannot roll it back: ${REPLACEMENT}`;
-        throw coded(`the database has an unfinished transaction. ${advice}`, 'SQLITE_BUSY');
-      }
-      return new WasmHandle(new Database(path, { fileMustExist }), path);
-    },
+    open: (path, { fileMustExist }) => new WasmHandle(new Database(path, { fileMustExist }), path),
   };
 }
 
@@ -135,6 +132,11 @@ class WasmHandle implements Handle {
 
   /** Finalizes the statement at the end, because it holds the lock until then. */
   private *using<T>(sql: string, use: (statement: WasmStatement) => Iterable<T>): Generator<T> {
+    // The driver would read, and write over, the pages of another program's unfinished transaction.
+    if (!this.database.inTransaction && hasHotJournal(this.path)) {
+      const advice = `If its program has crashed, node-sqlite3-wasm cannot roll it back: ${REPLACEMENT}`;
+      throw coded(`the database has an unfinished transaction. ${advice}`, 'SQLITE_BUSY');
+    }
     let statement: WasmStatement | undefined;
     try {
       statement = this.database.prepare(sql);
@@ -157,8 +159,13 @@ class WasmHandle implements Handle {
 
 /** A journal that needs no rollback is missing, empty, or begins with a zero byte. */
 function hasHotJournal(path: string): boolean {
-  if (!existsSync(`${path}-journal`)) return false;
-  const descriptor = openSync(`${path}-journal`, 'r');
+  let descriptor: number;
+  try {
+    descriptor = openSync(`${path}-journal`, 'r');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw error;
+  }
   try {
     const first = Buffer.alloc(1);
     readSync(descriptor, first);
