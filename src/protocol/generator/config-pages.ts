@@ -33,6 +33,7 @@ const about = (version: string): string => `# Configs
 
 This page lists every broker config of Apache Kafka ${version} and how Odradek handles a non-default value.
 [Common configs](common-configs.md) and [topic configs](topic-configs.md) have their own pages.
+[Kafka's documentation](https://kafka.apache.org/documentation/#brokerconfigs) describes each **applied** config.
 An **ignored** config causes one warning at startup, with the reason. A **refused** config fails startup, because ignoring it
 would weaken security.
 [Configuration](../operating/configuration.md) explains how to set configs, and lists the defaults that differ on a single node,
