@@ -387,7 +387,7 @@ export class DeadLetterWriter {
       `${problem}. Its start offset stays until they are written, or errors.deadletterqueue.topic.name is deleted.`;
     host.findings.raise(
       subjectOf(job.entry),
-      { cause: 'deadLettersBlocked', sentence, topic },
+      { cause: 'deadLettersBlocked', sentence, topic, groupId },
       'error',
     );
   }

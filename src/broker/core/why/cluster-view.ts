@@ -28,6 +28,7 @@ export class ClusterView implements WhyView {
   private readonly deliveriesByGroup: Map<string, DeliveryFacts[]> = new Map();
   private readonly redeliveredByClient: Map<string, TopicPartition[]> = new Map();
   private readonly findingsByTopic: Map<string, Reason[]> = new Map();
+  private readonly findingsByGroup: Map<string, Reason[]> = new Map();
   private readonly auditByTopic: Map<string, AuditFact[]> = new Map();
   /** The clients by client id and host, which is what a group knows about its members. */
   private readonly clientsByMember: Map<string, ClientFacts[]> = new Map();
@@ -49,8 +50,11 @@ export class ClusterView implements WhyView {
     for (const it of nodes.flatMap(({ deliveries }) => deliveries)) {
       append(this.deliveriesByGroup, it.groupId, it);
     }
-    for (const { topic, cause, sentence } of nodes.flatMap(({ findings = [] }) => findings)) {
+    for (const { topic, groupId, cause, sentence } of nodes.flatMap(
+      ({ findings = [] }) => findings,
+    )) {
       if (topic !== undefined) append(this.findingsByTopic, topic, { cause, sentence });
+      if (groupId !== undefined) append(this.findingsByGroup, groupId, { cause, sentence });
     }
     for (const it of nodes.flatMap(({ audit = [] }) => audit))
       append(this.auditByTopic, it.topic, it);
@@ -72,6 +76,11 @@ export class ClusterView implements WhyView {
   /** Returns the durability findings of all brokers that name the topic. */
   findingsOf(topic: string): readonly Reason[] {
     return this.findingsByTopic.get(topic) ?? [];
+  }
+
+  /** Returns the findings of all brokers that block the group. */
+  findingsOfGroup(groupId: string): readonly Reason[] {
+    return this.findingsByGroup.get(groupId) ?? [];
   }
 
   partitionCountOf(topic: string): number | null {

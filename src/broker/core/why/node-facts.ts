@@ -24,6 +24,8 @@ export type NodeFinding = {
   readonly sentence: string;
   /** The topic that the sentence names. Only callers that may describe it see the finding. */
   readonly topic?: string;
+  /** The group that the problem blocks. Only callers that may describe it see the finding. */
+  readonly groupId?: string;
   /** The node that has the problem. In a page, only the quorum leader's findings about other voters have it. */
   readonly nodeId?: number;
 };

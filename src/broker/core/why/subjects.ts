@@ -34,7 +34,8 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
     ({ topic }) => topic === undefined || view.partitionCountOf(topic) === null,
   );
   for (const broker of whyBrokers(problems)) add('broker', broker.name, () => broker);
-  for (const group of view.groups) add('group', group.groupId, () => whyGroup(view, group));
+  for (const group of view.groups)
+    add('group', group.groupId, () => whyGroup(view, group, view.findingsOfGroup(group.groupId)));
   for (const client of view.clients) {
     if (!isObserver(client.clientId) && client.clientId !== TEST_HELPERS_CLIENT_ID)
       add('client', clientName(client), () => whyClient(view, client));

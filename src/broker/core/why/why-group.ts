@@ -41,7 +41,11 @@ import type { RedeliveryFacts, TopicPartition, WhyView } from './why-view.ts';
 /** The tolerance when a group's last leave is compared with a fetch, which another broker has timed. */
 const LEAVE_MS = 1000;
 
-export function whyGroup(view: WhyView, group: GroupFacts): Explanation {
+export function whyGroup(
+  view: WhyView,
+  group: GroupFacts,
+  findings: readonly Reason[] = [],
+): Explanation {
   const { groupId, offsets, hasHiddenTopics = false } = group;
   const members = group.members.map((it): Member => {
     return { ...it, reader: view.fetchActivityOf(it.clientId, it.clientHost) };
@@ -58,6 +62,7 @@ export function whyGroup(view: WhyView, group: GroupFacts): Explanation {
   for (const topic of subscribed) partitionCount += view.partitionCountOf(topic) ?? 0;
   const stuck = stuckRecordsOf(view, group, members, committed);
   const reasons: Reason[] = [
+    ...findings,
     ...stuckRecordReasons(formatName(groupId), stuck),
     ...(stuck.length > 0 ? [] : abandonedReasons(view, group, progress)),
     ...rebalanceReasons(group, members),
@@ -180,6 +185,8 @@ function statusText(
   const { unread, most, unknownCount, elsewhereCount } = progress;
   const count = formatCount(members.length, 'member');
   if (members.length === 0) {
+    // A share group has start offsets instead of committed offsets.
+    if (protocol === 'share') return `${who} has no members`;
     if (offsets.length === 0) return `${who} has no members and no committed offsets`;
     if (elsewhereCount === 0) return `${who} has no members and no lag`;
     const places = formatCount(elsewhereCount, 'partition');

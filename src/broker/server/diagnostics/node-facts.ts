@@ -109,7 +109,8 @@ function auditFacts(
 
 function findingsOn(page: Page, { findings }: RequestPorts, visibility: Visibility): NodeFinding[] {
   const isVisible = (key: string): boolean => {
-    const { topic } = findings.get(key);
+    const { topic, groupId } = findings.get(key);
+    if (groupId !== undefined && !visibility.group(groupId)) return false;
     return topic === undefined || visibility.topic(topic);
   };
   const keys = page.names(Section.FINDINGS, () => findings.keys(), isVisible);

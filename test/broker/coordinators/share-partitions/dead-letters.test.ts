@@ -1,5 +1,9 @@
 /** What a share group does when its dead letters cannot be written as they are (KIP-1191). */
 import { describe, expect, it } from 'vitest';
+import { FINDINGS_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
+import { currentFindings, explainAll, localFacts } from '../../../../src/broker/inspect/why.ts';
+import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
+import { EVERYTHING } from '../../../../src/broker/server/diagnostics/visibility.ts';
 import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
@@ -102,6 +106,28 @@ describe('a dead-letter queue', () => {
     bench.reject('a', 'b');
     expect(bench.waitUntilBlocked()).toContain(`of t-0 to topic ${topic}: ${reason}`);
     expect(bench.stored).toBe('0 0-1:3');
+  });
+
+  it('is the reason that `why` gives for the group, to callers that may describe the group', () => {
+    const bench = new QueueBench(null);
+    bench.reject('a');
+    const sentence = bench.waitUntilBlocked();
+    const { sim } = bench;
+    const { broker, clock } = sim;
+    const joining = { groupId: GROUP, memberId: 'a', memberEpoch: 0, subscribedTopicNames: ['u'] };
+    sim.runUntil(() => {
+      sim.request(sim.connect(), 'FindCoordinator', 6, { coordinatorKeys: [GROUP] });
+      return (
+        sim.request(sim.connect(), 'ShareGroupHeartbeat', 1, joining).errorCode === ErrorCode.NONE
+      );
+    }, 'the group');
+    const nodes = [...localFacts(broker, { nowMs: () => clock.nowMs, wallMs: () => clock.wallMs })];
+    const all = explainAll({ nodes, missing: [] });
+    expect(all.find(({ name }) => name === 't')).toMatchObject({ sentence });
+    expect(currentFindings(all)).toMatchObject([{ kind: 'group', name: GROUP, sentence }]);
+    const visibility = { ...EVERYTHING, group: () => false };
+    const page = factsPage(broker, FINDINGS_PAGE, clock.nowMs, clock.wallMs, visibility);
+    expect(page.findings).toBeUndefined();
   });
 
   it('delivers later records meanwhile, and catches up after the last member has left', () => {

@@ -36,6 +36,11 @@ const EMPTY: GroupStatus = {
   offsets: [{ topic: 'orders', partition: 0, offset: 7 }],
 };
 
+it('does not say that an empty share group lacks committed offsets', () => {
+  const { sentence } = whyGroup(ELSEWHERE, { ...EMPTY, protocol: 'share', offsets: [] });
+  expect(sentence).toBe('billing has no members');
+});
+
 it('does not report zero lag for a partition that another broker leads', () => {
   expect(whyGroup(ELSEWHERE, EMPTY)).toEqual({
     kind: 'group',
