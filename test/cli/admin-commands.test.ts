@@ -77,7 +77,7 @@ describe('administration', () => {
       operation: 'READ',
       permission: 'ALLOW',
     });
-    expect(await run('acls remove --topic orders')).toBe('removed 2 ACLs\n');
+    expect(await run('acls remove --force --topic orders')).toBe('removed 2 ACLs\n');
     expect(await run('acls list')).toMatch(/^RESOURCE .*\nGROUP +billing .*\n$/);
     await expect(run('acls add --topic orders')).rejects.toThrow('You must specify one of');
     await expect(run('acls add --consumer --topic orders')).rejects.toThrow('--group');

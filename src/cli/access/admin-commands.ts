@@ -34,12 +34,12 @@ function addAcls(program: Command): void {
       await withAdmin(options, (admin) => add(admin, options));
     },
   );
-  entryOptions(
-    clientCommand(acls, 'remove', 'Remove the given ACLs, or all ACLs of a resource.'),
-  ).action(async (options) => {
-    const { removeAcls } = await import('./acls.ts');
-    await withAdmin(options, (admin) => removeAcls(admin, options));
-  });
+  entryOptions(clientCommand(acls, 'remove', 'Remove the given ACLs, or all ACLs of a resource.'))
+    .option('--force', 'accepted as in kafka-acls.sh; this command never asks for confirmation')
+    .action(async (options) => {
+      const { removeAcls } = await import('./acls.ts');
+      await withAdmin(options, (admin) => removeAcls(admin, options));
+    });
 }
 
 function resourceOptions(command: Command): Command {

@@ -52,7 +52,7 @@ export async function changeFeatures(
     type: change === 'upgrade' ? change : downgrade,
     validateOnly: dryRun,
   });
-  checkResponse(`to ${change} features`, response.errorCode, response.errorMessage);
+  checkResponse('changing feature levels', response.errorCode, response.errorMessage);
   for (const { feature, errorCode, errorMessage } of response.results) {
     if (errorCode === ErrorCode.NONE) continue;
     throw new UserError(`${feature}: ${errorMessage || errorText(errorCode)}`);
