@@ -4,16 +4,6 @@ import { posix } from 'node:path';
 
 const ONE_THREAD_LINK = '[one thread](/docs/operating/performance.md)';
 
-const FETCH_OVERHEAD =
-  'Both brokers send the records with `sendfile`. In a `perf` profile of one consumer or of four groups, that call is the smaller part ' +
-  "of the broker's CPU time, and no other function stands out. Most of the rest is JavaScript that runs once for each request or tick, " +
-  "which is too seldom for V8 to have optimized it, and V8's compiler threads.";
-
-const TLS_COPIES =
-  'With TLS, the broker cannot use `sendfile`. In a `perf` profile, copying takes about twice as long as encrypting: the broker reads ' +
-  "the records into memory, Node joins a response's buffers and copies the encrypted bytes once more, and the kernel copies them to the socket. " +
-  'Writing the buffers one by one avoids the join, but saves nothing measurable.';
-
 const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
   'Apache Kafka spreads that work over several threads.';
@@ -46,36 +36,28 @@ const REASONS = [
     bench: 'produce',
     row: /^100 B.*throughput$/,
     reason:
-      'The producer is the bottleneck: with small records, it needs more CPU time than the broker. Reading the records takes 10 % of ' +
-      "the broker's time.",
+      'The producer is the bottleneck: with small records, it needs more CPU time than the broker.',
   },
   {
     bench: 'produce',
-    row: /gzip: throughput$/,
-    reason:
-      'The producer compresses in one thread, which takes several times as long as decompressing. ' +
-      'It limits both brokers alike.',
+    row: /(gzip|zstd|snappy|lz4): throughput$/,
+    reason: 'The producer compresses in one thread, which limits both brokers.',
   },
   {
     bench: 'produce',
     row: /zstd/,
-    reason:
-      'The producer compresses in one thread. Node 20 has no zstd, so the broker decompresses in WebAssembly, which takes about twice ' +
-      'as long as the native zstd of Node 22.15 and later.',
+    reason: "Node's libzstd takes about half of the broker's CPU time.",
   },
   {
     bench: 'produce',
     row: /snappy/,
     reason:
-      'The `snappy` package cannot decompress into reused memory, so each batch gets a new buffer. In a `perf` profile, the garbage ' +
-      "collections that these buffers cause take about a third of the broker's time, and decompressing takes a tenth.",
+      "Decompression takes 30 % of the broker's CPU time. Most of the rest is the kernel and request handling.",
   },
   {
     bench: 'produce',
     row: /lz4/,
-    reason:
-      'The producer compresses on one of the two cores, and needs about as much CPU time as the broker. Like Apache Kafka, the ' +
-      'broker decompresses each batch to validate it.',
+    reason: 'Like Apache Kafka, the broker decompresses each batch to validate it.',
   },
   {
     bench: 'produce',
@@ -93,19 +75,21 @@ const REASONS = [
     bench: 'produce',
     row: /8 producers/,
     reason:
-      'The producers use as much CPU time as the broker, and share the two cores with it. In a `perf` profile, system calls take 45 % of ' +
-      "the broker's time, and CRC-32C and V8's optimizing compiler 15 % each. Writing files in the thread pool takes a quarter of the " +
-      `work off the broker's ${ONE_THREAD_LINK} but leaves the total unchanged, so it could help only with an idle core.`,
+      "The kernel takes two thirds of the broker's time. Writing in the thread pool only moves that work, because the " +
+      'producers leave no core idle.',
   },
-  { bench: 'consume', row: /CPU$/, reason: FETCH_OVERHEAD },
-  { bench: 'consume', row: /^catch-up.*throughput$/, reason: FETCH_OVERHEAD },
+  {
+    bench: 'consume',
+    row: /^catch-up/,
+    reason:
+      "The kernel takes 70 % of the broker's time, in `sendfile` and TCP. The consumers need twice the broker's CPU time, on " +
+      'the same cores.',
+  },
   {
     bench: 'replicated',
     row: /throughput$|CPU$/,
     reason:
-      'Three brokers and the client share two cores. In a `perf` profile, the kernel takes 40 % of the time, mostly to copy each ' +
-      'byte through sockets and into files, as it does for Apache Kafka. No JavaScript function has more than 2 %. ' +
-      "V8's optimizing compiler takes a tenth, but neither less inlining nor earlier optimization lowers the total.",
+      "Three brokers and the client share two cores. The kernel takes 55 % of the brokers' time, and CRC-32C 10 %.",
   },
   {
     bench: 'cluster',
@@ -132,8 +116,7 @@ const REASONS = [
   {
     bench: 'disk',
     row: /^cold catch-up: throughput/,
-    reason:
-      'The cause has not been profiled. The broker copies records that are not in the page cache, instead of using `sendfile`.',
+    reason: 'The broker does not read ahead, so the disk and the consumer mostly take turns.',
   },
   {
     bench: 'connect-mysql',
@@ -141,11 +124,10 @@ const REASONS = [
     reason:
       "The worker starts as in `connect`, where Node's startup and compiling Connect take most of the time.",
   },
-  { bench: 'tls', row: /^catch-up: CPU/, reason: TLS_COPIES },
   {
     bench: 'tls',
-    row: /^catch-up: throughput/,
-    reason: `The broker encrypts in ${ONE_THREAD_LINK}, and the consumer decrypts on the other of the two cores.`,
+    row: /^catch-up/,
+    reason: 'TLS cannot use `sendfile`, so one thread reads, encrypts and copies each byte.',
   },
   {
     bench: 'tls',
@@ -192,15 +174,14 @@ const REASONS = [
     bench: 'suite',
     row: /test files/,
     reason:
-      'Each test file runs in its own process, in which Node loads the package from its code cache and runs the broker in the ' +
-      'interpreter, before any code is optimized. kfake is a native executable.',
+      "Each file is a new process, which restores 2.5 MB of cached code and runs it in V8's interpreter. Loading parts at " +
+      'first use would save at most a tenth. kfake is a native executable.',
   },
   {
     bench: 'streams',
     row: /warm/,
     reason:
-      'The profile has no single hot spot. JSON takes about 15 % of the time, and garbage collection, the store with its record cache, and ' +
-      'socket writes about 10 % each. Both libraries commit every second, so on a busy machine their caches collapse few updates.',
+      'There is no hot spot: JSON takes 20 %, garbage collection 10 %, and lookups in the store 7 %.',
   },
   {
     bench: 'streams-state',
