@@ -233,12 +233,20 @@ export class ReplicaRepairs {
   private yieldLeadership(partition: Partition): void {
     const { logger, image } = this.node;
     const { topic, partitionIndex } = partition;
+    const hasDirectories = metadataVersionOf(image) >= MetadataVersion.DIRECTORY_ASSIGNMENT;
+    if (!hasDirectories && this.wouldFencingLoseRecords()) return;
     logger.warn(
       `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
     );
-    if (metadataVersionOf(image) >= MetadataVersion.DIRECTORY_ASSIGNMENT)
-      this.replicas.reportLost(partition);
+    if (hasDirectories) this.replicas.reportLost(partition);
     else this.lifecycle?.requestFencing();
+  }
+
+  /** Returns whether this broker is the only in-sync replica of a partition that would then get an unclean election. */
+  private wouldFencingLoseRecords(): boolean {
+    return [...this.partitions.values()].some(
+      (it) => it.leader !== null && it.isrCount === 1 && it.config.uncleanLeaderElectionEnable,
+    );
   }
 
   private step(attempt: Attempt): void {

@@ -9,6 +9,7 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { damageFile } from '../../../simulator/file-damage.ts';
 import type { SimDisk } from '../../../simulator/sim-disk.ts';
+import { createSimClusterTopic } from '../../../support/create-topic.ts';
 import { byTier } from '../../../support/tier.ts';
 import { logFilesIn } from '../replica-cluster.ts';
 import { DamageCluster, DIRECTORY, SCRUBBING } from './damage-cluster.ts';
@@ -149,6 +150,26 @@ describe('a repair', () => {
       cluster.awaitRepairs(1);
     },
   );
+
+  it('without directory ids, a damaged leader is not fenced if that would start an unclean election elsewhere', () => {
+    const cluster = filled(3, { 'odradek.kafka.version': '3.6' });
+    const configs = { 'unclean.leader.election.enable': 'true' };
+    createSimClusterTopic(cluster, 1, 'unclean', { replicas: [[1, 2]], configs });
+    const find = (topic: string) => cluster.node(1).sim.broker.partitions.find(topic, 0)!;
+    cluster.kill(2);
+    cluster.runUntil(() => find('unclean').isrCount === 1, 'a single in-sync replica');
+    const { leaderEpoch } = find('unclean');
+    const { logEndOffset } = cluster.log(1);
+    cluster.partitionOneWay(1, true);
+    cluster.partition([1]);
+    cluster.append();
+    cluster.append();
+    cluster.runFor(50);
+    cluster.flipAt(1, logEndOffset + 2);
+    cluster.heal();
+    cluster.runUntil(() => find('t').isrCount === 1, 'a smaller ISR');
+    expect(find('unclean')).toMatchObject({ leaderId: 1, leaderEpoch });
+  });
 
   it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
     for (let changeCount = 0; ; changeCount += byTier(4, 1)) {
