@@ -122,6 +122,9 @@ describe('administration', () => {
     expect(await run('features upgrade --release-version 4.4 --dry-run')).toContain(
       'metadata.version can be set to 33 (4.4-IV2)\n',
     );
+    const older = await run('features upgrade --release-version 4.3');
+    expect(older).toContain('metadata.version is now at 33 (4.4-IV2)\n');
+    expect(older).toContain('share.version is now at 2\n');
     expect(await run('features disable --feature share.version')).toBe(
       'share.version is now at 0\n',
     );

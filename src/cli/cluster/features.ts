@@ -13,7 +13,7 @@ import { errorText } from '../../client/error-text.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { splitKeyValue } from '../key-values.ts';
-import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
+import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
 
 type FeatureChange = 'upgrade' | 'downgrade' | 'disable';
 
@@ -46,6 +46,7 @@ export async function changeFeatures(
 ): Promise<void> {
   const levels = levelsOf(change, options);
   if (levels.size === 0) throw new UserError(`no feature to ${change}: specify --feature`);
+  if (change === 'upgrade') await keepHigherLevels(admin, levels);
   const downgrade = options.unsafe === true ? 'unsafe-downgrade' : 'safe-downgrade';
   const { dryRun = false } = options;
   const response = await admin.cluster.updateFeatures(levels, {
@@ -63,6 +64,21 @@ export async function changeFeatures(
   }
   for (const [feature, level] of levels) {
     printLine(`${feature} ${dryRun ? 'can be set to' : 'is now at'} ${levelText(feature, level)}`);
+  }
+}
+
+/**
+ * Replaces each level that the cluster has passed with the cluster's own. A script that raises a level thus keeps working
+ * when new clusters start at a higher one.
+ */
+async function keepHigherLevels(admin: Admin, levels: Map<string, number>): Promise<void> {
+  for (const { name, level } of (await admin.cluster.features()).features) {
+    const requested = levels.get(name) ?? 0;
+    if (requested === 0 || requested >= level) continue;
+    printNote(
+      `warning: ${name} stays at ${levelText(name, level)}. To lower it, use "features downgrade".`,
+    );
+    levels.set(name, level);
   }
 }
 
