@@ -87,7 +87,11 @@ function table(head, lines) {
   if (lines.length === 0)
     return `${NOT_PUBLISHED} To measure them, run \`npm run bench -- manual\`.\n`;
   const hasCauses = lines.some(({ causes }) => causes.length > 0);
-  const rows = lines.map(({ cells, causes }) => (hasCauses ? [...cells, causes.join(' ')] : cells));
+  const rows = lines.map(({ cells, causes }, index) => {
+    const text = causes.join(' ');
+    const isRepeated = text !== '' && text === lines[index - 1]?.causes.join(' ');
+    return hasCauses ? [...cells, isRepeated ? 'As above.' : text] : cells;
+  });
   const alignment = `|---|${'---:|'.repeat(head.length - 1)}${hasCauses ? '---|' : ''}`;
   const top = tableLine(hasCauses ? [...head, 'What limits Odradek'] : head);
   return `${[top, alignment, ...rows.map(tableLine)].join('\n')}\n`;

@@ -8,6 +8,10 @@ const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
   'Apache Kafka spreads that work over several threads.';
 
+const STREAMS_HEAP =
+  "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
+  'A library cannot limit that for its process, but [an option of Node](/docs/streams/running.md#memory) can.';
+
 /** The first entry that matches a row applies. */
 const REASONS = [
   {
@@ -41,7 +45,7 @@ const REASONS = [
   {
     bench: 'produce',
     row: /(gzip|zstd|snappy|lz4): throughput$/,
-    reason: 'The producer compresses in one thread, which limits both brokers.',
+    reason: "The producer's one compressing thread limits both brokers.",
   },
   {
     bench: 'produce',
@@ -57,7 +61,7 @@ const REASONS = [
   {
     bench: 'produce',
     row: /lz4/,
-    reason: 'Like Apache Kafka, the broker decompresses each batch to validate it.',
+    reason: 'Both decompress each batch to validate it.',
   },
   {
     bench: 'produce',
@@ -82,8 +86,7 @@ const REASONS = [
     bench: 'consume',
     row: /^catch-up/,
     reason:
-      "The kernel takes 70 % of the broker's time, in `sendfile` and TCP. The consumers need twice the broker's CPU time, on " +
-      'the same cores.',
+      "The kernel takes 70 % of the broker's time, in `sendfile` and TCP. The consumers use the same cores.",
   },
   {
     bench: 'replicated',
@@ -116,7 +119,8 @@ const REASONS = [
   {
     bench: 'disk',
     row: /^cold catch-up: throughput/,
-    reason: 'The broker does not read ahead, so the disk and the consumer mostly take turns.',
+    reason:
+      'The disk and the consumer mostly take turns. Reading ahead gained little, and doubled the CPU time.',
   },
   {
     bench: 'connect-mysql',
@@ -189,13 +193,8 @@ const REASONS = [
     reason:
       'Odradek writes a sorted run every five seconds and merges these runs, while RocksDB writes only when a memtable is full.',
   },
-  {
-    bench: 'streams-state',
-    row: /peak memory$/,
-    reason:
-      "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
-      'A library cannot limit that for its process, but [an option of Node](/docs/streams/running.md#memory) can.',
-  },
+  { bench: 'streams', row: /peak memory$/, reason: STREAMS_HEAP },
+  { bench: 'streams-state', row: /peak memory$/, reason: STREAMS_HEAP },
   {
     bench: 'sql',
     row: /time$/,
