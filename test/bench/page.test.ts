@@ -63,7 +63,7 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
   expect(sectionsOf([kept(produce)]).loads.match(/^\| Produce.*/gm)).toEqual([
     '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
     expect.stringMatching(/^\| Produce, 100 B records .* 0.50 \| The producer is the bottleneck/),
-    expect.stringMatching(/^\| Produce, gzip .* 1.05 \| 0.50 \| The producer compresses/),
+    expect.stringMatching(/^\| Produce, gzip .* 1.05 \| 0.50 \| The producer's one compressing/),
   ]);
 });
 
