@@ -98,7 +98,7 @@ describe('odradek connect', () => {
     );
     expect(await outputOf(run(`connect -b ${kafka.bootstrapServers} -p 0 bad.json`))).toEqual([
       1,
-      expect.stringMatching(/^odradek: connector bad: .*\n.*"topic"/),
+      expect.stringMatching(/^.*"starting odradek .*\nodradek: connector bad: .*\n.*"topic"/),
     ]);
     expect(await outputOf(run('connect check --plugin empty.mjs good.properties'))).toEqual([
       1,
