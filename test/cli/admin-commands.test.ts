@@ -122,9 +122,13 @@ describe('administration', () => {
     expect(await run('features upgrade --release-version 4.4 --dry-run')).toContain(
       'metadata.version can be set to 33 (4.4-IV2)\n',
     );
-    const older = await run('features upgrade --release-version 4.3');
-    expect(older).toContain('metadata.version is now at 33 (4.4-IV2)\n');
-    expect(older).toContain('share.version is now at 2\n');
+    const older = await runCommand([
+      ...'features upgrade --release-version 4.3 --user admin:admin-secret -b'.split(' '),
+      broker.bootstrapServers,
+    ]);
+    expect(String(older.stdout)).toContain('metadata.version is now at 33 (4.4-IV2)\n');
+    expect(String(older.stdout)).toContain('share.version is now at 2\n');
+    expect(String(older.stderr)).toContain('warning: share.version stays at 2.');
     expect(await run('features disable --feature share.version')).toBe(
       'share.version is now at 0\n',
     );

@@ -1,4 +1,5 @@
 /** Warnings about unknown configs and configs without effect, logged at startup and when configs change. */
+import { javaTrim } from '../../../base/text/java-trim.ts';
 import { nearestWord } from '../../../base/text/nearest-word.ts';
 import {
   type ConfigDefinition,
@@ -98,8 +99,8 @@ export function findUnusableConfigs(
 ): Map<string, string> {
   const textByName = new Map<string, string>();
   const isGroup = resourceType === ConfigResourceType.GROUP;
-  const deadLetterTopic = isGroup ? values.get(DEAD_LETTER_TOPIC)?.trim() : undefined;
-  if (deadLetterTopic) {
+  const deadLetterTopic = isGroup ? javaTrim(values.get(DEAD_LETTER_TOPIC) ?? '') : '';
+  if (deadLetterTopic !== '') {
     const reason = hasDeadLetterQueues
       ? topicNameError(deadLetterTopic)
       : 'it needs share.version 2, so records are archived without dead letters';
