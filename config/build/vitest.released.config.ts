@@ -6,8 +6,8 @@ const { include = [], setupFiles = [] } = JSON.parse(process.env['RELEASED_TESTS
   setupFiles?: string[];
 };
 
-/** This file counts the sockets of its process, and a listed failure of another file can leave some open. */
-const isAlone = (path: string): boolean => path.endsWith('/broker-in-tests.test.ts');
+/** These files count the sockets or measure the memory of their process, where other files can leave some behind. */
+const isAlone = (path: string): boolean => /\/(broker-in-tests|test-cluster)\.test\.ts$/.test(path);
 
 const project = (name: string, isolate: boolean) => ({
   plugins: [compiledModules(process.cwd())],
