@@ -10,7 +10,7 @@ export type ContainerFiles = {
   readonly mounts: readonly Mount[];
   /** Returns whether this process can write to a directory, or create it if it does not exist. */
   isWritable(directory: string): boolean;
-  /** Returns the file names in a directory, or none if it does not exist. */
+  /** Returns the file names in a directory, or none if it does not exist. Throws a `UserError` if it cannot be read. */
   list(directory: string): readonly string[];
   /** Returns a file's text. Throws a `UserError` if it cannot be read. */
   readText(path: string): string;

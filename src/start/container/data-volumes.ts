@@ -1,6 +1,7 @@
 /** Finds a container's data directory among the volumes of the replaced images, and reads what it already holds. */
-import { join } from 'node:path/posix';
+import { dirname, join } from 'node:path/posix';
 import { parseProperties } from '../../base/text/properties.ts';
+import { UserError } from '../../base/user-error.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 
@@ -50,7 +51,7 @@ export function findDataDir(files: ContainerFiles): string {
   return usable.find((it) => readStoredIds([it], files) !== null) ?? usable[0] ?? DATA_DIR;
 }
 
-/** Warns about each data volume that holds none of the broker's directories. */
+/** Warns about each data volume that holds none of the broker's directories, and about other data on one that does. */
 export function warnOfUnusedVolumes(
   logDirs: readonly string[],
   files: ContainerFiles,
@@ -59,11 +60,41 @@ export function warnOfUnusedVolumes(
   const volumes = mountedVolumes(files);
   const holds = (volume: string, logDir: string): boolean =>
     isBelow(logDir, volume) && (volumes.includes(DATA_DIR) || !isBelow(logDir, DATA_DIR));
-  for (const volume of volumes.filter((it) => !logDirs.some((logDir) => holds(it, logDir)))) {
+  const inUse = logDirs.join(', ');
+  for (const volume of volumes) {
     const dataDir = DATA_DIR_BY_VOLUME.get(volume)!;
-    const advice = findObstacle(dataDir, files) ?? `To use it, set KAFKA_LOG_DIRS=${dataDir}`;
-    warn(`the volume at ${volume} is not used: the data is in ${logDirs.join(', ')}. ${advice}`);
+    if (!logDirs.some((logDir) => holds(volume, logDir))) {
+      const advice = adviceFor(dataDir, files);
+      warn(`the volume at ${volume} is not used: the data is in ${inUse}. ${advice}`);
+      continue;
+    }
+    for (const other of findSuffixedDirs(dataDir, files)) {
+      if (logDirs.some((logDir) => isBelow(logDir, other))) continue;
+      const advice = adviceFor(other, files);
+      warn(`the data in ${other} is not opened: the broker uses ${inUse}. ${advice}`);
+    }
   }
+}
+
+/** Returns the formatted directories beside `dataDir` that have its name and a suffix, such as a host name. */
+function findSuffixedDirs(dataDir: string, files: ContainerFiles): string[] {
+  const list = (path: string): readonly string[] => {
+    try {
+      return files.list(path);
+    } catch (error) {
+      // A regular file or an unreadable directory beside the broker's data must not fail startup.
+      if (error instanceof UserError) return [];
+      throw error;
+    }
+  };
+  const parent = dirname(dataDir);
+  return list(parent)
+    .map((name) => join(parent, name))
+    .filter((it) => it.startsWith(`${dataDir}-`) && list(it).includes(META_PROPERTIES_FILE));
+}
+
+function adviceFor(dataDir: string, files: ContainerFiles): string {
+  return findObstacle(dataDir, files) ?? `To use it, set KAFKA_LOG_DIRS=${dataDir}`;
 }
 
 /** Returns the mount points of the data volumes that the user has mounted. */

@@ -64,3 +64,19 @@ it('the mount table tells named volumes from anonymous ones', () => {
     { path: '/x', isAnonymous: true },
   ]);
 });
+
+it("the data that wurstmeister's image keeps under a host name is reported as not opened", () => {
+  const files = {
+    '/kafka/kafka-logs-3f2a/meta.properties': 'version=0',
+    '/kafka/kafka-logs-empty/.lock': '',
+    '/kafka/kafka-logs-backup.tar': '',
+  };
+  const { config, warnings } = translate({}, files, { volumes: ['/kafka'] });
+  expect(config.logDirs).toEqual(['/kafka/kafka-logs']);
+  expect(warnings).toBe(
+    'the data in /kafka/kafka-logs-3f2a is not opened: the broker uses /kafka/kafka-logs. It holds the data of a broker whose metadata is in ZooKeeper',
+  );
+  const own = { '/kafka/kafka-logs-3f2a/meta.properties': FORMATTED };
+  const variables = { KAFKA_LOG_DIRS: '/kafka/kafka-logs-3f2a' };
+  expect(translate(variables, own, { volumes: ['/kafka'] }).warnings).toBe('');
+});

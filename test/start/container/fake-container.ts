@@ -1,5 +1,6 @@
 /** Runs the translation of a container's settings on files and mounts that a test describes. */
 import { parseProperties } from '../../../src/base/text/properties.ts';
+import { UserError } from '../../../src/base/user-error.ts';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { propertiesFromEnvironment } from '../../../src/platform/config/environment.ts';
 import type { ContainerFiles } from '../../../src/start/container/container-files.ts';
@@ -24,10 +25,11 @@ export function filesOf(
   return {
     mounts: [{ path: '/var/lib/kafka/data', isAnonymous: true }, ...own],
     isWritable: () => isReadOnly !== true,
-    list: (directory) =>
-      Object.keys(texts)
-        .filter((path) => path.startsWith(`${directory}/`))
-        .map((path) => path.slice(directory.length + 1).split('/')[0]!),
+    list: (directory) => {
+      if (directory in texts) throw new UserError(`cannot read ${directory}: ENOTDIR`);
+      const below = Object.keys(texts).filter((path) => path.startsWith(`${directory}/`));
+      return [...new Set(below.map((path) => path.slice(directory.length + 1).split('/')[0]!))];
+    },
     readText: (path) => {
       const text = texts[path];
       if (text === undefined) throw new Error(`cannot read ${path}`);
