@@ -23,6 +23,7 @@ export { Decimal } from './data/decimal.ts';
 export { ConnectError, DataError, RetriableError } from './data/errors.ts';
 export type {
   Converter,
+  ConverterContext,
   NamedFile,
   Plugin,
   Predicate,

@@ -156,10 +156,16 @@ export type Converter = {
   ): Data | Promise<Data>;
 };
 
+export type ConverterContext = {
+  readonly role: ConverterRole;
+  /** Logs a warning for the task. It is absent while a config is only validated. */
+  readonly warn?: ((message: string) => void) | undefined;
+};
+
 export type ConverterPlugin<Config = unknown> = PluginBase<'converter', Config> & {
   /** Default: key and value. */
   readonly roles?: readonly ConverterRole[];
-  create(config: Config, context: { readonly role: ConverterRole }): Converter;
+  create(config: Config, context: ConverterContext): Converter;
 };
 
 export type ConnectorPlugin = SourcePlugin | SinkPlugin;
@@ -170,6 +176,7 @@ export function createConverter(
   plugin: ConverterPlugin,
   raw: RawConfig,
   role: ConverterRole,
+  warn?: ConverterContext['warn'],
 ): Converter {
-  return plugin.create(plugin.config.parse({ ...raw, 'converter.type': role }), { role });
+  return plugin.create(plugin.config.parse({ ...raw, 'converter.type': role }), { role, warn });
 }

@@ -88,11 +88,11 @@ function registryConverter<Config extends RegistrySettings>(
     className,
     version: VERSION,
     config,
-    create: (settings, { role }) =>
+    create: (settings, context) =>
       new RegistryConverter(
         formatOf(settings, !settings['ignore.default.for.nullables']),
         settings,
-        role,
+        context,
       ),
   };
 }

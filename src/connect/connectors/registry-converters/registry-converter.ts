@@ -27,7 +27,7 @@ import { Serde } from '../../../schema/serde.ts';
 import { type Data, NULL_DATA, type Schema } from '../../data/data.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
 import type { DataFormat, FormatCodec } from '../../data/formats/data-format.ts';
-import type { Converter, ConverterRole } from '../../data/plugin.ts';
+import type { Converter, ConverterContext } from '../../data/plugin.ts';
 import { cachedBySchema } from '../../data/schemas.ts';
 import type { RegistrySettings } from './registry-settings.ts';
 
@@ -46,14 +46,18 @@ export class RegistryConverter implements Converter {
   readonly #format: DataFormat;
   readonly #settings: RegistrySettings;
   readonly #part: RecordPart;
+  readonly #warn: ConverterContext['warn'];
+  /** The mappings that have had a warning about trailing bytes. */
+  readonly #warned = new WeakSet<Mapping>();
   readonly #serde: Serde<RegistryClient>;
   readonly #printed = cachedBySchema((schema: Schema) => this.#print(schema));
   /** The mappings for reading by `schemaKey`, and those for writing by topic and hash. */
   readonly #mappings = new SchemaCache<Mapping>();
 
-  constructor(format: DataFormat, settings: RegistrySettings, role: ConverterRole) {
+  constructor(format: DataFormat, settings: RegistrySettings, { role, warn }: ConverterContext) {
     this.#format = format;
     this.#settings = settings;
+    this.#warn = warn;
     this.#part = role === 'key' ? 'key' : 'value';
     const userInfo =
       settings['basic.auth.user.info'] ?? settings['schema.registry.basic.auth.user.info'] ?? '';
@@ -102,7 +106,18 @@ export class RegistryConverter implements Converter {
         () => this.#findReader(id, subject),
         (it) => this.#confirm(it, 'read'),
       ),
-      ({ codec }) => codec.decode(framed.payload),
+      (it) => it.codec.decode(framed.payload, (count) => this.#onTrailingBytes(it, topic, count)),
+    );
+  }
+
+  #onTrailingBytes(mapping: Mapping, topic: string, count: number): void {
+    if (this.#warned.has(mapping)) return;
+    this.#warned.add(mapping);
+    const { id } = mapping.schema;
+    const schema = id === null ? 'its schema' : `schema ${id}`;
+    this.#warn?.(
+      `The ${this.#part} of a record in ${topic} has ${count} bytes after the data that ${schema} describes, and they are ` +
+        'ignored. The producer may have used another schema or registry. Further records with this schema are not reported',
     );
   }
 

@@ -28,10 +28,14 @@ export function avroFormat(options: AvroOptions): DataFormat {
           writer.write(type, schema, value, out);
           return isRaw ? new DataReader(out.toBuffer()).sized() : out.toBuffer();
         },
-        decode(payload) {
+        decode(payload, onTrailingBytes) {
           if (decodedSchema === undefined)
             decodedSchema = connectSchemaOfAvro(type, options, version);
-          return { schema: decodedSchema, value: readConnectValue(payload, type, decodedSchema) };
+          const from = new DataReader(payload);
+          const value = readConnectValue(from, type, decodedSchema);
+          // Confluent's converter accepts trailing bytes, and a pipeline that works there must be able to move.
+          if (from.remaining > 0) onTrailingBytes?.(from.remaining);
+          return { schema: decodedSchema, value };
         },
       };
     },

@@ -10,7 +10,7 @@ import {
   type NonUnion,
   readAvro,
 } from '../../../schema/core/data/avro-decoder.ts';
-import { DataReader } from '../../../schema/core/data/data-reader.ts';
+import type { DataReader } from '../../../schema/core/data/data-reader.ts';
 import { Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { fromPhysical } from '../schemas.ts';
@@ -71,12 +71,8 @@ const SCHEMALESS: AvroBuilder<Value> = {
   union: (value) => value,
 };
 
-/**
- * Decodes a payload. `schema` is the result of `connectSchemaOfAvro` for the type. Trailing bytes are ignored, as in
- * Confluent's converter, so that a pipeline that works there can move.
- */
-export function readConnectValue(payload: Buffer, type: AvroType, schema: Schema | null): Value {
-  const from = new DataReader(payload);
+/** Reads one value. `schema` is the result of `connectSchemaOfAvro` for the type. */
+export function readConnectValue(from: DataReader, type: AvroType, schema: Schema | null): Value {
   if (schema === null) return readAvro(from, type, type, SCHEMALESS, undefined);
   return readAvro(from, type, type, WITH_SCHEMA, schema);
 }

@@ -10,7 +10,8 @@ export type FormatCodec = {
   readonly recordName: string | null;
   /** Returns the bytes that follow the schema id in a record. */
   encode(data: Data): Buffer;
-  decode(payload: Buffer): Data;
+  /** Calls `onTrailingBytes` if the value ends before the payload does, and the format accepts that. */
+  decode(payload: Buffer, onTrailingBytes?: (count: number) => void): Data;
 };
 
 export type DataFormat = {

@@ -11,6 +11,7 @@ import type { Data } from '../../data/data.ts';
 import { ConnectConfigError, DataError } from '../../data/errors.ts';
 import {
   type Converter,
+  type ConverterContext,
   type ConverterRole,
   createConverter,
   type Predicate,
@@ -53,13 +54,14 @@ export class Pipeline {
     workerConverters: Properties,
     log: BrokerLogger,
   ): Promise<Pipeline> {
+    const warn = (message: string): void => log.warn(message);
     const open = (role: ConverterRole): Promise<ConverterStage> => {
       const name = `${role}.converter`;
-      if (config.get(name)?.trim()) return openConverter(plugins, config, role);
+      if (config.get(name)?.trim()) return openConverter(plugins, config, role, warn);
       const [ignored] = propertiesWithPrefix(config, `${name}.`).keys();
       if (ignored !== undefined)
-        log.warn(`${name}.${ignored} has no effect unless the connector also sets ${name}`);
-      return openConverter(plugins, workerConverters, role);
+        warn(`${name}.${ignored} has no effect unless the connector also sets ${name}`);
+      return openConverter(plugins, workerConverters, role, warn);
     };
     const converters = {
       key: await open('key'),
@@ -168,13 +170,14 @@ export async function openConverter(
   plugins: PluginCatalog,
   config: Properties,
   role: ConverterRole,
+  warn?: ConverterContext['warn'],
 ): Promise<ConverterStage> {
   const name = `${role}.converter`;
   const plugin = await plugins.find('converter', config.get(name)!);
   if (!(plugin.roles ?? ['key', 'value']).includes(role)) {
     throw new ConnectConfigError(`${plugin.className} cannot be used as ${name}`, name);
   }
-  const converter = createConverter(plugin, settingsOf(config, name), role);
+  const converter = createConverter(plugin, settingsOf(config, name), role, warn);
   return { name: `${role.toUpperCase()}_CONVERTER`, className: plugin.className, converter };
 }
 

@@ -15,7 +15,11 @@ const kafka = await startTestBroker({ schemaRegistry: true, timeoutMs: 120_000 }
 const registry = new RegistryClient({ url: kafka.schemaRegistryUrl!, loginHint: '' });
 afterAll(() => kafka.stop());
 
-function converter(name: string, settings: Record<string, string> = {}) {
+function converter(
+  name: string,
+  settings: Record<string, string> = {},
+  warn?: (it: string) => void,
+) {
   const plugin = plugins.find(({ className }) =>
     className.endsWith(`.${name}Converter`),
   ) as ConverterPlugin;
@@ -23,6 +27,7 @@ function converter(name: string, settings: Record<string, string> = {}) {
     plugin,
     { 'schema.registry.url': kafka.schemaRegistryUrl!, ...settings },
     'value',
+    warn,
   );
 }
 
@@ -162,4 +167,19 @@ it('an unreachable registry is a retriable error, unless another URL responds', 
   ).rejects.toThrow(RetriableError);
   const both = converter('Avro', { 'schema.registry.url': `${closed},${kafka.schemaRegistryUrl}` });
   expect(textOf(await both.decode('t', await both.encode('t', order())))).toBe(textOf(order()));
+});
+
+it('warns once for each schema whose Avro values are followed by more bytes', async () => {
+  const warnings: string[] = [];
+  const avro = converter('Avro', {}, (message) => warnings.push(message));
+  const bytes = (await avro.encode('padded', order()))!;
+  await avro.decode('padded', bytes);
+  expect(warnings).toEqual([]);
+  const padded = Buffer.concat([bytes, Buffer.of(1, 2, 3)]);
+  for (let i = 0; i < 2; i++)
+    expect(textOf(await avro.decode('padded', padded))).toBe(textOf(order()));
+  const id = Buffer.from(bytes).readInt32BE(1);
+  expect(warnings).toEqual([
+    expect.stringMatching(`^The value of a record in padded has 3 bytes after .* schema ${id} `),
+  ]);
 });
