@@ -39,6 +39,8 @@ const MISSING_TABLE =
 const MISSING_FILE = /^IO Error: No files found that match the pattern "([\w.-]+)"/;
 /** The errors of a query that passes a date to a function for text, or compares it with a part of a date. */
 const TIME_AS_TEXT = /^(?:Binder|Conversion) Error.*\b(?:date|time|timestamp|timestamp_ns)\b/i;
+/** DuckDB's error for text where the query needs another type. */
+const TEXT_MISUSED = /^(?:Binder|Conversion) Error.*\b(?:varchar|string)\b/i;
 /** Each thread of DuckDB needs about this much memory to work when the data does not fit. */
 const MEMORY_MB_PER_THREAD = 128;
 const SHOW_TABLES = /^\s*show\s+tables[\s;]*$/i;
@@ -85,7 +87,10 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
   });
 }
 
-/** Runs a query again that uses a date as text, such as `day like '2026%'`. If that fails too, it throws `cause`. */
+/**
+ * Runs a query again that uses a date as text, such as `day like '2026%'`. If the query does not work with text either,
+ * it throws `cause`.
+ */
 async function runWithTextTimes(
   topics: readonly LoadedTopic[],
   run: () => Promise<void>,
@@ -95,7 +100,7 @@ async function runWithTextTimes(
   for (const topic of topics) hasTimes = (await topic.keepTimesAsText()) || hasTimes;
   if (!hasTimes) throw cause;
   await run().catch((error: Error) => {
-    throw /^(?:Binder|Conversion) Error/.test(error.message) ? cause : error;
+    throw TEXT_MISUSED.test(error.message) ? cause : error;
   });
   printNote('the query uses a date or timestamp as text, so all such fields were read as VARCHAR');
 }
