@@ -84,6 +84,21 @@ describe('administration', () => {
     await expect(runAs(alice, 'acls list')).rejects.toThrow('Request');
   });
 
+  it('warns about the host of an ACL that has no effect', async () => {
+    const notesOf = async (options: string): Promise<string> => {
+      const line = `acls add --topic orders ${options} -b ${broker.bootstrapServers}`;
+      return (await runCommand([...line.split(' '), '--user', 'admin:admin-secret'])).stderr;
+    };
+    expect(await notesOf('--deny-principal User:a --deny-host localhost')).toBe(
+      'warning: --deny-host localhost matches no client: use an IP address or a subnet\n',
+    );
+    expect(await notesOf('--allow-principal User:a --deny-host 127.0.0.1')).toBe(
+      'warning: --deny-host 127.0.0.1 has no effect without --deny-principal\n',
+    );
+    const hosts = ['*', '127.0.0.1', '::1', '127.0.0.0/8'].map((it) => `--allow-host ${it}`);
+    expect(await notesOf(`--allow-principal User:b ${hosts.join(' ')}`)).toBe('');
+  });
+
   it('alters and lists quotas', async () => {
     expect(await run('quotas list')).toBe('no quotas\n');
     await run('quotas alter user=alice client-id=app --set producer_byte_rate=1024');

@@ -1,6 +1,7 @@
 /** `odradek kafka-acls`: AclCommand of Apache Kafka. */
 
 import { createInterface } from 'node:readline/promises';
+import { isIP, parseSubnet } from '../../base/ip-address.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { AclEntry, ResourceAcls, ResourcePattern } from '../../client/admin/acls.ts';
 import { bindingsOf, parsePrincipal } from '../../client/admin/acls.ts';
@@ -12,8 +13,9 @@ import {
   patternTypeName,
   permissionTypeName,
   resourceTypeName,
+  WILDCARD,
 } from '../../protocol/acl.ts';
-import { printLine } from '../output.ts';
+import { printLine, printNote } from '../output.ts';
 import { parseAcls, parsePatternType, parseResources } from './acl-options.ts';
 import {
   CONNECTION_OPTIONS,
@@ -121,6 +123,23 @@ export function checkAclsToAdd(acls: readonly ResourceAcls[], options: ToolOptio
     throw new UsageError(
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
     );
+  }
+  warnAboutHosts(options);
+}
+
+/** Warns about hosts that have no effect. Apache Kafka's tool accepts them without a message. */
+function warnAboutHosts(options: ToolOptions): void {
+  for (const word of ['allow', 'deny']) {
+    for (const host of options.all(`${word}-host`).map((it) => it.trim())) {
+      const warning = `warning: --${word}-host ${host}`;
+      // The broker refuses an empty host and an invalid subnet.
+      const isName = /^[^/]+$/.test(host) && !isIP(host) && parseSubnet(host) === null;
+      if (!options.has(`${word}-principal`)) {
+        printNote(`${warning} has no effect without --${word}-principal`);
+      } else if (isName && host !== WILDCARD) {
+        printNote(`${warning} matches no client: use an IP address or a subnet`);
+      }
+    }
   }
 }
 
