@@ -9,6 +9,11 @@ const { values } = parseArgs({
     first: { type: 'string', default: '0' },
   },
 });
+for (const [name, value] of Object.entries(values)) {
+  if (/^\d+$/.test(value)) continue;
+  console.error(`--${name} takes a non-negative integer, not "${value}"`);
+  process.exit(2);
+}
 const startMs = performance.now();
 const result = runFuzz(Number(values.seed), Number(values.first), Number(values.cases));
 for (const failure of result.failures) console.log(describeFailure(failure));

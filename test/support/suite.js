@@ -50,7 +50,12 @@ export function parseOptions(own = {}) {
 /** Returns the cases that `--case` and `--all` select. */
 export function selectByPattern(cases, options) {
   if (options.case === undefined) return selectByName(cases, undefined, options);
-  return cases.filter(({ name }) => new RegExp(options.case).test(name));
+  try {
+    const pattern = new RegExp(options.case);
+    return cases.filter(({ name }) => pattern.test(name));
+  } catch (error) {
+    return exitWithUsageError(`--case: ${error.message}`);
+  }
 }
 
 /** Returns the cases with these names, or without names the cases of the short or full form. `--list` shows both. */

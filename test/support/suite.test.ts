@@ -34,10 +34,14 @@ it('a suite runs a long case only with --all or when it is named', () => {
   expect(runSuite(SHORT_AND_LONG, '--list').lines).toEqual(['a', 'b (with --all)']);
 });
 
-it('a suite fails if no test ran, or if an option is unknown', () => {
+it('a suite fails if no test ran, or if an option is invalid', () => {
   const lines = ['no test matches', '0 passed, 0 failed'];
   expect(runSuite(SHORT_AND_LONG, '--case', 'c')).toEqual({ status: 1, lines });
   expect(runSuite(SHORT_AND_LONG, '--al')).toMatchObject({ status: 2 });
+  expect(runSuite(SHORT_AND_LONG, '--case', '(')).toEqual({
+    status: 2,
+    lines: [expect.stringMatching(/^--case: Invalid regular expression/)],
+  });
 });
 
 it('a suite continues after a failure, and counts a case that throws after its tests have passed', () => {
