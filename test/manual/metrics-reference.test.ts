@@ -93,6 +93,8 @@ function section(title: string, families: Families, ...listedElsewhere: Families
         ),
       );
       labels.delete('`le`');
+      // A family has no sample until something is in one of its states.
+      if (help.includes('`state`')) labels.add('`state`');
       return `| \`${name}\` | ${type} | ${[...labels].join(', ')} | ${help} |\n`;
     },
   );

@@ -31,7 +31,11 @@ export function writeCoordinatorMetrics(text: MetricsText, { groups, transaction
     'Streams groups, by `state`.',
     streamsByState,
   );
-  text.gauge(`${GROUPS}_offset_count`, 'Committed offsets.', offsets);
+  text.gauge(
+    `${GROUPS}_offset_count`,
+    'Committed offsets of the groups that this broker coordinates, one for each group and partition.',
+    offsets,
+  );
   const ids = 'Transactional ids, by the `state` of their last transaction.';
   writeByState(text, 'odradek_transactional_ids', ids, transactions.countByState());
 }

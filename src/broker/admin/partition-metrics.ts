@@ -21,17 +21,17 @@ const PARTITION_FAMILIES: readonly PartitionFamily[] = [
   { name: `${LOG}_size`, help: 'Size of the log in bytes.', read: (_, log) => log.sizeBytes },
   {
     name: `${LOG}_logstartoffset`,
-    help: 'The log start offset.',
+    help: 'The first offset that a consumer can read. Retention and DeleteRecords advance it.',
     read: (_, log) => log.logStartOffset,
   },
   {
     name: `${LOG}_logendoffset`,
-    help: 'The log end offset.',
+    help: 'The offset that the next record of this replica gets.',
     read: (_, log) => log.logEndOffset,
   },
   {
     name: `${LOG}_numlogsegments`,
-    help: 'Number of log segments.',
+    help: 'Local segments of the log, including the active one.',
     read: (_, log) => log.segments.count,
   },
   {
@@ -102,8 +102,16 @@ export function writePartitionTotals(text: MetricsText, broker: Parts): void {
   ];
   for (const [name, help, value] of all) text.gauge(`${REPLICAS}_${name}`, help, value);
   const { isrShrinks, isrExpansions } = broker.counters;
-  text.counter(`${REPLICAS}_isrshrinks_total`, 'ISR shrinks.', isrShrinks);
-  text.counter(`${REPLICAS}_isrexpands_total`, 'ISR expansions.', isrExpansions);
+  text.counter(
+    `${REPLICAS}_isrshrinks_total`,
+    'Times that this broker, as a leader, removed lagging followers from an ISR.',
+    isrShrinks,
+  );
+  text.counter(
+    `${REPLICAS}_isrexpands_total`,
+    'Times that this broker, as a leader, added a follower that had caught up to an ISR.',
+    isrExpansions,
+  );
   const followers = totals.replicas - totals.leaders;
   text.gauge('odradek_follower_partitions', 'Follower replicas on this broker.', followers);
   text.gauge('odradek_log_bytes', 'Total size of all topic logs on this broker.', totals.sizeBytes);

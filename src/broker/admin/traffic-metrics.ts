@@ -195,7 +195,11 @@ const SESSIONS = 'kafka_server_fetchsessioncache';
 
 function writeFetchSessions(text: MetricsText, { fetchSessions }: Parts): void {
   const { size, partitionCount, evictedCount } = fetchSessions;
-  text.gauge(`${SESSIONS}_numincrementalfetchsessions`, 'Fetch sessions.', size);
+  text.gauge(
+    `${SESSIONS}_numincrementalfetchsessions`,
+    'Consumers and followers whose partitions the broker remembers between Fetch requests.',
+    size,
+  );
   const partitions = `${SESSIONS}_numincrementalfetchpartitionscached`;
   text.gauge(partitions, 'Partitions of all fetch sessions.', partitionCount);
   const evictions = `${SESSIONS}_incrementalfetchsessionevictions_total`;

@@ -149,9 +149,17 @@ export function metricsOf(instance: Instance, application: string): string {
   );
   add('dropped_records_total', 'Records that a step ignored.', dropped);
   add('restored_records_total', 'Changelog records that were restored.', changelogs.restoredCount);
-  add('commits_total', 'Commits.', counters.commits);
+  add(
+    'commits_total',
+    'Times that this instance committed its input offsets and output.',
+    counters.commits,
+  );
   add('commit_seconds_total', 'Time spent in commits.', counters.commitMs / 1000);
-  add('rebalances_total', 'Rebalances.', counters.rebalances);
+  add(
+    'rebalances_total',
+    'Times that this instance joined its group and received an assignment.',
+    counters.rebalances,
+  );
   add('recoveries_total', 'Rollbacks to the last commit.', counters.recoveries);
   add('tasks', 'Tasks of this instance.', roles);
   add('input_lag_records', 'Offsets between the position and the end of an input partition.', lags);
