@@ -188,5 +188,9 @@ function faultOf(
 ): Fault {
   const bytes = Buffer.alloc(Math.min(damage.endBytes - damage.startBytes, BATCH_BYTES_MAX));
   read(damage.startBytes, bytes);
-  return { path, problem: describeDamage(damage), mayBeTorn: !isOneBitOff(bytes) };
+  return {
+    path,
+    problem: describeDamage(damage),
+    mayBeTorn: !isOneBitOff(bytes, damage.startOffset),
+  };
 }

@@ -160,10 +160,11 @@ class SegmentRecovery {
   }
 
   /** Returns the damaged bytes if they are one batch with one flipped bit, which a power loss does not cause. */
-  private readFlipped({ startBytes, endBytes }: Damage): Buffer | null {
+  private readFlipped({ startBytes, endBytes, startOffset }: Damage): Buffer | null {
     if (endBytes - startBytes > UNCONFIRMED_BYTES_MAX) return null;
     const bytes = Buffer.allocUnsafe(endBytes - startBytes);
-    return this.read(startBytes, bytes) === bytes.length && isOneBitOff(bytes) ? bytes : null;
+    const isWhole = this.read(startBytes, bytes) === bytes.length;
+    return isWhole && isOneBitOff(bytes, startOffset) ? bytes : null;
   }
 
   private isRemoved(damage: Damage): boolean {

@@ -87,10 +87,29 @@ describe('the scan of a segment', () => {
     for (let at = 0; at < marker.length; at++) {
       const flipped = Buffer.from(marker);
       flipped[at]! ^= 0x80;
-      expect(isOneBitOff(flipped), `byte ${at}`).toBe(true);
+      expect(isOneBitOff(flipped, 100), `byte ${at}`).toBe(true);
       const torn = Buffer.from(marker).fill(0, at);
-      if (!torn.equals(marker)) expect(isOneBitOff(torn), `byte ${at}`).toBe(false);
+      if (!torn.equals(marker)) expect(isOneBitOff(torn, 100), `byte ${at}`).toBe(false);
     }
+  });
+
+  it.each([0, 2, 1000, 2 ** 32])(
+    'a batch at offset %i whose first bytes are lost has no flipped bit, although its CRC is valid',
+    (offset) => {
+      const batch = batchAt(offset);
+      for (let count = 1; count <= batch.length; count++) {
+        const torn = Buffer.from(batch).fill(0, 0, count);
+        if (!torn.equals(batch)) expect(isOneBitOff(torn, offset), `${count} bytes`).toBe(false);
+      }
+    },
+  );
+
+  it('a lost sector that had a single set bit is no flipped bit', () => {
+    const builder = new RecordBatchBuilder({});
+    builder.append(WALL_MS, null, Buffer.alloc(2000).fill(1, 1000, 1001).fill(255, 1999));
+    const batch = stamped(builder.build(), 100);
+    expect(isOneBitOff(Buffer.from(batch).fill(0, 1024, 1536), 100)).toBe(false);
+    expect(isOneBitOff(Buffer.from(batch).fill(4, 1500, 1501), 100)).toBe(true);
   });
 });
 

@@ -83,6 +83,15 @@ describe('recovery', () => {
     expect([...readValues(disk, manager, log).keys()]).toEqual([0, 1, 3, 4, 5, 7, 8, 9]);
   });
 
+  it('recovery removes a batch whose base offset a power loss has zeroed', () => {
+    const { disk } = written(10);
+    const content = disk.readFile(`${FIRST}.log`)!;
+    content.fill(0, positionOf(disk, 6), positionOf(disk, 6) + 9);
+    disk.writeFileAtomic(`${FIRST}.log`, content, true);
+    const { manager, log } = reopen(disk);
+    expect([...readValues(disk, manager, log).keys()]).toEqual([0, 1, 2, 3, 4, 5, 7, 8, 9]);
+  });
+
   it('recovery tells a gap that a follower has copied from a damaged base offset of the last batch', () => {
     const { disk, manager, log } = written(4);
     const batch = batchOf(['after a gap']);
