@@ -1,5 +1,6 @@
 /** Deliberate bugs that the explorer must find: a disk that misbehaves, or a store method that does nothing. */
 import { vi } from 'vitest';
+import { formatWithChecksum, parseLines } from '../../../../src/broker/log/checkpoints.ts';
 import type { DiskCompletion, FileHandle } from '../../../../src/broker/log/disk.ts';
 import { RECOVERY_POINT_FILE } from '../../../../src/broker/log/file-names.ts';
 import { OffsetIndex } from '../../../../src/broker/log/segments/offset-index.ts';
@@ -49,10 +50,10 @@ class TruncatesTooLittle extends RecordingDisk {
 class CheckpointsEarly extends RecordingDisk {
   /** Writes a recovery point past the log end, which the loader clamps to the end. */
   override writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
-    const text = Buffer.from(content).toString();
-    const isRecoveryPoint = path.endsWith(RECOVERY_POINT_FILE);
-    const early = isRecoveryPoint ? text.replace(/(topic 0) \d+/, '$1 1000') : text;
-    super.writeFileAtomic(path, isRecoveryPoint ? Buffer.from(early) : content, durable);
+    const lines = path.endsWith(RECOVERY_POINT_FILE) ? parseLines(Buffer.from(content)) : null;
+    const early = lines?.map((line) => line.replace(/(topic 0) \d+/, '$1 1000'));
+    // The loader would ignore a file with a wrong checksum.
+    super.writeFileAtomic(path, early ? formatWithChecksum(this, early) : content, durable);
   }
 }
 
