@@ -159,6 +159,9 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     opened.running.checkServing();
     return opened.running;
   };
+  // Nothing may refer to the process itself, or a test that keeps a stopped broker would keep its data too.
+  const processes = (): TestProcess[] => (opened.running === null ? [] : [opened.running]);
+  faults.events.attach({ running: processes });
   const client = newClient(running(), broker, options);
   // If the broker fails, close the client with that error, so that pending helper calls report the real cause.
   running().closed.catch((error: Error) => client.close(failureText(error)));
@@ -194,7 +197,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     ...faults.audit.access(running().clock),
     faults: faults.whileServing(running),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
-    report: () => reportOf(faults.requests(), opened.running === null ? [] : [opened.running]),
+    report: () => reportOf(faults.requests(), processes()),
     time: testTime(running().clock, running),
     connectUrl: connect.url,
     connector: (name: string) => connect.connector(name, timeoutMs),
@@ -218,7 +221,6 @@ function launch(
     const storage = { diskFaults: faults.disk, storeFaults: faults.storeFaults(process.config) };
     const started = new TestProcess({ ...process, ...storage, newFaultPort, from });
     await started.start();
-    faults.events.attach({ running: () => [started] });
     return started;
   });
 }
