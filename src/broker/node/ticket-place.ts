@@ -53,7 +53,7 @@ export type TicketPlace =
   /** The request waits for a remote transaction coordinator to verify the transaction, or for a retry. */
   | { readonly kind: 'transactionVerification'; readonly coordinatorId: number | null }
   | { readonly kind: 'transactionMarkers' }
-  /** The request waits to retry a call to the share coordinator. */
+  /** The request waits for a call to the share coordinator on another broker, or to retry one. */
   | { readonly kind: 'shareState' }
   /** A Produce that waits for `_schemas` to be read, for schema validation. */
   | { readonly kind: 'schemas'; readonly deadlineMs: number }

@@ -69,6 +69,8 @@ export class ShareStateClient {
   private readonly tickets: TicketOpener<ShareStateClientFollowUp>;
   private readonly answers: ResponseQueue;
   private readonly retries: DeadlineHeap<PendingShareStateCall>;
+  /** The tickets of the calls that another broker has not responded to. */
+  private readonly sent: Set<number> = new Set();
 
   constructor(
     node: NodeView,
@@ -108,6 +110,7 @@ export class ShareStateClient {
   }
 
   onOutcome({ asked }: ShareStateTag, outcome: PeerOutcome<unknown>): void {
+    this.sent.delete(asked.ticket);
     if (outcome.kind === 'failed') {
       this.retry(asked);
       return;
@@ -142,6 +145,7 @@ export class ShareStateClient {
   }
 
   notePlaces(note: NotePlace): void {
+    for (const ticket of this.sent) note(ticket, { kind: 'shareState' });
     this.retries.forEach(({ ticket }) => {
       note(ticket, { kind: 'shareState' });
     });
@@ -175,6 +179,7 @@ export class ShareStateClient {
     const timeoutMs = node.config.int('request.timeout.ms');
     const tag = { kind: 'shareState', asked } as const;
     const lane = 'share-state';
+    this.sent.add(asked.ticket);
     this.peers.send({ address, role: 'broker', lane, api, request, timeoutMs, tag }, node.nowMs);
   }
 
