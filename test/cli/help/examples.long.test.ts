@@ -68,6 +68,7 @@ const REFUSALS: { readonly [command: string]: string } = {
   'transactions describe': 'transactional id checkout-1 does not exist',
   'transactions abort': 'no open transaction',
   'transactions force-terminate': 'transactional id checkout-1 does not exist',
+  'quorum unregister-controller': 'Controller ID 3 is not currently registered',
   install: '.tgz: HTTP 404',
 };
 
