@@ -64,7 +64,7 @@ export class ShareSimulation {
     const cluster = new SimCluster({ seed, properties: { ...PROPERTIES, ...minIsr } }).start();
     this.cluster = cluster;
     this.history = new ShareHistory(RECORDS, LOCK_MS, DELIVERY_COUNT_MAX);
-    const topicId = this.createTopic();
+    const topicId = this.createTopic(seed);
     this.world = {
       prng: cluster.prng.split(),
       history: this.history,
@@ -99,6 +99,7 @@ export class ShareSimulation {
       }
       this.step();
       for (const { isUp, sim } of cluster.nodes) if (isUp) checkStateInvariants(sim.broker);
+      if (this.hasStuckRecords()) return ['records wait for a state write that has ended'];
     }
     cluster.heal();
     for (const { nodeId, isUp } of cluster.nodes) if (!isUp) cluster.restart(nodeId);
@@ -148,6 +149,16 @@ export class ShareSimulation {
     }
   }
 
+  /** The history seldom shows such records, because the next leader change releases them. */
+  private hasStuckRecords(): boolean {
+    return this.cluster.nodes
+      .flatMap(({ isUp, sim }) => (isUp ? [...sim.broker.sharePartitions.values()] : []))
+      .some(({ state, writesInFlight }) => {
+        const awaitedIds = new Set(state?.runs.flatMap(({ transition }) => transition?.id ?? []));
+        return awaitedIds.size > writesInFlight;
+      });
+  }
+
   private isWhole(): boolean {
     const { nodes } = this.cluster;
     return nodes.every(({ sim }) =>
@@ -175,13 +186,14 @@ export class ShareSimulation {
     return { connection: sim.connect(), term };
   }
 
-  private createTopic(): string {
+  private createTopic(seed: number): string {
     const { cluster } = this;
     const topic = { name: TOPIC, numPartitions: 1, replicationFactor: 3, configs: [] };
     const request = { topics: [topic], timeoutMs: 10_000 };
     const { topicId } = requestNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!;
     initializeGroup(cluster, topicId, 1);
-    if (this.hasDeadLetterQueue) this.createDeadLetterQueue();
+    // Where state can be persisted while a node is down, dead letters cannot, so their writes fail.
+    if (this.hasDeadLetterQueue) this.createDeadLetterQueue(3 - (seed % 2));
     cluster.runUntil(() => this.isWhole(), 'replicas everywhere');
     for (let i = 0; i < BATCHES; i++) {
       const batch = batchOf(Array.from({ length: BATCH_RECORDS }, (_, at) => `${i}-${at}`));
@@ -191,11 +203,14 @@ export class ShareSimulation {
     return topicId;
   }
 
-  private createDeadLetterQueue(): void {
+  private createDeadLetterQueue(minIsr: number): void {
     const { cluster } = this;
     createSimClusterTopic(cluster, 1, DEAD_LETTER_TOPIC, {
       replicationFactor: 3,
-      configs: { 'errors.deadletterqueue.group.enable': 'true', 'min.insync.replicas': '2' },
+      configs: {
+        'errors.deadletterqueue.group.enable': 'true',
+        'min.insync.replicas': String(minIsr),
+      },
     });
     const configs = [
       { name: 'errors.deadletterqueue.topic.name', value: DEAD_LETTER_TOPIC },

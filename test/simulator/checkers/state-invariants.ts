@@ -5,7 +5,10 @@
 import { assert } from '../../../src/base/assert.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { DeliveryState, isDone } from '../../../src/broker/core/share-partition/deliveries.ts';
-import type { SharePartitionState } from '../../../src/broker/core/share-partition/share-partition.ts';
+import type {
+  SharePartitionConfig,
+  SharePartitionState,
+} from '../../../src/broker/core/share-partition/share-partition.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { checkGroupInvariants } from './group-invariants.ts';
 
@@ -20,8 +23,8 @@ export function checkStateInvariants(broker: Broker, areGroupsWhole = true): voi
       throw new Error(`${log.directory}: ${(cause as Error).message}`, { cause });
     }
   }
-  for (const { state } of broker.sharePartitions.values())
-    if (state !== null) checkDeliveries(state);
+  for (const { state, groupId } of broker.sharePartitions.values())
+    if (state !== null) checkDeliveries(state, broker.sharePartitions.settingsOf(groupId));
   for (const { activeCore } of broker.groups['shards'].all())
     if (activeCore !== null && areGroupsWhole)
       checkGroupInvariants(activeCore['hard'], activeCore['soft']);
@@ -59,7 +62,10 @@ function checkProducers({ producers, logEndOffset }: Log): void {
   assertAtMost('the unstable and open offsets', firstUnstableOffset, oldestOpenOffset);
 }
 
-function checkDeliveries({ startOffset, nextOffset, runs }: SharePartitionState): void {
+function checkDeliveries(
+  { startOffset, nextOffset, runs }: SharePartitionState,
+  config: SharePartitionConfig,
+): void {
   let offset = startOffset;
   for (const run of runs) {
     const text = JSON.stringify(run);
@@ -68,8 +74,11 @@ function checkDeliveries({ startOffset, nextOffset, runs }: SharePartitionState)
       `${text} should start at ${offset}`,
     );
     const isAcquired = run.state === DeliveryState.ACQUIRED;
+    // If the write that begins to archive records fails, they stay locked without a member until it is repeated.
+    const mayAwaitRetry =
+      isAcquired && config.hasDeadLetterQueue && run.deliveryCount >= config.deliveryCountMax;
     assert(
-      isAcquired === (run.memberId !== ''),
+      mayAwaitRetry || isAcquired === (run.memberId !== ''),
       `exactly the acquired records have a member: ${text}`,
     );
     assert(
