@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { Client } from '../../src/client/client.ts';
 import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
+import { newTopicReader } from '../../src/client/consumer/topic-reader.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { fetchOffsets } from '../../src/client/partition-offsets.ts';
 import { ShareConsumer } from '../../src/client/share/share-consumer.ts';
@@ -23,7 +24,7 @@ const clients: Client[] = [];
 let kafka: TestBroker;
 
 beforeAll(async () => {
-  const topics = { eager: { partitions: 2 }, twice: {}, idle: {}, jobs: {} };
+  const topics = { eager: { partitions: 2 }, twice: {}, lag: {}, idle: {}, jobs: {} };
   const config = {
     'offsets.topic.num.partitions': 1,
     'share.coordinator.state.topic.num.partitions': 1,
@@ -43,6 +44,12 @@ function newClient(): Client {
   return clients.at(-1)!;
 }
 
+async function fetch(client: Client, name: string, partitions: number[]): Promise<void> {
+  const reader = newTopicReader(client, await client.getTopic(name, false), { maxWaitMs: 0 });
+  reader.assign(partitions.map((partition) => ({ topic: name, partition, nextOffset: 0 })));
+  await reader.pollRecords();
+}
+
 async function join(groupId: string, topic: string) {
   const client = newClient();
   const member = new GroupMember(client, groupId, [topic]);
@@ -56,16 +63,16 @@ async function join(groupId: string, topic: string) {
       false,
     );
   };
-  return { member, listOffsets };
+  return { member, listOffsets, fetch: (partitions: number[]) => fetch(client, topic, partitions) };
 }
 
 it('waits for a position in every partition, and again after an eager rebalance', async () => {
   const group = kafka.group('eager');
-  const { member, listOffsets } = await join('eager', 'eager');
+  const { member, fetch } = await join('eager', 'eager');
   await expect(group.ready(NOW)).rejects.toThrow('no position in eager-0, eager-1');
-  await listOffsets([0]);
+  await fetch([0]);
   await expect(group.ready(NOW)).rejects.toThrow('no position in eager-1 (');
-  await listOffsets([1]);
+  await fetch([1]);
   expect(await group.ready(NOW)).toHaveLength(1);
   await member.leave();
   await join('eager', 'eager');
@@ -74,12 +81,18 @@ it('waits for a position in every partition, and again after an eager rebalance'
 
 it('does not mistake another group with the same client id for the member', async () => {
   const first = await join('first', 'twice');
-  await first.listOffsets([0]);
+  await first.fetch([0]);
   const second = await join('second', 'twice');
   await expect(kafka.group('second').ready(NOW)).rejects.toThrow('no position in twice-0');
   expect(await kafka.group('first').ready(NOW)).toHaveLength(1);
-  await second.listOffsets([0]);
+  await second.fetch([0]);
   expect(await kafka.group('second').ready(NOW)).toHaveLength(1);
+});
+
+it('is ready in the end if a member lists its offsets and never fetches', async () => {
+  const { listOffsets } = await join('lag', 'lag');
+  await listOffsets([0]);
+  expect(await kafka.group('lag').ready({ positions: true })).toHaveLength(1);
 });
 
 it('times out on a member that does not poll, but not on one that has begun to look up its offsets', async () => {
@@ -152,11 +165,8 @@ it('waits for the second round of a cooperative rebalance', async () => {
   };
   const group = kafka.group('rounds');
   await rebalance([], [0, 1]);
-  const partitions = [0, 1].map((partitionIndex) => ({
-    partitionIndex,
-    timestamp: LATEST_TIMESTAMP,
-  }));
-  await raw.request('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'eager', partitions }] });
+  const partitions = [0, 1].map((partition) => ({ partition, fetchOffset: 0 }));
+  await raw.request('Fetch', 4, { replicaId: -1, topics: [{ topic: 'eager', partitions }] });
   await rebalance([0, 1], [0]);
   await expect(group.ready(NOW)).rejects.toThrow('the rebalance has not reassigned eager-1');
   await rebalance([0], [0]);

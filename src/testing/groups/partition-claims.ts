@@ -4,16 +4,15 @@
  *
  * These requests name no group, only a client id, and consumers of different groups often share their library's
  * default client id. The claims of one client id on one partition are therefore confirmed together, once as many
- * connections have sent a request as there are unconfirmed claims.
+ * connections have sent a Fetch request as there are unconfirmed claims.
+ *
+ * A ListOffsets request confirms nothing: Kafka Streams, for one, measures its lag before it has a position.
  */
 import { nowMs } from '../../platform/real-time.ts';
 
-/** A request that shows a position: a ListOffsets request that has succeeded, or a Fetch request. */
-export type Evidence = 'listed' | 'fetched';
-
 /**
  * How long ambiguous evidence is distrusted. The number of connections never adds up if groups share one client, or if
- * a member has died without leaving its group.
+ * a member has died without leaving its group. A consumer that has listed its offsets and is paused never fetches.
  */
 const AMBIGUITY_MS = 2000;
 
@@ -22,11 +21,9 @@ export class Claim {
   readonly groupId: string;
   /** Identifies the client id and the partition. */
   readonly key: string;
-  /** The connections that may belong to the owner, by evidence. Null once that evidence is no longer expected. */
-  readonly candidates: Record<Evidence, Set<object> | null> = {
-    listed: new Set(),
-    fetched: new Set(),
-  };
+  /** The connections that have fetched the partition and may belong to the owner. Null once the owner has fetched it. */
+  fetchers: Set<object> | null = new Set();
+  hasCommittedOffset: boolean = false;
   firstEvidenceAtMs: number = Infinity;
   /** Whether the owner has asked for the committed offset, which is the first step towards a position. */
   isLookingUp: boolean = false;
@@ -37,19 +34,19 @@ export class Claim {
   }
 
   get hasPosition(): boolean {
-    return this.candidates.listed === null || nowMs() - this.firstEvidenceAtMs >= AMBIGUITY_MS;
+    if (this.hasCommittedOffset || this.fetchers === null) return true;
+    return nowMs() - this.firstEvidenceAtMs >= AMBIGUITY_MS;
   }
 
-  /** Records that the owner has a position, so that it will not list the partition's offsets. */
-  confirm(): void {
-    this.candidates.listed = null;
+  noteEvidence(): void {
+    this.firstEvidenceAtMs = Math.min(this.firstEvidenceAtMs, nowMs());
   }
 }
 
 export class PartitionClaims {
   private readonly claimsByKey: Map<string, Set<Claim>> = new Map();
   /**
-   * The groups that each connection may serve: those that lacked the evidence when the connection first provided it.
+   * The groups that each connection may serve: those that had not fetched a partition when the connection first did.
    * This keeps a consumer that is already running from confirming the claim of a new group.
    */
   private readonly groupsByConnection: WeakMap<object, Map<string, ReadonlySet<string>>> =
@@ -77,29 +74,26 @@ export class PartitionClaims {
     for (const claim of this.claimsByKey.get(keyOf(clientId, partitionKey)) ?? []) {
       if (claim.groupId !== groupId) continue;
       claim.isLookingUp = true;
-      if (isCommitted) claim.confirm();
+      if (isCommitted) claim.hasCommittedOffset = true;
     }
   }
 
-  note(evidence: Evidence, connection: object, clientId: string, partitionKey: string): void {
+  /** Records a ListOffsets request that has succeeded. */
+  noteListOffsets(clientId: string, partitionKey: string): void {
+    for (const claim of this.claimsByKey.get(keyOf(clientId, partitionKey)) ?? [])
+      claim.noteEvidence();
+  }
+
+  noteFetch(connection: object, clientId: string, partitionKey: string): void {
     const key = keyOf(clientId, partitionKey);
-    const claims = [...(this.claimsByKey.get(key) ?? [])];
-    const open = claims.filter(({ candidates }) => candidates[evidence] !== null);
-    // An application may look up offsets before it subscribes. That says nothing about the connection's group.
-    if (open.length === 0 && evidence === 'listed') return;
-    const groupIds = this.groupsOf(connection, `${evidence} ${key}`, open);
-    for (const claim of open) {
-      const isCandidate = groupIds.has(claim.groupId);
-      if (isCandidate) claim.candidates[evidence]!.add(connection);
-      if (!isCandidate && evidence === 'fetched') continue;
-      claim.firstEvidenceAtMs = Math.min(claim.firstEvidenceAtMs, nowMs());
+    const open = [...(this.claimsByKey.get(key) ?? [])].filter(({ fetchers }) => fetchers !== null);
+    const groupIds = this.groupsOf(connection, key, open);
+    for (const claim of open.filter(({ groupId }) => groupIds.has(groupId))) {
+      claim.fetchers!.add(connection);
+      claim.noteEvidence();
     }
-    const connections = new Set(open.flatMap(({ candidates }) => [...candidates[evidence]!]));
-    if (connections.size < open.length) return;
-    for (const claim of open) {
-      claim.candidates[evidence] = null;
-      claim.confirm();
-    }
+    const connections = new Set(open.flatMap(({ fetchers }) => [...fetchers!]));
+    if (connections.size >= open.length) for (const claim of open) claim.fetchers = null;
   }
 
   private groupsOf(connection: object, key: string, open: readonly Claim[]): ReadonlySet<string> {

@@ -108,7 +108,7 @@ export class PositionTracker {
       case ApiKey.OffsetFetch:
         return this.onOffsetFetch(taken, clientId);
       case ApiKey.ListOffsets:
-        return this.onListOffsets(context.requester, clientId);
+        return this.onListOffsets(clientId);
       case ApiKey.Fetch:
         return this.onFetch(taken, clientId);
       default:
@@ -222,12 +222,12 @@ export class PositionTracker {
     };
   }
 
-  private onListOffsets(connection: object, clientId: string): ResponseListener {
+  private onListOffsets(clientId: string): ResponseListener {
     return ({ topics }: ListOffsetsResponse) => {
       for (const { name: topic, partitions } of topics) {
         for (const { partitionIndex: partition, errorCode, offset } of partitions) {
           if (errorCode !== ErrorCode.NONE || offset < 0) continue;
-          this.claims.note('listed', connection, clientId, topicPartitionKey({ topic, partition }));
+          this.claims.noteListOffsets(clientId, topicPartitionKey({ topic, partition }));
         }
       }
     };
@@ -238,7 +238,7 @@ export class PositionTracker {
       const topic = it.topic || (node.image.topicsById.get(it.topicId)?.name ?? '');
       for (const { partition } of it.partitions) {
         const key = topicPartitionKey({ topic, partition });
-        this.claims.note('fetched', context.requester, clientId, key);
+        this.claims.noteFetch(context.requester, clientId, key);
       }
     }
     return null;
