@@ -1,5 +1,5 @@
 // Tests `odradek start --brokers 3` through the CLI alone: the cluster serves once it prints its addresses, a signal
-// stops all brokers, and a restart keeps the data. If one broker exits, the others are stopped and the exit code is 1.
+// stops all brokers, and a restart keeps the data. The cluster outlives one broker, and exits with 1 after the last.
 import { execFile, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -115,12 +115,27 @@ export async function runLocalClusterSuite(context) {
       await cluster.serving();
       await checkValues(cluster);
     });
-    await runCase(context, 'stopped when one broker ends', async () => {
-      process.kill(cluster.brokerPids()[1], 'SIGKILL');
+    const pids = cluster.brokerPids();
+    await runCase(context, 'serves without a killed broker', async () => {
+      process.kill(pids.splice(1, 1)[0], 'SIGKILL');
+      await until('the report of the exit', 60_000, () =>
+        cluster.said.some((line) => /^odradek: broker 2 exited .* 2 of 3 brokers/.test(line)),
+      );
+      const describe = ['topics', 'describe', 'orders', '--json'];
+      await until('new leaders', 60_000, async () => {
+        const [{ partitions }] = JSON.parse(await cluster.odradek(...describe));
+        return partitions.every(({ isr }) => !isr.includes(2));
+      });
+      await checkValues(cluster);
+    });
+    await runCase(context, 'ends with its last broker', async () => {
+      for (const pid of pids) process.kill(pid, 'SIGKILL');
       await cluster.ended();
       expectEqual('exit code', cluster.exitCode, 1);
       await cluster.checkAllGone();
-      const reason = cluster.said.find((line) => line.startsWith('odradek: broker 2 exited'));
+      const reason = cluster.said.find((line) =>
+        /^odradek: broker \d exited(?!.*keep running)/.test(line),
+      );
       if (reason === undefined) throw new Error(`no reason given: ${cluster.said.slice(-3)}`);
       return reason;
     });
