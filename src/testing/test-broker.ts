@@ -159,9 +159,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     opened.running.checkServing();
     return opened.running;
   };
-  // Nothing may refer to the process itself, or a test that keeps a stopped broker would keep its data too.
-  const processes = (): TestProcess[] => (opened.running === null ? [] : [opened.running]);
-  faults.events.attach({ running: processes });
+  faults.events.attach({ running: () => processesOf(opened) });
   const client = newClient(running(), broker, options);
   // If the broker fails, close the client with that error, so that pending helper calls report the real cause.
   running().closed.catch((error: Error) => client.close(failureText(error)));
@@ -197,7 +195,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     ...faults.audit.access(running().clock),
     faults: faults.whileServing(running),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
-    report: () => reportOf(faults.requests(), processes()),
+    report: () => reportOf(faults.requests(), processesOf(opened)),
     time: testTime(running().clock, running),
     connectUrl: connect.url,
     connector: (name: string) => connect.connector(name, timeoutMs),
@@ -208,6 +206,11 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     stop,
     [Symbol.asyncDispose]: stop,
   });
+}
+
+/** Nothing else may refer to the process, or a test that keeps a stopped broker would keep its data too. */
+function processesOf({ running }: LaunchedBroker<TestProcess>): TestProcess[] {
+  return running === null ? [] : [running];
 }
 
 function launch(

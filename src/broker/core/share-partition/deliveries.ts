@@ -29,7 +29,7 @@ export type InFlightRange = {
   readonly lastOffset: number;
   readonly state: DeliveryState;
   readonly deliveryCount: number;
-  /** The member that has acquired the records, or '' if they are not acquired or only wait for another attempt to archive them. */
+  /** The member that has acquired the records, or '' if they are free, or wait for a retry of their archiving. */
   readonly memberId: string;
   /** The time at which the acquisition lock expires, or `Infinity` if the records are not acquired. */
   readonly lockedUntilMs: number;
