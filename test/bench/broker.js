@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findFreePorts } from '../../dist/platform/net/free-ports.js';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
 import { until } from '../support/until.js';
 import {
   compilerSeconds,
@@ -63,9 +64,23 @@ function askApiVersions(port) {
 }
 
 let kafkaClassPath = '';
+/** The release of Apache Kafka that the benchmarks start. */
+export let kafkaVersion = CURRENT_KAFKA;
+
+export function useKafka(version) {
+  if (version !== kafkaVersion) kafkaClassPath = '';
+  kafkaVersion = version;
+}
+
+/** Odradek would take the variable for a config, so only this script gets it. */
+function runKafkaScript(...args) {
+  const env = { ...process.env, KAFKA_VERSION: kafkaVersion };
+  return spawnSync('bash', [kafkaScript, ...args], { encoding: 'utf8', env });
+}
+
 export function classPath() {
   if (kafkaClassPath === '') {
-    const result = spawnSync('bash', [kafkaScript, 'jars'], { encoding: 'utf8' });
+    const result = runKafkaScript('jars');
     if (result.status !== 0) throw new Error(`no Apache Kafka: ${result.stderr}`);
     kafkaClassPath = result.stdout.trim();
   }
@@ -121,7 +136,7 @@ async function prepareDirectory(kind, directory, configs, hasTls) {
     const ports = [port, controllerPort, hasTls ? tlsPort : 0];
     writeProperties(file, directory, ports, configs);
     if (kind === 'kafka') {
-      const result = spawnSync('bash', [kafkaScript, 'format', file], { encoding: 'utf8' });
+      const result = runKafkaScript('format', file);
       if (result.status !== 0) throw new Error(`formatting failed: ${result.stderr}`);
     }
   }

@@ -123,12 +123,12 @@ export function availableBytes() {
   return Number(kilobytes) * 1024;
 }
 
-export function describeMachine() {
+export function describeMachine(kafkaVersion = CURRENT_KAFKA) {
   const model = cpus()[0]?.model ?? 'unknown CPU';
   const gigabytes = (totalmem() / 2 ** 30).toFixed(0);
   const java = versionOf('java', ['-version'], /version "([^"]+)"/);
   return (
     `${model}, ${availableParallelism()} CPUs, ${gigabytes} GB; Linux ${release()}; ` +
-    `Node ${process.versions.node}; Apache Kafka ${CURRENT_KAFKA} on Java ${java}`
+    `Node ${process.versions.node}; Apache Kafka ${kafkaVersion} on Java ${java}`
   );
 }

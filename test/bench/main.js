@@ -1,6 +1,8 @@
 // npm run bench [-- NAME...] [options]: see `usage`. Prints Markdown tables to stdout, and saves them with their
 // samples in test/bench/results. No time is asserted: the goals are printed next to the figures.
 import { parseArgs } from 'node:util';
+import { CURRENT_KAFKA } from '../support/kafka-releases.js';
+import { kafkaVersion, useKafka } from './broker.js';
 import { findCommit, findMeasuredCommit } from './commits.js';
 import { describeMachine } from './machine.js';
 import { buildCommit } from './other-build.js';
@@ -113,6 +115,7 @@ async function runBench(name, options) {
   process.stderr.write(`${name}\n`);
   const [file, ...words] = name.split(' ');
   const bench = await import(`./benches/${file}.js`);
+  useKafka(bench.KAFKA_VERSION ?? CURRENT_KAFKA);
   const isOnDisk = ON_DISK.includes(name);
   const run = new BenchRun({ ...options, arguments: words }, { isOnDisk });
   const isTouched = touchedNote !== '' || WITHOUT_DATA.includes(file);
@@ -130,7 +133,7 @@ function keepReport(name, options, run, report) {
   const whole = {
     command: commandOf(name, options),
     commit: findMeasuredCommit(),
-    machine: describeMachine(),
+    machine: describeMachine(kafkaVersion),
     storage: run.storage,
     touchedNote,
     isPartial: isPartial(options, report),

@@ -2,7 +2,7 @@
 // first, so that the parallel jobs finish together. Suites that mostly wait (`waits`) are interleaved with CPU-heavy
 // ones.
 import { join } from 'node:path';
-import { CURRENT_KAFKA, PREVIOUS_KAFKA } from '../support/kafka-releases.js';
+import { CURRENT_KAFKA, PREVIOUS_KAFKA, TIERED_KAFKA } from '../support/kafka-releases.js';
 import { chaosSuites } from './chaos.js';
 import { runCheckersSuite } from './checkers.js';
 import { runClientMetricsSuite } from './client-metrics.js';
@@ -266,14 +266,13 @@ const quorumSuites = [
   mixedSuite('all-theirs', ['kafka', 'kafka', 'kafka'], false, ['kafka']),
 ];
 
-const tieredSuites = Object.entries({
-  handover: runTieredHandoverSuite,
-  mixed: runTieredMixedSuite,
-}).map(([name, run]) => ({
+const tieredRuns = { handover: runTieredHandoverSuite, mixed: runTieredMixedSuite };
+const tieredSuites = Object.entries(tieredRuns).map(([name, run]) => ({
   name: `tiered-${name}`,
-  needs: ['java', 'aiven'],
+  needs: ['java', 'aiven', `kafka-${TIERED_KAFKA}`],
   targets: ['odradek'],
-  run: (context) => run(context, smallJavaProgram),
+  kafkaVersion: TIERED_KAFKA,
+  run: (context) => run(context, javaProgramOf(TIERED_KAFKA)),
 }));
 
 const all = [

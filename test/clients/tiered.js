@@ -65,7 +65,9 @@ function manifestsIn(root) {
 function shapeOf(value, name) {
   if (name === 'transaction' || name === 'segmentLeaderEpochs') return name;
   if (typeof value !== 'object') return typeof value;
+  // Odradek adds the checksums of the indexes, in a part of the manifest that the plug-in does not read.
   return `{${Object.keys(value)
+    .filter((key) => key !== 'indexCrc32c')
     .sort()
     .map((key) => `${key}:${shapeOf(value[key], key)}`)}}`;
 }
@@ -88,7 +90,11 @@ export async function runTieredHandoverSuite(context, javaProgram) {
         expectEqual('the compression of the last segment', manifests.at(-1).compression, true);
       });
     }
-    const server = await startTarget(kind, dataDir, { configs: { ...configs, ...more } });
+    const environment = kind === 'kafka' ? { KAFKA_VERSION: context.kafkaVersion } : {};
+    const server = await startTarget(kind, dataDir, {
+      configs: { ...configs, ...more },
+      environment,
+    });
     context.server = server;
     const passed = await context.runProgram(
       ...javaProgram('Tiered', `stay-${stay}-${kind}`, ...steps),
@@ -115,7 +121,7 @@ export async function runTieredMixedSuite(context, javaProgram) {
   await withCluster(cluster, async () => {
     const ours = await cluster.addNode(1, 'odradek', 'broker,controller', configs);
     const theirs = await cluster.addNode(2, 'kafka', 'broker', configs);
-    await cluster.formatAll();
+    await cluster.formatAll('--release-version', context.kafkaVersion);
     for (const node of [ours, theirs]) node.start();
     await until('both brokers', startTimeoutMs, async () => {
       return (await cluster.tools.run('brokers', theirs.bootstrap).catch(() => '')) === '1 2';

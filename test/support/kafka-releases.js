@@ -14,3 +14,6 @@ export const PREVIOUS_KAFKA = '4.3.1';
  * whose `connect-file` and `connect-mirror-client` are on Maven Central.
  */
 export const CONNECT_KAFKA = '4.3.1';
+
+/** The latest release in which Aiven's plug-in 1.0.0 for tiered storage loads. It uses a class that Kafka 4.4 has moved. */
+export const TIERED_KAFKA = '4.3.1';

@@ -14,6 +14,8 @@ const MEBIBYTE = 1024 * 1024;
 const TOPIC = 'tiered';
 const WARM_UP_READS = 3;
 
+export { TIERED_KAFKA as KAFKA_VERSION } from '../../support/kafka-releases.js';
+
 const READ_AHEAD = {
   'rsm.config.chunk.size': String(4 * MEBIBYTE),
   'rsm.config.fetch.chunk.cache.class': 'io.aiven.kafka.tieredstorage.fetch.cache.MemoryChunkCache',
