@@ -94,6 +94,8 @@ export async function runSuite({ cases, jobs = 1, prepare, setUp, tearDown }, op
   if (passed + failed === 0) console.log('no test matches');
   console.log(`${passed} passed, ${failed} failed`);
   process.exitCode = failed > 0 || passed === 0 ? 1 : 0;
+  // A failed case may have left a process or a server running. The handlers of `exit` end those.
+  if (failed > 0) setTimeout(() => process.exit(), 1000).unref();
 }
 
 /** Adds the counts of a line `N passed, N failed` to `totals`. Returns false for any other line. */

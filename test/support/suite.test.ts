@@ -7,7 +7,10 @@ import { parse } from 'yaml';
 import { ON_DEMAND, SUITES } from '../suites.js';
 
 function runNode(...args: string[]) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
   const lines = `${stdout}${stderr}`
     .replace(/ \(\d+ s\)/g, '')
     .trimEnd()
@@ -42,6 +45,11 @@ it('a suite fails if no test ran, or if an option is invalid', () => {
     status: 2,
     lines: [expect.stringMatching(/^--case: Invalid regular expression/)],
   });
+});
+
+it('a suite exits although a failed case has left something running', () => {
+  const suite = `{ cases: [{ name: 'a', run() { setInterval(() => {}, 1000); throw new Error('crashed'); } }] }`;
+  expect(runSuite(suite).status).toBe(1);
 });
 
 it('a suite continues after a failure, and counts a case that throws after its tests have passed', () => {
