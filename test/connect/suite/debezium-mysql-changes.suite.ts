@@ -140,7 +140,10 @@ const SERVER_CHANGES: SourceChange[] = [
       restore = await backUp(site.server);
       await site.server.start();
     },
-    change: () => restore(site.server).then(outgrow),
+    async change() {
+      await nextSecond();
+      await restore(site.server).then(outgrow);
+    },
     outcome: LOST,
   },
   {
