@@ -5,6 +5,7 @@
 
 import { connect as connectSocket, type Socket } from 'node:net';
 import { FrameSplitter } from '../platform/net/frame-splitter.ts';
+import { sharedLookup } from '../platform/net/shared-lookup.ts';
 import { clearTimeout, nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../protocol/api-keys.ts';
@@ -48,7 +49,7 @@ export type Dial = {
 };
 
 const PLAIN_DIAL: Dial = {
-  connect: (host, port) => connectSocket({ host, port }),
+  connect: (host, port) => connectSocket({ host, port, lookup: sharedLookup }),
   readyEvent: 'connect',
   problemOf: () => null,
 };

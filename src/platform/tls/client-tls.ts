@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { type ConnectionOptions, connect, createSecureContext, type TLSSocket } from 'node:tls';
 import { ClientProperties } from '../../protocol/config/client-properties.ts';
 import { readClientTlsConfig, type TlsConfig } from '../../protocol/config/tls-config.ts';
+import { sharedLookup } from '../net/shared-lookup.ts';
 import { loadTlsOptions } from './tls-options.ts';
 
 /** TLS options with the stores already loaded. They are created once and reused for every connection. */
@@ -30,7 +31,8 @@ export function clientTlsOf(properties: ReadonlyMap<string, string>): ClientTls 
 /** Opens a TLS connection. Writes are buffered until `secureConnect`. `tlsProblemOf` explains its errors. */
 export function connectTls(host: string, port: number, tls: ClientTls): TLSSocket {
   // SNI does not allow an IP address. The certificate is still verified against the address.
-  const socket = connect({ ...tls, host, port, servername: isIP(host) === 0 ? host : '' });
+  const servername = isIP(host) === 0 ? host : '';
+  const socket = connect({ ...tls, host, port, servername, lookup: sharedLookup });
   socket.once('connect', () => socket.setNoDelay(true));
   return socket;
 }

@@ -7,6 +7,7 @@ import { backoffMs } from '../../../base/backoff.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { FrameSplitter, FrameTooLargeError } from '../../../platform/net/frame-splitter.ts';
+import { sharedLookup } from '../../../platform/net/shared-lookup.ts';
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
 import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
@@ -57,7 +58,7 @@ export class TcpClient {
     this.lastConnectionId--;
     const connectionId = this.lastConnectionId;
     const secure = this.tlsByRole.get(role)?.connect(host, port);
-    const socket = secure?.socket ?? connect({ host, port, noDelay: true });
+    const socket = secure?.socket ?? connect({ host, port, noDelay: true, lookup: sharedLookup });
     this.sockets.set(connectionId, socket);
     const address = `${host}:${port}`;
     const failures = this.failuresByAddress.get(address) ?? 0;
