@@ -134,7 +134,7 @@ export async function runLocalClusterSuite(context) {
       expectEqual('exit code', cluster.exitCode, 1);
       await cluster.checkAllGone();
       const reason = cluster.said.find((line) =>
-        /^odradek: broker \d exited(?!.*keep running)/.test(line),
+        /^odradek: the cluster has stopped: broker \d exited/.test(line),
       );
       if (reason === undefined) throw new Error(`no reason given: ${cluster.said.slice(-3)}`);
       return reason;
