@@ -23,8 +23,11 @@ export const sharedLookup: LookupFunction = (host, options, callback) => {
     waitingByQuery.delete(query);
     for (const each of callbacks) each(...result);
   };
-  // A node that connects only to IP addresses never loads the module.
-  import('node:dns')
-    .then(({ default: dns }) => dns.lookup(host, options, finish))
-    .catch((error: Error) => finish(error, []));
+  startQuery(host, options, finish).catch((error: Error) => finish(error, []));
 };
+
+/** A node that connects only to IP addresses never loads the module. */
+async function startQuery(...query: Parameters<LookupFunction>): Promise<void> {
+  const { lookup } = await import('node:dns');
+  lookup(...query);
+}

@@ -1,9 +1,11 @@
 import dns from 'node:dns';
+import { syncBuiltinESMExports } from 'node:module';
 import { afterEach, expect, it, vi } from 'vitest';
 import { TcpClient } from '../../../src/broker/runtime/net/tcp-client.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
+  syncBuiltinESMExports();
 });
 
 it('connections to one peer share a DNS query, and a later connection sends a new one', async () => {
@@ -15,6 +17,7 @@ it('connections to one peer share a DNS query, and a later connection sends a ne
   ) => {
     queries.push({ host, fail: () => done(new Error('EAI_AGAIN')) });
   }) as never);
+  syncBuiltinESMExports();
   const timeouts = { setupTimeoutMs: 600_000, setupTimeoutMaxMs: 600_000 };
   const client = new TcpClient({ ...timeouts, frameBytesMax: 100, unref: true, logger: console });
   const closed: number[] = [];
