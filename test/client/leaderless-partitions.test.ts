@@ -124,6 +124,24 @@ it('reads leaderless partitions as soon as they have a leader, whether it was mi
   await Promise.all([assigned.close(), subscribed.close()]);
 });
 
+it('waits at startup although none of the selected partitions has a leader', async () => {
+  await runCommand([], [], async () => {
+    await produce('a', [lost]);
+    await last.stop();
+    const only = ['-p', `${lost}`];
+    const commands = Promise.all([
+      consume('ending', '--exit', ...only),
+      consume('following', '-n', '1', ...only),
+    ]);
+    const notes = () =>
+      vi.mocked(process.stderr.write).mock.calls.filter(([it]) => /has no leader/.test(String(it)));
+    await Promise.race([commands, vi.waitFor(() => expect(notes()).toHaveLength(2), 60_000)]);
+    await last.restart();
+    await commands;
+    for (const name of ['ending', 'following']) expect(printed(name)).toEqual([`${lost}=a`]);
+  });
+});
+
 if (IS_FULL_TIER) {
   it('reports leaderless partitions once, however many responses arrive for the other partitions', async () => {
     const { stderr } = await runCommand([], [], async () => {

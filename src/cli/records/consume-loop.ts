@@ -4,7 +4,7 @@ import type { CommittedOffset } from '../../client/committed-offsets.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { LogTruncationError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { checkResponse, UnavailableError } from '../../client/kafka-error.ts';
+import { UnavailableError } from '../../client/kafka-error.ts';
 import type { Position } from '../../client/partition-offsets.ts';
 import { type PartitionWithLeader, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -167,9 +167,6 @@ class ConsumeLoop {
     }
     this.consumer.assign(this.topics.partitions());
     await this.consumer.update();
-    const [first] = this.consumer.unavailable;
-    if (first === undefined || this.hasBegun || waitsForTopics) return;
-    checkResponse(`offsets of ${topicPartitionKey(first)}`, ErrorCode.LEADER_NOT_AVAILABLE);
   }
 
   private async step(): Promise<void> {
@@ -198,7 +195,7 @@ class ConsumeLoop {
   }
 
   private async loadTopics(): Promise<void> {
-    await this.topics.load(!this.hasBegun && !this.plan.waitsForTopics);
+    await this.topics.load();
     for (const topic of this.topics.topics) this.consumer.setTopic(topic);
     this.nextRefreshAtMs = this.plan.endsAtEnd ? Infinity : Date.now() + REFRESH_INTERVAL_MS;
   }
@@ -266,6 +263,8 @@ class ConsumeLoop {
       this.leaderlessSinceMs = null;
       return;
     }
+    // The cluster has answered, so the command waits for the election.
+    this.hasBegun = true;
     const more = others.length === 1 ? 'another partition' : `${others.length} more partitions`;
     const text =
       others.length === 0 ? `${first} has no leader` : `${first} and ${more} have no leader`;

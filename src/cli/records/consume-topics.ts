@@ -73,20 +73,14 @@ export class ConsumeTopics {
     return names.length > 0 && this.topics.length === names.length;
   }
 
-  /**
-   * Loads the metadata of the selected topics. With `needsLeader`, it waits briefly if no wanted partition has a
-   * leader, and throws if that does not change.
-   */
-  async load(needsLeader: boolean): Promise<void> {
+  /** Loads the metadata of the selected topics. */
+  async load(): Promise<void> {
     const names = await selectTopics(this.client, this.selection);
     if (names.length === 0) {
       const patterns = 'a pattern is a regular expression for the whole name, such as orders.*';
       throw new UserError(`no topic matches: ${patterns}`);
     }
-    const topics = await this.client.lookUpTopics(names);
-    const wanted = topics.flatMap((topic) => partitionsWithLeaders(topic, this.wantedPartitions));
-    const hasLeader = wanted.some(({ leaderId }) => leaderId >= 0);
-    this.topics = hasLeader || !needsLeader ? topics : await this.client.getTopics(names);
+    this.topics = await this.client.lookUpTopics(names);
   }
 
   /**
