@@ -23,7 +23,7 @@ export const takeBuiltins = {
         const wanted = whole ?? names.replaceAll(' as ', ': ');
         return `const ${wanted} = process.getBuiltinModule("${id}");`;
       })
-      .replace(DYNAMIC_IMPORT, 'process.getBuiltinModule("$1")');
+      .replace(DYNAMIC_IMPORT, 'Promise.resolve(process.getBuiltinModule("$1"))');
     for (const { id = '' } of parseImports(taken)) {
       if (!isBuiltin(id) || id.startsWith('node:timers')) continue;
       this.error(`the chunk ${chunk.name} imports ${id} in an unknown form`);

@@ -46,6 +46,11 @@ async function bundle(plugin, format, hook = 'renderChunk', change = (code) => c
   return output.map((it) => it.code ?? it.source).join('\n');
 }
 
+it('a dynamic import of a built-in module remains a promise', async () => {
+  const [load] = /[\w.(]*getBuiltinModule\("node:os"\)\)/.exec(await bundle(takeBuiltins, 'esm'));
+  expect(load).toBe('Promise.resolve(process.getBuiltinModule("node:os"))');
+});
+
 describe.each([
   {
     plugin: findLazyPackages,
