@@ -26,6 +26,6 @@ export function listUserDirectory(path: string): string[] {
   try {
     return readdirSync(path);
   } catch (error) {
-    throw new UserError(`cannot read ${path}: ${(error as Error).message}`);
+    throw new UserError(`cannot read ${path}: ${(error as Error).message}`, { cause: error });
   }
 }

@@ -76,21 +76,24 @@ export function warnOfUnusedVolumes(
   }
 }
 
-/** Returns the formatted directories beside `dataDir` that have its name and a suffix, such as a host name. */
+/** Returns the directories beside `dataDir` that have its name and a suffix, such as a host name, and may hold data. */
 function findSuffixedDirs(dataDir: string, files: ContainerFiles): string[] {
-  const list = (path: string): readonly string[] => {
-    try {
-      return files.list(path);
-    } catch (error) {
-      // A regular file or an unreadable directory beside the broker's data must not fail startup.
-      if (error instanceof UserError) return [];
-      throw error;
-    }
-  };
   const parent = dirname(dataDir);
-  return list(parent)
+  const mayHoldData = (path: string): boolean =>
+    tryList(path, files)?.includes(META_PROPERTIES_FILE) ?? true;
+  return (tryList(parent, files) ?? [])
     .map((name) => join(parent, name))
-    .filter((it) => it.startsWith(`${dataDir}-`) && list(it).includes(META_PROPERTIES_FILE));
+    .filter((it) => it.startsWith(`${dataDir}-`) && mayHoldData(it));
+}
+
+/** Returns the names in a directory, none for a regular file, or null if the directory cannot be read. */
+function tryList(path: string, files: ContainerFiles): readonly string[] | null {
+  try {
+    return files.list(path);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return (error.cause as { code?: string } | undefined)?.code === 'ENOTDIR' ? [] : null;
+  }
 }
 
 function adviceFor(dataDir: string, files: ContainerFiles): string {

@@ -80,3 +80,11 @@ it("the data that wurstmeister's image keeps under a host name is reported as no
   const variables = { KAFKA_LOG_DIRS: '/kafka/kafka-logs-3f2a' };
   expect(translate(variables, own, { volumes: ['/kafka'] }).warnings).toBe('');
 });
+
+it('an unreadable directory under a host name is reported as not opened', () => {
+  const unreadable = '/kafka/kafka-logs-3f2a';
+  const files = { [`${unreadable}/meta.properties`]: FORMATTED };
+  expect(translate({}, files, { volumes: ['/kafka'], unreadable }).warnings).toBe(
+    `the data in ${unreadable} is not opened: the broker uses /kafka/kafka-logs. The container's user cannot write to ${unreadable}: give it to user 1000, or run the container as its owner`,
+  );
+});

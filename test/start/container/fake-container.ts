@@ -15,18 +15,23 @@ export type Variables = Record<string, string>;
 export type Machine = Partial<ContainerInput> & {
   readonly volumes?: readonly string[];
   readonly isReadOnly?: boolean;
+  /** A directory that the container's user cannot list. */
+  readonly unreadable?: string;
 };
 
 export function filesOf(
   texts: Variables,
-  { volumes = [], isReadOnly }: Machine = {},
+  { volumes = [], isReadOnly, unreadable }: Machine = {},
 ): ContainerFiles {
   const own = volumes.map((path) => ({ path, isAnonymous: false }));
   return {
     mounts: [{ path: '/var/lib/kafka/data', isAnonymous: true }, ...own],
-    isWritable: () => isReadOnly !== true,
+    isWritable: (directory) => isReadOnly !== true && directory !== unreadable,
     list: (directory) => {
-      if (directory in texts) throw new UserError(`cannot read ${directory}: ENOTDIR`);
+      if (directory in texts || directory === unreadable) {
+        const code = directory === unreadable ? 'EACCES' : 'ENOTDIR';
+        throw new UserError(`cannot read ${directory}: ${code}`, { cause: { code } });
+      }
       const below = Object.keys(texts).filter((path) => path.startsWith(`${directory}/`));
       return [...new Set(below.map((path) => path.slice(directory.length + 1).split('/')[0]!))];
     },
