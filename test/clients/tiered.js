@@ -87,6 +87,10 @@ export async function runTieredHandoverSuite(context, javaProgram) {
         const manifests = manifestsIn(root);
         const shapes = manifests.filter((it) => !it.compression).map((it) => shapeOf(it));
         for (const shape of shapes) expectEqual('a manifest', shape, shapes[0]);
+        // Only the second stay's broker is Odradek.
+        const writers = manifests.map((it) => 'indexCrc32c' in it.remoteLogSegmentMetadata);
+        const turns = writers.filter((it, index) => it !== writers[index - 1]);
+        expectEqual('which stays wrote index checksums', turns.join(), 'false,true,false');
         expectEqual('the compression of the last segment', manifests.at(-1).compression, true);
       });
     }

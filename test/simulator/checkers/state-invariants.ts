@@ -5,9 +5,10 @@
 import { assert } from '../../../src/base/assert.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { DeliveryState, isDone } from '../../../src/broker/core/share-partition/deliveries.ts';
-import type {
-  SharePartitionConfig,
-  SharePartitionState,
+import {
+  ARCHIVING_RETRY_MS,
+  type SharePartitionConfig,
+  type SharePartitionState,
 } from '../../../src/broker/core/share-partition/share-partition.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import { checkGroupInvariants } from './group-invariants.ts';
@@ -24,7 +25,8 @@ export function checkStateInvariants(broker: Broker, areGroupsWhole = true): voi
     }
   }
   for (const { state, groupId } of broker.sharePartitions.values())
-    if (state !== null) checkDeliveries(state, broker.sharePartitions.settingsOf(groupId));
+    if (state !== null)
+      checkDeliveries(state, broker.sharePartitions.settingsOf(groupId), broker.nowMs);
   for (const { activeCore } of broker.groups['shards'].all())
     if (activeCore !== null && areGroupsWhole)
       checkGroupInvariants(activeCore['hard'], activeCore['soft']);
@@ -65,6 +67,7 @@ function checkProducers({ producers, logEndOffset }: Log): void {
 function checkDeliveries(
   { startOffset, nextOffset, runs }: SharePartitionState,
   config: SharePartitionConfig,
+  nowMs: number,
 ): void {
   let offset = startOffset;
   for (const run of runs) {
@@ -76,7 +79,10 @@ function checkDeliveries(
     const isAcquired = run.state === DeliveryState.ACQUIRED;
     // If the write that begins to archive records fails, they stay locked without a member until it is repeated.
     const mayAwaitRetry =
-      isAcquired && config.hasDeadLetterQueue && run.deliveryCount >= config.deliveryCountMax;
+      isAcquired &&
+      config.hasDeadLetterQueue &&
+      run.deliveryCount >= config.deliveryCountMax &&
+      run.lockedUntilMs <= nowMs + ARCHIVING_RETRY_MS;
     assert(
       mayAwaitRetry || isAcquired === (run.memberId !== ''),
       `exactly the acquired records have a member: ${text}`,

@@ -56,7 +56,7 @@ export type Freed = {
 };
 
 /** The delay before another attempt to persist that records are archiving. */
-const ARCHIVING_RETRY_MS = 1000;
+export const ARCHIVING_RETRY_MS = 1000;
 
 /** Creates a share-partition from the state that the share coordinator returned. */
 export function newSharePartition(
