@@ -96,8 +96,14 @@ function tryList(path: string, files: ContainerFiles): readonly string[] | null 
   }
 }
 
+/** The broker does not use `dataDir`, so an unreadable file in it must not fail startup. */
 function adviceFor(dataDir: string, files: ContainerFiles): string {
-  return findObstacle(dataDir, files) ?? `To use it, set KAFKA_LOG_DIRS=${dataDir}`;
+  try {
+    return findObstacle(dataDir, files) ?? `To use it, set KAFKA_LOG_DIRS=${dataDir}`;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return `The container cannot inspect it: ${error.message}`;
+  }
 }
 
 /** Returns the mount points of the data volumes that the user has mounted. */

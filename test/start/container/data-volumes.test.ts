@@ -88,3 +88,11 @@ it('an unreadable directory under a host name is reported as not opened', () => 
     `the data in ${unreadable} is not opened: the broker uses /kafka/kafka-logs. The container's user cannot write to ${unreadable}: give it to user 1000, or run the container as its owner`,
   );
 });
+
+it('an unreadable meta.properties in a directory that is not opened does not fail startup', () => {
+  const unreadable = '/kafka/kafka-logs-3f2a/meta.properties';
+  const machine = { volumes: ['/kafka'], unreadable };
+  expect(translate({}, { [unreadable]: FORMATTED }, machine).warnings).toBe(
+    `the data in /kafka/kafka-logs-3f2a is not opened: the broker uses /kafka/kafka-logs. The container cannot inspect it: cannot read ${unreadable}: EACCES`,
+  );
+});

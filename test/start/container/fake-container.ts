@@ -15,7 +15,7 @@ export type Variables = Record<string, string>;
 export type Machine = Partial<ContainerInput> & {
   readonly volumes?: readonly string[];
   readonly isReadOnly?: boolean;
-  /** A directory that the container's user cannot list. */
+  /** A directory or file that the container's user cannot read. */
   readonly unreadable?: string;
 };
 
@@ -36,6 +36,7 @@ export function filesOf(
       return [...new Set(below.map((path) => path.slice(directory.length + 1).split('/')[0]!))];
     },
     readText: (path) => {
+      if (path === unreadable) throw new UserError(`cannot read ${path}: EACCES`);
       const text = texts[path];
       if (text === undefined) throw new Error(`cannot read ${path}`);
       return text;
