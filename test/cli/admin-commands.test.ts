@@ -99,6 +99,17 @@ describe('administration', () => {
     expect(await notesOf(`--allow-principal User:b ${hosts.join(' ')}`)).toBe('');
   });
 
+  it('does not remove all ACLs of a resource if the options select only some', async () => {
+    await run('acls add --topic ledger --allow-principal User:a --deny-principal User:b');
+    const remove = 'acls remove --topic ledger';
+    for (const some of ['--deny-host ::1', '--allow-host ::1', '--operation Read', '--producer']) {
+      await expect(run(`${remove} ${some}`)).rejects.toThrow(
+        `${some.split(' ')[0]} needs --allow-principal or --deny-principal`,
+      );
+    }
+    expect(await run(`${remove} --operation All`)).toBe('removed 2 ACLs\n');
+  });
+
   it('alters and lists quotas', async () => {
     expect(await run('quotas list')).toBe('no quotas\n');
     await run('quotas alter user=alice client-id=app --set producer_byte_rate=1024');
