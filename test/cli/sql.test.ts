@@ -219,6 +219,8 @@ it('runs a query that uses dates as text, with the text as it was written', asyn
   await expect(sql('select sum(day) from days')).rejects.toThrow('sum(DATE)');
   const misspelt = sql("select dya from days where day like '2026%'");
   await expect(misspelt).rejects.toThrow('"dya" not found');
+  const mistyped = sql("select sum('x' || day) from days where day like '2026%'");
+  await expect(mistyped).rejects.toThrow(/~~\(DATE.*fails too: .*sum\(VARCHAR\)/s);
   const both = "select year(day) as y from days where day::varchar like '2026%'";
   expect(await sql(both, '--json')).toBe('{"y":2026}\n');
 });

@@ -89,7 +89,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
 
 /**
  * Runs a query again that uses a date as text, such as `day like '2026%'`. If the query does not work with text either,
- * it throws `cause`.
+ * it reports `cause` too, unless the second error is unrelated to text.
  */
 async function runWithTextTimes(
   topics: readonly LoadedTopic[],
@@ -100,7 +100,12 @@ async function runWithTextTimes(
   for (const topic of topics) hasTimes = (await topic.keepTimesAsText()) || hasTimes;
   if (!hasTimes) throw cause;
   await run().catch((error: Error) => {
-    throw TEXT_MISUSED.test(error.message) ? cause : error;
+    if (!TEXT_MISUSED.test(error.message)) throw error;
+    // Either error can be the one that the user has to correct.
+    const [reason] = error.message.split('\n');
+    throw new Error(
+      `${cause.message.trimEnd()}\nWith dates and timestamps as VARCHAR, the query fails too: ${reason}`,
+    );
   });
   printNote('the query uses a date or timestamp as text, so all such fields were read as VARCHAR');
 }
