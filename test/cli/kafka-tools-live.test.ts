@@ -227,6 +227,9 @@ it('kafka-configs, kafka-acls and kafka-cluster work with --bootstrap-controller
     'controllers do not serve topic or broker metadata',
   );
   await ask('kafka-acls --add --allow-principal User:a --operation Read --topic orders');
+  expect(
+    await ask('kafka-acls --remove --force --topic orders --deny-host ::1').catch(String),
+  ).toContain('--deny-host needs --allow-principal or --deny-principal');
   expect(await ask('kafka-acls --list')).toContain('(principal=User:a, host=*, operation=READ, ');
   expect(await ask('kafka-cluster list-endpoints')).toBe(
     'ID         HOST      PORT       RACK       ENDPOINT_TYPE  \n' +

@@ -1,5 +1,4 @@
 /** `odradek acls`: manages ACLs, with the options of kafka-acls.sh. */
-import { UserError } from '../../base/user-error.ts';
 import { parsePrincipal } from '../../client/admin/acls.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import {
@@ -13,6 +12,7 @@ import {
   aclsTool,
   checkAclOptions,
   checkAclsToAdd,
+  checkUnconfirmedRemoval,
   createEntries,
   deleteEntries,
   findAcls,
@@ -64,27 +64,11 @@ export async function addAcls(admin: Admin, options: AclCommandOptions): Promise
 export async function removeAcls(admin: Admin, options: AclCommandOptions): Promise<void> {
   const words = asToolOptions(options);
   checkAclOptions(words);
-  checkRemoval(words);
+  checkUnconfirmedRemoval(words);
   let count = 0;
   for (const one of parseAcls(words)) count += await deleteEntries(admin, one);
   if (options.json) printJson({ removed: count });
   else printLine(`removed ${count} ACL${count === 1 ? '' : 's'}`);
-}
-
-/**
- * Without a principal, all ACLs of the resource are removed, whatever else the options select. `kafka-acls` asks before
- * it does that. This command never asks, so it refuses such options.
- */
-function checkRemoval(words: ToolOptions): void {
-  if (words.has('allow-principal') || words.has('deny-principal')) return;
-  const isSomeOperations = words.all('operation').some((it) => it.trim().toLowerCase() !== 'all');
-  const ignored = isSomeOperations
-    ? 'operation'
-    : ['allow-host', 'deny-host', 'producer', 'consumer'].find((name) => words.has(name));
-  if (ignored === undefined) return;
-  throw new UserError(
-    `--${ignored} needs --allow-principal or --deny-principal. To remove all ACLs of a resource, name only the resource`,
-  );
 }
 
 function asToolOptions(options: AclCommandOptions): ToolOptions {

@@ -83,6 +83,7 @@ function checkOptions(options: ToolOptions): void {
     throw new UsageError('Command must include exactly one action: --list, --add, --remove. ');
   }
   checkAclOptions(options);
+  if (options.has('remove') && options.has('force')) checkUnconfirmedRemoval(options);
 }
 
 /** Rejects invalid combinations of options. */
@@ -125,6 +126,22 @@ export function checkAclsToAdd(acls: readonly ResourceAcls[], options: ToolOptio
     );
   }
   warnAboutHosts(options);
+}
+
+/**
+ * Without a principal, all ACLs of the resource are removed, whatever else the options select. A command that does not
+ * ask first therefore refuses such options. Apache Kafka's tool accepts them with `--force`.
+ */
+export function checkUnconfirmedRemoval(options: ToolOptions): void {
+  if (options.has('allow-principal') || options.has('deny-principal')) return;
+  const isSomeOperations = options.all('operation').some((it) => it.trim().toLowerCase() !== 'all');
+  const ignored = isSomeOperations
+    ? 'operation'
+    : ['allow-host', 'deny-host', 'producer', 'consumer'].find((name) => options.has(name));
+  if (ignored === undefined) return;
+  throw new UsageError(
+    `--${ignored} needs --allow-principal or --deny-principal. To remove all ACLs of a resource, name only the resource`,
+  );
 }
 
 /** Warns about hosts that have no effect. Apache Kafka's tool accepts them without a message. */
