@@ -136,7 +136,7 @@ function entriesOf(options: ToolOptions, operations: readonly number[]): AclEntr
 }
 
 /** Parses an operation name such as `Read` or `DescribeConfigs`. Returns UNKNOWN for any other text. */
-function parseOperation(text: string): AclOperation {
+export function parseOperation(text: string): AclOperation {
   const word = text.trim().toUpperCase();
   const found = Object.entries(AclOperation).find(([name]) => name.replaceAll('_', '') === word);
   return found?.[1] ?? AclOperation.UNKNOWN;

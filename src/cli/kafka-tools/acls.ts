@@ -8,6 +8,7 @@ import { bindingsOf, parsePrincipal } from '../../client/admin/acls.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { checkResult } from '../../client/admin/result.ts';
 import {
+  AclOperation,
   operationName,
   PatternType,
   patternTypeName,
@@ -16,7 +17,7 @@ import {
   WILDCARD,
 } from '../../protocol/acl.ts';
 import { printLine, printNote } from '../output.ts';
-import { parseAcls, parsePatternType, parseResources } from './acl-options.ts';
+import { parseAcls, parseOperation, parsePatternType, parseResources } from './acl-options.ts';
 import {
   CONNECTION_OPTIONS,
   CONTROLLER_OPTION,
@@ -134,7 +135,9 @@ export function checkAclsToAdd(acls: readonly ResourceAcls[], options: ToolOptio
  */
 export function checkUnconfirmedRemoval(options: ToolOptions): void {
   if (options.has('allow-principal') || options.has('deny-principal')) return;
-  const isSomeOperations = options.all('operation').some((it) => it.trim().toLowerCase() !== 'all');
+  const isSomeOperations = options
+    .all('operation')
+    .some((it) => parseOperation(it) !== AclOperation.ALL);
   const ignored = isSomeOperations
     ? 'operation'
     : ['allow-host', 'deny-host', 'producer', 'consumer'].find((name) => options.has(name));
