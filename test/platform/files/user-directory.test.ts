@@ -12,3 +12,8 @@ it('tells the user which directory cannot be read', () => {
   expect(list).toThrow(UserError);
   expect(list).toThrow(`cannot read ${import.meta.filename}`);
 });
+
+it("listUserDirectory keeps the system's error, which tells a regular file from an unreadable directory", () => {
+  const cause = expect.objectContaining({ code: 'ENOTDIR' });
+  expect(() => listUserDirectory(import.meta.filename)).toThrow(expect.objectContaining({ cause }));
+});
