@@ -192,8 +192,7 @@ export class NodeParts implements NodeView {
     this.storage = node.storage;
     this.logs = node.logs;
     this.budget = node.logs.store.budget;
-    if (!disk.replaysWithoutSlices)
-      this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
+    this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
     this.memorySpace = disk.space ? new MemorySpace(disk.space, node.logs, refusals) : null;
     const peerLogins = new PeerAuthenticator(this, options.secrets, options.peerLoginWorker);
     this.peers = new Peers(transport, `odradek-${config.nodeId}`, peerLogins, logger);

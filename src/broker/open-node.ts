@@ -61,9 +61,8 @@ export function openNode(
 ): OpenNode {
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
-  const checksFiles = disk.replaysWithoutChecksums !== true;
-  const check = checksFiles ? checkSupportedMetadata(disk, config) : null;
-  if (checksFiles) checkIds(disk, config, logger);
+  const check = checkSupportedMetadata(disk, config);
+  checkIds(disk, config, logger);
   const storage = openStorage(
     disk,
     {

@@ -54,12 +54,11 @@ export function writeLines(
   lines: readonly string[],
   isDurable: boolean,
 ): void {
-  disk.writeFileAtomic(path, formatWithChecksum(disk, lines), isDurable);
+  disk.writeFileAtomic(path, formatWithChecksum(lines), isDurable);
 }
 
-export function formatWithChecksum(disk: Disk, lines: readonly string[]): Buffer {
-  const isPlain = lines.length === 0 || disk.replaysWithoutChecksums === true;
-  return formatLines(isPlain ? lines : [...lines, checksumLine(lines)]);
+export function formatWithChecksum(lines: readonly string[]): Buffer {
+  return formatLines(lines.length === 0 ? lines : [...lines, checksumLine(lines)]);
 }
 
 export function formatLines(lines: readonly string[]): Buffer {

@@ -52,17 +52,6 @@ export interface Disk {
   readonly space?: DiskSpace | undefined;
   /** Maximum number of open files: about half of the process's descriptor limit, leaving the rest for sockets. */
   readonly openFilesMax: number;
-  /**
-   * True while a recording is replayed whose release had no topic id and offset gap checkpoints. The log then omits the
-   * calls that the recording lacks.
-   */
-  readonly replaysEarlierRelease?: boolean;
-  /** Likewise for a release that wrote no checksums into its text files, and did not verify its logs. */
-  readonly replaysWithoutChecksums?: boolean;
-  /** Likewise for a release that had no budget for a tick, and whose retention and checkpoints blocked on their fsyncs. */
-  readonly replaysWithoutSlices?: boolean;
-  /** Likewise for a release that never called `tryRead` for a ShareFetch. */
-  readonly replaysWithoutSyncShareReads?: boolean;
   /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
   closeOne?: () => boolean;
   /** Opens for reading and writing; creates the file when it is missing and `create` is set. */

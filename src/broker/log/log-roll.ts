@@ -143,7 +143,7 @@ export function rollAt(
 export function findBatchEndOffset(log: WritableLog): number {
   const { active } = log.segments;
   const mayEndInGap = log.layoutVersion > 0 && log.writes.isIdle;
-  if (!mayEndInGap || log.store.disk.replaysEarlierRelease) return log.logEndOffset;
+  if (!mayEndInGap) return log.logEndOffset;
   let endOffset = active.baseOffset;
   findPositionSync(active, log.logEndOffset, (lastOffset) => {
     endOffset = lastOffset + 1;
@@ -156,9 +156,9 @@ export function findBatchEndOffset(log: WritableLog): number {
  * Returns whether the next roll must first make the file name of the log's only segment durable. Recovery detects a
  * missing segment between two others, but a missing first segment looks like the work of retention.
  */
-function needsNameFlush({ segments, store, recoveryPoint }: LogState): boolean {
+function needsNameFlush({ segments, recoveryPoint }: LogState): boolean {
   if (segments.count > 1 || recoveryPoint > segments.first.baseOffset) return false;
-  return !segments.first.isNameFlushed && !store.disk.replaysEarlierRelease;
+  return !segments.first.isNameFlushed;
 }
 
 /**

@@ -198,9 +198,9 @@ export class LogState {
     return Math.max(unstable, this.logStartOffset);
   }
 
-  /** Whether reads are checked. The quorum checks the metadata log itself, and an earlier release did not check. */
+  /** Whether reads are checked. The quorum checks the metadata log itself. */
   get isVerified(): boolean {
-    return !this.isMetadataLog && this.store.disk.replaysWithoutChecksums !== true;
+    return !this.isMetadataLog;
   }
 
   /** The known damage, in offset order. That of deleted records counts only if the tier or the cleaner must copy its segment. */

@@ -35,7 +35,7 @@ export function readGaps(disk: Disk, directory: string): KnownGaps | null {
 /** Replaces the file durably, unless nothing has changed. Throws on an I/O error. */
 export function writeGaps(disk: Disk, directory: string, before: KnownGaps, gaps: KnownGaps): void {
   const [old, lines] = [linesOf(before), linesOf(gaps)];
-  if (old.join() === lines.join() || disk.replaysEarlierRelease) return;
+  if (old.join() === lines.join()) return;
   writeLines(disk, `${directory}/${OFFSET_GAP_FILE}`, lines, true);
 }
 

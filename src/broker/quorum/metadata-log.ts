@@ -46,7 +46,6 @@ export function openMetadataLog(
     metadataLogDir,
   );
   const { disk } = logs.store;
-  if (disk.replaysWithoutChecksums) return log;
   writeOrHalt('the metadata log', () => {
     for (const directory of [log.directory, metadataLogDir]) disk.flushDirectorySync(directory);
   });

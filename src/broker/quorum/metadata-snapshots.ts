@@ -130,7 +130,6 @@ export class MetadataSnapshots {
   /** Returns the path of a listed snapshot whose file is damaged or missing, and otherwise null. */
   findDamage({ endOffset, epoch }: RaftSnapshotId): string | null {
     const path = this.pathOf({ endOffset, quorumEpoch: epoch });
-    if (this.disk.replaysWithoutChecksums) return null;
     return isSoundSnapshot(this.disk.readFile(path)) ? null : path;
   }
 
@@ -223,7 +222,7 @@ export class MetadataSnapshots {
   }
 
   private isGone(file: SnapshotFile): boolean {
-    return !this.disk.replaysWithoutChecksums && !this.disk.exists(this.pathOf(file));
+    return !this.disk.exists(this.pathOf(file));
   }
 
   private isOlderThan(file: SnapshotFile, retentionMs: number, wallMs: number): boolean {

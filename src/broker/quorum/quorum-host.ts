@@ -109,8 +109,7 @@ export class QuorumHost {
   private readonly tail: MetadataLogTail;
   /** Null on a node without other controllers, which never follows a leader. */
   private readonly committedFile: CommittedOffsetFile | null;
-  /** Null while a recording of an earlier release is replayed. */
-  private readonly flushedEnd: FlushedEnd | null;
+  private readonly flushedEnd: FlushedEnd;
   private readonly replies: QuorumReplies;
   private readonly reporter: QuorumReporter;
   private installedSnapshot: LoadedSnapshot | null;
@@ -149,11 +148,10 @@ export class QuorumHost {
     this.commands = [];
     this.isDeciding = false;
     this.tail = new MetadataLogTail(log);
-    this.committedFile =
-      options.raft.isAlone || disk.replaysEarlierRelease
-        ? null
-        : new CommittedOffsetFile(disk, log.directory, this.tail.marks, node.logger);
-    this.flushedEnd = disk.replaysWithoutChecksums ? null : new FlushedEnd(log);
+    this.committedFile = options.raft.isAlone
+      ? null
+      : new CommittedOffsetFile(disk, log.directory, this.tail.marks, node.logger);
+    this.flushedEnd = new FlushedEnd(log);
     this.replies = new QuorumReplies(log, this.snapshots);
     this.nowMs = nowMs;
     this.wallMs = wallMs;
@@ -166,7 +164,7 @@ export class QuorumHost {
     const start = this.loadStart(controls);
     this.raft = newRaft(options.raft, { log: this.view, prng }, start, nowMs, this.out);
     this.reporter = new QuorumReporter(node, this.raft, this.tail, nowMs);
-    if (this.flushedEnd !== null) this.onDamage(findEpochDamage(log, this.committedEndOffset));
+    this.onDamage(findEpochDamage(log, this.committedEndOffset));
     this.performAll();
     if (this.voterIds.length > 1) this.run({ kind: 'electEarly' });
     // A single voter becomes leader immediately, and everything that it had fsynced is committed.
@@ -265,7 +263,7 @@ export class QuorumHost {
     const { flushedEndOffset } = this.view;
     if (flushedEndOffset > this.reportedFlushedEndOffset) {
       this.reportedFlushedEndOffset = flushedEndOffset;
-      this.flushedEnd?.onFlushed();
+      this.flushedEnd.onFlushed();
       this.run({ kind: 'flushed' });
     }
     for (const { ticket, listenerName, request } of this.replies.takeRead(completedReads)) {
@@ -390,7 +388,7 @@ export class QuorumHost {
     const isLost = typeof election === 'string';
     return {
       election: isLost ? NO_ELECTION : election,
-      hasLostVotes: isLost && this.disk.replaysWithoutChecksums !== true,
+      hasLostVotes: isLost,
       snapshot: this.installedSnapshot === null ? null : votersOf(this.installedSnapshot),
       controls,
       hasCommitted: this.tail.provesCommit,
@@ -398,7 +396,7 @@ export class QuorumHost {
         this.tail.provenEndOffset,
         this.committedFile?.readEndOffset() ?? 0,
       ),
-      formerEnd: this.flushedEnd?.saved ?? null,
+      formerEnd: this.flushedEnd.saved,
     };
   }
 
@@ -434,7 +432,7 @@ export class QuorumHost {
     if (snapshot?.endOffset !== 0 || snapshot.records.length === 0) return;
     if (this.tail.lacksBootstrapRecords) {
       this.schedule.requestReplacement(this.log.logEndOffset - 1);
-    } else if (!this.disk.replaysWithoutChecksums) {
+    } else {
       this.bootstrapRecords = snapshot.records;
       this.installedSnapshot = { ...snapshot, records: [] };
     }
@@ -522,7 +520,7 @@ export class QuorumHost {
 
   private truncate(endOffset: number): void {
     assert(endOffset >= this.committedEndOffset, 'committed records must not be truncated');
-    this.flushedEnd?.beforeTruncation(endOffset, this.view.end);
+    this.flushedEnd.beforeTruncation(endOffset, this.view.end);
     this.tail.truncate(endOffset, this.wallMs);
     this.view.onTruncated(endOffset);
     this.reportedFlushedEndOffset = Math.min(this.reportedFlushedEndOffset, endOffset);
@@ -554,7 +552,7 @@ export class QuorumHost {
   private installSnapshot(snapshotId: SnapshotId): void {
     // Abandon any local snapshot in progress, because it is older than the one fetched from the leader.
     this.snapshots.abortWrite();
-    this.flushedEnd?.beforeTruncation(
+    this.flushedEnd.beforeTruncation(
       Math.min(this.committedEndOffset, snapshotId.endOffset),
       this.view.end,
     );

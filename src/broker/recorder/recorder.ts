@@ -200,10 +200,6 @@ export class Recorder {
       controllerEndPoints,
       absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
       openFilesMax: disk.openFilesMax,
-      hasRecoveryCheckpoints: true,
-      hasChecksums: true,
-      hasSlices: true,
-      hasSyncShareReads: true,
       spaceLimitBytes: disk.space?.limitBytes,
       hasMemoryBudget: options.transport.memory !== undefined,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>

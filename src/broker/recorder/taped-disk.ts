@@ -42,14 +42,6 @@ export type DiskTraits = {
   readonly openFilesMax: number;
   /** The case-insensitive log directories. Missing in recordings of releases that did not detect them. */
   readonly caseInsensitiveDirs?: readonly string[];
-  /** Missing in recordings of releases that had no topic id and offset gap checkpoints. */
-  readonly hasRecoveryCheckpoints?: boolean;
-  /** Missing in recordings of releases that wrote no checksums into their text files, and did not verify their logs. */
-  readonly hasChecksums?: boolean;
-  /** Missing in recordings of releases that had no budget for a tick. */
-  readonly hasSlices?: boolean;
-  /** Missing in recordings of releases that read for a ShareFetch only in the thread pool. */
-  readonly hasSyncShareReads?: boolean;
   /** `DiskSpace.limitBytes`. Missing unless the data is in memory, and in recordings of releases without that limit. */
   readonly spaceLimitBytes?: number | undefined;
 };
@@ -70,10 +62,6 @@ function tapedSpace(tape: Tape, disk: Disk, limitBytes: number | undefined): Dis
 export class TapedDisk implements Disk {
   readonly openFilesMax: number;
   readonly space: DiskSpace | undefined;
-  readonly replaysEarlierRelease: boolean;
-  readonly replaysWithoutChecksums: boolean;
-  readonly replaysWithoutSlices: boolean;
-  readonly replaysWithoutSyncShareReads: boolean;
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
@@ -93,10 +81,6 @@ export class TapedDisk implements Disk {
     this.openFilesMax = traits.openFilesMax;
     this.space = tapedSpace(tape, disk, traits.spaceLimitBytes);
     this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
-    this.replaysEarlierRelease = traits.hasRecoveryCheckpoints !== true;
-    this.replaysWithoutChecksums = traits.hasChecksums !== true;
-    this.replaysWithoutSlices = traits.hasSlices !== true;
-    this.replaysWithoutSyncShareReads = traits.hasSyncShareReads !== true;
     this.tape = tape;
     this.disk = disk;
     this.own = own;

@@ -460,7 +460,7 @@ export class FollowerFetcher {
         }
         return;
       case 'truncate':
-        if (step.endOffset < log.logEndOffset && !log.store.disk.replaysEarlierRelease)
+        if (step.endOffset < log.logEndOffset)
           this.truncations.begin(following, log, step.endOffset);
         else log.truncateTo(step.endOffset, node.wallMs);
         return;

@@ -340,7 +340,6 @@ export class ReplicaManager {
     image: PartitionImage,
     hasShrunk: boolean,
   ): void {
-    if (log.store.disk.replaysEarlierRelease) return;
     const { nodeId } = this.node;
     log.isFollower = image.leader !== nodeId;
     partition.isJoining = image.addingReplicas.includes(nodeId) && !image.isr.includes(nodeId);

@@ -18,13 +18,12 @@ export type MetaProperties = {
   readonly directoryId: Uuid | null;
 };
 
-export function formatMetaProperties(
-  properties: MetaProperties,
-  wallMs: number,
-  hasChecksum = true,
-): string {
-  const comment = hasChecksum ? checksumLine(properties) : '#';
-  const lines = [comment, `#${javaDateText(wallMs)}`, `node.id=${properties.nodeId}`];
+export function formatMetaProperties(properties: MetaProperties, wallMs: number): string {
+  const lines = [
+    checksumLine(properties),
+    `#${javaDateText(wallMs)}`,
+    `node.id=${properties.nodeId}`,
+  ];
   if (properties.directoryId !== null) lines.push(`directory.id=${properties.directoryId}`);
   lines.push('version=1', `cluster.id=${escapePropertyValue(properties.clusterId)}`);
   return `${lines.join('\n')}\n`;

@@ -52,8 +52,6 @@ export function amendQuorumState(
 
 function write(disk: Disk, directory: string, json: string): void {
   const covered = json.slice(0, -1);
-  const text = disk.replaysWithoutChecksums
-    ? json
-    : `${covered},"crc32c":"${textChecksum(covered)}"}`;
+  const text = `${covered},"crc32c":"${textChecksum(covered)}"}`;
   disk.writeFileAtomic(`${directory}/${QUORUM_STATE_FILE}`, Buffer.from(text), true);
 }

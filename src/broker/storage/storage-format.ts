@@ -405,8 +405,6 @@ function writeMetaProperties(
   properties: MetaProperties,
   wallMs: number,
 ): void {
-  const content = Buffer.from(
-    formatMetaProperties(properties, wallMs, !disk.replaysWithoutChecksums),
-  );
+  const content = Buffer.from(formatMetaProperties(properties, wallMs));
   disk.writeFileAtomic(`${logDir}/${META_PROPERTIES_FILE}`, content, true);
 }

@@ -120,8 +120,7 @@ export function planUpload(
     leaderEpoch: formatEpochs(epochsBetween(log.epochs.list(), 0, endOffset)),
     transaction: bytesOf(local.txnIndex.entries),
   };
-  const hasChecksums = log.store.disk.replaysWithoutChecksums !== true;
-  const objects = formatSegmentObjects(segment, indexes, chunkBytes, node.nodeId, hasChecksums);
+  const objects = formatSegmentObjects(segment, indexes, chunkBytes, node.nodeId);
   const put = (suffix: ObjectSuffix, content: ObjectSource): JobStep => {
     return { kind: 'put', key: objectKeyOf(segment, keyScheme, suffix), source: content };
   };

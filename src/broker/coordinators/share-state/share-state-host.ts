@@ -153,7 +153,7 @@ export class ShareStateHost implements Coordinator {
       if (log === null || activeCore === null) continue;
       const offset = activeCore.redundantBefore(log.highWatermark);
       if (offset <= log.logStartOffset) continue;
-      const endOffset = log.store.disk.replaysEarlierRelease ? 0 : log.highWatermark;
+      const endOffset = log.highWatermark;
       this.prunings.set(log, { offset, endOffset });
       if (log.flushedEndOffset < endOffset) log.requestFlush();
     }

@@ -87,7 +87,6 @@ export function formatSegmentObjects(
   indexes: Readonly<Record<IndexName, Buffer>>,
   chunkBytes: number,
   brokerId: number,
-  hasChecksums = true,
 ): { readonly indexes: Buffer; readonly manifest: Buffer } {
   const segmentIndexes: Partial<Record<IndexName, ByteRange | null>> = {};
   let position = 0;
@@ -120,7 +119,7 @@ export function formatSegmentObjects(
         segment.epochs.map((it) => [it.leaderEpoch, it.startOffset]),
       ),
       txnIdxEmpty: segment.isTxnIndexEmpty,
-      indexCrc32c: hasChecksums ? checksumsOf(indexes) : undefined,
+      indexCrc32c: checksumsOf(indexes),
     },
   };
   return {

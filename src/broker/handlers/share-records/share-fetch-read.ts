@@ -151,7 +151,7 @@ function readPartitions(
   };
   // Open all partitions first. Opening one may append to the share state log, which can reuse memory that a read returned.
   const entries = partitions.map((partition) => openPartition(broker, groupId, partition, result));
-  if (!broker.logs.store.disk.replaysWithoutSyncShareReads) broker.logs.beginReply();
+  broker.logs.beginReply();
   for (const entry of entries) {
     if (entry !== null) readPartition(broker, entry, limits, result);
   }
@@ -257,9 +257,7 @@ function readLocal(
 ): RemoteRead | { readonly kind: 'outOfRange' } {
   const offset = Math.max(request.offset, log.localLogStartOffset);
   const { sizeBytesMax, endOffset, atLeastOne } = request;
-  const read = log.store.disk.replaysWithoutSyncShareReads
-    ? log.read(offset, sizeBytesMax, endOffset, atLeastOne)
-    : log.readToSend(offset, sizeBytesMax, endOffset, atLeastOne, true);
+  const read = log.readToSend(offset, sizeBytesMax, endOffset, atLeastOne, true);
   if (read.kind !== 'data') return read;
   const { chunks, sizeBytes, nextOffset } = read;
   const needsAborted = request.isReadCommitted && sizeBytes > 0;

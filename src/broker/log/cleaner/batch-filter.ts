@@ -48,8 +48,6 @@ export type FilterOptions = {
   readonly map: OffsetMap;
   readonly transactions: CleanedTransactions;
   readonly producers: ProducerState;
-  /** Whether the headers of each producer's last five batches stay. */
-  readonly keepsRecentBatches: boolean;
   /** Batches below this offset are fsynced and committed. A power loss or a truncation may remove later ones. */
   readonly durableEndOffset: number;
   /** The last offset of each producer's last data batch in the range of the offset map, by producer id. */
@@ -128,7 +126,7 @@ export class BatchFilter {
     if (producer === undefined) return false;
     if (producer.isEmpty) return isControl && producerEpoch(buffer, at) === producer.producerEpoch;
     // The producer may still retry its last five batches. After a restart, only their headers show that they are stored.
-    const mayBeRetried = this.options.keepsRecentBatches && !isTransactional(buffer, at);
+    const mayBeRetried = !isTransactional(buffer, at);
     if (mayBeRetried && producer.batches.some((it) => it.lastOffset === last)) return true;
     const { durableEndOffset, lastMappedOffsets } = this.options;
     if (producer.lastDataOffset < durableEndOffset) return last === producer.lastDataOffset;

@@ -108,8 +108,7 @@ export class CompactionRound {
   *run(): CleanerSteps<number> {
     const { log, work, map } = this;
     if (log.isVerified && !(yield* this.verify())) return -1;
-    while (this.keepsRecentBatches && !this.isStale && run(() => recallRecentBatches(log)))
-      yield 'slice';
+    while (!this.isStale && run(() => recallRecentBatches(log))) yield 'slice';
     yield* this.buildMap();
     const endOffset = map.latestOffset + 1;
     if (endOffset <= work.firstDirtyOffset) {
@@ -125,11 +124,6 @@ export class CompactionRound {
       if (this.isStale || !(yield* this.cleanGroup(group, transactions))) return -1;
     }
     return endOffset;
-  }
-
-  /** An earlier release kept only the last batch of each producer, and the replay of its recording must do the same. */
-  private get keepsRecentBatches(): boolean {
-    return this.store.disk.replaysWithoutChecksums !== true;
   }
 
   /** Returns false if the log has damage. Later segments matter only for their transaction indexes. */
@@ -268,7 +262,6 @@ export class CompactionRound {
         map,
         transactions,
         producers: log.producers,
-        keepsRecentBatches: this.keepsRecentBatches,
         durableEndOffset: Math.min(log.recoveryPoint, log.highWatermark),
         lastMappedOffsets: this.lastMappedOffsets,
         endOffset: this.work.firstUncleanableOffset,

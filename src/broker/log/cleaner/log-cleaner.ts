@@ -146,7 +146,6 @@ export class LogCleaner {
       yield (1 + log.segments.count) * Cost.visit;
     }
     found.sort((a, b) => b.cleanableRatio - a.cleanableRatio);
-    if (this.store.disk.replaysWithoutSlices) found.splice(1);
     this.candidates = found.map(({ log }) => log).reverse();
     this.isSearching = false;
     if (found.length > 0) this.deadlineMs = this.store.nowMs;

@@ -57,10 +57,6 @@ export class Checkpointer {
 
   /** Makes the log start offsets durable in the background. Only one such job may run at a time. */
   *saveLogStarts(): Job {
-    if (this.store.disk.replaysWithoutSlices) {
-      this.writeLogStarts(() => true);
-      return;
-    }
     const flushes = new BackgroundFlushes(this.store);
     const logs = [...this.logsOf().values()].filter(needsIdentityFlush);
     const topicIds = logs.map(({ topicId }) => topicId);
@@ -124,7 +120,7 @@ export class Checkpointer {
   writeLogStarts(isNeeded: (log: Log) => boolean): void {
     const { store } = this;
     for (const log of this.logsOf().values()) {
-      if (!needsIdentityFlush(log) || !(isNeeded(log) || store.disk.replaysWithoutSlices)) continue;
+      if (!needsIdentityFlush(log) || !isNeeded(log)) continue;
       store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
         flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
         store.disk.flushDirectorySync(log.directory);
@@ -182,7 +178,7 @@ export class Checkpointer {
       const offset = offsets[i]!;
       if (offset >= 0) entries.push({ topic, partition, offset });
     });
-    return formatWithChecksum(this.store.disk, offsetLines(entries));
+    return formatWithChecksum(offsetLines(entries));
   }
 }
 

@@ -136,7 +136,7 @@ export class Housekeeping {
 
   /** A clean shutdown abandons the passes. It writes the checkpoints itself, and the next startup repeats the rest. */
   private get isStopped(): boolean {
-    return this.store.isClosing && !this.store.disk.replaysWithoutSlices;
+    return this.store.isClosing;
   }
 
   private deadlineOf(pass: Pass): number {

@@ -446,9 +446,9 @@ export class LogManager {
   }
 
   private mustReplaceCheckpoints(newName: string): boolean {
-    const { staleNames, disk } = this.store;
+    const { staleNames } = this.store;
     if (staleNames.size === 0) return false;
-    if (disk.replaysWithoutSlices || staleNames.has(newName.toLowerCase())) return true;
+    if (staleNames.has(newName.toLowerCase())) return true;
     return (
       staleNames.size > this.logsByName.size + SPARE_STALE_NAMES && this.store.removals.isEmpty
     );

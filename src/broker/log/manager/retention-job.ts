@@ -32,14 +32,12 @@ export class RetentionJob {
   private readonly store: LogStore;
   private readonly wallMs: number;
   private readonly flushes: BackgroundFlushes;
-  private readonly isBlocking: boolean;
   private readonly selections: Selection[] = [];
 
   constructor(store: LogStore, wallMs: number) {
     this.store = store;
     this.wallMs = wallMs;
     this.flushes = new BackgroundFlushes(store);
-    this.isBlocking = store.disk.replaysWithoutSlices === true;
   }
 
   *run(logs: Iterable<Log>, saveLogStarts: () => Job): Job {
@@ -60,7 +58,7 @@ export class RetentionJob {
     const prepared = new Map<Log, () => boolean>();
     for (const log of logs) {
       const due = this.findDue(log);
-      if (!this.isBlocking && due.needsRoll && rollBlocks(log, log.logEndOffset)) {
+      if (due.needsRoll && rollBlocks(log, log.logEndOffset)) {
         prepared.set(log, yield* prepareRoll(log, this.flushes));
       } else {
         yield this.take(log, due, false);
@@ -81,7 +79,7 @@ export class RetentionJob {
 
   private findDue(log: Log): DueSegments {
     log.tail.dropEvicted();
-    return findDueSegments(log, this.wallMs, this.isBlocking ? Infinity : SEGMENTS_PER_STEP_MAX);
+    return findDueSegments(log, this.wallMs, SEGMENTS_PER_STEP_MAX);
   }
 
   /** Rolls the log if necessary, and advances its start offset past the due segments. Returns the cost. */
@@ -127,11 +125,6 @@ export class RetentionJob {
   }
 
   private *flushDirectory(log: Log): Job {
-    if (this.isBlocking) {
-      const flush = (): void => this.store.disk.flushDirectorySync(log.directory);
-      this.store.attempt(log.logDirectory, `flushing ${log.directory}`, flush);
-      return;
-    }
     yield* this.flushes.add(log, [], true);
     yield* this.flushes.finish();
   }

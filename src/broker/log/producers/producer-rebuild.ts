@@ -64,7 +64,7 @@ export function rebuildProducers(
       producers.mapEndOffset = from;
       if (isNearEnd(segments, segment)) snapshots.take(producers);
       const { isChecked, damage } = segment.soundness;
-      if ((isChecked && damage.length === 0) || log.store.disk.replaysWithoutChecksums)
+      if (isChecked && damage.length === 0)
         replaySegment(log.store, segment, producers, from, endOffset);
       else replaySoundBatches(log, segment, from, endOffset);
     }

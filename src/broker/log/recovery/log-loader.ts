@@ -423,7 +423,6 @@ class LogLoader {
         start >= flushedEndOffset ||
         end <= logStartOffset ||
         gaps.isKnownLoss(start, end) ||
-        this.store.disk.replaysWithoutChecksums === true ||
         !segment.indexesRecordsFrom(start, end),
       mayPrecedeLast: (start, end, nextOffset) =>
         nextOffset === recoveryPoint ||
@@ -463,8 +462,7 @@ class LogLoader {
       endOffset = result.nextOffset;
       const wasCut = result.cut !== null;
       const next = unflushed[i + 1];
-      if (!store.disk.replaysWithoutChecksums)
-        producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
+      producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
       if (next === undefined && this.rollAfterDamage(endOffset)) this.snapshots.take(producers);
       if (next === undefined || segment === segments.active) break;
       // After a loss, replace the next segment's snapshot, which describes batches that no longer exist.
@@ -509,8 +507,8 @@ class LogLoader {
     }
     const producers = new ProducerState(store.options.producerIdExpirationMs);
     const rebuild = { store, segments, snapshots, producers, logStartOffset };
-    // The metadata log has no producers, and the recording of an earlier release lacks the reads.
-    const mayLackSnapshots = request.endsAtGap || store.disk.replaysWithoutChecksums === true;
+    // The metadata log has no producers.
+    const mayLackSnapshots = request.endsAtGap;
     rebuildProducers(rebuild, logEndOffset, request.isClean && mayLackSnapshots, request.wallMs);
     return producers;
   }

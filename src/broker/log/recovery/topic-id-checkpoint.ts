@@ -46,7 +46,7 @@ export class TopicIdCheckpoint {
     }
     const added = dirty.filter((log) => !log.isTopicIdCheckpointed);
     for (const log of added) log.isTopicIdCheckpointed = true;
-    if (added.length === 0 || disk.replaysEarlierRelease) return;
+    if (added.length === 0) return;
     const path = `${directory.path}/${TOPIC_ID_FILE}`;
     const linesLeft = this.linesLeft.get(directory);
     store.attempt(directory, `writing ${path}`, () => {

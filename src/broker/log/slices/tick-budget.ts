@@ -23,7 +23,7 @@ export const Cost = {
 } as const;
 
 export class TickBudget {
-  /** Infinity while the broker starts, in offline tools, and in the replay of a release that had no budget. */
+  /** Infinity while the broker starts, and in offline tools. */
   limitMicros: number = Infinity;
   spentMicros = 0;
   private readonly shares: BudgetShare[] = [];

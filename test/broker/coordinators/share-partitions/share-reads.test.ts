@@ -105,14 +105,6 @@ it('read buffers are reused, except those of a response that is still being sent
   expect(new Set(memories).size).toBeLessThan(memories.length / 2);
 });
 
-it('a replay of an earlier release makes no synchronous read, which its recording lacks', () => {
-  const { sim, topicId } = filledBroker(() => batchOf(['x'.repeat(5000)]));
-  Object.assign(sim.disk, { replaysWithoutSyncShareReads: true });
-  const reads = [vi.spyOn(sim.disk, 'requestRead'), vi.spyOn(sim.disk, 'tryRead')];
-  sim.request(sim.connect(), 'ShareFetch', 2, fetchOf(topicId, 0));
-  expect(reads.map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
-});
-
 it('no share partition is opened after a read, because its state record could overwrite the records', () => {
   const { sim, topicId } = filledBroker(() => batchOf(['x']));
   const request = fetchOf(topicId, 0);

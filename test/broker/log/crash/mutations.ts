@@ -53,7 +53,7 @@ class CheckpointsEarly extends RecordingDisk {
     const lines = path.endsWith(RECOVERY_POINT_FILE) ? parseLines(Buffer.from(content)) : null;
     const early = lines?.map((line) => line.replace(/(topic 0) \d+/, '$1 1000'));
     // The loader would ignore a file with a wrong checksum.
-    super.writeFileAtomic(path, early ? formatWithChecksum(this, early) : content, durable);
+    super.writeFileAtomic(path, early ? formatWithChecksum(early) : content, durable);
   }
 }
 
