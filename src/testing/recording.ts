@@ -31,12 +31,25 @@ export function openRecording(path: string): Recording {
       if (answer !== null) port.onAnswer(slot, answer, replay.nowMs);
     },
   });
+  let listedCount = 0;
+  const listUnreplayed = (until: RunOptions['until']): void => {
+    const { properties } = replay.start!;
+    const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1);
+    let count = 0;
+    for (const request of replay.unreplayed) {
+      if (isThere(request, until)) return;
+      if (++count <= listedCount) continue;
+      listedCount = count;
+      seen.sent.recordUnreplayed(request, nodeId);
+    }
+  };
   return {
     run: (options = {}) => {
       checkOptions('run', options, RUN_OPTION_TYPES);
       const { until } = options;
       checkUntil(until);
       while (!isThere(replay, until) && replay.step());
+      if (replay.ending?.kind === 'diverged' && replay.isOfOtherVersion) listUnreplayed(until);
       return replay.ending;
     },
     get ticks() {
@@ -64,7 +77,10 @@ function checkUntil(until: unknown): void {
   throw new TypeError(`until must be a number of ticks or a Date, not ${String(until)}`);
 }
 
-function isThere({ tickCount, wallMs }: Replay, until: number | Date | undefined): boolean {
+function isThere(
+  { tickCount, wallMs }: Pick<Replay, 'tickCount' | 'wallMs'>,
+  until: number | Date | undefined,
+): boolean {
   if (until === undefined) return false;
   return typeof until === 'number' ? tickCount >= until : wallMs >= until.getTime();
 }

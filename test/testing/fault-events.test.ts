@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { recordedRequests } from '../../src/cli/replay/recorded-requests.ts';
+import { UnreplayedRequests } from '../../src/broker/recorder/unreplayed-requests.ts';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -49,7 +49,7 @@ afterAll(async () => {
   await kafka.stop();
   // Every event of this file is in the recording.
   expect(openRecording(record).run()).toEqual({ kind: 'end' });
-  expect([...recordedRequests(record, 0)].length).toBeGreaterThan(0);
+  expect([...new UnreplayedRequests(record)].length).toBeGreaterThan(0);
   rmSync(directory, { recursive: true });
 });
 

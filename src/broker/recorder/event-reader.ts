@@ -24,7 +24,7 @@ export class RecordingCutError extends Error {
 }
 
 /** A checksum in the recording is wrong, because the file was modified or corrupted. */
-export class RecordingDamagedError extends Error {
+export class RecordingDamagedError extends UserError {
   constructor(positionBytes: number) {
     super(`the recording is damaged: the data at byte ${positionBytes} is corrupt`);
   }

@@ -5,7 +5,7 @@
 import { assert } from '../../base/assert.ts';
 import type { HandoverClient } from '../connection-handover.ts';
 import { skipSamples } from './chunk-sample.ts';
-import { EventReader, RecordingCutError, RecordingDamagedError } from './event-reader.ts';
+import { EventReader, RecordingCutError } from './event-reader.ts';
 import type { RecordedStart } from './recorder.ts';
 import { ReplayTape } from './replay-tape.ts';
 import { Action, codeName, Entry, PortResult, THREW } from './tape.ts';
@@ -111,14 +111,13 @@ const SKIP_BY_CODE: ReadonlyMap<number, Skip> = new Map<number, Skip>([
   [Action.writeSecret, bytes],
 ]);
 
-/** Yields all complete frames of a recording. Throws a `UserError` if the file is not a recording. */
+/** Yields all complete frames of a recording. Throws a `UserError` if the file is damaged, or is not a recording. */
 export function* recordedFrames(path: string): Generator<RecordedFrame> {
   const reader = new EventReader(path);
   try {
     yield* framesOf(reader);
   } catch (error) {
-    const isEnd = error instanceof RecordingCutError || error instanceof RecordingDamagedError;
-    if (!isEnd) throw error;
+    if (!(error instanceof RecordingCutError)) throw error;
   } finally {
     reader.close();
   }

@@ -6,7 +6,6 @@ import { VERSION } from '../../base/version.ts';
 import type { Broker } from '../../broker/broker.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import { isSharingViolation } from '../../platform/files/sharing-violation.ts';
-import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import { systemSecrets } from '../runtime/secrets.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
@@ -29,8 +28,6 @@ export type RecordedStart = DiskTraits & {
   /** The odradek version that made the recording. `nodeVersion` is the Node version. */
   readonly version: string;
   readonly nodeVersion: string;
-  /** The release of Apache Kafka that the recording broker implemented. Undefined in recordings before Kafka 4.4. */
-  readonly kafkaRelease?: string;
   readonly nowMs: number;
   readonly wallMs: number;
   readonly seed: number;
@@ -41,10 +38,8 @@ export type RecordedStart = DiskTraits & {
   readonly absoluteLogDirs?: BrokerOptions['absoluteLogDirs'];
   readonly logLevel: string | null;
   readonly hasFaultPort: boolean;
-  /** Whether the transport had a memory budget. Undefined in recordings of older releases. */
-  readonly hasMemoryBudget?: boolean;
-  /** Undefined in recordings of older releases, which redacted only passwords. */
-  readonly hidesSecrets?: true;
+  /** Whether the transport had a memory budget. */
+  readonly hasMemoryBudget: boolean;
 };
 
 type Part = {
@@ -190,7 +185,6 @@ export class Recorder {
     const start: RecordedStart = {
       version: VERSION,
       nodeVersion: process.version,
-      kafkaRelease: KAFKA_RELEASE,
       nowMs,
       wallMs,
       seed,
@@ -207,7 +201,6 @@ export class Recorder {
       ),
       logLevel: logger.level ?? null,
       hasFaultPort: faultPort != null,
-      hidesSecrets: true,
     };
     writer.byte(Entry.start);
     writer.value(start);

@@ -3,9 +3,11 @@
  * call into the broker, such as a tick or a received request. Between two entries the broker is paused and can be
  * inspected like a live one.
  */
+
+import { VERSION } from '../../base/version.ts';
 import { Broker } from '../../broker/broker.ts';
 import { RecentRequests } from '../../broker/inspect/recent-requests.ts';
-import { clientsOf } from '../connection-handover.ts';
+import type { HandoverClient } from '../connection-handover.ts';
 import { EventReader, RecordingCutError, RecordingDamagedError } from './event-reader.ts';
 import type { RecordedStart } from './recorder.ts';
 import type { PlainError } from './recording-tape.ts';
@@ -14,6 +16,7 @@ import { DivergenceError, ReplayTape } from './replay-tape.ts';
 import { replayedOptions } from './replayed-options.ts';
 import { Action, codeName, Entry, type EntryCode } from './tape.ts';
 import { TempFileStore } from './temp-file-store.ts';
+import { UnreplayedRequests } from './unreplayed-requests.ts';
 import type { ReplayWatcher } from './watched-fault-port.ts';
 
 export class Replay {
@@ -27,18 +30,14 @@ export class Replay {
   wallMs: number;
   /** The outcome, or null while the replay can continue. */
   ending: ReplayEnding | null;
-  /** Whether the replayed broker has run its last tick and begun to close its logs. */
-  isClosing = false;
+  /** The requests that the watcher's `onRequest` has not seen. */
+  readonly unreplayed: UnreplayedRequests;
   private readonly reader: EventReader;
   private readonly watcher: ReplayWatcher;
   private readonly written: TempFileStore;
   private readonly requests: RecentRequests;
   private tape: ReplayTape;
-  /**
-   * The previous broker instance, or null. A `takeClientsOfLast` entry, which only early releases recorded, moves its
-   * clients to the current instance.
-   */
-  private before: Broker | null;
+  private startCount = 0;
   /**
    * The fatal error of the current instance, if the replay reproduced it. A test may have continued with a new
    * instance.
@@ -48,18 +47,27 @@ export class Replay {
   /** Opens a recording for replay. Throws a `UserError` if the file cannot be read or is not a recording. */
   constructor(path: string, watcher: ReplayWatcher = {}) {
     this.reader = new EventReader(path);
-    this.watcher = watcher;
+    this.unreplayed = new UnreplayedRequests(path);
+    const onRequest: ReplayWatcher['onRequest'] = (taken) => {
+      this.unreplayed.onTaken(taken.context.requester.connectionId, taken.frame);
+      watcher.onRequest!(taken);
+    };
+    this.watcher = watcher.onRequest === undefined ? watcher : { ...watcher, onRequest };
     this.written = new TempFileStore();
     this.requests = new RecentRequests();
     this.tape = new ReplayTape(this.reader);
     this.broker = null;
-    this.before = null;
     this.failure = null;
     this.start = null;
     this.tickCount = 0;
     this.nowMs = 0;
     this.wallMs = 0;
     this.ending = null;
+  }
+
+  /** Whether another version of Odradek made the recording, so that a divergence is expected. */
+  get isOfOtherVersion(): boolean {
+    return this.start !== null && this.start.version !== VERSION;
   }
 
   /**
@@ -135,20 +143,30 @@ export class Replay {
       case Entry.askShutDown:
         return broker.hasShutDown;
       case Entry.close:
-        this.isClosing = true;
         return broker.close();
       case Entry.intervene:
         return broker.intervene(reader.value());
       case Entry.takeClients:
-        return broker.takeClients(reader.value());
-      case Entry.takeClientsOfLast:
-        return broker.takeClients(clientsOf(this.before!));
+        return this.takeClients(broker, reader.value());
       default:
         throw unexpected(entry);
     }
   }
 
+  private takeClients(broker: Broker, clients: HandoverClient[]): void {
+    // A later instance inherits frames that have already arrived at its predecessor.
+    for (const { requester, frames } of this.startCount === 1 ? clients : []) {
+      for (const frame of frames) this.noteArrival(requester.connectionId, frame);
+    }
+    broker.takeClients(clients);
+  }
+
+  private noteArrival(connectionId: number, frame: Buffer): void {
+    if (this.watcher.onRequest !== undefined) this.unreplayed.onArrived(connectionId, frame);
+  }
+
   private takeFrame(broker: Broker, connectionId: number, frame: Buffer): void {
+    this.noteArrival(connectionId, frame);
     this.requests.onFrame(connectionId, frame);
     broker.onFrame(connectionId, frame);
   }
@@ -164,9 +182,8 @@ export class Replay {
     this.wallMs = start.wallMs;
     this.tape = new ReplayTape(this.reader);
     const options = replayedOptions(this.tape, start, this.written, this.watcher);
-    this.before = this.broker;
+    this.startCount++;
     this.failure = null;
-    this.isClosing = false;
     this.broker = this.enter(() => new Broker(options, start.nowMs, start.wallMs));
   }
 
@@ -203,15 +220,24 @@ export class Replay {
   private endingBy(error: Error): ReplayEnding | null {
     if (error instanceof RecordingCutError) return this.endingOf('cut');
     if (error instanceof RecordingDamagedError) return { kind: 'damaged', error };
-    if (error instanceof DivergenceError) return { kind: 'diverged', error: this.explained(error) };
+    if (error instanceof DivergenceError) return this.divergence(this.explained(error));
     // The broker itself threw the error, so check that the recording has the same failure.
     const code = this.reader.byte();
     if (code === Entry.none) return { kind: 'cut' };
     const isSame =
       code === Entry.failed && this.reader.value<PlainError>().message === error.message;
-    if (!isSame) return { kind: 'diverged', error };
+    if (!isSame) return this.divergence(error);
     this.failure = error;
     return null;
+  }
+
+  /** Names the versions of Odradek and Node if they differ from the recorded ones, which may explain the divergence. */
+  private divergence(error: Error): ReplayEnding {
+    const { version = VERSION, nodeVersion = process.version } = this.start ?? {};
+    const before = `odradek ${version} on Node ${nodeVersion}`;
+    const now = `odradek ${VERSION} on Node ${process.version}`;
+    if (before !== now) error.message += ` (recorded with ${before}, replayed with ${now})`;
+    return { kind: 'diverged', error };
   }
 
   private explained(error: DivergenceError): Error {

@@ -8,9 +8,6 @@ import { Prng } from '../../base/prng.ts';
 import { MemoryPressure } from '../../broker/connections/memory-limits.ts';
 import type { Transport, TransportMemory } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
-import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
-import { releaseRows } from '../../protocol/generated/release-rows.ts';
-import { KAFKA_VERSION_CONFIG } from '../../protocol/kafka-release.ts';
 import { KafkaConfig } from '../core/config/kafka-config.ts';
 import { MemoryDisk } from '../runtime/disk/memory-disk.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
@@ -56,9 +53,8 @@ export function replayedOptions(
   watcher: ReplayWatcher,
 ): BrokerOptions {
   const { seed, hostName, endPoints, controllerEndPoints } = start;
-  const { hidesSecrets } = start;
   const options: BrokerOptions = {
-    config: new KafkaConfig(replayedProperties(start), hostName),
+    config: new KafkaConfig(start.properties, hostName),
     disk: new MemoryDisk(),
     transport: newTransport(watcher, start),
     prng: new Prng(seed),
@@ -78,26 +74,17 @@ export function replayedOptions(
     faultPort: start.hasFaultPort ? SILENT_FAULTS : null,
   };
   // Any redaction key works here: the replay only locates secrets, whose values were redacted when they were recorded.
-  const passwords = hidesSecrets === true ? new PasswordRedactor(Buffer.alloc(1)) : null;
+  const passwords = new PasswordRedactor(Buffer.alloc(1));
   const taped = tapedOptions(tape, options, new WrittenFiles(written), start, passwords);
   const isWatched = watcher.onRequest !== undefined || watcher.onAnswer !== undefined;
   if (!isWatched) return taped;
   return { ...taped, faultPort: new WatchedFaultPort(watcher, taped.faultPort ?? null) };
 }
 
-/** Limits the broker to the Kafka release of an earlier Odradek, whose APIs and feature levels are in the recording. */
-function replayedProperties({
-  properties,
-  kafkaRelease = '4.3',
-}: RecordedStart): ReadonlyMap<string, string> {
-  const isEarlier = kafkaRelease !== KAFKA_RELEASE && releaseRows.has(kafkaRelease);
-  return isEarlier ? new Map([[KAFKA_VERSION_CONFIG, kafkaRelease], ...properties]) : properties;
-}
-
 /** Creates the `Transport` of a replay. It does no I/O: it passes sent bytes to `onSent` and never has unsent data. */
 function newTransport({ onSent }: ReplayWatcher, start: RecordedStart): Transport {
   return {
-    memory: start.hasMemoryBudget === true ? IDLE_MEMORY : undefined,
+    memory: start.hasMemoryBudget ? IDLE_MEMORY : undefined,
     connect: () => 0,
     send: (connectionId, chunks) => onSent?.(connectionId, chunks),
     close: () => {},

@@ -38,7 +38,7 @@ export const Entry = {
   /** The recorder was closed, so the recording is complete. */
   end: 13,
   intervene: 14,
-  /** The latest broker instance takes over the clients of the previous one, which is in the same recording. */
+  /** Only early releases recorded this entry, so it is skipped but not replayed. */
   takeClientsOfLast: 15,
   /** During a port call, the disk asked the broker to close a file. */
   closeFile: 16,
@@ -137,8 +137,7 @@ export interface Tape {
    */
   number(answer: PortResultCode, ask: () => number): number;
   /**
-   * Like `number`, for a condition that is rarely true. Only true is recorded, so a recording from before the call was
-   * introduced replays as false.
+   * Like `number`, for a condition that is rarely true. Only true is recorded.
    */
   flag(answer: PortResultCode, ask: () => boolean): boolean;
   /**

@@ -42,7 +42,7 @@ export type DiskTraits = {
   readonly openFilesMax: number;
   /** The case-insensitive log directories. Missing in recordings of releases that did not detect them. */
   readonly caseInsensitiveDirs?: readonly string[];
-  /** `DiskSpace.limitBytes`. Missing unless the data is in memory, and in recordings of releases without that limit. */
+  /** `DiskSpace.limitBytes`. Missing unless the data is in memory. */
   readonly spaceLimitBytes?: number | undefined;
 };
 
@@ -66,8 +66,7 @@ export class TapedDisk implements Disk {
   private readonly tape: Tape;
   private readonly disk: Disk;
   private readonly own: WrittenFiles;
-  /** Redacts secrets, or null if nothing is redacted. */
-  private readonly passwords: PasswordRedactor | null;
+  private readonly passwords: PasswordRedactor;
   private readonly fileByHandle: Map<FileHandle, OpenFile>;
   private readonly readById: Map<number, ReadInFlight>;
 
@@ -76,7 +75,7 @@ export class TapedDisk implements Disk {
     disk: Disk,
     own: WrittenFiles,
     traits: DiskTraits,
-    passwords: PasswordRedactor | null,
+    passwords: PasswordRedactor,
   ) {
     this.openFilesMax = traits.openFilesMax;
     this.space = tapedSpace(tape, disk, traits.spaceLimitBytes);
@@ -97,7 +96,7 @@ export class TapedDisk implements Disk {
     this.tape.output(Action.openFile, path);
     const file = this.tape.number(PortResult.diskOpen, () => this.disk.open(path, create));
     const own = this.own.open(path, () => this.sizeBytes(file));
-    this.fileByHandle.set(file, { path, own, mayHaveSecrets: this.mayHaveSecrets(path) });
+    this.fileByHandle.set(file, { path, own, mayHaveSecrets: hasMetadataRecords(path) });
     return file;
   }
 
@@ -239,7 +238,7 @@ export class TapedDisk implements Disk {
   }
 
   readFile(path: string): Buffer | null {
-    const hide = this.hiding({ path, mayHaveSecrets: this.mayHaveSecrets(path) }, 0);
+    const hide = this.hiding({ path, mayHaveSecrets: hasMetadataRecords(path) }, 0);
     return this.tape.value(
       PortResult.diskReadFile,
       () => this.disk.readFile(path),
@@ -298,16 +297,12 @@ export class TapedDisk implements Disk {
     else this.tape.outputWithBytes(Action.write, what, buffers);
   }
 
-  private mayHaveSecrets(path: string): boolean {
-    return this.passwords !== null && hasMetadataRecords(path);
-  }
-
   private hiding(
     { path, mayHaveSecrets }: Omit<OpenFile, 'own'>,
     positionBytes: number,
   ): Redact | undefined {
     const { passwords } = this;
-    if (passwords === null || !mayHaveSecrets) return undefined;
+    if (!mayHaveSecrets) return undefined;
     return (bytes) => {
       const copy = Buffer.from(bytes);
       redactFileChunk(path, positionBytes, copy, passwords);

@@ -43,16 +43,15 @@ export function tapedOptions(
   options: BrokerOptions,
   own: WrittenFiles,
   diskTraits: DiskTraits,
-  passwords: PasswordRedactor | null,
+  passwords: PasswordRedactor,
 ): BrokerOptions {
   const { disk, transport, secrets, saslWorker, peerLoginWorker, stopwatch, faultPort } = options;
   const { findKeyStoreProblem } = options;
-  const hidesSecrets = passwords !== null;
   return {
     ...options,
     disk: new TapedDisk(tape, disk, own, diskTraits, passwords),
-    transport: new TapedTransport(tape, transport, hidesSecrets),
-    secrets: tapedSecrets(tape, secrets, hidesSecrets),
+    transport: new TapedTransport(tape, transport),
+    secrets: tapedSecrets(tape, secrets),
     saslWorker: new TapedSaslWorker(tape, saslWorker),
     peerLoginWorker: new TapedSaslWorker(tape, peerLoginWorker),
     stopwatch: { micros: () => tape.number(PortResult.stopwatch, () => stopwatch.micros()) },
@@ -62,15 +61,13 @@ export function tapedOptions(
   };
 }
 
-function tapedSecrets(tape: Tape, secrets: Secrets, hidesSecrets: boolean): Secrets {
+function tapedSecrets(tape: Tape, secrets: Secrets): Secrets {
   const { areEqual } = secrets;
   return {
     randomBytes: (sizeBytes) => tape.value(PortResult.secret, () => secrets.randomBytes(sizeBytes)),
     saltPassword: (...args) =>
       tape.value(PortResult.secret, () => secrets.saltPassword(...args), emptied),
-    areEqual: hidesSecrets
-      ? (...args) => tapedBoolean(tape, PortResult.areEqual, () => areEqual(...args))
-      : areEqual,
+    areEqual: (...args) => tapedBoolean(tape, PortResult.areEqual, () => areEqual(...args)),
   };
 }
 
@@ -95,15 +92,14 @@ function tapedMemory(tape: Tape, memory: TransportMemory): TransportMemory {
 }
 
 class TapedTransport implements Transport {
-  readonly hidesSecrets: boolean;
+  readonly hidesSecrets = true;
   readonly memory: TransportMemory | undefined;
   private readonly tape: Tape;
   private readonly transport: Transport;
 
-  constructor(tape: Tape, transport: Transport, hidesSecrets: boolean) {
+  constructor(tape: Tape, transport: Transport) {
     this.tape = tape;
     this.transport = transport;
-    this.hidesSecrets = hidesSecrets;
     this.memory = transport.memory && tapedMemory(tape, transport.memory);
   }
 
@@ -126,7 +122,7 @@ class TapedTransport implements Transport {
   ): boolean {
     const isToNode = connectionId < 0;
     if (isToNode && isSaslAuthenticateRequest(chunks[0]!)) return true;
-    return this.hidesSecrets && (hasSecrets || (isToNode && chunks.some(isEnvelopeRequest)));
+    return hasSecrets || (isToNode && chunks.some(isEnvelopeRequest));
   }
 
   close(connectionId: number): void {

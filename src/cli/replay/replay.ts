@@ -1,12 +1,10 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
 import { excerpt } from '../../base/text/excerpt.ts';
 import { UserError } from '../../base/user-error.ts';
-import { VERSION } from '../../base/version.ts';
 import { inspectConnections } from '../../broker/admin/inspect-connections.ts';
 import { inspectPartitions } from '../../broker/admin/inspect-partitions.ts';
 import { inspectTickets } from '../../broker/admin/inspect-tickets.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { RecordedStart } from '../../broker/recorder/recorder.ts';
 import { Replay } from '../../broker/recorder/replay.ts';
 import type { ReplayEnding } from '../../broker/recorder/replay-ending.ts';
 import type { ReplayWatcher } from '../../broker/recorder/watched-fault-port.ts';
@@ -15,7 +13,6 @@ import { apiName } from '../../protocol/api-keys.ts';
 import { type OutputOptions, printableText, printJson, printLine, printNote } from '../output.ts';
 import { parseDatetime } from '../times.ts';
 import type { ReplayPrint } from './print-kinds.ts';
-import { recordedRequests } from './recorded-requests.ts';
 
 type ReplayPosition = Pick<Replay, 'tickCount' | 'wallMs'>;
 
@@ -48,43 +45,21 @@ export function replay(path: string, options: ReplayOptions): void {
     printJson(stateOf(replayed, broker));
   }
   replayed.close();
-  if (differsOnlyInLastFlush(replayed, path)) {
-    printNote(
-      `${tickCount} ticks replayed: the output is identical. The flushes at shutdown are not compared, ` +
-        'because an earlier release made the recording',
-    );
-    return;
-  }
   const printsRequests = options.print.includes('requests');
   if (ending?.kind === 'diverged' && printsRequests) {
-    for (const sent of recordedRequests(path, tickCount)) {
+    for (const sent of replayed.unreplayed) {
       if (hasReachedLimit(sent)) break;
-      printEvent(sent, options, 'sent', sent.about);
+      const { connectionId, clientId, api, version, request } = sent;
+      printEvent(sent, options, 'sent', {
+        connectionId,
+        clientId,
+        api: api.name,
+        version,
+        request,
+      });
     }
   }
   reportEnding(replayed, ending, printsRequests);
-}
-
-/**
- * Returns true if the replay of an earlier release's recording diverged only during the final shutdown. That is
- * expected: earlier releases also flushed empty partitions at shutdown, after the last response.
- */
-function differsOnlyInLastFlush(
-  { ending, start, isClosing, tickCount }: Replay,
-  path: string,
-): boolean {
-  if (ending?.kind !== 'diverged' || !isClosing || !isOfEarlierRelease(start!)) return false;
-  // The shutdown is final only if no request follows. A restarted broker may follow in the same recording.
-  const [laterRequest] = recordedRequests(path, tickCount);
-  return laterRequest === undefined;
-}
-
-/**
- * Returns true if the recording comes from an earlier release, which also flushed empty partitions at shutdown. The
- * version number does not distinguish those releases, but their recordings lack the field `caseInsensitiveDirs`.
- */
-function isOfEarlierRelease({ caseInsensitiveDirs }: RecordedStart): boolean {
-  return caseInsensitiveDirs === undefined;
 }
 
 /** Parses `--until` into a predicate that becomes true when the replay must stop. */
@@ -168,7 +143,7 @@ function stateOf({ tickCount, wallMs, nowMs }: Replay, broker: Parts): object {
 }
 
 function reportEnding(
-  { tickCount, wallMs, start }: Replay,
+  { tickCount, wallMs, isOfOtherVersion }: Replay,
   ending: ReplayEnding | null,
   printsRequests: boolean,
 ): void {
@@ -191,26 +166,15 @@ function reportEnding(
       );
       return;
     case 'diverged': {
-      const by = start === null ? '' : versionsText(start);
       const when = `after ${ticks}, at ${new Date(wallMs).toISOString()},`;
-      const hint = printsRequests ? '' : '. Use --print requests to show all recorded requests';
-      throw new UserError(
-        `${when} the replay diverges from the recording: ${ending.error.message}${by}${hint}`,
-      );
+      const text = `${when} the replay diverges from the recording: ${ending.error.message}`;
+      if (!printsRequests)
+        throw new UserError(`${text}. Use --print requests to show all recorded requests`);
+      if (!isOfOtherVersion) throw new UserError(text);
+      printNote(`${text}. The remaining requests are printed without their responses`);
+      return;
     }
     case 'damaged':
       throw new UserError(`after ${ticks} with identical output: ${ending.error.message}`);
   }
-}
-
-/**
- * Describes the recording's and the current Odradek and Node versions if they differ, which may explain a divergence.
- */
-function versionsText(start: RecordedStart): string {
-  const { version, nodeVersion } = start;
-  const [before, now] = [
-    [version, nodeVersion],
-    [VERSION, process.version],
-  ].map(([own, node]) => `odradek ${own} on Node ${node}`);
-  return before === now ? '' : ` (recorded with ${before}, replayed with ${now})`;
 }

@@ -48,7 +48,7 @@ export class TestFaults implements Faults {
   private readonly eventFaults: EventFaults;
   readonly audit: TestAudit = new TestAudit();
   private readonly isInMemory: boolean;
-  private readonly sent: RequestLog;
+  readonly sent: RequestLog;
   private readonly timeoutMs: number;
   /** The node ids of the brokers. Empty if they are unknown. */
   private readonly brokers: Set<number>;

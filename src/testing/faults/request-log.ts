@@ -3,6 +3,7 @@ import { RingQueue } from '../../base/collections/ring-queue.ts';
 import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
+import type { RecordedRequest } from '../../broker/recorder/unreplayed-requests.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
@@ -31,7 +32,7 @@ export type LoggedRequest = {
   readonly api: Api<object, object>;
   readonly version: number;
   readonly clientId: string | null;
-  readonly requester: Requester;
+  readonly requester: Pick<Requester, 'clientSoftwareName' | 'clientSoftwareVersion'>;
   readonly principal: string;
   readonly broker: number;
   readonly timestamp: number;
@@ -78,6 +79,32 @@ export class RequestLog {
       produce: isProduce ? produced(request as ProduceRequest) : null,
       errorCodes: null,
     };
+    return this.add(kept);
+  }
+
+  /** Logs a request of a recording that no broker has replayed. Only a broker knows the sender, and the topic of an id. */
+  recordUnreplayed(
+    { api, version, clientId, request, frame, wallMs }: RecordedRequest,
+    broker: number,
+  ): void {
+    if (!isClientRequest(clientId)) return;
+    const isProduce = api.key === ApiKey.Produce;
+    this.add({
+      api,
+      version,
+      clientId,
+      requester: { clientSoftwareName: '', clientSoftwareVersion: '' },
+      principal: '',
+      broker,
+      timestamp: wallMs,
+      topicNames: () => undefined,
+      frame: isProduce ? EMPTY_FRAME : Buffer.from(frame),
+      produce: isProduce ? produced(request as ProduceRequest) : null,
+      errorCodes: null,
+    });
+  }
+
+  private add(kept: LoggedRequest): LoggedRequest {
     this.ring.push(kept);
     this.sizeBytes += kept.frame.length;
     // The newest request is always kept, however large it is.

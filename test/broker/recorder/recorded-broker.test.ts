@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Replay } from '../../../src/broker/recorder/replay.ts';
-import { recordedRequests } from '../../../src/cli/replay/recorded-requests.ts';
+import { UnreplayedRequests } from '../../../src/broker/recorder/unreplayed-requests.ts';
 import { Client } from '../../../src/client/client.ts';
 import { GroupMember } from '../../../src/client/group/group-member.ts';
 import { startBroker } from '../../../src/index.ts';
@@ -40,10 +40,11 @@ function expectSame(path: string): void {
   expect(replay.ending).toEqual({ kind: 'end' });
   expect(replay.tickCount).toBeGreaterThan(10);
   // Extracting the requests without a replay, as another version would, finds the same ones.
-  const sent = [...recordedRequests(path, 0)].map(
-    ({ about }) => `${about['api']} v${about['version']}`,
+  const sent = [...new UnreplayedRequests(path)].map(
+    ({ api, version }) => `${api.name} v${version}`,
   );
   expect(sent.sort()).toEqual(handled.sort());
+  expect([...replay.unreplayed]).toEqual([]);
 }
 
 const topics = { orders: { partitions: 2, records: [{ value: 'a' }, { value: 'b' }] } };

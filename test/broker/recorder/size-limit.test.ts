@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { Replay } from '../../../src/broker/recorder/replay.ts';
+import { UnreplayedRequests } from '../../../src/broker/recorder/unreplayed-requests.ts';
 import { BrokerProcess } from '../../../src/broker/runtime/broker-process.ts';
-import { recordedRequests } from '../../../src/cli/replay/recorded-requests.ts';
 import { Client } from '../../../src/client/client.ts';
 import { GroupMember } from '../../../src/client/group/group-member.ts';
 import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
@@ -70,7 +70,7 @@ if (IS_FULL_TIER) {
         },
       });
       while (replay.step());
-      expect([...recordedRequests(record, 0)]).toHaveLength(handledCount);
+      expect([...new UnreplayedRequests(record)]).toHaveLength(handledCount);
     },
   );
 }

@@ -82,7 +82,8 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     real.writeFileAtomic(PATHS[0]!, Buffer.from('it was there before'), false);
     const file = new RecordingFile(path, (error) => expect(error).toBeNull());
     const tape = new RecordingTape(new EventWriter(file));
-    const taped = new TapedDisk(tape, real, new WrittenFiles(), { openFilesMax: 10 }, null);
+    const passwords = new PasswordRedactor(Buffer.alloc(32));
+    const taped = new TapedDisk(tape, real, new WrittenFiles(), { openFilesMax: 10 }, passwords);
     const told = tape.enter(() => work(taped, new Prng(seed)));
     tape.writer.flush();
     await file.close();
@@ -97,7 +98,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
       new MemoryDisk(),
       new WrittenFiles(written),
       { openFilesMax: 10 },
-      null,
+      passwords,
     );
     expect(work(again, new Prng(seed))).toEqual(told);
     written.close();
