@@ -201,6 +201,7 @@ const GOLDEN = [
   ['apache-kafka-4.3.1-clean-stop', 'records'],
   ['odradek-bff616b-clean-stop', 'odradek-bff616b-records'],
   ['odradek-f5cf254-after-kill', 'odradek-f5cf254-records'],
+  ['odradek-d55860c-after-kill', 'odradek-d55860c-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {

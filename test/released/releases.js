@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { root, run } from '../support/run.js';
 
 /** The released commits, oldest first. Add each release here. */
-export const RELEASES = ['bff616b', 'f5cf254', 'c0b0c03', 'c1eb2e7', '06cf529'];
+export const RELEASES = ['bff616b', 'f5cf254', 'c0b0c03', 'c1eb2e7', '06cf529', 'd55860c'];
 
 /** The releases whose error messages have all been rewritten since. any-wording.js applies to their tests. */
 export const REWORDED_RELEASES = ['bff616b', 'f5cf254'];

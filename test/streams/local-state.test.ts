@@ -89,10 +89,10 @@ it('restores tasks whose files are truncated, before the start or while they run
   expect(warnings.join()).toMatch(/is damaged \(a block/);
 });
 
-describe('the state of a release that used LMDB', () => {
-  async function openReleased() {
+describe('the state of an earlier release', () => {
+  async function openReleased(archive = 'odradek-streams-connect.tar.gz') {
     const directory = newDirectory();
-    for (const [name, content] of archivedFiles('odradek-streams-connect.tar.gz', '')) {
+    for (const [name, content] of archivedFiles(archive, '')) {
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name), content);
     }
@@ -123,7 +123,16 @@ describe('the state of a release that used LMDB', () => {
     return { broker, file: join(directory, 'state/released/data.mdb'), warnings, expectWhole };
   }
 
-  it('opens whole, also if retention has emptied a changelog', async () => {
+  it('opens whole from sorted runs, without its changelogs', async () => {
+    const { broker, warnings, expectWhole } = await openReleased(
+      'odradek-d55860c-streams-connect.tar.gz',
+    );
+    await deleteAllRecords(broker, 'released-hourly-changelog');
+    await expectWhole();
+    expect(warnings).toEqual([]);
+  });
+
+  it('opens whole from LMDB, also if retention has emptied a changelog', async () => {
     const { broker, file, warnings, expectWhole } = await openReleased();
     await deleteAllRecords(broker, 'released-hourly-changelog');
     await expectWhole();
@@ -131,7 +140,7 @@ describe('the state of a release that used LMDB', () => {
     await expectWhole();
   });
 
-  it('is restored from the changelogs if its file is truncated', async () => {
+  it('is restored from the changelogs if its LMDB file is truncated', async () => {
     const { file, warnings, expectWhole } = await openReleased();
     truncateSync(file, 8192);
     await expectWhole();

@@ -8,7 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { DirectoryBackend } from '../../src/broker/runtime/tiering/directory-backend.ts';
 import { S3Backend } from '../../src/broker/runtime/tiering/s3-backend.ts';
-import { startBroker } from '../../src/index.ts';
+import { startBroker, startCluster } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { archivedFiles } from '../broker/log/golden.ts';
 import { runCommand } from '../cli/run-command.ts';
@@ -54,22 +54,31 @@ it('odradek.tier moves the segments of a new topic to a directory, through an ou
   });
 });
 
-it('a tiered cluster of an earlier release serves all its records, and adopts its tier', async () => {
-  const directory = newDirectory();
-  for (const [name, content] of archivedFiles('odradek-c1eb2e7-tiered.tar.gz', '')) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), content);
-  }
-  const tier = join(directory, 'tier');
-  const config = { ...configOf(tier), ...POSTPONED_RETENTION, 'log.retention.ms': -1 };
-  await using broker = await startBroker({ port: 0, dataDir: join(directory, 'data'), config });
-  await until('the claim', 60_000, () => readdirSync(tier).some((it) => it.endsWith('.json')));
-  const command = ['consume', 't', '--from-beginning', '--exit', '-b', broker.bootstrapServers];
-  const values = String((await runCommand(command)).stdout)
-    .trim()
-    .split('\n');
-  expect(values.map(Number)).toEqual(Array.from({ length: 4000 }, (_, i) => i + 1));
-});
+it.each([
+  ['c1eb2e7-tiered', 1],
+  ['d55860c-cluster-tiered', 3],
+])(
+  'the released cluster %s serves all its records, and claims its tier',
+  async (sample, brokers) => {
+    const directory = newDirectory();
+    for (const [name, content] of archivedFiles(`odradek-${sample}.tar.gz`, '')) {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), content);
+    }
+    const tier = join(directory, 'tier');
+    const config = { ...configOf(tier), ...POSTPONED_RETENTION, 'log.retention.ms': -1 };
+    const options = { dataDir: join(directory, 'data'), config };
+    await using broker = await (brokers === 1
+      ? startBroker({ port: 0, ...options })
+      : startCluster({ brokers, ...options }));
+    await until('the claim', 60_000, () => readdirSync(tier).some((it) => it.endsWith('.json')));
+    const command = ['consume', 't', '--from-beginning', '--exit', '-b', broker.bootstrapServers];
+    const values = String((await runCommand(command)).stdout)
+      .trim()
+      .split('\n');
+    expect(values.map(Number)).toEqual(Array.from({ length: 4000 }, (_, i) => i + 1));
+  },
+);
 
 it('a test broker keeps its tier when it restores a snapshot', async () => {
   const tier = newDirectory();
