@@ -16,3 +16,11 @@ export function decodeText(bytes: Buffer, legacy: LegacyEncoding = 'latin1'): st
     return new TextDecoder(legacy).decode(bytes, { stream: true });
   }
 }
+
+/**
+ * Returns the text of a file that Odradek or Apache Kafka wrote, with LF line endings and no byte order mark. Git, an
+ * editor or Kafka on Windows may have chosen otherwise, which is no damage. A missing file has the empty text.
+ */
+export function storedText(bytes: Buffer | null): string {
+  return bytes === null ? '' : decodeText(bytes).replaceAll('\r\n', '\n');
+}

@@ -8,8 +8,10 @@
  *
  * Nothing here throws on bad content: a reader gets null and decides what a missing file means.
  */
+
 import { crc32c } from '../../base/crc32c.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import { isUuid, type Uuid } from '../../base/uuid.ts';
 import type { Disk } from './disk.ts';
 
@@ -38,7 +40,7 @@ function checksumLine(lines: readonly string[]): string {
  * a wrong checksum.
  */
 export function parseLines(content: Buffer): string[] | null {
-  const lines = content.toString('utf8').split('\n');
+  const lines = storedText(content).split('\n');
   if (lines.at(-1) === '') lines.pop();
   if (lines[0] !== '0' || !/^\d+$/.test(lines[1] ?? '')) return null;
   if (lines.length - 2 !== Number(lines[1])) return null;
@@ -110,7 +112,7 @@ export function formatEpochs(entries: readonly EpochEntry[]): Buffer {
 
 /** Returns the topic id in a `partition.metadata` file, or null if the content is invalid. */
 export function parsePartitionMetadata(content: Buffer): Uuid | null {
-  const match = /^version: 0\ntopic_id: (\S+)\s*$/.exec(content.toString('utf8'));
+  const match = /^version: 0\ntopic_id: (\S+)\s*$/.exec(storedText(content));
   return match !== null && isUuid(match[1]!) ? match[1]! : null;
 }
 
@@ -128,7 +130,7 @@ export function formatCleanShutdown(brokerEpoch: number): Buffer {
 
 /** Returns the broker epoch in the clean-shutdown marker, or null if the marker is missing or has no epoch. */
 export function parseCleanShutdown(content: Buffer | null): number | null {
-  const match = /"brokerEpoch"\s*:\s*(-?\d+)/.exec(content?.toString('utf8') ?? '');
+  const match = /"brokerEpoch"\s*:\s*(-?\d+)/.exec(storedText(content));
   return match === null ? null : Number(match[1]);
 }
 

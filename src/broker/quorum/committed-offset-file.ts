@@ -5,7 +5,9 @@
  * The file is overwritten in place and never fsynced. It counts only if the log has that very record, so a stale, torn or
  * missing file is harmless, and so is a log that has lost its end. Apache Kafka ignores the file.
  */
+
 import type { BrokerLogger } from '../../base/logger.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import type { Disk } from '../log/disk.ts';
 import type { RecordMarks } from './record-marks.ts';
 
@@ -27,9 +29,11 @@ export class CommittedOffsetFile {
 
   /** Returns the offset below which the file proves the log to be committed, or 0. */
   readEndOffset(): number {
-    const text = this.disk.readFile(this.path)?.toString('latin1') ?? '';
+    const text = storedText(this.disk.readFile(this.path));
     const offset = Number(/^\d{20}/.exec(text)?.[0] ?? -1);
-    return text === this.lineOf(offset) ? offset + 1 : 0;
+    const line = this.lineOf(offset);
+    // Overwriting a line that had CRLF or a byte order mark leaves its last bytes behind.
+    return line !== null && text.startsWith(line) ? offset + 1 : 0;
   }
 
   /** Records that the record at `offset` is committed. */

@@ -6,6 +6,7 @@
  * fsync, without one of its own, and lowered durably before a truncation. Apache Kafka ignores the file. Positions compare
  * as in Raft, so a log that Kafka has continued is not behind it.
  */
+import { storedText } from '../../base/text/decode-text.ts';
 import type { EpochEndOffset } from '../core/raft/raft-message.ts';
 import { textChecksum } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
@@ -14,9 +15,10 @@ export const FLUSHED_OFFSET_FILE = 'flushed-offset';
 
 /** Returns null if the file is missing or invalid, as it may be after a power loss. */
 export function readFlushedEnd(disk: Disk, directory: string): EpochEndOffset | null {
-  const text = disk.readFile(`${directory}/${FLUSHED_OFFSET_FILE}`)?.toString('latin1') ?? '';
+  const text = storedText(disk.readFile(`${directory}/${FLUSHED_OFFSET_FILE}`));
   const [endOffset = 0, epoch = 0] = text.split(' ').map(Number);
-  return text === lineOf({ endOffset, epoch }) ? { endOffset, epoch } : null;
+  // Overwriting a line that had CRLF or a byte order mark leaves its last bytes behind.
+  return text.startsWith(lineOf({ endOffset, epoch })) ? { endOffset, epoch } : null;
 }
 
 export function writeFlushedEnd(

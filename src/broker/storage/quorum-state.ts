@@ -3,6 +3,7 @@
  * `core/raft/election-state.ts` defines its content. The last key, `crc32c`, covers the text before it. Apache Kafka
  * ignores the key, and writes the file without it.
  */
+import { storedText } from '../../base/text/decode-text.ts';
 import {
   decodeElectionState,
   type ElectionState,
@@ -20,7 +21,7 @@ export function readQuorumState(
   directory: string,
 ): ElectionState | 'missing' | 'damaged' {
   const path = `${directory}/${QUORUM_STATE_FILE}`;
-  const text = disk.readFile(path)?.toString('utf8') ?? '';
+  const text = storedText(disk.readFile(path));
   // Kafka treats an empty file as missing, because a crash of older versions could leave one.
   if (text === '') return 'missing';
   const [, covered, checksum] = /^(.*),"crc32c":"(.*)"}\s*$/s.exec(text) ?? [];
@@ -46,7 +47,9 @@ export function amendQuorumState(
   directory: string,
   changes: Pick<ElectionState, 'joinState' | 'lost'>,
 ): void {
-  const state = JSON.parse(String(disk.readFile(`${directory}/${QUORUM_STATE_FILE}`))) as object;
+  const state = JSON.parse(
+    storedText(disk.readFile(`${directory}/${QUORUM_STATE_FILE}`)),
+  ) as object;
   write(disk, directory, JSON.stringify({ ...state, ...changes, crc32c: undefined }));
 }
 

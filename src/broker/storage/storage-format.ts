@@ -7,9 +7,11 @@
  * directory lacks `meta.properties` while another directory has one: its disk was replaced, and starting would lose the
  * cluster's metadata.
  */
+
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import { isUuid, randomUuid, type Uuid } from '../../base/uuid.ts';
 import { bootstrapFeatureLevels, MetadataVersion } from '../core/metadata/features.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
@@ -260,7 +262,7 @@ export function readMetaProperties(disk: Disk, logDir: string): MetaProperties |
   const path = `${logDir}/${META_PROPERTIES_FILE}`;
   const content = disk.readFile(path);
   if (content === null) return null;
-  const properties = parseMetaProperties(content.toString('utf8'));
+  const properties = parseMetaProperties(storedText(content));
   if (properties === null) {
     throw new StorageError(`${path} is not a meta.properties file of version 1. ${LOST_IDS}`);
   }
@@ -282,7 +284,7 @@ export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number):
   } catch {
     // `openStorage` reads the file again, and reports a directory that cannot be used.
   }
-  if (content === null || matchesChecksum(String(content))) return null;
+  if (content === null || matchesChecksum(storedText(content))) return null;
   const corrected = correctFlippedBit(content);
   if (corrected === null || parseMetaProperties(String(corrected))?.nodeId !== nodeId)
     return (

@@ -2,9 +2,11 @@
  * `odradek dump-log`: prints the files of an Odradek or Apache Kafka data directory without a broker. Segments are read
  * one batch at a time. Corrupt data is reported as `damaged` and sets the exit code to 1.
  */
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import { UserError } from '../../base/user-error.ts';
 import { parseEpochs, parseOffsets } from '../../broker/log/checkpoints.ts';
 import {
@@ -105,7 +107,7 @@ function dumpFile(path: string, options: DumpOptions, emit: Emit): void {
     for (const entry of parsed(parseOffsets(readFileSync(path))))
       emit({ kind: 'offset', ...entry });
   } else if (KNOWN_FILE.test(name)) {
-    for (const text of readFileSync(path, 'utf8').trimEnd().split('\n'))
+    for (const text of storedText(readFileSync(path)).trimEnd().split('\n'))
       emit({ kind: 'line', text });
   } else {
     throw new UserError(`${path}: unknown file type. Segments end in .log, indexes in .index`);

@@ -4,6 +4,7 @@
  * has, so that a copy of the directory does not count as in use. A third line is added once the holder also has a
  * kernel lock on the file. Apache Kafka takes a kernel lock on the same file and leaves it empty.
  */
+
 import {
   closeSync,
   fstatSync,
@@ -15,6 +16,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
+import { storedText } from '../../base/text/decode-text.ts';
 import { newUuid } from '../new-uuid.ts';
 
 export type HostIdentity = {
@@ -58,7 +60,7 @@ export function readLock(path: string): FoundLock | null {
   }
   try {
     const { dev: device, ino: inode, mtimeMs: modifiedMs } = fstatSync(file);
-    return { text: readFileSync(file, 'utf8'), device, inode, modifiedMs };
+    return { text: storedText(readFileSync(file)), device, inode, modifiedMs };
   } finally {
     closeSync(file);
   }

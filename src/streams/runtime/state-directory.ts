@@ -1,4 +1,5 @@
 /** The files of the storage engine on disk: `tasks/TASK/manifest` and `tasks/TASK/ID.run`. */
+
 import {
   closeSync,
   existsSync,
@@ -15,6 +16,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
+import { storedText } from '../../base/text/decode-text.ts';
 import { makeDirectories } from '../../platform/files/make-directories.ts';
 import { syncDirectory } from '../../platform/files/sync-directory.ts';
 import { StreamsError } from '../core/errors.ts';
@@ -92,7 +94,7 @@ class TaskFolder implements Folder {
 
   readManifest(): string | null {
     const path = join(this.path, MANIFEST);
-    return existsSync(path) ? guarded(() => readFileSync(path, 'utf8')) : null;
+    return existsSync(path) ? guarded(() => storedText(readFileSync(path))) : null;
   }
 
   writeManifest(text: string): void {

@@ -1,5 +1,7 @@
 /** The claim: the object in the remote tier that says which of a cluster's copies may change the tier. */
+
 import { isObject } from '../../../base/json/is-object.ts';
+import { storedText } from '../../../base/text/decode-text.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { KeyScheme } from './object-layout.ts';
 import type { ClaimEvent } from './segment-event.ts';
@@ -32,7 +34,7 @@ export function formatClaim(claim: Claim): Buffer {
 export function parseClaim(bytes: Buffer): StoredClaim {
   if (bytes.length === 0) return 'missing';
   try {
-    const value: unknown = JSON.parse(bytes.toString());
+    const value: unknown = JSON.parse(storedText(bytes));
     return isClaim(value) ? value : 'damaged';
   } catch {
     return 'damaged';

@@ -6,8 +6,10 @@
  * Odradek adds the checksums of the indexes to the manifest's `remoteLogSegmentMetadata`. The plug-in does not read that
  * object, and rejects unknown keys anywhere else.
  */
+
 import { crc32c } from '../../../base/crc32c.ts';
 import { isObject } from '../../../base/json/is-object.ts';
+import { storedText } from '../../../base/text/decode-text.ts';
 import { decompressZstd } from '../../../protocol/compression/zstd.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
@@ -143,7 +145,7 @@ export function checkIndex({ indexChecksums }: Manifest, name: IndexName, bytes:
 
 /** Throws an error that says why if the manifest is malformed or uses a feature that Odradek lacks. */
 export function parseManifest(content: Buffer): Manifest {
-  const json: unknown = JSON.parse(content.toString());
+  const json: unknown = JSON.parse(storedText(content));
   if (!isObject(json) || json['version'] !== '1')
     throw new Error('expected a manifest of version 1');
   if (json['encryption'] != null)

@@ -5,6 +5,7 @@
  *
  * Each line is `topic partition topicId`. New partitions are appended, so a later line replaces an earlier one.
  */
+import { storedText } from '../../../base/text/decode-text.ts';
 import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { Disk } from '../disk.ts';
 import { TOPIC_ID_FILE } from '../file-names.ts';
@@ -18,7 +19,7 @@ const SPARE_LINES = 100;
 /** Returns the topic ids by `topic-partition`. It skips malformed lines, which an interrupted append leaves. */
 export function readTopicIds(disk: Disk, root: string): Map<string, Uuid> {
   const topicIds = new Map<string, Uuid>();
-  const text = disk.readFile(`${root}/${TOPIC_ID_FILE}`)?.toString('utf8') ?? '';
+  const text = storedText(disk.readFile(`${root}/${TOPIC_ID_FILE}`));
   for (const line of text.split('\n')) {
     const [topic, partition, topicId = ''] = line.split(' ');
     if (isUuid(topicId)) topicIds.set(`${topic}-${partition}`, topicId);

@@ -9,6 +9,7 @@
  * that it refers to. A physical name is not reused until the journal says that its change is done, so after a crash a
  * missing source proves that the change was applied.
  */
+import { storedText } from '../../../base/text/decode-text.ts';
 import type { Disk } from '../../log/disk.ts';
 import { nameOf, parentOf } from './disk-paths.ts';
 
@@ -150,13 +151,13 @@ export class PendingChanges {
   }
 
   private load(): void {
-    const lines = (this.disk.readFile(this.journalPath)?.toString() ?? '').split('\n');
-    for (const line of lines.slice(0, -1)) {
+    const content = this.disk.readFile(this.journalPath) ?? Buffer.alloc(0);
+    for (const line of storedText(content).split('\n').slice(0, -1)) {
       const entries = parseLine(line);
       // Stop at a partly written line. It can only be the last one, and the `record` call that wrote it never returned.
       if (entries === null) break;
       for (const entry of entries) this.apply({ ...entry, path: `${this.root}/${entry.path}` });
-      this.journalBytes += Buffer.byteLength(line) + 1;
+      this.journalBytes = content.indexOf('\n', this.journalBytes) + 1;
     }
     const applied = [...this.values()].filter(({ path }) => !this.disk.exists(path));
     if (applied.length > 0) this.record(applied.flatMap((change) => this.doneEntries(change)));
