@@ -190,6 +190,7 @@ function raftOptions(
     fetchSnapshotMaxBytes: config.int('controller.quorum.fetch.snapshot.max.bytes'),
     autoJoin: config.boolean('controller.quorum.auto.join.enable'),
     bootstrapsUnanimously: config.boolean('odradek.quorum.bootstrap.unanimous'),
+    usesStaticEndpoints: config.boolean('odradek.quorum.static.endpoints'),
     isAlone: config.isAlone,
   };
 }

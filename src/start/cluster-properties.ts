@@ -148,6 +148,7 @@ export function memberProperties(
     ['process.roles', controllerPort === null ? 'broker' : 'broker,controller'],
     ['odradek.cluster.id', clusterId],
     ['odradek.quorum.bootstrap.unanimous', 'true'],
+    ['odradek.quorum.static.endpoints', 'true'],
     ['listeners', listenersAt(host)],
     ['advertised.listeners', listenersAt(reached)],
     ['controller.listener.names', 'CONTROLLER'],

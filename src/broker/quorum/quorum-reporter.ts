@@ -1,11 +1,12 @@
 /** Tells the operator about this node's place in the quorum: what it waits for, and why it or another voter does not vote. */
+
 import { HaltError } from '../../base/halt.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { lastFetchAtMsOf } from '../core/raft/describe-quorum.ts';
 import { lostEndOf } from '../core/raft/history/damaged-voter.ts';
 import { hasCaughtUp } from '../core/raft/history/empty-voter.ts';
 import { foreignVoterIds } from '../core/raft/history/origin.ts';
-import { serversOf } from '../core/raft/peers.ts';
+import { endpointsOfVoter, serversOf } from '../core/raft/peers.ts';
 import {
   currentVoters,
   hasLiveLeader,
@@ -81,7 +82,9 @@ export class QuorumReporter {
   private describeWait(): string {
     const { raft } = this;
     const start = `Node ${raft.options.nodeId} is waiting for the metadata quorum, which has no reachable leader.`;
-    const voters = currentVoters(raft).map((it) => voterText(raft, it.voterId, it.endpoints));
+    const voters = currentVoters(raft).map((it) =>
+      voterText(raft, it.voterId, endpointsOfVoter(raft, it)),
+    );
     if (voters.length > 0) {
       if (
         raft.hasSeenHistory &&

@@ -1,5 +1,6 @@
 /** `odradek features`: the feature levels of a cluster (KIP-584), with the options of kafka-features.sh. */
 
+import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
 import { METADATA_VERSION_FEATURE } from '../../broker/core/metadata/features.ts';
 import {
@@ -11,6 +12,8 @@ import {
 import type { Admin } from '../../client/admin/admin.ts';
 import { errorText } from '../../client/error-text.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
+import { retryWhile } from '../../client/retries.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
@@ -23,6 +26,11 @@ type ChangeOptions = OutputOptions & {
   readonly unsafe?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
 };
+
+/** Matches the refusals of a leader that has not yet heard from every voter. Their error code is that of any invalid level. */
+const UNKNOWN_VOTER = /not all of the voters|controller \d+ has not registered/;
+const VOTERS_TIMEOUT_MS = 30_000;
+const VOTERS_POLL_MS = 250;
 
 export async function describeFeatures(admin: Admin, options: OutputOptions): Promise<void> {
   const { epoch, features } = await admin.cluster.features();
@@ -49,15 +57,17 @@ export async function changeFeatures(
   if (change === 'upgrade') await keepHigherLevels(admin, levels);
   const downgrade = options.unsafe === true ? 'unsafe-downgrade' : 'safe-downgrade';
   const { dryRun = false } = options;
-  const response = await admin.cluster.updateFeatures(levels, {
-    type: change === 'upgrade' ? change : downgrade,
-    validateOnly: dryRun,
+  await untilVotersAreKnown(async () => {
+    const response = await admin.cluster.updateFeatures(levels, {
+      type: change === 'upgrade' ? change : downgrade,
+      validateOnly: dryRun,
+    });
+    checkResponse('changing feature levels', response.errorCode, response.errorMessage);
+    for (const { feature, errorCode, errorMessage } of response.results) {
+      if (errorCode === ErrorCode.NONE) continue;
+      throw new UserError(`${feature}: ${errorMessage || errorText(errorCode)}`);
+    }
   });
-  checkResponse('changing feature levels', response.errorCode, response.errorMessage);
-  for (const { feature, errorCode, errorMessage } of response.results) {
-    if (errorCode === ErrorCode.NONE) continue;
-    throw new UserError(`${feature}: ${errorMessage || errorText(errorCode)}`);
-  }
   if (options.json) {
     printJson({ dryRun, features: Object.fromEntries(levels) });
     return;
@@ -65,6 +75,23 @@ export async function changeFeatures(
   for (const [feature, level] of levels) {
     printLine(`${feature} ${dryRun ? 'can be set to' : 'is now at'} ${levelText(feature, level)}`);
   }
+}
+
+/** Repeats an update that is refused only because the voters take a few seconds to report to a new leader. */
+async function untilVotersAreKnown(update: () => Promise<void>): Promise<void> {
+  let endMs: number | null = null;
+  const shouldRetry = (error: unknown): boolean => {
+    if (!UNKNOWN_VOTER.test(messageOf(error))) return false;
+    if (endMs === null) {
+      const limit = `${VOTERS_TIMEOUT_MS / 1000} s`;
+      printNote(
+        `waiting up to ${limit} for all voters to report their versions: each must be running`,
+      );
+      endMs = nowMs() + VOTERS_TIMEOUT_MS;
+    }
+    return nowMs() < endMs;
+  };
+  await retryWhile(shouldRetry, VOTERS_POLL_MS, update);
 }
 
 /**

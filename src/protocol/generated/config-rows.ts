@@ -525,6 +525,7 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.memory","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.memory.bytes","LONG","-1","[-1,...]","MEDIUM","","acts"],
   ["odradek","odradek.quorum.bootstrap.unanimous","BOOLEAN","false","","LOW","","acts"],
+  ["odradek","odradek.quorum.static.endpoints","BOOLEAN","false","","LOW","","acts"],
   ["odradek","odradek.read.trust.ms","LONG","600000","[0,...]","LOW","","acts"],
   ["odradek","odradek.schema.registry.acls","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.scram.for.plain.users","BOOLEAN","false","","LOW","","acts"],

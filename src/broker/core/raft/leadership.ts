@@ -3,7 +3,9 @@
  * maybeHandleCommonResponse). Other nodes are not trusted: a claim that contradicts what this node knows about its
  * epoch is logged and ignored.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { endpointsOfVoter } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { NodeEndpoint } from './raft-message.ts';
 import { currentVoters, knownLeaderEndpoints, knownLeaderId, type Raft } from './raft-state.ts';
@@ -30,7 +32,8 @@ export function endpointsOfLeader(
   given: readonly VoterEndpoint[],
 ): readonly VoterEndpoint[] {
   if (given.length > 0 || leaderId === -1) return given;
-  return findVoter(currentVoters(raft), leaderId)?.endpoints ?? [];
+  const leader = findVoter(currentVoters(raft), leaderId);
+  return leader === undefined ? [] : endpointsOfVoter(raft, leader);
 }
 
 /**

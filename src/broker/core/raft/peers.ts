@@ -8,13 +8,22 @@ import { assert } from '../../../base/assert.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { RaftRequest } from './raft-message.ts';
 import { currentVoters, type Peer, type Raft } from './raft-state.ts';
-import { endpointNamed, type Voter, type VoterEndpoint } from './voters/voter-set.ts';
+import { endpointNamed, findVoter, type Voter, type VoterEndpoint } from './voters/voter-set.ts';
 
 export type Destination = { readonly nodeId: number; readonly host: string; readonly port: number };
 
+/**
+ * Returns the endpoints at which this node reaches a voter. A voter that has moved updates its endpoints in the log, but
+ * that needs a leader, so only the configuration can connect voters that have all moved.
+ */
+export function endpointsOfVoter({ options }: Raft, voter: Voter): readonly VoterEndpoint[] {
+  if (options.usesStaticEndpoints !== true) return voter.endpoints;
+  return (findVoter(options.staticVoters, voter.voterId) ?? voter).endpoints;
+}
+
 /** Returns the voter's address on the controller listener, or null if it has no endpoint for that listener. */
 export function destinationOf(raft: Raft, voter: Voter): Destination | null {
-  return destinationAt(raft, voter.voterId, voter.endpoints);
+  return destinationAt(raft, voter.voterId, endpointsOfVoter(raft, voter));
 }
 
 export function destinationAt(

@@ -58,6 +58,8 @@ export type RaftOptions = {
   readonly autoJoin: boolean;
   /** `odradek.quorum.bootstrap.unanimous`: if true, the first election needs all voters. */
   readonly bootstrapsUnanimously: boolean;
+  /** `odradek.quorum.static.endpoints`: if true, the endpoints of `staticVoters` override those in the log. */
+  readonly usesStaticEndpoints?: boolean;
   /** True if the configuration names no other controller. */
   readonly isAlone: boolean;
 };

@@ -24,6 +24,7 @@ import { noteResponder } from './history/empty-voter.ts';
 import { admitMessage, localStamp, stampMessages } from './history/origin.ts';
 import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import { propose } from './leader-append.ts';
+import { endpointsOfLeader } from './leadership.ts';
 import { backOff, completeInFlightRequest } from './peers.ts';
 import type { RaftCommand, RaftEffect, RaftOptions, RaftPorts, RaftStart } from './raft-command.ts';
 import type { RaftRequest, RaftResponse } from './raft-message.ts';
@@ -60,7 +61,6 @@ import {
 import { newVoterHistory, trimHistory } from './voters/voter-history.ts';
 import { handleDescribeQuorumResponse } from './voters/voter-replacement.ts';
 import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-self-update.ts';
-import { findVoter } from './voters/voter-set.ts';
 
 /**
  * The maximum number of role changes in one `poll` call. It leaves a margin over the longest sequence: unattached,
@@ -167,7 +167,7 @@ function roleAtStart(raft: Raft, nowMs: number): Role {
     const isGrantedByVoter = new Map([[options.nodeId, true]]);
     return { kind: 'candidate', electionDeadlineMs, isGrantedByVoter };
   }
-  const leaderEndpoints = findVoter(currentVoters(raft), leaderId)?.endpoints ?? [];
+  const leaderEndpoints = endpointsOfLeader(raft, leaderId, []);
   if (leaderId === -1 || leaderEndpoints.length === 0) {
     return { kind: 'unattached', leaderId, electionDeadlineMs };
   }
