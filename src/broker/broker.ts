@@ -19,6 +19,8 @@ const CONTROLLED_SHUTDOWN_TIMEOUT_MS = 10_000;
 /** How long a quorum leader that shuts down waits for a successor to be elected. */
 const QUORUM_SHUTDOWN_TIMEOUT_MS = 2000;
 
+const NO_EPOCHS: readonly number[] = [];
+
 export class Broker extends Parts implements TransportEvents {
   private isLeavingQuorum: boolean;
   private stopsWholeCluster: boolean;
@@ -37,6 +39,16 @@ export class Broker extends Parts implements TransportEvents {
 
   get isLoading(): boolean {
     return this.coordinators.some((it) => it.isLoading);
+  }
+
+  /**
+   * The broker epochs since which the log directories have lost no write. The host stores them after each tick, where they
+   * outlast this process but not the page cache. The array is replaced when it changes.
+   */
+  get intactEpochs(): readonly number[] {
+    if (this.lifecycle === null || this.config.isStandalone) return NO_EPOCHS;
+    for (const { error } of this.logs.directories) if (error !== null) return NO_EPOCHS;
+    return this.lifecycle.intactEpochs;
   }
 
   // --- shutdown ---

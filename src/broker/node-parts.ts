@@ -21,6 +21,7 @@ import type { ShareStateTag } from './coordinators/share-state/share-state-clien
 import type { TransactionTag } from './coordinators/transactions/peer-transaction-channel.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
+import { IntactReplicas } from './core/controller/partitions/intact-replicas.ts';
 import { newAuthorizer } from './core/metadata/authorizer.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
@@ -84,6 +85,8 @@ export type BrokerOptions = {
   readonly controllerEndPoints: readonly EndPoint[];
   /** The absolute path of each entry of `log.dirs`, by which clients know the directory. Default: the entry itself. */
   readonly absoluteLogDirs?: ReadonlyMap<string, string> | undefined;
+  /** The last `Broker.intactEpochs`, if there is evidence that only that broker's process has died. Default: none. */
+  readonly intactEpochs?: readonly number[] | undefined;
   /** Creates the part for tiered storage. It is required if the config enables that. */
   readonly newTier?: NewRemoteTier | null;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
@@ -150,6 +153,7 @@ export class NodeParts implements NodeView {
   /** Sends requests to other nodes. */
   readonly peers: Peers<PeerTag>;
   readonly metadata: MetadataLoader;
+  readonly intactReplicas: IntactReplicas;
   readonly isNewToCluster: boolean;
   readonly access: Access;
   readonly authenticator: Authenticator;
@@ -182,7 +186,6 @@ export class NodeParts implements NodeView {
     this.counters = new BrokerCounters();
     this.absoluteLogDirs = options.absoluteLogDirs ?? new Map();
     this.idleConfigs = new IneffectiveConfigs(logger);
-    this.metadata = new MetadataLoader();
     this.answers = new ResponseQueue();
     this.faultPort = options.faultPort ?? null;
     this.tickets = new InternalTickets(this.answers);
@@ -191,6 +194,10 @@ export class NodeParts implements NodeView {
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, frameMemory(this));
     this.storage = node.storage;
     this.logs = node.logs;
+    // A killed broker leaves no clean shutdown marker, so one that appears was restored from a backup.
+    const intactEpochs = node.wasShutDown ? [] : (options.intactEpochs ?? []);
+    this.intactReplicas = new IntactReplicas(config.nodeId, intactEpochs);
+    this.metadata = new MetadataLoader(this.intactReplicas);
     this.budget = node.logs.store.budget;
     this.budget.limitMicros = options.tickBudgetMicros ?? TICK_BUDGET_MICROS;
     this.memorySpace = disk.space ? new MemorySpace(disk.space, node.logs, refusals) : null;
@@ -224,6 +231,8 @@ export class NodeParts implements NodeView {
       clusterId: this.storage.clusterId,
       endPoints: options.endPoints,
       previousBrokerEpoch,
+      // The next startup may no longer find these losses.
+      intactEpochs: logs.store.suspectedLosses.length > 0 ? [] : intactEpochs,
       incarnationId: randomUuid(prng),
     };
     this.lifecycle = config.isBroker

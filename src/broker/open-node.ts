@@ -44,6 +44,8 @@ export type OpenNode = {
   readonly quorumOptions: QuorumOptions;
   /** The broker epoch of the last clean shutdown, or -1 if it was not clean or records may have been lost since. */
   readonly previousBrokerEpoch: number;
+  /** Whether the log directories were those of a registered broker that had shut down cleanly. */
+  readonly wasShutDown: boolean;
 };
 
 /** Tells the logs whether unsent responses still reference a buffer, and lets them release request frames. */
@@ -111,7 +113,8 @@ export function openNode(
     maxRetentionBytes: config.long('metadata.max.retention.bytes'),
     maxRetentionMs: config.long('metadata.max.retention.ms'),
   };
-  return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch };
+  const wasShutDown = cleanBrokerEpoch >= 0;
+  return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch, wasShutDown };
 }
 
 /** Runs before the first write, so that the release that wrote unsupported metadata finds its directories unchanged. */

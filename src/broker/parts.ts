@@ -116,7 +116,14 @@ export class Parts extends NodeParts implements RequestPorts {
     const { replicas } = this;
     this.repairs = new ReplicaRepairs(this, logs, partitions, replicas, this.lifecycle, peers);
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
-    this.logEnds = new LogEndReporter(this, partitions, this.lifecycle, peers);
+    this.logEnds = new LogEndReporter(
+      this,
+      partitions,
+      this.lifecycle,
+      peers,
+      this.intactReplicas,
+      losses,
+    );
     this.deletions = new DeleteRecordsPurgatory(this, partitions, replication, answers);
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());

@@ -1,9 +1,9 @@
 /**
- * BrokerHeartbeat with one more tagged field, in which a broker reports where the logs of leaderless partitions end. The
+ * BrokerHeartbeat with two more tagged fields, in which a broker reports where the logs of leaderless partitions end. The
  * controller elects a leader from these reports (`broker/core/controller/partitions/unclean-recovery.ts`).
  *
  * The reports travel with the heartbeat because a controller-only node has no credentials for the brokers' listeners.
- * Apache Kafka skips an unknown tag (KIP-482). The field is not in `schema/`, which holds Apache Kafka's definitions.
+ * Apache Kafka skips an unknown tag (KIP-482). The fields are not in `schema/`, which holds Apache Kafka's definitions.
  */
 import type { Uuid } from '../base/uuid.ts';
 import type { Api, WithErrorResponse } from './api.ts';
@@ -34,6 +34,11 @@ export type LogEndReport = {
   readonly highWatermark: number;
   /** The leader epochs of the last committed record and of the records after it, if they are known. */
   readonly recentEpochs: readonly { readonly leaderEpoch: number; readonly startOffset: number }[];
+  /**
+   * An `intact` replica was in the last ISR, and only its broker's process has died since. A `recreated` one was missing at
+   * startup, together with its log directory. Undefined if neither is known.
+   */
+  readonly condition?: (typeof CONDITIONS)[number];
 };
 
 export type ReportingHeartbeatRequest = BrokerHeartbeatRequest & {
@@ -42,6 +47,9 @@ export type ReportingHeartbeatRequest = BrokerHeartbeatRequest & {
 
 /** Far above Apache Kafka's tags. A change of the field's layout needs a new tag. */
 const TAG = 20_000;
+/** This field follows the reports, and has one byte for each: an index of `CONDITIONS`. */
+const CONDITIONS_TAG = 20_001;
+const CONDITIONS: readonly [undefined, 'intact', 'recreated'] = [undefined, 'intact', 'recreated'];
 /** The size of the request's untagged fields, which is the same in all versions. */
 const UNTAGGED_BYTES = 22;
 const REPORT_BYTES_MIN = 65;
@@ -67,12 +75,15 @@ function writeRequest(w: WireWriter, request: ReportingHeartbeatRequest, version
   brokerHeartbeat.write(standard, request, version);
   const bytes = standard.toBuffer();
   // This byte is the number of tagged fields.
-  bytes[UNTAGGED_BYTES]! += 1;
+  bytes[UNTAGGED_BYTES]! += 2;
   w.raw(bytes);
   const at = w.beginTaggedField(TAG);
   w.compactArrayCount(request.logEnds.length);
   for (const report of request.logEnds) writeReport(w, report);
   w.endTaggedField(at);
+  const conditionsAt = w.beginTaggedField(CONDITIONS_TAG);
+  for (const { condition } of request.logEnds) w.int8(CONDITIONS.indexOf(condition));
+  w.endTaggedField(conditionsAt);
 }
 
 function readRequest(reader: WireReader, version: number): ReportingHeartbeatRequest {
@@ -86,6 +97,8 @@ function readRequest(reader: WireReader, version: number): ReportingHeartbeatReq
     if (tag === TAG) {
       const length = r.compactArrayCount(REPORT_BYTES_MIN, REPORT_HEAP_BYTES);
       logEnds = Array.from({ length }, () => readReport(r));
+    } else if (tag === CONDITIONS_TAG) {
+      logEnds = logEnds.map((report) => ({ condition: CONDITIONS[r.int8()], ...report }));
     } else r.position = end;
     r.checkTaggedFieldEnd(end);
   }

@@ -80,6 +80,8 @@ export class SimBroker {
   skewMs = 0;
   /** The deadline that the last tick returned. */
   deadlineMs = 0;
+  /** What the lock files of a real process would show. A power loss or a restore ends it. */
+  intactEpochs: readonly number[] = [];
   private readonly member: SimBrokerOptions['member'] | null;
   private readonly simDisk: SimDisk | null;
   private readonly prng: Prng;
@@ -109,7 +111,10 @@ export class SimBroker {
 
   /** Runs one tick, then delivers the broker's output to the clients. */
   tick(): number {
+    // A tick that halts the broker leaves no evidence.
+    this.intactEpochs = [];
     this.deadlineMs = this.clock.tick(this.broker, this.skewMs);
+    this.intactEpochs = this.broker.intactEpochs;
     this.net.deliverAll();
     return this.deadlineMs;
   }
@@ -189,7 +194,7 @@ export class SimBroker {
     properties: Readonly<Record<string, string>> = this.properties,
   ): void {
     if (kind === 'clean') this.stop();
-    else this.simDisk?.crash(kind);
+    else this.crash(kind);
     this.properties = properties;
     this.net.loseAll();
     this.broker = this.start();
@@ -198,6 +203,7 @@ export class SimBroker {
   /** Simulates a process crash or a power loss. `revive` starts the broker again. */
   crash(kind: 'process' | 'power'): void {
     this.simDisk?.crash(kind);
+    if (kind === 'power') this.intactEpochs = [];
     this.net.loseAll();
   }
 
@@ -251,6 +257,7 @@ export class SimBroker {
         { name: 'INNER', host: 'inner', port: 9095, securityProtocol: 0 },
       ],
       controllerEndPoints: this.member?.controllerEndPoints ?? [],
+      intactEpochs: this.intactEpochs,
       faultPort: this.faultPort,
       tickBudgetMicros: this.tickBudgetMicros,
     };
@@ -258,6 +265,7 @@ export class SimBroker {
     const broker =
       this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
     this.broker = broker;
+    this.intactEpochs = broker.intactEpochs;
     net.broker = broker;
     if (this.member === null) this.runUntil(() => broker.isReady, 'a broker that is ready');
     return broker;

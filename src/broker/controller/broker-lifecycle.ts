@@ -37,6 +37,8 @@ export type BrokerIdentity = {
   readonly endPoints: readonly EndPoint[];
   /** The broker epoch of the last clean shutdown, or -1 if there was none. */
   readonly previousBrokerEpoch: number;
+  /** The earlier broker epochs since which the log directories have lost no write. */
+  readonly intactEpochs: readonly number[];
 };
 
 export type LifecyclePhase =
@@ -57,11 +59,15 @@ const RETRY_BACKOFF_MS = 100;
  * time for one failed and one successful election.
  */
 const SHUTDOWN_ELECTION_TIMEOUTS = 2;
+/** Bounds the lock file of a broker in a crash loop. */
+const INTACT_EPOCHS_MAX = 32;
 
 export class BrokerLifecycle {
   phase: LifecyclePhase;
   /** The epoch of this broker's registration, or -1 before the first one. */
   brokerEpoch: number;
+  /** `BrokerIdentity.intactEpochs`, followed by the epochs of this process. */
+  intactEpochs: readonly number[];
   /** Whether controlled shutdown timed out. In that case the node exits without waiting for a new quorum leader. */
   hasGivenUp: boolean;
   /** Whether the last heartbeat timed out. An election alone does not last that long. */
@@ -109,6 +115,7 @@ export class BrokerLifecycle {
   ) {
     this.phase = 'starting';
     this.brokerEpoch = -1;
+    this.intactEpochs = identity.intactEpochs;
     this.node = node;
     this.logs = logs;
     this.channel = channel;
@@ -255,6 +262,8 @@ export class BrokerLifecycle {
     const response = reply as BrokerRegistrationResponse | null;
     const { node } = this;
     if (response?.errorCode === ErrorCode.NONE) {
+      if (response.brokerEpoch !== this.brokerEpoch)
+        this.intactEpochs = [...this.intactEpochs, response.brokerEpoch].slice(-INTACT_EPOCHS_MAX);
       this.brokerEpoch = response.brokerEpoch;
       this.registeredEndPoints = this.sentEndPoints;
       if (this.phase === 'starting') this.phase = 'fenced';

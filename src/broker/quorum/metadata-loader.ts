@@ -4,6 +4,7 @@
  * The image is mutated in place between the steps of a tick, and replaced when the leader sends a snapshot. Code may
  * keep only its immutable parts (a `PartitionImage`, a `BrokerImage`) across ticks.
  */
+import type { IntactReplicas } from '../core/controller/partitions/intact-replicas.ts';
 import { isEmptyDelta, type MetadataDelta, newMetadataDelta } from '../core/metadata/delta.ts';
 import { metadataDeltaBetween } from '../core/metadata/delta-between.ts';
 import {
@@ -24,8 +25,10 @@ export class MetadataLoader {
   /** Whether any batch was committed since startup, which means that a leader has reported the high watermark. */
   hasCommitted: boolean;
   private committed: MetadataImage;
+  private readonly intact: IntactReplicas;
 
-  constructor() {
+  constructor(intact: IntactReplicas) {
+    this.intact = intact;
     this.snapshotCount = 0;
     this.applyErrorCount = 0;
     this.hasCommitted = false;
@@ -46,6 +49,7 @@ export class MetadataLoader {
     image.metadataEpoch = snapshot.quorumEpoch;
     image.metadataTimestampMs = snapshot.lastContainedLogTimestampMs;
     this.committed = image;
+    this.intact.clear();
     this.snapshotCount++;
     return metadataDeltaBetween(before, image);
   }
@@ -54,7 +58,7 @@ export class MetadataLoader {
   apply(batches: readonly CommittedBatch[]): MetadataDelta | null {
     this.hasCommitted = true;
     const delta = newMetadataDelta();
-    for (const batch of batches) applyBatch(this.committed, batch, delta);
+    for (const batch of batches) this.applyBatch(batch, delta);
     return isEmptyDelta(delta) ? null : delta;
   }
 
@@ -62,11 +66,15 @@ export class MetadataLoader {
   cloneImage(): MetadataImage {
     return cloneMetadataImage(this.committed);
   }
-}
 
-function applyBatch(image: MetadataImage, batch: CommittedBatch, delta: MetadataDelta): void {
-  for (const record of batch.records) replay(image, record, delta);
-  image.metadataOffset = batch.lastOffset;
-  image.metadataEpoch = batch.quorumEpoch;
-  image.metadataTimestampMs = batch.timestampMs;
+  private applyBatch(batch: CommittedBatch, delta: MetadataDelta): void {
+    const image = this.committed;
+    for (const record of batch.records) {
+      this.intact.onRecord(image, record);
+      replay(image, record, delta);
+    }
+    image.metadataOffset = batch.lastOffset;
+    image.metadataEpoch = batch.quorumEpoch;
+    image.metadataTimestampMs = batch.timestampMs;
+  }
 }

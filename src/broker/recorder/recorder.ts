@@ -36,6 +36,7 @@ export type RecordedStart = DiskTraits & {
   readonly endPoints: readonly EndPoint[];
   readonly controllerEndPoints: readonly EndPoint[];
   readonly absoluteLogDirs?: BrokerOptions['absoluteLogDirs'];
+  readonly intactEpochs?: BrokerOptions['intactEpochs'];
   readonly logLevel: string | null;
   readonly hasFaultPort: boolean;
   /** Whether the transport had a memory budget. */
@@ -193,6 +194,7 @@ export class Recorder {
       endPoints,
       controllerEndPoints,
       absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
+      intactEpochs: options.intactEpochs,
       openFilesMax: disk.openFilesMax,
       spaceLimitBytes: disk.space?.limitBytes,
       hasMemoryBudget: options.transport.memory !== undefined,

@@ -70,6 +70,7 @@ export function replayedOptions(
     findKeyStoreProblem: () => null,
     endPoints,
     controllerEndPoints,
+    intactEpochs: start.intactEpochs,
     absoluteLogDirs: start.absoluteLogDirs,
     faultPort: start.hasFaultPort ? SILENT_FAULTS : null,
   };

@@ -22,6 +22,8 @@ type Report = {
 };
 
 export class LossReports {
+  /** Whether startup has found an incomplete log of one of this broker's replicas. */
+  hasSuspected = false;
   private readonly node: NodeView;
   private reports: Report[] = [];
   private checkAtMs = 0;
@@ -50,6 +52,7 @@ export class LossReports {
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
   suspect(partition: Partition, { topicId, formerEndOffset }: SuspectedLoss): void {
     if (topicId !== ZERO_UUID && topicId !== partition.topicId) return;
+    this.hasSuspected ||= partition.hasReplicaHere;
     const known = this.formerEndOffsets.get(partition) ?? 0;
     this.formerEndOffsets.set(partition, Math.max(known, formerEndOffset));
   }

@@ -39,6 +39,7 @@ import { FileDisk } from './disk/file-disk.ts';
 import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
+import { type KillEvidence, LockFileEvidence } from './kill-evidence.ts';
 import { logDirError } from './log-dir-error.ts';
 import { memoryDiskLimit } from './memory/memory-disk-limit.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
@@ -141,6 +142,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   protected loop: TickLoop | null;
   protected readonly serialQueue: SerialQueue;
   private locks: DirectoryLocks | null;
+  private evidence: KillEvidence = { intactEpochs: [] };
   private stopping: Promise<void> | null;
   private resolveClosed: () => void = () => {};
   private rejectClosed: (error: unknown) => void = () => {};
@@ -169,6 +171,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     if (isInMemory) {
       this.disk = options.memoryDisk ?? new MemoryDisk();
       this.disk.handOver(wake, memoryDiskLimit(options.config));
+      this.evidence = this.disk;
       this.disk.faults = options.diskFaults ?? null;
     } else {
       this.fileDisk = new FileDisk(wake);
@@ -320,11 +323,15 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       endPoints: this.endPoints(this.config.advertisedListeners),
       controllerEndPoints: this.endPoints(this.config.advertisedControllerListeners),
       absoluteLogDirs: this.fileDisk === null ? undefined : absolutePaths(this.config.logDirs),
+      intactEpochs: this.evidence.intactEpochs,
       faultPort: this.options.newFaultPort?.() ?? null,
       newTier: this.tier?.newTier ?? null,
     };
     const times = [this.nowMs(), this.wallMs()] as const;
-    return this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
+    const broker =
+      this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
+    this.evidence.intactEpochs = broker.intactEpochs;
+    return broker;
   }
 
   protected newTransport(): Transport {
@@ -355,6 +362,13 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       checkWait: () => this.checkNotStopped(),
     });
     this.locks.keep((error) => this.fail(error));
+    this.evidence = new LockFileEvidence(this.locks, directories);
+  }
+
+  /** A shutdown or a halt is no kill. A broker that has not registered has written no record, and passes on what it found. */
+  private endEvidence(): void {
+    const { broker, evidence } = this;
+    if (broker !== null) evidence.intactEpochs = broker.brokerEpoch < 0 ? broker.intactEpochs : [];
   }
 
   /** Waits until the broker is registered and unfenced, which in a cluster depends on the other nodes. */
@@ -384,6 +398,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       broker.closeExcess(excessCount);
     }
     const deadlineMs = broker.tick(nowMs, wallMs);
+    this.evidence.intactEpochs = broker.intactEpochs;
     this.dynamicListeners.applyLimits(broker.config);
     if (broker.hasSetConfigs) {
       broker.hasSetConfigs = false;
@@ -472,6 +487,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       loop.stop();
       if (loop.times.count > 0) this.logger.debug('the times of ticks', loop.summary());
       if (!isForgotten) broker.close();
+      this.endEvidence();
     }
     this.client.closeAll();
     this.saslWorker.close();
@@ -573,6 +589,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     void this.server.closeAll(true);
     // Closing the recorder writes the recording synchronously, before a handler of `closed` can exit or read the file.
     void this.closeRecorderAndAdmin();
+    this.endEvidence();
     void this.abandonDisk();
     this.rejectClosed(error);
   }

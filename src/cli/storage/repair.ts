@@ -77,6 +77,8 @@ export function describeDrop({ path, startOffset, endOffset }: Drop): string {
 
 export async function repairDirectory(directory: string): Promise<void> {
   const locks = await lockDirectories([directory]);
+  // A repair removes records, so the next startup must not conclude that a killed broker has lost nothing.
+  locks.note = '';
   try {
     repairFiles(withPendingChanges(new FileDisk(() => {}), [directory]), directory);
   } finally {

@@ -7,7 +7,7 @@
  * lock on the file, and whether the file is still being touched. Before taking over, it also checks whether Apache
  * Kafka has locked the file.
  */
-import { closeSync, readFileSync, unlinkSync } from 'node:fs';
+import { closeSync, readFileSync, unlinkSync, writeSync } from 'node:fs';
 import { readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HaltError } from '../../base/halt.ts';
@@ -15,8 +15,9 @@ import { clearTimeout, nowMs, setTimeout, wallMs } from '../real-time.ts';
 import { sleep } from '../timers.ts';
 import {
   type FoundLock,
-  markKernelLocked,
+  LockMark,
   type NewLock,
+  noteIn,
   readLock,
   removeLock,
   writeNewLock,
@@ -103,6 +104,16 @@ export class DirectoryLocks {
   private kernelLocks = '';
   private onLost: (error: HaltError) => void = () => {};
 
+  /** One line that passes to each later holder of the locks until one changes it. It is '' unless all locks agree. */
+  get note(): string {
+    const note = this.held[0]?.note ?? '';
+    return this.held.every((one) => one.note === note) ? note : '';
+  }
+
+  set note(note: string) {
+    for (const one of this.held) one.setNote(note);
+  }
+
   /**
    * Starts updating the modification time of the lock files every second, to show that this broker is alive. `onLost`
    * is called once if another broker takes over one of the locks.
@@ -123,9 +134,9 @@ export class DirectoryLocks {
   }
 
   /**
-   * Removes the lock files, except those that another broker has taken over. To detect a takeover by Apache Kafka, it
-   * uses the content of `/proc/locks` from the last ownership check, if that is recent. Reading `/proc/locks` again
-   * would take as long as the rest of the shutdown.
+   * Removes the lock files, except those that have a note or that another broker has taken over.
+   * To detect a takeover by Apache Kafka, it uses the content of `/proc/locks` from the last ownership check, if that is
+   * recent. Reading `/proc/locks` again would take as long as the rest of the shutdown.
    */
   release(): void {
     this.stop();
@@ -176,18 +187,25 @@ function lostError({ directory }: HeldLock): HaltError {
 
 class HeldLock {
   readonly directory: string;
+  note = '';
   private readonly path: string;
   private readonly lock: NewLock;
   private text: string;
   private isReleased = false;
   private isGuardDue: boolean = isInContainer();
 
-  constructor(directory: string, path: string, lock: NewLock) {
+  constructor(directory: string, path: string, lock: NewLock, note: string) {
     this.directory = directory;
     this.path = path;
     this.lock = lock;
     this.text = lock.text;
     heldHere.add(path);
+    this.setNote(note);
+  }
+
+  setNote(note: string): void {
+    if (note === this.note) return;
+    this.note = this.append(LockMark.NOTE + note) ? note : '';
   }
 
   /**
@@ -217,9 +235,10 @@ class HeldLock {
     const isOwn = this.isOwn(kernelLocks);
     this.isReleased = true;
     heldHere.delete(this.path);
+    const staysBehind = isOwn && this.note !== '' && this.append(LockMark.RELEASED);
     closeSync(this.lock.file);
     try {
-      if (isOwn) unlinkSync(this.path);
+      if (isOwn && !staysBehind) unlinkSync(this.path);
     } catch {
       // Ignore the error: if the disk failed or was removed, the lock file is gone or goes stale when this process
       // exits.
@@ -229,8 +248,19 @@ class HeldLock {
   private async guard(): Promise<void> {
     this.isGuardDue = false;
     const isLocked = await takeKernelLock(this.lock.file);
-    if (isLocked === true && !this.isReleased)
-      this.text = markKernelLocked(this.lock.file, this.text);
+    if (isLocked === true && !this.isReleased) this.append(LockMark.GUARDED);
+  }
+
+  /** Returns false if the disk has failed, which the next write to a log reports. */
+  private append(line: string): boolean {
+    const text = `${line}\n`;
+    try {
+      const sizeBytes = writeSync(this.lock.file, text);
+      this.text += text.slice(0, sizeBytes);
+      return sizeBytes === text.length;
+    } catch {
+      return false;
+    }
   }
 
   /**
@@ -246,9 +276,10 @@ async function lock(directory: string, options: LockOptions): Promise<HeldLock> 
   makeDurableDirectories(directory);
   const path = join(directory, LOCK_FILE);
   const watch = new LockWatch(path);
+  let note = '';
   for (;;) {
     const own = writeNewLock(path);
-    if (own !== null) return new HeldLock(directory, path, own);
+    if (own !== null) return new HeldLock(directory, path, own, note);
     const found = readLock(path);
     if (found === null) continue;
     if (found.text === '' && ageMs(found) < UNWRITTEN_MS_MAX) {
@@ -258,6 +289,7 @@ async function lock(directory: string, options: LockOptions): Promise<HeldLock> 
     const user = await watch.findUser(found);
     if (user === null) {
       checkNoKafka(directory, found);
+      note = noteIn(found);
       removeLock(path, found);
       continue;
     }

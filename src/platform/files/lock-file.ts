@@ -1,8 +1,9 @@
 /**
  * The `.lock` file of a log directory, which identifies its holder. The first line, written by every release, has the
  * process id and, on Linux, the process start time. The second says where the process runs and which inode the file
- * has, so that a copy of the directory does not count as in use. A third line is added once the holder also has a
- * kernel lock on the file. Apache Kafka takes a kernel lock on the same file and leaves it empty.
+ * has, so that a copy of the directory does not count as in use. Further lines are appended: when the holder also has a
+ * kernel lock on the file, when it changes its note for the next holder, and when it releases a lock that has a note.
+ * Apache Kafka takes a kernel lock on the same file and leaves it empty.
  */
 
 import {
@@ -35,6 +36,8 @@ export type LockHolder = {
    */
   readonly place: (HostIdentity & LockInode & LockDescriptor) | null;
   readonly isGuarded: boolean;
+  readonly isReleased: boolean;
+  readonly note: string;
 };
 
 /** The descriptor with which the holder keeps the lock open. Older releases do not write it. */
@@ -47,7 +50,8 @@ export type FoundLock = LockInode & {
   readonly modifiedMs: number;
 };
 
-const GUARDED = 'guarded\n';
+/** The appended lines. The text of a note follows its mark. */
+export const LockMark = { GUARDED: 'guarded', RELEASED: 'released', NOTE: 'note ' } as const;
 
 /** Reads a lock file. Returns null if it does not exist, for example because its holder has just released it. */
 export function readLock(path: string): FoundLock | null {
@@ -95,13 +99,10 @@ export function writeNewLock(path: string): NewLock | null {
   }
 }
 
-/**
- * Records that the kernel holds a lock on the file, for brokers that cannot see the holder's process. Returns the new
- * text.
- */
-export function markKernelLocked(file: number, text: string): string {
-  writeSync(file, GUARDED);
-  return text + GUARDED;
+/** Returns the last holder's note, or '' if the file is a copy of the one that the holder wrote. */
+export function noteIn({ text, device, inode }: FoundLock): string {
+  const holder = parseHolder(text);
+  return holder?.place?.inode === inode && holder.place.device === device ? holder.note : '';
 }
 
 /** Removes a stale lock file, unless a third broker has already replaced it with its own. */
@@ -121,14 +122,16 @@ export function removeLock(path: string, stale: FoundLock): void {
 
 /** Parses a lock file. Returns null if it names no process, as with Apache Kafka's empty file. */
 export function parseHolder(text: string): LockHolder | null {
-  const [process = '', place = '', guarded = ''] = text.split('\n');
+  const [process = '', place = '', ...marks] = text.split('\n');
   const [, processId, processStart = ''] = /^([1-9]\d*) (\d*)$/.exec(process) ?? [];
   if (processId === undefined) return null;
   return {
     processId: Number(processId),
     processStart,
     place: place === '' ? null : parseHostIdentity(place),
-    isGuarded: `${guarded}\n` === GUARDED,
+    isGuarded: marks.includes(LockMark.GUARDED),
+    isReleased: marks.includes(LockMark.RELEASED),
+    note: marks.findLast((it) => it.startsWith(LockMark.NOTE))?.slice(LockMark.NOTE.length) ?? '',
   };
 }
 

@@ -61,7 +61,7 @@ export function isInContainer(): boolean {
  */
 export function findLockHolder(path: string, lock: FoundLock): HolderStatus | null {
   const holder = parseHolder(lock.text);
-  if (holder === null) return null;
+  if (holder === null || holder.isReleased) return null;
   const { processId, processStart, place, isGuarded } = holder;
   if (place === null) return isRunning(holder, lock) ? visibleHolder(processId, true) : null;
   const here = localHostIdentity();
@@ -74,7 +74,7 @@ export function findLockHolder(path: string, lock: FoundLock): HolderStatus | nu
     const isCertain = processStart !== '' || processId === process.pid;
     return isRunning(holder, lock) ? visibleHolder(processId, isCertain) : null;
   }
-  if (!isSameKernel && isLocal(path)) return null;
+  if (!isSameKernel && isOnLocalFileSystem(dirname(path))) return null;
   const who = `a broker in another container or on another host (process ${processId} on ${place.hostName})`;
   return {
     description: who,
@@ -124,8 +124,8 @@ function listDescriptors(): number[] {
   }
 }
 
-function isLocal(path: string): boolean {
-  return process.platform === 'linux' && LOCAL_FILE_SYSTEMS.has(statfsSync(dirname(path)).type);
+export function isOnLocalFileSystem(directory: string): boolean {
+  return process.platform === 'linux' && LOCAL_FILE_SYSTEMS.has(statfsSync(directory).type);
 }
 
 /**

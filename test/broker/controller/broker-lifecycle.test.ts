@@ -44,7 +44,13 @@ class Bench {
       { directories: this.directories } as unknown as LogManager,
       channel as unknown as ControllerChannel,
       { open: () => -1, openAll: () => [] },
-      { clusterId: 'c', incarnationId: ZERO_UUID, endPoints: [], previousBrokerEpoch: -1 },
+      {
+        clusterId: 'c',
+        incarnationId: ZERO_UUID,
+        endPoints: [],
+        intactEpochs: [],
+        previousBrokerEpoch: -1,
+      },
     );
     this.lifecycle.onDeadlines(0);
   }

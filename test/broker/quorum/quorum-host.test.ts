@@ -4,6 +4,7 @@ import { CLUSTER_METADATA_TOPIC_NAME } from '../../../src/base/internal-topics.t
 import type { BrokerLogger } from '../../../src/base/logger.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../../src/base/uuid.ts';
+import { IntactReplicas } from '../../../src/broker/core/controller/partitions/intact-replicas.ts';
 import type { MetadataDelta } from '../../../src/broker/core/metadata/delta.ts';
 import { metadataVersionOf } from '../../../src/broker/core/metadata/image.ts';
 import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
@@ -114,7 +115,7 @@ class Node {
       send: () => this.sent++,
       reply: () => {},
     };
-    this.loader = new MetadataLoader();
+    this.loader = new MetadataLoader(new IntactReplicas(1, []));
     const node = {
       logger: silent,
       findings: new NodeFindings(silent),

@@ -10,7 +10,6 @@ import {
   batchOf,
   FETCH_BY_NAME,
   fetchRequest,
-  PRODUCE_BY_NAME,
   produceRequest,
   valuesOf,
 } from '../../simulator/topics.ts';
@@ -19,6 +18,7 @@ import { POSTPONED_RETENTION } from '../../support/retention.ts';
 
 const VALUES = ['a', 'b', 'c'];
 const SEGMENT = '/data/t-0/00000000000000000000.log';
+const PRODUCE_OF_3_6 = 9;
 const UNCLEAN_ELECTION = 1;
 
 function clusterWithRecords(replicas = [1, 2, 3], configs = {}, properties = {}) {
@@ -42,7 +42,7 @@ function produce(cluster: SimCluster, nodeId: number, value: string, acks = -1) 
   const { partitions } = cluster.node(nodeId).sim.broker;
   cluster.runUntil(() => partitions.find('t', 0)?.leaderId === nodeId, 'the leadership');
   const request = produceRequest('t', 0, batchOf([value]), acks);
-  const { responses } = requestNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
+  const { responses } = requestNode(cluster, nodeId, 'Produce', PRODUCE_OF_3_6, request);
   expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE);
 }
 
@@ -69,8 +69,8 @@ function consume(cluster: SimCluster, isrCount = 3) {
   return valuesOf(response.responses[0]!.partitions[0]!);
 }
 
-function killAll(cluster: SimCluster) {
-  for (const { nodeId, isUp } of cluster.nodes) if (isUp) cluster.kill(nodeId);
+function killAll(cluster: SimCluster, kind: 'process' | 'power' = 'process') {
+  for (const { nodeId, isUp } of cluster.nodes) if (isUp) cluster.kill(nodeId, kind);
 }
 
 function start(cluster: SimCluster, ...nodeIds: number[]) {
@@ -106,6 +106,11 @@ function electUncleanly(cluster: SimCluster) {
 function awaitWarning(cluster: SimCluster, text: string) {
   const { sim } = cluster.node(1);
   cluster.runUntil(() => sim.linesWith(text).some(({ level }) => level === 'warn'), text);
+}
+
+function findingsOf(cluster: SimCluster, nodeId: number, wanted: string) {
+  const findings = [...cluster.node(nodeId).sim.broker.findings.values()];
+  return findings.filter(({ cause }) => cause === wanted).map(({ sentence }) => sentence);
 }
 
 describe('after all nodes are killed', () => {
@@ -171,7 +176,7 @@ describe('after all nodes are killed', () => {
   function withoutTheCompleteReplica(configs = {}) {
     const cluster = clusterWithRecords([1, 2, 3], configs);
     cluster.stopCleanly(3);
-    killAll(cluster);
+    killAll(cluster, 'power');
     keepRecords(cluster, 1, 1);
     keepRecords(cluster, 2, 2);
     start(cluster, 1, 2);
@@ -207,6 +212,104 @@ describe('after all nodes are killed', () => {
   it('a topic that allows unclean elections does not wait for a replica that is down', () => {
     const cluster = withoutTheCompleteReplica({ 'unclean.leader.election.enable': 'true' });
     expect(consume(cluster, 2)).toContain('a');
+  });
+});
+
+describe('while a stopped broker stays away', () => {
+  const ALL = [...VALUES, 'd'];
+
+  function withoutBroker3(configs = {}, properties = {}) {
+    const cluster = clusterWithRecords([1, 2, 3], configs, properties);
+    cluster.stopCleanly(3);
+    produce(cluster, 1, 'd');
+    return cluster;
+  }
+
+  function expectWait(cluster: SimCluster) {
+    awaitWarning(cluster, 'the controller waits for broker 3');
+    expect(partitionOf(cluster).leader).toBe(-1);
+  }
+
+  it.each([
+    ['with ELR', {}, {}],
+    ['with a min ISR of 1', { 'min.insync.replicas': '1' }, {}],
+    ['without ELR and directory ids', {}, { 'odradek.kafka.version': '3.6' }],
+  ])('two killed brokers serve every record, %s', (_, configs, properties) => {
+    const cluster = withoutBroker3(configs, properties);
+    killAll(cluster);
+    start(cluster, 1, 2);
+    expect(consume(cluster, 2)).toEqual(ALL);
+  });
+
+  it('brokers that are killed again before the election still serve', () => {
+    const cluster = withoutBroker3();
+    killAll(cluster);
+    for (const nodeId of [1, 2]) cluster.restart(nodeId);
+    const brokers = [1, 2].map((nodeId) => cluster.node(nodeId).sim.broker);
+    cluster.runUntil(() => brokers.every((it) => it.brokerEpoch >= 0), 'both registrations');
+    killAll(cluster);
+    start(cluster, 1, 2);
+    expect(consume(cluster, 2)).toEqual(ALL);
+  });
+
+  it.each([1, 2])('one killed broker is enough if broker %i has lost power', (nodeId) => {
+    const cluster = withoutBroker3();
+    cluster.kill(nodeId, 'power');
+    killAll(cluster);
+    keepRecords(cluster, nodeId, 1);
+    start(cluster, 1, 2);
+    expect(consume(cluster, 2)).toEqual(ALL);
+  });
+
+  it('a start and a kill do not hide an earlier power loss', () => {
+    const cluster = withoutBroker3();
+    killAll(cluster, 'power');
+    start(cluster, 1, 2);
+    killAll(cluster);
+    start(cluster, 1, 2);
+    expectWait(cluster);
+  });
+
+  it('a killed broker that had left the ISR before the last commit is not enough', () => {
+    const cluster = clusterWithRecords();
+    cluster.kill(2);
+    produce(cluster, 1, 'd');
+    killAll(cluster, 'power');
+    cluster.restart(3);
+    cluster.restart(2);
+    cluster.start().stopCleanly(3);
+    keepRecords(cluster, 1, 3);
+    start(cluster, 1);
+    expectWait(cluster);
+    start(cluster, 3);
+    expect(consume(cluster)).toEqual(ALL);
+  });
+
+  it('killed brokers wait if their logs end below a checkpoint', () => {
+    const cluster = withoutBroker3();
+    cluster.runFor(6000);
+    killAll(cluster);
+    for (const nodeId of [1, 2]) keepRecords(cluster, nodeId, 1);
+    start(cluster, 1, 2);
+    expectWait(cluster);
+  });
+
+  it('after a loss that the evidence cannot see, the longest log leads, and the returning replica reports the rest', () => {
+    const cluster = clusterWithRecords(
+      [1, 2, 3],
+      {},
+      { 'replica.high.watermark.checkpoint.interval.ms': '600000' },
+    );
+    cluster.runFor(1000);
+    cluster.stopCleanly(3);
+    killAll(cluster);
+    keepRecords(cluster, 1, 2);
+    keepRecords(cluster, 2, 1);
+    start(cluster, 1, 2);
+    expect(consume(cluster, 2)).toEqual(['a', 'b']);
+    start(cluster, 3);
+    consume(cluster);
+    expect(findingsOf(cluster, 3, 'recordsSetAside')).toEqual([expect.stringContaining('t-0')]);
   });
 });
 

@@ -108,7 +108,8 @@ export class Faults {
         this.bounce(nodeId, fault);
         break;
       case 'outage':
-        this.crashTogether();
+        if (prng.chance(0.4)) this.restartWithout(nodeId);
+        else this.crashTogether();
         break;
       case 'wipe':
         this.wipe(nodeId);
@@ -175,6 +176,25 @@ export class Faults {
     if (powerless.length > 0) this.losePower(powerless);
     for (const nodeId of nodeIds) if (!powerless.includes(nodeId)) this.stop(nodeId, 'kill');
     if (world.faults.includes('wipe') && prng.chance(0.5)) this.wipe(stage.pick(world.nodeIds));
+  }
+
+  /** One node stays away while the others crash and return, perhaps twice, so that a kill can follow a power loss. */
+  private restartWithout(absentId: number): void {
+    const { stage } = this;
+    const { prng, world } = stage;
+    const others = world.nodeIds.filter((nodeId) => nodeId !== absentId);
+    this.stop(absentId);
+    stage.runFor(prng.below(stage.pick([100, 3000])));
+    for (let count = 1 + prng.below(2); count > 0; count--) {
+      const powerless = stage.some(others, stage.pick([0, 0, 0.5, 1]));
+      if (powerless.length > 0) this.losePower(powerless);
+      for (const nodeId of others) if (!powerless.includes(nodeId)) this.stop(nodeId, 'kill');
+      for (const nodeId of others) {
+        stage.machines.disk(nodeId).repair();
+        this.operator.start(nodeId);
+      }
+      stage.runFor(prng.below(6000));
+    }
   }
 
   private cutOff(nodeId: number, isOneWay: boolean): void {
@@ -299,6 +319,7 @@ export class Faults {
     writeTree(disk, tree);
     // Keeps a later power loss from reverting the removals.
     disk.crash('process');
+    machines.node(nodeId).sim.intactEpochs = [];
     this.operator.replaced.add(nodeId);
   }
 

@@ -5,6 +5,7 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'a leader accepts an offset gap': /leads \S+ without offsets/,
   'a follower repairs an offset gap': /lacks offsets .*copying them/,
   'unclean recovery compares unequal logs': /because its log is the most complete/,
+  'killed brokers serve without an absent one': /without waiting for broker/,
   'a replica moves between log directories': /^Moved \S+ to /,
   'a log directory goes offline': /^Log directory .* is offline/,
   'a follower sets records aside': /^Set aside offsets/,

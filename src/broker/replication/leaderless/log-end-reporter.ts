@@ -6,14 +6,22 @@
 import type { LogEndReport } from '../../../protocol/log-end-reports.ts';
 import type { BrokerLifecycle } from '../../controller/broker-lifecycle.ts';
 import { isActive } from '../../core/controller/brokers/broker-state.ts';
+import type { IntactReplicas } from '../../core/controller/partitions/intact-replicas.ts';
 import { reportsLogEnds } from '../../core/controller/partitions/log-ends.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
-import { NO_LEADER, type PartitionImage } from '../../core/metadata/image.ts';
+import { MetadataVersion } from '../../core/metadata/features.ts';
+import {
+  DIRECTORY_UNASSIGNED,
+  metadataVersionOf,
+  NO_LEADER,
+  type PartitionImage,
+} from '../../core/metadata/image.ts';
 import { formatCount, formatPartition } from '../../core/why/formatting.ts';
 import { noLeaderText } from '../../core/why/no-leader.ts';
 import type { Log } from '../../log/log.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import type { LossReports } from '../loss-reports.ts';
 import type { Partition } from '../partition.ts';
 import type { PartitionTable } from '../partition-table.ts';
 import { electionFacts } from './election-facts.ts';
@@ -27,6 +35,8 @@ export class LogEndReporter {
   private readonly partitions: PartitionTable;
   private readonly lifecycle: BrokerLifecycle | null;
   private readonly peers: PeerSender<LogEndProbeTag>;
+  private readonly intact: IntactReplicas;
+  private readonly losses: LossReports;
   private readonly leaderless: Map<Partition, PartitionImage> = new Map();
   /** The probes of the brokers that send no reports, by broker id. */
   private readonly probes: Map<number, LogEndProbe> = new Map();
@@ -38,15 +48,21 @@ export class LogEndReporter {
     partitions: PartitionTable,
     lifecycle: BrokerLifecycle | null,
     peers: PeerSender<LogEndProbeTag>,
+    intact: IntactReplicas,
+    losses: LossReports,
   ) {
     this.node = node;
     this.partitions = partitions;
     this.lifecycle = lifecycle;
     this.peers = peers;
+    this.intact = intact;
+    this.losses = losses;
   }
 
   /** Finds the leaderless partitions at startup, once their logs are open. */
   loadAll(): void {
+    // A kill removes no record, so one incomplete log casts doubt on all.
+    if (this.losses.hasSuspected) this.intact.clear();
     for (const partition of this.partitions.values()) this.track(partition);
     if (this.leaderless.size > 0) this.onChanged();
   }
@@ -119,11 +135,28 @@ export class LogEndReporter {
 
   private report(): void {
     const reports = [...this.probes.values()].flatMap((it) => it.reports);
-    for (const partition of this.leaderless.keys()) {
+    for (const [partition, state] of this.leaderless) {
       const { log } = partition;
-      if (log !== null && !log.isOffline) reports.push(reportOf(this.node, partition, log));
+      if (log === null || log.isOffline) continue;
+      const condition = this.conditionOf(partition, state, log);
+      reports.push({ condition, ...reportOf(this.node, partition, log) });
     }
     this.lifecycle?.reportLogEnds(reports);
+  }
+
+  private conditionOf(
+    partition: Partition,
+    state: PartitionImage,
+    log: Log,
+  ): LogEndReport['condition'] {
+    const { image, nodeId } = this.node;
+    const assigned = state.directories[state.replicas.indexOf(nodeId)];
+    const isInPlace =
+      assigned === log.logDirectory.directoryId ||
+      assigned === DIRECTORY_UNASSIGNED ||
+      metadataVersionOf(image) < MetadataVersion.DIRECTORY_ASSIGNMENT;
+    const isIntact = this.intact.has(partition.topicId, partition.partitionIndex);
+    return isIntact && isInPlace && log.damage.length === 0 ? 'intact' : undefined;
   }
 
   /** Logs each new reason once, for all partitions that share it. */

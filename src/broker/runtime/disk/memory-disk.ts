@@ -190,6 +190,8 @@ export class MemoryDisk implements Disk {
   private completions: DiskCompletion[];
   /** The fault injector, or null outside tests. */
   faults: DiskFaults | null;
+  /** See `KillEvidence`. A copy has none, so a restore and a power cut end it. */
+  intactEpochs: readonly number[] = [];
 
   /** Creates an empty disk. `wake` is called when a completion is ready, to schedule a tick. */
   constructor(wake: () => void = () => {}) {
@@ -234,6 +236,7 @@ export class MemoryDisk implements Disk {
    * files.
    */
   takeContentOf(other: MemoryDisk): void {
+    this.intactEpochs = [];
     for (const file of this.files.values()) file.countIn(null);
     this.files = new Map([...other.files].map(([path, file]) => [path, file.fork()]));
     for (const file of this.files.values()) file.countIn(this.used);

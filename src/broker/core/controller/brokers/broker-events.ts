@@ -21,6 +21,7 @@ import {
   FENCE,
   IN_CONTROLLED_SHUTDOWN,
   isActive,
+  isInSyncOrEligible,
   registrationChange,
   UNFENCE,
 } from './broker-state.ts';
@@ -182,8 +183,4 @@ export function pushPartitionsOffline(
 ): void {
   const event = { brokerToRemove: brokerId };
   pushUpdates(decision, event, (_, original) => partitions.has(original), records);
-}
-
-function isInSyncOrEligible({ isr, elr }: PartitionImage, brokerId: number): boolean {
-  return isr.includes(brokerId) || elr.includes(brokerId);
 }

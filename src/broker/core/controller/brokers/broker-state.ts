@@ -23,6 +23,10 @@ export function canLead(
   return isActive(image, brokerId) && isOnlineDirectory(image, partition, brokerId);
 }
 
+export function isInSyncOrEligible({ isr, elr }: PartitionImage, brokerId: number): boolean {
+  return isr.includes(brokerId) || elr.includes(brokerId);
+}
+
 /**
  * Returns the brokers that can host new replicas, including fenced ones. It omits unfenced brokers that are in
  * controlled shutdown, and brokers whose log directories are all cordoned.

@@ -17,6 +17,8 @@ type Progress = {
    * once all active brokers have reached that offset. The value is -1 if the broker is not shutting down.
    */
   shutdownOffset: number;
+  /** When this controller accepted the broker's registration, if it did. */
+  registeredAtMs?: number;
 };
 
 export class Heartbeats {

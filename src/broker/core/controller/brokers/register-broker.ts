@@ -59,6 +59,7 @@ export function decideRegisterBroker(
     brokerEpoch = context.nextMetadataOffset + records.length;
     records.push(registrationRecord(image, request, brokerEpoch, undefined));
     soft.heartbeats.register(brokerId, brokerEpoch);
+    soft.heartbeats.progressOf(brokerId).registeredAtMs = context.nowMs;
   }
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, brokerEpoch };
 }

@@ -1,14 +1,16 @@
 /**
  * Elects a leader for a partition whose ISR and ELR are empty, so that no replica is known to be complete (unclean
  * recovery, KIP-966). Any replica may then hold the last copy of an acknowledged record, even one that left the ISR long
- * ago. The controller therefore waits for a report on every replica, and elects the most complete log.
+ * ago. The controller therefore waits for a report on every replica, and elects the most complete log. It does not wait
+ * for absent replicas if one that is online is intact (`intact-replicas.ts`).
  *
  * Departure from Apache Kafka 4.3.1, which elects the last known leader, whatever its disk still holds.
  */
 import { assert } from '../../../../base/assert.ts';
 import type { LogEndReport } from '../../../../protocol/log-end-reports.ts';
-import { NO_LEADER, type TopicView } from '../../metadata/image.ts';
-import { canLead } from '../brokers/broker-state.ts';
+import { NO_LEADER, type PartitionImage, type TopicView } from '../../metadata/image.ts';
+import { sessionTimeoutMs } from '../brokers/broker-heartbeat.ts';
+import { canLead, isActive } from '../brokers/broker-state.ts';
 import { areAllDirectoriesReplaced } from '../brokers/directories.ts';
 import type { ControllerContext, ControllerOutbox } from '../controller-context.ts';
 import { mostComplete } from './log-ends.ts';
@@ -24,6 +26,7 @@ export function decideLogEnds(
   const { image, soft } = context;
   if (!image.brokers.has(senderId)) return;
   soft.logEnds.replace(senderId, reports);
+  const passedOver = new Map<number, number>();
   const seen = new Set<object>();
   for (const { topicId, partitionIndex } of reports) {
     const topic = image.topicsById.get(topicId);
@@ -32,21 +35,33 @@ export function decideLogEnds(
     seen.add(partition);
     const { leader, isr, elr } = partition;
     if (leader === NO_LEADER && isr.length + elr.length === 0)
-      recover(context, topic, partitionIndex, out);
+      recover(context, topic, partitionIndex, passedOver, out);
+  }
+  for (const [brokerId, count] of passedOver) {
+    out.warnings.push(
+      `elected the leaders of ${count} partition(s) without waiting for broker ${brokerId}, ` +
+        'because an in-sync replica of each was only killed and has lost no write',
+    );
   }
 }
 
+/** `passedOver` counts the elections that have not waited for each absent broker. */
 function recover(
-  { image, config, soft }: ControllerContext,
+  context: ControllerContext,
   topic: TopicView,
   index: number,
+  passedOver: Map<number, number>,
   out: ControllerOutbox,
 ): void {
+  const { image, config, soft } = context;
   const partition = topic.partitions[index]!;
   const reports = soft.logEnds.current(image, topic, index);
-  if (reports.length < partition.replicas.length) return;
+  const absent = partition.replicas.filter((id) => !reports.some((it) => it.brokerId === id));
+  if (absent.some((brokerId) => isAboutToReport(context, partition, brokerId))) return;
+  const intactId = absent.length > 0 ? findIntact(reports) : undefined;
+  if (absent.length > 0 && intactId === undefined) return;
   const [lastLeaderId] = partition.lastKnownElr;
-  const complete = mostComplete(reports, lastLeaderId);
+  const complete = mostComplete(reports, intactId ?? lastLeaderId);
   const online = complete.filter(({ brokerId }) => canLead(image, partition, brokerId));
   // Among equal logs, the last leader is also Apache Kafka's choice.
   const best = online.find(({ brokerId }) => brokerId === lastLeaderId) ?? online[0];
@@ -59,12 +74,35 @@ function recover(
   });
   assert(record?.leader === best.brokerId, 'unclean recovery must elect the most complete replica');
   out.records.push(record);
+  for (const brokerId of absent) passedOver.set(brokerId, (passedOver.get(brokerId) ?? 0) + 1);
   if (complete.length < reports.length) {
     out.warnings.push(
       `elected broker ${best.brokerId} as the leader of ${topic.name}-${index}, ` +
         `because its log is the most complete (${describe(reports)})`,
     );
   }
+}
+
+/** Returns whether the replica is online, or its broker is starting. */
+function isAboutToReport(
+  context: ControllerContext,
+  partition: PartitionImage,
+  brokerId: number,
+): boolean {
+  const { image, soft, nowMs } = context;
+  const broker = image.brokers.get(brokerId);
+  if (broker === undefined || broker.inControlledShutdown) return false;
+  if (isActive(image, brokerId)) return canLead(image, partition, brokerId);
+  const { metadataOffset, registeredAtMs = -Infinity } = soft.heartbeats.progressOf(brokerId);
+  if (metadataOffset < 0) return nowMs < registeredAtMs + sessionTimeoutMs(context);
+  return soft.heartbeats.hasSession(brokerId, broker.brokerEpoch, nowMs);
+}
+
+/** Returns a broker whose replica is intact, unless another replica's high watermark disproves that. */
+function findIntact(reports: readonly LogEndReport[]): number | undefined {
+  const committedOffset = Math.max(...reports.map(({ highWatermark }) => highWatermark));
+  return reports.find((it) => it.condition === 'intact' && it.endOffset >= committedOffset)
+    ?.brokerId;
 }
 
 /**
