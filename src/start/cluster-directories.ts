@@ -46,11 +46,16 @@ function readClusterDirectories(
       `${dataDir} is the data directory of a single broker: choose another directory for a cluster`,
     );
   }
-  const storedIds = (existsSync(dataDir) ? readdirSync(dataDir) : [])
-    .flatMap((name) => /^broker-(0|[1-9]\d*)$/.exec(name)?.[1] ?? [])
-    .map(Number);
+  const storedIds = storedNodeIds(dataDir);
   if (storedIds.length > 0) checkLayout(dataDir, storedIds, brokers, firstNodeId);
   return { clusterId: findClusterId(dataDirs), dataDirs };
+}
+
+/** Returns the ids in the names of the `broker-N` directories below `dataDir`, in any order. */
+export function storedNodeIds(dataDir: string): number[] {
+  return (existsSync(dataDir) ? readdirSync(dataDir) : [])
+    .flatMap((name) => /^broker-(0|[1-9]\d*)$/.exec(name)?.[1] ?? [])
+    .map(Number);
 }
 
 function checkLayout(

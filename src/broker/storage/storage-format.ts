@@ -171,6 +171,7 @@ export function formatLogDirs(
     );
   }
   const fresh = logDirs.filter((logDir) => !found.has(logDir));
+  verifyNoNestedLogDirs(disk, fresh);
   for (const logDir of fresh) {
     const properties = { clusterId, nodeId, directoryId: directoryIdFor(logDir) };
     const voters = logDir === metadataLogDir ? format.voters : null;

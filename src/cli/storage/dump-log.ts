@@ -3,7 +3,7 @@
  * one batch at a time. Corrupt data is reported as `damaged` and sets the exit code to 1.
  */
 
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 import { storedText } from '../../base/text/decode-text.ts';
@@ -33,7 +33,7 @@ import {
 } from '../../protocol/records/decode-batch.ts';
 import { readInt64 } from '../../protocol/records/int64.ts';
 import { CRC_START } from '../../protocol/records/record-batch.ts';
-import { printLine } from '../output.ts';
+import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import {
   type DecodedPayload,
@@ -42,6 +42,7 @@ import {
   decodePayload,
   decoderOfDirectory,
 } from './dump-decoders.ts';
+import { nestedNodeDirectories } from './node-directories.ts';
 import { segmentBatches } from './segment-batches.ts';
 
 export type DumpOptions = {
@@ -77,17 +78,18 @@ export function dumpLogs(paths: readonly string[], options: DumpOptions): void {
 const KNOWN_FILE =
   /(\.log|\.index|\.timeindex|\.txnindex|\.snapshot|\.checkpoint|-checkpoint|partition\.metadata|quorum-state|meta\.properties)$/;
 
-/** Expands a directory to the files in it that `dump-log` can read. Returns any other path unchanged. */
+/** Expands a directory to the files that `dump-log` can read in it, or in its nodes. Returns any other path unchanged. */
 function expandPath(path: string): string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
   } catch (error) {
     throw new UserError(`cannot read ${path}: ${(error as Error).message}`);
   }
-  return readdirSync(path)
-    .filter((name) => KNOWN_FILE.test(name))
-    .sort()
-    .map((name) => join(path, name));
+  const nodes = nestedNodeDirectories(path).filter((node) => existsSync(node));
+  if (nodes.length > 0) return nodes.flatMap(expandPath);
+  const names = readdirSync(path).filter((name) => KNOWN_FILE.test(name));
+  if (names.length === 0) printNote(`warning: ${path} has no file that dump-log can read`);
+  return names.sort().map((name) => join(path, name));
 }
 
 function dumpFile(path: string, options: DumpOptions, emit: Emit): void {

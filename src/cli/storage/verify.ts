@@ -2,7 +2,8 @@
  * `odradek verify`: checks an Odradek or Apache Kafka data directory without a broker. It runs the real log recovery on
  * a read-only disk, so it reports exactly what startup would do. It then checks every segment that recovery would keep.
  */
-import { existsSync, statSync } from 'node:fs';
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
@@ -28,66 +29,57 @@ import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
   BOOTSTRAP_CHECKPOINT_FILE,
+  METADATA_PARTITION_DIRECTORY,
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
 import { checkNotInUse, DirectoryInUseError } from '../../platform/files/directory-lock.ts';
-import { type OutputOptions, printJson, printLine } from '../output.ts';
+import { type OutputOptions, printJson } from '../output.ts';
 import { Progress } from '../progress.ts';
+import { hasNode, nestedNodeDirectories } from './node-directories.ts';
 import { type CheckedSegment, checkLog, loadLogs } from './offline-logs.ts';
-import { type Drop, describeDrop, dropsOf, repairDirectory } from './repair.ts';
-
-export type Problem = { readonly path: string; readonly problem: string };
-
-export type VerificationResult = {
-  readonly directory: string;
-  /** Whether the last shutdown was clean. If so, startup skips log recovery. */
-  readonly isClean: boolean;
-  readonly logs: readonly LogSummary[];
-  /** The warnings that startup would log. `changes` lists the file changes that it would make. */
-  readonly warnings: readonly string[];
-  readonly changes: readonly string[];
-  /** The damaged files. */
-  readonly problems: readonly Problem[];
-  /** The records that `--repair` would drop. */
-  readonly drops: readonly Drop[];
-};
-
-export type LogSummary = {
-  readonly name: string;
-  readonly segments: number;
-  readonly sizeBytes: number;
-  readonly logStartOffset: number;
-  readonly logEndOffset: number;
-  readonly recoveryPoint: number;
-};
+import { dropsOf, repairDirectory } from './repair.ts';
+import {
+  type LogSummary,
+  type Problem,
+  printReport,
+  type VerificationResult,
+} from './verify-report.ts';
 
 export type VerifyOptions = OutputOptions & {
   readonly repair?: boolean | undefined;
   readonly execute?: boolean | undefined;
 };
 
+const NO_NODE = `the node is lost: it has neither ${META_PROPERTIES_FILE} nor a metadata log`;
+
 export async function verifyDirectories(
   paths: readonly string[],
   options: VerifyOptions,
 ): Promise<void> {
   if (options.execute && !options.repair) throw new UserError('--execute needs --repair');
-  const verdicts: (VerificationResult & { readonly dropped?: readonly Drop[] })[] =
-    paths.map(verifyDirectory);
-  for (const [i, { directory, problems, drops }] of verdicts.entries()) {
-    if (!options.execute || problems.length === 0) continue;
-    await repairDirectory(directory);
-    verdicts[i] = { ...verifyDirectory(directory), dropped: drops };
+  const results = paths.flatMap((path) => {
+    const nodes = nestedNodeDirectories(path);
+    if (nodes.length === 0) return verifyDirectory(path);
+    return nodes.map((node) => (hasNode(node) ? verifyDirectory(node) : lostNode(node)));
+  });
+  try {
+    for (const [i, { directory, problems, drops }] of results.entries()) {
+      if (!options.execute || problems.every(({ problem }) => problem === NO_NODE)) continue;
+      await repairDirectory(directory);
+      results[i] = { ...verifyDirectory(directory), dropped: drops };
+    }
+  } finally {
+    // A repair that fails must not hide what the earlier ones have dropped.
+    if (options.json === true) printJson(results);
+    else printReport(results, options.repair === true && !options.execute);
   }
-  if (verdicts.some(({ problems }) => problems.length > 0)) process.exitCode = 1;
-  if (options.json === true) {
-    printJson(verdicts);
-    return;
-  }
-  for (const verdict of verdicts) {
-    printVerification(verdict);
-    for (const drop of verdict.dropped ?? []) printLine(`  dropped ${describeDrop(drop)}`);
-    if (options.repair && !options.execute && verdict.problems.length > 0) printPlan(verdict.drops);
-  }
+  if (results.some(({ problems }) => problems.length > 0)) process.exitCode = 1;
+}
+
+function lostNode(path: string): VerificationResult {
+  const directory = resolve(path);
+  const problems = [{ path: directory, problem: NO_NODE }];
+  return { directory, isClean: false, logs: [], warnings: [], changes: [], problems, drops: [] };
 }
 
 /** Throws if a broker is using the directory, because its incomplete writes would look like corruption. */
@@ -143,7 +135,8 @@ export function verifyDirectory(path: string): VerificationResult {
     damaged.push(...checkLog(log));
   }
   progress.clear();
-  if (logs.length === 0 && !existsSync(join(directory, META_PROPERTIES_FILE))) {
+  // Any directory with a name such as `backup-1` loads as an empty log.
+  if (!hasNode(directory) && !logs.some(({ name }) => hasSegment(join(directory, name)))) {
     const what = `it contains neither ${META_PROPERTIES_FILE} nor a log`;
     throw new UserError(`${path} is not a data directory: ${what}`);
   }
@@ -151,6 +144,10 @@ export function verifyDirectory(path: string): VerificationResult {
   const changes = readOnly.changes.filter((change) => !change.endsWith(CLEAN_SHUTDOWN_FILE));
   const drops = dropsOf(metadata, damaged);
   return { directory, isClean, logs, warnings, changes, problems, drops };
+}
+
+function hasSegment(directory: string): boolean {
+  return existsSync(directory) && readdirSync(directory).some((name) => /^\d{20}\.log$/.test(name));
 }
 
 function attempt<Result>(path: string, problems: Problem[], read: () => Result): Result | null {
@@ -169,6 +166,8 @@ function checkNodeFiles(disk: Disk, directory: string, isClean: boolean): Proble
   const isRead = attempt(properties, problems, () => readMetaProperties(disk, directory)) !== null;
   if (isRead && !matchesChecksum(String(disk.readFile(properties))))
     problems.push({ path: properties, problem: 'it does not match its checksum' });
+  if (!disk.exists(properties) && hasSegment(join(directory, METADATA_PARTITION_DIRECTORY)))
+    problems.push({ path: properties, problem: 'startup would fail: it is missing' });
   const bootstrap = join(directory, BOOTSTRAP_CHECKPOINT_FILE);
   if (disk.exists(bootstrap) && !isSoundSnapshot(disk.readFile(bootstrap)))
     problems.push({ path: bootstrap, problem: 'it is incomplete or has a wrong CRC' });
@@ -221,29 +220,4 @@ function summaryOf(log: Log): LogSummary {
     logEndOffset: log.logEndOffset,
     recoveryPoint: log.recoveryPoint,
   };
-}
-
-function printVerification(verdict: VerificationResult): void {
-  const { directory, isClean, logs, warnings, changes, problems } = verdict;
-  const how = isClean ? 'clean shutdown' : 'unclean shutdown: startup will run log recovery';
-  printLine(`${directory}: ${logs.length} logs, ${how}`);
-  for (const log of logs) {
-    printLine(
-      `  ${log.name}: offsets ${log.logStartOffset} to ${log.logEndOffset}, ` +
-        `${log.segments} segments, ${log.sizeBytes} bytes, flushed to ${log.recoveryPoint}`,
-    );
-  }
-  for (const warning of warnings) printLine(`  startup would warn: ${warning}`);
-  for (const change of changes) printLine(`  startup would ${change}`);
-  for (const { path, problem } of problems) printLine(`  damaged: ${path}: ${problem}`);
-  if (problems.length === 0) printLine('  every batch that startup would keep is valid');
-}
-
-function printPlan(drops: readonly Drop[]): void {
-  for (const drop of drops) printLine(`  --execute would drop ${describeDrop(drop)}`);
-  printLine(
-    drops.length === 0
-      ? '  --execute would drop no records'
-      : '  If another replica or controller has these records, start the node instead: it copies them.',
-  );
 }

@@ -2,8 +2,10 @@
  * The snapshots of all brokers of a cluster, taken at one moment. When saved, it is a data directory for
  * `startCluster`.
  */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { storedNodeIds } from '../../start/cluster-directories.ts';
 import { makeEmptyDirectory } from '../empty-directory.ts';
 import { type MemorySnapshot, readSnapshot } from '../snapshot.ts';
 import type { Snapshot } from '../snapshot-type.ts';
@@ -62,8 +64,10 @@ export async function findClusterSnapshot(from: Snapshot | string): Promise<Clus
   for (let nodeId = firstNodeId; names.includes(memberDirectory(nodeId)); nodeId++) {
     byNode.set(nodeId, await readSnapshot(directoryOf(from, nodeId)));
   }
-  if (byNode.size > 0) return new ClusterSnapshot(byNode);
-  throw new Error(`${from} is not the data directory of a cluster: it has no broker-1`);
+  if (byNode.size > 0 && byNode.size === storedNodeIds(from).length)
+    return new ClusterSnapshot(byNode);
+  const missing = memberDirectory(firstNodeId + byNode.size);
+  throw new Error(`${from} is not the data directory of a cluster: it has no ${missing}`);
 }
 
 /** Returns the name of one broker's directory in a saved snapshot. */

@@ -1,0 +1,75 @@
+/** The text of `odradek verify`. A directory's damage precedes its logs, and the last line is the verdict. */
+import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
+import { printLine } from '../output.ts';
+import { type Drop, describeDrop } from './repair.ts';
+
+export type Problem = { readonly path: string; readonly problem: string };
+
+export type VerificationResult = {
+  readonly directory: string;
+  /** Whether the last shutdown was clean. If so, startup skips log recovery. */
+  readonly isClean: boolean;
+  readonly logs: readonly LogSummary[];
+  /** The warnings that startup would log. `changes` lists the file changes that it would make. */
+  readonly warnings: readonly string[];
+  readonly changes: readonly string[];
+  /** The damaged files. */
+  readonly problems: readonly Problem[];
+  /** The records that `--repair` would drop. */
+  readonly drops: readonly Drop[];
+  /** The records that `--repair --execute` has dropped. */
+  readonly dropped?: readonly Drop[];
+};
+
+export type LogSummary = {
+  readonly name: string;
+  readonly segments: number;
+  readonly sizeBytes: number;
+  readonly logStartOffset: number;
+  readonly logEndOffset: number;
+  readonly recoveryPoint: number;
+};
+
+export function printReport(results: readonly VerificationResult[], showsPlan: boolean): void {
+  for (const result of results) {
+    printDirectory(result);
+    for (const drop of result.dropped ?? []) printLine(`  dropped ${describeDrop(drop)}`);
+    if (showsPlan && result.problems.length > 0) printPlan(result.drops);
+  }
+  const damaged = results.filter((it) => it.problems.length > 0).map((it) => it.directory);
+  if (damaged.length > 0) printLine(`damage found in ${damaged.join(', ')}`);
+  else if (results.length > 1) printLine(`no damage found in ${results.length} directories`);
+}
+
+function printDirectory(result: VerificationResult): void {
+  const { directory, isClean, logs, warnings, changes, problems } = result;
+  const how = isClean ? 'clean shutdown' : 'unclean shutdown: startup will run log recovery';
+  printLine(`${directory}: ${logs.length} logs${logs.length > 0 ? `, ${how}` : ''}`);
+  for (const { path, problem } of problems) printLine(`  damaged: ${path}: ${problem}`);
+  const listed = logs.filter((log) => !isUnusedInternal(log));
+  for (const log of listed) {
+    printLine(
+      `  ${log.name}: offsets ${log.logStartOffset} to ${log.logEndOffset}, ` +
+        `${log.segments} segments, ${log.sizeBytes} bytes, flushed to ${log.recoveryPoint}`,
+    );
+  }
+  if (listed.length < logs.length)
+    printLine(`  ${logs.length - listed.length} empty logs of internal topics`);
+  for (const warning of warnings) printLine(`  startup would warn: ${warning}`);
+  for (const change of changes) printLine(`  startup would ${change}`);
+  if (problems.length === 0) printLine('  every batch that startup would keep is valid');
+}
+
+/** The metadata log is always listed, because its end offset selects the survivor of a lost cluster. */
+function isUnusedInternal({ name, logEndOffset }: LogSummary): boolean {
+  return logEndOffset === 0 && name.startsWith('__') && name !== METADATA_PARTITION_DIRECTORY;
+}
+
+function printPlan(drops: readonly Drop[]): void {
+  for (const drop of drops) printLine(`  --execute would drop ${describeDrop(drop)}`);
+  printLine(
+    drops.length === 0
+      ? '  --execute would drop no records'
+      : '  If another replica or controller has these records, start the node instead: it copies them.',
+  );
+}
