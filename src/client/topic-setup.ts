@@ -11,7 +11,7 @@ import { withRetries } from './retries.ts';
 export type TopicSpec = {
   readonly name: string;
   readonly partitions: number;
-  /** Default: one replica for each broker, up to `replicationFactorMax`. */
+  /** Default: one replica for each running broker, or the cluster's default if higher, up to `replicationFactorMax`. */
   readonly replicationFactor?: number | undefined;
   /** Default: 3, which is Java's replication factor for internal topics and dead letter queues. */
   readonly replicationFactorMax?: number | undefined;
@@ -23,7 +23,13 @@ export async function createMissingTopic(client: Client, topic: TopicSpec): Prom
   const { name, partitions, configs = [], replicationFactorMax = 3 } = topic;
   const { topics, brokers } = await client.fetchMetadata([name]);
   if (topics[0]!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return false;
-  const { replicationFactor = Math.min(replicationFactorMax, brokers.length) } = topic;
+  let { replicationFactor } = topic;
+  if (replicationFactor === undefined) {
+    // A broker that is down now must not leave the topic with too few replicas for `min.insync.replicas`.
+    const usual =
+      brokers.length < replicationFactorMax ? await findDefaultReplicas(client, name) : null;
+    replicationFactor = Math.min(replicationFactorMax, Math.max(brokers.length, usual ?? 0));
+  }
   const created = { name, partitions, replicationFactor, configs };
   const { errorCode, errorMessage } = await new TopicAdmin(client).createOne(created);
   // Another instance may have created the topic in the meantime.
@@ -31,6 +37,18 @@ export async function createMissingTopic(client: Client, topic: TopicSpec): Prom
   if (isNew) checkResponse(`creating topic ${name}`, errorCode, errorMessage);
   await waitForPartitions(client, name, 1);
   return isNew;
+}
+
+/**
+ * Returns the replication factor that a new topic would get by default, or -1 if the principal may not see it. Returns
+ * null if the cluster would refuse that topic, for example because it has too few brokers.
+ */
+export async function findDefaultReplicas(client: Client, name: string): Promise<number | null> {
+  const { errorCode, replicationFactor } = await new TopicAdmin(client).createOne(
+    { name, partitions: 1 },
+    { validateOnly: true },
+  );
+  return errorCode === ErrorCode.NONE ? replicationFactor : null;
 }
 
 /** Resolves when the metadata lists that many partitions. The controller confirms a change before the brokers know it. */

@@ -1,4 +1,5 @@
 /** `odradek mirror TOPIC... --from`: copies what the topics contain now. It sends only read requests to their cluster. */
+
 import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { Admin } from '../../client/admin/admin.ts';
@@ -7,9 +8,11 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
+import { findDefaultReplicas } from '../../client/topic-setup.ts';
 import { MIRROR_CONFIG } from '../../connect/connectors/mirror/mirror-config.ts';
 import { RemoteTopics } from '../../connect/connectors/mirror/remote-topics.ts';
 import { ReplicationPolicy } from '../../connect/connectors/mirror/replication-policy.ts';
+import { CompressionType, canCompress } from '../../protocol/compression/compression.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
@@ -176,7 +179,7 @@ async function copyTopic(job: MirrorJob, original: MetadataResponseTopic): Promi
   const name = original.name!;
   const { ranges, heldBack } = await findRanges(source, original, job.sinceMs, job.waitMs);
   const remoteTopics = new RemoteTopics(
-    COPY_CONFIG,
+    { ...COPY_CONFIG, 'replication.factor': await findDefaultReplicas(target, name) },
     new ReplicationPolicy(COPY_CONFIG),
     source,
     target,
@@ -223,7 +226,10 @@ async function copyRanges(
   const remaining = (): number => readers.reduce((sum, it) => sum + it.remaining, 0);
   const total = remaining();
   if (total === 0) return 0;
-  const producer = new Producer(target, { isIdempotent: true });
+  const producer = new Producer(target, { isIdempotent: true, compressesToFit: true });
+  const codecs = Object.values(CompressionType).map((it) =>
+    canCompress(it) ? it : CompressionType.GZIP,
+  );
   const progress = new Progress(false);
   let count = 0;
   try {
@@ -232,7 +238,10 @@ async function copyRanges(
       for await (const records of reader.batches()) {
         for (const record of records) {
           const mapped = mapper.map(record);
-          producer.append(topic, copyOf(record, mapped instanceof Promise ? await mapped : mapped));
+          producer.append(
+            topic,
+            copyOf(record, mapped instanceof Promise ? await mapped : mapped, codecs),
+          );
           count++;
           if (producer.isFull) await producer.waitForBufferSpace();
         }
@@ -247,11 +256,24 @@ async function copyRanges(
   }
 }
 
+/**
+ * A copy stays compressed, because `max.message.bytes` and `retention.bytes` count compressed bytes. `codecs` has the
+ * codec to write for each codec id of the source.
+ */
 function copyOf(
-  { headers, timestamp }: FetchedRecord,
+  { headers, timestamp, batch }: FetchedRecord,
   { key, value, partition }: MappedRecord,
+  codecs: readonly CompressionType[],
 ): ProducerRecord {
-  return { key, value, headers, partition, timestampMs: timestamp < 0 ? Date.now() : timestamp };
+  const timestampMs = timestamp < 0 ? Date.now() : timestamp;
+  return {
+    key,
+    value,
+    headers,
+    partition,
+    timestampMs,
+    compressionType: codecs[batch!.compressionType]!,
+  };
 }
 
 function counted(count: number, noun: string): string {

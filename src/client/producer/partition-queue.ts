@@ -14,6 +14,7 @@ import { topicPartitionKey } from '../partition-offsets.ts';
 import {
   type Acknowledgement,
   type BatchFormat,
+  formatFor,
   ProducerBatch,
   type Waiter,
 } from './producer-batch.ts';
@@ -78,7 +79,7 @@ export class PartitionQueue {
       this.addedCount++;
       return false;
     }
-    const batch = new ProducerBatch(this.format);
+    const batch = new ProducerBatch(formatFor(record, this.format));
     batch.tryAdd(record, waiter, this.batchBytesMax);
     this.seal();
     this.open = batch;

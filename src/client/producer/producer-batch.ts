@@ -1,6 +1,6 @@
 /** One record batch of a producer, from its first record until the leader has acknowledged or rejected it. */
 import { crc32c } from '../../base/crc32c.ts';
-import type { CompressionType } from '../../protocol/compression/compression.ts';
+import { CompressionType } from '../../protocol/compression/compression.ts';
 import { decodeBatch } from '../../protocol/records/decode-batch.ts';
 import {
   CRC_START,
@@ -16,9 +16,15 @@ import type { RetryBudget } from '../retries.ts';
 import type { Sequence } from './producer-identity.ts';
 import type { ProducerRecord, SentRecord } from './producer-types.ts';
 
-export type BatchFormat = {
+export type Codec = {
   readonly compressionType: CompressionType;
+  readonly compressionLevel?: number;
+};
+
+export type BatchFormat = Codec & {
   readonly isTransactional: boolean;
+  /** The codecs to try in turn if a batch of one record is too large for its topic. */
+  readonly fallbacks?: readonly Codec[];
 };
 
 /** The pending promise of one `send` call, which settles when its record is acknowledged or fails. */
@@ -37,6 +43,23 @@ export type BatchFailure = {
 };
 
 type RecordData = Omit<ProducerRecord, 'partition'>;
+
+/** A broker does not refuse a request above `socket.request.max.bytes`: it closes the connection. */
+const UNCOMPRESSED_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Returns the format of the batch that a record starts. */
+export function formatFor({ compressionType, value }: RecordData, usual: BatchFormat): BatchFormat {
+  const format = compressionType === undefined ? usual : { ...usual, compressionType };
+  const isHuge =
+    format.compressionType === CompressionType.NONE &&
+    (value?.length ?? 0) > UNCOMPRESSED_BYTES_MAX;
+  return isHuge ? nextFormat(format) : format;
+}
+
+function nextFormat(format: BatchFormat): BatchFormat {
+  const [codec, ...fallbacks] = format.fallbacks ?? [];
+  return { ...format, ...codec, fallbacks };
+}
 
 export class ProducerBatch {
   /**
@@ -114,15 +137,29 @@ export class ProducerBatch {
     setCrc(bytes, 0, crc32c(bytes, CRC_START, bytes.length));
   }
 
+  /** Whether the batch can be split or recompressed if it is too large for its topic. */
+  get canShrink(): boolean {
+    return this.recordCount > 1 || this.format.fallbacks?.[0] !== undefined;
+  }
+
+  /** Returns the records in a new batch with the next fallback codec. */
+  recompress(): ProducerBatch[] {
+    return this.rebuild(Infinity, undefined, nextFormat(this.format));
+  }
+
   /** Returns the records in new batches of at most `bytesMax`, without those whose index is in `omitted`. */
-  rebuild(bytesMax: number, omitted?: ReadonlyMap<number, unknown>): ProducerBatch[] {
+  rebuild(
+    bytesMax: number,
+    omitted?: ReadonlyMap<number, unknown>,
+    format: BatchFormat = this.format,
+  ): ProducerBatch[] {
     const batches: ProducerBatch[] = [];
     decodeBatch(this.bytes).records.forEach(({ timestamp, key, value, headers }, index) => {
       if (omitted?.has(index) === true) return;
       const record = { timestampMs: timestamp, key, value, headers };
       const waiter = this.waiters.get(index);
       while (batches.at(-1)?.tryAdd(record, waiter, bytesMax) !== true) {
-        batches.push(new ProducerBatch(this.format));
+        batches.push(new ProducerBatch(format));
       }
     });
     return batches;

@@ -14,6 +14,8 @@ export type ProducerRecord = {
   readonly timestampMs: number;
   /** The partition to write to. Null lets the producer choose, by the key if there is one. */
   readonly partition: number | null;
+  /** The codec of the batch, if this record starts one. Default: the producer's. */
+  readonly compressionType?: CompressionType;
 };
 
 export type ProducerOptions = {
@@ -21,6 +23,8 @@ export type ProducerOptions = {
   readonly acks?: -1 | 0 | 1;
   /** The compression codec for batches. Default: none. */
   readonly compressionType?: CompressionType;
+  /** Whether a record that is too large for its topic is sent again with stronger compression. Default: false. */
+  readonly compressesToFit?: boolean;
   /** How long a leader may wait for the ISR. Default: 30 s. */
   readonly timeoutMs?: number;
   /** `enable.idempotence`. Default: true with acks=-1; otherwise it is always off. */

@@ -13,13 +13,18 @@ import { KafkaError, RefusedError } from '../kafka-error.ts';
 import { noPartitionText } from '../partition-offsets.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import { partitionOfKey, roundRobinPartition } from './partitioner.ts';
-import type { BatchFormat, ProducerBatch, Waiter } from './producer-batch.ts';
+import type { BatchFormat, Codec, ProducerBatch, Waiter } from './producer-batch.ts';
 import { ProducerMetadata } from './producer-metadata.ts';
 import type { Delivery, ProducerOptions, ProducerRecord, SentRecord } from './producer-types.ts';
 import { Sender } from './sender.ts';
 import { Transactions } from './transactions.ts';
 
 const BATCH_BYTES = 512 * 1024;
+/** gzip comes first, because every consumer reads it. Only zstd finds repetitions that are more than 32 KiB apart. */
+const STRONGEST_CODECS: readonly Codec[] = [
+  { compressionType: CompressionType.GZIP, compressionLevel: 9 },
+  { compressionType: CompressionType.ZSTD, compressionLevel: 19 },
+];
 
 type TopicState = {
   /** The topic's batch queues, by partition index. */
@@ -74,8 +79,12 @@ export class Producer {
       throw new KafkaError('a transactional producer needs acks=all and idempotence');
     }
     this.options = options;
-    const { compressionType = CompressionType.NONE } = options;
-    this.format = { compressionType, isTransactional };
+    const { compressionType = CompressionType.NONE, compressesToFit = false } = options;
+    this.format = {
+      compressionType,
+      isTransactional,
+      fallbacks: compressesToFit ? STRONGEST_CODECS : [],
+    };
     this.metadata = new ProducerMetadata(client, options);
     this.transactions = isTransactional ? new Transactions(client, transactionalId, options) : null;
     this.sender = new Sender(client, options, this.metadata, this.transactions, () =>

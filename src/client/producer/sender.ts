@@ -279,7 +279,7 @@ export class Sender {
     for (const batch of queue.sealed) batch.failure = null;
     const code = error instanceof RefusedRecordsError ? error.code : null;
     const isTransactional = this.transactions !== null;
-    if (BATCH_SIZE_ERRORS.includes(code) && head.recordCount > 1) this.split(queue, head);
+    if (BATCH_SIZE_ERRORS.includes(code) && head.canShrink) this.shrink(queue, head);
     else if (PRODUCER_RESET_ERRORS.includes(code) && hasSequence(head) && !isTransactional) {
       this.restartSequence(queue, code === ErrorCode.INVALID_PRODUCER_EPOCH);
       this.retryOrFail(queue, head, retriableProduceError(queue.topic, code!));
@@ -293,12 +293,13 @@ export class Sender {
     } else this.retryOrFail(queue, head, error);
   }
 
-  /** Splits a batch that is too large for the topic into smaller batches, which reuse its sequence numbers. */
-  private split(queue: PartitionQueue, head: ProducerBatch): void {
-    queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.floor(head.sizeBytes / 2));
+  /** Replaces a batch that is too large for the topic with smaller batches, which reuse its sequence numbers. */
+  private shrink(queue: PartitionQueue, head: ProducerBatch): void {
+    const splits = head.recordCount > 1;
+    if (splits) queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.floor(head.sizeBytes / 2));
     if (queue.sequence !== null) queue.sequence.next = head.baseSequence;
     for (const batch of queue.sealed) batch.baseSequence = NO_SEQUENCE;
-    queue.replaceHead(head.rebuild(queue.batchBytesMax));
+    queue.replaceHead(splits ? head.rebuild(queue.batchBytesMax) : head.recompress());
   }
 
   private retryOrFail(queue: PartitionQueue, head: ProducerBatch, error: unknown): void {

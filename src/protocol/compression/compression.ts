@@ -44,6 +44,17 @@ function getLz4(): Lz4 {
   return lz4;
 }
 
+/** Returns false if this platform lacks the codec's package. */
+export function canCompress(type: CompressionType): boolean {
+  try {
+    compress(type, Buffer.alloc(1));
+    return true;
+  } catch (error) {
+    if (error instanceof CompressionError) return false;
+    throw error;
+  }
+}
+
 /** Compresses `input` at a codec-specific `level`. Snappy has no levels, and the LZ4 package ignores the level. */
 export function compress(type: CompressionType, input: Buffer, level?: number): Buffer {
   switch (type) {

@@ -72,10 +72,10 @@ function patterns(defaults: readonly string[], doc: string): Setting<readonly st
   });
 }
 
-function replicationFactor(topics: string, count: number): Setting<number | null> {
+function replicationFactor(topics: string, limit: string = '3'): Setting<number | null> {
   return setting.short({
     default: null,
-    doc: `The replicas of ${topics}. Default: one for each broker, up to ${count}.`,
+    doc: `The replicas of ${topics}. Default: one for each broker, up to ${limit}.`,
   });
 }
 
@@ -135,10 +135,10 @@ export const MIRROR_CONFIG: ConfigDefinition<MirrorConfig> = defineConfig(
       default: true,
       doc: 'Whether the names of the internal topics use that separator too.',
     }),
-    'replication.factor': replicationFactor('a replicated topic', 2),
-    'offset-syncs.topic.replication.factor': replicationFactor('the offset syncs', 3),
-    'checkpoints.topic.replication.factor': replicationFactor('the checkpoints', 3),
-    'heartbeats.topic.replication.factor': replicationFactor('the heartbeats', 3),
+    'replication.factor': replicationFactor('a replicated topic', "2 or the target's default"),
+    'offset-syncs.topic.replication.factor': replicationFactor('the offset syncs'),
+    'checkpoints.topic.replication.factor': replicationFactor('the checkpoints'),
+    'heartbeats.topic.replication.factor': replicationFactor('the heartbeats'),
     'heartbeats.replication.enabled': setting.boolean({
       default: true,
       doc: 'Whether heartbeats are always replicated.',

@@ -4,7 +4,11 @@ import { Admin } from '../../../client/admin/admin.ts';
 import { type ConfigChange, topicResource } from '../../../client/admin/configs.ts';
 import type { Client } from '../../../client/client.ts';
 import { checkResponse } from '../../../client/kafka-error.ts';
-import { createMissingTopic, waitForPartitions } from '../../../client/topic-setup.ts';
+import {
+  createMissingTopic,
+  findDefaultReplicas,
+  waitForPartitions,
+} from '../../../client/topic-setup.ts';
 import {
   AclOperation,
   AclPermissionType,
@@ -42,7 +46,8 @@ export class RemoteTopics {
     if (known!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       const set = (await this.configChanges(topic)).filter(({ operation }) => operation === 'set');
       const configs = new Map(set.map((it) => [it.name, it.value!]));
-      const replicationFactor = this.config['replication.factor'] ?? undefined;
+      const replicationFactor =
+        this.config['replication.factor'] ?? (await this.higherDefault(name));
       return createMissingTopic(this.targetClient, {
         name,
         partitions,
@@ -102,6 +107,12 @@ export class RemoteTopics {
     for (const result of await this.target.acls.create(bindings)) {
       checkResponse('creating ACLs in the target', result.errorCode, result.errorMessage);
     }
+  }
+
+  /** Returns the target's default replication factor if it exceeds Java's, which may be no more than `min.insync.replicas`. */
+  private async higherDefault(name: string): Promise<number | undefined> {
+    const replicas = (await findDefaultReplicas(this.targetClient, name)) ?? 0;
+    return replicas > REPLICAS_MAX ? replicas : undefined;
   }
 
   /** Returns the changes that give a replica the configs of a source topic. */

@@ -34,6 +34,8 @@ const METADATA_AGE_MIN_MS = 100;
 const ISSUER_CREDENTIAL = /^sasl\.oauthbearer\.(?:client\.credentials|assertion)\./;
 const BARE_LOGIN_MODULE =
   'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;';
+/** The class name and aliases of the connector whose records may have fit into their source only when compressed. */
+const MIRROR_SOURCE = /\bMirrorSource(Connector)?\s*$/;
 const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
 
 /** A shorter `request.timeout.ms` would make a task give up every connection to a busy broker. */
@@ -160,6 +162,7 @@ export class ClientSettings {
     return {
       acks: config.acks === 'all' ? -1 : (Number(config.acks) as -1 | 0 | 1),
       compressionType: findCompressionType(config['compression.type'])!,
+      compressesToFit: MIRROR_SOURCE.test(this.connectorConfig.get('connector.class') ?? ''),
       isIdempotent: config['enable.idempotence'],
       lingerMs: config['linger.ms'],
       batchBytes: config['batch.size'],
