@@ -129,11 +129,15 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
   const program = new Program(['start', ...options]);
   const target = ['-b', (await program.serving()).join()];
   await runCommand(['produce', 'orders', 'before', ...target]);
-  process.kill(membersOf(program)[0]!, 'SIGKILL');
+  const second = Number(/^odradek: broker 2 has pid (\d+)$/m.exec(program.output)?.[1]);
+  expect(membersOf(program)).toContain(second);
+  process.kill(second, 'SIGKILL');
   await expect.poll(() => program.output, PATIENT).toContain('and 2 of 3 brokers keep running');
   await runCommand(['produce', 'orders', 'after', ...target]);
   program.signal('SIGUSR2');
-  await expect.poll(() => program.output, PATIENT).toMatch(/broker \d is running again/);
+  await expect
+    .poll(() => program.output, PATIENT)
+    .toMatch(/broker 2 is running again, with pid \d+/);
   const read = await runCommand(['consume', 'orders', '--from-beginning', '--exit', ...target]);
   expect(read.stdout.toString()).toBe('before\nafter\n');
   for (const pid of membersOf(program)) process.kill(pid, 'SIGKILL');

@@ -155,7 +155,15 @@ function noBrokerText(port: number | undefined): string {
 
 function statusJson(status: DetachedStatus): object {
   const { dataDirs, directory, startedAt, pid } = status;
-  return { ...addressesOf(status), dataDirs, directory, startedAt, logFile: logPath(pid) };
+  // A broker's process id at startup may belong to another process by now.
+  const brokers = status.brokers.map(({ pid: _pid, ...broker }) => broker);
+  return {
+    ...addressesOf({ ...status, brokers }),
+    dataDirs,
+    directory,
+    startedAt,
+    logFile: logPath(pid),
+  };
 }
 
 function statusRow({ brokers, pid, dataDirs, directory }: DetachedStatus): (string | number)[] {

@@ -10,7 +10,12 @@ export type ServiceUrls = {
 
 export type Announcement = ServiceUrls & {
   readonly pid: number;
-  readonly brokers: readonly { readonly nodeId: number; readonly bootstrapServers: string }[];
+  readonly brokers: readonly {
+    readonly nodeId: number;
+    readonly bootstrapServers: string;
+    /** The id with which the broker's process started, if the broker has a process of its own. */
+    readonly pid?: number;
+  }[];
   /** The data directories, or null if the data is in memory. */
   readonly dataDirs: readonly string[] | null;
   readonly adminUrl: string | null;
@@ -63,7 +68,11 @@ export function addressesOf(announcement: Announcement): object {
     consoleUrl,
     caFile,
     pid,
-    brokers: brokers.map(({ nodeId, bootstrapServers }) => ({ nodeId, bootstrapServers })),
+    brokers: brokers.map(({ nodeId, bootstrapServers, pid }) => ({
+      nodeId,
+      bootstrapServers,
+      pid,
+    })),
     warnings,
   };
 }

@@ -75,7 +75,9 @@ export class ChildCluster {
       void this.spawn(config).then((announcement) => {
         if (announcement === null) return;
         this.tellAll('ready');
-        this.log.write(`odradek: broker ${config.nodeId} is running again\n`);
+        this.log.write(
+          `odradek: broker ${config.nodeId} is running again, with pid ${announcement.pid}\n`,
+        );
       });
     }
   }

@@ -50,15 +50,19 @@ export async function startCluster(options: StartOptions, brokers: number): Prom
     if (members !== null) {
       const lines = await group.start(await startersOf(options, null), config, logger);
       const memberAdminUrls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
+      const nodes = members.flatMap(({ brokers, pid }) => brokers.map((it) => ({ ...it, pid })));
       announceWith(options, {
         ...group.urls,
-        brokers: members.flatMap((member) => member.brokers),
+        brokers: nodes,
         dataDirs: dataDir === null ? null : [resolve(dataDir)],
         adminUrl: null,
         memberAdminUrls,
         consoleUrl: members[0]!.consoleUrl,
         warnings,
-        lines,
+        lines: [
+          ...lines,
+          ...nodes.map(({ nodeId, pid }) => `odradek: broker ${nodeId} has pid ${pid}`),
+        ],
       });
       cluster.tellReady();
     }
