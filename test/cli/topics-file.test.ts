@@ -37,6 +37,12 @@ it('keeps every digit of a config', () => {
 
 it.each([
   ['orders:\n  partitions: 3', 'topics.json is not JSON'],
+  ['# topics\n---\norders:\n  partitions: 3', 'it looks like YAML'],
+  ['- name: orders', 'it looks like YAML'],
+  ['{\r\n  "a": {},\r\n}', 'line 3, column 1: expected a name in double quotes'],
+  ['{\n  // a comment\n  "a": {}\n}', 'line 2, column 3'],
+  ['{\n  "a": { "partitions": three }\n}', 'line 2, column 24'],
+  ['{ "a": { "replicationFactor": 65537 } }', 'replicationFactor must be an integer from 1'],
   ['[{ "name": "orders" }]', 'expected an object of topics'],
   ['{ "a": {}, "a": {} }', 'topic a is listed twice'],
   ['{ "a": 3 }', 'topic a must be an object'],

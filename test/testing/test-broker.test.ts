@@ -118,8 +118,9 @@ describe('records', () => {
 
   it('reports that retention has deleted records when a wait times out', async () => {
     const records = [{ value: 'a', timestamp: new Date('2019-01-01') }];
-    const topics = { old: { records }, kept: { records, config: { 'retention.ms': -1 } } };
+    const topics = { old: {}, kept: { records, config: { 'retention.ms': -1 } } };
     await using broker = await startTestBroker({ topics, timeoutMs });
+    await broker.produce('old', records);
     await broker.time.advance('10m');
     const wait = (topic: string) => () =>
       broker.records(topic, { count: 2, timeoutMs: 50 }).catch(String);

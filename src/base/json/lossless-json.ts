@@ -39,6 +39,7 @@ const WITH_LEADING_ZEROS: Dialect = {
   space: /[ \t\r\n]*/y,
   scalar: /-?\d{1,1000}(?:\.\d{1,1000})?(?:[eE][+-]?\d{1,9})?|true|false|null/y,
 };
+const STANDARD: Dialect = { space: WITH_LEADING_ZEROS.space, scalar: WITH_COMMENTS.scalar };
 
 /**
  * Parses JSON text.
@@ -58,6 +59,19 @@ export function parseJson(text: string): Json {
  */
 export function parseFirstJson(text: string): Json {
   return new JsonReader(text, WITH_LEADING_ZEROS).first();
+}
+
+/** Describes the first violation of standard JSON with its line and column, which `JSON.parse` often omits. */
+export function findJsonError(text: string): string | null {
+  const reader = new JsonReader(text, STANDARD);
+  try {
+    reader.value(0);
+    reader.end();
+    return null;
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) return error.message;
+    throw error;
+  }
 }
 
 /** Prints compact JSON, keeping the member order and the digits of numbers. */

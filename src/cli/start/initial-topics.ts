@@ -68,9 +68,14 @@ async function createOnNode(
   const missing = Object.entries(topics).filter(
     ([name]) => !process.broker!.image.topicsByName.has(name),
   );
-  const replicas = process.config.int('default.replication.factor');
-  if (missing.length > 0 && countBrokers(process) < replicas) {
-    const need = `the initial topics need ${replicas} brokers (default.replication.factor)`;
+  const usual = process.config.int('default.replication.factor');
+  const factors = missing.map(([, { replicationFactor = -1 }]) =>
+    replicationFactor < 0 ? usual : replicationFactor,
+  );
+  const replicas = Math.max(0, ...factors);
+  if (countBrokers(process) < replicas) {
+    const setting = replicas === usual ? 'default.replication.factor' : 'replicationFactor';
+    const need = `the initial topics need ${replicas} brokers (${setting})`;
     logger.info(`${need}: waiting for them`);
     const outcome = await waitForBrokers(process, replicas, BROKERS_TIMEOUT_MS);
     if (outcome !== 'available') {

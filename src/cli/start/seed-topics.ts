@@ -1,8 +1,9 @@
 /**
  * The last step of `--topics`, after the topics have been created and the services have started. It registers schemas,
- * produces the seed records, and warns about existing topics that differ from the file. It never alters a topic: more
+ * produces the seed records, and warns about existing topics that differ from the file. It never alters those: more
  * partitions would move keys, and a shorter retention would delete records.
  */
+
 import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
@@ -14,6 +15,7 @@ import { chooseClientListener } from '../../services/client-listener.ts';
 import { ownConnection } from '../../services/embedded-service.ts';
 import { overridesFrom } from '../../start/node-properties.ts';
 import { CLIENT_ID } from '../../testing/client-id.ts';
+import { retainSeed } from '../../testing/topics/seed-retention.ts';
 import {
   prepareRecords,
   type TopicContext,
@@ -106,9 +108,15 @@ async function applyTopic(
 
 async function findDifferences(client: Client, name: string, topic: TestTopic): Promise<string[]> {
   const found: string[] = [];
-  const count = (await client.getTopic(name, false)).partitions.length;
+  const { partitions } = await client.getTopic(name, false);
+  const count = partitions.length;
   if (count !== (topic.partitions ?? count)) {
     found.push(`keeps its ${count} partition(s), not ${topic.partitions}`);
+  }
+  const replicas = partitions[0]!.replicaNodes.length;
+  const { replicationFactor = -1 } = topic;
+  if (replicationFactor > 0 && replicationFactor !== replicas) {
+    found.push(`keeps its ${replicas} replica(s), not ${replicationFactor}`);
   }
   const wanted = overridesFrom(topic.config ?? {});
   if (wanted.size === 0) return found;
@@ -157,6 +165,8 @@ async function seedTopic(
   await withinTimeout(`the records of topic ${name}`, SEED_TIMEOUT_MS, async (deadline) => {
     const records = await prepareRecords(seeding, name, topic);
     const writing = { turns: state.turns, wallMs: seeding.wallMs(), deadline };
+    const warning = await retainSeed(client, { name, records, isCreated }, writing.wallMs);
+    if (warning !== null) warn(warning);
     await produceInto(client, metadata, records, writing, {});
   });
 }

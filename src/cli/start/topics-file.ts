@@ -1,7 +1,9 @@
 /** Reads the file of `--topics`: a JSON object in the format of the test libraries' `topics` option. */
+
 import { messageOf } from '../../base/error-message.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
+import { findJsonError } from '../../base/json/lossless-json.ts';
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { overridesFrom } from '../../start/node-properties.ts';
@@ -16,21 +18,28 @@ export type TopicsFile = {
   readonly topics: Readonly<Record<string, TestTopic>>;
 };
 
+const EXAMPLE = '{ "orders": { "partitions": 3 } }';
+/** Matches a document marker, a list item or a key, after any comments. */
+const YAML_START = /^(?:\s*#[^\n]*\n)*\s*(?:---|- |[\w.-]+:(?:\s|$))/;
+
 /** Validates all that needs no broker, so that a bad file fails before a data directory is formatted. */
 export function readTopicsFile(path: string): TopicsFile {
   const json = readUserText(path, 'windows-1252');
   try {
     return { path, topics: Object.fromEntries(topicsOf(json)) };
   } catch (error) {
-    const isSyntax = error instanceof SyntaxError;
-    throw new UserError(`${path}${isSyntax ? ' is not JSON' : ''}: ${messageOf(error)}`);
+    if (!(error instanceof SyntaxError)) throw new UserError(`${path}: ${messageOf(error)}`);
+    const reason = YAML_START.test(json)
+      ? `it looks like YAML, but must be JSON such as ${EXAMPLE}. To convert it, run yq -o json`
+      : (findJsonError(json) ?? error.message);
+    throw new UserError(`${path} is not JSON: ${reason}`);
   }
 }
 
 function topicsOf(json: string): Map<string, TestTopic> {
   const parsed: unknown = JSON.parse(json);
   if (!isObject(parsed) || Object.values(parsed).some(Array.isArray)) {
-    throw new TypeError('expected an object of topics, such as { "orders": { "partitions": 3 } }');
+    throw new TypeError(`expected an object of topics, such as ${EXAMPLE}`);
   }
   const topics = new Map<string, TestTopic>();
   for (const { name, text } of jsonMembers(json)) {

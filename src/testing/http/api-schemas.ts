@@ -152,7 +152,10 @@ const RECORD_SCHEMAS: Properties = {
       keyBase64: described(BASE64, 'The bytes of the key, which no schema changes'),
       headers: HEADERS,
       partition: WHOLE_NUMBER,
-      timestamp: TIMESTAMP,
+      timestamp: described(
+        { ...INT64, type: ['integer', 'string'] },
+        'Milliseconds since the Unix epoch, or an ISO 8601 time with a zone',
+      ),
     },
   ),
   Record: objectOf(
@@ -187,6 +190,7 @@ const RECORD_SCHEMAS: Properties = {
     { name: TEXT },
     {
       partitions: WHOLE_NUMBER,
+      replicationFactor: WHOLE_NUMBER,
       config: mapOf({ type: ['string', 'number', 'boolean'] }),
       records: arrayOf(ref('NewRecord')),
       keySchema: ref('TopicSchema'),

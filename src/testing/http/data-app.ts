@@ -55,6 +55,7 @@ const TOPIC_FIELDS: readonly string[] = [
   'config',
   'records',
   ...SCHEMA_FIELDS,
+  'replicationFactor',
 ];
 
 export async function openDataApp(

@@ -1,4 +1,5 @@
 /** Implements `kafka.time`, which moves the clock of a test broker or test cluster. */
+import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 import { tryParseShortDuration } from '../../base/text/short-duration.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
@@ -6,8 +7,6 @@ import type { TestClock } from './test-clock.ts';
 import type { AdvanceOptions, Duration, TestTime } from './time-types.ts';
 
 const ADVANCE_OPTION_TYPES: OptionTypes<AdvanceOptions> = { expireSessions: 'boolean' };
-/** Time strings that mean the same on every machine: a date (midnight UTC), or a time with an explicit zone. */
-const INSTANT = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d))?$/i;
 /** Milliseconds since the epoch as a string, as environment variables provide them. */
 const MILLISECONDS = /^\d{5,}$/;
 
@@ -53,7 +52,7 @@ function isTime(timeMs: number): boolean {
 /** Converts a time to ms since the epoch. Throws a `TypeError` if it is invalid. */
 function instantOf(to: Date | number | string): number {
   const isText = typeof to === 'string' && !MILLISECONDS.test(to);
-  const timeMs = isText ? Date.parse(INSTANT.test(to) ? to : '') : Number(to ?? Number.NaN);
+  const timeMs = isText ? parseIsoInstant(to) : Number(to ?? Number.NaN);
   if (isTime(timeMs)) return timeMs;
   const valid =
     'a Date, ms since the epoch, or a string with a time zone, such as 2030-01-01T12:00:00Z';

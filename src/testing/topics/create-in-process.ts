@@ -12,7 +12,7 @@ import type { TopicOptions } from './topics.ts';
  */
 export async function createTopicsInProcess(
   process: BrokerProcess,
-  topics: Readonly<Record<string, TopicOptions & { readonly replicationFactor?: number }>>,
+  topics: Readonly<Record<string, TopicOptions>>,
   created?: Set<string>,
 ): Promise<void> {
   const names = Object.keys(topics);

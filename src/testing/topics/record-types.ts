@@ -22,8 +22,8 @@ export type NewRecord<Value = RecordValue, Key = string | Uint8Array | null> = {
   readonly headers?: RecordHeaders;
   /** The partition. Default: chosen by `key`. */
   readonly partition?: number;
-  /** The timestamp, as ms since the epoch or a `Date`. Default: the broker's current time. */
-  readonly timestamp?: number | Date;
+  /** The timestamp, as ms since the epoch, a `Date`, or an ISO 8601 time with a zone. Default: the broker's current time. */
+  readonly timestamp?: number | Date | string;
 };
 
 /** A record for a topic with a schema, where the key and the value can be any JSON that the schemas allow. */

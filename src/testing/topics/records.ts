@@ -2,10 +2,12 @@
  * Encodes and decodes the records of tests. A string is UTF-8, an object or array is JSON, and anything else is bytes.
  * A value is read back in the form in which it was written.
  */
+
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
 import { JsonText, parseExactly, stringifyExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
+import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
@@ -63,12 +65,7 @@ export function encodeRecord(record: NewRecord, partition: number, wallMs: numbe
   if (typeof partition !== 'number') {
     throw new TypeError(`the partition of a record must be a number, not ${inspect(partition)}`);
   }
-  const timestampMs = Number(record.timestamp ?? wallMs);
-  if (!Number.isSafeInteger(timestampMs)) {
-    throw new TypeError(
-      `the timestamp of a record must be a Date or ms since the epoch, not ${record.timestamp}`,
-    );
-  }
+  const timestampMs = timestampOf(record, wallMs);
   return {
     key: bytesOf('key', record.key ?? null),
     value: valueBytes(record.value),
@@ -76,6 +73,16 @@ export function encodeRecord(record: NewRecord, partition: number, wallMs: numbe
     timestampMs,
     partition,
   };
+}
+
+/** Returns a record's timestamp in ms, or `wallMs` if it has none. Throws a `TypeError` if it is invalid. */
+export function timestampOf({ timestamp }: NewRecord, wallMs: number): number {
+  const number = Number(timestamp ?? wallMs);
+  const timeMs = Number.isNaN(number) ? parseIsoInstant(String(timestamp)) : number;
+  if (Number.isSafeInteger(timeMs)) return timeMs;
+  throw new TypeError(
+    `the timestamp of a record must be a time with a zone (2024-01-01T12:00:00Z), a Date or ms since the epoch, not ${timestamp}`,
+  );
 }
 
 /** Validates a record that will be produced later. Throws a `TypeError` if it is invalid. */

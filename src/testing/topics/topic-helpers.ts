@@ -1,4 +1,5 @@
 /** Creates topics, and writes and reads their records. The JavaScript API and the HTTP API share these operations. */
+
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedPart } from '../../schema/core/schema-id.ts';
@@ -8,6 +9,7 @@ import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
 import type { RegistryAddress, RegistryRecords, SchemaSettings } from './registry-records.ts';
+import { retainSeed } from './seed-retention.ts';
 import type { TestSchema, TestTopic } from './topic-types.ts';
 import { createTopics, produceInto, produceRecords, type RoundRobinState } from './topics.ts';
 
@@ -33,6 +35,7 @@ const TOPIC_TYPES: OptionTypes<TestTopic> = {
   records: 'any',
   keySchema: 'object',
   valueSchema: 'object',
+  replicationFactor: 'number',
 };
 const SCHEMA_TYPES: OptionTypes<TestSchema> = {
   type: ['AVRO', 'JSON', 'PROTOBUF'],
@@ -72,6 +75,8 @@ export async function seed(
       const records = recordsByTopic.get(name)!;
       if (records.length === 0) continue;
       const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
+      const warning = await retainSeed(client, { name, records, isCreated: true }, writing.wallMs);
+      if (warning !== null) process.emitWarning(warning, 'OdradekWarning');
       await produceInto(client, created, records, writing, { isIdempotent });
     }
   });
@@ -167,9 +172,14 @@ export function checkTopic(name: string, topic: TestTopic): void {
     );
   }
   checkOptions(`topic ${name}`, topic, TOPIC_TYPES);
-  const { partitions = 1, keySchema, valueSchema } = topic;
+  const { partitions = 1, replicationFactor: replicas = -1, keySchema, valueSchema } = topic;
   if (!Number.isInteger(partitions)) {
     throw new TypeError(`topic ${name}: partitions must be an integer, not ${partitions}`);
+  }
+  if (replicas !== -1 && !(Number.isInteger(replicas) && replicas >= 1 && replicas <= 32_767)) {
+    throw new TypeError(
+      `topic ${name}: replicationFactor must be an integer from 1 to 32767, not ${replicas}`,
+    );
   }
   if (keySchema !== undefined) checkSchema(`keySchema of topic ${name}`, keySchema);
   if (valueSchema !== undefined) checkSchema(`valueSchema of topic ${name}`, valueSchema);

@@ -37,9 +37,14 @@ export type TestSchema = {
 export type TestTopic<Value = unknown> = {
   /** The number of partitions. Default: the broker's `num.partitions`, which is 1. */
   readonly partitions?: number;
+  /** The number of replicas of each partition. Default: the broker's `default.replication.factor`. */
+  readonly replicationFactor?: number;
   /** Kafka topic configs, such as `{ 'cleanup.policy': 'compact' }`. Default: none. */
   readonly config?: ConfigOptions;
-  /** The initial records. Default: none. */
+  /**
+   * The initial records. If one is too old for the default retention time, the topic gets `retention.ms=-1`. A retention
+   * time that you have set applies, with a warning. Default: none.
+   */
   readonly records?: readonly SchemaRecord<Value & RecordValue>[];
   /**
    * The schema of the values, which is registered as `<topic>-value`. The initial records, `produce` and `records` then

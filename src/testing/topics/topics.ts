@@ -16,6 +16,7 @@ import { bytesOf, checkIsRecord, encodeRecord } from './records.ts';
 
 export type TopicOptions = {
   readonly partitions?: number;
+  readonly replicationFactor?: number;
   readonly config?: ConfigOptions;
 };
 
@@ -65,8 +66,8 @@ export async function createTopics(
   mayExist: boolean = false,
 ): Promise<MetadataResponseTopic[]> {
   const results = await new Admin(client).topics.create(
-    Object.entries(topics).map(([name, { partitions, config = {} }]) => {
-      return { name, partitions, configs: overridesFrom(config) };
+    Object.entries(topics).map(([name, { partitions, replicationFactor, config = {} }]) => {
+      return { name, partitions, replicationFactor, configs: overridesFrom(config) };
     }),
   );
   for (const { name, errorCode, errorMessage } of results) {
