@@ -110,6 +110,20 @@ describe('administration', () => {
     expect(await run(`${remove} --operation All`)).toBe('removed 2 ACLs\n');
   });
 
+  it('a removal warns about a host of the other kind', async () => {
+    const notesOf = async (options: string): Promise<string> => {
+      const line = `acls remove --topic orders ${options} -b ${broker.bootstrapServers}`;
+      return (await runCommand([...line.split(' '), '--user', 'admin:admin-secret'])).stderr;
+    };
+    expect(await notesOf('--allow-principal User:a --deny-host ::1')).toBe(
+      'warning: --deny-host ::1 has no effect without --deny-principal: the removal selects the allow ACLs for host *\n',
+    );
+    expect(await notesOf('--deny-principal User:a --deny-host ::2 --allow-host ::1')).toContain(
+      'selects the deny ACLs for host ::2',
+    );
+    expect(await notesOf('--deny-principal User:a --deny-host localhost')).toBe('');
+  });
+
   it('alters and lists quotas', async () => {
     expect(await run('quotas list')).toBe('no quotas\n');
     await run('quotas alter user=alice client-id=app --set producer_byte_rate=1024');

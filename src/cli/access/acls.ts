@@ -16,6 +16,7 @@ import {
   createEntries,
   deleteEntries,
   findAcls,
+  warnAboutRemovalHosts,
 } from '../kafka-tools/acls.ts';
 import { ToolOptions } from '../kafka-tools/tool-options.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
@@ -65,6 +66,7 @@ export async function removeAcls(admin: Admin, options: AclCommandOptions): Prom
   const words = asToolOptions(options);
   checkAclOptions(words);
   checkUnconfirmedRemoval(words);
+  warnAboutRemovalHosts(words);
   let count = 0;
   for (const one of parseAcls(words)) count += await deleteEntries(admin, one);
   if (options.json) printJson({ removed: count });

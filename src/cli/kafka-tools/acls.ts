@@ -62,6 +62,7 @@ export const aclsTool: KafkaTool = {
     try {
       const acls = options.has('list') ? [] : parseAcls(options);
       if (options.has('add')) checkAclsToAdd(acls, options);
+      if (options.has('remove')) warnAboutRemovalHosts(options);
       await withToolAdmin(options, async (admin) => {
         if (options.has('add')) await add(admin, acls);
         else if (options.has('remove')) await remove(admin, acls, options);
@@ -145,6 +146,24 @@ export function checkUnconfirmedRemoval(options: ToolOptions): void {
   throw new UsageError(
     `--${ignored} needs --allow-principal or --deny-principal. To remove all ACLs of a resource, name only the resource`,
   );
+}
+
+/** Warns about a host without a principal of its kind. It is accepted, so that the options of an `--add` also undo it. */
+export function warnAboutRemovalHosts(options: ToolOptions): void {
+  for (const [word, other] of [
+    ['allow', 'deny'],
+    ['deny', 'allow'],
+  ]) {
+    if (options.has(`${word}-principal`)) continue;
+    const selected = options.has(`${other}-principal`)
+      ? `the ${other} ACLs for host ${options.all(`${other}-host`).join(', ') || WILDCARD}`
+      : 'all ACLs of the resource';
+    for (const host of options.all(`${word}-host`)) {
+      printNote(
+        `warning: --${word}-host ${host} has no effect without --${word}-principal: the removal selects ${selected}`,
+      );
+    }
+  }
 }
 
 /** Warns about hosts that have no effect. Apache Kafka's tool accepts them without a message. */
