@@ -6,6 +6,7 @@
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import type { Prng } from '../../../base/prng.ts';
+import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
@@ -237,8 +238,9 @@ export class GroupHost implements Coordinator {
       logger: node.logger,
       compressionType: node.config.int('offsets.topic.compression.codec') as CompressionType,
     };
+    const warnings = new RateLimitedWarnings(node.logger);
     const newCore = (): GroupCore =>
-      new GroupCore(() => this.currentConfig(), this.prng.split(), this.cluster);
+      new GroupCore(() => this.currentConfig(), this.prng.split(), this.cluster, warnings);
     const ports = { nodeId: node.nodeId, budget: node.budget, partitions };
     return new ShardTable(GROUP_METADATA_TOPIC_NAME, ports, shardPorts, newCore);
   }

@@ -1,12 +1,15 @@
 /** Adapts the group coordinator's core to `ShardCore`: its state, record encoding and error responses. */
 
 import type { Prng } from '../../../base/prng.ts';
+import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { OffsetCommitResponse } from '../../../protocol/generated/offset-commit.ts';
 import type { OffsetFetchResponseGroup } from '../../../protocol/generated/offset-fetch.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import { leaveErrorResponse } from '../../core/group/classic/membership.ts';
 import type { ClusterView } from '../../core/group/cluster-view.ts';
+import { topicsWithUnverifiedOffsets } from '../../core/group/deleted-topics.ts';
 import { countGroups, describedError, type GroupCounts } from '../../core/group/group-admin.ts';
 import type { GroupCommand, GroupRequest } from '../../core/group/group-command.ts';
 import {
@@ -52,18 +55,40 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   private readonly hard: GroupHard;
   private readonly soft: GroupSoft;
   private readonly config: () => GroupConfig;
+  private readonly warnings: RateLimitedWarnings | undefined;
+  /** The groups for which the log had an offset without a topic id, until their offsets are first fetched. */
+  private readonly unverifiedGroupIds: Set<string> = new Set();
 
-  constructor(config: () => GroupConfig, prng: Prng, cluster: ClusterView) {
+  constructor(
+    config: () => GroupConfig,
+    prng: Prng,
+    cluster: ClusterView,
+    warnings?: RateLimitedWarnings,
+  ) {
     this.activated = { kind: 'activated' };
     this.deadline = { kind: 'deadline' };
     this.hard = newGroupHard();
     this.soft = newGroupSoft(config(), prng, cluster);
     this.config = config;
+    this.warnings = warnings;
   }
 
   decide(command: GroupCommand, nowMs: number, wallMs: number, out: GroupOutbox): void {
     this.soft.config = this.config();
     decide(this.hard, this.soft, command, nowMs, wallMs, out);
+    if (command.kind === 'offsetFetch' && this.unverifiedGroupIds.delete(command.groupId))
+      this.warnOfUnverifiedOffsets(command.groupId, nowMs);
+  }
+
+  private warnOfUnverifiedOffsets(groupId: string, nowMs: number): void {
+    const topics = topicsWithUnverifiedOffsets(this.hard, this.soft, groupId);
+    if (topics.length === 0) return;
+    this.warnings?.warn(
+      nowMs,
+      "a group's committed offsets have no topic id, because Apache Kafka or an older release stored them. " +
+        'If one of these topics was recreated since, reset its offsets. The next commit stores the id',
+      { groupId, topics },
+    );
   }
 
   committed(
@@ -130,6 +155,8 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   load(key: Buffer, value: Buffer | null, producerId: number, recordOffset: number): void {
     const record = decodeGroupRecord(key, value, producerId);
     if (record !== undefined) replay(this.hard, record, recordOffset);
+    if (record?.kind === 'offsetCommit' && record.value?.topicId === ZERO_UUID)
+      this.unverifiedGroupIds.add(record.groupId);
   }
 
   loadMarker(producerId: number, committed: boolean, recordOffset: number): void {

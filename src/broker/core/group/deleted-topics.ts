@@ -7,7 +7,12 @@
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
-import { type GroupRecord, pendingOffsetsAt, type StoredOffset } from './group-hard.ts';
+import {
+  type GroupHardView,
+  type GroupRecord,
+  pendingOffsetsAt,
+  type StoredOffset,
+} from './group-hard.ts';
 import type { Decision, GroupSoft } from './group-state.ts';
 
 /** Each of a broker's 50 shards makes its first decision in the same tick. */
@@ -29,6 +34,23 @@ export function isPurged({ purge }: GroupSoft, topic: string, offset: StoredOffs
     ({ topicId, endOffset }) =>
       offset.recordOffset < endOffset && !isOfAnotherTopic(offset.topicId, topicId),
   );
+}
+
+/** Returns the existing topics in which a group has an offset without a topic id, which may be that of a deleted topic. */
+export function topicsWithUnverifiedOffsets(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  groupId: string,
+): string[] {
+  return [...(hard.offsetsByGroup.get(groupId) ?? [])]
+    .filter(
+      ([topic, byPartition]) =>
+        soft.cluster.findTopicByName(topic) !== undefined &&
+        [...byPartition.values()].some(
+          (it) => it.topicId === ZERO_UUID && !isPurged(soft, topic, it),
+        ),
+    )
+    .map(([topic]) => topic);
 }
 
 export function pushTombstone(
@@ -66,7 +88,7 @@ export function onTopicsDeleted(
 
 /**
  * After the log is loaded, starts to delete the offsets without a topic id whose topics no longer exist. Older releases
- * stored such offsets, and the record of a commit with its own retention time has no field for the id.
+ * stored such offsets, and Apache Kafka does for a commit with its own retention time.
  *
  * The metadata image is recent enough to decide that: it has this broker's election, which followed every commit.
  */

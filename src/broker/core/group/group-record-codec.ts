@@ -44,9 +44,11 @@ const OFFSET_COMMIT_VERSION = 4;
 const OFFSET_COMMIT_VERSION_MAX = 4;
 /**
  * The only OffsetCommitValue version with an expiry timestamp. It is written when an old client requests a retention
- * time.
+ * time. It has no field for the topic id and no tagged fields, so the id follows its last field. Apache Kafka ignores
+ * those bytes and keeps the expiry, which a tagged field in version 4 would hide from it.
  */
 const OFFSET_COMMIT_VERSION_WITH_EXPIRY = 1;
+const UUID_BYTES = 16;
 
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   assert(
@@ -114,6 +116,8 @@ function encodeOffset(offset: CommittedOffset): Buffer {
     topicId: offset.topicId,
   };
   writeOffsetCommitValue(w, value, version);
+  if (version === OFFSET_COMMIT_VERSION_WITH_EXPIRY && offset.topicId !== ZERO_UUID)
+    w.uuid(offset.topicId);
   return w.toBuffer();
 }
 
@@ -159,13 +163,14 @@ function decodeOffset(bytes: Buffer): CommittedOffset {
     throw new ProtocolError(`unknown offset commit record version ${version}`);
   }
   const value = readOffsetCommitValue(r, version);
+  const hasTrailingId = version === OFFSET_COMMIT_VERSION_WITH_EXPIRY && r.remaining === UUID_BYTES;
   return {
     offset: value.offset,
     leaderEpoch: value.leaderEpoch,
     metadata: value.metadata,
     commitTimestampMs: value.commitTimestamp,
     expireTimestampMs: value.expireTimestamp === -1 ? null : value.expireTimestamp,
-    topicId: value.topicId ?? ZERO_UUID,
+    topicId: hasTrailingId ? r.uuid() : (value.topicId ?? ZERO_UUID),
   };
 }
 
