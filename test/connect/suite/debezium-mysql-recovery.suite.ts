@@ -241,6 +241,25 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     expect(changeOf((await source.take(1))[0]!)).toMatchObject({ before: row, after: row });
   });
 
+  it('warns once for each column whose values its schema changes', async () => {
+    const { source } = await start({
+      'decimal.handling.mode': 'double',
+      'time.precision.mode': 'connect',
+    });
+    await sql(`set sql_mode = ''; alter table t add r real, add f float, add b boolean, add d decimal(30,2),
+      add dt datetime(6), add tm time(6), add y date, add z date;
+      insert into t values (2, 0.1, 1234567.891, 1, 0.1, '2024-01-01 00:00:00.123', '01:00:00.5', '2024-01-01', null)`);
+    await source.take(1);
+    expect(source.warnings).toEqual([NO_NAMES]);
+    const values = `1234567.891, 0.1, 2, 12345678901234567.89, '2024-01-01 00:00:00.1234', '01:00:00.0001',
+      '0001-01-01', '2024-05-00'`;
+    await sql(`set sql_mode = ''; insert into t values (3, ${values});
+      alter table t add n int; insert into t values (4, ${values}, 1)`);
+    expect(rowsOf(await source.take(2))).toMatchObject([{ r: 1234567.9 }, { r: 1234567.9 }]);
+    const columns = source.warnings.slice(1).map((it) => /test\.t\.(\w+)/.exec(it)![1]);
+    expect(columns).toEqual(['r', 'b', 'd', 'dt', 'tm', 'y', 'z']);
+  });
+
   it('keeps the bits of an unsigned BIGINT beyond int64, with a warning', async () => {
     const { source } = await start();
     await sql(

@@ -138,6 +138,32 @@ it('neither loses nor repeats a change when the server dies within a large trans
   expect(source.warnings).not.toEqual([]);
 });
 
+it.each([
+  ['numeric(5,2)', {}, '1.5', 'NaN'],
+  ['numeric(5,2)[]', {}, '{1.5,NULL}', '{NaN}'],
+  ['numeric', { 'decimal.handling.mode': 'double' }, '0.10', '12345678901234567.89'],
+  ['money', { 'money.fraction.digits': '1' }, '1000.5', '1000.55'],
+  [
+    'timestamp',
+    { 'time.precision.mode': 'connect' },
+    '2024-01-01 0:0:0.123',
+    '2024-01-01 0:0:0.1234',
+  ],
+  ['interval', {}, '1 day 5 minutes', '1 month'],
+])(
+  'warns once if the schema of %s with %j changes a value',
+  async (type, config, kept, changed) => {
+    await sql(`alter table t add a ${type}`);
+    const source = await start(null, { ...config, 'slot.drop.on.stop': 'true' });
+    await sql(`insert into t (id, a) values (1, '${kept}')`);
+    await source.take(1);
+    expect(source.warnings).toEqual([]);
+    await sql(`insert into t (id, a) values (2, '${changed}'), (3, '${changed}')`);
+    await source.take(2);
+    expect(source.warnings).toEqual([expect.stringContaining('in the column public.t.a, ')]);
+  },
+);
+
 it('decodes the changes of a table that has since been dropped', async () => {
   await (await start()).stop();
   await sql('insert into t values (1); drop table t');

@@ -15,7 +15,7 @@ import { placeholderOf } from '../../sql/unavailable-value.ts';
 import { maskOf } from './column-masks.ts';
 import { envelopeSchema } from './event-schemas.ts';
 import type { Adjustment, CommonConfig } from './settings.ts';
-import { type TypeMapping, withSchema } from './type-mapping.ts';
+import { findLoss, type TypeMapping, withSchema } from './type-mapping.ts';
 
 /** A row's cells in the order of the columns. Undefined stands for an unchanged large value that the log omits. */
 export type Row<Cell> = readonly (Cell | null | undefined)[];
@@ -192,11 +192,18 @@ function mapField<Cell>(
   const placeholder = placeholderOf(schema, config['unavailable.value.placeholder']);
   const onFailure = config['event.converting.failure.handling.mode'];
   let hasWarned = false;
+  const losses = new Set<string>();
   const convert = (cell: Row<Cell>[number]): Value => {
     if (cell === null) return missing;
     if (cell === undefined) return placeholder ?? missing;
     try {
-      return mapping.parse(cell) ?? missing;
+      const value = mapping.parse(cell);
+      const loss = findLoss(mapping, cell, value);
+      if (loss !== null && !losses.has(loss)) {
+        losses.add(loss);
+        warn(`in the column ${id}, ${loss}`);
+      }
+      return value ?? missing;
     } catch (cause) {
       const message = `Cannot convert a value of the column ${id}: ${(cause as Error).message}`;
       if (onFailure === 'fail' || isRequired) throw new DataError(message, { cause });

@@ -47,6 +47,13 @@ export const TIMESTAMPS: Readonly<Record<Unit, Representation>> = {
   nanos: [debeziumSchema('int64', 'time.NanoTimestamp'), toNanos],
 };
 
+/** Describes what Connect's own time types lose of a moment, or returns null. */
+export function lossInConnectMode({ micros }: SecondsAndMicros): string | null {
+  return micros % 1000 === 0
+    ? null
+    : 'a value has microseconds, and time.precision.mode=connect keeps only milliseconds.';
+}
+
 export function unitOf(mode: Mode, digits: number): Unit {
   if (mode === 'adaptive' || mode === 'adaptive_time_microseconds')
     return digits <= 3 ? 'millis' : 'micros';

@@ -1,4 +1,5 @@
 /** Maps each MySQL type to the schema and values that Debezium gives it. */
+import { shortestFloat } from '../../../../../base/text/shortest-float.ts';
 import { hasType, type Schema, Struct, type Value } from '../../../../data/data.ts';
 import { Decimal } from '../../../../data/decimal.ts';
 import { DataError } from '../../../../data/errors.ts';
@@ -15,6 +16,7 @@ import {
   dateRepresentation,
   EPOCH,
   isoTimestamp,
+  lossInConnectMode,
   type Representation,
   TIMESTAMPS,
   timeRepresentation,
@@ -23,6 +25,7 @@ import {
 } from '../../common/time-representations.ts';
 import {
   binaryRepresentation,
+  DECIMAL_AS_DOUBLE,
   debeziumSchema,
   geometrySchema,
   POINT,
@@ -68,8 +71,9 @@ function mapping<Input extends Cell>(
   schema: Schema,
   zero: Value,
   parse: (cell: Input) => Value = (cell) => cell as Value,
+  lossOf?: (cell: Input) => string | null,
 ): Mapping {
-  return { schema, zero, parse: parse as Mapping['parse'] };
+  return { schema, zero, parse: parse as Mapping['parse'], lossOf: lossOf as Mapping['lossOf'] };
 }
 
 /** `warn` reports a value that is passed on in Debezium's misleading form. */
@@ -99,7 +103,7 @@ function mapNumber(
   const unsigned = isUnsigned(column);
   switch (family) {
     case 'boolean':
-      return mapping(primitiveSchema('boolean'), false, (it) => it !== 0);
+      return mapping(primitiveSchema('boolean'), false, (it) => it !== 0, lossInBoolean);
     case 'int8':
     case 'int16':
     case 'int24':
@@ -113,7 +117,7 @@ function mapNumber(
     case 'float':
     case 'double':
       return isFloat32(column)
-        ? mapping<number>(primitiveSchema('float32'), 0, Math.fround)
+        ? mapping<number>(primitiveSchema('float32'), 0, Math.fround, lossInFloat32)
         : mapping(primitiveSchema('float64'), 0);
     case 'decimal':
       return mapDecimal(column.length!, column.scale!, config['decimal.handling.mode']);
@@ -128,6 +132,20 @@ function mapNumber(
     default:
       return null;
   }
+}
+
+function lossInBoolean(value: number): string | null {
+  return value === 0 || value === 1
+    ? null
+    : 'a value is neither 0 nor 1, and the schema is boolean. Such values become true.';
+}
+
+/** A value such as 0.1 has other bits as a float32, but keeps its digits. */
+function lossInFloat32(value: number): string | null {
+  const float = Math.fround(value);
+  return float === value || shortestFloat(float) === value
+    ? null
+    : "a value does not fit Debezium's float32 schema, and is rounded to about 7 digits. Declare the column as DOUBLE to keep all digits.";
 }
 
 function mapUnsignedBigint(config: MysqlConfig, warn: (problem: string) => void): Mapping {
@@ -150,7 +168,7 @@ function mapDecimal(
   mode: MysqlConfig['decimal.handling.mode'],
 ): Mapping {
   const zero = new Decimal(0n, scale);
-  if (mode === 'double') return mapping(primitiveSchema('float64'), 0, Number);
+  if (mode === 'double') return DECIMAL_AS_DOUBLE as Mapping;
   if (mode === 'string') return mapping(STRING, zero.toPlainString());
   const schema = decimalSchema(scale, {
     parameters: { 'connect.decimal.precision': String(precision) },
@@ -165,11 +183,21 @@ function mapTime(column: Column, config: MysqlConfig): Mapping | null {
     time.year < 100 && config['enable.time.adjuster']
       ? { ...time, year: time.year + (time.year < 70 ? 2000 : 1900) }
       : time;
+  const lossOfTime = mode === 'connect' ? lossInConnectMode : undefined;
+  const lossOfDate = (time: CivilTime): string | null =>
+    adjust(time) === time
+      ? (lossOfTime?.(time) ?? null)
+      : 'a year is below 100, and enable.time.adjuster=true turns it into one from 1970 to 2069.';
   const civil = ([schema, convert]: Representation): Mapping =>
-    mapping<CivilTime>(schema, convert(EPOCH), (time) => {
-      const moment = toEpoch(adjust(time));
-      return moment && convert(moment);
-    });
+    mapping<CivilTime>(
+      schema,
+      convert(EPOCH),
+      (time) => {
+        const moment = toEpoch(adjust(time));
+        return moment && convert(moment);
+      },
+      lossOfDate,
+    );
   switch (familyOf(column)) {
     case 'date':
       return civil(dateRepresentation(unitOf(mode, digits)));
@@ -183,11 +211,16 @@ function mapTime(column: Column, config: MysqlConfig): Mapping | null {
     }
     case 'time': {
       const [schema, convert] = timeRepresentation(mode, digits);
-      return mapping<SecondsAndMicros>(schema, convert(EPOCH), (time) => {
-        if (schema.type === 'int64' || (time.seconds >= 0 && time.seconds < DAY_SECONDS))
-          return convert(time);
-        throw new DataError(`time.precision.mode=${mode} has only times of day`);
-      });
+      return mapping<SecondsAndMicros>(
+        schema,
+        convert(EPOCH),
+        (time) => {
+          if (schema.type === 'int64' || (time.seconds >= 0 && time.seconds < DAY_SECONDS))
+            return convert(time);
+          throw new DataError(`time.precision.mode=${mode} has only times of day`);
+        },
+        lossOfTime,
+      );
     }
     case 'year':
       return mapping(debeziumSchema('int32', 'time.Year'), 0);

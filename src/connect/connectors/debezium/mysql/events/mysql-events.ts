@@ -98,7 +98,7 @@ export class MysqlEvents extends ChangeEvents<MysqlConfig> {
 
   mapTable(table: Table): TableMapping<Cell> {
     const { config } = this;
-    const { warn } = this.environment;
+    const warn = (message: string): void => this.warnOnce(message);
     const mapping =
       this.mappings.get(table) ??
       new TableMapping<Cell>(table, {

@@ -26,7 +26,7 @@ export class PostgresEvents extends ChangeEvents<PostgresConfig> {
 
   mapTable(definition: TableDefinition): TableMapping<string> {
     const { config } = this;
-    const { warn } = this.environment;
+    const warn = (message: string): void => this.warnOnce(message);
     const mapColumn = (index: number, id: string): ColumnMapping<string> | null => {
       const column = definition.columns[index]!;
       const { type, isRequired } = column;

@@ -6,6 +6,7 @@ import { arraySchema, mapSchema, primitiveSchema } from '../../../../data/schema
 import {
   binaryRepresentation,
   debeziumSchema,
+  findLoss,
   geometrySchema,
   POINT,
   type TypeMapping,
@@ -82,7 +83,15 @@ function mapKnownType(type: PgType, config: PostgresConfig, column: string): Typ
     const parseElement = withSchema(element.parse, schema);
     const parse = (it: string): Value[] =>
       splitArray(it).map((item) => (item === null ? null : parseElement(item)));
-    return { schema: arraySchema(schema), parse, zero: [] };
+    const lossOf = (it: string, value: Value): string | null => {
+      const values = value as Value[];
+      if (element.lossOf === undefined && !values.includes(null)) return null;
+      const losses = splitArray(it).map((item, at) =>
+        item === null ? null : findLoss(element, item, values[at]!),
+      );
+      return losses.find((loss) => loss !== null) ?? null;
+    };
+    return { schema: arraySchema(schema), parse, lossOf, zero: [] };
   }
   const { name, modifier } = type;
   if (NOT_IMPLEMENTED.test(name)) {

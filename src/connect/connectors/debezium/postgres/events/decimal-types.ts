@@ -2,7 +2,7 @@
 import { Struct } from '../../../../data/data.ts';
 import { Decimal } from '../../../../data/decimal.ts';
 import { decimalSchema, primitiveSchema, structSchema } from '../../../../data/schemas.ts';
-import type { TypeMapping } from '../../common/type-mapping.ts';
+import { DECIMAL_AS_DOUBLE, isSameDecimal, type TypeMapping } from '../../common/type-mapping.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 
 const VARIABLE_SCALE = structSchema(
@@ -29,7 +29,15 @@ export function mapNumeric(modifier: number, config: PostgresConfig): TypeMappin
 /** The connection's locale is C, in which money looks like `-$1,234.56`. */
 export function mapMoney(config: PostgresConfig): TypeMapping {
   const decimal = mapDecimal(config['money.fraction.digits'], {}, config);
-  return { ...decimal, parse: (text) => decimal.parse(text.replace(/[$,]/g, '')) };
+  const digitsOf = (text: string): string => text.replace(/[$,]/g, '');
+  return {
+    ...decimal,
+    parse: (text) => decimal.parse(digitsOf(text)),
+    lossOf: (text, value) =>
+      value instanceof Decimal && !isSameDecimal(digitsOf(text), value)
+        ? 'a value has more decimal places than money.fraction.digits, and is truncated.'
+        : (decimal.lossOf?.(digitsOf(text), value) ?? null),
+  };
 }
 
 function mapDecimal(
@@ -38,7 +46,7 @@ function mapDecimal(
   config: PostgresConfig,
 ): TypeMapping {
   const mode = config['decimal.handling.mode'];
-  if (mode === 'double') return { schema: primitiveSchema('float64'), parse: Number, zero: 0 };
+  if (mode === 'double') return DECIMAL_AS_DOUBLE;
   if (mode === 'string') {
     const zero = new Decimal(0n, scale ?? 0).toPlainString();
     return {

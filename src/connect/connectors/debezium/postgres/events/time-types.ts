@@ -16,6 +16,7 @@ import {
   dateRepresentation,
   EPOCH,
   isoTimestamp,
+  lossInConnectMode,
   type Representation,
   TIMESTAMPS,
   timeRepresentation,
@@ -93,6 +94,7 @@ function mapping(
   return {
     schema,
     zero: convert(EPOCH),
+    lossOf: (text, value) => (value instanceof Date ? lossInConnectMode(parse(text)) : null),
     parse(text) {
       if (infinities !== null && text.endsWith('infinity'))
         return infinities[text === 'infinity' ? 0 : 1];
@@ -120,5 +122,9 @@ function mapInterval(mode: PostgresConfig['interval.handling.mode']): TypeMappin
       (years * 12 + months) * MONTH_SECONDS + days * DAY_SECONDS + hours * 3600 + minutes * 60;
     return BigInt(whole) * 1_000_000n + BigInt(Math.round(seconds * 1e6));
   };
-  return { schema: debeziumSchema('int64', 'time.MicroDuration'), parse, zero: 0n };
+  const lossOf = (text: string): string | null =>
+    /^P-?\d+[YM]/.test(text)
+      ? 'an interval has months or years, and interval.handling.mode=numeric counts 30.4375 days for a month.'
+      : null;
+  return { schema: debeziumSchema('int64', 'time.MicroDuration'), parse, lossOf, zero: 0n };
 }
