@@ -175,3 +175,22 @@ describe('damaged files', () => {
     expect(openOnDisk(path).open('0_0').damage).not.toBeNull();
   });
 });
+
+it('a retained table outlives merges and a rollback, and its files are deleted after its release', () => {
+  const path = newDirectory();
+  const storage = openOnDisk(path).open('0_0');
+  storage.commit(writesOf(new Map([['a', 'old']])), checkpointAt(0));
+  storage.stage(writesOf(new Map([['b', 'staged']])));
+  const retained = storage.retain('s/rows', [['c', 'attached']]);
+  const runFiles = () =>
+    readdirSync(join(path, 'tasks', '0_0')).filter((it) => it.endsWith('.run'));
+  const files = runFiles();
+  storage.rollBack();
+  for (let i = 1; i < 20; i++) storage.commit(writesOf(new Map([['a', 'new']])), checkpointAt(i));
+  const rows = [retained.table, retained.attachment].flatMap((it) => [...scan(it, '', null)]);
+  expect(Object.fromEntries(rows)).toEqual({ a: 'old', b: 'staged', c: 'attached' });
+  expect(rowsOf(storage)).toEqual([['a', 'new']]);
+  retained.release();
+  storage.commit(new Map(), checkpointAt(20));
+  expect(runFiles().filter((it) => files.includes(it))).toEqual([]);
+});

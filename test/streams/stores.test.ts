@@ -122,9 +122,11 @@ describe('a scan of a large store in a processor', () => {
       });
     });
 
-    it('fails with advice once more than 32 MB of its rows have changed', async () => {
-      const steps = [fillWith('n'.repeat(20_000)), leave, fillWith('new'), () => kept.length];
-      await expect(run(...steps)).rejects.toThrow(/keep \[...store.entries\(\)\] instead/);
+    it('still has the rows of its time after more than 32 MB of them have changed', async () => {
+      const large = 'n'.repeat(20_000);
+      await run(fillWith(large), leave, fillWith('new'), () =>
+        expect(kept.map(({ value }) => value === large)).toEqual(Array(ROWS + 1).fill(true)),
+      );
     });
   });
 });

@@ -7,10 +7,8 @@
  * Nothing tells whether a processor keeps a result that its loop has read, and loading each one would read the whole
  * store for a loop that needs one row. The snapshot is therefore suspended until the result is used or garbage collected.
  */
-import { StreamsError } from '../core/errors.ts';
 import { entryBytes } from '../core/stores/engine.ts';
 import type { Row, StoreQuery, StoreSnapshot } from '../core/stores/store.ts';
-import { HISTORY_BYTES_MAX } from '../core/stores/table-history.ts';
 
 /** A loop keeps the entries that it has read up to this size, so that they are decoded once and keep their identity. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
@@ -108,12 +106,7 @@ export class LazyEntries<Item> {
 
   private *rows(): Generator<Row> {
     const snapshot = this.snapshot!;
-    if (this.isSuspended && !snapshot.resume()) {
-      throw new StreamsError(
-        `over ${HISTORY_BYTES_MAX / 2 ** 20} MB of the store have changed since this result of entries() was returned: ` +
-          'keep [...store.entries()] instead',
-      );
-    }
+    if (this.isSuspended) snapshot.resume();
     let left = this.scan.limit;
     for (const row of snapshot.store.rows(this.scan.query)) {
       yield row;

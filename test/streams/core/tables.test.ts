@@ -9,6 +9,7 @@ import {
 } from '../../../src/streams/core/stores/buffered-table.ts';
 import { scan } from '../../../src/streams/core/stores/engine.ts';
 import { recordKeyOf, terminatedKey } from '../../../src/streams/core/stores/ordered-key.ts';
+import { TableHistory } from '../../../src/streams/core/stores/table-history.ts';
 import {
   decodeOffsetMetadata,
   encodeOffsetMetadata,
@@ -54,7 +55,11 @@ describe('a table with uncommitted writes', () => {
   it.each([1, 2, 3])('a queue and its snapshots read like sorted maps, seed %i', (seed) => {
     const prng = new Prng(seed);
     const storage = new MemoryEngine().open('0_0');
-    const table = new BufferedTable(storage.table('t'));
+    const table = new BufferedTable(storage.table('t'), undefined, (it) => storage.retain('t', it));
+    const isFull = vi
+      .spyOn(TableHistory.prototype, 'isFull', 'get')
+      .mockImplementation(() => prng.chance(0.01));
+    onTestFinished(() => isFull.mockRestore());
     const model = new Map<string, string>();
     const sorted = () => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
     const suspended: [TableSnapshot, [string, string][]][] = [];
@@ -81,7 +86,7 @@ describe('a table with uncommitted writes', () => {
       expect([...scan(storage.table('t'), '', null)]).toEqual(sorted());
       while (suspended.length > 0 && prng.chance(0.4)) {
         const [old, rows] = suspended.splice(prng.below(suspended.length), 1)[0]!;
-        expect(old.resume()).toBe(true);
+        old.resume();
         expect([...scan(old.table, '', null)]).toEqual(rows);
         old.release();
       }

@@ -10,7 +10,14 @@
  */
 import { crc32c } from '../../../base/crc32c.ts';
 import { DamagedStateError } from '../errors.ts';
-import type { Checkpoint, Engine, TaskStorage, Writes } from '../stores/engine.ts';
+import type {
+  Checkpoint,
+  Engine,
+  Entry,
+  RetainedTable,
+  TaskStorage,
+  Writes,
+} from '../stores/engine.ts';
 import { Cursor } from './cursor.ts';
 import type { Folder, Medium } from './medium.ts';
 import { chooseRuns, Merge, type MergePolicy } from './merge.ts';
@@ -69,6 +76,10 @@ class LsmStorage implements TaskStorage {
   /** The committed runs, oldest first. */
   private runs: Run[] = [];
   private staged: Run[] = [];
+  /** The runs of each retained table. */
+  private readonly retained: Set<readonly Run[]> = new Set();
+  /** The runs that are no part of the state, and that a retained table may still read. */
+  private obsolete: Run[] = [];
   private merges: Merge[] = [];
   private readonly tableByName: Map<string, RunTable> = new Map();
   private manifestText = '';
@@ -87,11 +98,28 @@ class LsmStorage implements TaskStorage {
   table(name: string): RunTable {
     let table = this.tableByName.get(name);
     if (table === undefined) {
-      const sections = sectionsOf([...this.runs, ...this.staged], name);
-      table = new RunTable(sections.reverse().map((it) => new Cursor(it, this.onDamage)));
+      table = this.openTable([...this.runs, ...this.staged], name);
       this.tableByName.set(name, table);
     }
     return table;
+  }
+
+  retain(name: string, attachment: Iterable<Entry>): RetainedTable {
+    const writer = this.newWriter();
+    // An attachment is only scanned, so the smallest key filter is enough.
+    writer.beginTable(name, 1);
+    for (const [key, value] of attachment) writer.add(key, value);
+    const attached = [writer.finish()].filter((it) => it !== null);
+    this.obsolete.push(...attached);
+    const runs = [...this.runs, ...this.staged].filter((it) => sectionsOf([it], name).length > 0);
+    const all = [...runs, ...attached];
+    this.retained.add(all);
+    return {
+      table: this.openTable(runs, name),
+      attachment: this.openTable(attached, name),
+      // This touches no file, because the directory may have another owner by then.
+      release: () => this.retained.delete(all),
+    };
   }
 
   stage(writes: Writes): void {
@@ -106,7 +134,7 @@ class LsmStorage implements TaskStorage {
   }
 
   rollBack(): void {
-    for (const { file } of this.staged.splice(0)) file.remove();
+    this.discard(this.staged.splice(0));
     this.tableByName.clear();
   }
 
@@ -120,9 +148,22 @@ class LsmStorage implements TaskStorage {
       this.beginMerges(pageCount >= SCANNING.pagesMin);
       const obsolete = this.advanceMerges(MERGE_PACE.bytesMin + MERGE_PACE.factor * writtenBytes);
       if (this.isDurable) this.saveManifest();
-      for (const { file } of obsolete) file.remove();
+      this.discard(obsolete);
       this.tableByName.clear();
     });
+  }
+
+  private openTable(runs: readonly Run[], name: string): RunTable {
+    const sections = sectionsOf(runs, name);
+    return new RunTable(sections.reverse().map((it) => new Cursor(it, this.onDamage)));
+  }
+
+  /** Removes these runs and those that were obsolete before, unless a retained table reads them. */
+  private discard(runs: readonly Run[]): void {
+    const needed = new Set([...this.retained].flat());
+    const all = [...this.obsolete, ...runs];
+    this.obsolete = all.filter((it) => needed.has(it));
+    for (const run of all) if (!needed.has(run)) run.file.remove();
   }
 
   private load(): void {

@@ -1,5 +1,13 @@
 /** An engine that keeps some stores in memory, and the others on disk. */
-import type { Checkpoint, Engine, StoredTable, TaskStorage, Writes } from '../stores/engine.ts';
+import type {
+  Checkpoint,
+  Engine,
+  Entry,
+  RetainedTable,
+  StoredTable,
+  TaskStorage,
+  Writes,
+} from '../stores/engine.ts';
 
 /** Tells by its name whether a table, or the checkpoint of a changelog partition, belongs to a store in memory. */
 export type Placement = {
@@ -58,6 +66,13 @@ class SplitStorage implements TaskStorage {
 
   table(name: string): StoredTable {
     return (this.placement.isTableInMemory(name) ? this.memory : this.disk).table(name);
+  }
+
+  retain(name: string, attachment: Iterable<Entry>): RetainedTable {
+    return (this.placement.isTableInMemory(name) ? this.memory : this.disk).retain(
+      name,
+      attachment,
+    );
   }
 
   stage(writes: Writes): void {

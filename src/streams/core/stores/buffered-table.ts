@@ -5,14 +5,14 @@
 import { type ByteString, successor } from '../byte-string.ts';
 import { type Entry, entryBytes, type ReadableTable, scan } from './engine.ts';
 import { SortedMap } from './sorted-map.ts';
-import { TableHistory } from './table-history.ts';
+import { type Retain, TableHistory } from './table-history.ts';
 
 /** A snapshot can be read until `suspend` or the next commit, and after `resume` until the next write. */
 export type Snapshot = {
-  /** Lets the snapshot outlive commits, for as long as the table's history has room. */
+  /** Lets the snapshot outlive commits. */
   suspend(): void;
-  /** Makes a suspended snapshot readable. Returns false if it has expired. */
-  resume(): boolean;
+  /** Makes a suspended snapshot readable. */
+  resume(): void;
   release(): void;
 };
 
@@ -38,10 +38,13 @@ export class BufferedTable implements ReadableTable {
   /** The number of keys. It is null until `count` is first read, because keeping it costs a lookup for each write. */
   private keyCount: number | null = null;
   private readonly usage: UsageCounter;
+  private readonly retain: Retain | undefined;
 
-  constructor(committed: ReadableTable, usage: UsageCounter = UNCOUNTED) {
+  /** @param retain Without it, the old values of snapshots stay on the heap. */
+  constructor(committed: ReadableTable, usage: UsageCounter = UNCOUNTED, retain?: Retain) {
     this.committed = committed;
     this.usage = usage;
+    this.retain = retain;
   }
 
   get count(): number {
@@ -97,10 +100,10 @@ export class BufferedTable implements ReadableTable {
       this.snapshots = this.snapshots.filter((it) => it !== table);
       table.rebase(this);
     };
-    const resume = (): boolean => {
-      const values = this.history.valuesAt(moment);
-      for (const [key, old] of values ?? []) table.pending.set(key, old);
-      return values !== null;
+    const resume = (): void => {
+      const { base, values } = this.history.tableAt(moment, this);
+      table.rebase(base);
+      for (const [key, old] of values) table.pending.set(key, old);
     };
     const release = (): void => {
       suspend();
@@ -113,6 +116,7 @@ export class BufferedTable implements ReadableTable {
     const old = this.get(key) ?? null;
     if (this.keyCount !== null) this.keyCount += Number(value !== null) - Number(old !== null);
     this.history.record(key, old);
+    if (this.history.isFull && this.retain) this.history.archive(this.retain, this.writes);
     for (const { pending } of this.snapshots)
       if (pending.get(key) === undefined) pending.set(key, old);
   }

@@ -27,6 +27,14 @@ export interface StoredTable extends ReadableTable {
   readonly sizeBytes: number;
 }
 
+/** A table that stays readable after later commits, until `release`. Its files are deleted by a commit after that. */
+export type RetainedTable = {
+  readonly table: ReadableTable;
+  /** The entries that were stored with the table. */
+  readonly attachment: ReadableTable;
+  release(): void;
+};
+
 /** The position in a changelog partition up to which a store is complete. */
 export type Checkpoint = {
   /** The offset of the next record to restore. */
@@ -56,6 +64,8 @@ export interface TaskStorage {
   readonly isEmpty: boolean;
   /** Returns a table with the committed and the staged writes. */
   table(name: string): StoredTable;
+  /** Keeps the current files of a table, and writes a temporary one with `attachment`, whose keys must ascend. */
+  retain(name: string, attachment: Iterable<Entry>): RetainedTable;
   /** Takes uncommitted writes that are too many for the heap. */
   stage(writes: Writes): void;
   /** Discards the staged writes. */

@@ -3,18 +3,28 @@
  *
  * Each moment has the old values of the keys that changed between it and the next one. A write therefore costs the same
  * however many moments are open.
+ *
+ * When the history is full, its moments move to an archive in the storage engine: their old values, and the table's files
+ * of that time. An archive does not grow with later writes, and ends with its last moment.
  */
-import type { ByteString } from '../byte-string.ts';
-import { entryBytes } from './engine.ts';
+import { type ByteString, int64Bytes } from '../byte-string.ts';
+import { type Entry, entryBytes, type ReadableTable, type RetainedTable, scan } from './engine.ts';
 
-/** Beyond this size the oldest moments expire, so that a callback may still change millions of rows. */
-export const HISTORY_BYTES_MAX: number = 32 * 1024 * 1024;
+/** The heap that old values may take, so that a callback may still change millions of rows. */
+const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
 
 /** A null value means that the key did not exist. */
 type OldValues = Map<ByteString, ByteString | null>;
 
+/** Retains the engine's part of the table. */
+export type Retain = (attachment: Iterable<Entry>) => RetainedTable;
+
+type Archive = RetainedTable & { momentCount: number };
+
 export type Moment = {
-  /** Null after the moment was released or has expired. */
+  /** The moment's archive, and the position of its values there. */
+  archived?: { readonly archive: Archive; readonly index: number } | undefined;
+  /** Null after the moment was released or archived. */
   values: OldValues | null;
   bytes: number;
   older: Moment | null;
@@ -28,6 +38,10 @@ export class TableHistory {
 
   get isEmpty(): boolean {
     return this.newest === null;
+  }
+
+  get isFull(): boolean {
+    return this.bytes > HISTORY_BYTES_MAX;
   }
 
   open(): Moment {
@@ -45,19 +59,39 @@ export class TableHistory {
     newest.values!.set(key, old);
     newest.bytes += entryBytes(key, old);
     this.bytes += entryBytes(key, old);
-    while (this.bytes > HISTORY_BYTES_MAX) this.release(this.oldest!);
   }
 
-  /** Returns the values that the keys which have changed since had at the moment, or null if it has expired. */
-  valuesAt(moment: Moment): OldValues | null {
-    if (moment.values === null) return null;
+  /** Moves all moments to an archive. `writes` are those of the table that the engine does not have yet. */
+  archive(retain: Retain, writes: ReadonlyMap<ByteString, ByteString | null>): void {
+    const moments: Moment[] = [];
+    for (let it = this.oldest; it !== null; it = it.newer) moments.push(it);
+    const retained = retain(archivedEntries([...moments.map((it) => it.values!), writes]));
+    const archive: Archive = { ...retained, momentCount: moments.length };
+    for (const [index, moment] of moments.entries()) {
+      this.release(moment);
+      moment.archived = { archive, index };
+    }
+  }
+
+  /** Returns the table at a moment, as a later table and the old values of the keys that had changed by then. */
+  tableAt(moment: Moment, current: ReadableTable): { base: ReadableTable; values: OldValues } {
     const values: OldValues = new Map();
-    for (let it = this.newest; it !== moment.older; it = it!.older)
-      for (const [key, old] of it!.values!) values.set(key, old);
-    return values;
+    if (moment.archived === undefined) {
+      for (let it = this.newest; it !== moment.older; it = it!.older)
+        for (const [key, old] of it!.values!) values.set(key, old);
+      return { base: current, values };
+    }
+    const { archive, index } = moment.archived;
+    const from = int64Bytes(index);
+    for (const [key, old] of scan(archive.attachment, from, null, true))
+      values.set(key.slice(from.length), old === '' ? null : old.slice(1));
+    return { base: archive.table, values };
   }
 
   release(moment: Moment): void {
+    const archive = moment.archived?.archive;
+    moment.archived = undefined;
+    if (archive !== undefined && --archive.momentCount === 0) archive.release();
     const { older, newer } = moment;
     if (moment.values === null) return;
     if (older === null) {
@@ -85,5 +119,18 @@ export class TableHistory {
     older.values = large;
     older.bytes += newer.bytes - freedBytes;
     this.bytes -= freedBytes;
+  }
+}
+
+/** Prefixes each key with the index of its map. A value gets a prefix too, so that an empty one can stand for null. */
+function* archivedEntries(
+  maps: readonly ReadonlyMap<ByteString, ByteString | null>[],
+): Generator<Entry> {
+  for (const [index, values] of maps.entries()) {
+    const prefix = int64Bytes(index);
+    for (const key of [...values.keys()].sort()) {
+      const value = values.get(key) ?? null;
+      yield [prefix + key, value === null ? '' : `=${value}`];
+    }
   }
 }

@@ -133,7 +133,9 @@ export class TaskState implements UsageCounter {
   }
 
   private table(name: string): BufferedTable {
-    const table = this.tableByName.get(name) ?? new BufferedTable(this.storage.table(name), this);
+    const table =
+      this.tableByName.get(name) ??
+      new BufferedTable(this.storage.table(name), this, (it) => this.storage.retain(name, it));
     this.tableByName.set(name, table);
     return table;
   }
@@ -152,7 +154,9 @@ function openSnapshot(plan: StorePlan, host: StoreHost): StoreSnapshot {
     suspend() {
       for (const it of snapshots) it.suspend();
     },
-    resume: () => snapshots.every((it) => it.resume()),
+    resume() {
+      for (const it of snapshots) it.resume();
+    },
     release() {
       for (const it of snapshots) it.release();
     },
