@@ -165,6 +165,7 @@ const TESTING: readonly Row[] = [
   ['GET /testing/report', 'open'],
   ['GET /testing/connectors/:name', 'user', { status: 400 }],
   ['GET /testing/positions', 'open', { query: 'group=billing' }],
+  ['POST /testing/positions', 'open', { query: 'group=billing' }],
   ['GET /testing/brokers', 'open'],
   ...[
     ...['kill', 'stop', 'restart'].map((it) => `brokers/:nodeId/${it}`),

@@ -16,6 +16,8 @@ export type GroupPositions = {
 export type GroupInspector = {
   readonly why: ExplainGroup;
   readonly positions: (groupId: string) => Promise<GroupPositions>;
+  /** Tells the brokers that `ready` returns, so that they warn if a member still skips a later record. */
+  readonly noteReady: (groupId: string) => Promise<void>;
 };
 
 /** The real `fetch`, captured at load time because a test may mock the global one. */
@@ -37,19 +39,36 @@ export function localGroupInspector(
           return topicPartitionKey({ topic, partition: partitionIndex });
         }),
     }),
+    noteReady: async (groupId) =>
+      tracker.noteReady(groupId, (key) => endOffsetOf(processes(), key)),
   };
+}
+
+/** Returns the high watermark of a `topic-partition`, or null if no running broker has the partition. */
+function endOffsetOf(processes: readonly ProcessView[], partitionKey: string): number | null {
+  const at = partitionKey.lastIndexOf('-');
+  const [topic, partition] = [partitionKey.slice(0, at), Number(partitionKey.slice(at + 1))];
+  const offset = Math.max(
+    ...processes.map(
+      ({ broker }) => broker?.partitions.find(topic, partition)?.highWatermark ?? -1,
+    ),
+  );
+  return offset < 0 ? null : offset;
 }
 
 /** Returns the insight of a broker in another process, through its admin server. */
 export function remoteGroupInspector(adminUrl: string): GroupInspector {
+  const request = async (method: string, groupId: string): Promise<Response> => {
+    const query = new URLSearchParams({ group: groupId });
+    const response = await fetch(`${adminUrl}/testing/positions?${query}`, { method });
+    if (response.ok) return response;
+    throw new Error(`cannot read the positions of group ${groupId}: ${await response.text()}`);
+  };
   return {
     why: remoteGroupExplainer(adminUrl),
-    positions: async (groupId) => {
-      const response = await fetch(
-        `${adminUrl}/testing/positions?${new URLSearchParams({ group: groupId })}`,
-      );
-      if (response.ok) return (await response.json()) as GroupPositions;
-      throw new Error(`cannot read the positions of group ${groupId}: ${await response.text()}`);
+    positions: async (groupId) => (await (await request('GET', groupId)).json()) as GroupPositions,
+    noteReady: async (groupId) => {
+      await request('POST', groupId);
     },
   };
 }

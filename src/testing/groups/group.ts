@@ -115,8 +115,9 @@ async function pollReady(
   if (gap !== null) return { instead: `${await describe(client, group)}, but ${gap}` };
   // The positions are newer than the description, so a rebalance in between would go unnoticed.
   const again = await viewGroup(client, group.groupId);
-  if (isDeepStrictEqual(again, group)) return { found: group.members };
-  return { instead: await describe(client, again) };
+  if (!isDeepStrictEqual(again, group)) return { instead: await describe(client, again) };
+  await insight.noteReady(group.groupId);
+  return { found: group.members };
 }
 
 /**

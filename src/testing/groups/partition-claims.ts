@@ -6,7 +6,8 @@
  * default client id. The claims of one client id on one partition are therefore confirmed together, once as many
  * connections have sent a Fetch request as there are unconfirmed claims.
  *
- * A ListOffsets request confirms nothing: Kafka Streams, for one, measures its lag before it has a position.
+ * A ListOffsets request confirms nothing: Kafka Streams, for one, measures its lag before it has a position. But a paused
+ * consumer sends nothing else, so a position is assumed after a while. The first Fetch request shows if that was wrong.
  */
 import { nowMs } from '../../platform/real-time.ts';
 
@@ -27,6 +28,10 @@ export class Claim {
   firstEvidenceAtMs: number = Infinity;
   /** Whether the owner has asked for the committed offset, which is the first step towards a position. */
   isLookingUp: boolean = false;
+  /** Whether the latest ListOffsets request is in flight or has failed. */
+  isListing: boolean = false;
+  /** The partition's end offset when `ready` first returned without proof of a position, or null. */
+  readyOffset: number | null = null;
 
   constructor(groupId: string, key: string) {
     this.groupId = groupId;
@@ -35,6 +40,7 @@ export class Claim {
 
   get hasPosition(): boolean {
     if (this.hasCommittedOffset || this.fetchers === null) return true;
+    if (this.isListing && this.fetchers.size === 0) return false;
     return nowMs() - this.firstEvidenceAtMs >= AMBIGUITY_MS;
   }
 
@@ -73,27 +79,40 @@ export class PartitionClaims {
   ): void {
     for (const claim of this.claimsByKey.get(keyOf(clientId, partitionKey)) ?? []) {
       if (claim.groupId !== groupId) continue;
+      // An earlier ListOffsets request probably had another purpose, so the wait begins again.
+      if (!claim.isLookingUp && claim.firstEvidenceAtMs < Infinity)
+        claim.firstEvidenceAtMs = nowMs();
       claim.isLookingUp = true;
       if (isCommitted) claim.hasCommittedOffset = true;
     }
   }
 
-  /** Records a ListOffsets request that has succeeded. */
-  noteListOffsets(clientId: string, partitionKey: string): void {
+  noteListOffsetsRequest(clientId: string, partitionKey: string): void {
     for (const claim of this.claimsByKey.get(keyOf(clientId, partitionKey)) ?? [])
-      claim.noteEvidence();
+      claim.isListing = true;
   }
 
-  noteFetch(connection: object, clientId: string, partitionKey: string): void {
+  /** Records a ListOffsets response without an error. A lookup by time may find no offset. */
+  noteListOffsets(clientId: string, partitionKey: string, hasOffset: boolean = true): void {
+    for (const claim of this.claimsByKey.get(keyOf(clientId, partitionKey)) ?? []) {
+      claim.isListing = false;
+      if (hasOffset) claim.noteEvidence();
+    }
+  }
+
+  /** Returns the unconfirmed claims for which this is the connection's first Fetch request. */
+  noteFetch(connection: object, clientId: string, partitionKey: string): Claim[] {
     const key = keyOf(clientId, partitionKey);
     const open = [...(this.claimsByKey.get(key) ?? [])].filter(({ fetchers }) => fetchers !== null);
     const groupIds = this.groupsOf(connection, key, open);
-    for (const claim of open.filter(({ groupId }) => groupIds.has(groupId))) {
+    const begun = open.filter((it) => groupIds.has(it.groupId) && !it.fetchers!.has(connection));
+    for (const claim of begun) {
       claim.fetchers!.add(connection);
       claim.noteEvidence();
     }
     const connections = new Set(open.flatMap(({ fetchers }) => [...fetchers!]));
     if (connections.size >= open.length) for (const claim of open) claim.fetchers = null;
+    return begun;
   }
 
   private groupsOf(connection: object, key: string, open: readonly Claim[]): ReadonlySet<string> {

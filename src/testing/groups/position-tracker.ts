@@ -22,7 +22,10 @@ import {
 import type { FetchRequest } from '../../protocol/generated/fetch.ts';
 import type { JoinGroupRequest, JoinGroupResponse } from '../../protocol/generated/join-group.ts';
 import type { LeaveGroupRequest } from '../../protocol/generated/leave-group.ts';
-import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../protocol/generated/list-offsets.ts';
 import type {
   OffsetFetchRequest,
   OffsetFetchResponse,
@@ -89,6 +92,15 @@ export class PositionTracker {
       });
   }
 
+  /** Notes that `ready` returns, so that a member which has not fetched yet must not start after the current end offsets. */
+  noteReady(groupId: string, endOffsetOf: (partitionKey: string) => number | null): void {
+    for (const member of this.members.values()) {
+      if (member.groupId !== groupId) continue;
+      for (const [key, claim] of member.claims)
+        if (claim.fetchers !== null) claim.readyOffset ??= endOffsetOf(key);
+    }
+  }
+
   /** Observes a client's request. Returns a listener if the response matters too. */
   observe(taken: TakenRequest): ResponseListener | null {
     const { api, request, context } = taken;
@@ -108,7 +120,7 @@ export class PositionTracker {
       case ApiKey.OffsetFetch:
         return this.onOffsetFetch(taken, clientId);
       case ApiKey.ListOffsets:
-        return this.onListOffsets(clientId);
+        return this.onListOffsets(request as ListOffsetsRequest, clientId);
       case ApiKey.Fetch:
         return this.onFetch(taken, clientId);
       default:
@@ -222,12 +234,20 @@ export class PositionTracker {
     };
   }
 
-  private onListOffsets(clientId: string): ResponseListener {
+  private onListOffsets(request: ListOffsetsRequest, clientId: string): ResponseListener {
+    for (const { name: topic, partitions } of request.topics) {
+      for (const { partitionIndex: partition } of partitions)
+        this.claims.noteListOffsetsRequest(clientId, topicPartitionKey({ topic, partition }));
+    }
     return ({ topics }: ListOffsetsResponse) => {
       for (const { name: topic, partitions } of topics) {
         for (const { partitionIndex: partition, errorCode, offset } of partitions) {
-          if (errorCode !== ErrorCode.NONE || offset < 0) continue;
-          this.claims.noteListOffsets(clientId, topicPartitionKey({ topic, partition }));
+          if (errorCode !== ErrorCode.NONE) continue;
+          this.claims.noteListOffsets(
+            clientId,
+            topicPartitionKey({ topic, partition }),
+            offset >= 0,
+          );
         }
       }
     };
@@ -236,9 +256,10 @@ export class PositionTracker {
   private onFetch({ request, node, context }: TakenRequest, clientId: string): null {
     for (const it of (request as FetchRequest).topics) {
       const topic = it.topic || (node.image.topicsById.get(it.topicId)?.name ?? '');
-      for (const { partition } of it.partitions) {
+      for (const { partition, fetchOffset } of it.partitions) {
         const key = topicPartitionKey({ topic, partition });
-        this.claims.noteFetch(context.requester, clientId, key);
+        for (const claim of this.claims.noteFetch(context.requester, clientId, key))
+          warnIfSkipped(claim, key, fetchOffset);
       }
     }
     return null;
@@ -286,6 +307,18 @@ export class PositionTracker {
       this.claims.remove(claim);
     }
   }
+}
+
+/** Emits a process warning, because a test broker logs nothing by default. */
+function warnIfSkipped(claim: Claim, partitionKey: string, fetchOffset: number): void {
+  const { groupId, readyOffset, hasCommittedOffset } = claim;
+  if (readyOffset === null || fetchOffset <= readyOffset || hasCommittedOffset) return;
+  claim.readyOffset = null;
+  process.emitWarning(
+    `group ${groupId} has skipped offsets ${readyOffset} to ${fetchOffset - 1} of ${partitionKey}, which were produced after ready() ` +
+      'returned. Its member seemed to be paused or not to poll, and chose its position later. Set auto.offset.reset=earliest',
+    'OdradekWarning',
+  );
 }
 
 function keyOf(groupId: string, memberId: string): string {

@@ -95,6 +95,12 @@ const FAULTS: Operations = {
     query: { group: TEXT },
     returns: ref('GroupPositions'),
   },
+  'POST /testing/positions': {
+    id: 'watchPositions',
+    summary:
+      'Warn if a member of a group that has not fetched yet starts after the current end offsets',
+    query: { group: TEXT },
+  },
 };
 
 /** The routes that act as a Kafka client. `data-app.ts` serves them in a worker thread. */

@@ -11,7 +11,7 @@ import { adminCallerAccess, adminService } from '../../services/admin-service.ts
 import { otherBrokersOf, routesOfConsole } from '../../start/admin.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { reportOf } from '../failure-report.ts';
-import { localGroupInspector } from '../groups/group-inspector.ts';
+import { type GroupInspector, localGroupInspector } from '../groups/group-inspector.ts';
 import { addAuditRoutes } from './audit-routes.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
 import { addChaosRoutes } from './chaos-routes.ts';
@@ -61,11 +61,7 @@ function addRoutes(
   const insight = localGroupInspector(target.running, faults.positions);
   app.get(OPEN_API_PATH, () => openApi());
   app.get('/testing/report', () => ({ report: reportOf(faults.requests(), target.running()) }));
-  app.get<Url>('/testing/positions', ({ query }) => {
-    const groupId = stringParam('group', query['group']);
-    if (groupId === undefined) throw new BadRequestError('group is required');
-    return insight.positions(groupId);
-  });
+  addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);
   addChaosRoutes(app, faults);
   addAuditRoutes(app, target);
@@ -87,4 +83,17 @@ function addRoutes(
     addRelayRoute(app, route, data, (request, reply) => access.authenticate(request, reply));
   }
   app.addHook('onClose', () => data.close());
+}
+
+function addPositionRoutes(app: FastifyInstance, insight: GroupInspector): void {
+  const groupOf = (query: Url['Querystring']): string => {
+    const groupId = stringParam('group', query['group']);
+    if (groupId === undefined) throw new BadRequestError('group is required');
+    return groupId;
+  };
+  app.get<Url>('/testing/positions', ({ query }) => insight.positions(groupOf(query)));
+  app.post<Url>('/testing/positions', async ({ query }, reply) => {
+    await insight.noteReady(groupOf(query));
+    return reply.code(204).send();
+  });
 }
