@@ -6,7 +6,7 @@ import {
 } from '../http/service-client.ts';
 import type { StoredSchema } from './core/registered-schema.ts';
 import type { SchemaId } from './core/schema-id.ts';
-import { contextOf, DEFAULT_CONTEXT } from './core/subject-name.ts';
+import { contextOf, contextPrefix, DEFAULT_CONTEXT } from './core/subject-name.ts';
 import {
   type FoundSchema,
   isNotFound,
@@ -76,6 +76,19 @@ export class RegistryClient implements SchemaSource {
     return this.requestById(`/schemas/ids/${id}/versions`, query, subject);
   }
 
+  async subjectsInContexts(id: number, subject: string): Promise<string[]> {
+    if (subject.startsWith(':.') || this.url.includes('/contexts/')) return [];
+    const contexts = await this.request<string[]>('GET', '/contexts').catch(emptyIfRefused);
+    if (!Array.isArray(contexts) || contexts.length < 2) return [];
+    const found: string[] = [];
+    for (const context of contexts) {
+      const qualified = contextPrefix(context) + subject;
+      const uses = await this.usesOf(id, qualified, true).catch(emptyIfRefused);
+      if (uses.some((it) => it.subject === qualified)) found.push(qualified);
+    }
+    return found;
+  }
+
   versionOf(
     subject: string,
     version: number | 'latest',
@@ -123,6 +136,16 @@ export class RegistryClient implements SchemaSource {
       return get(query);
     }
   }
+}
+
+/** A registry may lack contexts, or hide them from the caller. */
+function emptyIfRefused(error: unknown): never[] {
+  if (
+    error instanceof RegistryResponseError &&
+    (error.status === 501 || !isTemporaryFailure(error))
+  )
+    return [];
+  throw error;
 }
 
 async function send(

@@ -16,6 +16,8 @@ export interface SchemaSource {
   readonly hasGlobalIds?: boolean;
   /** Returns a schema. Each context has its own ids, and `subject` selects the context, as in Confluent's deserializers. */
   schemaOf(id: SchemaId, subject?: string): Promise<FoundSchema>;
+  /** Returns the subjects of this name, one for each context, that have the id. It may return none if only one can. */
+  subjectsInContexts?(id: number, subject: string): Promise<string[]>;
   /** Returns a version of a subject. With `includesDeleted`, it may be soft-deleted. */
   versionOf(
     subject: string,

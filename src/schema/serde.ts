@@ -9,6 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
+import { AmbiguousIdError } from './core/ambiguous-id.ts';
 import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
 import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts';
 import { type SchemaId, schemaKey } from './core/schema-id.ts';
@@ -22,6 +23,16 @@ export type WriterSchema = RegisteredSchema | string;
 
 /** What the registry now has under the id of a schema that was loaded earlier. */
 export type IdStatus = 'same' | 'changed' | 'missing';
+
+type SerdeOptions = {
+  /** Serdes may share a cache if they use the same registry, and may read the same schemas. */
+  readonly cache?: SchemaCache<RegisteredSchema> | undefined;
+  /**
+   * Receives the warning when an ambiguous id is resolved in the default context, as Confluent's deserializers do. With
+   * null, such a lookup fails, like one that is ambiguous between other contexts. Default: a process warning.
+   */
+  readonly warn?: ((message: string) => void) | null | undefined;
+};
 
 type Missing = { readonly reason: string; readonly untilMs: number };
 
@@ -41,11 +52,15 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   private readonly missing: ByteBoundedCache<SchemaId, Missing> = new ByteBoundedCache(
     MISSING_BYTES_MAX,
   );
+  private readonly warn: ((message: string) => void) | null;
 
-  /** @param schemas Serdes may share a cache if they use the same registry, and may read the same schemas. */
-  constructor(source: Source, schemas: SchemaCache<RegisteredSchema> = new SchemaCache()) {
+  constructor(
+    source: Source,
+    { cache = new SchemaCache(), warn = emitWarning }: SerdeOptions = {},
+  ) {
     this.source = source;
-    this.schemas = schemas;
+    this.schemas = cache;
+    this.warn = warn;
   }
 
   get checks(): SchemaChecks {
@@ -93,7 +108,7 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     return this.byId(await this.source.register(subject, schema), subject);
   }
 
-  /** Returns the schema that a record names. Rejects only if the registry fails, which is not the record's fault. */
+  /** Returns the schema that a record names. Rejects only if the registry fails or the id is ambiguous, which is not the record's fault. */
   writerOf(id: SchemaId, subject: string): WriterSchema | Promise<WriterSchema> {
     const key = this.keyOf(id, subject);
     const missing = this.missing.get(key);
@@ -122,6 +137,22 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     return typeof id === 'number' && id > ID_MAX ? BEYOND_ID_MAX : this.missing.get(key)?.reason;
   }
 
+  /** @throws AmbiguousIdError If several contexts have the subject, and different schemas under the id. */
+  async checkAmbiguity(id: number, subject: string): Promise<void> {
+    const subjects = (await this.source.subjectsInContexts?.(id, subject)) ?? [];
+    if (subjects.length < 2) return;
+    const contents = new Set<string>();
+    for (const it of subjects) {
+      const stored = await this.source.schemaOf(id, it);
+      const { references } = await this.resolve(id, { ...stored, subject: it });
+      contents.add(JSON.stringify([stored.schema, references]));
+    }
+    if (contents.size === 1) return;
+    const error = new AmbiguousIdError(id, subjects);
+    if (this.warn === null || !subjects.includes(subject)) throw error;
+    this.warn(`${error.message}. Until then, the default context is used`);
+  }
+
   private cached(
     id: SchemaId,
     subject: string,
@@ -129,7 +160,11 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   ): RegisteredSchema | Promise<RegisteredSchema> {
     return this.schemas.get(
       this.keyOf(id, subject),
-      load,
+      async () => {
+        const schema = await load();
+        if (typeof id === 'number') await this.checkAmbiguity(id, subject);
+        return schema;
+      },
       async (schema) => (await this.statusOf(schema, subject)) !== 'changed',
     );
   }
@@ -155,6 +190,10 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     await collect(stored);
     return new RegisteredSchema(id, stored, references);
   }
+}
+
+function emitWarning(message: string): void {
+  process.emitWarning(message, 'OdradekWarning');
 }
 
 function nullIfMissing(error: unknown): null {

@@ -15,6 +15,7 @@ import {
 } from '../../schema/core/subject-name.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
 import type { SubjectVersion } from '../../schema/schema-source.ts';
+import { Serde } from '../../schema/serde.ts';
 import { SubjectCopier, unlessMissing } from './subject-copier.ts';
 
 const INT64_BYTES = 8;
@@ -92,6 +93,7 @@ export class SchemaCopier {
   ): Promise<number | null> {
     const own = `${topic}-${part}`;
     if (typeof id === 'string') return this.copyByGuid(own, id);
+    await new Serde(this.source, { warn: null }).checkAmbiguity(id, own);
     const uses = (await unlessMissing(this.source.usesOf(id, own, true))) ?? [];
     // A number, such as an int64 key, can begin with the bytes of a schema id. So an id counts only if it belongs to the
     // topic's subject, or, unless the bytes may be a number, to a subject that is named after a record type.

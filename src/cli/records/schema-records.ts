@@ -33,7 +33,7 @@ export class SchemaRecords {
     view: View,
     parts: readonly RecordPart[] = ['key', 'value'],
   ) {
-    this.serde = new Serde(registryOf(options));
+    this.serde = new Serde(registryOf(options), { warn: null });
     this.view = view;
     this.parts = parts;
   }

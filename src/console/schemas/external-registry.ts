@@ -8,5 +8,5 @@ const TIMEOUT_MS = 5000;
 /** Returns the serde of the registry at `url`. Throws a `UserError` if the URL is invalid. */
 export function externalRegistry(url: string): Serde {
   const loginHint = 'put user:password@ before the host in its URL';
-  return new Serde(new RegistryClient({ url, loginHint, timeoutMs: TIMEOUT_MS }));
+  return new Serde(new RegistryClient({ url, loginHint, timeoutMs: TIMEOUT_MS }), { warn: null });
 }

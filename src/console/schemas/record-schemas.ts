@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { AmbiguousIdError, ambiguityText } from '../../schema/core/ambiguous-id.ts';
 import type { DataCodec } from '../../schema/core/data/codec.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
@@ -39,6 +40,7 @@ type OpenSchema = {
   readonly subject: string | null;
   /** The codec, or a string that explains why there is none. */
   readonly codec: DataCodec | string;
+  readonly isAmbiguous?: boolean;
 };
 
 /** No schema has the id 0. Data that begins with five zero bytes is usually a plain number. */
@@ -112,7 +114,8 @@ export class RecordSchemas implements SchemaReader {
       if (this.openById.has(key)) continue;
       // A configured external registry takes precedence, because the records were probably written with it.
       const elsewhere = areLongs ? null : await this.findElsewhere(id, subject);
-      const isFound = elsewhere !== null && typeof elsewhere.codec !== 'string';
+      const isFound =
+        elsewhere !== null && (typeof elsewhere.codec !== 'string' || elsewhere.isAmbiguous);
       this.openById.set(key, isFound ? elsewhere : (this.findInCluster(id, subject) ?? elsewhere));
     }
   }
@@ -152,10 +155,20 @@ export class RecordSchemas implements SchemaReader {
   private findInCluster(schemaId: SchemaId, subject: string): OpenSchema | null {
     const { view } = this;
     if (view === null) return null;
-    const version = findVersion(view, schemaId, subject);
-    if (version === null) return null;
+    const versions = findVersions(view, schemaId, subject);
+    const [version] = versions;
+    if (version === undefined) return null;
     const name = `${SCHEMA_TYPE_NAMES[version.schemaType]}, schema ${version.id}`;
-    return { name, subject: version.subject, codec: codecOf(view, version) };
+    const found = { name, subject: version.subject, codec: codecOf(view, version) };
+    if (versions.length === 1 || new Set(versions.map((it) => contentOf(view, it))).size === 1)
+      return found;
+    const problem = ambiguityText(
+      version.id,
+      versions.map((it) => it.subject),
+    );
+    return version.subject === subject
+      ? { ...found, name: `${name} of the default context (${problem})` }
+      : { name, subject: null, codec: problem };
   }
 
   private async findElsewhere(schemaId: SchemaId, subject: string): Promise<OpenSchema | null> {
@@ -175,6 +188,8 @@ export class RecordSchemas implements SchemaReader {
       return { name, subject: null, codec: found };
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
+      if (error instanceof AmbiguousIdError)
+        return { name, subject: null, codec: error.message, isAmbiguous: true };
       this.silence = error.message;
       return { name, subject: null, codec: error.message };
     }
@@ -182,25 +197,32 @@ export class RecordSchemas implements SchemaReader {
 }
 
 /**
- * Returns the schema version for a schema id or GUID, or null. A record does not name the context of its schema id, so
- * the context that has the topic's subject is searched first, and then the default context.
+ * Returns the schema versions that a schema id or GUID may mean. A record does not name the context of its schema id, so
+ * the contexts that have the topic's subject are searched first, then the default context, and then the others.
  */
-function findVersion(
-  view: RegistryView,
-  schemaId: SchemaId,
-  subject: string,
-): SchemaVersion | null {
-  const own = typeof schemaId === 'number' ? findById(view, schemaId, subject) : null;
-  if (own !== null) return own;
-  const ids =
-    typeof schemaId === 'string'
-      ? idsOfGuid(view, schemaId)
-      : listContexts(view).map((context) => ({ context, id: schemaId }));
-  for (const { context, id } of ids) {
-    const found = findById(view, id, contextPrefix(context));
-    if (found !== null) return found;
+function findVersions(view: RegistryView, schemaId: SchemaId, subject: string): SchemaVersion[] {
+  if (typeof schemaId === 'string') {
+    return idsOfGuid(view, schemaId)
+      .flatMap(({ context, id }) => findById(view, id, contextPrefix(context)) ?? [])
+      .slice(0, 1);
   }
-  return null;
+  const prefixes = listContexts(view).map(contextPrefix);
+  const own = prefixes.flatMap((prefix) => {
+    const found = findById(view, schemaId, prefix + subject);
+    return found?.subject === prefix + subject ? found : [];
+  });
+  if (own.length > 0) return own;
+  const inDefault = findById(view, schemaId, null);
+  return inDefault ? [inDefault] : prefixes.flatMap((it) => findById(view, schemaId, it) ?? []);
+}
+
+/** Returns a text that is equal for versions that decode alike. */
+function contentOf(view: RegistryView, version: SchemaVersion): string {
+  const codec = codecOf(view, version);
+  return JSON.stringify([
+    version.schema,
+    typeof codec === 'string' ? codec : referencedSchemas(view, version),
+  ]);
 }
 
 /** @throws RegistryError If a referenced schema is missing. */

@@ -69,7 +69,7 @@ export class RegistrySchemas implements SchemaPort {
   constructor(options: RegistryOptions, cache?: SchemaCache<RegisteredSchema>) {
     const loginHint =
       'set schema.registry.basic.auth.user.info, or put user:password@ into its URL';
-    this.serde = new Serde(new RegistryClient({ ...options, loginHint }), cache);
+    this.serde = new Serde(new RegistryClient({ ...options, loginHint }), { cache });
   }
 
   async find(reference: SchemaReference): Promise<SelectedSchema> {

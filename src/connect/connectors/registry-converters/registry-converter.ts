@@ -69,7 +69,7 @@ export class RegistryConverter implements Converter {
     const loginHint =
       'set basic.auth.credentials.source=USER_INFO and basic.auth.user.info on the converter';
     const [url = '', ...fallbackUrls] = settings['schema.registry.url'];
-    this.#serde = new Serde(new RegistryClient({ url, fallbackUrls, login, loginHint }));
+    this.#serde = new Serde(new RegistryClient({ url, fallbackUrls, login, loginHint }), { warn });
   }
 
   encode(topic: string, data: Data): Uint8Array | null | Promise<Uint8Array> {
