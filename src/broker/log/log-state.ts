@@ -85,6 +85,10 @@ export class LogState {
   wasTruncated: boolean;
   /** Offset below which the log is compacted, or -1 if it was never cleaned. */
   cleanedEndOffset: number;
+  /** The cleaner removes no tombstone or transaction marker before this time, because a follower is copying the log. */
+  keepsTombstonesUntilMs: number = -Infinity;
+  /** Whether startup has found that segments before the first one are missing. Only a remote tier can explain that. */
+  lacksFirstSegments = false;
   /** Incremented by every truncation, so that the cleaner can detect that the data it read is stale. */
   layoutVersion: number;
   /** Whether the cleaner or a repair is working on this log. Retention and log moves wait until it has finished. */

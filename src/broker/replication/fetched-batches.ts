@@ -1,13 +1,16 @@
 /** Selects the batches of a leader's Fetch response that a follower may append. */
 import { crc32c } from '../../base/crc32c.ts';
 import {
+  baseOffset,
   batchSizeBytes,
   CRC_START,
   crc,
   hasWholeBatch,
+  lastOffset,
   MAGIC_V2,
   magic,
   partitionLeaderEpoch,
+  recordCount,
 } from '../../protocol/records/record-batch.ts';
 
 /** Returns the leading batches that are complete and have a valid CRC. A response may end with a partial batch. */
@@ -20,6 +23,17 @@ export function wholeBatches(records: Buffer): Buffer {
     at = endBytes;
   }
   return records.subarray(0, at);
+}
+
+/** Returns whether the batches have a record for each offset from `startOffset` to their end. */
+export function hasEveryOffset(batches: Buffer, startOffset: number): boolean {
+  let nextOffset = startOffset;
+  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
+    if (baseOffset(batches, at) > nextOffset) return false;
+    nextOffset = lastOffset(batches, at) + 1;
+    if (baseOffset(batches, at) + recordCount(batches, at) < nextOffset) return false;
+  }
+  return true;
 }
 
 /**

@@ -13,6 +13,7 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { FetchResponse, FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
 import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
 import { baseOffset, lastOffset } from '../../protocol/records/record-batch.ts';
+import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
 import { FetchSessionClient, isSessionError } from '../core/replica/fetch-session-client.ts';
 import {
   type FetchPartitionRequest,
@@ -22,6 +23,7 @@ import {
   onLeaderError,
   onLeaderRange,
 } from '../core/replica/follower.ts';
+import { CopyContinuity } from '../core/replica/tombstone-hold.ts';
 import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { BrokerCounters } from '../node/broker-counters.ts';
@@ -42,12 +44,17 @@ import type { LossReports } from './loss-reports.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
+import { FreshCopies } from './repair/fresh-copies.ts';
 
 /** The results of ListOffsets that let a gap repair begin. Unlike Fetch, it needs Describe on the topic. */
 const SERVING_LEADER_CODES: readonly number[] = [
   ErrorCode.NONE,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ];
+
+const REPOSITIONING_STEPS: readonly FollowerStep['kind'][] = ['truncate', 'askRange', 'bootstrap'];
+
+type AppendStep = Extract<FollowerStep, { kind: 'append' }>;
 
 type Source = {
   readonly leaderId: number;
@@ -77,6 +84,7 @@ type Source = {
 export class FollowerFetcher {
   readonly truncations: FollowerTruncations;
   readonly gaps: GapResolver;
+  private readonly copies: FreshCopies;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly logs: LogManager;
@@ -107,6 +115,7 @@ export class FollowerFetcher {
     this.requests = new FollowerRequests(node, peers);
     this.truncations = new FollowerTruncations(node, logs.store);
     this.gaps = new GapResolver(node, this.truncations, losses);
+    this.copies = new FreshCopies(logs, partitions);
     this.throttle = throttle;
     this.counters = counters;
     this.warnings = new RateLimitedWarnings(node.logger);
@@ -133,6 +142,7 @@ export class FollowerFetcher {
       delay: newDeadline(partition),
       isRepositioning: false,
       leaderHighWatermark: Infinity,
+      continuity: new CopyContinuity(),
     };
     this.byPartition.set(partition, following);
     this.getSource(leaderId).unsafe.add(following);
@@ -148,13 +158,14 @@ export class FollowerFetcher {
     source.unsafe.delete(following);
     source.paused.delete(following);
     this.truncations.cancel(partition);
+    this.copies.discard(following);
     source.delays.cancel(following.delay);
     source.session.forget(partition);
   }
 
   nextDeadlineMs(): number {
     if (this.logs.store.isClosing) return Infinity;
-    let deadlineMs = this.truncations.nextDeadlineMs();
+    let deadlineMs = this.copies.isDue ? 0 : this.truncations.nextDeadlineMs();
     for (const source of this.sources.values()) {
       if (source.isInFlight || source.waitsForWrites) continue;
       const dueAtMs = source.isIdle ? source.delays.nextDeadlineMs() : 0;
@@ -163,8 +174,9 @@ export class FollowerFetcher {
     return deadlineMs;
   }
 
-  /** Advances the truncations. It runs before the tick's writes, which start their fsyncs and update future logs. */
+  /** Advances truncations and copies. It runs before the tick's writes, which start their fsyncs and update future logs. */
   advanceTruncations(nowMs: number): void {
+    this.copies.advance();
     if (this.truncations.nextDeadlineMs() > nowMs) return;
     for (const partition of this.truncations.advance(nowMs)) {
       this.fail(
@@ -375,7 +387,7 @@ export class FollowerFetcher {
     const isDue = !following.isRepositioning && following.notBeforeMs <= nowMs;
     if (isDue && hasGap(following.partition)) this.askRange(following, null);
     const { partition, leaderEpoch, notBeforeMs, isRepositioning, delay } = following;
-    const { log } = partition;
+    const log = this.copies.targetOf(following);
     const isDelayed = notBeforeMs > nowMs;
     if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
     else delays.cancel(delay);
@@ -388,11 +400,12 @@ export class FollowerFetcher {
   }
 
   /**
-   * Returns whether the partition waits for its truncation or for an fsync, which this method requests. A replica that a
+   * Returns whether the partition waits for its truncation, its copy, or an fsync that this method requests. A replica that a
    * reassignment adds is fsynced before each fetch that can bring it into the ISR, because that deletes the old replicas.
    */
-  private mustPause({ partition, leaderHighWatermark }: FollowedPartition): boolean {
-    if (this.truncations.isRunning(partition)) return true;
+  private mustPause(following: FollowedPartition): boolean {
+    const { partition, leaderHighWatermark } = following;
+    if (this.truncations.isRunning(partition) || this.copies.isComplete(following)) return true;
     const { log } = partition;
     if (!partition.isJoining || log === null || log.isOffline) return false;
     const isBehind = leaderHighWatermark !== Infinity && log.logEndOffset < leaderHighWatermark;
@@ -419,7 +432,7 @@ export class FollowerFetcher {
     asked: FetchPartitionRequest,
     answer: FetchResponsePartitionData,
   ): void {
-    const { log } = following.partition;
+    const log = this.copies.targetOf(following);
     if (log === null) return;
     const { divergingEpoch, errorCode, highWatermark, logStartOffset } = answer;
     if (errorCode === ErrorCode.NONE) following.leaderHighWatermark = highWatermark;
@@ -432,6 +445,8 @@ export class FollowerFetcher {
           ? null
           : { leaderEpoch: divergingEpoch.epoch, endOffset: divergingEpoch.endOffset },
     });
+    // A copy is never repositioned. The next fetch finds out what the replica's own log needs.
+    if (REPOSITIONING_STEPS.includes(step.kind) && this.copies.discard(following)) return;
     this.step(following, log, step, answer.records as Buffer | null);
   }
 
@@ -449,17 +464,18 @@ export class FollowerFetcher {
     );
     switch (step.kind) {
       case 'append':
-        if (!this.append(following, log, records)) return;
+        if (!this.append(following, log, step, records)) return;
         // Only raise the high watermark: the previous leader may have reported a higher one than the new leader.
         if (step.highWatermark > log.highWatermark) {
           log.updateHighWatermark(step.highWatermark);
-          this.waiting.onHighWatermark(partition, log.highWatermark);
+          if (log === partition.log) this.waiting.onHighWatermark(partition, log.highWatermark);
         }
         if (step.logStartOffset > log.logStartOffset) {
           log.moveLogStartOffset(Math.min(step.logStartOffset, log.logEndOffset));
         }
         return;
       case 'truncate':
+        this.copies.beforeTruncation(log, step.endOffset);
         if (step.endOffset < log.logEndOffset)
           this.truncations.begin(following, log, step.endOffset);
         else log.truncateTo(step.endOffset, node.wallMs);
@@ -488,13 +504,31 @@ export class FollowerFetcher {
   }
 
   /** Appends fetched records. Returns false if that failed and they must be fetched again. */
-  private append(following: FollowedPartition, log: Log, records: Buffer | null): boolean {
-    if (records === null || records.length === 0) return true;
-    const whole = wholeBatches(records);
+  private append(
+    following: FollowedPartition,
+    log: Log,
+    step: AppendStep,
+    records: Buffer | null,
+  ): boolean {
+    const hasRecords = records !== null && records.length > 0;
+    const fetch = {
+      fetchOffset: log.logEndOffset,
+      isEmpty: log.logEndOffset <= log.logStartOffset,
+      highWatermark: step.highWatermark,
+      deleteRetentionMs: log.config.deleteRetentionMs,
+    };
+    following.continuity.onResponse(fetch, hasRecords, this.node.nowMs);
+    const whole = wholeBatches(records ?? EMPTY_BYTES);
     const known = batchesUpToEpoch(whole, following.leaderEpoch);
     // Append nothing if every batch has a newer leader epoch than the follower knows. The next response reports the
     // change.
     if (whole.length > 0 && known.length === 0) return true;
+    if (this.copies.isNeeded(following, log, known)) {
+      const obstacle = this.copies.begin(following, step.logStartOffset);
+      if (obstacle !== null) this.fail(following, obstacle);
+      return false;
+    }
+    if (!hasRecords) return true;
     const errorCode =
       known.length === 0 ? ErrorCode.CORRUPT_MESSAGE : this.appendBatches(log, known);
     if (errorCode === ErrorCode.NONE) {

@@ -13,6 +13,7 @@ import { type FetchRequest, fetch } from '../../protocol/generated/fetch.ts';
 import { listOffsets } from '../../protocol/generated/list-offsets.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import type { SessionRequest } from '../core/replica/fetch-session-client.ts';
+import type { CopyContinuity } from '../core/replica/tombstone-hold.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { offsetRequest } from '../peers/log-requests.ts';
@@ -42,6 +43,7 @@ export type FollowedPartition = {
   isRepositioning: boolean;
   /** The leader's last reported high watermark. A follower that has reached it counts as in sync. */
   leaderHighWatermark: number;
+  readonly continuity: CopyContinuity;
 };
 
 export type OffsetRangeRequest = {

@@ -19,6 +19,7 @@ import {
   PartitionLeader,
   type ProposedIsr,
 } from '../core/replica/leader.ts';
+import { TombstoneHold } from '../core/replica/tombstone-hold.ts';
 import type { Log } from '../log/log.ts';
 import type { BrokerCounters } from '../node/broker-counters.ts';
 import type { TicketOpener } from '../node/internal-tickets.ts';
@@ -62,6 +63,7 @@ export class Replication {
   private readonly counters: BrokerCounters;
   private readonly eligibility: Eligibility;
   private readonly led: Set<Partition>;
+  private readonly holds: WeakMap<PartitionLeader, TombstoneHold> = new WeakMap();
   private proposals: Proposal[];
   private inFlight: readonly Proposal[];
   private nextShrinkCheckAtMs: number;
@@ -112,6 +114,7 @@ export class Replication {
   /** Stops tracking a partition that has another leader or was deleted. */
   forget(partition: Partition): void {
     partition.leader = null;
+    if (partition.log !== null) partition.log.keepsTombstonesUntilMs = -Infinity;
     this.led.delete(partition);
   }
 
@@ -149,6 +152,14 @@ export class Replication {
     const { nowMs } = this.node;
     const endOffset = log.writtenEndOffset;
     leader.onFollowerFetch(follower, fetchOffset, logStartOffset, brokerEpoch, endOffset, nowMs);
+    if (log.config.cleanupCompact) {
+      const hold = this.holds.get(leader) ?? new TombstoneHold();
+      this.holds.set(leader, hold);
+      const { deleteRetentionMs } = log.config;
+      const isEmpty = fetchOffset <= logStartOffset;
+      const fetch = { fetchOffset, isEmpty, highWatermark: log.highWatermark, deleteRetentionMs };
+      log.keepsTombstonesUntilMs = hold.onFetch(brokerId, fetch, nowMs);
+    }
     const proposed = leader.proposeExpansion(follower, this.eligibility);
     if (proposed !== null) this.propose(partition, proposed);
     this.partitions.touch(partition);

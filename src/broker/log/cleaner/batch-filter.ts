@@ -56,6 +56,8 @@ export type FilterOptions = {
   readonly endOffset: number;
   readonly wallMs: number;
   readonly deleteRetentionMs: number;
+  /** Whether tombstones and markers stay although their delete horizon has passed. */
+  readonly keepsTombstones: boolean;
   readonly decompressedBytesMax: number;
 };
 
@@ -89,7 +91,7 @@ export class BatchFilter {
     const canDiscard = isControl
       ? transactions.onControlBatch(buffer, at)
       : transactions.onBatch(buffer, at);
-    const isDiscarded = canDiscard && (!isControl || (horizonMs >= 0 && horizonMs <= wallMs));
+    const isDiscarded = canDiscard && (!isControl || this.isDue(horizonMs));
     const mustStay = this.mustStay(buffer, at, isControl);
     if (isDiscarded) return mustStay ? emptied(buffer, at) : null;
     const kept: Kept = { count: 0, hasTombstone: false };
@@ -118,6 +120,10 @@ export class BatchFilter {
     return rebuilt;
   }
 
+  private isDue(horizonMs: number): boolean {
+    return horizonMs >= 0 && horizonMs <= this.options.wallMs && !this.options.keepsTombstones;
+  }
+
   private mustStay(buffer: Buffer, at: number, isControl: boolean): boolean {
     const last = lastOffset(buffer, at);
     if (last + 1 === this.options.endOffset) return true;
@@ -142,9 +148,9 @@ export class BatchFilter {
     kept: Kept,
   ): CleanerSteps<void> {
     const { cursor, pacer } = this;
-    const { decompressedBytesMax, wallMs } = this.options;
+    const { decompressedBytesMax } = this.options;
     yield* pacer.open(cursor, buffer, at, decompressedBytesMax);
-    const areTombstonesDue = horizonMs >= 0 && wallMs >= horizonMs;
+    const areTombstonesDue = this.isDue(horizonMs);
     while (cursor.next()) {
       if (isControl || this.isKept(areTombstonesDue)) {
         this.keptStarts[kept.count++] = cursor.recordStart;

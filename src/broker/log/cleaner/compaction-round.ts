@@ -56,6 +56,7 @@ export class CompactionRound {
   /** How far the local clock is ahead of `wallMs`. A new delete horizon counts from the later of the two. */
   private readonly clockLeadMs: number;
   private readonly layoutVersion: number;
+  private readonly keepsTombstones: boolean;
   private readonly decompressedBytesMax: number;
   private readonly output: Buffer;
   private outputBytes: number;
@@ -84,6 +85,7 @@ export class CompactionRound {
     this.wallMs = wallMs;
     this.clockLeadMs = store.wallMs - wallMs;
     this.layoutVersion = work.log.layoutVersion;
+    this.keepsTombstones = store.nowMs < work.log.keepsTombstonesUntilMs;
     // Use the same decompression limit as produce validation.
     const { maxMessageBytes, maxDecompressedMessageBytes } = work.log.config;
     this.decompressedBytesMax = decompressedBytesMaxFor(
@@ -96,9 +98,10 @@ export class CompactionRound {
     this.lastMappedOffsets = new Map();
   }
 
-  /** Whether the round must be aborted because the log was truncated or deleted, or is no longer compacted. */
+  /** Whether the round must be aborted: the log was truncated or deleted, is no longer compacted, or now keeps its tombstones. */
   get isStale(): boolean {
     const { log } = this;
+    if (!this.keepsTombstones && this.store.nowMs < log.keepsTombstonesUntilMs) return true;
     return log.isOffline || log.layoutVersion !== this.layoutVersion || !log.config.cleanupCompact;
   }
 
@@ -267,6 +270,7 @@ export class CompactionRound {
         endOffset: this.work.firstUncleanableOffset,
         wallMs: this.wallMs,
         deleteRetentionMs: log.config.deleteRetentionMs + this.clockLeadMs,
+        keepsTombstones: this.keepsTombstones,
         decompressedBytesMax: this.decompressedBytesMax,
       },
       pacer,

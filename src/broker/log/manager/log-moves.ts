@@ -24,7 +24,7 @@ import { producerSnapshotAt } from '../producers/producer-rebuild.ts';
 import type { CaseVariants } from './case-variants.ts';
 import { makeEmptyLog } from './log-creation.ts';
 import { markedPath, removeLogDirectory } from './log-removal.ts';
-import { replaceLog } from './log-replacement.ts';
+import { replaceLog, replaceWithCopy } from './log-replacement.ts';
 
 const SLICE_BYTES = 1024 * 1024;
 /**
@@ -133,6 +133,16 @@ export class LogMoves {
     if (move === undefined) return;
     this.end(move);
     removeLogDirectory(this.store, move.future, 'delete');
+  }
+
+  /** Replaces a log with a flushed copy in the same log directory, and restarts its move. Returns false on an I/O error. */
+  replaceInPlace(log: Log, copy: Log): boolean {
+    const destination = this.find(log)?.future.logDirectory;
+    this.cancel(log);
+    if (!replaceWithCopy(this.store, log, copy)) return false;
+    this.logsByName.set(nameOf(log), copy);
+    if (destination !== undefined) this.moveLog(copy, destination);
+    return true;
   }
 
   /** Records the log directory in which to create a partition that is not on this broker yet. */
@@ -315,6 +325,7 @@ export class LogMoves {
     future.updateConfig(log.config);
     future.isFollower = log.isFollower;
     future.cleanedEndOffset = log.cleanedEndOffset;
+    future.keepsTombstonesUntilMs = log.keepsTombstonesUntilMs;
     this.logsByName.set(nameOf(log), future);
     this.swapped.push({ log, future });
     this.store.logger.info(`Moved ${nameOf(log)} to ${future.logDirectory.path}.`);

@@ -3,8 +3,43 @@
  * first, durably. Two directories for one partition would be ambiguous at the next startup, whereas a lone future log
  * can be promoted.
  */
+import { flushFileSync } from '../disk.ts';
+import { LEADER_EPOCH_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogStore } from '../log-store.ts';
+import { markedPath } from './log-removal.ts';
+
+/** Like `replaceLog`, for a copy of another replica's log that lies in the same log directory. */
+export function replaceWithCopy(store: LogStore, log: Log, copy: Log): boolean {
+  const { logDirectory, topic, partition } = log;
+  // The checkpoints know a log by its name, so they must be right for the copy first. It may be less compacted than the log.
+  log.cleanedEndOffset = -1;
+  store.saveMovedBack();
+  log.moveLogStartOffset(Math.min(copy.logStartOffset, log.logEndOffset));
+  store.saveLogStart(log);
+  copy.checkpointedStartOffset = log.checkpointedStartOffset;
+  copy.isFollower = log.isFollower;
+  copy.hasPeers = log.hasPeers;
+  copy.updateConfig(log.config);
+  copy.updateHighWatermark(Math.max(log.highWatermark, copy.highWatermark));
+  // An epoch whose records compaction has removed can still be another follower's last one.
+  const later = copy.epochs.list().filter(({ startOffset }) => startOffset >= log.logEndOffset);
+  copy.epochs.clear();
+  copy.epochs.prepend([...log.epochs.list(), ...later]);
+  copy.epochs.truncateFromStart(copy.logStartOffset);
+  copy.saveEpochs();
+  const future = markedPath(store, logDirectory, topic, partition, 'future');
+  const isFuture = store.attempt(logDirectory, `renaming ${copy.directory}`, () => {
+    flushFileSync(store.disk, `${copy.directory}/${LEADER_EPOCH_FILE}`);
+    store.disk.flushDirectorySync(copy.directory);
+    copy.closeIdleFiles();
+    store.disk.rename(copy.directory, future);
+    copy.onDirectoryRenamed(future);
+    store.disk.flushDirectorySync(logDirectory.path);
+  });
+  const deleted = markedPath(store, logDirectory, topic, partition, 'delete');
+  return isFuture && replaceLog(store, log, copy, deleted);
+}
 
 /**
  * Renames the current log's directory to `deletedDirectory` and gives the future log its place. Returns false if an I/O

@@ -1,0 +1,146 @@
+/**
+ * Replaces the log of a follower that may have missed a tombstone or a transaction marker (`core/replica/tombstone-hold.ts`).
+ * The follower fetches the leader's log from its start into a second directory, whose `-delete` suffix makes any later startup
+ * remove it.
+ *
+ * Invariants: the old log, which is outdated but consistent, stays the replica until the copy is as long and durable. The copy
+ * replaces it before a fetch that can bring the follower into the ISR.
+ */
+import { assert } from '../../../base/assert.ts';
+import type { Log } from '../../log/log.ts';
+import { makeEmptyLog } from '../../log/manager/log-creation.ts';
+import type { LogManager } from '../../log/manager/log-manager.ts';
+import { markedPath, removeLogDirectory } from '../../log/manager/log-removal.ts';
+import { hasEveryOffset } from '../fetched-batches.ts';
+import type { FollowedPartition } from '../follower-requests.ts';
+import type { PartitionTable } from '../partition-table.ts';
+
+export class FreshCopies {
+  private readonly logs: LogManager;
+  private readonly partitions: PartitionTable;
+  private readonly copies: Map<FollowedPartition, Log> = new Map();
+  private readonly overcompacted: WeakSet<Log> = new WeakSet();
+
+  constructor(logs: LogManager, partitions: PartitionTable) {
+    this.logs = logs;
+    this.partitions = partitions;
+  }
+
+  /** Returns the log that receives the fetched records. */
+  targetOf(following: FollowedPartition): Log | null {
+    return this.copies.get(following) ?? following.partition.log;
+  }
+
+  /** After an unclean election, a truncation can remove the successors for which the cleaner has removed earlier records. */
+  beforeTruncation(log: Log, endOffset: number): void {
+    if (endOffset < log.cleanedEndOffset) this.overcompacted.add(log);
+  }
+
+  /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
+  isNeeded({ continuity }: FollowedPartition, target: Log, batches: Buffer): boolean {
+    const { config, producers } = target;
+    if (config.remoteStorageEnable) return false;
+    if (this.overcompacted.has(target)) return true;
+    if (continuity.isUnbroken) return false;
+    // The topic may have been compacted while this replica was behind, whatever its policy is now.
+    const dependsOnLater =
+      config.cleanupCompact ||
+      target.cleanedEndOffset > target.logStartOffset ||
+      producers.firstUndecidedOffset >= 0;
+    return dependsOnLater && !hasEveryOffset(batches, target.logEndOffset);
+  }
+
+  /** Begins the copy, or begins it again. Returns why that is not possible now, or null. */
+  begin(following: FollowedPartition, leaderStartOffset: number): string | null {
+    this.discard(following);
+    const { store } = this.logs;
+    const log = following.partition.log!;
+    const { logDirectory, topic, partition, topicId, config } = log;
+    if (!this.hasSpace(log)) {
+      return (
+        `the compacted log must be copied again, which needs ${log.sizeBytes} bytes of free space: free some, or ` +
+        `stop the broker and remove ${log.directory}`
+      );
+    }
+    store.logger.info(
+      `Copying ${topic}-${partition} again from broker ${following.leaderId}, because compaction has relied on ` +
+        `records from offset ${log.logEndOffset} on that only one of the two replicas had.`,
+    );
+    const path = markedPath(store, logDirectory, topic, partition, 'delete');
+    const startOffset = Math.max(log.logStartOffset, leaderStartOffset);
+    const identity = [topic, partition, topicId] as const;
+    this.copies.set(
+      following,
+      makeEmptyLog(store, logDirectory, path, ...identity, config, startOffset, store.wallMs),
+    );
+    return null;
+  }
+
+  /** Returns whether there was a copy. */
+  discard(following: FollowedPartition): boolean {
+    const copy = this.copies.get(following);
+    if (copy === undefined) return false;
+    this.copies.delete(following);
+    following.continuity.isUnbroken = false;
+    removeLogDirectory(this.logs.store, copy, 'delete');
+    return true;
+  }
+
+  /** Returns whether the copy has caught up. The partition must then not be fetched until the copy has replaced its log. */
+  isComplete(following: FollowedPartition): boolean {
+    const copy = this.copies.get(following);
+    if (copy === undefined) return false;
+    const { partition, leaderHighWatermark } = following;
+    return copy.logEndOffset >= Math.max(leaderHighWatermark, partition.log!.logEndOffset);
+  }
+
+  get isDue(): boolean {
+    if (this.copies.size === 0) return false;
+    return [...this.copies].some(([following, copy]) => this.mayFinish(following, copy));
+  }
+
+  /** Flushes the complete copies, and lets the flushed ones replace their logs. */
+  advance(): void {
+    if (this.copies.size === 0) return;
+    for (const [following, copy] of this.copies) {
+      if (this.logs.store.isClosing) this.discard(following);
+      else if (this.mayFinish(following, copy)) this.finish(following, copy);
+    }
+  }
+
+  private mayFinish(following: FollowedPartition, copy: Log): boolean {
+    const isIdle = (it: Log): boolean =>
+      !it.isBeingCleaned && !it.hasWriteInFlight && it.flush.isIdle;
+    return this.isComplete(following) && isIdle(copy) && isIdle(following.partition.log!);
+  }
+
+  private finish(following: FollowedPartition, copy: Log): void {
+    const { partition } = following;
+    const log = partition.log!;
+    // The replica may have moved to another log directory meanwhile.
+    if (log.isOffline || log.logDirectory !== copy.logDirectory) {
+      this.discard(following);
+    } else if (copy.flushedEndOffset < copy.logEndOffset) {
+      copy.requestFlush();
+    } else {
+      assert(log.isFollower, "only a follower's log is replaced with a copy");
+      this.copies.delete(following);
+      if (this.logs.moves.replaceInPlace(log, copy)) partition.log = copy;
+      this.partitions.touch(partition);
+    }
+  }
+
+  /** The size of each old log estimates that of its copy. */
+  private hasSpace({ logDirectory, sizeBytes, store }: Log): boolean {
+    let neededBytes = sizeBytes;
+    for (const [{ partition }, copy] of this.copies) {
+      if (copy.logDirectory === logDirectory)
+        neededBytes += Math.max(0, partition.log!.sizeBytes - copy.sizeBytes);
+    }
+    let usableBytes = -1;
+    store.attempt(logDirectory, `reading ${logDirectory.path}`, () => {
+      usableBytes = store.disk.usableSpaceBytes(logDirectory.path);
+    });
+    return usableBytes < 0 || usableBytes >= neededBytes;
+  }
+}

@@ -1,0 +1,178 @@
+/** A replica that was behind while its leader's cleaner removed tombstones and markers must serve the leader's state. */
+import { describe, expect, it, vi } from 'vitest';
+import { byTier } from '../../../support/tier.ts';
+import { DamageCluster } from './damage-cluster.ts';
+
+const CLEANING = {
+  'log.cleaner.backoff.ms': '100',
+  'log.cleaner.dedupe.buffer.size': '2000000',
+  'log.segment.delete.delay.ms': '100',
+  // A copy then takes many fetches.
+  'replica.fetch.max.bytes': '300',
+};
+const COMPACTED = {
+  'cleanup.policy': 'compact',
+  'delete.retention.ms': '100',
+  'min.cleanable.dirty.ratio': '0.01',
+  'internal.segment.bytes': '500',
+};
+
+/** Writes other keys until the leader's cleaner has run often enough to remove an abort marker. */
+function outliveTombstones(cluster: DamageCluster): void {
+  const log = cluster.log(cluster.leaderId);
+  for (let round = 0; round < 4; round++) {
+    const { logEndOffset } = log;
+    for (let i = 0; i < 8; i++) cluster.append(-1, `other ${i}`);
+    cluster.runUntil(() => log.cleanedEndOffset > logEndOffset, 'a compaction');
+    cluster.runFor(200);
+  }
+}
+
+/** Broker 1 is stopped, and has the key `gone` at offset 1 and the key `kept` at 3. Broker 2 has no trace of `gone`. */
+function withDeletedKey(seed = 1): DamageCluster {
+  const cluster = new DamageCluster(3, CLEANING, COMPACTED, seed);
+  cluster.append(-1, 'gone');
+  cluster.append(-1, 'kept');
+  cluster.awaitInSync();
+  cluster.stopCleanly(1);
+  cluster.awaitInSync();
+  cluster.append(-1, 'gone', true);
+  outliveTombstones(cluster);
+  expect(offsetsBelow(cluster, 2, 6)).toEqual([3]);
+  return cluster;
+}
+
+function offsetsBelow(cluster: DamageCluster, nodeId: number, endOffset: number): number[] {
+  return [...cluster.consume(nodeId, true).values.keys()].filter((it) => it < endOffset);
+}
+
+function directoriesOf(cluster: DamageCluster, nodeId: number): string[] {
+  const names = cluster.disk(nodeId).list('/data');
+  return names.map(({ name }) => name).filter((name) => name.startsWith('t-0'));
+}
+
+function beginCopy(cluster: DamageCluster): void {
+  cluster.restart(1);
+  cluster.runUntil(() => directoriesOf(cluster, 1).length > 1, 'the start of the copy');
+}
+
+describe('a replica that was away for longer than delete.retention.ms', () => {
+  it('does not serve a deleted key when it leads, and leaves no file or finding behind', () => {
+    const cluster = withDeletedKey();
+    cluster.restart(1);
+    cluster.awaitInSync();
+    cluster.electPreferred();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+    cluster.runUntil(() => directoriesOf(cluster, 1).length === 1, 'the removal of the old log');
+    expect(cluster.findings(1)).toEqual([]);
+  });
+
+  it("does not commit aborted records with their producer's next marker", () => {
+    const cluster = new DamageCluster(3, CLEANING, COMPACTED);
+    cluster.append(7, 'aborted');
+    cluster.awaitInSync();
+    cluster.stopCleanly(1);
+    cluster.awaitInSync();
+    cluster.end(7, false);
+    cluster.append(7, 'committed');
+    cluster.end(7, true);
+    outliveTombstones(cluster);
+    cluster.restart(1);
+    cluster.awaitInSync();
+    cluster.electPreferred();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([4]);
+  });
+
+  it('has its old log or the whole copy after a power loss at any step', () => {
+    const endOffsets = new Set<number>();
+    for (let steps = 0; endOffsets.size < 2; steps += byTier(12, 1)) {
+      const cluster = withDeletedKey(1 + steps);
+      beginCopy(cluster);
+      for (let i = 0; i < steps; i++) cluster.step();
+      cluster.kill(1, 'power');
+      cluster.restart(1);
+      const { logEndOffset } = cluster.node(1).sim.broker.logs.findLog('t', 0)!;
+      expect([4, cluster.log(2).logEndOffset]).toContain(logEndOffset);
+      endOffsets.add(logEndOffset);
+      cluster.awaitInSync();
+      expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+    }
+  });
+
+  it('copies from the next leader if its leader stops', () => {
+    const cluster = withDeletedKey();
+    beginCopy(cluster);
+    cluster.kill(2);
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+  });
+
+  it('keeps its log and stays out of the ISR until the disk has space for the copy', () => {
+    const cluster = withDeletedKey();
+    const space = vi.spyOn(cluster.disk(1), 'usableSpaceBytes').mockReturnValue(100);
+    cluster.restart(1);
+    cluster.runFor(5000);
+    expect(cluster.log(1).logEndOffset).toBe(4);
+    space.mockRestore();
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+  });
+
+  it('gets the tombstone of a key that is deleted during a slow copy', () => {
+    const cluster = withDeletedKey();
+    beginCopy(cluster);
+    const { counters } = cluster.node(1).sim.broker;
+    cluster.runUntil(() => counters.replicatedInBytes > 0, 'the copy of the first key');
+    cluster.partition([1]);
+    const tombstoneOffset = cluster.log(2).logEndOffset + 1;
+    cluster.append(-1, 'kept', true);
+    outliveTombstones(cluster);
+    expect(cluster.consume(2).values.has(tombstoneOffset)).toBe(true);
+    cluster.heal();
+    cluster.awaitInSync();
+    outliveTombstones(cluster);
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([]);
+    expect(cluster.consume(2).values.has(tombstoneOffset)).toBe(false);
+  });
+});
+
+it('a replica that has missed no compaction fetches only the new records', () => {
+  const cluster = new DamageCluster(3, CLEANING, COMPACTED);
+  outliveTombstones(cluster);
+  cluster.stopCleanly(3);
+  const { appendedBytes } = cluster.log(1);
+  cluster.append(-1, 'new');
+  cluster.restart(3);
+  cluster.awaitInSync();
+  expect(cluster.node(3).sim.broker.counters.replicatedInBytes).toBe(
+    cluster.log(1).appendedBytes - appendedBytes,
+  );
+});
+
+it('an empty replica copies a compacted log once', () => {
+  const cluster = new DamageCluster(3, CLEANING, COMPACTED);
+  cluster.stopCleanly(3);
+  outliveTombstones(cluster);
+  cluster.restart(3);
+  cluster.awaitInSync();
+  expect(cluster.node(3).sim.broker.counters.replicatedInBytes).toBe(cluster.log(1).sizeBytes);
+});
+
+it('after an unclean election, a follower gets back the value that it had removed for a lost successor', () => {
+  const unclean = { ...COMPACTED, 'unclean.leader.election.enable': 'true' };
+  const cluster = new DamageCluster(3, CLEANING, unclean);
+  cluster.append(-1, 'key');
+  cluster.awaitInSync();
+  cluster.stopCleanly(3);
+  cluster.stopCleanly(2);
+  cluster.append(-1, 'key');
+  outliveTombstones(cluster);
+  cluster.kill(1);
+  cluster.restart(2);
+  cluster.restart(3);
+  cluster.awaitInSync();
+  cluster.restart(1);
+  cluster.awaitInSync();
+  cluster.electPreferred();
+  expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1]);
+});
