@@ -52,6 +52,7 @@ import type { EndOffsetTag } from './replication/end-offsets.ts';
 import type { FollowerTag } from './replication/follower-requests.ts';
 import type { LeaderEndOffsetsTag } from './replication/leader-end-offsets.ts';
 import type { LogEndProbeTag } from './replication/leaderless/log-end-probe.ts';
+import type { LostStartTag } from './replication/repair/lost-starts.ts';
 import type { RepairTag } from './replication/replica-repairs.ts';
 import type { SchemasTag } from './schemas/fetch-schemas.ts';
 import { Authenticator } from './security/authentication/authenticator.ts';
@@ -107,6 +108,7 @@ export type PeerTag =
   | LeaderEndOffsetsTag
   | LogEndProbeTag
   | RepairTag
+  | LostStartTag
   | RaftTag
   | SchemasTag
   | ShareStateTag

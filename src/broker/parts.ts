@@ -32,6 +32,7 @@ import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
 import { Redeliveries } from './replication/redeliveries.ts';
+import { LostStarts } from './replication/repair/lost-starts.ts';
 import { ReplicaManager } from './replication/replica-manager.ts';
 import { ReplicaRepairs } from './replication/replica-repairs.ts';
 import { Replication } from './replication/replication.ts';
@@ -55,6 +56,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly replication: Replication;
   readonly follower: FollowerFetcher;
   readonly replicas: ReplicaManager;
+  readonly lostStarts: LostStarts;
   readonly repairs: ReplicaRepairs;
   readonly directories: DirectoryAssignment;
   readonly logEnds: LogEndReporter;
@@ -114,7 +116,17 @@ export class Parts extends NodeParts implements RequestPorts {
       losses,
     );
     const { replicas } = this;
-    this.repairs = new ReplicaRepairs(this, logs, partitions, replicas, this.lifecycle, peers);
+    this.lostStarts = new LostStarts(this, follower.gaps, peers);
+    const { lifecycle, lostStarts } = this;
+    this.repairs = new ReplicaRepairs(
+      this,
+      logs,
+      partitions,
+      replicas,
+      lifecycle,
+      peers,
+      lostStarts,
+    );
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
     this.logEnds = new LogEndReporter(
       this,

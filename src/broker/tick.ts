@@ -148,6 +148,9 @@ function takeOutcomes(broker: Parts): void {
       case 'repair':
         broker.repairs.onOutcome(tag, outcome);
         break;
+      case 'lostStart':
+        broker.lostStarts.onOutcome(tag, outcome);
+        break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);
         break;

@@ -49,6 +49,11 @@ export function parseLines(content: Buffer): string[] | null {
   return !hasChecksum || lines.includes(checksumLine(entries)) ? entries : null;
 }
 
+/** Returns whether a valid checkpoint has a checksum, which shows that Apache Kafka has not written it. */
+export function hasChecksum(content: Buffer): boolean {
+  return content.includes(CHECKSUM_PREFIX);
+}
+
 /** Replaces a checkpoint file, and adds the checksum. Throws on an I/O error. */
 export function writeLines(
   disk: Disk,

@@ -32,6 +32,7 @@ export type LogConfig = {
   /** `remote.storage.enable`: the log may have records in the remote tier (KIP-405). */
   readonly remoteStorageEnable: boolean;
   readonly remoteLogCopyDisable: boolean;
+  readonly remoteLogDeleteOnDisable: boolean;
   /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`: 0 for no delay, and -1 for the limit of the local segments. */
   readonly remoteCopyLagMs: number;
   readonly remoteCopyLagBytes: number;
@@ -64,6 +65,7 @@ export const defaultLogConfig: LogConfig = {
   maxDecompressedMessageBytes: null,
   remoteStorageEnable: false,
   remoteLogCopyDisable: false,
+  remoteLogDeleteOnDisable: false,
   remoteCopyLagMs: 0,
   remoteCopyLagBytes: -1,
   localRetentionMs: -2,

@@ -47,6 +47,7 @@ import {
   findOffsetByTimestamp,
   findOffsetOfMaxTimestamp,
 } from './reading/timestamp-lookup.ts';
+import { addLostSegment } from './repair/lost-start.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, AbortedTransaction } from './segments/transaction-index.ts';
 import { Cost } from './slices/tick-budget.ts';
@@ -211,8 +212,15 @@ export class Log extends LogState {
   updateConfig(config: LogConfig): void {
     this.config = config;
     if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
+    // Turning tiered storage off needs `remote.log.delete.on.disable`, and deletes the records before the first segment.
+    const hasLostStart = this.lacksFirstSegments && !config.remoteLogDeleteOnDisable;
+    this.lacksFirstSegments = false;
     if (config.remoteStorageEnable) return;
     this.uploadedEndOffset = -1;
+    if (hasLostStart) {
+      const add = (): void => addLostSegment(this, this.logStartOffset);
+      this.store.attempt(this.logDirectory, `writing to ${this.directory}`, add);
+    }
     this.moveLogStartOffset(this.localLogStartOffset);
   }
 

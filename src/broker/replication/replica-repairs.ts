@@ -23,6 +23,7 @@ import { consumerFetchRequest } from '../peers/log-requests.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
+import type { LostStarts } from './repair/lost-starts.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 export type RepairTag = { readonly kind: 'repair'; readonly attempt: Attempt };
@@ -66,6 +67,7 @@ export class ReplicaRepairs {
   private readonly replicas: ReplicaManager;
   private readonly lifecycle: BrokerLifecycle | null;
   private readonly peers: PeerSender<RepairTag>;
+  private readonly lostStarts: LostStarts;
   private readonly damaged: Map<Partition, DamagedReplica> = new Map();
   private attempt: Attempt | null = null;
   private checkAtMs = 0;
@@ -77,6 +79,7 @@ export class ReplicaRepairs {
     replicas: ReplicaManager,
     lifecycle: BrokerLifecycle | null,
     peers: PeerSender<RepairTag>,
+    lostStarts: LostStarts,
   ) {
     this.node = node;
     this.logs = logs;
@@ -84,6 +87,7 @@ export class ReplicaRepairs {
     this.replicas = replicas;
     this.lifecycle = lifecycle;
     this.peers = peers;
+    this.lostStarts = lostStarts;
   }
 
   get damagedRangeCount(): number {
@@ -167,6 +171,7 @@ export class ReplicaRepairs {
     const { nowMs } = this.node;
     this.checkAtMs = nowMs + CHECK_INTERVAL_MS;
     for (const replica of this.damaged.values()) {
+      this.lostStarts.check(replica.partition, this.peersOf(replica));
       const { log } = replica.partition;
       if (log === null || log.isOffline || log.damage.length === 0) {
         this.forget(replica);

@@ -365,8 +365,6 @@ it('a removed first segment is noticed after a clean shutdown, although a compac
   const path = `/data/t-0/${offsetName(0)}.log`;
   sim.disk.rename(path, `${path}.deleted`);
   sim.restart('process');
-  expect(logOf(sim).logStartOffset).toBe(0);
-  expect(fetch(sim, sim.connect(), 't', 0, 0, { maxWaitMs: 10_000 }).errorCode).toBe(
-    ErrorCode.CORRUPT_MESSAGE,
-  );
+  expect(logOf(sim).logStartOffset).toBe(1);
+  expect(causesOf(sim)).toEqual(['recordsMissing']);
 });

@@ -22,6 +22,7 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
+import { firstStoredOffset } from '../../log/repair/lost-start.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
@@ -242,7 +243,10 @@ function find(
     case EARLIEST_TIMESTAMP:
       return withEpoch(log, log.logStartOffset);
     case EARLIEST_LOCAL_TIMESTAMP:
-      return withEpoch(log, log.localLogStartOffset);
+      return withEpoch(
+        log,
+        log.config.remoteStorageEnable ? log.localLogStartOffset : firstStoredOffset(log),
+      );
     case LATEST_TIERED_TIMESTAMP:
       return log.uploadedEndOffset < 0 ? NOTHING : withEpoch(log, log.uploadedEndOffset - 1);
     case EARLIEST_PENDING_UPLOAD_TIMESTAMP: {

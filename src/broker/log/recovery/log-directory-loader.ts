@@ -20,6 +20,7 @@ import type { LogStore } from '../log-store.ts';
 import { parseSetAsideFile } from '../set-aside/set-aside-file.ts';
 import { OldFormatError } from './legacy-message-format.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
+import { markLostStarts } from './lost-segments.ts';
 import { ParallelRecovery } from './parallel-recovery.ts';
 import { readTopicIds } from './topic-id-checkpoint.ts';
 
@@ -85,6 +86,7 @@ export function loadDirectory(
     for (const key of offsets.keys()) if (!keys.has(key)) store.markStale(key);
   }
   if (!isClean) restoreTopicIds(store, root, logs);
+  markLostStarts(store.disk, root, logs, checkpoints.recoveryPoints);
   return { logs, futures, checkpoints, isClean };
 }
 

@@ -456,7 +456,10 @@ class LogLoader {
         if (request.endsAtGap && segment !== segments.active) this.dropAfter(segment);
       };
       const bound = unflushed[i + 1]?.baseOffset ?? Infinity;
-      const result = this.recover(segment, producers, bound, request.recoveryPoint, beforeCut);
+      // The cleaner rewrites only flushed segments, so no power loss has emptied one below its checkpoint.
+      const isEmptied = segment.sizeBytes === 0 && bound <= request.cleanedEndOffset;
+      const flushedEndOffset = isEmptied ? bound : request.recoveryPoint;
+      const result = this.recover(segment, producers, bound, flushedEndOffset, beforeCut);
       for (const part of result.rest) segments.add(part);
       unflushed.splice(i + 1, 0, ...result.rest);
       endOffset = result.nextOffset;

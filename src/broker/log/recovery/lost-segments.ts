@@ -1,24 +1,58 @@
 /**
- * Finds the segments whose `.log` file was removed while their indexes stayed. Without this, a lost first segment would look
- * like the work of retention, and any other like the work of compaction.
+ * Finds the segments whose files someone has removed. Without this, a lost first segment would look like the work of retention,
+ * and any other like the work of compaction.
  */
-import type { FileInfo } from '../disk.ts';
+import { hasChecksum, parseOffsets } from '../checkpoints.ts';
+import type { Disk, FileInfo } from '../disk.ts';
 import {
   INDEX_SUFFIX,
+  LOG_START_OFFSET_FILE,
   LOG_SUFFIX,
   offsetName,
   offsetOfName,
+  RECOVERY_POINT_FILE,
   SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
+import type { LogState } from '../log-state.ts';
+import { readTopicIds } from './topic-id-checkpoint.ts';
 
 const FINAL_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX];
 
 /**
- * Returns an empty `.log` file for each lost segment, which recovery then finds incomplete. `listed` are the files before the
- * cleanup of leftovers: any leftover of a segment shows that the broker was deleting or replacing it. A clean shutdown
- * interrupts neither, so the caller then omits the leftovers.
+ * Marks the logs whose oldest segments were removed together with their indexes. This broker checkpoints the log start offset
+ * before it deletes a segment, so a first segment above the checkpoint shows a loss, if this broker wrote the checkpoints last:
+ * Apache Kafka omits an offset that equals the first segment's. The leader epoch cache must confirm that records are missing,
+ * because the checkpoint lags after a hand-over or a move between log directories.
+ */
+export function markLostStarts(
+  disk: Disk,
+  root: string,
+  logs: readonly LogState[],
+  recoveryPoints: ReadonlyMap<string, number>,
+): void {
+  const late = logs.filter(
+    (log) => !log.isMetadataLog && log.epochs.epochForOffset(log.localLogStartOffset - 1) >= 0,
+  );
+  if (late.length === 0) return;
+  // A checkpoint without entries has no checksum, so the recovery points tell who wrote both files.
+  const points = disk.readFile(`${root}/${RECOVERY_POINT_FILE}`);
+  const starts = disk.readFile(`${root}/${LOG_START_OFFSET_FILE}`);
+  const areOurs =
+    points !== null && hasChecksum(points) && starts !== null && parseOffsets(starts) !== null;
+  // A broker that was killed may not have checkpointed its newest partitions yet.
+  const created = readTopicIds(disk, root);
+  for (const log of late) {
+    const key = `${log.topic}-${log.partition}`;
+    log.lacksFirstSegments = recoveryPoints.has(key) ? areOurs : created.get(key) === log.topicId;
+  }
+}
+
+/**
+ * Returns an empty `.log` file for each segment of which only the indexes remain, and recovery then finds it incomplete.
+ * `listed` are the files before the cleanup of leftovers: any leftover of a segment shows that the broker was deleting or
+ * replacing it. A clean shutdown interrupts neither, so the caller then omits the leftovers.
  */
 export function findLostSegments(
   listed: readonly FileInfo[],

@@ -28,11 +28,24 @@ export class RangeFetch {
   batches: Buffer | null = null;
   /** Whether the accepted batches have a record for every offset. */
   isDense = true;
+  /** The size of all accepted batches. */
+  sizeBytes = 0;
+  /** The end of the range. It moves back if the batches exceed `bytesMax`. */
+  endOffset: number;
+  /** The base offset of a rejected batch that begins before the range and contains the log start offset, or -1. */
+  startBatchOffset = -1;
   private readonly log: LogState;
-  private readonly endOffset: number;
+  private readonly bytesMax: number;
   private nextOffset: number;
 
-  constructor(log: LogState, startOffset: number, endOffset: number, allowsGaps: boolean) {
+  constructor(
+    log: LogState,
+    startOffset: number,
+    endOffset: number,
+    allowsGaps: boolean,
+    bytesMax: number = Infinity,
+  ) {
+    this.bytesMax = bytesMax;
     this.log = log;
     this.nextOffset = startOffset;
     this.endOffset = endOffset;
@@ -63,7 +76,14 @@ export class RangeFetch {
     let at = 0;
     while (this.nextOffset < endOffset && findFrameFault(records, at, records.length) === null) {
       isOver = baseOffset(records, at) >= endOffset;
+      if (baseOffset(records, at) < this.nextOffset && this.nextOffset === this.log.logStartOffset)
+        this.startBatchOffset = baseOffset(records, at);
       if (!this.fits(records, at, isInSync)) break;
+      if (this.sizeBytes > 0 && this.sizeBytes + batchSizeBytes(records, at) > this.bytesMax) {
+        this.endOffset = this.nextOffset;
+        break;
+      }
+      this.sizeBytes += batchSizeBytes(records, at);
       const hasAllRecords = recordCount(records, at) === lastOffsetDelta(records, at) + 1;
       this.isDense &&= hasAllRecords && baseOffset(records, at) <= this.fetchOffset;
       this.nextOffset = lastOffset(records, at) + 1;
@@ -73,7 +93,7 @@ export class RangeFetch {
       this.isDense = false;
       this.nextOffset = endOffset;
     }
-    if (this.fetchOffset === before) return false;
+    if (this.fetchOffset === before && this.endOffset === endOffset) return false;
     // The response's memory is reused after this tick.
     this.batches = Buffer.from(records.subarray(0, at));
     this.isWaiting = false;

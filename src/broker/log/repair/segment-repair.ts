@@ -18,6 +18,7 @@ import {
 import { SlicePacer } from '../cleaner/slice-pacer.ts';
 import { INDEX_SUFFIX } from '../file-names.ts';
 import type { Log } from '../log.ts';
+import { deleteSegment } from '../log-deletion.ts';
 import { reloadProducers } from '../log-truncation.ts';
 import { expectGaps } from '../offset-gaps.ts';
 import { RELATIVE_OFFSET_MAX, type Segment } from '../segments/segment.ts';
@@ -31,6 +32,7 @@ import {
 } from '../soundness/segment-check.ts';
 import type { Damage } from '../soundness/segment-scan.ts';
 import { applyVerdict, readInSlices } from '../soundness/verify-segment.ts';
+import { addLostSegment } from './lost-start.ts';
 import { RangeFetch } from './range-fetch.ts';
 
 /** Positions in a segment are 32-bit integers. */
@@ -67,13 +69,32 @@ export class SegmentRepair {
     try {
       yield* this.close(segment);
       yield* this.writeNew([segment], (copy) => this.replaceRanges(copy));
-      if (!this.hasOtherVersion || this.isReplaced) return;
+      run(() => this.alignLostStart());
+      if (!this.hasOtherVersion || segment.file.isRetired) return;
       const group = this.compactedSegments();
       yield* this.close(group.at(-1)!);
       yield* this.writeNew(group, (copy) => this.replaceAll(copy, group));
     } finally {
       log.isBeingCleaned = false;
     }
+  }
+
+  /** A lost first segment begins at the log start offset. After DeleteRecords that can be inside a batch, which must fit in. */
+  private alignLostStart(): void {
+    const { log, segment } = this;
+    const offset = this.fetch?.startBatchOffset ?? -1;
+    if (offset < 0 || segment.sizeBytes > 0 || segment !== log.segments.first) return;
+    deleteSegment(log, segment, 0);
+    log.store.disk.flushDirectorySync(log.directory);
+    addLostSegment(log, offset);
+  }
+
+  private hasSpace(neededBytes: number): boolean {
+    const { store, logDirectory } = this.log;
+    const usableBytes = run(() => store.disk.usableSpaceBytes(logDirectory.path));
+    if (usableBytes < 0 || usableBytes >= neededBytes) return true;
+    this.obstacle = `the repair needs ${neededBytes} bytes of free space`;
+    return false;
   }
 
   private *close(segment: Segment): CleanerSteps<void> {
@@ -89,12 +110,7 @@ export class SegmentRepair {
   ): CleanerSteps<void> {
     const { log } = this;
     const { store, logDirectory } = log;
-    const sizeBytes = old.reduce((sum, it) => sum + it.sizeBytes, 0);
-    const usableBytes = run(() => store.disk.usableSpaceBytes(logDirectory.path));
-    if (usableBytes >= 0 && usableBytes < 2 * sizeBytes) {
-      this.obstacle = `the repair needs ${2 * sizeBytes} bytes of free space`;
-      return;
-    }
+    if (!this.hasSpace(2 * old.reduce((sum, it) => sum + it.sizeBytes, 0))) return;
     const copy = newCleanedSegment(log, old[0]!.baseOffset, old.at(-1)!.createdAtMs);
     copy.modifiedAtMs = old.at(-1)!.modifiedAtMs;
     try {
@@ -128,7 +144,7 @@ export class SegmentRepair {
     }
     yield* this.io.flush(copy.file);
     run(() => this.replaceFile(copy, verdict));
-    this.repaired = repaired;
+    this.repaired = repaired.map((it) => ({ ...it, endOffset: Math.min(it.endOffset, endOffset) }));
   }
 
   /** Writes the new file up to the end of this range. Returns false, and leaves the range to copy, if no replica has it. */
@@ -136,7 +152,9 @@ export class SegmentRepair {
     const { log, segment } = this;
     const { startBytes, endBytes, startOffset, endOffset } = range;
     const allowsGaps = segment.soundness.hasGaps || mayBeCompacted(log, startOffset);
-    const fetch = new RangeFetch(log, startOffset, endOffset, allowsGaps);
+    // One empty segment can stand for many removed ones.
+    const bytesMax = segment.sizeBytes === 0 ? log.config.segmentBytes : Infinity;
+    const fetch = new RangeFetch(log, startOffset, endOffset, allowsGaps, bytesMax);
     // The old bytes are copied only once a replica has responded, so that a futile attempt is cheap.
     let batches = yield* this.take(fetch);
     if (batches === null) return false;
@@ -151,6 +169,10 @@ export class SegmentRepair {
       !allowsGaps || fetch.wasEmpty || isUncompacted || (hasSameSize && endBytes > startBytes);
     if (batches !== null && fits) {
       this.copiedBytes = endBytes;
+      if (fetch.endOffset < endOffset) {
+        run(() => addLostSegment(log, fetch.endOffset));
+        segment.soundness.damage = [{ ...range, endOffset: fetch.endOffset }];
+      }
       return true;
     }
     this.hasOtherVersion ||= batches !== null;
@@ -211,7 +233,10 @@ export class SegmentRepair {
     this.fetch = fetch;
     fetch.ask();
     while (fetch.isWaiting) yield 'io';
-    return fetch.batches;
+    // The size of removed files is not known in advance, and they were probably removed because the disk was full.
+    return fetch.batches?.length && !this.hasSpace(fetch.sizeBytes + fetch.batches.length)
+      ? null
+      : fetch.batches;
   }
 
   private *write(copy: Segment, bytes: Buffer): CleanerSteps<void> {
@@ -272,6 +297,10 @@ export class SegmentRepair {
     const { log } = this;
     applyVerdict(log, copy, verdict, false);
     log.store.damagedLogs.add(log);
+    // The producer snapshot between two lost segments was built without the records of the first.
+    const next = log.segments.at(log.segments.floorIndex(copy.baseOffset) + 1)!;
+    if (next.sizeBytes === 0 && next.soundness.damage.length > 0)
+      log.snapshots.remove(next.baseOffset);
     // A restart forgets the flag, but the damage of a crash lies in the last segments.
     const isRecent = log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
     if (!isRecent && !old.some(({ soundness }) => soundness.wasReplayedDamaged)) return;

@@ -172,9 +172,9 @@ export class DamageCluster extends SimCluster {
   }
 
   /** Reads a replica as a consumer that checks no CRC, retries transient errors, and seeks past other errors. */
-  consume(nodeId: number, isCommitted = false): Consumed {
+  consume(nodeId: number, isCommitted = false, startOffset = 0): Consumed {
     const consumed: Consumed = { values: new Map(), failed: [] };
-    let offset = 0;
+    let offset = startOffset;
     for (let fetchCount = 0; offset < this.log(nodeId).logEndOffset; fetchCount++) {
       if (fetchCount > 2000) throw new Error(`the consumer is stuck at offset ${offset}`);
       const fetched = this.fetchFrom(nodeId, offset, isCommitted ? 1 : 0);

@@ -339,9 +339,9 @@ describe('a repair of a compacted log', () => {
 
   it('a lost segment is not taken for the work of the cleaner', () => {
     const cluster = stoppedBeforeCleaning();
-    const path = logFilesIn(cluster.disk(1), DIRECTORY)[0]!;
+    const path = logFilesIn(cluster.disk(1), DIRECTORY)[1]!;
     damageFile(cluster.disk(1), path, 'remove', new Prng(1));
-    expect(findingsAfterCleaning(cluster)).toContain(`${path}, offsets 0 to`);
-    expect(cluster.fetchFrom(1, 0).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
+    expect(findingsAfterCleaning(cluster)).toContain(`${path}, offsets 26 to`);
+    expect(cluster.fetchFrom(1, 26).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
   });
 });

@@ -1,0 +1,40 @@
+/**
+ * Represents the oldest segments of a log that someone has removed, for example to free space. If the log starts at offset 0
+ * and its first file at 340, an empty segment at 0 stands for offsets 0 to 339. That segment counts as damaged, so the log start
+ * offset stays where it was and a repair fetches the records. `replication/repair/lost-starts.ts` decides when to give up.
+ */
+import { assert } from '../../../base/assert.ts';
+import type { LogState } from '../log-state.ts';
+import { Segment } from '../segments/segment.ts';
+
+/** Adds an empty, damaged segment that ends where the next one begins. Throws on an I/O error. */
+export function addLostSegment(log: LogState, startOffset: number): void {
+  const { store, segments } = log;
+  const next = segments.at(segments.floorIndex(startOffset) + 1);
+  assert(next !== undefined, 'a lost segment must not become the active one');
+  const segment = new Segment(store.disk, store.files, log.directory, startOffset, 0, store.wallMs);
+  segment.startEmpty();
+  segment.isFlushedWhole = true;
+  // Compaction leaves empty segments too. An index entry without a batch tells the next startup that this one had records.
+  segment.timeIndex.appendIfLarger(Math.max(1, Math.floor(store.wallMs)), startOffset);
+  segment.replaceIndexFiles();
+  store.files.use(segment.file);
+  const offsets = { startOffset, endOffset: next.baseOffset };
+  segment.soundness.damage = [{ startBytes: 0, endBytes: 0, reason: 'it is missing', ...offsets }];
+  segments.add(segment);
+  store.damagedLogs.add(log);
+}
+
+/** Returns the first local offset that is not in a removed or emptied file. */
+export function firstStoredOffset(log: LogState): number {
+  const { store, segments } = log;
+  let offset = log.localLogStartOffset;
+  store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+    for (const { soundness, file } of log.isOffline ? [] : segments.between(offset, Infinity)) {
+      const damage = soundness.damageAt(offset);
+      if (damage === undefined || store.disk.sizeBytes(store.files.use(file)) > 0) return;
+      offset = damage.endOffset;
+    }
+  });
+  return offset;
+}

@@ -1,0 +1,116 @@
+/**
+ * Gives up the removed oldest segments of a log (`log/repair/lost-start.ts`) once no copy can exist: it advances the log start
+ * offset and reports the loss. Only a leader does that, because its followers adopt the offset and delete what lies before it.
+ *
+ * An only replica goes on at once. Any other leader first asks every replica which offsets it stores, and waits for those that
+ * are down. If it lacks offsets 0 to 339, and another replica only 0 to 169, the log starts at 170 and a repair fetches the rest.
+ */
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { type ListOffsetsResponse, listOffsets } from '../../../protocol/generated/list-offsets.ts';
+import {
+  EARLIEST_LOCAL_TIMESTAMP,
+  LATEST_TIMESTAMP,
+} from '../../../protocol/list-offsets-timestamps.ts';
+import type { Log } from '../../log/log.ts';
+import { deleteSegment } from '../../log/log-deletion.ts';
+import { firstStoredOffset } from '../../log/repair/lost-start.ts';
+import { mayDeleteFirst } from '../../log/retention.ts';
+import { findPeer } from '../../node/metadata-view.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import { DEBUGGING_REPLICA_ID, offsetRequest } from '../../peers/log-requests.ts';
+import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import type { GapResolver } from '../gap-resolver.ts';
+import type { Partition } from '../partition.ts';
+
+/** One step of a survey, which asks the other replicas in turn for their first and their end offset. */
+export type LostStartTag = {
+  readonly kind: 'lostStart';
+  readonly partition: Partition;
+  readonly leaderEpoch: number;
+  /** The replicas that have not returned both offsets. The first is being asked. */
+  readonly brokerIds: readonly number[];
+  /** The first offset of that replica, once it is known. */
+  readonly peerStartOffset: number | null;
+  /** The lowest offset that one of the earlier replicas stores. */
+  readonly lowestOffset: number;
+};
+
+/** The first ListOffsets version with EARLIEST_LOCAL_TIMESTAMP. */
+const LIST_OFFSETS_VERSION_MIN = 8;
+
+export class LostStarts {
+  private readonly node: NodeView;
+  private readonly gaps: GapResolver;
+  private readonly peers: PeerSender<LostStartTag>;
+  private readonly surveyed: WeakSet<Partition> = new WeakSet();
+
+  constructor(node: NodeView, gaps: GapResolver, peers: PeerSender<LostStartTag>) {
+    this.node = node;
+    this.gaps = gaps;
+    this.peers = peers;
+  }
+
+  /** Must run regularly for each damaged log. `brokerIds` are the other replicas. */
+  check(partition: Partition, brokerIds: readonly number[]): void {
+    const { log, leaderId, leaderEpoch } = partition;
+    if (log === null || firstStoredOffset(log) === log.localLogStartOffset) return;
+    if (log.config.remoteStorageEnable) dropUploaded(log);
+    else if (leaderId === this.node.nodeId && !this.surveyed.has(partition)) {
+      const nothingKnown = { peerStartOffset: null, lowestOffset: Infinity };
+      this.proceed({ kind: 'lostStart', partition, leaderEpoch, brokerIds, ...nothingKnown });
+    }
+  }
+
+  onOutcome(tag: LostStartTag, outcome: PeerOutcome<unknown>): void {
+    const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
+    const { log } = partition;
+    this.surveyed.delete(partition);
+    if (outcome.kind === 'failed' || log === null || partition.leaderEpoch !== leaderEpoch) return;
+    const result = (outcome.response as ListOffsetsResponse).topics[0]?.partitions[0];
+    if (result?.errorCode !== ErrorCode.NONE || result.offset < 0) return;
+    if (peerStartOffset === null) {
+      this.proceed({ ...tag, peerStartOffset: result.offset });
+      return;
+    }
+    // A new replica starts at the log start offset, but has nothing yet.
+    const hasRecords = result.offset > Math.max(peerStartOffset, log.logStartOffset);
+    const lowestOffset = Math.min(tag.lowestOffset, hasRecords ? peerStartOffset : Infinity);
+    this.proceed({ ...tag, brokerIds: brokerIds.slice(1), peerStartOffset: null, lowestOffset });
+  }
+
+  private proceed(tag: LostStartTag): void {
+    const { node } = this;
+    const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
+    if (brokerIds.length === 0) {
+      this.gaps.acceptLostStart(partition, partition.log!, tag.lowestOffset);
+      return;
+    }
+    const address = findPeer(node, brokerIds[0]!);
+    if (address === undefined) return;
+    const timestamp = peerStartOffset === null ? EARLIEST_LOCAL_TIMESTAMP : LATEST_TIMESTAMP;
+    this.surveyed.add(partition);
+    this.peers.send(
+      {
+        address,
+        role: 'broker',
+        lane: 'repair',
+        api: listOffsets,
+        request: offsetRequest(DEBUGGING_REPLICA_ID, partition, leaderEpoch, timestamp),
+        minVersion: LIST_OFFSETS_VERSION_MIN,
+        timeoutMs: node.config.int('request.timeout.ms'),
+        tag,
+      },
+      node.nowMs,
+    );
+  }
+}
+
+/** Drops the removed segments that the remote tier has, as local retention would, so that readers get them from there. */
+function dropUploaded(log: Log): void {
+  log.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
+    while (firstStoredOffset(log) > log.localLogStartOffset && mayDeleteFirst(log)) {
+      deleteSegment(log, log.segments.first, 0);
+      log.store.disk.flushDirectorySync(log.directory);
+    }
+  });
+}
