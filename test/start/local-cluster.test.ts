@@ -165,6 +165,22 @@ describe('a cluster in one process', () => {
     });
   }
 
+  // Windows has no boot id, so its log directories give no evidence.
+  it.each(process.platform === 'win32' ? ['memory'] : ['memory', 'files'])(
+    'two killed brokers serve without the stopped third, on %s',
+    async (storage) => {
+      const cluster = await start(storage === 'files' ? { dataDir: newDirectory() } : {});
+      await createWithDefaultReplication(cluster, 'orders');
+      await cluster.brokers[2]!.stop();
+      await produce(cluster, 'orders', 'before');
+      const others = cluster.brokers.slice(0, 2);
+      await Promise.all(others.map((it) => it.kill()));
+      await Promise.all(others.map((it) => it.restart()));
+      await produce(cluster, 'orders', 'after');
+      expect(await readValues(cluster, 'orders')).toEqual(['before', 'after']);
+    },
+  );
+
   it('a broker hands over its leaderships during controlled shutdown', async () => {
     const cluster = await start();
     await createWithDefaultReplication(cluster, 'orders');
