@@ -157,6 +157,7 @@ export class NodeParts implements NodeView {
   readonly metadata: MetadataLoader;
   readonly intactReplicas: IntactReplicas;
   readonly isNewToCluster: boolean;
+  readonly hasStartedBlank: boolean;
   readonly access: Access;
   readonly authenticator: Authenticator;
   readonly quotas: QuotaHost;
@@ -212,6 +213,9 @@ export class NodeParts implements NodeView {
     const ports = quorumPorts(this, peers, answers);
     const { metadataLog, quorumOptions, previousBrokerEpoch } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
+    const hasRun = node.wasShutDown || intactEpochs.length > 0;
+    this.hasStartedBlank =
+      !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
     const { quorum } = this;
     const bootstrapRecords = config.isController ? this.findBootstrapRecords() : [];

@@ -103,8 +103,9 @@ export class BrokerLifecycle {
   private registrationFailure: string;
   private heartbeatFailure: string;
   private logEnds: readonly LogEndReport[] = [];
-  /** Set from `requestFencing` until the controller has fenced the broker. */
+  /** Set from `requestFencing` until the controller has responded to a heartbeat with that request. */
   private wantsFencing = false;
+  private hasSentFencing = false;
 
   constructor(
     node: NodeView,
@@ -320,7 +321,11 @@ export class BrokerLifecycle {
     } else if (this.phase === 'fenced') {
       if (!response.isFenced) this.phase = 'running';
       else this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
-    } else if (this.wantsFencing && response.isFenced) {
+    } else if (this.hasSentFencing) {
+      if (!response.isFenced)
+        node.logger.warn(
+          'The controller has not fenced this broker, because that would start an unclean election.',
+        );
       this.wantsFencing = false;
       this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
     }
@@ -398,13 +403,12 @@ export class BrokerLifecycle {
     const offlineLogDirs = offlineDirectoryIds(logs.directories);
     this.offlineSentCount = offlineLogDirs.length;
     this.reportedCordoned = cordoned.join();
+    this.hasSentFencing = this.phase === 'running' && this.wantsFencing;
     const request = {
       brokerId: node.nodeId,
       brokerEpoch: this.brokerEpoch,
       currentMetadataOffset: image.metadataOffset,
-      wantFence:
-        (this.phase === 'fenced' && !this.isRegistrationApplied) ||
-        (this.phase === 'running' && this.wantsFencing),
+      wantFence: (this.phase === 'fenced' && !this.isRegistrationApplied) || this.hasSentFencing,
       wantShutDown: this.phase === 'stopping',
       offlineLogDirs,
       cordonedLogDirs:

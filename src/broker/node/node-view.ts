@@ -14,6 +14,8 @@ export interface NodeView {
   readonly brokerEpoch: number;
   /** Whether the node started with an empty metadata log, and so is new to the cluster. */
   readonly isNewToCluster: boolean;
+  /** Whether this member of a cluster has started on log directories without a partition or a sign of an earlier run. */
+  readonly hasStartedBlank: boolean;
   /** The monotonic time and the wall-clock time of the current tick. */
   readonly nowMs: number;
   readonly wallMs: number;

@@ -3,11 +3,13 @@
  * finding ends after a day, or with the replica.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
+import type { PartitionImage } from '../core/metadata/image.ts';
 import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
 import type { SuspectedLoss } from '../log/log-store.ts';
 import type { NodeView } from '../node/node-view.ts';
+import { isDirectoryReplaced, isFormerLog } from './leaderless/replaced-directory.ts';
 import type { Partition } from './partition.ts';
 
 const REPORT_MS = 24 * 3600 * 1000;
@@ -29,6 +31,8 @@ export class LossReports {
   private checkAtMs = 0;
   /** The offset that each shortened log had reached, until the replica leads or has caught up. */
   private readonly formerEndOffsets: WeakMap<Partition, number> = new WeakMap();
+  /** The replicas that were lost with their log directory, until they lead or have caught up. */
+  private readonly recreated: WeakSet<Partition> = new WeakSet();
   /** The reports of short logs that wait, because the remote tier may continue the log and report that instead. */
   private readonly shortLeaders: Map<Partition, string> = new Map();
 
@@ -57,13 +61,42 @@ export class LossReports {
     this.formerEndOffsets.set(partition, Math.max(known, formerEndOffset));
   }
 
+  /** Compares a log that startup has found or created with the metadata. */
+  onLoaded(partition: Partition, image: PartitionImage, log: Log): void {
+    const { node } = this;
+    if (log.logEndOffset === 0) {
+      // A broker's restart raises the leader epoch of a partition that depends on it, so one in epoch 0 is new.
+      const isLost = node.hasStartedBlank
+        ? image.leaderEpoch > 0 || image.leader !== node.nodeId
+        : isDirectoryReplaced(node, image);
+      if (isLost) this.recreated.add(partition);
+    } else if (isFormerLog(node, image, log)) {
+      const sentence =
+        `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} again. ` +
+        `The partition had continued in the directory with the id ${image.directories[0]}, whose records are now missing. They ` +
+        `may have reused ${describeOffsets(log)}, and later offsets are assigned again, so reset the consumer groups.`;
+      this.raise(partition, 'former log', 'recordsMissing', sentence);
+    }
+  }
+
+  isRecreated(partition: Partition): boolean {
+    return this.recreated.has(partition);
+  }
+
   /** Must run at each change of the partition, and before the replica leads. */
   onPartitionChanged(partition: Partition, isr: readonly number[]): void {
     const formerEndOffset = this.formerEndOffsets.get(partition);
     const { log, leaderId, topic, partitionIndex } = partition;
     const { nodeId } = this.node;
-    if (formerEndOffset === undefined || log === null) return;
-    if (leaderId < 0 || !isr.includes(nodeId)) return;
+    if (log === null || leaderId < 0 || !isr.includes(nodeId)) return;
+    if (this.recreated.delete(partition) && leaderId === nodeId && log.logEndOffset === 0) {
+      const sentence =
+        `Broker ${nodeId} leads ${topic}-${partitionIndex} with an empty log, because the log directory of its replica was ` +
+        'replaced or emptied. Any records that it had are missing, and the offsets from 0 on are assigned again: see ' +
+        '"Replaced log directories" in docs/operating/durability.md.';
+      this.shortLeaders.set(partition, sentence);
+    }
+    if (formerEndOffset === undefined) return;
     this.formerEndOffsets.delete(partition);
     if (leaderId !== nodeId || log.logEndOffset >= formerEndOffset) return;
     const sentence =
@@ -76,10 +109,19 @@ export class LossReports {
   /** Reports a second log of the partition that has become stray, if it may hold records that the current one lacks. */
   onDuplicateSetAside(partition: Partition, stray: Log): void {
     const { topic, topicId, partitionIndex, log } = partition;
-    if (stray.topicId !== topicId || stray.logEndOffset <= (log?.logEndOffset ?? 0)) return;
+    if (stray.topicId !== topicId || stray.logEndOffset === 0) return;
+    const lastOffset = stray.logEndOffset - 1;
+    const isLonger = lastOffset >= (log?.logEndOffset ?? 0);
+    const hasForked =
+      partition.replicaCount === 1 &&
+      stray.epochForOffset(lastOffset) !== log?.epochForOffset(lastOffset);
+    if (!isLonger && !hasForked) return;
+    const reuse = hasForked
+      ? `. The partition reuses its ${describeOffsets(stray)} for other records`
+      : '';
     const sentence =
-      `Broker ${this.node.nodeId} has a second, longer log of ${topic}-${partitionIndex} in ${stray.directory}, which is not ` +
-      'in the assigned log directory: see "Stray directories" in docs/operating/durability.md.';
+      `Broker ${this.node.nodeId} has a second${isLonger ? ', longer' : ''} log of ${topic}-${partitionIndex} in ${stray.directory}, which is not ` +
+      `in the assigned log directory${reuse}: see "Stray directories" in docs/operating/durability.md.`;
     this.raise(partition, 'second log', 'recordsSetAside', sentence);
   }
 
@@ -112,4 +154,8 @@ export class LossReports {
       return lasts;
     });
   }
+}
+
+function describeOffsets({ logStartOffset, logEndOffset }: Log): string {
+  return `offsets ${logStartOffset < logEndOffset ? logStartOffset : 0} to ${logEndOffset - 1}`;
 }

@@ -58,6 +58,7 @@ export class ReplicaManager {
   /** The topics whose last partitions in the image have no `Partition` yet. */
   private readonly unopened: Set<Uuid> = new Set();
   private readonly opening: BudgetShare;
+  private hasLoaded = false;
 
   constructor(
     node: NodeView,
@@ -192,6 +193,7 @@ export class ReplicaManager {
       const config = topicConfigOf(image, topic.name, this.node.config);
       for (let i = 0; i < topic.partitions.length; i++) this.add(topic, i, config, false);
     }
+    this.hasLoaded = true;
     const { store } = this.logs;
     for (const loss of takeAll(store.suspectedLosses)) {
       const partition = this.partitions.find(loss.topic, loss.partition);
@@ -376,6 +378,7 @@ export class ReplicaManager {
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
     partition.log = log;
+    if (!this.hasLoaded) this.losses.onLoaded(partition, image, log);
     for (const stray of duplicates) this.losses.onDuplicateSetAside(partition, stray);
     this.partitions.touch(partition);
   }

@@ -314,17 +314,90 @@ describe('while a stopped broker stays away', () => {
 });
 
 describe('a replica whose log directory is gone', () => {
-  it('stays offline across restarts if it was the only one, until an unclean election', () => {
-    const cluster = clusterWithRecords([1]);
-    cluster.kill(1);
-    cluster.node(1).sim.disk.rename('/data', '/replaced');
-    start(cluster, 1);
-    awaitWarning(cluster, 'its only replica, on broker 1, is empty');
-    start(cluster, 1);
+  function withoutTheVolume(properties = {}) {
+    const cluster = clusterWithRecords([1], {}, properties);
+    cluster.kill(1, 'power');
+    cluster.node(1).sim.disk.rename('/data', '/unmounted');
+    return cluster;
+  }
+
+  it.each([
+    ['with ELR', {}],
+    ['without ELR', { 'odradek.kafka.version': '3.9' }],
+    ['without directory ids', { 'odradek.kafka.version': '3.6' }],
+  ])(
+    'continues in a new leader epoch if it was the only one, and reports the loss, %s',
+    (_, properties) => {
+      const cluster = withoutTheVolume(properties);
+      start(cluster, 1);
+      cluster.runFor(1000);
+      expect(partitionOf(cluster)).toMatchObject({ leader: 1, leaderEpoch: 2 });
+      produce(cluster, 1, 'new');
+      expect(consume(cluster, 1)).toEqual(['new']);
+      expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([
+        expect.stringMatching(/leads t-0 with an empty log.* from 0 on are assigned again/),
+      ]);
+    },
+  );
+
+  it('continues if the only one is on a broker that sends no reports, and the controller warns', () => {
+    const cluster = withoutTheVolume();
+    startWithoutReports(cluster, 1);
     cluster.runFor(1000);
-    expect(partitionOf(cluster).leader).toBe(-1);
-    electUncleanly(cluster);
-    expect(consume(cluster, 1)).toEqual([]);
+    expect(partitionOf(cluster).leader).toBe(1);
+    expect(
+      cluster.nodes.flatMap(({ sim }) => sim.linesWith('has replaced the log directory')),
+    ).toHaveLength(1);
+  });
+
+  function withReusedOffsets() {
+    const cluster = withoutTheVolume(SEPARATE_METADATA);
+    start(cluster, 1);
+    for (const value of 'wxyz') produce(cluster, 1, value);
+    cluster.stopCleanly(1);
+    return cluster;
+  }
+
+  it('is served again if its directory returns in place, with a finding about the reused offsets', () => {
+    const cluster = withReusedOffsets();
+    cluster.restart(1, { 'log.dirs': '/unmounted' });
+    cluster.start().runFor(1000);
+    expect(consume(cluster, 1)).toEqual(VALUES);
+    expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([
+      expect.stringMatching(/t-0 from its former log directory \/unmounted.*offsets 0 to 2/),
+    ]);
+  });
+
+  it('is set aside if its directory returns beside a longer log, with a finding about the reused offsets', () => {
+    const cluster = withReusedOffsets();
+    const { disk } = cluster.node(1).sim;
+    const former = disk.readFile(SEGMENT.replace('/data', '/unmounted'));
+    cluster.restart(1, { 'log.dirs': '/unmounted,/data' });
+    cluster.start().runFor(70_000);
+    expect(consume(cluster, 1)).toEqual([...'wxyz']);
+    const [sentence = ''] = findingsOf(cluster, 1, 'recordsSetAside');
+    expect(sentence).toContain('offsets 0 to 2');
+    const [stray] = /\/unmounted\S+-stray/.exec(sentence)!;
+    expect(disk.readFile(SEGMENT.replace('/data/t-0', stray))).toEqual(former);
+  });
+
+  it('is reported after a recovery from one survivor, although the directory ids are the former ones', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    createSimClusterTopic(cluster, 1, 'single', { replicas: [[3]] });
+    createSimClusterTopic(cluster, 1, 'empty', { replicas: [[1, 3, 2]] });
+    cluster.runFor(1000);
+    killAll(cluster, 'power');
+    for (const nodeId of [1, 3]) {
+      const { disk } = cluster.node(nodeId).sim;
+      disk.rename('/data', '/lost');
+      disk.makeDirectory('/data');
+      disk.rename('/lost/meta.properties', '/data/meta.properties');
+    }
+    start(cluster, 2, 1);
+    start(cluster, 3);
+    expect(consume(cluster, 2)).toEqual([]);
+    const sentences = [1, 2, 3].flatMap((nodeId) => findingsOf(cluster, nodeId, 'recordsMissing'));
+    expect(sentences.map((it) => /leads (\S+)/.exec(it)![1]).sort()).toEqual(['single-0', 't-0']);
   });
 
   /** Restarts brokers 1 and 3 on new log directories. They keep their metadata. */
@@ -399,5 +472,27 @@ describe('a replica whose log directory is gone', () => {
     cluster.start().runFor(1000);
     expect(partitionOf(cluster).leader).toBe(1);
     expect(consume(cluster, 1)).toEqual(VALUES);
+    expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([]);
   });
+});
+
+it.each([
+  ['reporting its replica as lost', {}],
+  ['asking to be fenced', { 'odradek.kafka.version': '3.6' }],
+])('a leader that yields by %s stays if the ISR has shrunk meanwhile', (how, properties) => {
+  const cluster = clusterWithRecords(
+    [1, 2],
+    { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' },
+    { 'replica.lag.time.max.ms': '1000', ...properties },
+  );
+  const { follower, partitions } = cluster.node(2).sim.broker;
+  vi.spyOn(follower, 'follow').mockReturnValue();
+  follower.forget(partitions.find('t', 0)!);
+  produce(cluster, 1, 'd', 1);
+  cluster.runUntil(() => partitionOf(cluster).isr.length === 1, 'a smaller ISR');
+  const { broker } = cluster.node(1).sim;
+  if (how.includes('lost')) broker.replicas.reportLost(broker.partitions.find('t', 0)!);
+  else broker.lifecycle!.requestFencing();
+  cluster.runFor(2000);
+  expect(consume(cluster, 1)).toEqual([...VALUES, 'd']);
 });

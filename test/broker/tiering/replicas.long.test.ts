@@ -107,6 +107,28 @@ it('a new replica copies only local records, and knows the producers and records
   expect(bench.values(2)).toEqual(['a', 'b', 'c']);
 });
 
+it('an only replica continues after the tier without its volume, and keeps the records of that volume when it returns', () => {
+  const bench = new Bench([1], {}, { 'metadata.log.dir': '/metadata' });
+  const { cluster } = bench;
+  const { sim } = cluster.node(1);
+  const restartOn = (logDir: string): string[] => {
+    cluster.restart(1, { 'log.dirs': logDir });
+    bench.until('the leader', () => bench.isServing(1));
+    cluster.runFor(1000);
+    return [...sim.broker.findings.values()].map(({ sentence }) => sentence);
+  };
+  bench.append(1, 'a', 'b', 'unmounted');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 2);
+  expect(restartOn('/new')).toEqual([expect.stringMatching(/t-0.* continues at offset 2/)]);
+  bench.append(1, 'x', 'y', 'z');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 4);
+  expect(bench.values(1)).toEqual([...'abxyz']);
+  expect(restartOn('/data')).toContainEqual(expect.stringContaining('may have reused offsets'));
+  expect(bench.values(1)).toEqual([...'abxy']);
+  const setAside = sim.disk.list('/data').find(({ name }) => name.includes('.t-0.'))!;
+  expect(String(sim.disk.readFile(`/data/${setAside.name}`))).toContain('unmounted');
+});
+
 it('a new replica that starts inside a transaction records where that began when it is aborted', () => {
   const bench = new Bench([1], {}, { 'transaction.partition.verification.enable': 'false' });
   const producer = { producerId: 7, producerEpoch: 0, isTransactional: true };

@@ -142,14 +142,14 @@ export class Operator {
     }
   }
 
-  /** A partition "stays offline if all its replicas are empty and in replaced log directories". */
+  /** A partition with several replicas "stays offline if all its replicas are empty and in replaced log directories". */
   private electReplaced(): void {
     const { stage } = this;
     for (const { name, partitions } of this.image.topicsById.values()) {
       for (const [index, { leader, replicas, addingReplicas }] of partitions.entries()) {
         const isLost = (id: number): boolean =>
           this.replaced.has(id) || addingReplicas.includes(id);
-        if (leader >= 0 || !replicas.every(isLost)) continue;
+        if (leader >= 0 || replicas.length === 1 || !replicas.every(isLost)) continue;
         stage.note(`electing an unclean leader of ${name}-${index}`);
         stage.reached.add('the operator elects an empty replica');
         const topicPartitions = [{ topic: name, partitions: [index] }];

@@ -6,6 +6,7 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'a follower repairs an offset gap': /lacks offsets .*copying them/,
   'unclean recovery compares unequal logs': /because its log is the most complete/,
   'killed brokers serve without an absent one': /without waiting for broker/,
+  'an only replica continues in a new directory': /has replaced the log directory/,
   'a replica moves between log directories': /^Moved \S+ to /,
   'a log directory goes offline': /^Log directory .* is offline/,
   'a follower sets records aside': /^Set aside offsets/,

@@ -98,7 +98,7 @@ export function decide(
       return;
     }
     default: {
-      const response = decideRequest(context, command, records);
+      const response = decideRequest(context, command, out);
       replies.push({ ticket: command.ticket, response });
     }
   }
@@ -107,8 +107,9 @@ export function decide(
 function decideRequest(
   context: ControllerContext,
   command: Exclude<ControllerRequest, { kind: 'updateFeatures' }>,
-  records: MetadataRecord[],
+  out: ControllerOutbox,
 ): object {
+  const { records } = out;
   const { image } = context;
   switch (command.kind) {
     case 'registerController': {
@@ -147,7 +148,7 @@ function decideRequest(
     case 'listPartitionReassignments':
       return listPartitionReassignments(image, command.request);
     case 'assignReplicasToDirs':
-      return decideAssignReplicasToDirs(context, command.request, records);
+      return decideAssignReplicasToDirs(context, command.request, out);
     case 'alterClientQuotas':
       return decideAlterClientQuotas(image, command.request, records);
     case 'alterScramCredentials':

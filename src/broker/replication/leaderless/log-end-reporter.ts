@@ -149,6 +149,7 @@ export class LogEndReporter {
     state: PartitionImage,
     log: Log,
   ): LogEndReport['condition'] {
+    if (this.losses.isRecreated(partition)) return 'recreated';
     const { image, nodeId } = this.node;
     const assigned = state.directories[state.replicas.indexOf(nodeId)];
     const isInPlace =

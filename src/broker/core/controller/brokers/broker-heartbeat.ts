@@ -20,6 +20,7 @@ import {
   pushDirectoriesOffline,
 } from './broker-events.ts';
 import { brokerEpochError, registrationChange } from './broker-state.ts';
+import { mustStayUnfenced } from './yielding.ts';
 
 type BrokerState = 'fenced' | 'unfenced' | 'controlledShutdown' | 'shutdownNow';
 
@@ -40,6 +41,8 @@ export function decideBrokerHeartbeat(
   // partitions.
   const isDelayed = before === 'fenced' && next === 'unfenced';
   if (isDelayed && reportsOffline(image, request)) next = 'fenced';
+  if (before === 'unfenced' && next === 'fenced' && mustStayUnfenced(context, brokerId))
+    next = before;
   if (next !== before) pushTransition(context, request, next, records);
   heartbeats.touch(brokerId, brokerEpoch, nowMs, sessionTimeoutMs(context));
   soft.disconnects.byBroker.delete(brokerId);

@@ -162,7 +162,7 @@ function elect(
   }
 }
 
-/** Returns whether the broker had reported its replica as lost and now assigns it to an online directory. */
+/** Returns whether the broker assigns an only replica, or one that it had reported as lost, to an online directory. */
 function isReplicaRecovered(
   image: MetadataImageView,
   before: PartitionImage,
@@ -171,7 +171,8 @@ function isReplicaRecovered(
 ): boolean {
   if (directory?.brokerId !== brokerId) return false;
   const wasLost = before.directories[before.replicas.indexOf(brokerId)] === DIRECTORY_LOST;
-  return wasLost && hasOnlineDirectory(image.brokers.get(brokerId)!, directory.directoryId);
+  if (!wasLost && before.replicas.length > 1) return false;
+  return hasOnlineDirectory(image.brokers.get(brokerId)!, directory.directoryId);
 }
 
 /** Bumps the leader epoch when a replica is removed, so that the replica cannot fetch with the old epoch. */

@@ -63,8 +63,11 @@ function recover(
   const [lastLeaderId] = partition.lastKnownElr;
   const complete = mostComplete(reports, intactId ?? lastLeaderId);
   const online = complete.filter(({ brokerId }) => canLead(image, partition, brokerId));
+  // A replica that has kept its directory shows that an empty partition has lost nothing.
+  const kept = online.filter(({ condition }) => condition !== 'recreated');
+  const equals = kept.length > 0 ? kept : online;
   // Among equal logs, the last leader is also Apache Kafka's choice.
-  const best = online.find(({ brokerId }) => brokerId === lastLeaderId) ?? online[0];
+  const best = equals.find(({ brokerId }) => brokerId === lastLeaderId) ?? equals[0];
   if (best === undefined) return;
   // Only the operator knows whether a former disk will return, such as a volume that was not mounted.
   if (best.logEndOffset === 0 && areAllDirectoriesReplaced(image, partition)) return;
