@@ -2,6 +2,7 @@
  * Applies committed metadata changes to each part of this node: first the image, then partitions, then coordinators.
  * The controller's responses are released last, so that what they report is already true on this node.
  */
+
 import { ConfigError } from '../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../protocol/config/resource-type.ts';
 import { type MetadataDelta, newMetadataDelta } from './core/metadata/delta.ts';
@@ -13,6 +14,7 @@ import {
   metadataVersionOf,
 } from './core/metadata/image.ts';
 import { readSubscriptions } from './core/telemetry/subscriptions.ts';
+import { reachableBrokers } from './node/metadata-view.ts';
 import { cleanerOptionsOf } from './open-node.ts';
 import type { Parts } from './parts.ts';
 
@@ -86,6 +88,11 @@ function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
     // A controller-only node has dynamic configs too (KIP-919).
     if (changesConfig(delta, ConfigResourceType.BROKER)) updateDynamicConfig(broker, image);
     return;
+  }
+  if (delta?.changedBrokers.length !== 0) {
+    broker.peers.leaveMovedBrokers(
+      reachableBrokers(image, broker.config.interBrokerListenerName, true),
+    );
   }
   if (!broker.isReady) {
     const registration = image.brokers.get(broker.nodeId);

@@ -1,5 +1,7 @@
 /** A local cluster whose voters' addresses are in the metadata log, because `kraft.version` was upgraded. */
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -33,4 +35,24 @@ it('an upgraded cluster starts on other ports, and survives a failover there', a
   await second.brokers[0]!.stop();
   await run(second, 'produce orders after');
   expect(await run(second, 'consume orders --from-beginning --exit')).toBe('before\nafter\n');
+});
+
+it('a follower leaves the former port of its leader, on which another program is silent', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-moved-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const first = await startCluster({ dataDir });
+  await run(first, 'topics create orders --partitions 3').finally(first.stop);
+  const sockets = new Set<Socket>();
+  for (const { bootstrapServers } of first.brokers) {
+    const server = createServer((socket) => {
+      sockets.add(socket.resume().on('error', () => {}));
+      socket.on('close', () => sockets.delete(socket));
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(Number(bootstrapServers.split(':')[1]), '127.0.0.1'), 'listening');
+  }
+  await using second = await startCluster({ dataDir });
+  await run(second, 'topics list');
+  // A connection that gets no response times out after ten seconds.
+  await expect.poll(() => sockets.size, { timeout: 7000 }).toBe(0);
 });

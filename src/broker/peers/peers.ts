@@ -31,6 +31,7 @@ import type {
 import type { Transport } from '../connections/transport.ts';
 import type { PeerAuthenticator } from './peer-authenticator.ts';
 import { PeerBackoff } from './peer-backoff.ts';
+import type { PeerAddress } from './peer-connection.ts';
 import {
   type AwaitedReply,
   type PeerApi,
@@ -193,6 +194,19 @@ export class Peers<Tag> implements PeerSender<Tag> {
     if (connection === undefined) return;
     if (problem === null) this.end(connection, 'disconnected');
     else this.refuse(connection, problem);
+  }
+
+  /**
+   * Fails the connections that are still being set up to addresses that no broker has any more. Another program may have
+   * taken such a port, and would hold their requests until the timeout.
+   */
+  leaveMovedBrokers(addresses: readonly PeerAddress[]): void {
+    for (const connection of [...this.byKey.values()]) {
+      if (connection.isOpen || connection.role !== 'broker') continue;
+      const { host, port } = connection.address;
+      if (!addresses.some((it) => it.host === host && it.port === port))
+        this.end(connection, 'disconnected');
+    }
   }
 
   /** Closes all connections and discards their outcomes. */
