@@ -64,7 +64,9 @@ export function rebuildProducers(
       producers.mapEndOffset = from;
       if (isNearEnd(segments, segment)) snapshots.take(producers);
       const { isChecked, damage } = segment.soundness;
-      if (isChecked && damage.length === 0)
+      const isTrusted =
+        segment.soundness.trustedEndBytes(0, log.store.nowMs) >= segment.writtenBytes;
+      if (isChecked && isTrusted && damage.length === 0)
         replaySegment(log.store, segment, producers, from, endOffset);
       else replaySoundBatches(log, segment, from, endOffset);
     }

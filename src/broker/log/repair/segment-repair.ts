@@ -301,8 +301,10 @@ export class SegmentRepair {
     const next = log.segments.at(log.segments.floorIndex(copy.baseOffset) + 1)!;
     if (next.sizeBytes === 0 && next.soundness.damage.length > 0)
       log.snapshots.remove(next.baseOffset);
-    // A restart forgets the flag, but the damage of a crash lies in the last segments.
-    const isRecent = log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
+    // A restart forgets the flag, but the damage of a crash lies in the last segments that startup has loaded.
+    const isRecent =
+      copy.baseOffset < log.loadedEndOffset &&
+      log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
     if (!isRecent && !old.some(({ soundness }) => soundness.wasReplayedDamaged)) return;
     // Everything that was derived from the producer state may lack the repaired batches.
     log.snapshots.removeOutside(-1, copy.baseOffset);

@@ -7,7 +7,7 @@ import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
-import { damageFile } from '../../../simulator/file-damage.ts';
+import { damageFile, HEADER_FIELDS } from '../../../simulator/file-damage.ts';
 import type { SimDisk } from '../../../simulator/sim-disk.ts';
 import { createSimClusterTopic } from '../../../support/create-topic.ts';
 import { byTier } from '../../../support/tier.ts';
@@ -169,6 +169,24 @@ describe('a repair', () => {
     cluster.heal();
     cluster.runUntil(() => find('t').isrCount === 1, 'a smaller ISR');
     expect(find('unclean')).toMatchObject({ leaderId: 1, leaderEpoch });
+  });
+
+  it('the producer state after a repair ignores a damaged header that no check has found yet', () => {
+    const cluster = filled(3, { 'odradek.read.trust.ms': '0' });
+    cluster.stopCleanly(2);
+    cluster.restart(2);
+    cluster.awaitInSync();
+    const log = cluster.log(2);
+    log.roll(log.store.wallMs);
+    const { logEndOffset } = log;
+    cluster.append(9);
+    cluster.awaitInSync();
+    const [epochAt] = HEADER_FIELDS.producerEpoch;
+    cluster.flipAt(2, logEndOffset, epochAt + 1, 4);
+    cluster.flipAt(2, logEndOffset - 2);
+    cluster.fetchFrom(2, logEndOffset - 2);
+    cluster.awaitRepairs(2);
+    expect(log.producers.find(9)?.producerEpoch).toBe(0);
   });
 
   it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
