@@ -1,6 +1,6 @@
 /** Damages the files of one node, in the ways that the manual promises to detect (docs/operating/disk-damage.md). */
 import { DAMAGE_KINDS, damageFile, HEADER_FIELDS, type HeaderField } from '../file-damage.ts';
-import { filesOf, readTree } from './files.ts';
+import { filesOf, readTree, removeTree, settledTree, writeTree } from './files.ts';
 import type { Stage } from './stage.ts';
 
 const PARTITION = String.raw`^/[^/]+/(?!__cluster_metadata)[^/.]+-\d+/`;
@@ -44,6 +44,29 @@ export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): v
     );
     if (what !== null) stage.note(`node ${nodeId}: ${what}`);
   }
+}
+
+/** Removes the oldest segments of a stopped node's partitions with their indexes, as someone does whose disk is full. */
+export function removeOldestSegments(stage: Stage, nodeId: number): void {
+  const disk = stage.machines.disk(nodeId);
+  const tree = new Map(settledTree(disk, stage.directories));
+  // A tiered log may begin anywhere, so it does not notice the removal.
+  const tiered = stage.world.topics.filter(({ configs }) => 'remote.storage.enable' in configs);
+  const isChecked = (path: string): boolean =>
+    new RegExp(`${PARTITION}$`).test(`${path}/`) &&
+    !tiered.some(({ name }) => path.includes(`/${name}-`));
+  for (const directory of stage.some([...tree.keys()].filter(isChecked), 0.7)) {
+    const paths = [...tree.keys()].filter((it) => it.startsWith(`${directory}/0`)).sort();
+    const later = paths.filter((it) => it.endsWith('.log')).slice(1);
+    if (later.length === 0) continue;
+    const firstKept = stage.pick(later).slice(0, -'.log'.length);
+    stage.note(`node ${nodeId}: removed the segments before ${firstKept}`);
+    for (const path of paths) if (path < firstKept) tree.delete(path);
+  }
+  removeTree(disk, stage.directories);
+  writeTree(disk, tree);
+  // Keeps a later power loss from reverting the removals.
+  disk.crash('process');
 }
 
 /** Leaves out the two fields whose damage the manual lists as undetectable in some logs. */

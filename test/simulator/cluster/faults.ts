@@ -4,12 +4,12 @@
  */
 import type { Agent } from './clients/agent.ts';
 import { changeVoter } from './clients/movers.ts';
-import { damageFiles, untilRepaired } from './damage.ts';
+import { damageFiles, removeOldestSegments, untilRepaired } from './damage.ts';
 import { readTree, removeTree, settledTree, type Tree, writeTree } from './files.ts';
 import type { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
-import { type Fault, LONG_RETENTION_MS } from './world.ts';
+import { DELETE_RETENTION_MS, type Fault, LONG_RETENTION_MS } from './world.ts';
 
 const BURST_MS = 120;
 const SKEWS_MS = [-600_000, -3000, 3000, 2 * LONG_RETENTION_MS, 2 * LONG_RETENTION_MS];
@@ -54,8 +54,8 @@ export class Faults {
       if (this.backup !== null && prng.chance(0.5)) this.useBackup();
       return;
     }
-    if (first === 'damage') {
-      this.damage();
+    if (first === 'damage' || first === 'removedSegments') {
+      this.damage(first);
       return;
     }
     const isCareful = world.faults.includes('wipe') && prng.chance(0.4);
@@ -107,6 +107,9 @@ export class Faults {
       case 'powerLoss':
         this.bounce(nodeId, fault);
         break;
+      case 'longAbsence':
+        this.outliveTombstones(nodeId);
+        break;
       case 'outage':
         if (prng.chance(0.4)) this.restartWithout(nodeId);
         else this.crashTogether();
@@ -136,6 +139,7 @@ export class Faults {
       // These have rounds of their own.
       case 'backup':
       case 'damage':
+      case 'removedSegments':
         break;
     }
   }
@@ -194,6 +198,17 @@ export class Faults {
         this.operator.start(nodeId);
       }
       stage.runFor(prng.below(6000));
+    }
+  }
+
+  /** Keeps a node away while the others write tombstones and markers, and their cleaners remove them again. */
+  private outliveTombstones(nodeId: number): void {
+    const { stage } = this;
+    if (stage.prng.chance(0.3)) this.cutOff(nodeId, false);
+    else this.stop(nodeId);
+    for (let i = 0; i < 4; i++) {
+      this.workload.burst(BURST_MS / 3, 0.7);
+      stage.runFor(DELETE_RETENTION_MS);
     }
   }
 
@@ -262,16 +277,19 @@ export class Faults {
   }
 
   /** Damages files of one node of a whole cluster. The judge excuses nothing, because the other replicas are sound. */
-  private damage(): void {
+  private damage(fault: 'damage' | 'removedSegments'): void {
     const { stage, operator } = this;
     const { prng, world } = stage;
     this.settle();
     this.mayLoseMetadata = true;
     const nodeId = stage.pick(world.nodeIds);
-    const moment = stage.pick(['running', 'kill', 'shutdown'] as const);
+    const moment = stage.pick(
+      (['running', 'kill', 'shutdown'] as const).slice(fault === 'damage' ? 0 : 1),
+    );
     if (moment !== 'running') this.stop(nodeId, moment);
     stage.isDamaged = true;
-    damageFiles(stage, nodeId, { moment, mayLoseMetadata: this.mayLoseMetadataOf(nodeId) });
+    if (fault === 'removedSegments') removeOldestSegments(stage, nodeId);
+    else damageFiles(stage, nodeId, { moment, mayLoseMetadata: this.mayLoseMetadataOf(nodeId) });
     this.mayLoseMetadata = false;
     const harmless = world.faults.filter((it) => HARMLESS.includes(it));
     if (harmless.length > 0 && prng.chance(0.5)) this.strike(stage.pick(harmless));

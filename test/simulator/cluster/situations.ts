@@ -15,6 +15,8 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'recovery drops a torn batch': /^Loading .*was truncated at byte/,
   'a follower starts from the tier': /^replicating from the end of a remote segment/,
   'damaged records are fetched from another replica': /^Repaired \S+\.log/,
+  'removed first segments are fetched again': /^Repaired .* from broker .*byte 0: it is missing/,
+  'a follower copies a compacted log again': /^Copying \S+ again/,
   'a damaged index is rebuilt': /is damaged: .*rebuilding it/,
   'a directory becomes stray': /marking it as stray/,
 };

@@ -39,7 +39,12 @@ const FAULTS = [
   'partition',
   'oneWayPartition',
   'damage',
+  'removedSegments',
+  'longAbsence',
 ] as const;
+
+/** The judge excuses nothing for these faults, so another replica must have the records. */
+const NEED_PEERS: readonly Fault[] = ['damage', 'removedSegments', 'longAbsence'];
 
 export type Work = (typeof WORK)[number];
 export type Fault = (typeof FAULTS)[number];
@@ -69,6 +74,8 @@ export type World = {
 
 /** Only a clock that jumps ahead expires records of this age. */
 export const LONG_RETENTION_MS = 3_600_000;
+
+export const DELETE_RETENTION_MS = 3000;
 
 /** The roles of each node: `b` is a broker, `c` a controller. */
 const TOPOLOGIES = [
@@ -150,8 +157,9 @@ export function drawWorld(prng: Prng): World {
   const work = new Set(choices.some(WORK));
   if (controllerIds.length === 1) work.delete('voterChanges');
   const replicationFactor = Math.min(brokerIds.length, choices.pick([1, 2, 2, 3, 3, 3]));
-  // Without a second replica, damaged records stay unreadable until an operator gives them up.
-  const faults = choices.some(FAULTS).filter((it) => it !== 'damage' || replicationFactor > 1);
+  const faults = choices
+    .some(FAULTS)
+    .filter((it) => !NEED_PEERS.includes(it) || replicationFactor > 1);
   const logDirs = ['/data', '/data2', '/data3'].slice(0, choices.pick([1, 1, 2, 3]));
   const world = {
     nodeIds,
@@ -180,7 +188,9 @@ function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): To
       'retention.ms': String(retentionMs),
       'retention.bytes': String(retentionBytes),
       'unclean.leader.election.enable': String(rules.allowsUncleanElection === true),
-      ...(rules.removesTombstones === true ? { 'delete.retention.ms': '3000' } : {}),
+      ...(rules.removesTombstones === true
+        ? { 'delete.retention.ms': String(DELETE_RETENTION_MS) }
+        : {}),
       ...(hasTinySegments
         ? { 'internal.segment.bytes': String(200 + prng.below(prng.chance(0.5) ? 200 : 1000)) }
         : {}),
@@ -228,7 +238,9 @@ function drawProperties(prng: Prng, world: Outline): Properties {
       ? { ...TIERED_BROKER, ...internal('rlmm.config.remote.log.metadata.topic') }
       : {}),
     ...(world.work.has('acls') ? AUTHORIZER : {}),
-    ...(world.faults.includes('damage') ? SCRUBBING : {}),
+    ...(world.faults.includes('damage') || world.faults.includes('removedSegments')
+      ? SCRUBBING
+      : {}),
     ...sometimes(0.95, SHORT_TIMEOUTS),
     ...sometimes(0.15, SECURE_NODES),
     ...sometimes(0.2, { 'odradek.flush.before.ack': 'true' }),

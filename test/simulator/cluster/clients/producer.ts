@@ -19,7 +19,24 @@ export const PRODUCE_BY_ID = 13;
 
 export type SentBatch = { readonly ids: readonly string[]; readonly bytes: Buffer };
 
-/** Builds a batch of new records, and tells the judge about them. Only the first key gets tombstones. */
+/** The keys of each partition that were written once, and wait for their tombstone. */
+const shortLivedKeys = new WeakMap<Ledger, string[]>();
+
+/** Of the recurring keys, only the first gets tombstones. A short-lived key stays deleted, so its return shows. */
+function drawKey(stage: Stage, ledger: Ledger): { key: string; isTombstone: boolean } {
+  const { prng } = stage;
+  if (prng.chance(0.75)) {
+    const key = `k${prng.below(KEY_COUNT)}`;
+    return { key, isTombstone: key === 'k0' && prng.chance(0.5) };
+  }
+  const keys = shortLivedKeys.get(ledger) ?? [];
+  shortLivedKeys.set(ledger, keys);
+  if (keys.length > 2) return { key: keys.shift()!, isTombstone: true };
+  keys.push(stage.unique('s'));
+  return { key: keys.at(-1)!, isTombstone: false };
+}
+
+/** Builds a batch of new records, and tells the judge about them. */
 export function newBatch(
   stage: Stage,
   ledger: Ledger,
@@ -30,8 +47,8 @@ export function newBatch(
   const { prng, wallMs: timestamp } = stage;
   const builder = new RecordBatchBuilder(options);
   const records = Array.from({ length: 1 + prng.below(3) }, () => {
-    const [id, key] = [stage.unique('r'), `k${prng.below(KEY_COUNT)}`];
-    const isTombstone = key === 'k0' && prng.chance(0.5);
+    const id = stage.unique('r');
+    const { key, isTombstone } = drawKey(stage, ledger);
     const headers = [{ key: 'id', value: Buffer.from(id) }];
     builder.append(timestamp, Buffer.from(key), isTombstone ? null : Buffer.from(id), headers);
     return { id, key, isTombstone, timestamp, session, transaction };

@@ -6,6 +6,7 @@ import { CopyHistory } from './copy-history.ts';
 import { Deliveries } from './deliveries.ts';
 import { Copy, type Disks } from './disks.ts';
 import { Groups } from './groups.ts';
+import { checkKeyStates } from './key-states.ts';
 import { Ledger, type TopicRules } from './ledger.ts';
 import { Metadata } from './metadata.ts';
 import { Transactions } from './transactions.ts';
@@ -155,6 +156,7 @@ export class Judge {
     const mayHaveGaps = isCompacted || rules?.allowsUncleanElection === true;
     for (const a of replicas)
       for (const b of replicas) checkEqual(name, a, b, mayHaveGaps, !isCompacted);
+    if (isCompacted) checkKeyStates(name, replicas);
     if (topic.startsWith('__')) return;
     this.ledgers.get(`${topicId} ${index}`)?.checkReplicas(stored, replicas);
   }
