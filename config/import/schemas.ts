@@ -34,7 +34,10 @@ export function printSchemas(
     const known = knownByName.get(fact.name);
     const file = known?.file ?? fileOfNew(fact, knownByName);
     const isExtensible = known?.message.isExtensible === true;
-    const block = fact.type === 'request' ? printApi(fact, facts, isExtensible) : printSingle(fact);
+    const block =
+      fact.type === 'request'
+        ? printApi(fact, facts, isExtensible)
+        : printSingle(fact, isExtensible);
     blocksByFile.set(file, [...(blocksByFile.get(file) ?? []), block.join('\n')]);
   }
   const schemas = new Map<string, string>();
@@ -87,8 +90,9 @@ function printApi(
   ];
 }
 
-function printSingle(fact: MessageFact): string[] {
+function printSingle(fact: MessageFact, isExtensible: boolean): string[] {
   const head = [KIND_BY_TYPE[fact.type] ?? fact.type, fact.apiKey, fact.name, printVersions(fact)];
+  if (isExtensible) head.push('extensible');
   return [head.filter((word) => word !== undefined).join(' '), ...printBody(fact)];
 }
 

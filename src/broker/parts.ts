@@ -83,38 +83,20 @@ export class Parts extends NodeParts implements RequestPorts {
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     super(options, nowMs, wallMs);
     const { config, prng } = options;
-    const { access, answers, channel, counters, logs, peers, quotas, tickets } = this;
+    const { access, answers, channel, counters, logs, peers, tickets } = this;
     this.apis = servedApis;
     this.clientApis =
       config.kafkaRelease === null ? servedApis : servedApis.limitedTo(config.kafkaRelease);
     this.findKeyStoreProblem = options.findKeyStoreProblem;
     this.waiting = new ProduceFetchPurgatory();
     this.partitions = new PartitionTable(config);
-    const { waiting, partitions } = this;
+    const { partitions } = this;
     this.endOffsets = new EndOffsets(this, partitions, peers, answers);
     this.leaderEndOffsets = new LeaderEndOffsets(this, partitions, peers);
     this.replication = new Replication(this, partitions, channel, tickets, counters);
-    const { asFollower } = quotas;
-    this.follower = new FollowerFetcher(
-      this,
-      partitions,
-      logs,
-      waiting,
-      peers,
-      asFollower,
-      counters,
-      this.losses,
-    );
+    this.follower = newFollower(this);
     const { replication, follower, losses } = this;
-    this.replicas = new ReplicaManager(
-      this,
-      logs,
-      partitions,
-      waiting,
-      replication,
-      follower,
-      losses,
-    );
+    this.replicas = newReplicas(this);
     const { replicas } = this;
     this.lostStarts = new LostStarts(this, follower.gaps, peers);
     const { lifecycle, lostStarts } = this;
@@ -147,15 +129,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.groups = new GroupHost(this, access, partitions, channel, answers, prng.split());
     this.streamsTopics = new StreamsTopics(this);
     const { groups } = this;
-    this.transactions = new TransactionHost(
-      this,
-      partitions,
-      groups,
-      peers,
-      channel,
-      tickets,
-      answers,
-    );
+    this.transactions = newTransactions(this);
     this.shareState = new ShareStateHost(this, partitions, channel, answers);
     this.shareStateClient = new ShareStateClient(this, this.shareState, peers, tickets, answers);
     const { shareState, shareStateClient } = this;
@@ -171,6 +145,22 @@ export class Parts extends NodeParts implements RequestPorts {
   reply(ticket: number, response: object): void {
     this.answers.put(ticket, response);
   }
+}
+
+function newFollower(node: Parts): FollowerFetcher {
+  const { partitions, logs, waiting, peers, counters, losses } = node;
+  const { asFollower } = node.quotas;
+  return new FollowerFetcher(node, partitions, logs, waiting, peers, asFollower, counters, losses);
+}
+
+function newReplicas(node: Parts): ReplicaManager {
+  const { logs, partitions, waiting, replication, follower, losses } = node;
+  return new ReplicaManager(node, logs, partitions, waiting, replication, follower, losses);
+}
+
+function newTransactions(node: Parts): TransactionHost {
+  const { partitions, groups, peers, channel, tickets, answers, losses } = node;
+  return new TransactionHost(node, partitions, groups, peers, channel, tickets, answers, losses);
 }
 
 function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {

@@ -165,6 +165,7 @@ function takeOutcomes(broker: Parts): void {
         break;
       case 'markers':
       case 'addPartitions':
+      case 'producerLookup':
         broker.transactions.onOutcome(tag, outcome);
         break;
       default:

@@ -6,6 +6,7 @@
 import { GroupCore } from '../../src/broker/coordinators/groups/group-shard.ts';
 import type { TransactionMarker } from '../../src/broker/coordinators/shards/shard-host.ts';
 import { MarkerWriter } from '../../src/broker/coordinators/transactions/marker-writer.ts';
+import { TransactionResolver } from '../../src/broker/coordinators/transactions/transaction-resolver.ts';
 import { TransactionCore } from '../../src/broker/coordinators/transactions/transaction-shard.ts';
 import type { GroupRecord } from '../../src/broker/core/group/group-hard.ts';
 import type { TransactionCommand } from '../../src/broker/core/transaction/transaction-command.ts';
@@ -62,6 +63,16 @@ function changeMarkers(make: (original: AppendMarker) => AppendMarker): Undo {
 /** Selects partitions of the topic under test. Group offsets have their own mutations. */
 const isData = ({ isInternal }: Partition): boolean => !isInternal;
 
+/** Makes leaders trust their open transactions, so that the producer's next marker decides one whose own is missing. */
+export function withoutResolver(): Undo {
+  const undos = ['onMetadataDelta', 'holdsRecords'].map((name) =>
+    replace(TransactionResolver.prototype, name, () => () => false),
+  );
+  return () => {
+    for (const undo of undos) undo();
+  };
+}
+
 const MARKERS_LATE_BY = 3;
 
 function markersAfterCompletion(): Undo {
@@ -92,7 +103,10 @@ function markersAfterCompletion(): Undo {
         return original.call(this);
       },
   );
+  // The resolver would restore the markers that a crash catches.
+  const undoResolver = withoutResolver();
   return () => {
+    undoResolver();
     undoAppend();
     undoAdvance();
   };

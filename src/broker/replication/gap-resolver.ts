@@ -6,6 +6,8 @@
  */
 import type { Log } from '../log/log.ts';
 import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
+import { producerSnapshotAt } from '../log/producers/producer-rebuild.ts';
+import { parseProducerSnapshot } from '../log/producers/producer-snapshot.ts';
 import { firstStoredOffset } from '../log/repair/lost-start.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerTruncations } from './follower-truncations.ts';
@@ -82,6 +84,7 @@ export class GapResolver {
         ? "Look for the records in the other replicas' logs and set-aside files, and produce them again."
         : 'Produce the records again if you need them.');
     this.losses.raise(partition, 'gap', 'recordsMissing', sentence);
+    reportTransactionsAcrossGaps(this.node, this.losses, partition);
     acceptGaps(log);
   }
 
@@ -101,4 +104,42 @@ export class GapResolver {
       `partition in ${log.logDirectory.path} with odradek dump-log.`;
     this.losses.raise(partition, 'gap', 'recordsSetAside', sentence);
   }
+}
+
+/**
+ * Reports the transactions that were open at an offset gap, and whose producers have written after it. If the gap held such a
+ * transaction's marker, the producer's next marker decides it, and no appended marker can come before that one.
+ */
+function reportTransactionsAcrossGaps(
+  node: NodeView,
+  losses: LossReports,
+  partition: Partition,
+): void {
+  const { topic, partitionIndex, log } = partition;
+  const transactions = describeTransactionsAcrossGaps(log!, node.wallMs);
+  if (transactions.length === 0) return;
+  const sentence =
+    `The offset gap of ${topic}-${partitionIndex} on broker ${node.nodeId} may have held the transaction marker of ` +
+    `${transactions.join(', and of ')}. These records take the outcome of their producer's next marker, so they may be ` +
+    'visible although aborted, or hidden although committed: see "Lost transaction markers" in docs/operating/durability.md.';
+  losses.raise(partition, 'gap', 'transactionInDoubt', sentence);
+}
+
+/** Returns texts such as "producer 7 at offsets 5 to 9". */
+function describeTransactionsAcrossGaps(log: Log, wallMs: number): string[] {
+  const found = new Set<string>();
+  log.store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+    for (const { endOffset } of log.gaps) {
+      for (const before of parseProducerSnapshot(producerSnapshotAt(log, endOffset, wallMs)) ??
+        []) {
+        const { producerId, currentTxnFirstOffset: firstOffset, lastDataOffset } = before;
+        const now = log.producers.find(producerId);
+        const isUnchanged =
+          now?.currentTxnFirstOffset === firstOffset && now.lastDataOffset === lastDataOffset;
+        if (firstOffset >= 0 && !isUnchanged)
+          found.add(`producer ${producerId} at offsets ${firstOffset} to ${lastDataOffset}`);
+      }
+    }
+  });
+  return [...found];
 }

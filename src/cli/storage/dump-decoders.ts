@@ -7,6 +7,7 @@ import {
 } from '../../base/internal-topics.ts';
 import { decodeMetadataRecord } from '../../broker/core/metadata/record-codec.ts';
 import { decodeControlRecord } from '../../broker/core/raft/control-record.ts';
+import { decodeReceipts } from '../../broker/core/transaction/marker-receipts.ts';
 import { tryDecodeEmbedded } from '../../protocol/consumer-protocol-bytes.ts';
 import type { GroupMetadataValue } from '../../protocol/generated/classic-group-records.ts';
 import {
@@ -94,9 +95,12 @@ function decodeCoordinatorRecord(
   const version = value.readInt16BE(0);
   const isKnown = version >= valueCodec.minVersion && version <= valueCodec.maxVersion;
   if (!isKnown) return { key: { [name]: decodedKey }, value: `unknown version ${version}` };
-  const fields = valueCodec.read(new WireReader(value, 2), version) as object;
+  const { extension, ...fields } = valueCodec.read(new WireReader(value, 2), version) as {
+    extension?: Buffer;
+  };
   const told = name === 'GroupMetadata' ? withMembers(fields as GroupMetadataValue) : fields;
-  return { key: { [name]: decodedKey }, value: { version, ...told } };
+  const own = extension === undefined ? {} : { markerReceipts: decodeReceipts(extension) };
+  return { key: { [name]: decodedKey }, value: { version, ...told, ...own } };
 }
 
 /**

@@ -99,6 +99,7 @@ const DURABILITY_CLAUSES: { readonly [cause in Cause]?: string } = {
   recordsSetAside: 'records were set aside',
   recordsMissing: 'records are missing',
   recordsDamaged: 'records are damaged',
+  transactionInDoubt: 'the outcome of a transaction is in doubt',
   deadLettersBlocked: 'dead letters cannot be written',
   tierNotOwned: 'the cluster does not own the remote tier',
 };

@@ -8,6 +8,7 @@ export type ListTransactionsRequest = {
   producerIdFilters: number[];
   durationFilter: number;
   transactionalIdPattern: string | null;
+  extension?: Buffer;
 };
 
 export type ListTransactionsResponse = {
@@ -15,6 +16,7 @@ export type ListTransactionsResponse = {
   errorCode: number;
   unknownStateFilters: string[];
   transactionStates: ListTransactionsResponseTransactionState[];
+  extension?: Buffer;
 };
 
 export type ListTransactionsResponseTransactionState = {
@@ -28,8 +30,18 @@ export function readListTransactionsRequest(r: WireReader, version: number): Lis
   const producerIdFilters: number[] = r.int64Array(r.compactArrayCount(8, 8));
   const durationFilter = version >= 1 ? r.int64() : -1;
   const transactionalIdPattern = version >= 2 ? r.compactNullableString() : null;
-  r.skipTaggedFields();
-  return { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: ListTransactionsRequest = { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 export function writeListTransactionsRequest(w: WireWriter, m: ListTransactionsRequest, version: number): void {
@@ -39,7 +51,12 @@ export function writeListTransactionsRequest(w: WireWriter, m: ListTransactionsR
   w.int64Array(m.producerIdFilters);
   if (version >= 1) w.int64(m.durationFilter);
   if (version >= 2) w.compactNullableString(m.transactionalIdPattern);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 function readListTransactionsResponseTransactionState(r: WireReader): ListTransactionsResponseTransactionState {
@@ -63,8 +80,18 @@ export function readListTransactionsResponse(r: WireReader, _version: number): L
   const errorCode = r.int16();
   const unknownStateFilters: string[] = r.compactStringArray(r.compactArrayCount(1, 8));
   const transactionStates: ListTransactionsResponseTransactionState[] = readListTransactionsResponseTransactionStateArray(r, r.compactArrayCount(11, 72));
-  r.skipTaggedFields();
-  return { throttleTimeMs, errorCode, unknownStateFilters, transactionStates };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: ListTransactionsResponse = { throttleTimeMs, errorCode, unknownStateFilters, transactionStates };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeListTransactionsResponseTransactionState(w: WireWriter, m: ListTransactionsResponseTransactionState): void {
@@ -81,7 +108,12 @@ export function writeListTransactionsResponse(w: WireWriter, m: ListTransactions
   w.compactStringArray(m.unknownStateFilters);
   w.compactArrayCount(m.transactionStates.length);
   for (let i = 0; i < m.transactionStates.length; i++) writeListTransactionsResponseTransactionState(w, m.transactionStates[i]!);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 export const listTransactionsApi: Api<ListTransactionsRequest, ListTransactionsResponse> = {

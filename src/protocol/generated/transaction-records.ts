@@ -18,6 +18,7 @@ export type TransactionLogValue = {
   transactionLastUpdateTimestampMs: number;
   transactionStartTimestampMs: number;
   clientTransactionVersion: number;
+  extension?: Buffer;
 };
 
 export type TransactionLogValuePartitionsSchema = {
@@ -62,6 +63,7 @@ export function readTransactionLogValue(r: WireReader, version: number): Transac
   const transactionLastUpdateTimestampMs = r.int64();
   const transactionStartTimestampMs = r.int64();
   let clientTransactionVersion: number = 0;
+  let extension: Buffer | undefined;
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
       const tag = r.unsignedVarint();
@@ -74,23 +76,15 @@ export function readTransactionLogValue(r: WireReader, version: number): Transac
         clientTransactionVersion = r.int16();
       } else if (tag === 3) {
         nextProducerEpoch = r.int16();
+      } else if (tag === 10000) {
+        extension = r.compactBytes();
       } else r.position = end;
       r.checkTaggedFieldEnd(end);
     }
   }
-  return {
-    producerId,
-    previousProducerId,
-    nextProducerId,
-    producerEpoch,
-    nextProducerEpoch,
-    transactionTimeoutMs,
-    transactionStatus,
-    transactionPartitions,
-    transactionLastUpdateTimestampMs,
-    transactionStartTimestampMs,
-    clientTransactionVersion,
-  };
+  const message: TransactionLogValue = { producerId, previousProducerId, nextProducerId, producerEpoch, nextProducerEpoch, transactionTimeoutMs, transactionStatus, transactionPartitions, transactionLastUpdateTimestampMs, transactionStartTimestampMs, clientTransactionVersion };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeTransactionLogValuePartitionsSchema(w: WireWriter, m: TransactionLogValuePartitionsSchema, version: number): void {
@@ -121,7 +115,7 @@ export function writeTransactionLogValue(w: WireWriter, m: TransactionLogValue, 
     const hasNextProducerId = m.nextProducerId !== -1;
     const hasClientTransactionVersion = m.clientTransactionVersion !== 0;
     const hasNextProducerEpoch = m.nextProducerEpoch !== -1;
-    w.unsignedVarint((hasPreviousProducerId ? 1 : 0) + (hasNextProducerId ? 1 : 0) + (hasClientTransactionVersion ? 1 : 0) + (hasNextProducerEpoch ? 1 : 0));
+    w.unsignedVarint((hasPreviousProducerId ? 1 : 0) + (hasNextProducerId ? 1 : 0) + (hasClientTransactionVersion ? 1 : 0) + (hasNextProducerEpoch ? 1 : 0) + (m.extension !== undefined ? 1 : 0));
     if (hasPreviousProducerId) {
       const at = w.beginTaggedField(0);
       w.int64(m.previousProducerId);
@@ -140,6 +134,11 @@ export function writeTransactionLogValue(w: WireWriter, m: TransactionLogValue, 
     if (hasNextProducerEpoch) {
       const at = w.beginTaggedField(3);
       w.int16(m.nextProducerEpoch);
+      w.endTaggedField(at);
+    }
+    if (m.extension !== undefined) {
+      const at = w.beginTaggedField(10000);
+      w.compactBytes(m.extension);
       w.endTaggedField(at);
     }
   }

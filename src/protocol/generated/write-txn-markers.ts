@@ -5,6 +5,7 @@ import type { WireWriter } from '../wire-writer.ts';
 
 export type WriteTxnMarkersRequest = {
   markers: WriteTxnMarkersRequestWritableTxnMarker[];
+  extension?: Buffer;
 };
 
 export type WriteTxnMarkersRequestWritableTxnMarker = {
@@ -23,6 +24,7 @@ export type WriteTxnMarkersRequestWritableTxnMarkerTopic = {
 
 export type WriteTxnMarkersResponse = {
   markers: WriteTxnMarkersResponseWritableTxnMarkerResult[];
+  extension?: Buffer;
 };
 
 export type WriteTxnMarkersResponseWritableTxnMarkerResult = {
@@ -79,8 +81,18 @@ function readWriteTxnMarkersRequestWritableTxnMarkerArray(r: WireReader, version
 
 export function readWriteTxnMarkersRequest(r: WireReader, version: number): WriteTxnMarkersRequest {
   const markers: WriteTxnMarkersRequestWritableTxnMarker[] = readWriteTxnMarkersRequestWritableTxnMarkerArray(r, version, r.compactArrayCount(17, 96));
-  r.skipTaggedFields();
-  return { markers };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: WriteTxnMarkersRequest = { markers };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeWriteTxnMarkersRequestWritableTxnMarkerTopic(w: WireWriter, m: WriteTxnMarkersRequestWritableTxnMarkerTopic): void {
@@ -104,7 +116,12 @@ function writeWriteTxnMarkersRequestWritableTxnMarker(w: WireWriter, m: WriteTxn
 export function writeWriteTxnMarkersRequest(w: WireWriter, m: WriteTxnMarkersRequest, version: number): void {
   w.compactArrayCount(m.markers.length);
   for (let i = 0; i < m.markers.length; i++) writeWriteTxnMarkersRequestWritableTxnMarker(w, m.markers[i]!, version);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 function readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(r: WireReader): WriteTxnMarkersResponseWritableTxnMarkerPartitionResult {
@@ -150,8 +167,18 @@ export function readWriteTxnMarkersResponse(r: WireReader, _version: number): Wr
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] = readWriteTxnMarkersResponseWritableTxnMarkerResultArray(r, r.compactArrayCount(10, 64));
-  r.skipTaggedFields();
-  return { markers };
+  let extension: Buffer | undefined;
+  for (let left = r.taggedFieldCount(); left > 0; left--) {
+    const tag = r.unsignedVarint();
+    const end = r.taggedFieldEnd();
+    if (tag === 10000) {
+      extension = r.compactBytes();
+    } else r.position = end;
+    r.checkTaggedFieldEnd(end);
+  }
+  const message: WriteTxnMarkersResponse = { markers };
+  if (extension !== undefined) message.extension = extension;
+  return message;
 }
 
 function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(w: WireWriter, m: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult): void {
@@ -177,7 +204,12 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerResult(w: WireWriter, m: W
 export function writeWriteTxnMarkersResponse(w: WireWriter, m: WriteTxnMarkersResponse, _version: number): void {
   w.compactArrayCount(m.markers.length);
   for (let i = 0; i < m.markers.length; i++) writeWriteTxnMarkersResponseWritableTxnMarkerResult(w, m.markers[i]!);
-  w.unsignedVarint(0);
+  w.unsignedVarint((m.extension !== undefined ? 1 : 0));
+  if (m.extension !== undefined) {
+    const at = w.beginTaggedField(10000);
+    w.compactBytes(m.extension);
+    w.endTaggedField(at);
+  }
 }
 
 export const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {

@@ -7,11 +7,13 @@
  * current leader. A duplicate marker is harmless.
  */
 
+import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../protocol/error-codes.ts';
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../../protocol/generated/write-txn-markers.ts';
+import { decodeReceipts, type MarkerReceipt } from '../../core/transaction/marker-receipts.ts';
 import type { MarkerOutcome, WriteMarkers } from '../../core/transaction/transaction-command.ts';
 import type { MarkerWriter, StartedMarkers } from './marker-writer.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
@@ -37,9 +39,16 @@ export interface MarkerPorts {
   readonly channel: TransactionChannel;
   /** Returns the partition's leader, -1 if it has none, or undefined if the partition does not exist. */
   findLeader(topic: string, partition: number): number | undefined;
+  findTopicName(topicId: Uuid): string | undefined;
   /** Returns the coordinator's epochs, or undefined if this broker does not coordinate the transactional id. */
   findCoordinator(transactionalId: string): CoordinatorEpochs | undefined;
-  markerDone(send: StartedMarkers, topic: string, partition: number, outcome: MarkerOutcome): void;
+  markerDone(
+    send: StartedMarkers,
+    topic: string,
+    partition: number,
+    outcome: MarkerOutcome,
+    receipt?: MarkerReceipt,
+  ): void;
   retryMarker(send: StartedMarkers, topic: string, partition: number, atMs: number): void;
   warn(message: string): void;
 }
@@ -79,11 +88,17 @@ export class MarkerSender {
     this.route(send, topic, [partition]);
   }
 
-  onOutcome(send: StartedMarkers, topic: string, partition: number, errorCode: number): void {
+  onOutcome(
+    send: StartedMarkers,
+    topic: string,
+    partition: number,
+    errorCode: number,
+    receipt?: MarkerReceipt,
+  ): void {
     if (this.epochFor(send) === undefined) return;
     switch (errorCode) {
       case ErrorCode.NONE:
-        this.ports.markerDone(send, topic, partition, 'written');
+        this.ports.markerDone(send, topic, partition, 'written', receipt);
         return;
       case ErrorCode.INVALID_PRODUCER_EPOCH:
       case ErrorCode.TRANSACTION_COORDINATOR_FENCED:
@@ -114,9 +129,15 @@ export class MarkerSender {
     if (destination === undefined || inFlight === null) return;
     destination.inFlight = null;
     const errors = errorsOf(response);
+    const receipts = new Map<string, MarkerReceipt>();
+    for (const it of decodeReceipts(response?.extension)) {
+      const topic = this.ports.findTopicName(it.topicId);
+      if (topic !== undefined) receipts.set(resultKey(it.producerId, topic, it.partitionIndex), it);
+    }
     for (const { send, topic, partition } of inFlight) {
-      const errorCode = errors.get(resultKey(send.producerId, topic, partition));
-      this.onOutcome(send, topic, partition, errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+      const key = resultKey(send.producerId, topic, partition);
+      const errorCode = errors.get(key) ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      this.onOutcome(send, topic, partition, errorCode, receipts.get(key));
     }
     this.flush(brokerId, destination);
   }

@@ -14,7 +14,14 @@ import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { WriteTxnMarkersResponse } from '../../../protocol/generated/write-txn-markers.ts';
 import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
+import {
+  encodeReceipts,
+  type MarkerReceipt,
+  type TransactionRange,
+} from '../../core/transaction/marker-receipts.ts';
 import type { WriteMarkers } from '../../core/transaction/transaction-command.ts';
+import type { Log } from '../../log/log.ts';
+import type { ProducerEntry } from '../../log/producers/producer-entry.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
@@ -37,6 +44,8 @@ export type PendingWriteTxnMarkers = {
   readonly response: WriteTxnMarkersResponse;
   /** The number of topics with unwritten markers, plus the number of markers that are not committed yet. */
   remaining: number;
+  /** The receipts of the committed markers, if the sender has asked for them. */
+  receipts?: MarkerReceipt[];
 };
 
 /** The recipient of the results for a topic's markers. */
@@ -56,7 +65,11 @@ export type MarkerResult = {
   readonly topic: string;
   readonly partitionIndex: number;
   readonly errorCode: ErrorCode;
+  readonly receipt: MarkerReceipt | undefined;
 };
+
+/** Returns whether a marker must be retried later. */
+type HoldsMarker = (partition: Partition, marker: TransactionMarker) => boolean;
 
 type Job = {
   readonly topic: string;
@@ -76,6 +89,7 @@ type Written = {
   /** The replication timeout. After it the outcome is reported as unknown, and the coordinator retries. */
   readonly deadlineMs: number;
   readonly job: Job;
+  readonly receipt: MarkerReceipt;
   readonly answer: PartitionMarkerResult | null;
 };
 
@@ -88,6 +102,7 @@ export class MarkerWriter {
   private readonly partitions: PartitionTable;
   private readonly groups: Pick<GroupHost, 'appendMarker'>;
   private readonly answers: ResponseQueue;
+  private readonly holds: HoldsMarker;
   private readonly results: MarkerResult[];
   private readonly jobs: RingQueue<Job>;
   private written: Written[];
@@ -98,7 +113,9 @@ export class MarkerWriter {
     partitions: PartitionTable,
     groups: Pick<GroupHost, 'appendMarker'>,
     answers: ResponseQueue,
+    holds: HoldsMarker,
   ) {
+    this.holds = holds;
     this.node = node;
     this.partitions = partitions;
     this.groups = groups;
@@ -170,7 +187,8 @@ export class MarkerWriter {
         this.written.push(one);
       } else {
         hasReported = true;
-        this.report(one.job, one.partition.partitionIndex, one.answer, outcome);
+        const receipt = outcome === ErrorCode.NONE ? one.receipt : undefined;
+        this.report(one.job, one.partition.partitionIndex, one.answer, outcome, receipt);
       }
     }
     return hasReported;
@@ -207,21 +225,26 @@ export class MarkerWriter {
     }
     let errorCode = partitions.checkLeader(partition);
     // Reject the marker below `min.insync.replicas`: it could not commit, and every retry would append another.
-    if (errorCode === ErrorCode.NONE && partition.isUnderMinIsr) {
+    if (
+      errorCode === ErrorCode.NONE &&
+      (partition.isUnderMinIsr || this.holds(partition, marker))
+    ) {
       errorCode = ErrorCode.NOT_ENOUGH_REPLICAS;
     }
-    if (errorCode === ErrorCode.NONE) errorCode = this.append(partition, marker);
-    if (errorCode !== ErrorCode.NONE) {
+    const receipt = errorCode === ErrorCode.NONE ? receiptFor(partition, marker) : null;
+    if (receipt !== null) errorCode = this.append(partition, marker);
+    if (receipt === null || errorCode !== ErrorCode.NONE) {
       this.report(job, partitionIndex, answer, errorCode);
       return;
     }
     const { leaderEpoch } = partition;
     const requiredOffset = partition.log!.logEndOffset;
     const deadlineMs = node.nowMs + node.config.int('request.timeout.ms');
-    this.written.push({ partition, leaderEpoch, requiredOffset, deadlineMs, job, answer });
+    this.written.push({ partition, leaderEpoch, requiredOffset, deadlineMs, job, receipt, answer });
   }
 
-  private append(partition: Partition, marker: TransactionMarker): ErrorCode {
+  /** Appends a marker to a partition that this broker leads, without waiting for its commit. */
+  append(partition: Partition, marker: TransactionMarker): ErrorCode {
     const { groups, partitions } = this;
     const { wallMs } = this.node;
     const { isCommit, coordinatorEpoch, producerId, producerEpoch } = marker;
@@ -246,13 +269,15 @@ export class MarkerWriter {
     partitionIndex: number,
     answer: PartitionMarkerResult | null,
     errorCode: ErrorCode,
+    receipt?: MarkerReceipt,
   ): void {
     const { owner, topic } = job;
     if (owner.kind === 'transaction') {
-      this.results.push({ send: owner.send, topic, partitionIndex, errorCode });
+      this.results.push({ send: owner.send, topic, partitionIndex, errorCode, receipt });
       return;
     }
     answer!.errorCode = errorCode;
+    if (receipt !== undefined) owner.pending.receipts?.push(receipt);
     this.countDown(owner.pending);
   }
 
@@ -262,7 +287,10 @@ export class MarkerWriter {
 
   private countDown(pending: PendingWriteTxnMarkers): void {
     pending.remaining--;
-    if (pending.remaining === 0) this.answers.put(pending.ticket, pending.response);
+    if (pending.remaining > 0) return;
+    if (pending.receipts !== undefined)
+      pending.response.extension = encodeReceipts(pending.receipts);
+    this.answers.put(pending.ticket, pending.response);
   }
 
   /** Returns a written marker's result, or null while it waits to be committed. */
@@ -288,4 +316,25 @@ export class MarkerWriter {
  */
 function notePlace({ owner }: Job, note: NotePlace): void {
   if (owner.kind === 'request') note(owner.pending.ticket, { kind: 'transactionMarkers' });
+}
+
+/** Returns the position of a producer's open transaction. */
+export function openRangeOf(log: Log, entry: ProducerEntry): TransactionRange {
+  const { currentTxnFirstOffset: firstOffset, lastDataOffset: lastOffset } = entry;
+  return { firstOffset, lastOffset, leaderEpoch: log.epochForOffset(lastOffset) };
+}
+
+/** Returns the receipt of a marker that is about to be appended. */
+function receiptFor(
+  partition: Partition,
+  { producerId, isCommit }: TransactionMarker,
+): MarkerReceipt {
+  const { topicId, partitionIndex, leaderEpoch } = partition;
+  const log = partition.log!;
+  const entry = log.producers.find(producerId);
+  const range =
+    entry !== undefined && entry.currentTxnFirstOffset >= 0
+      ? openRangeOf(log, entry)
+      : { firstOffset: log.logEndOffset, lastOffset: log.logEndOffset, leaderEpoch };
+  return { producerId, topicId, partitionIndex, isCommit, ...range };
 }

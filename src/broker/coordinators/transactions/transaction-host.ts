@@ -19,6 +19,11 @@ import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import { TRANSACTION_VERSION_FEATURE } from '../../core/metadata/features.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
+import {
+  type LookupSubject,
+  lookUpProducers,
+  type ShardFacts,
+} from '../../core/transaction/producer-lookup.ts';
 import type {
   ListTransactionsCommand,
   NeedsProducerId,
@@ -39,6 +44,7 @@ import type { NodeView } from '../../node/node-view.ts';
 import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import type { LossReports } from '../../replication/loss-reports.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { GroupHost } from '../groups/group-host.ts';
@@ -46,10 +52,13 @@ import type { Coordinator } from '../shards/coordinator.ts';
 import { InternalTopic } from '../shards/internal-topic.ts';
 import type { ShardHost } from '../shards/shard-host.ts';
 import { ShardTable } from '../shards/shard-table.ts';
+import { CoordinatorLookups, type LookupResponse } from './coordinator-lookups.ts';
+import { LostMarkers } from './lost-markers.ts';
 import { type MarkerPorts, MarkerSender } from './marker-sender.ts';
 import { MarkerWriter, type StartedMarkers } from './marker-writer.ts';
 import { PeerTransactionChannel, type TransactionTag } from './peer-transaction-channel.ts';
 import { ProducerIdBlocks, type ProducerIdFollowUp } from './producer-id-blocks.ts';
+import { TransactionResolver } from './transaction-resolver.ts';
 import { TransactionCore, transactionErrorResponse } from './transaction-shard.ts';
 import { TransactionVerifier, type VerifierPorts } from './transaction-verification.ts';
 import type { Verification } from './verification-sender.ts';
@@ -93,6 +102,7 @@ export class TransactionHost implements Coordinator {
   readonly producerIds: ProducerIdBlocks;
   readonly markerWriter: MarkerWriter;
   readonly verifier: TransactionVerifier;
+  readonly resolver: TransactionResolver;
   private readonly markers: MarkerSender;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
@@ -103,6 +113,8 @@ export class TransactionHost implements Coordinator {
   private readonly timers: DeadlineHeap<TimedAction>;
   /** The transaction settings, cached from the broker config and the image. Null if they must be read again. */
   private config: TransactionConfig | null;
+  private readonly groups: GroupHost;
+  private wasLoading = false;
 
   constructor(
     node: NodeView,
@@ -112,17 +124,31 @@ export class TransactionHost implements Coordinator {
     channel: ControllerChannel,
     tickets: TicketOpener<TransactionHostFollowUp>,
     answers: ResponseQueue,
+    losses: LossReports,
   ) {
+    this.groups = groups;
     this.node = node;
     this.partitions = partitions;
     this.tickets = tickets;
     this.answers = answers;
     this.topic = new InternalTopic(node, channel, answers, TRANSACTION_STATE_TOPIC_NAME);
     this.producerIds = new ProducerIdBlocks(node, channel, tickets, answers);
-    this.markerWriter = new MarkerWriter(node, partitions, groups, answers);
+    this.markerWriter = new MarkerWriter(node, partitions, groups, answers, (partition, marker) =>
+      this.resolver.holdsMarker(partition, marker),
+    );
     const toOthers = new PeerTransactionChannel(node, peers);
     this.markers = new MarkerSender(this.markerPorts(toOthers), this.markerWriter);
     this.verifier = new TransactionVerifier(node, answers, this.verifierPorts(toOthers));
+    this.resolver = new TransactionResolver(node, partitions, {
+      lookups: new CoordinatorLookups(
+        toOthers,
+        Boolean(node.config.string('authorizer.class.name')),
+      ),
+      markers: new LostMarkers(node, losses, (partition, marker) =>
+        this.markerWriter.append(partition, marker),
+      ),
+      lookUpLocally: (subjects) => this.lookUp(subjects),
+    });
     this.shards = this.newShards();
     this.sends = [];
     this.timers = new DeadlineHeap();
@@ -153,11 +179,25 @@ export class TransactionHost implements Coordinator {
     this.shards.submitToAll(tickets, (ticket) => ({ ...command, ticket }), nowMs, wallMs);
   }
 
-  /** Handles the response to, or the failure of, a marker or verification request to another broker. */
+  /** Returns what the loaded shards know about these producers. */
+  lookUp(subjects: readonly LookupSubject[]): ShardFacts[] {
+    return this.shards.all().flatMap(({ activeCore, partition, leaderEpoch }) => {
+      if (activeCore === null) return [];
+      const { metadataById, receipts } = activeCore;
+      return lookUpProducers(
+        { index: partition.partitionIndex, leaderEpoch, metadataById, receipts },
+        subjects,
+      );
+    });
+  }
+
+  /** Handles the response to, or the failure of, a request to another broker. */
   onOutcome({ kind, brokerId }: TransactionTag, outcome: PeerOutcome<unknown>): void {
     const response = outcome.kind === 'replied' ? outcome.response : null;
     if (kind === 'markers') {
       this.markers.onReply(brokerId, response as WriteTxnMarkersResponse | null);
+    } else if (kind === 'producerLookup') {
+      this.resolver.onReply(brokerId, response as LookupResponse | null);
     } else {
       this.verifier.sender.onReply(brokerId, response as AddPartitionsToTxnResponse | null);
     }
@@ -179,7 +219,7 @@ export class TransactionHost implements Coordinator {
 
   onMetadataDelta(
     image: MetadataImageView,
-    _delta: MetadataDeltaView,
+    delta: MetadataDeltaView,
     nowMs: number,
     wallMs: number,
   ): void {
@@ -187,6 +227,7 @@ export class TransactionHost implements Coordinator {
     this.shards.followLeadership(image);
     this.shards.load(nowMs, wallMs);
     this.topic.onImage();
+    this.resolver.onMetadataDelta(delta);
   }
 
   /** Does nothing: a transaction outlives its producer's connection. */
@@ -241,6 +282,7 @@ export class TransactionHost implements Coordinator {
   nextDeadlineMs(nowMs: number): number {
     return Math.min(
       this.markerWriter.nextDeadlineMs(nowMs),
+      this.resolver.nextDeadlineMs,
       this.topic.nextDeadlineMs(),
       this.shards.nextDeadlineMs(nowMs),
       this.timers.nextDeadlineMs(),
@@ -256,9 +298,16 @@ export class TransactionHost implements Coordinator {
   }
 
   advance(nowMs: number, wallMs: number): boolean {
-    let hasMoved = this.markerWriter.advance();
-    for (const { send, topic, partitionIndex, errorCode } of this.markerWriter.takeResults()) {
-      this.markers.onOutcome(send, topic, partitionIndex, errorCode);
+    let hasMoved = this.advanceResolver();
+    if (this.markerWriter.advance()) hasMoved = true;
+    for (const {
+      send,
+      topic,
+      partitionIndex,
+      errorCode,
+      receipt,
+    } of this.markerWriter.takeResults()) {
+      this.markers.onOutcome(send, topic, partitionIndex, errorCode, receipt);
     }
     if (this.shards.advance(nowMs, wallMs)) hasMoved = true;
     if (this.sends.length > 0) hasMoved = true;
@@ -272,6 +321,16 @@ export class TransactionHost implements Coordinator {
     this.runTimers(Infinity);
     this.verifier.sender.dropAll();
     this.topic.wakeAll();
+  }
+
+  /** The resolver needs the transaction coordinators for their facts, and the group coordinators for their markers. */
+  private advanceResolver(): boolean {
+    const { resolver } = this;
+    const isLoading =
+      resolver.nextDeadlineMs < Infinity && (this.isLoading || this.groups.isLoading);
+    if (this.wasLoading && !isLoading) resolver.checkNow();
+    this.wasLoading = isLoading;
+    return resolver.advance();
   }
 
   /** Schedules an action. It runs in the first tick from `atMs` on, or at shutdown. */
@@ -327,8 +386,12 @@ export class TransactionHost implements Coordinator {
       reply: (ticket: number, response: object) => answers.put(ticket, response),
       logger: node.logger,
     };
+    const batchBytesMax = (): number => {
+      const { config } = partitions.find(TRANSACTION_STATE_TOPIC_NAME, 0)!;
+      return Math.min(config.maxMessageBytes, config.segmentBytes);
+    };
     const newCore = (): TransactionCore =>
-      new TransactionCore(() => this.currentConfig(), this.sends);
+      new TransactionCore(() => this.currentConfig(), this.sends, batchBytesMax);
     const ports = { nodeId: node.nodeId, budget: node.budget, partitions };
     return new ShardTable(TRANSACTION_STATE_TOPIC_NAME, ports, shardPorts, newCore);
   }
@@ -385,14 +448,15 @@ export class TransactionHost implements Coordinator {
       },
       findLeader: (topic, partition) =>
         node.image.topicsByName.get(topic)?.partitions[partition]?.leader,
+      findTopicName: (topicId) => this.partitions.findTopicName(topicId),
       findCoordinator: (transactionalId) => {
         const shard = this.findShard(transactionalId);
         if (shard?.isActive !== true) return undefined;
         return { coordinatorEpoch: shard.leaderEpoch, firstEpoch: shard.firstLeaderEpoch };
       },
-      markerDone: (send, topic, partition, outcome) => {
+      markerDone: (send, topic, partition, outcome, receipt) => {
         const { transactionalId, producerId, producerEpoch } = send;
-        const done = { kind: 'markerDone', topic, partition, outcome } as const;
+        const done = { kind: 'markerDone', topic, partition, outcome, receipt } as const;
         this.notify(transactionalId, { transactionalId, producerId, producerEpoch, ...done });
       },
       retryMarker: (send, topic, partition, atMs) =>

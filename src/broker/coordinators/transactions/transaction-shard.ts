@@ -6,6 +6,7 @@ import type { EncodedRecord } from '../../core/outbox.ts';
 import { addPartitionsReply } from '../../core/transaction/add-partitions.ts';
 import { endErrorReply } from '../../core/transaction/end-transaction.ts';
 import { initErrorResponse } from '../../core/transaction/init-producer-id.ts';
+import { MarkerReceipts } from '../../core/transaction/marker-receipts.ts';
 import { countTransactions, describedError } from '../../core/transaction/transaction-admin.ts';
 import type {
   TransactionCommand,
@@ -44,6 +45,8 @@ export class TransactionCore
 {
   readonly activated: TransactionCommand;
   readonly deadline: TransactionCommand;
+  /** These are not hard state, because compaction removes them. */
+  readonly receipts: MarkerReceipts = new MarkerReceipts();
   private readonly hard: TransactionHard;
   private readonly soft: TransactionSoft;
   private readonly config: () => TransactionConfig;
@@ -52,8 +55,14 @@ export class TransactionCore
    * it between decisions.
    */
   private readonly sends: TransactionSend[];
+  private readonly batchBytesMax: () => number;
 
-  constructor(config: () => TransactionConfig, sends: TransactionSend[]) {
+  constructor(
+    config: () => TransactionConfig,
+    sends: TransactionSend[],
+    batchBytesMax: () => number = () => Infinity,
+  ) {
+    this.batchBytesMax = batchBytesMax;
     this.activated = { kind: 'activated' };
     this.deadline = { kind: 'deadline' };
     this.hard = newTransactionHard();
@@ -88,6 +97,7 @@ export class TransactionCore
 
   replay(record: TransactionRecord): void {
     replay(this.hard, record);
+    for (const receipt of record.receipts ?? []) this.receipts.add(receipt);
   }
 
   revertSoftState(records: readonly TransactionRecord[], nowMs: number): boolean {
@@ -105,12 +115,16 @@ export class TransactionCore
   }
 
   encode(record: TransactionRecord): EncodedRecord {
-    return encodeTransactionRecord(record, this.soft.config.transactionVersion);
+    return encodeTransactionRecord(
+      record,
+      this.soft.config.transactionVersion,
+      this.batchBytesMax() / 2,
+    );
   }
 
   load(key: Buffer, value: Buffer | null): void {
     const record = decodeTransactionRecord(key, value);
-    if (record !== undefined) replay(this.hard, record);
+    if (record !== undefined) this.replay(record);
   }
 
   loadMarker(): void {

@@ -6,6 +6,7 @@
  * partition that is already done, is therefore ignored.
  */
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
+import type { MarkerReceipt } from './marker-receipts.ts';
 import type { TransactionCommand } from './transaction-command.ts';
 import { isPrepared, type TransactionMetadata, TransactionStatus } from './transaction-hard.ts';
 import type { Decision, TransactionContinuation, TransactionSoft } from './transaction-state.ts';
@@ -43,10 +44,15 @@ function writeMarkers(d: Decision, transactionalId: string, metadata: Transactio
     for (const partition of partitions) remaining.add(partitionKey(topic, partition));
   }
   if (remaining.size === 0) {
-    complete(d, transactionalId, metadata);
+    complete(d, transactionalId, metadata, []);
     return;
   }
-  d.soft.outstandingById.set(transactionalId, { producerId, producerEpoch, remaining });
+  d.soft.outstandingById.set(transactionalId, {
+    producerId,
+    producerEpoch,
+    remaining,
+    receipts: [],
+  });
   d.out.sends.push({
     kind: 'writeMarkers',
     transactionalId,
@@ -70,10 +76,12 @@ export function onMarkerDone(d: Decision, command: MarkerDone): void {
     d.soft.outstandingById.delete(transactionalId);
     return;
   }
-  outstanding.remaining.delete(partitionKey(topic, partition));
-  if (outstanding.remaining.size > 0) return;
+  const { remaining, receipts } = outstanding;
+  const isNew = remaining.delete(partitionKey(topic, partition));
+  if (isNew && command.receipt !== undefined) receipts.push(command.receipt);
+  if (remaining.size > 0) return;
   d.soft.outstandingById.delete(transactionalId);
-  complete(d, transactionalId, metadata);
+  complete(d, transactionalId, metadata, receipts);
 }
 
 /**
@@ -85,27 +93,34 @@ const COMPLETION_RETRY_MS = 100;
 export function onCompletionWriteFailed(
   soft: TransactionSoft,
   transactionalId: string,
+  receipts: readonly MarkerReceipt[],
   nowMs: number,
 ): void {
-  soft.unfinishedIds.add(transactionalId);
+  soft.unfinishedIds.set(transactionalId, receipts);
   soft.nextCompletionAtMs = nowMs + COMPLETION_RETRY_MS;
 }
 
 /** Retries the CompleteCommit or CompleteAbort record of one transaction for which that write failed. */
 export function completeNext(d: Decision): void {
   const { soft, hard } = d;
-  for (const transactionalId of soft.unfinishedIds) {
+  for (const [transactionalId, receipts] of soft.unfinishedIds) {
     soft.unfinishedIds.delete(transactionalId);
     const metadata = hard.metadataById.get(transactionalId);
-    if (metadata !== undefined && isPrepared(metadata)) complete(d, transactionalId, metadata);
+    if (metadata !== undefined && isPrepared(metadata))
+      complete(d, transactionalId, metadata, receipts);
     break;
   }
   if (soft.unfinishedIds.size === 0) soft.nextCompletionAtMs = Infinity;
 }
 
-function complete(d: Decision, transactionalId: string, metadata: TransactionMetadata): void {
+function complete(
+  d: Decision,
+  transactionalId: string,
+  metadata: TransactionMetadata,
+  receipts: readonly MarkerReceipt[],
+): void {
   const isRotated = metadata.nextProducerId !== NO_PRODUCER_ID;
-  transition(d, transactionalId, lastProducerEpochOf(d, transactionalId), {
+  const completed = {
     ...metadata,
     previousProducerId: metadata.producerId,
     producerId: isRotated ? metadata.nextProducerId : metadata.producerId,
@@ -117,5 +132,6 @@ function complete(d: Decision, transactionalId: string, metadata: TransactionMet
         : TransactionStatus.COMPLETE_ABORT,
     topics: [],
     lastUpdateTimestampMs: d.wallMs,
-  });
+  };
+  transition(d, transactionalId, lastProducerEpochOf(d, transactionalId), completed, receipts);
 }

@@ -3,6 +3,7 @@
  * up topics and partitions; the core makes all decisions about producers and transactions.
  */
 import type { Re2 } from '../../../base/text/re2.ts';
+import type { MarkerReceipt } from './marker-receipts.ts';
 import type { TransactionTopic } from './transaction-hard.ts';
 
 /**
@@ -94,6 +95,7 @@ export type TransactionCommand =
       readonly topic: string;
       readonly partition: number;
       readonly outcome: MarkerOutcome;
+      readonly receipt?: MarkerReceipt | undefined;
     }
   /** Aborts a transaction that has timed out or that a new producer fences. */
   | FenceCommand;

@@ -51,7 +51,7 @@ export function newTransactionSoft(config: TransactionConfig): TransactionSoft {
     nextExpirationCheckAtMs: Infinity,
     timedOutIds: [],
     expiredIds: [],
-    unfinishedIds: new Set(),
+    unfinishedIds: new Map(),
     nextCompletionAtMs: Infinity,
     lastProducerEpochsBefore: new Map(),
   };
@@ -130,8 +130,9 @@ export function revertSoftState(
   for (const [transactionalId, lastProducerEpoch] of soft.lastProducerEpochsBefore) {
     setLastProducerEpoch(soft, transactionalId, lastProducerEpoch);
   }
-  for (const { transactionalId, value } of records) {
-    if (value !== null && isComplete(value)) onCompletionWriteFailed(soft, transactionalId, nowMs);
+  for (const { transactionalId, value, receipts = [] } of records) {
+    if (value !== null && isComplete(value))
+      onCompletionWriteFailed(soft, transactionalId, receipts, nowMs);
   }
 }
 

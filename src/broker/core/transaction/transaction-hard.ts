@@ -4,6 +4,7 @@
  * It holds only the last record of each transactional id, so any legal compaction of the log rebuilds it. A tombstone
  * for an unknown id changes nothing. `replay` is its only writer.
  */
+import type { MarkerReceipt } from './marker-receipts.ts';
 
 /** The timeout of a two-phase commit transaction (KIP-939): the maximum value, which means that it never times out. */
 export const NO_TIMEOUT_MS = 0x7fff_ffff;
@@ -74,6 +75,8 @@ export type TransactionRecord = {
   readonly transactionalId: string;
   /** The transaction's metadata, or null for the tombstone of an expired transactional id. */
   readonly value: TransactionMetadata | null;
+  /** The receipts for the markers of the transaction that this record completes. */
+  readonly receipts?: readonly MarkerReceipt[];
 };
 
 export type TransactionHard = { readonly metadataById: Map<string, TransactionMetadata> };

@@ -8,6 +8,7 @@ import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import {
   readTransactionLogKey,
   readTransactionLogValue,
+  type TransactionLogValue,
   writeTransactionLogKey,
   writeTransactionLogValue,
 } from '../../../protocol/generated/transaction-records.ts';
@@ -15,6 +16,12 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import type { EncodedRecord } from '../outbox.ts';
+import {
+  decodeReceipts,
+  encodeReceipts,
+  type MarkerReceipt,
+  RECEIPT_BYTES,
+} from './marker-receipts.ts';
 import {
   TRANSACTION_STATUS_NAMES,
   type TransactionMetadata,
@@ -25,22 +32,33 @@ import {
 const KEY_TYPE_TRANSACTION_LOG = 0;
 const VALUE_VERSION_MAX = 1;
 
+/** Omits the receipts beyond `receiptBytesMax`, because a completion that is too large for the log would never succeed. */
 export function encodeTransactionRecord(
   record: TransactionRecord,
   transactionVersion: number,
+  receiptBytesMax: number = Infinity,
 ): EncodedRecord {
   const { transactionalId, value } = record;
   const key = new WireWriter(64 + transactionalId.length);
   key.int16(KEY_TYPE_TRANSACTION_LOG);
   writeTransactionLogKey(key, { transactionalId }, 0);
   const version = transactionVersion >= TransactionVersion.TAGGED_FIELDS ? 1 : 0;
-  return { key: key.toBuffer(), value: value === null ? null : encodeValue(value, version) };
+  const receipts =
+    record.receipts?.slice(0, Math.max(0, receiptBytesMax - key.sizeBytes) / RECEIPT_BYTES) ?? [];
+  return {
+    key: key.toBuffer(),
+    value: value === null ? null : encodeValue(value, receipts, version),
+  };
 }
 
-function encodeValue(metadata: TransactionMetadata, version: number): Buffer {
+function encodeValue(
+  metadata: TransactionMetadata,
+  receipts: readonly MarkerReceipt[],
+  version: number,
+): Buffer {
   const w = new WireWriter(256);
   w.int16(version);
-  const value = {
+  const value: TransactionLogValue = {
     producerId: metadata.producerId,
     previousProducerId: metadata.previousProducerId,
     nextProducerId: metadata.nextProducerId,
@@ -59,6 +77,7 @@ function encodeValue(metadata: TransactionMetadata, version: number): Buffer {
     transactionStartTimestampMs: metadata.startTimestampMs,
     clientTransactionVersion: metadata.clientTransactionVersion,
   };
+  if (receipts.length > 0) value.extension = encodeReceipts(receipts);
   writeTransactionLogValue(w, value, version);
   return w.toBuffer();
 }
@@ -71,10 +90,13 @@ export function decodeTransactionRecord(
   const r = new WireReader(key);
   if (r.int16() !== KEY_TYPE_TRANSACTION_LOG) return undefined;
   const { transactionalId } = readTransactionLogKey(r, 0);
-  return { transactionalId, value: value === null ? null : decodeValue(value) };
+  if (value === null) return { transactionalId, value };
+  const stored = readValue(value);
+  if (stored.extension === undefined) return { transactionalId, value: metadataOf(stored) };
+  return { transactionalId, value: metadataOf(stored), receipts: decodeReceipts(stored.extension) };
 }
 
-function decodeValue(bytes: Buffer): TransactionMetadata {
+function readValue(bytes: Buffer): TransactionLogValue {
   const r = new WireReader(bytes);
   const version = r.int16();
   if (version < 0 || version > VALUE_VERSION_MAX) {
@@ -84,6 +106,10 @@ function decodeValue(bytes: Buffer): TransactionMetadata {
   if (TRANSACTION_STATUS_NAMES[value.transactionStatus] === undefined) {
     throw new ProtocolError(`unknown transaction status ${value.transactionStatus}`);
   }
+  return value;
+}
+
+function metadataOf(value: TransactionLogValue): TransactionMetadata {
   return {
     producerId: value.producerId,
     previousProducerId: value.previousProducerId,

@@ -5,6 +5,7 @@
  * again, and partitions tolerate a duplicate marker.
  */
 import type { Outbox } from '../outbox.ts';
+import type { MarkerReceipt } from './marker-receipts.ts';
 import type { TransactionSend } from './transaction-command.ts';
 import type { TransactionHardView, TransactionRecord } from './transaction-hard.ts';
 
@@ -26,6 +27,7 @@ export type OutstandingMarkers = {
   readonly producerEpoch: number;
   /** The partitions that still need a marker, as `topic:partition`. */
   readonly remaining: Set<string>;
+  readonly receipts: MarkerReceipt[];
 };
 
 export type TransactionSoft = {
@@ -42,8 +44,8 @@ export type TransactionSoft = {
   /** The ids that the current timeout and expiration checks have found and not yet processed. */
   readonly timedOutIds: string[];
   readonly expiredIds: string[];
-  /** The transactions whose markers are written but whose completion record failed and must be retried. */
-  readonly unfinishedIds: Set<string>;
+  /** The transactions whose markers are written but whose completion record failed and must be retried, with their receipts. */
+  readonly unfinishedIds: Map<string, readonly MarkerReceipt[]>;
   nextCompletionAtMs: number;
   /**
    * The previous values of the `lastProducerEpochById` entries that the current command changed. They are restored if

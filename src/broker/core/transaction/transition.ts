@@ -1,6 +1,7 @@
 /** Helpers that all state transitions of a transaction share. */
 import { assert } from '../../../base/assert.ts';
 import { NO_PRODUCER_EPOCH, PRODUCER_EPOCH_MAX } from '../../../protocol/records/record-batch.ts';
+import type { MarkerReceipt } from './marker-receipts.ts';
 import {
   isComplete,
   isPrepared,
@@ -19,12 +20,15 @@ export function transition(
   transactionalId: string,
   lastProducerEpoch: number,
   value: TransactionMetadata,
+  receipts: readonly MarkerReceipt[] = [],
 ): void {
   const before = d.hard.metadataById.get(transactionalId);
   if (before === undefined)
     assert(value.status === TransactionStatus.EMPTY, 'a new transactional id starts empty');
   else assertTransition(before, value);
-  d.out.records.push({ transactionalId, value });
+  d.out.records.push(
+    receipts.length > 0 ? { transactionalId, value, receipts } : { transactionalId, value },
+  );
   changeLastProducerEpoch(d, transactionalId, lastProducerEpoch);
 }
 

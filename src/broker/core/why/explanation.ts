@@ -38,6 +38,7 @@ export type Cause =
   | 'recordsSetAside'
   | 'recordsMissing'
   | 'recordsDamaged'
+  | 'transactionInDoubt'
   | 'notVoter'
   | 'voterMissing'
   | 'tierNotOwned'

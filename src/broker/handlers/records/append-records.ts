@@ -11,7 +11,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { checkSchemas } from './check-schemas.ts';
-import { isOutsideTransaction } from './produce-transactions.ts';
+import { awaitsResolution, isOutsideTransaction } from './produce-transactions.ts';
 import type { RecordPorts } from './record-ports.ts';
 import { warnIfSequenceReused } from './reused-sequence.ts';
 
@@ -101,6 +101,11 @@ function append(
   }
   if (verifications !== null && isOutsideTransaction(partition.log!, records, verifications)) {
     answer.errorCode = ErrorCode.INVALID_TXN_STATE;
+    return -1;
+  }
+  if (awaitsResolution(broker, partition, records)) {
+    answer.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS;
+    answer.errorMessage = "The producer's open transaction is being checked with its coordinator";
     return -1;
   }
   const { memorySpace } = broker;

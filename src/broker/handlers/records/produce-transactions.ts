@@ -29,6 +29,7 @@ import type { VerificationMode } from '../../coordinators/transactions/verificat
 import type { TransactionTopic } from '../../core/transaction/transaction-hard.ts';
 import type { Log } from '../../log/log.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
+import type { Partition } from '../../replication/partition.ts';
 import type { RecordPorts } from './record-ports.ts';
 import { resolveProducePartition, resolveProduceTopicName } from './resolve-produce-topic.ts';
 
@@ -127,6 +128,20 @@ export function isOutsideTransaction(
   if (isOld || (entry?.findDuplicate(epoch, first, last) ?? null) !== null) return false;
   const verification = verifications.get(verificationKey(topic, partition));
   return !producers.isInTransaction(id, epoch, verification);
+}
+
+/** Returns whether a batch must be retried, because it could join a transaction whose marker is lost. */
+export function awaitsResolution(
+  { transactions }: RecordPorts,
+  partition: Partition,
+  records: Buffer,
+): boolean {
+  if (!isTransactional(records, 0)) return false;
+  return transactions.resolver.holdsRecords(
+    partition,
+    producerId(records, 0),
+    producerEpoch(records, 0),
+  );
 }
 
 /**

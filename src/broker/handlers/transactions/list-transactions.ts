@@ -7,6 +7,7 @@ import type {
   ListTransactionsResponse,
 } from '../../../protocol/generated/list-transactions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { decodeSubjects, encodeShardFacts } from '../../core/transaction/producer-lookup.ts';
 import { findUnknownStates } from '../../core/transaction/transaction-admin.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
@@ -16,6 +17,7 @@ export function handleListTransactions(
   context: RequestContext,
   request: ListTransactionsRequest,
 ): void {
+  if (request.extension !== undefined && serveLookup(broker, context, request.extension)) return;
   const pattern = compilePattern(request.transactionalIdPattern);
   if (pattern === undefined) {
     broker.reply(context.ticket, emptyResponse(ErrorCode.INVALID_REGULAR_EXPRESSION));
@@ -34,6 +36,20 @@ export function handleListTransactions(
       transactionalIdPattern: pattern,
     },
   );
+}
+
+/** Responds to another broker's lookup of producer ids. Returns false if the request is not one. */
+function serveLookup(
+  broker: TransactionPorts,
+  { requester, ticket }: RequestContext,
+  bytes: Buffer,
+): boolean {
+  if (!broker.access.isAllowedOnCluster(requester, AclOperation.CLUSTER_ACTION)) return false;
+  const subjects = decodeSubjects(bytes);
+  if (subjects === null) return false;
+  const extension = encodeShardFacts(broker.transactions.lookUp(subjects));
+  broker.reply(ticket, { extension, ...emptyResponse(ErrorCode.NONE) });
+  return true;
 }
 
 export function respondToListTransactions(

@@ -51,7 +51,7 @@ export function handleTxnOffsetCommit(
     ? producers?.startVerification(producerId, producerEpoch, NO_SEQUENCE, isAdded, broker.wallMs)
     : null;
   if (verification === null || verification === undefined) {
-    broker.groups.submit(groupId, command);
+    submit(broker, command, partitionIndex);
     return;
   }
   const topics = [{ topic: GROUP_METADATA_TOPIC_NAME, partitions: [partitionIndex] }];
@@ -101,7 +101,7 @@ export function commitVerified(
   { command, partitionIndex, verification }: FollowUpOf<TransactionFollowUp, 'txnOffsetCommit'>,
   errors: VerificationErrors,
 ): void {
-  const { producerId, producerEpoch, groupId, ticket } = command;
+  const { producerId, producerEpoch, ticket } = command;
   const producers = findProducers(broker, partitionIndex);
   // A marker may have ended the transaction while the verification was in flight.
   const isTooLate = producers?.isInTransaction(producerId, producerEpoch, verification) === false;
@@ -109,10 +109,26 @@ export function commitVerified(
     errors.get(verificationKey(GROUP_METADATA_TOPIC_NAME, partitionIndex)) ??
     (isTooLate ? ErrorCode.INVALID_TXN_STATE : undefined);
   if (errorCode === undefined) {
-    broker.groups.submit(groupId, command);
+    submit(broker, command, partitionIndex);
   } else {
     broker.reply(ticket, txnOffsetCommitResponse(command, errorForProducer(errorCode)));
   }
+}
+
+/** Submits the offsets to the group coordinator, unless they could join a transaction whose marker is lost. */
+function submit(
+  broker: TransactionPorts,
+  command: TxnOffsetCommitCommand,
+  partitionIndex: number,
+): void {
+  const { groupId, producerId, producerEpoch, ticket } = command;
+  const partition = broker.partitions.find(GROUP_METADATA_TOPIC_NAME, partitionIndex);
+  if (
+    partition !== undefined &&
+    broker.transactions.resolver.holdsRecords(partition, producerId, producerEpoch)
+  )
+    broker.reply(ticket, txnOffsetCommitResponse(command, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+  else broker.groups.submit(groupId, command);
 }
 
 /** Maps inter-broker errors to errors that producers retry (CoordinatorOperationExceptionHelper). */

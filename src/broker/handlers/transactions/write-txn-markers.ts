@@ -21,6 +21,7 @@ export function handleWriteTxnMarkers(
 ): void {
   const response: WriteTxnMarkersResponse = { markers: [] };
   const pending: PendingWriteTxnMarkers = { ticket: context.ticket, response, remaining: 0 };
+  if (request.extension !== undefined) pending.receipts = [];
   for (const { transactionResult, topics, ...marker } of request.markers) {
     const results = topics.map(({ name, partitionIndexes }) => {
       const answers: PartitionMarkerResult[] = [];

@@ -35,6 +35,8 @@ export class ProducerEntry {
   currentTxnFirstOffset: number;
   /** The producer's last batches, oldest first. */
   batches: BatchMetadata[];
+  /** The last transaction that a marker has ended. Snapshots do not store it. */
+  previousTransaction: { readonly firstOffset: number; readonly endedAtMs: number } | null = null;
 
   constructor(producerId: number) {
     this.producerId = producerId;
@@ -90,6 +92,8 @@ export class ProducerEntry {
   endTransaction(producerEpoch: number, coordinatorEpoch: number, timestamp: number): void {
     this.changeEpoch(producerEpoch);
     this.coordinatorEpoch = coordinatorEpoch;
+    if (this.currentTxnFirstOffset >= 0)
+      this.previousTransaction = { firstOffset: this.currentTxnFirstOffset, endedAtMs: timestamp };
     this.currentTxnFirstOffset = -1;
     this.lastTimestamp = timestamp;
   }
@@ -104,6 +108,7 @@ export class ProducerEntry {
     this.coordinatorEpoch = next.coordinatorEpoch;
     this.currentTxnFirstOffset = next.currentTxnFirstOffset;
     this.lastTimestamp = next.lastTimestamp;
+    this.previousTransaction = next.previousTransaction ?? this.previousTransaction;
   }
 
   findDuplicate(

@@ -35,10 +35,11 @@ export class ProducerVerification {
   }
 
   /**
-   * Whether a transaction marker with this epoch ends the verification. With transaction version 2, a marker with the
-   * verification's own epoch belongs to the previous transaction and does not end it.
+   * Whether a transaction marker with this epoch ends the verification. A marker with a lower epoch belongs to an earlier
+   * transaction and does not end it. With transaction version 2, so does a marker with the verification's own epoch.
    */
   endsWithMarker(markerEpoch: number): boolean {
+    if (markerEpoch < this.producerEpoch) return false;
     return !this.hasEpochPerTransaction || markerEpoch !== this.producerEpoch;
   }
 }

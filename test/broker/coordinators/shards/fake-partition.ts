@@ -1,6 +1,7 @@
 /** A partition whose log is an array of batches, which are written and committed when the test calls `commit`. */
 
 import type { Log, LogAppendInfo } from '../../../../src/broker/log/log.ts';
+import { ProducerState } from '../../../../src/broker/log/producers/producer-state.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import {
@@ -12,6 +13,7 @@ import {
 
 export class FakePartition {
   readonly batches: Buffer[] = [];
+  readonly producers: ProducerState = new ProducerState(Infinity);
   logStartOffset = 0;
   logEndOffset = 0;
   writtenEndOffset = 0;

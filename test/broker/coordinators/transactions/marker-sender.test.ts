@@ -50,6 +50,7 @@ class FakeCluster {
       },
       nowMs: this.nowMs,
       findLeader: (_, partition) => this.leaders[partition],
+      findTopicName: () => undefined,
       findCoordinator: () => this.coordinator,
       markerDone: ({ producerId }, topic, partition, outcome) =>
         this.log.push(`${producerId} ${topic}-${partition} ${outcome}`),

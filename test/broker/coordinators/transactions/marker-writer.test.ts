@@ -48,6 +48,7 @@ class Bench {
       partitions as unknown as PartitionTable,
       { appendMarker: () => ErrorCode.NONE },
       answers as unknown as ResponseQueue,
+      () => false,
     );
   }
 

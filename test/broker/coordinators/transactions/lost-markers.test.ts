@@ -1,0 +1,248 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { PeerTransactionChannel } from '../../../../src/broker/coordinators/transactions/peer-transaction-channel.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { replace } from '../../../simulator/mutation.ts';
+import { requestNode } from '../../../simulator/request-node.ts';
+import { batchOf, produceRequest } from '../../../simulator/topics.ts';
+import { Bench, type Layout, OFFSETS, STATE } from './lost-markers-bench.ts';
+
+const REMOTE: Layout = { coordinatorId: 3, replicas: [2] };
+const REPLICATED: Layout = { coordinatorId: 4, replicas: [2, 3] };
+
+const inDoubt = (offset: number): unknown[] => [
+  expect.stringMatching(`offsets ${offset} to ${offset} of t-0.*possibly committed`),
+];
+
+describe.each([1, 2])('transaction version %i', (version) => {
+  describe.each([false, true])('committed: %s', (isCommit) => {
+    const kept = isCommit ? ['a'] : [];
+    const after = (layout?: Layout): Bench => {
+      const bench = new Bench(version, layout);
+      bench.transact('a', isCommit);
+      return bench;
+    };
+
+    it.each(['restarts', 'keeps running', 'never returns'])(
+      'a lost marker is restored if the producer %s',
+      (what) => {
+        const bench = after();
+        bench.bounce(1, { t: 1 });
+        if (what === 'restarts') bench.init();
+        const goesOn = what !== 'never returns';
+        if (goesOn) bench.transact('b', !isCommit);
+        expect(bench.read()).toEqual(goesOn && !isCommit ? ['b'] : kept);
+        expect(bench.doubts()).toEqual([]);
+      },
+    );
+
+    it('a lost marker is restored although the next transaction has added the partition and ended', () => {
+      const bench = after(REMOTE);
+      bench.write('b');
+      bench.crash(2, { t: 2 });
+      bench.end(!isCommit);
+      bench.start(2);
+      expect(bench.read()).toEqual(kept);
+      expect(bench.doubts()).toEqual([]);
+    });
+
+    it('a lost marker is restored after other transactions and a restart of the coordinator', () => {
+      const bench = after(REMOTE);
+      bench.crash(2, { t: 1 });
+      bench.init();
+      bench.transact('b', !isCommit, 'other');
+      bench.crash(3);
+      bench.start(2, 3);
+      expect(bench.read()).toEqual(kept);
+    });
+
+    it('a marker that all replicas have lost is restored after clean restarts have moved the leader', () => {
+      const bench = after(REPLICATED);
+      bench.crash(4);
+      for (const nodeId of [2, 3]) bench.crash(nodeId, { t: 1 });
+      bench.start(2, 3);
+      for (const nodeId of [3, 2]) {
+        bench.cluster.runFor(2000);
+        bench.cluster.stopCleanly(nodeId);
+        bench.start(nodeId);
+      }
+      expect(bench.leaderId).toBe(3);
+      expect(bench.tryWrite('b')).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+      bench.start(4);
+      bench.transact('b', !isCommit);
+      expect(bench.read()).toEqual(isCommit ? ['a'] : ['b']);
+    });
+
+    it('a lost marker of transactional offsets is restored', () => {
+      const bench = new Bench(version, REMOTE);
+      bench.writeOffset(7);
+      bench.end(isCommit);
+      bench.crash(3);
+      bench.bounce(2, { [OFFSETS]: 1 });
+      bench.cluster.runFor(500);
+      expect(bench.tryWriteOffset(8)).not.toBe(ErrorCode.NONE);
+      bench.start(3);
+      expect(bench.readOffset()).toBe(isCommit ? 7 : -1);
+    });
+
+    it('a marker in an offset gap is restored', () => {
+      const bench = after();
+      bench.log.roll(bench.cluster.clock.wallMs);
+      requestNode(bench.cluster, 1, 'Produce', 11, produceRequest('t', 0, batchOf(['plain'])));
+      bench.bounce(1, { t: 1 });
+      expect(bench.read()).toEqual([...kept, 'plain']);
+      expect(bench.doubts()).toEqual([]);
+    });
+
+    it('a transaction is aborted and reported if only the outcome of a later one is known', () => {
+      const bench = after();
+      bench.transact('b', true);
+      bench.bounce(1, { t: 3 });
+      expect(bench.read()).toEqual([]);
+      expect(bench.doubts()).toEqual(inDoubt(0));
+    });
+
+    it('a coordinator that has lost the completion sends the marker again', () => {
+      const bench = after();
+      bench.bounce(1, { t: 1, [STATE]: 1 });
+      expect(bench.read()).toEqual(kept);
+      expect(bench.doubts()).toEqual([]);
+    });
+  });
+
+  it.each([3, 4, 6, 7])(
+    'an earlier commit decides nothing if the coordinator has lost %i records',
+    (count) => {
+      const bench = new Bench(version);
+      bench.transact('a', true);
+      bench.transact('b', false);
+      bench.bounce(1, { t: 1, [STATE]: count });
+      expect(bench.read()).toEqual(['a']);
+      expect(bench.doubts()).toEqual(inDoubt(2));
+    },
+  );
+
+  it('a running leader aborts a transaction that its coordinator has forgotten', () => {
+    const bench = new Bench(version, REMOTE);
+    bench.write('a');
+    bench.bounce(3, { [STATE]: 1 });
+    expect(bench.read()).toEqual([]);
+    expect(bench.doubts()).toEqual(inDoubt(0));
+  });
+
+  it('a commit whose last records are lost is reported', () => {
+    const bench = new Bench(version);
+    bench.write('a');
+    bench.transact('b', true);
+    bench.bounce(1, { t: 2 });
+    expect(bench.read()).toEqual(['a']);
+    expect(bench.doubts()).toEqual([expect.stringContaining('only a part')]);
+  });
+
+  it('a transaction whose producer has written after an offset gap is reported', () => {
+    const bench = new Bench(version);
+    bench.transact('a', false);
+    bench.log.roll(bench.cluster.clock.wallMs);
+    bench.transact('b', true);
+    bench.bounce(1, { t: 1 });
+    expect(bench.doubts()).toEqual([expect.stringContaining('offsets 0 to 0')]);
+  });
+
+  it('an open transaction continues as soon as its coordinator has loaded, also at offsets that a lost one had', () => {
+    const bench = new Bench(version);
+    bench.transact('lost', false);
+    bench.bounce(1, { t: 2 });
+    bench.write('a');
+    bench.bounce(1);
+    const { transactions } = bench.cluster.node(1).sim.broker;
+    bench.cluster.runUntil(() => !transactions.isLoading, 'a coordinator');
+    expect(bench.tryWrite('b')).toBe(ErrorCode.NONE);
+    bench.end(true);
+    expect(bench.read()).toEqual(['a', 'b']);
+    expect(bench.doubts()).toEqual([]);
+  });
+
+  it('an open transaction outlasts a failover while its coordinator is down', () => {
+    const bench = new Bench(version, REPLICATED);
+    bench.transact('aborted', false);
+    bench.write('a');
+    bench.crash(4);
+    bench.crash(2);
+    bench.cluster.runFor(20_000);
+    bench.start(4);
+    bench.transact('b', true);
+    expect(bench.read()).toEqual(['a', 'b']);
+    expect(bench.doubts()).toEqual([]);
+  });
+
+  describe('a coordinator that ignores the tagged fields, as Apache Kafka does', () => {
+    let isHidden = false;
+    beforeEach(() => {
+      isHidden = false;
+      return replace<'send', PeerTransactionChannel['send']>(
+        PeerTransactionChannel.prototype,
+        'send',
+        (send) =>
+          function (this: PeerTransactionChannel, api, request, tag) {
+            const filter = isHidden ? { producerIdFilters: [-2] } : {};
+            return send.call(this, api, { ...request, ...filter, extension: undefined }, tag);
+          },
+      );
+    });
+
+    it('a transaction without a receipt is aborted and reported', () => {
+      const bench = new Bench(version, REMOTE);
+      bench.transact('a', false);
+      bench.crash(2, { t: 1 });
+      bench.init();
+      bench.start(2);
+      bench.transact('b', true);
+      expect(bench.read()).toEqual(['b']);
+      expect(bench.doubts()).toEqual(inDoubt(0));
+    });
+
+    it.each([false, true])('an open transaction continues (hidden by an ACL: %s)', (hides) => {
+      isHidden = hides;
+      const bench = new Bench(version, REMOTE);
+      bench.write('a');
+      bench.bounce(2);
+      bench.cluster.runFor(10_000);
+      bench.transact('b', true);
+      expect(bench.read()).toEqual(['a', 'b']);
+      expect(bench.doubts()).toEqual([]);
+    });
+
+    it.each(['a higher epoch', 'the longest timeout'])(
+      '%s ends a transaction that is not listed',
+      (what) => {
+        isHidden = true;
+        const bench = new Bench(version, REMOTE);
+        bench.transact('a', false);
+        bench.bounce(2, { t: 1 });
+        bench.cluster.runFor(5000);
+        bench.init();
+        if (what === 'a higher epoch') bench.transact('b', true);
+        expect(bench.read()).not.toContain('a');
+        expect(bench.doubts()).toEqual(inDoubt(0));
+      },
+    );
+  });
+});
+
+it('an operator can abort a transaction whose coordinator stays down', () => {
+  const bench = new Bench(1, REMOTE);
+  bench.write('a');
+  bench.crash(3);
+  bench.bounce(2);
+  const send = (transactionResult: boolean): number => {
+    const marker = {
+      ...bench.producer,
+      transactionResult,
+      topics: [{ name: 't', partitionIndexes: [0] }],
+    };
+    const { markers } = requestNode(bench.cluster, 2, 'WriteTxnMarkers', 1, { markers: [marker] });
+    return markers[0]!.topics[0]!.partitions[0]!.errorCode;
+  };
+  bench.cluster.runFor(10_000);
+  expect([send(true), send(false)]).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NONE]);
+  expect(bench.read()).toEqual([]);
+});
