@@ -239,7 +239,12 @@ export class ReplicaRepairs {
     const { logger, image } = this.node;
     const { topic, partitionIndex } = partition;
     const hasDirectories = metadataVersionOf(image) >= MetadataVersion.DIRECTORY_ASSIGNMENT;
-    if (!hasDirectories && this.wouldFencingLoseRecords()) return;
+    if (!hasDirectories && this.wouldFencingLoseRecords()) {
+      logger.warn(
+        `Keeping the leadership of the damaged ${topic}-${partitionIndex}, because fencing this broker would start an unclean election.`,
+      );
+      return;
+    }
     logger.warn(
       `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
     );

@@ -169,6 +169,7 @@ describe('a repair', () => {
     cluster.heal();
     cluster.runUntil(() => find('t').isrCount === 1, 'a smaller ISR');
     expect(find('unclean')).toMatchObject({ leaderId: 1, leaderEpoch });
+    expect(cluster.node(1).sim.linesWith('Keeping the leadership')).not.toEqual([]);
   });
 
   it('the producer state after a repair ignores a damaged header that no check has found yet', () => {
