@@ -12,7 +12,7 @@ import { randomUuid } from '../base/uuid.ts';
 import type { CreateTopicsResponse } from '../protocol/generated/create-topics.ts';
 import { Connections, queueLimits } from './connections/connections.ts';
 import type { Transport } from './connections/transport.ts';
-import { BrokerLifecycle } from './controller/broker-lifecycle.ts';
+import { type BrokerIdentity, BrokerLifecycle } from './controller/broker-lifecycle.ts';
 import { ControllerChannel, type ControllerTag } from './controller/controller-channel.ts';
 import { ControllerHost } from './controller/controller-host.ts';
 import { ControllerRegistrar } from './controller/controller-registrar.ts';
@@ -38,7 +38,7 @@ import { MemorySpace } from './node/memory-space.ts';
 import { NodeFindings } from './node/node-findings.ts';
 import type { NodeView } from './node/node-view.ts';
 import { ResponseQueue } from './node/response-queue.ts';
-import { type FrameMemory, openNode } from './open-node.ts';
+import { type FrameMemory, type OpenNode, openNode } from './open-node.ts';
 import { PeerAuthenticator } from './peers/peer-authenticator.ts';
 import { Peers } from './peers/peers.ts';
 import { MetadataLoader } from './quorum/metadata-loader.ts';
@@ -141,7 +141,7 @@ export class NodeParts implements NodeView {
   readonly transport: Transport;
   readonly refusals: RateLimitedWarnings;
   readonly clientRefusals: RecentClientErrors;
-  readonly counters: BrokerCounters;
+  readonly counters: BrokerCounters = new BrokerCounters();
   readonly absoluteLogDirs: ReadonlyMap<string, string>;
   readonly idleConfigs: IneffectiveConfigs;
   readonly answers: ResponseQueue;
@@ -186,7 +186,6 @@ export class NodeParts implements NodeView {
     this.transport = transport;
     this.refusals = new RateLimitedWarnings(logger);
     this.clientRefusals = new RecentClientErrors();
-    this.counters = new BrokerCounters();
     this.absoluteLogDirs = options.absoluteLogDirs ?? new Map();
     this.idleConfigs = new IneffectiveConfigs(logger);
     this.answers = new ResponseQueue();
@@ -211,7 +210,7 @@ export class NodeParts implements NodeView {
     this.admission = new ConnectionAdmission(this, connections);
     const { peers, logs } = this;
     const ports = quorumPorts(this, peers, answers);
-    const { metadataLog, quorumOptions, previousBrokerEpoch } = node;
+    const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
     const hasRun = node.wasShutDown || intactEpochs.length > 0;
     this.hasStartedBlank =
@@ -233,14 +232,7 @@ export class NodeParts implements NodeView {
     const { controller } = this;
     this.channel = new ControllerChannel(this, quorum, controller, peers, connections, answers);
     const { channel } = this;
-    const identity = {
-      clusterId: this.storage.clusterId,
-      endPoints: options.endPoints,
-      previousBrokerEpoch,
-      // The next startup may no longer find these losses.
-      intactEpochs: logs.store.suspectedLosses.length > 0 ? [] : intactEpochs,
-      incarnationId: randomUuid(prng),
-    };
+    const identity = brokerIdentity(node, options, intactEpochs);
     this.lifecycle = config.isBroker
       ? new BrokerLifecycle(this, logs, channel, tickets, identity)
       : null;
@@ -278,6 +270,21 @@ export class NodeParts implements NodeView {
   get image(): MetadataImageView {
     return this.metadata.image;
   }
+}
+
+function brokerIdentity(
+  node: OpenNode,
+  { endPoints, prng }: BrokerOptions,
+  intactEpochs: readonly number[],
+): BrokerIdentity {
+  return {
+    clusterId: node.storage.clusterId,
+    endPoints,
+    previousBrokerEpoch: node.previousBrokerEpoch,
+    // The next startup may no longer find these losses.
+    intactEpochs: node.logs.store.suspectedLosses.length > 0 ? [] : intactEpochs,
+    incarnationId: randomUuid(prng),
+  };
 }
 
 /** Fault injection delays and cuts responses, for which it needs their bytes. */

@@ -3,7 +3,8 @@
 import { hasSameEntries } from '../base/collections/maps.ts';
 import { logVersion } from '../base/version.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import type { BrokerProcessOptions, RunningBroker } from '../broker/runtime/broker-process.ts';
+import type { BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
+import type { RunningBroker } from '../broker/runtime/running-broker.ts';
 import { announceBrokerStopped } from '../platform/process/code-cache-channels.ts';
 import { LazyPinoLogger, LOG_LEVELS } from '../platform/process/pino-logger.ts';
 import { wallMs } from '../platform/real-time.ts';

@@ -3,7 +3,7 @@
  * after it has stopped, and that must not retain its memory.
  */
 import type { DurationsView } from '../base/durations.ts';
-import type { RunningBroker } from '../broker/runtime/broker-process.ts';
+import type { RunningBroker } from '../broker/runtime/running-broker.ts';
 import type { SchemaRegistry } from '../schema-registry/start/standalone-registry.ts';
 import type { TemporaryCa } from './broker-tls.ts';
 

@@ -72,9 +72,10 @@ export class LossReports {
       if (isLost) this.recreated.add(partition);
     } else if (isFormerLog(node, image, log)) {
       const sentence =
-        `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} again. ` +
-        `The partition had continued in the directory with the id ${image.directories[0]}, whose records are now missing. They ` +
-        `may have reused ${describeOffsets(log)}, and later offsets are assigned again, so reset the consumer groups.`;
+        `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} ` +
+        `again. The partition had continued in the directory with the id ${image.directories[0]}, whose local records ` +
+        `are now missing. They may have reused ${describeOffsets(log)}, and later offsets are assigned again, ` +
+        'so reset the consumer groups.';
       this.raise(partition, 'former log', 'recordsMissing', sentence);
     }
   }
@@ -120,8 +121,9 @@ export class LossReports {
       ? `. The partition reuses its ${describeOffsets(stray)} for other records`
       : '';
     const sentence =
-      `Broker ${this.node.nodeId} has a second${isLonger ? ', longer' : ''} log of ${topic}-${partitionIndex} in ${stray.directory}, which is not ` +
-      `in the assigned log directory${reuse}: see "Stray directories" in docs/operating/durability.md.`;
+      `Broker ${this.node.nodeId} has a second${isLonger ? ', longer' : ''} log of ${topic}-${partitionIndex} ` +
+      `in ${stray.directory}, which is not in the assigned log directory${reuse}: ` +
+      'see "Stray directories" in docs/operating/durability.md.';
     this.raise(partition, 'second log', 'recordsSetAside', sentence);
   }
 

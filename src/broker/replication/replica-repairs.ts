@@ -241,7 +241,8 @@ export class ReplicaRepairs {
     const hasDirectories = metadataVersionOf(image) >= MetadataVersion.DIRECTORY_ASSIGNMENT;
     if (!hasDirectories && this.wouldFencingLoseRecords()) {
       logger.warn(
-        `Keeping the leadership of the damaged ${topic}-${partitionIndex}, because fencing this broker would start an unclean election.`,
+        `Keeping the leadership of the damaged ${topic}-${partitionIndex}, ` +
+          'because fencing this broker would start an unclean election.',
       );
       return;
     }

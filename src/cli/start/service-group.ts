@@ -4,7 +4,7 @@
  */
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
-import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
+import type { RunningBroker } from '../../broker/runtime/running-broker.ts';
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import type { ListeningBroker } from '../../services/client-listener.ts';

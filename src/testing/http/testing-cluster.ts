@@ -5,7 +5,7 @@
 
 import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { ProcessView, ReachableProcess } from '../../broker/inspect/process-view.ts';
-import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
+import type { RunningBroker } from '../../broker/runtime/running-broker.ts';
 import { listenLazily } from '../../http/lazy-server.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import {
