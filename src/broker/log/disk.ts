@@ -40,10 +40,14 @@ export type FileInfo = {
 
 /** The space of a disk that keeps its files in memory. */
 export interface DiskSpace {
-  /** The size above which the broker rejects the records of producers. The disk itself rejects nothing. */
+  /** Whether `odradek.memory.bytes` sets the limit. Otherwise the limit follows the free memory. */
+  readonly isFixed: boolean;
+  /** The size above which the broker rejects the records of producers. For metrics only, like `usedBytes`. */
   readonly limitBytes: number;
   /** For metrics only, because a recording does not have it. */
   readonly usedBytes: number;
+  /** Returns `limitBytes`. The disk itself rejects nothing. */
+  measureLimit(): number;
   /** Returns `usedBytes`. */
   measure(): number;
 }

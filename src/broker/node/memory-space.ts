@@ -1,5 +1,5 @@
 /**
- * Keeps the data of a broker with `odradek.memory` within `odradek.memory.bytes`. At the limit, only the records of producers
+ * Keeps the data of a broker with `odradek.memory` within its limit. At the limit, only the records of producers
  * are rejected. Replication, commits, transaction markers and metadata go on, because they are needed to consume and delete.
  *
  * Near the limit, deleted data does not wait for `log.retention.check.interval.ms` and `file.delete.delay.ms`.
@@ -25,9 +25,11 @@ export class MemorySpace {
     this.space = space;
     this.logs = logs;
     this.warnings = warnings;
-    this.fullMessage =
-      `the broker's memory is full: its data has reached odradek.memory.bytes (${space.limitBytes}). ` +
-      'Delete topics or records, raise that limit, or use a data directory';
+    this.fullMessage = space.isFixed
+      ? `the broker's memory is full: its data has reached odradek.memory.bytes (${space.measureLimit()}). ` +
+        'Delete topics or records, raise that limit, or use a data directory'
+      : "the broker's memory is full: its container or machine has almost no memory left. " +
+        'Delete topics or records, add memory, use a data directory, or set odradek.memory.bytes';
   }
 
   /** Returns whether a producer may append records. */
@@ -67,6 +69,6 @@ export class MemorySpace {
   }
 
   private usedFraction(): number {
-    return this.space.measure() / this.space.limitBytes;
+    return this.space.measure() / this.space.measureLimit();
   }
 }

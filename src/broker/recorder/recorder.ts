@@ -196,7 +196,7 @@ export class Recorder {
       absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
       intactEpochs: options.intactEpochs,
       openFilesMax: disk.openFilesMax,
-      spaceLimitBytes: disk.space?.limitBytes,
+      spaceLimitBytes: disk.space && (disk.space.isFixed ? disk.space.limitBytes : -1),
       hasMemoryBudget: options.transport.memory !== undefined,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),

@@ -42,7 +42,7 @@ export type DiskTraits = {
   readonly openFilesMax: number;
   /** The case-insensitive log directories. Missing in recordings of releases that did not detect them. */
   readonly caseInsensitiveDirs?: readonly string[];
-  /** `DiskSpace.limitBytes`. Missing unless the data is in memory. */
+  /** `DiskSpace.limitBytes`, or -1 if it is not fixed. Missing unless the data is in memory. */
   readonly spaceLimitBytes?: number | undefined;
 };
 
@@ -50,8 +50,14 @@ const NO_COMPLETIONS: readonly DiskCompletion[] = [];
 
 function tapedSpace(tape: Tape, disk: Disk, limitBytes: number | undefined): DiskSpace | undefined {
   if (limitBytes === undefined) return undefined;
+  const isFixed = limitBytes !== -1;
   return {
-    limitBytes,
+    isFixed,
+    get limitBytes(): number {
+      return disk.space?.limitBytes ?? Math.max(limitBytes, 0);
+    },
+    measureLimit: () =>
+      isFixed ? limitBytes : tape.number(PortResult.diskSpace, () => disk.space!.measureLimit()),
     get usedBytes(): number {
       return disk.space?.usedBytes ?? 0;
     },

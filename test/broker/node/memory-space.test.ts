@@ -1,6 +1,5 @@
 /** A broker in memory at `odradek.memory.bytes`. */
-import { totalmem } from 'node:os';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { startBroker } from '../../../src/index.ts';
@@ -130,13 +129,6 @@ describe('odradek.memory.bytes', () => {
 
   it('the config sets the limit', async () => {
     expect(await errorOfFullBroker({ 'odradek.memory.bytes': 1_500_000 })).toContain('(1500000)');
-  });
-
-  it("the default is a quarter of the container's memory", async () => {
-    const containerBytes = Math.min(totalmem(), 8_000_000);
-    const spy = vi.spyOn(process, 'constrainedMemory').mockReturnValue(containerBytes);
-    onTestFinished(() => spy.mockRestore());
-    expect(await errorOfFullBroker({})).toContain('(2000000)');
   });
 
   it('a limit that is tiny, or would be ignored, fails startup', () => {

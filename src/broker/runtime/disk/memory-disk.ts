@@ -21,9 +21,24 @@ export interface DiskFaults {
   onSyncOperation(operation: 'write' | 'flush'): void;
 }
 
+/** A size in bytes, or a function that returns the current limit for the size of the data. */
+export type SpaceLimit = number | ((usedBytes: number) => number);
+
 class UsedSpace implements DiskSpace {
-  limitBytes: number = Infinity;
+  limit: SpaceLimit = Infinity;
   usedBytes = 0;
+
+  get isFixed(): boolean {
+    return typeof this.limit === 'number';
+  }
+
+  get limitBytes(): number {
+    return typeof this.limit === 'number' ? this.limit : this.limit(this.usedBytes);
+  }
+
+  measureLimit(): number {
+    return this.limitBytes;
+  }
 
   measure(): number {
     return this.usedBytes;
@@ -206,12 +221,12 @@ export class MemoryDisk implements Disk {
 
   /** Undefined until `handOver` has set a limit. */
   get space(): DiskSpace | undefined {
-    return this.used.limitBytes === Infinity ? undefined : this.used;
+    return this.used.limit === Infinity ? undefined : this.used;
   }
 
   /** Hands the disk to a new broker. The previous broker's open files and pending completions are dropped. */
-  handOver(wake: () => void, limitBytes: number = this.used.limitBytes): void {
-    this.used.limitBytes = limitBytes;
+  handOver(wake: () => void, limit: SpaceLimit = this.used.limit): void {
+    this.used.limit = limit;
     this.wake = wake;
     this.open_ = new Map();
     this.completions = [];

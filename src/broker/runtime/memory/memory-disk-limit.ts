@@ -1,12 +1,93 @@
-import { totalmem } from 'node:os';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-
 /**
- * Returns `odradek.memory.bytes`. Its default is a quarter of the container's or machine's memory, which leaves room for a
- * cluster of three brokers, or for the tests that use the broker.
+ * The limit for the data of a broker in memory. Without `odradek.memory.bytes`, the data may grow until only a reserve of
+ * the container's or machine's memory is left. Other brokers and the tests share that memory, so it is measured repeatedly.
  */
-export function memoryDiskLimit(config: KafkaConfig): number {
+import { nowMs } from '../../../platform/real-time.ts';
+import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import type { SpaceLimit } from '../disk/memory-disk.ts';
+import { measureSystemMemory, type SystemMemory } from './system-memory.ts';
+
+const MIB = 1024 * 1024;
+/** A broker with less data is not the cause of a shortage. */
+const LIMIT_BYTES_MIN = 16 * MIB;
+/** The memory that stays free for requests in flight, replicas and consumers. */
+const RESERVE = { share: 1 / 8, bytesMin: 40 * MIB, bytesMax: 512 * MIB };
+/** The share of the reserve that stays free while new data replaces deleted data. */
+const RESERVE_SHARE_ON_REUSE = 2 / 5;
+/** A measurement holds for this time, and until the data has changed by this share of the room. */
+const MEASUREMENT = { ageMsMax: 100, roomShare: 1 / 32 };
+const COLLECTION_INTERVAL_MS = 5000;
+
+export function memoryDiskLimit(config: KafkaConfig): SpaceLimit {
   const limitBytes = config.long('odradek.memory.bytes');
   if (limitBytes > 0) return limitBytes;
-  return Math.floor(Math.min(process.constrainedMemory?.() || Infinity, totalmem()) / 4);
+  const limit = new AdaptiveLimit();
+  return (usedBytes) => limit.at(usedBytes);
+}
+
+/** The most memory that the buffers of this process, with all its brokers, have taken during a shortage. */
+let bufferBytesMax = 0;
+
+class AdaptiveLimit {
+  private last = { atMs: -Infinity, usedBytes: 0, roomBytes: Infinity };
+  private collectedAtMs = -Infinity;
+
+  at(usedBytes: number): number {
+    const { atMs, usedBytes: before, roomBytes } = this.last;
+    const stepBytes = Math.max(MIB / 2, roomBytes * MEASUREMENT.roomShare);
+    if (nowMs() - atMs >= MEASUREMENT.ageMsMax || Math.abs(usedBytes - before) >= stepBytes)
+      this.last = { usedBytes, roomBytes: this.measureRoom(usedBytes), atMs: nowMs() };
+    return Math.max(LIMIT_BYTES_MIN, Math.floor(this.last.usedBytes + this.last.roomBytes));
+  }
+
+  private measureRoom(usedBytes: number): number {
+    const roomBytes = findRoom();
+    // Deleted data and stopped brokers keep their memory until a garbage collection.
+    const mayHaveGarbage =
+      this.last.roomBytes > 0 ||
+      usedBytes < this.last.usedBytes ||
+      nowMs() - this.collectedAtMs >= COLLECTION_INTERVAL_MS;
+    if (roomBytes > 0 || !mayHaveGarbage) return roomBytes;
+    collectGarbage();
+    this.collectedAtMs = nowMs();
+    bufferBytesMax = Math.max(bufferBytesMax, process.memoryUsage().arrayBuffers);
+    return findRoom();
+  }
+}
+
+/** Returns how much the data may still grow, or 0 if that is next to nothing. */
+function findRoom(): number {
+  const memories = measureSystemMemory();
+  // The allocator reuses freed buffers, but may not return them to the system.
+  const freedBytes = bufferBytesMax && bufferBytesMax - process.memoryUsage().arrayBuffers;
+  const reusableBytes = Math.min(freedBytes, freeBytesAbove(memories, RESERVE_SHARE_ON_REUSE));
+  const roomBytes = Math.max(freeBytesAbove(memories, 1), reusableBytes);
+  return roomBytes >= MIB ? roomBytes : 0;
+}
+
+function freeBytesAbove(memories: readonly SystemMemory[], reserveShare: number): number {
+  const { share, bytesMin, bytesMax } = RESERVE;
+  return Math.min(
+    ...memories.map(
+      ({ totalBytes, availableBytes }) =>
+        availableBytes - reserveShare * Math.min(Math.max(totalBytes * share, bytesMin), bytesMax),
+    ),
+  );
+}
+
+let collect: (() => void) | undefined;
+
+function collectGarbage(): void {
+  try {
+    if (collect === undefined) {
+      process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+      collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as () => void;
+    }
+    // Buffers are freed in the background, and the second collection waits for that.
+    collect();
+    collect();
+  } catch {
+    // Another runtime collects at its own pace.
+    collect = () => {};
+  }
 }

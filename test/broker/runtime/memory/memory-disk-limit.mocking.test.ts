@@ -1,0 +1,44 @@
+/** A broker in memory without `odradek.memory.bytes`, in a container of 256 MiB. */
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Replay } from '../../../../src/broker/recorder/replay.ts';
+import { startBroker } from '../../../../src/index.ts';
+import { batchOf, produceRequest } from '../../../simulator/topics.ts';
+import { createTopicOverTcp } from '../../../support/create-topic.ts';
+import { temporaryDirectory } from '../../../support/run.js';
+import { TcpClient } from '../../../support/tcp-client.ts';
+
+const MIB = 1024 * 1024;
+const container = vi.hoisted(() => ({ totalBytes: 2 ** 28, availableBytes: 0 }));
+vi.mock('../../../../src/broker/runtime/memory/system-memory.ts', () => ({
+  measureSystemMemory: () => [container],
+}));
+
+it('refuses records only when memory is short, and a replay refuses the same ones', async () => {
+  vi.spyOn(process, 'constrainedMemory').mockReturnValue(container.totalBytes);
+  container.availableBytes = 125 * MIB;
+  const path = join(temporaryDirectory(), 'recording');
+  const broker = await startBroker({ port: 0, record: path });
+  onTestFinished(() => broker.stop());
+  const client = await TcpClient.open(broker.listeners[0]!.port);
+  await createTopicOverTcp(client, 't');
+  const request = produceRequest('t', 0, batchOf(['x'.repeat(1_000_000)]));
+  const produce = async () =>
+    (await client.request('Produce', 9, request)).responses[0]!.partitionResponses[0]!.errorMessage;
+  let count = 0;
+  for (; count < 125 && (await produce()) === null; count++) container.availableBytes -= MIB;
+  expect(count).toBeGreaterThan(80);
+  expect(container.availableBytes).toBeGreaterThan(32 * MIB);
+  expect(await produce()).toContain('almost no memory left');
+
+  container.availableBytes = 200 * MIB;
+  await expect.poll(produce).toBeNull();
+  await client.close();
+  await broker.stop();
+
+  const replay = new Replay(path);
+  let endOffset: number | undefined;
+  while (replay.step())
+    endOffset = replay.broker?.partitions.find('t', 0)?.log?.logEndOffset ?? endOffset;
+  expect(endOffset).toBe(count + 1);
+});
