@@ -1,10 +1,14 @@
 /** What a mirrored topic needs in its target: enough replicas, and room for records that were compressed. */
+
 import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
-import { createMissingTopic } from '../../src/client/topic-setup.ts';
+import { createMissingTopic, readTopicConfig } from '../../src/client/topic-setup.ts';
 import { MIRROR_CONFIG } from '../../src/connect/connectors/mirror/mirror-config.ts';
 import { RemoteTopics } from '../../src/connect/connectors/mirror/remote-topics.ts';
 import { ReplicationPolicy } from '../../src/connect/connectors/mirror/replication-policy.ts';
@@ -96,4 +100,25 @@ it("MirrorSourceConnector's producer compresses the records that are too large o
   await expect(send(randomBytes(110_000))).rejects.toThrow('MESSAGE_TOO_LARGE');
   expect((await target.records('orders')).map(({ value }) => value)).toEqual(values);
   await producer.close();
+});
+
+it('topic configs are replicated into a cluster that tiers every new topic', async () => {
+  const tier = mkdtempSync(join(tmpdir(), 'odradek-tier-'));
+  onTestFinished(() => rmSync(tier, { recursive: true }));
+  await using source = await startTestBroker({
+    topics: { orders: { config: { 'retention.ms': -1 } } },
+  });
+  await using target = await startTestBroker({
+    config: { 'odradek.tier': tier },
+    topics: { 'source.orders': {} },
+  });
+  const config = MIRROR_CONFIG.parse({ 'source.cluster.alias': 'source' });
+  const client = clientOf(target);
+  await new RemoteTopics(
+    config,
+    new ReplicationPolicy(config),
+    clientOf(source),
+    client,
+  ).syncConfigs('orders');
+  expect(await readTopicConfig(client, 'source.orders', 'retention.ms')).toBe('-1');
 });

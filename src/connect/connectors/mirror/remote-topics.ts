@@ -76,7 +76,13 @@ export class RemoteTopics {
         .filter((it) => it.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
         .map((it) => [it.name, it.value]),
     );
-    const changes = (await this.configChanges(topic)).filter((it) => own.get(it.name) !== it.value);
+    const changes = (await this.configChanges(topic))
+      .filter((it) => own.get(it.name) !== it.value)
+      // A broker refuses to take a topic out of its remote tier, and with that all other changes.
+      .filter(
+        (it) =>
+          it.name !== 'remote.storage.enable' || it.value === 'true' || own.get(it.name) !== 'true',
+      );
     if (changes.length === 0) return;
     const { errorCode, errorMessage } = await this.target.configs.alterOne(
       topicResource(name),
