@@ -89,6 +89,15 @@ describe('UpdateRaftVoter', () => {
 });
 
 describe('AddRaftVoter', () => {
+  it("refuses an observer's former directory, which could never vote", () => {
+    const q = quorum({ observerCount: 1 });
+    const request = add(q);
+    q.simulation.newDisk(request.voterId);
+    q.simulation.runFor(1000);
+    expect(errorName(ask(q, q.leader, request)!.errorCode)).toBe('REQUEST_TIMED_OUT');
+    expect(errorName(ask(q, q.leader, add(q))!.errorCode)).toBe('NONE');
+  });
+
   it.each<[string, Partial<AddRaftVoterRequest>]>([
     ['INCONSISTENT_CLUSTER_ID', { clusterId: 'other' }],
     ['INVALID_REQUEST', { voterId: -1 }],

@@ -206,8 +206,13 @@ function checkNewVoter(
     state !== undefined &&
     state.lastCaughtUpAtMs >= 0 &&
     nowMs - state.lastFetchAtMs < CAUGHT_UP_MS;
-  if (isCaughtUp) return null;
-  const message = `Voter ${printReplica(key)} is lagging behind`;
+  // The leader remembers an observer for minutes after its disk was replaced.
+  const successor = [...leader.observerStates.values()].find(
+    (it) => it.key.id === key.id && it.lastFetchAtMs > (state?.lastFetchAtMs ?? Infinity),
+  );
+  if (isCaughtUp && successor === undefined) return null;
+  const hint = successor ? `; its node now fetches as ${printReplica(successor.key)}` : '';
+  const message = `Voter ${printReplica(key)} is lagging behind${hint}`;
   return { errorCode: ErrorCode.REQUEST_TIMED_OUT, message };
 }
 
