@@ -35,7 +35,7 @@ export class TombstoneHold {
     const { fetchOffset } = fetch;
     const known = this.copies.get(brokerId);
     if (fetchOffset >= fetch.highWatermark) this.copies.delete(brokerId);
-    else if (known === undefined ? fetch.isEmpty : known.fetchOffset !== fetchOffset)
+    else if (fetch.isEmpty || (known !== undefined && known.fetchOffset !== fetchOffset))
       this.copies.set(brokerId, { fetchOffset, untilMs: nowMs + holdMs(fetch) });
     let untilMs = -Infinity;
     for (const copy of this.copies.values()) untilMs = Math.max(untilMs, copy.untilMs);
