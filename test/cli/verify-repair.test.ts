@@ -116,6 +116,19 @@ it('names a missing last segment, a damaged checkpoint and a damaged metadata lo
   ]);
 });
 
+it('names first segments that were removed with their indexes, and a repair gives them up', async () => {
+  const sim = withSegments();
+  sim.stop();
+  for (const suffix of ['.log', '.index', '.timeindex'])
+    sim.disk.remove(segment(0).replace('.log', suffix));
+  saveDisk(sim.disk);
+  expect(verifyDirectory(root).problems).toMatchObject([
+    { problem: expect.stringContaining('offsets 0 to 3') },
+  ]);
+  await verify('--repair', '--execute');
+  expect(verifyDirectory(root).problems).toEqual([]);
+});
+
 it('shows what a repair would drop, and drops it only with --execute', async () => {
   const sim = withSegments();
   sim.stop();

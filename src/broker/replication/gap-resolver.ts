@@ -22,8 +22,6 @@ export class GapResolver {
   private readonly truncations: FollowerTruncations;
   private readonly losses: LossReports;
   private readonly repairs: WeakMap<Partition, LastTruncated> = new WeakMap();
-  /** A running broker finds removed files one by one, and extends its report. */
-  private readonly lostStarts: WeakMap<Partition, { from: number; end: number }> = new WeakMap();
 
   constructor(node: NodeView, truncations: FollowerTruncations, losses: LossReports) {
     this.node = node;
@@ -48,7 +46,11 @@ export class GapResolver {
     const { nodeId } = this.node;
     const { log, leaderId } = partition;
     if (log === null) this.repairs.delete(partition);
-    else if (partition.replicaCount === 1 && log.store.damagedLogs.has(log))
+    else if (
+      partition.replicaCount === 1 &&
+      log.segments.count > 1 &&
+      log.segments.first.sizeBytes === 0
+    )
       this.acceptLostStart(partition, log, Infinity);
     if (log === null || log.isOffline || leaderId < 0) return;
     if (log.gapStartOffset < 0) {
@@ -60,18 +62,17 @@ export class GapResolver {
 
   /** Moves the log start offset past removed segments, but not past the first offset that another replica stores. */
   acceptLostStart(partition: Partition, log: Log, peersStartOffset: number): void {
+    if (log.config.remoteStorageEnable) return;
     const end = Math.min(firstStoredOffset(log), peersStartOffset);
-    if (end <= log.logStartOffset || log.config.remoteStorageEnable) return;
-    const earlier = this.lostStarts.get(partition);
-    const from = earlier?.end === log.logStartOffset ? earlier.from : log.logStartOffset;
-    this.lostStarts.set(partition, { from, end });
+    if (end <= log.logStartOffset) return;
+    const from = log.logStartOffset;
     if (end > log.segments.active.baseOffset) log.roll(this.node.wallMs);
     log.moveLogStartOffset(end);
     const sentence =
       `Broker ${this.node.nodeId} has lost offsets ${from} to ${end - 1} of ${log.topic}-${log.partition}: their segment ` +
       `files in ${log.directory} were removed or emptied, and no other replica has the records. The log now starts at ` +
       `offset ${end}. To free space, lower retention.ms or retention.bytes instead.`;
-    this.losses.raise(partition, 'lost start', 'recordsMissing', sentence);
+    this.losses.raise(partition, `lost start at ${from}`, 'recordsMissing', sentence);
   }
 
   private accept(partition: Partition, log: Log): void {

@@ -8,6 +8,7 @@ import type { Log } from '../../broker/log/log.ts';
 import { unknownLogConfig } from '../../broker/log/log-config.ts';
 import type { SuspectedLoss } from '../../broker/log/log-store.ts';
 import { LogManager } from '../../broker/log/manager/log-manager.ts';
+import { addLostSegment } from '../../broker/log/repair/lost-start.ts';
 import type { Segment } from '../../broker/log/segments/segment.ts';
 import { checkSegmentSync, type SegmentVerdict } from '../../broker/log/soundness/segment-check.ts';
 import { readMetadataLogSync } from '../../broker/quorum/metadata-log-reader.ts';
@@ -28,7 +29,7 @@ export type CheckedSegment = {
  */
 const WALL_MS = 0;
 
-/** Runs log recovery as startup does. A topic counts as compacted if the directory's metadata says that it ever was. */
+/** Runs log recovery as startup does. A topic counts as compacted or tiered if the directory's metadata says that it ever was. */
 export function loadLogs(
   disk: Disk,
   directory: string,
@@ -39,20 +40,27 @@ export function loadLogs(
   const losses = manager.loadAll(0, WALL_MS, () => unknownLogConfig);
   const logs = [...manager.logs()];
   const metadataLog = logs.find(({ isMetadataLog }) => isMetadataLog);
-  const compacted = metadataLog === undefined ? new Set() : compactedTopics(metadataLog, logger);
+  if (metadataLog === undefined) return { manager, losses };
+  const { compacted, tiered } = readTopicKinds(metadataLog, logger);
   for (const log of logs) {
     if (compacted.has(log.topic)) log.config = { ...log.config, cleanupCompact: true };
+    if (log.lacksFirstSegments && tiered?.has(log.topic) === false)
+      addLostSegment(log, log.logStartOffset);
   }
   return { manager, losses };
 }
 
-function compactedTopics(log: Log, logger: BrokerLogger): Set<string> {
-  const topics = new Set<string>();
+/** `tiered` is null if the metadata cannot be read to its end. */
+type TopicKinds = { readonly compacted: Set<string>; readonly tiered: Set<string> | null };
+
+function readTopicKinds(log: Log, logger: BrokerLogger): TopicKinds {
+  const [compacted, tiered] = [new Set<string>(), new Set<string>()];
   const see = (records: readonly MetadataRecord[]): void => {
     for (const it of records) {
       if (it.kind !== 'ConfigRecord' || it.resourceType !== ConfigResourceType.TOPIC) continue;
       if (it.name === 'cleanup.policy' && it.value?.includes('compact'))
-        topics.add(it.resourceName);
+        compacted.add(it.resourceName);
+      if (it.name === 'remote.storage.enable') tiered.add(it.resourceName);
     }
   };
   try {
@@ -62,8 +70,9 @@ function compactedTopics(log: Log, logger: BrokerLogger): Set<string> {
   } catch (error) {
     if (!(error instanceof StorageError || error instanceof ProtocolError)) throw error;
     logger.warn(`cannot read the metadata: ${error.message}`);
+    return { compacted, tiered: null };
   }
-  return topics;
+  return { compacted, tiered };
 }
 
 /** Returns the segments of a partition that have damage or a wrong index. The metadata log has a check of its own. */

@@ -6,6 +6,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { LogState } from '../log-state.ts';
 import { Segment } from '../segments/segment.ts';
+import { verifySegmentSync } from '../soundness/verify-segment.ts';
 
 /** Adds an empty, damaged segment that ends where the next one begins. Throws on an I/O error. */
 export function addLostSegment(log: LogState, startOffset: number): void {
@@ -30,10 +31,13 @@ export function firstStoredOffset(log: LogState): number {
   const { store, segments } = log;
   let offset = log.localLogStartOffset;
   store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
-    for (const { soundness, file } of log.isOffline ? [] : segments.between(offset, Infinity)) {
-      const damage = soundness.damageAt(offset);
-      if (damage === undefined || store.disk.sizeBytes(store.files.use(file)) > 0) return;
-      offset = damage.endOffset;
+    for (const segment of log.isOffline ? [] : segments.between(offset, Infinity)) {
+      const { soundness, file } = segment;
+      const from = Math.max(offset, segment.baseOffset);
+      if (from >= log.writtenEndOffset || store.disk.sizeBytes(store.files.use(file)) > 0) return;
+      // No reader may have reached this file yet, and the check of an empty one reads nothing.
+      if (soundness.damage.length === 0) verifySegmentSync(log, segment);
+      offset = soundness.damageAt(from)?.endOffset ?? offset;
     }
   });
   return offset;

@@ -5,8 +5,8 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { DamageCluster, DIRECTORY } from './damage-cluster.ts';
 
-type Removal = 'all files' | '.log files' | 'contents';
-const REMOVALS: Removal[] = ['all files', '.log files', 'contents'];
+type Removal = 'all files' | '.log files' | 'contents' | 'contents and indexes';
+const REMOVALS: Removal[] = ['all files', '.log files', 'contents', 'contents and indexes'];
 const START_CHECKPOINT = '/data/log-start-offset-checkpoint';
 
 function filled(nodes: number): DamageCluster {
@@ -26,9 +26,9 @@ function removeOldest(
   const names = disk.list(DIRECTORY).map(({ name }) => name);
   const endOffset = offsetOfName(names.filter((it) => it.endsWith('.log')).sort()[count]!);
   for (const name of names.filter((it) => offsetOfName(it) >= 0 && offsetOfName(it) < endOffset)) {
-    if (removal !== 'all files' && !name.endsWith('.log')) continue;
+    if (['.log files', 'contents'].includes(removal) && !name.endsWith('.log')) continue;
     disk.remove(`${DIRECTORY}/${name}`);
-    if (removal === 'contents') disk.close(disk.open(`${DIRECTORY}/${name}`, true));
+    if (removal.startsWith('contents')) disk.close(disk.open(`${DIRECTORY}/${name}`, true));
   }
   disk.flushDirectorySync(DIRECTORY);
   return endOffset;
@@ -97,8 +97,7 @@ it('a running broker whose oldest segments are removed serves the rest', () => {
   const startOffset = removeOldest(cluster, 1, 2, '.log files');
   cluster.evict(1);
   cluster.log(1).closeIdleFiles();
-  for (let offset = 0; offset < startOffset; offset = cluster.log(1).logStartOffset)
-    expect(cluster.fetchFrom(1, offset).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+  expect(cluster.fetchFrom(1, 0).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
   expectRecordsFrom(cluster, 1, startOffset);
   expectLossBefore(cluster, 1, startOffset);
 });
