@@ -83,6 +83,20 @@ describe('DeferringDisk', () => {
     expect(disk.exists(`${ROOT}/../other`)).toBe(true);
   });
 
+  it('DeferringDisk reads and extends a journal that has CRLF and a byte order mark', () => {
+    const physical = newDisk();
+    const heldPaths = new Set([`${ROOT}/a`, `${ROOT}/b`]);
+    for (const path of heldPaths) physical.writeFileAtomic(path, Buffer.from('x'), true);
+    physical.writeFileAtomic(
+      JOURNAL,
+      Buffer.from('\ufeff[{"kind":"remove","path":"a"}]\r\n'),
+      true,
+    );
+    mountDisk(physical, { heldPaths }, new Prng(1), [ROOT]).remove(`${ROOT}/b`);
+    withPendingChanges(physical, [ROOT]).finish();
+    expect(contentsOf(physical)).toEqual([]);
+  });
+
   it('DeferringDisk rejects further changes once the journal cannot be written', () => {
     const physical = newDisk();
     physical.writeFileAtomic(`${ROOT}/a`, Buffer.from('a'), true);
