@@ -24,16 +24,25 @@ import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
 import { epochToClaim } from './log/recovery/suspected-losses.ts';
 import type { ScrubOptions } from './log/soundness/scrubber.ts';
+import { COMMITTED_OFFSET_FILE } from './quorum/committed-offset-file.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';
 import { checkMetadata, findUnsupported, type MetadataCheck } from './storage/metadata-check.ts';
 import { recoverMetadata } from './storage/metadata-repair.ts';
 import type { MetadataSupport } from './storage/metadata-support.ts';
 import {
+  describeRemovedLogs,
+  findRemovedLogs,
+  isMetadataRemoved,
+} from './storage/removed-metadata.ts';
+import {
   checkMetaProperties,
+  METADATA_PARTITION_DIRECTORY,
+  newVoter,
   openStorage,
   type Storage,
   StorageError,
+  writeInitialVoters,
 } from './storage/storage-format.ts';
 
 export type OpenNode = {
@@ -63,7 +72,7 @@ export function openNode(
 ): OpenNode {
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
-  const check = checkSupportedMetadata(disk, config);
+  let check = checkSupportedMetadata(disk, config);
   checkIds(disk, config, logger);
   const storage = openStorage(
     disk,
@@ -83,6 +92,8 @@ export function openNode(
     const place = config.boolean('odradek.memory') ? 'memory' : logDir;
     logger.info(`formatted ${place} for cluster ${storage.clusterId}`);
   }
+  if (config.isStandalone && acceptRemovals(disk, config, storage, logger, wallMs))
+    check = checkSupportedMetadata(disk, config);
   if (check !== null) recoverMetadata(disk, storage.metadataLogDir, check, config.isAlone, logger);
   const logs = openLogs(disk, config, storage, prng.split(), logger, memory);
   // The clean shutdown markers must be read first, because loading the logs removes them.
@@ -138,6 +149,31 @@ function refusalOf(support: MetadataSupport, release: KafkaRelease | null): stri
     `${tooNew}. No data was changed: use --memory or a new data directory, ` +
     'or start without --kafka-version (odradek.kafka.version).'
   );
+}
+
+/** Lets a standalone node continue without metadata that a user has removed. Returns whether it has changed a file. */
+function acceptRemovals(
+  disk: Disk,
+  config: KafkaConfig,
+  { metadataLogDir, metadataDirectoryId }: Storage,
+  logger: BrokerLogger,
+  wallMs: number,
+): boolean {
+  const logDirs = [...new Set([metadataLogDir, ...config.logDirs])];
+  // The directory may belong to a cluster's node, whose peers have the records.
+  if (disk.exists(`${metadataLogDir}/${METADATA_PARTITION_DIRECTORY}/${COMMITTED_OFFSET_FILE}`))
+    return false;
+  const outdated = findRemovedLogs(disk, logDirs);
+  if (outdated.length > 0) logger.error(describeRemovedLogs(logDirs));
+  for (const path of outdated) disk.remove(path);
+  if (!isMetadataRemoved(disk, metadataLogDir)) return outdated.length > 0;
+  logger.error(
+    `${metadataLogDir}/${METADATA_PARTITION_DIRECTORY} is missing or empty, so all topics, configs and ACLs are lost. ` +
+      'Startup continues without them, and keeps the remaining partitions as stray directories.',
+  );
+  const voter = newVoter(config.nodeId, metadataDirectoryId, controllerEndpointOf(config)!);
+  writeInitialVoters(disk, metadataLogDir, [voter], wallMs);
+  return true;
 }
 
 function checkIds(disk: Disk, config: KafkaConfig, logger: BrokerLogger): void {

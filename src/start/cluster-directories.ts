@@ -3,10 +3,11 @@
  * before any broker starts, so the highest id gives the cluster's size at the next startup, even if another directory was
  * lost. No directory is created for a cluster that cannot start.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
+import { describeRemovedLogs, findRemovedLogs } from '../broker/storage/removed-metadata.ts';
 import { readMetaProperties, StorageError } from '../broker/storage/storage-format.ts';
 import { makeDurableDirectories } from '../platform/files/make-directories.ts';
 import { directoryError } from '../platform/start-errors.ts';
@@ -90,6 +91,10 @@ export function makeClusterDirectories({ dataDirs }: ClusterDirectories): void {
       throw directoryError('log.dirs', [directory], error);
     }
   }
+  // No single node can know that its peers have no records either, so they would wait for each other.
+  const outdated = findRemovedLogs(new ReadOnlyDisk(), dataDirs);
+  if (outdated.length > 0) process.emitWarning(describeRemovedLogs(dataDirs), 'OdradekWarning');
+  for (const path of outdated) rmSync(path);
 }
 
 function findClusterId(dataDirs: readonly string[]): string | null {

@@ -33,6 +33,8 @@ export function idOf(completion: DiskCompletion): number {
 export type FileInfo = {
   readonly name: string;
   readonly isDirectory: boolean;
+  /** Whether a measured entry is a symbolic link to a directory. `isDirectory` is then false, so that no walk follows it. */
+  readonly linksToDirectory?: true;
   readonly sizeBytes: number;
   /** Wall-clock modification time of a file. -1 for a directory, or if the disk does not track times. */
   readonly modifiedAtMs: number;

@@ -31,9 +31,14 @@ export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
 
-/** Returns the base offset in a file name, or -1 if the name does not start with 20 digits and a dot. */
+/**
+ * Returns the base offset in a file name. Returns -1 if the name does not start with 20 digits and a dot, or is that of
+ * a user's copy, such as `00000000000000000000.old.log`.
+ */
 export function offsetOfName(name: string): number {
   if (name.length < 21 || name[20] !== '.') return -1;
+  if ((name.endsWith(LOG_SUFFIX) || name.endsWith(SNAPSHOT_SUFFIX)) && name.includes('.', 21))
+    return -1;
   for (let i = 0; i < 20; i++) {
     const c = name.charCodeAt(i);
     if (c < 48 || c > 57) return -1;

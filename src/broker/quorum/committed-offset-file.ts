@@ -11,7 +11,7 @@ import { storedText } from '../../base/text/decode-text.ts';
 import type { Disk } from '../log/disk.ts';
 import type { RecordMarks } from './record-marks.ts';
 
-const FILE_NAME = 'committed-offset';
+export const COMMITTED_OFFSET_FILE = 'committed-offset';
 
 export class CommittedOffsetFile {
   private readonly disk: Disk;
@@ -23,7 +23,7 @@ export class CommittedOffsetFile {
   constructor(disk: Disk, directory: string, marks: RecordMarks, logger: BrokerLogger) {
     this.logger = logger;
     this.disk = disk;
-    this.path = `${directory}/${FILE_NAME}`;
+    this.path = `${directory}/${COMMITTED_OFFSET_FILE}`;
     this.marks = marks;
   }
 

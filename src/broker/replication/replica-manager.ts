@@ -374,6 +374,9 @@ export class ReplicaManager {
       if (!this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
     }
     const loaded = this.logs.findLog(topic, partitionIndex);
+    // No topic can be created while the only broker is down.
+    if (loaded !== undefined && !isNew && this.node.image.brokers.size === 1)
+      this.logs.adoptUnidentified(loaded, topicId);
     if (loaded?.topicId === topicId) checkRemoteRecords(this.node, loaded);
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);

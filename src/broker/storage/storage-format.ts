@@ -383,23 +383,30 @@ function formatLogDir(
   disk.makeDirectory(logDir);
   const bootstrap = encodeBootstrapCheckpoint(format.bootstrapRecords, wallMs);
   disk.writeFileAtomic(`${logDir}/${BOOTSTRAP_CHECKPOINT_FILE}`, bootstrap, true);
-  if (format.voters !== null) {
-    const directory = `${logDir}/${METADATA_PARTITION_DIRECTORY}`;
-    disk.makeDirectory(directory);
-    const snapshot = encodeSnapshot({
-      endOffset: 0,
-      quorumEpoch: 0,
-      lastContainedLogTimestampMs: wallMs,
-      kraftVersion: SUPPORTED_KRAFT_VERSIONS.maxSupportedVersion,
-      voters: format.voters,
-      records: [],
-      metadataVersion: 0,
-      wallMs,
-    });
-    disk.writeFileAtomic(`${directory}/${snapshotFileName(0, 0)}`, snapshot, true);
-    disk.flushDirectorySync(logDir);
-  }
+  if (format.voters !== null) writeInitialVoters(disk, logDir, format.voters, wallMs);
   writeMetaProperties(disk, logDir, properties, wallMs);
+}
+
+export function writeInitialVoters(
+  disk: Disk,
+  logDir: string,
+  voters: readonly Voter[],
+  wallMs: number,
+): void {
+  const directory = `${logDir}/${METADATA_PARTITION_DIRECTORY}`;
+  disk.makeDirectory(directory);
+  const snapshot = encodeSnapshot({
+    endOffset: 0,
+    quorumEpoch: 0,
+    lastContainedLogTimestampMs: wallMs,
+    kraftVersion: SUPPORTED_KRAFT_VERSIONS.maxSupportedVersion,
+    voters,
+    records: [],
+    metadataVersion: 0,
+    wallMs,
+  });
+  disk.writeFileAtomic(`${directory}/${snapshotFileName(0, 0)}`, snapshot, true);
+  disk.flushDirectorySync(logDir);
 }
 
 function writeMetaProperties(

@@ -305,8 +305,8 @@ it('a topic that was deleted while a broker was down is no finding there', () =>
 it('the steps of the manual restore a stray directory that had no topic id', () => {
   const sim = soleReplica();
   const { disk } = sim;
-  sim.stop();
-  disk.remove(TOPIC_ID);
+  sim.crash('process');
+  for (const path of [TOPIC_ID, '/data/topic-id-checkpoint']) disk.remove(path);
   sim.revive();
   expect(storedValues(sim)).toEqual([]);
   sim.stop();
@@ -317,6 +317,18 @@ it('the steps of the manual restore a stray directory that had no topic id', () 
   sim.revive();
   expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 2))).toEqual(['c']);
   expect(storedValues(sim)).toEqual(VALUES);
+});
+
+it('startup points out a stray directory of a current topic, as earlier releases left it for CRLF', () => {
+  const sim = soleReplica();
+  const { disk } = sim;
+  sim.stop();
+  const stray = `/data/t-0.${'a'.repeat(32)}-stray`;
+  disk.makeDirectory(stray);
+  const text = String(disk.readFile(TOPIC_ID)).replace('\n', '\r\n');
+  disk.writeFileAtomic(`${stray}/partition.metadata`, Buffer.from(text), true);
+  sim.revive();
+  expect(sim.linesWith('It belongs to the same topic as /data/t-0')).toHaveLength(1);
 });
 
 it('a deleted topic does not make a shutdown unclean, even if Apache Kafka has left its high watermark', () => {

@@ -19,7 +19,11 @@ import type { LogDirectory } from '../log-directory.ts';
 import { LogStore, type SuspectedLoss } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
 import type { FrameRetention } from '../reading/tail.ts';
-import { type LoadedDirectory, loadDirectory } from '../recovery/log-directory-loader.ts';
+import {
+  type LoadedDirectory,
+  loadDirectory,
+  restoreTopicIds,
+} from '../recovery/log-directory-loader.ts';
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
 import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
 import { SoundnessTasks } from '../repair/soundness-tasks.ts';
@@ -63,6 +67,7 @@ export class LogManager {
   private readonly logsByName: LogTable;
   private readonly checkpointer: Checkpointer;
   private readonly cleaner: LogCleaner;
+  private cleanMetadataDirectory: LogDirectory | null = null;
 
   constructor(disk: Disk, options: LogManagerOptions) {
     const mebibyte = 1024 * 1024;
@@ -133,7 +138,29 @@ export class LogManager {
       (it) => it.isMetadataLog && it.logEndOffset > 0,
     );
     for (const loss of findSuspectedLosses(loaded)) this.store.suspectedLosses.push(loss);
+    // A log that has lost its topic id despite a clean shutdown stays suspect, because Apache Kafka may have run last, and
+    // does not update the checkpoint.
+    for (const { logs, isClean } of loaded) {
+      const directory = logs[0]?.logDirectory;
+      if (!isClean || directory === undefined) continue;
+      this.store.attempt(directory, 'loading', () =>
+        restoreTopicIds(this.store, directory.path, logs),
+      );
+      if (logs.some((log) => log.isMetadataLog)) this.cleanMetadataDirectory = directory;
+    }
     return this.store.suspectedLosses;
+  }
+
+  /**
+   * Gives the topic's id to a log that has none, if it was closed cleanly together with the metadata log. The caller must
+   * know that no topic can have been created since.
+   */
+  adoptUnidentified(log: Log, topicId: Uuid): void {
+    if (!log.isUnidentified || log.logDirectory !== this.cleanMetadataDirectory) return;
+    this.store.logger.warn(
+      `${log.directory} has records but no topic id; restoring ${topicId} from the metadata.`,
+    );
+    log.restoreTopicId(topicId);
   }
 
   /** Usage of the resources that all logs share, for metrics. */

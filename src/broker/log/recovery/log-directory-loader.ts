@@ -3,12 +3,13 @@
  * changed, so that a crash from then on counts as an unclean shutdown.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
-import { readOffsets } from '../checkpoints.ts';
+import { parsePartitionMetadata, readOffsets } from '../checkpoints.ts';
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
   LOG_START_OFFSET_FILE,
+  PARTITION_METADATA_FILE,
   parseLogDirectoryName,
   RECOVERY_POINT_FILE,
 } from '../file-names.ts';
@@ -90,8 +91,12 @@ export function loadDirectory(
   return { logs, futures, checkpoints, isClean };
 }
 
-/** Rewrites each `partition.metadata` that a power loss removed before its first fsync. */
-function restoreTopicIds({ disk, logger }: LogStore, root: string, logs: readonly Log[]): void {
+/** Rewrites each `partition.metadata` that a user has removed, or a power loss before its first fsync. */
+export function restoreTopicIds(
+  { disk, logger }: LogStore,
+  root: string,
+  logs: readonly Log[],
+): void {
   const unidentified = logs.filter((log) => log.isUnidentified);
   if (unidentified.length === 0) return;
   const topicIds = readTopicIds(disk, root);
@@ -168,21 +173,34 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
   for (const entry of store.disk.list(logDirectory.path)) {
     const setAside = parseSetAsideFile(logDirectory, entry);
     if (setAside !== null) store.foundSetAside.push(setAside);
-    const { name, isDirectory } = entry;
-    const parsed = isDirectory ? parseLogDirectoryName(name) : null;
+    const { name, isDirectory, linksToDirectory } = entry;
+    const parsed = isDirectory || linksToDirectory ? parseLogDirectoryName(name) : null;
     if (parsed === null) continue;
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
     if (kind === 'delete') {
       store.deleteLater(logDirectory, directory, true, store.options.fileDeleteDelayMs);
     } else if (kind === 'stray') {
-      store.logger.warn(`${directory} is not loaded: it is marked as stray.`);
+      warnOfStray(store, directory, `${logDirectory.path}/${topic}-${partition}`);
     } else {
       const key = `${topic}-${partition}`;
       found.push({ name, directory, topic, partition, key, isFuture: kind === 'future' });
     }
   }
   return found;
+}
+
+/** Earlier releases marked a partition as stray if its `partition.metadata` had CRLF line endings or a byte order mark. */
+function warnOfStray(store: LogStore, directory: string, current: string): void {
+  const [strayId, currentId] = [directory, current].map((it) => {
+    const path = `${it}/${PARTITION_METADATA_FILE}`;
+    return store.disk.exists(path) ? parsePartitionMetadata(store.disk.readFile(path)!) : null;
+  });
+  const advice =
+    strayId !== null && strayId === currentId
+      ? ` It belongs to the same topic as ${current}: see "Stray directories" in docs/operating/durability.md.`
+      : '';
+  store.logger.warn(`${directory} is not loaded: it is marked as stray.${advice}`);
 }
 
 function newLog(

@@ -1,6 +1,6 @@
 /**
- * `topic-id-checkpoint` holds the topic ids of a log directory's partitions whose `partition.metadata` has not been
- * fsynced yet. It is durable before such a partition's first write, so no record outlives its topic id in a power loss.
+ * `topic-id-checkpoint` holds the topic ids of a log directory's partitions, and replaces a `partition.metadata` that is
+ * lost. It is durable before a new partition's first write, so no record outlives its topic id in a power loss.
  * Apache Kafka fsyncs each `partition.metadata` instead; here one fsync covers all new partitions. Kafka ignores the file.
  *
  * Each line is `topic partition topicId`. New partitions are appended, so a later line replaces an earlier one.
@@ -40,12 +40,12 @@ export class TopicIdCheckpoint {
   save(directory: LogDirectory, logs: Iterable<LogState>): void {
     const { store } = this;
     const { disk } = store;
-    const dirty: LogState[] = [];
+    const all: LogState[] = [];
     for (const log of logs) {
-      if (!log.identityIsDirty || log.logDirectory !== directory) continue;
-      if (log.topicId !== ZERO_UUID && !log.isMetadataLog) dirty.push(log);
+      if (log.logDirectory !== directory) continue;
+      if (log.topicId !== ZERO_UUID && !log.isMetadataLog) all.push(log);
     }
-    const added = dirty.filter((log) => !log.isTopicIdCheckpointed);
+    const added = all.filter((log) => log.identityIsDirty && !log.isTopicIdCheckpointed);
     for (const log of added) log.isTopicIdCheckpointed = true;
     if (added.length === 0) return;
     const path = `${directory.path}/${TOPIC_ID_FILE}`;
@@ -59,8 +59,8 @@ export class TopicIdCheckpoint {
       // The previous process may have renamed a deleted topic's directory without an fsync. A power loss must not restore
       // it under a name that the file gives to a new topic.
       if (linesLeft === undefined) disk.flushDirectorySync(directory.path);
-      disk.writeFileAtomic(path, formatTopicIds(dirty), true);
-      this.linesLeft.set(directory, dirty.length + SPARE_LINES);
+      disk.writeFileAtomic(path, formatTopicIds(all), true);
+      this.linesLeft.set(directory, all.length + SPARE_LINES);
     });
   }
 }

@@ -16,6 +16,7 @@ import {
   fsync,
   fsyncSync,
   ftruncateSync,
+  lstatSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -264,7 +265,7 @@ export class FileDisk implements Disk {
 
   list(path: string, measured: (name: string) => boolean = () => true): FileInfo[] {
     const entries = this.withBriefFile(() => readdirSync(path, { withFileTypes: true }));
-    return entries.flatMap((entry) => {
+    return entries.flatMap((entry): FileInfo | [] => {
       const isDirectory = entry.isDirectory();
       const { name } = entry;
       if (isDirectory || !measured(name)) {
@@ -272,6 +273,8 @@ export class FileDisk implements Disk {
       }
       const stats = statUnlessRemoved(`${path}/${name}`);
       if (stats === null) return [];
+      if (stats.isDirectory())
+        return { name, isDirectory, linksToDirectory: true, sizeBytes: 0, modifiedAtMs: -1 };
       return { name, isDirectory, sizeBytes: stats.size, modifiedAtMs: Math.floor(stats.mtimeMs) };
     });
   }
@@ -293,7 +296,8 @@ export class FileDisk implements Disk {
   }
 
   removeDirectory(path: string): void {
-    rmdirSync(path);
+    if (lstatSync(path).isSymbolicLink()) unlinkSync(path);
+    else rmdirSync(path);
   }
 
   readFile(path: string): Buffer | null {

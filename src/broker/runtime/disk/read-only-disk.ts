@@ -121,10 +121,11 @@ export class ReadOnlyDisk implements Disk {
     for (const entry of existsSync(path) ? readdirSync(path, { withFileTypes: true }) : []) {
       const whole = `${path}/${entry.name}`;
       if (this.files.has(whole)) continue;
-      const { size, mtimeMs } = statSync(whole);
+      const stats = statSync(whole);
       const isDirectory = entry.isDirectory();
-      const sizeBytes = isDirectory ? 0 : size;
-      infos.push({ name: entry.name, isDirectory, sizeBytes, modifiedAtMs: mtimeMs });
+      const sizeBytes = isDirectory ? 0 : stats.size;
+      const info = { name: entry.name, isDirectory, sizeBytes, modifiedAtMs: stats.mtimeMs };
+      infos.push(stats.isDirectory() && !isDirectory ? { ...info, linksToDirectory: true } : info);
     }
     for (const [other, file] of this.files) {
       if (file === null || other.slice(0, other.lastIndexOf('/')) !== path) continue;
