@@ -44,6 +44,19 @@ function shareFetch(bench: TieredBench, reset: string) {
 }
 
 describe('a tiered partition', () => {
+  it('serves uploaded segments whose local files were removed', () => {
+    const bench = new TieredBench({ 'local.retention.ms': '-2', 'local.retention.bytes': '-2' });
+    const { sim } = bench.fill(SEGMENTS);
+    sim.runUntil(() => bench.log.uploadedEndOffset === 5, 'the uploads');
+    sim.stop();
+    for (const { file } of bench.log.segments.all.slice(0, 2)) sim.disk.remove(file.path);
+    sim.restart('process');
+    expect(bench.fetch(0).errorCode).not.toBe(ErrorCode.CORRUPT_MESSAGE);
+    sim.runUntil(() => bench.log.damage.length === 0, 'the check of the uploads');
+    expect(bench.values()).toEqual(VALUES);
+    expect([...sim.broker.findings.values()]).toEqual([]);
+  });
+
   it('serves every record and every kind of offset, also after a restart', () => {
     const bench = tiered();
     for (const kind of ['clean', 'process'] as const) {

@@ -65,8 +65,9 @@ export function readLog(
 }
 
 /** Clients retry KAFKA_STORAGE_ERROR by themselves, so they get CORRUPT_MESSAGE only if no repair is in sight. */
-export function damagedRead({ hasPeers, hasRepairFailed }: LogState): LogRead & { kind: 'failed' } {
-  const isTransient = hasPeers && !hasRepairFailed;
+export function damagedRead(log: LogState): LogRead & { kind: 'failed' } {
+  const mayBeInTier = log.config.remoteStorageEnable && log.segments.first.sizeBytes === 0;
+  const isTransient = (log.hasPeers || mayBeInTier) && !log.hasRepairFailed;
   return {
     kind: 'failed',
     errorCode: isTransient ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE,
