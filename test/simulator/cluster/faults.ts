@@ -6,6 +6,7 @@ import type { Agent } from './clients/agent.ts';
 import { changeVoter } from './clients/movers.ts';
 import { damageFiles, removeOldestSegments, untilRepaired } from './damage.ts';
 import { readTree, removeTree, settledTree, type Tree, writeTree } from './files.ts';
+import { loseMarker } from './lost-marker.ts';
 import type { Operator } from './operator.ts';
 import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
@@ -119,6 +120,9 @@ export class Faults {
         break;
       case 'lostTopicIds':
         this.loseTopicIds(stage.pick(stage.world.brokerIds));
+        break;
+      case 'lostMarker':
+        if (!loseMarker(stage, this.workload)) this.bounce(nodeId, 'powerLoss');
         break;
       case 'diskError':
         if (isUp) this.breakDisk(nodeId);

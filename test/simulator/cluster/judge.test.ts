@@ -146,6 +146,23 @@ describe('the judge', () => {
     }).toThrow(message);
   });
 
+  it('accepts the abort of a committed transaction only after a loss and its report', () => {
+    const {
+      judge: { transactions },
+    } = judgeOf('');
+    const report = () =>
+      transactions.onLogged('Broker 1 has aborted the transaction of producer 2 at');
+    const [silent, reported, aborted] = (['committed', 'committed', 'aborted'] as const).map(
+      (state) => Object.assign(transactions.begin(state, 2), { state }),
+    );
+    expect(report).toThrow('has lost nothing');
+    transactions.onEndLost([2]);
+    expect(() => transactions.onSeen(silent!, 'hidden', 'A')).toThrow('is committed');
+    report();
+    transactions.onSeen(reported!, 'hidden', 'A');
+    expect(() => transactions.onSeen(aborted!, 'visible', 'A')).toThrow('is aborted');
+  });
+
   it('convicts a committed offset that has gone back, unless the node may have been deposed', () => {
     const { judge, clock } = judgeOf('');
     for (const _ of [1, 2]) {

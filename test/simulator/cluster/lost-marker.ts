@@ -10,10 +10,10 @@ const STEP_MS = 40;
 
 type Cut = { readonly nodeId: number; readonly path: string; readonly sizeBytes: number };
 
-/** Waits for a marker that every replica has written and none has flushed. Does nothing if there is none. */
-export function loseMarker(stage: Stage, workload: Workload): void {
+/** Waits for a marker that every replica has written and none has flushed. Returns false if there is none. */
+export function loseMarker(stage: Stage, workload: Workload): boolean {
   const { machines, world } = stage;
-  if (!world.work.has('transactions')) return;
+  if (!world.work.has('transactions')) return false;
   const kind = stage.pick(['abort', 'abort', 'commit']);
   workload.burst(4 * STEP_MS, 1);
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -33,8 +33,9 @@ export function loseMarker(stage: Stage, workload: Workload): void {
         disk.close(file);
       }
     });
-    return;
+    return true;
   }
+  return false;
 }
 
 /** Yields the markers that can be lost, such as `plain-0@7`, each with its position on every replica. */

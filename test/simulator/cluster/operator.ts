@@ -162,32 +162,6 @@ export class Operator {
   }
 }
 
-/**
- * Runs `odradek transactions find-hanging` and `abort`. Only transactions that the judge has exempted may hang. Returns
- * whether no transaction was open.
- */
-export function* abortHanging(agent: Agent, routes: readonly Route[]): Script<boolean> {
-  const { stage } = agent;
-  let openCount = 0;
-  for (const route of stage.world.work.has('transactions') ? routes : []) {
-    const topics = [{ name: route.topic, partitionIndexes: [route.index] }];
-    const { nodeId, ledger } = yield* route.find();
-    const response = yield* agent.ask(nodeId, 'DescribeProducers', 0, { topics });
-    const { errorCode, activeProducers = [] } = response?.topics[0]?.partitions[0] ?? {};
-    const open = activeProducers.filter((it) => it.currentTxnStartOffset >= 0);
-    openCount += errorCode === ErrorCode.NONE ? open.length : 1;
-    if (errorCode !== ErrorCode.NONE) yield* route.retry();
-    for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
-      if (!stage.judge.transactions.mayHang(producerId)) continue;
-      stage.note(`aborting the transaction of producer ${producerId} in ${ledger.name}`);
-      stage.reached.add('the operator aborts a hanging transaction');
-      const marker = { producerId, producerEpoch, coordinatorEpoch, transactionResult: false };
-      yield* agent.ask(nodeId, 'WriteTxnMarkers', 1, { markers: [{ ...marker, topics }] });
-    }
-  }
-  return openCount === 0;
-}
-
 /** Gives a share group that may have lost its state a new one. The group must have no members. */
 export function* resetShareOffsets(agent: Agent): Script {
   const coordinator = new CoordinatorRoute(agent, SHARE_GROUP);

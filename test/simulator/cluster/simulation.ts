@@ -3,11 +3,10 @@
  * the operator repair what the manual says. The cluster must then recover in bounded time, and the judge must agree
  * with everything that clients were told. docs/internals/simulator.md describes it.
  */
-import { rest } from './clients/admin.ts';
 import { Faults } from './faults.ts';
 import { LOGGED } from './history.ts';
 import { Violation } from './judge/violation.ts';
-import { abortHanging, Operator } from './operator.ts';
+import { Operator } from './operator.ts';
 import { Stage } from './stage.ts';
 import { readBack } from './verdict.ts';
 import { Workload } from './workload.ts';
@@ -47,9 +46,6 @@ function run(stage: Stage): void {
   stage.runFor(200 + stage.prng.below(1500));
   for (let rounds = 1 + stage.prng.below(4); rounds > 0; rounds--) faults.runRound();
   operator.recover();
-  workload.spawn('the search for hanging transactions', function* (agent) {
-    for (; ; yield* rest(agent)) yield* abortHanging(agent, workload.transactionalRoutes(agent));
-  });
   workload.demandProgress();
   readBack(stage, workload, operator);
 }

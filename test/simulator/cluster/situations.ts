@@ -18,6 +18,8 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'removed first segments are fetched again': /^Repaired .* from broker .*byte 0: it is missing/,
   'a follower copies a compacted log again': /^Copying \S+ again/,
   'a damaged index is rebuilt': /is damaged: .*rebuilding it/,
+  'a lost transaction marker is restored': /its coordinator has recorded this outcome/,
+  'a transaction in doubt is aborted': /were possibly committed/,
   'a directory becomes stray': /marking it as stray/,
 };
 
@@ -42,7 +44,6 @@ const REPORTED = [
   'one node is rolled back',
   'the cluster is restored from a backup',
   'the operator elects an empty replica',
-  'the operator aborts a hanging transaction',
 ] as const;
 
 export type ReportedSituation = (typeof REPORTED)[number];

@@ -197,6 +197,7 @@ export class Stage extends Choices {
         nodeId,
         atMs: this.nowMs,
       });
+      this.judge.transactions.onLogged(message);
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
     if (!node.isUp) return;

@@ -7,7 +7,7 @@ import { Consumer } from './clients/consumer.ts';
 import { readOffset } from './clients/group-members.ts';
 import { CoordinatorRoute, describeTopic, listOffset, Route } from './clients/routing.ts';
 import { SHARE_TOPIC, ShareMember } from './clients/share-member.ts';
-import { abortHanging, type Operator, resetShareOffsets } from './operator.ts';
+import { type Operator, resetShareOffsets } from './operator.ts';
 import type { Stage } from './stage.ts';
 import { RECOVERY_MS, type Workload } from './workload.ts';
 
@@ -22,10 +22,11 @@ export function readBack(stage: Stage, workload: Workload, operator: Operator): 
     );
   workload.stop();
   awaitRest(stage, operator);
-  workload.complete('a transaction', function* (agent) {
-    const routes = workload.transactionalRoutes(agent);
-    while (!(yield* abortHanging(agent, routes))) yield agent.backoff();
-  });
+  if (world.work.has('transactions'))
+    workload.complete('a transaction', function* (agent) {
+      for (const route of workload.transactionalRoutes(agent))
+        yield* awaitTransactions(agent, route);
+    });
   stage.judge.audit(stage.readDisks());
   const options = { isReadCommitted: true, rackId: '', pauseMsMax: 1, stopsAtEnd: true };
   const consumers = onEachPartition((it, route) => new Consumer(it, route, options).run());
@@ -83,10 +84,20 @@ function awaitRest(stage: Stage, operator: Operator): void {
   stage.waitFor(() => operator.findUnhealthy() ?? findBehind(), RECOVERY_MS);
 }
 
+/** Waits until no transaction is open in the partition. Even one whose marker is lost must end without an operator. */
+function* awaitTransactions(agent: Agent, route: Route): Script {
+  const topics = [{ name: route.topic, partitionIndexes: [route.index] }];
+  for (; ; yield* route.retry()) {
+    const { nodeId } = yield* route.find();
+    const response = yield* agent.ask(nodeId, 'DescribeProducers', 0, { topics });
+    const { errorCode, activeProducers = [] } = response?.topics[0]?.partitions[0] ?? {};
+    if (errorCode === ErrorCode.NONE && activeProducers.every((it) => it.currentTxnStartOffset < 0))
+      return;
+  }
+}
+
 function* readLastOffset(agent: Agent, subject: string): Script {
   const [groupId, , partition] = subject.split(' ');
-  // A transaction whose marker is lost may keep its offsets pending for ever.
-  if (agent.stage.judge.groups.hasExemptCommit(subject)) return;
   const coordinator = new CoordinatorRoute(agent, groupId!);
   while (!(yield* readOffset(agent, coordinator, Number(partition)))) yield* coordinator.retry();
 }

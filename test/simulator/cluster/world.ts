@@ -32,6 +32,7 @@ const FAULTS = [
   'outage',
   'wipe',
   'lostTopicIds',
+  'lostMarker',
   'backup',
   'diskError',
   'pause',

@@ -45,10 +45,6 @@ export class Groups {
     return [...this.commits.keys()];
   }
 
-  hasExemptCommit(subject: string): boolean {
-    return this.commits.get(subject)!.some(({ transaction }) => transaction?.isExempt);
-  }
-
   beginCommit(subject: string, nodeId: number, transaction: Transaction | null = null): Commit {
     const commit = {
       offset: ++this.lastOffset,

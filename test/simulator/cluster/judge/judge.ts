@@ -4,7 +4,7 @@
  */
 import { CopyHistory } from './copy-history.ts';
 import { Deliveries } from './deliveries.ts';
-import { Copy, type Disks } from './disks.ts';
+import { Copy, type Disks, type Stored } from './disks.ts';
 import { Groups } from './groups.ts';
 import { checkKeyStates } from './key-states.ts';
 import { Ledger, type TopicRules } from './ledger.ts';
@@ -98,7 +98,7 @@ export class Judge {
     this.audit(after);
     for (const [name, offset] of rewound) {
       this.context.note(name, `no copy is complete beyond offset ${offset}`);
-      this.onRewound(name, before.of(name).copies, after.of(name).copies, offset);
+      this.onRewound(name, before.of(name).copies, after.of(name), offset);
     }
     return [...rewound.keys()];
   }
@@ -168,7 +168,7 @@ export class Judge {
   private onRewound(
     name: string,
     before: readonly Copy[],
-    after: readonly Copy[],
+    { copies: after, tier }: Stored,
     offset: number,
   ): void {
     const topicName = name.slice(0, name.lastIndexOf('-'));
@@ -180,8 +180,13 @@ export class Judge {
     const lost = before
       .flatMap(({ batches }) => batches)
       .filter((it) => it.isTransactional && it.lastOffset >= offset);
+    const producerIds = lost.map(({ producerId }) => producerId);
+    const isEnd = [...tier, ...after.flatMap(({ batches }) => batches)].every(
+      (it) => it.baseOffset < offset,
+    );
     if (topicName === '__transaction_state') this.transactions.exempt();
-    else if (lost.length > 0) this.transactions.exempt(lost.map(({ producerId }) => producerId));
+    else if (isEnd) this.transactions.onEndLost(producerIds);
+    else if (lost.length > 0) this.transactions.exempt(producerIds);
   }
 }
 

@@ -8,12 +8,18 @@ export type Transaction = {
   state: 'open' | 'committing' | 'committed' | 'aborted';
   /** What consumers got of its records. */
   seenAs: 'visible' | 'hidden' | null;
-  /** Set if every replica may have lost a marker, a record or the coordinator's state. Its outcome is then open. */
+  /** Set if every replica has lost a batch of its producer from the end of a log, and `reported` once a broker has aborted in doubt. */
+  loss: 'possible' | 'reported' | null;
+  /** Set if the coordinator's state may be lost, or a marker in an offset gap. Its outcome is then open. */
   isExempt: boolean;
 };
 
-export function isCommitted({ state, seenAs, isExempt }: Transaction): boolean {
-  return !isExempt && (state === 'committed' || seenAs === 'visible');
+/** A deposed leader may log this too. Its marker is never committed, so it raises no finding. */
+const ABORTING = /^Aborting the transaction of producer (\d+) .* does not have it open/;
+const FINDING = /^Broker \d+ has aborted the transaction of producer (\d+) /;
+
+export function isCommitted({ state, seenAs, loss, isExempt }: Transaction): boolean {
+  return !isExempt && loss !== 'reported' && (state === 'committed' || seenAs === 'visible');
 }
 
 export class Transactions {
@@ -26,16 +32,13 @@ export class Transactions {
     this.context = context;
   }
 
-  mayHang(producerId: number): boolean {
-    return this.all.findLast((it) => it.producerId === producerId)?.isExempt === true;
-  }
-
   begin(name: string, producerId: number): Transaction {
     const transaction: Transaction = {
       name,
       producerId,
       state: 'open',
       seenAs: null,
+      loss: null,
       isExempt: false,
     };
     this.all.push(transaction);
@@ -50,6 +53,7 @@ export class Transactions {
 
   onSeen(transaction: Transaction, seenAs: 'visible' | 'hidden', what: string): void {
     if (transaction.isExempt || transaction.seenAs === seenAs) return;
+    if (transaction.loss === 'reported' && seenAs === 'hidden') return;
     this.context.note(transaction.name, `${what} is ${seenAs}`);
     if (transaction.seenAs !== null)
       throw new Violation(transaction.name, `${what} is ${seenAs}, unlike what was read before`);
@@ -57,7 +61,23 @@ export class Transactions {
     check(transaction);
   }
 
-  /** "If no replica can supply a lost transaction marker, the producer's next marker decides it." Default: all producers. */
+  onEndLost(producerIds: readonly number[]): void {
+    for (const it of this.all) if (producerIds.includes(it.producerId)) it.loss ??= 'possible';
+  }
+
+  /** A broker may abort a committed transaction only after a loss, and must say so. */
+  onLogged(message: string): void {
+    const [, id] = ABORTING.exec(message) ?? FINDING.exec(message) ?? [];
+    if (id === undefined) return;
+    const affected = this.all.filter(
+      (it) => it.producerId === Number(id) && (it.loss !== null || it.isExempt),
+    );
+    for (const it of affected) it.loss = 'reported';
+    if (affected.length === 0 && FINDING.test(message))
+      throw new Violation(`producer ${id}`, `has lost nothing, but: ${message}`);
+  }
+
+  /** In these cases, "the producer's next marker decides". Default: all producers. */
   exempt(producerIds?: readonly number[]): void {
     this.generation++;
     for (const it of this.all) it.isExempt ||= producerIds?.includes(it.producerId) ?? true;
