@@ -13,7 +13,7 @@ const LIMIT_BYTES_MIN = 16 * MIB;
 /** The memory that stays free for requests in flight, replicas and consumers. */
 const RESERVE = { share: 1 / 8, bytesMin: 40 * MIB, bytesMax: 512 * MIB };
 /** The share of the reserve that stays free while new data replaces deleted data. */
-const RESERVE_SHARE_ON_REUSE = 2 / 5;
+const RESERVE_SHARE_ON_REUSE = 1 / 5;
 /** A measurement holds for this time, and until the data has changed by this share of the room. */
 const MEASUREMENT = { ageMsMax: 100, roomShare: 1 / 32 };
 const COLLECTION_INTERVAL_MS = 5000;
@@ -25,8 +25,8 @@ export function memoryDiskLimit(config: KafkaConfig): SpaceLimit {
   return (usedBytes) => limit.at(usedBytes);
 }
 
-/** The most memory that the buffers of this process, with all its brokers, have taken during a shortage. */
-let bufferBytesMax = 0;
+/** The memory of this process, with all its brokers, during the shortage in which it had the most buffers. */
+let peak: NodeJS.MemoryUsage | null = null;
 
 class AdaptiveLimit {
   private last = { atMs: -Infinity, usedBytes: 0, roomBytes: Infinity };
@@ -50,7 +50,8 @@ class AdaptiveLimit {
     if (roomBytes > 0 || !mayHaveGarbage) return roomBytes;
     collectGarbage();
     this.collectedAtMs = nowMs();
-    bufferBytesMax = Math.max(bufferBytesMax, process.memoryUsage().arrayBuffers);
+    const usage = process.memoryUsage();
+    if (peak === null || usage.arrayBuffers > peak.arrayBuffers) peak = usage;
     return findRoom();
   }
 }
@@ -58,11 +59,19 @@ class AdaptiveLimit {
 /** Returns how much the data may still grow, or 0 if that is next to nothing. */
 function findRoom(): number {
   const memories = measureSystemMemory();
-  // The allocator reuses freed buffers, but may not return them to the system.
-  const freedBytes = bufferBytesMax && bufferBytesMax - process.memoryUsage().arrayBuffers;
-  const reusableBytes = Math.min(freedBytes, freeBytesAbove(memories, RESERVE_SHARE_ON_REUSE));
+  const reusableBytes = Math.min(
+    unreturnedBytes(),
+    freeBytesAbove(memories, RESERVE_SHARE_ON_REUSE),
+  );
   const roomBytes = Math.max(freeBytesAbove(memories, 1), reusableBytes);
   return roomBytes >= MIB ? roomBytes : 0;
+}
+
+/** Estimates the memory of freed buffers that the allocator keeps for reuse, and that the system counts as used. */
+function unreturnedBytes(): number {
+  if (peak === null) return 0;
+  const { arrayBuffers, rss } = process.memoryUsage();
+  return peak.arrayBuffers - arrayBuffers - Math.max(0, peak.rss - rss);
 }
 
 function freeBytesAbove(memories: readonly SystemMemory[], reserveShare: number): number {

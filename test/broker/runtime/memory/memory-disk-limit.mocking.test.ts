@@ -1,6 +1,7 @@
 /** A broker in memory without `odradek.memory.bytes`, in a container of 256 MiB. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import { Replay } from '../../../../src/broker/recorder/replay.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
@@ -41,4 +42,26 @@ it('refuses records only when memory is short, and a replay refuses the same one
   while (replay.step())
     endOffset = replay.broker?.partitions.find('t', 0)?.log?.logEndOffset ?? endOffset;
   expect(endOffset).toBe(count + 1);
+});
+
+it('the memory of deleted data counts as free only while the process still has it', async () => {
+  vi.resetModules();
+  const { memoryDiskLimit } = await import(
+    '../../../../src/broker/runtime/memory/memory-disk-limit.ts'
+  );
+  const limitAt = memoryDiskLimit({ long: () => -1 } as unknown as KafkaConfig) as (
+    usedBytes: number,
+  ) => number;
+  const usage = process.memoryUsage();
+  const spy = vi.spyOn(process, 'memoryUsage');
+  onTestFinished(() => spy.mockRestore());
+  const hasRoom = (dataMib: number, residentMib: number, availableMib: number): boolean => {
+    spy.mockReturnValue({ ...usage, arrayBuffers: dataMib * MIB, rss: residentMib * MIB });
+    container.availableBytes = availableMib * MIB;
+    return limitAt(dataMib * MIB) > dataMib * MIB;
+  };
+  expect(hasRoom(120, 180, 40)).toBe(false);
+  expect(hasRoom(20, 180, 15)).toBe(true);
+  expect(hasRoom(30, 90, 30)).toBe(false);
+  expect(hasRoom(40, 180, 5)).toBe(false);
 });
