@@ -76,8 +76,9 @@ export class RegistryClient implements SchemaSource {
     return this.requestById(`/schemas/ids/${id}/versions`, query, subject);
   }
 
-  async subjectsInContexts(id: number, subject: string): Promise<string[]> {
-    if (subject.startsWith(':.') || this.url.includes('/contexts/')) return [];
+  async subjectsInContexts(id: number, subject?: string): Promise<string[]> {
+    if (subject === undefined || subject.startsWith(':.') || this.url.includes('/contexts/'))
+      return [];
     const contexts = await this.request<string[]>('GET', '/contexts').catch(emptyIfRefused);
     if (!Array.isArray(contexts) || contexts.length < 2) return [];
     const found: string[] = [];

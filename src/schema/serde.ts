@@ -108,7 +108,7 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     return this.byId(await this.source.register(subject, schema), subject);
   }
 
-  /** Returns the schema that a record names. Rejects only if the registry fails or the id is ambiguous, which is not the record's fault. */
+  /** Returns the schema that a record names. Rejects only if the registry fails or the id is ambiguous. */
   writerOf(id: SchemaId, subject: string): WriterSchema | Promise<WriterSchema> {
     const key = this.keyOf(id, subject);
     const missing = this.missing.get(key);
