@@ -315,8 +315,9 @@ function warnIfSkipped(claim: Claim, partitionKey: string, fetchOffset: number):
   if (readyOffset === null || fetchOffset <= readyOffset || hasCommittedOffset) return;
   claim.readyOffset = null;
   process.emitWarning(
-    `group ${groupId} has skipped offsets ${readyOffset} to ${fetchOffset - 1} of ${partitionKey}, which were produced after ready() ` +
-      'returned. Its member seemed to be paused or not to poll, and chose its position later. Set auto.offset.reset=earliest',
+    `group ${groupId} has skipped offsets ${readyOffset} to ${fetchOffset - 1} of ${partitionKey}, ` +
+      'which were produced after ready() returned. ' +
+      'Its member seemed to be paused or not to poll, and chose its position later. Set auto.offset.reset=earliest',
     'OdradekWarning',
   );
 }

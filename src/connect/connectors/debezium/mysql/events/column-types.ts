@@ -145,7 +145,8 @@ function lossInFloat32(value: number): string | null {
   const float = Math.fround(value);
   return float === value || shortestFloat(float) === value
     ? null
-    : "a value does not fit Debezium's float32 schema, and is rounded to about 7 digits. Declare the column as DOUBLE to keep all digits.";
+    : "a value does not fit Debezium's float32 schema, and is rounded to about 7 digits. " +
+        'Declare the column as DOUBLE to keep all digits.';
 }
 
 function mapUnsignedBigint(config: MysqlConfig, warn: (problem: string) => void): Mapping {
