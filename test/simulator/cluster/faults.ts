@@ -192,7 +192,8 @@ export class Faults {
     const { prng, world } = stage;
     const others = world.nodeIds.filter((nodeId) => nodeId !== absentId);
     this.stop(absentId);
-    stage.runFor(prng.below(stage.pick([100, 3000])));
+    // Usually the node has left the ISR. It would otherwise stay eligible, and be waited for in any case.
+    stage.runFor(prng.chance(0.8) ? 3500 : prng.below(500));
     for (let count = 1 + prng.below(2); count > 0; count--) {
       const powerless = stage.some(others, stage.pick([0, 0, 0.5, 1]));
       if (powerless.length > 0) this.losePower(powerless);
@@ -201,7 +202,7 @@ export class Faults {
         stage.machines.disk(nodeId).repair();
         this.operator.start(nodeId);
       }
-      stage.runFor(prng.below(6000));
+      stage.runFor(count === 1 ? 6000 : prng.below(6000));
     }
   }
 
