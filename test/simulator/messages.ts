@@ -65,6 +65,7 @@ export function encodeRequest(
   const api = apis.get(apiName)!;
   const writer = new WireWriter();
   const filled = fillFields(schemaOf(`${apiName}Request`).fields, body as JsonObject);
+  if ('extension' in body) Object.assign(filled, { extension: body.extension });
   writeRequest(writer, api, apiVersion, correlationId, clientId, filled as never);
   return writer.toBuffer();
 }

@@ -4,6 +4,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { Log } from '../../../src/broker/log/log.ts';
 import { FreshCopies } from '../../../src/broker/replication/repair/fresh-copies.ts';
 import { type Mutation, replace } from '../mutation.ts';
+import { withoutResolver } from '../transaction-mutations.ts';
 import { simulateCluster } from './simulation.ts';
 import { drawWorld, type World } from './world.ts';
 
@@ -31,6 +32,13 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
     appliesTo: ({ faults, topics }) =>
       faults.includes('longAbsence') && topics.some((it) => it.removesTombstones),
     symptom: /has the value of offset|are visible|is visible/,
+  },
+  {
+    bug: 'a transaction stays open after its marker is lost',
+    apply: withoutResolver,
+    appliesTo: ({ faults, work }) => faults.includes('lostMarker') && work.has('transactions'),
+    symptom:
+      /^seed \d+: .*((is|are) (visible|hidden)|a transaction goes on|consumer of \S+ makes no progress)/,
   },
 ];
 

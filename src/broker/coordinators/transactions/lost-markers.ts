@@ -71,7 +71,7 @@ export class LostMarkers {
     const sentence =
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, which had lost its marker or its ` +
-      `coordinator's state. ${CONSEQUENCES[ending]}: see "Lost transaction markers" in docs/operating/durability.md.`;
+      `coordinator's state. ${CONSEQUENCES[ending]}: see docs/operating/lost-markers.md.`;
     this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
   }
 

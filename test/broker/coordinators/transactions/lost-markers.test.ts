@@ -1,8 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { PeerTransactionChannel } from '../../../../src/broker/coordinators/transactions/peer-transaction-channel.ts';
+import { STANDARD_AUTHORIZER } from '../../../../src/broker/core/metadata/authorizer.ts';
+import { encodeSubjects } from '../../../../src/broker/core/transaction/producer-lookup.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { replace } from '../../../simulator/mutation.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { batchOf, produceRequest } from '../../../simulator/topics.ts';
 import { Bench, type Layout, OFFSETS, STATE } from './lost-markers-bench.ts';
 
@@ -245,4 +248,16 @@ it('an operator can abort a transaction whose coordinator stays down', () => {
   bench.cluster.runFor(10_000);
   expect([send(true), send(false)]).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NONE]);
   expect(bench.read()).toEqual([]);
+});
+
+it.each([
+  ['from a broker', 'User:ANONYMOUS', encodeSubjects([]), true],
+  ['without ClusterAction', 'User:other', encodeSubjects([]), false],
+  ['that is malformed', 'User:ANONYMOUS', Buffer.from('7fffffff00', 'hex'), false],
+])('a lookup of producers %s', (_, superUser, extension, isServed) => {
+  const sim = new SimBroker({
+    properties: { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': superUser },
+  });
+  const response = sim.requestOnce('ListTransactions', 1, { extension });
+  expect(response.extension !== undefined).toBe(isServed);
 });
