@@ -71,16 +71,16 @@ describe('a replica that was away for longer than delete.retention.ms', () => {
     const cluster = new DamageCluster(3, CLEANING, COMPACTED);
     cluster.append(7, 'aborted');
     cluster.awaitInSync();
-    cluster.stopCleanly(1);
+    // The leader stays, because a new one would abort this transaction, which no coordinator knows.
+    cluster.stopCleanly(3);
     cluster.awaitInSync();
     cluster.end(7, false);
     cluster.append(7, 'committed');
     cluster.end(7, true);
     outliveTombstones(cluster);
-    cluster.restart(1);
+    cluster.restart(3);
     cluster.awaitInSync();
-    cluster.electPreferred();
-    expect(offsetsBelow(cluster, 1, 6)).toEqual([4]);
+    expect(offsetsBelow(cluster, 3, 6)).toEqual([4]);
   });
 
   it('has its old log or the whole copy after a power loss at any step', () => {
