@@ -24,6 +24,8 @@ export const LOG_START_OFFSET_FILE: string = 'log-start-offset-checkpoint';
 export const HIGH_WATERMARK_FILE: string = 'replication-offset-checkpoint';
 export const CLEANER_OFFSET_FILE: string = 'cleaner-offset-checkpoint';
 export const OFFSET_GAP_FILE: string = 'offset-gap-checkpoint';
+/** An empty file in the directory of a replica that must copy its leader's log again. Apache Kafka ignores it. */
+export const NEEDS_COPY_FILE: string = 'needs-copy';
 export const TOPIC_ID_FILE: string = 'topic-id-checkpoint';
 export const CLEAN_SHUTDOWN_FILE: string = '.kafka_cleanshutdown';
 

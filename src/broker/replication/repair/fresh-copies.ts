@@ -4,9 +4,11 @@
  * remove it.
  *
  * Invariants: the old log, which is outdated but consistent, stays the replica until the copy is as long and durable. The copy
- * replaces it before a fetch that can bring the follower into the ISR.
+ * replaces it before a fetch that can bring the follower into the ISR. The exception is a log that `beforeTruncation` has
+ * marked: its copy begins only after the fetch that confirms the truncation.
  */
 import { assert } from '../../../base/assert.ts';
+import { NEEDS_COPY_FILE } from '../../log/file-names.ts';
 import type { Log } from '../../log/log.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
@@ -19,7 +21,8 @@ export class FreshCopies {
   private readonly logs: LogManager;
   private readonly partitions: PartitionTable;
   private readonly copies: Map<FollowedPartition, Log> = new Map();
-  private readonly overcompacted: WeakSet<Log> = new WeakSet();
+  /** Caches whether each log has `NEEDS_COPY_FILE`. */
+  private readonly marked: WeakMap<Log, boolean> = new WeakMap();
 
   constructor(logs: LogManager, partitions: PartitionTable) {
     this.logs = logs;
@@ -31,16 +34,24 @@ export class FreshCopies {
     return this.copies.get(following) ?? following.partition.log;
   }
 
-  /** After an unclean election, a truncation can remove the successors for which the cleaner has removed earlier records. */
+  /**
+   * After an unclean election, a truncation can remove a key's newer record although the cleaner has removed the older one.
+   * The truncated log does not show that, so it is marked durably first.
+   */
   beforeTruncation(log: Log, endOffset: number): void {
-    if (endOffset < log.cleanedEndOffset) this.overcompacted.add(log);
+    if (endOffset === 0 || endOffset >= log.cleanedEndOffset) return;
+    const { store, logDirectory, directory } = log;
+    this.marked.set(log, true);
+    store.attempt(logDirectory, `writing to ${directory}`, () =>
+      store.disk.writeFileAtomic(`${directory}/${NEEDS_COPY_FILE}`, Buffer.of(), true),
+    );
   }
 
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
   isNeeded({ continuity }: FollowedPartition, target: Log, batches: Buffer): boolean {
     const { config, producers } = target;
     if (config.remoteStorageEnable) return false;
-    if (this.overcompacted.has(target)) return true;
+    if (this.isMarked(target)) return true;
     if (continuity.isUnbroken) return false;
     // The topic may have been compacted while this replica was behind, whatever its policy is now.
     const dependsOnLater =
@@ -63,8 +74,8 @@ export class FreshCopies {
       );
     }
     store.logger.info(
-      `Copying ${topic}-${partition} again from broker ${following.leaderId}, because compaction has relied on ` +
-        `records from offset ${log.logEndOffset} on that only one of the two replicas had.`,
+      `Copying ${topic}-${partition} again from broker ${following.leaderId}, because one of the two logs was ` +
+        `compacted beyond offset ${log.logEndOffset}. Appending there could revive deleted keys or lose live ones.`,
     );
     const path = markedPath(store, logDirectory, topic, partition, 'delete');
     const startOffset = Math.max(log.logStartOffset, leaderStartOffset);
@@ -106,6 +117,19 @@ export class FreshCopies {
       if (this.logs.store.isClosing) this.discard(following);
       else if (this.mayFinish(following, copy)) this.finish(following, copy);
     }
+  }
+
+  private isMarked(log: Log): boolean {
+    if (!this.marked.has(log)) {
+      const { store, logDirectory, directory, logEndOffset } = log;
+      store.attempt(logDirectory, `reading ${directory}`, () => {
+        this.marked.set(
+          log,
+          logEndOffset > 0 && store.disk.exists(`${directory}/${NEEDS_COPY_FILE}`),
+        );
+      });
+    }
+    return this.marked.get(log) === true;
   }
 
   private mayFinish(following: FollowedPartition, copy: Log): boolean {

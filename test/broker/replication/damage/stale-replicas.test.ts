@@ -158,21 +158,52 @@ it('an empty replica copies a compacted log once', () => {
   expect(cluster.node(3).sim.broker.counters.replicatedInBytes).toBe(cluster.log(1).sizeBytes);
 });
 
-it('after an unclean election, a follower gets back the value that it had removed for a lost successor', () => {
-  const unclean = { ...COMPACTED, 'unclean.leader.election.enable': 'true' };
-  const cluster = new DamageCluster(3, CLEANING, unclean);
-  cluster.append(-1, 'key');
-  cluster.awaitInSync();
-  cluster.stopCleanly(3);
-  cluster.stopCleanly(2);
-  cluster.append(-1, 'key');
-  outliveTombstones(cluster);
-  cluster.kill(1);
-  cluster.restart(2);
-  cluster.restart(3);
-  cluster.awaitInSync();
-  cluster.restart(1);
-  cluster.awaitInSync();
-  cluster.electPreferred();
-  expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1]);
+describe('a follower whose cleaner has relied on records that an unclean election removes', () => {
+  /** All brokers have `keys`. Only broker 1, which is down, has overwritten `key`, and has compacted its log. */
+  function afterUncleanElection(...keys: string[]): DamageCluster {
+    const unclean = { ...COMPACTED, 'unclean.leader.election.enable': 'true' };
+    const cluster = new DamageCluster(3, CLEANING, unclean);
+    for (const key of keys) cluster.append(-1, key);
+    cluster.awaitInSync();
+    cluster.stopCleanly(3);
+    cluster.stopCleanly(2);
+    cluster.append(-1, 'key');
+    outliveTombstones(cluster);
+    cluster.kill(1);
+    cluster.restart(2);
+    cluster.restart(3);
+    cluster.awaitInSync();
+    return cluster;
+  }
+
+  it('gets back the older value', () => {
+    const cluster = afterUncleanElection('key');
+    cluster.restart(1);
+    cluster.awaitInSync();
+    cluster.electPreferred();
+    expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1]);
+  });
+
+  it('gets it back although it restarts between the truncation and the end of the copy', () => {
+    const cluster = afterUncleanElection('key', 'last');
+    cluster.restart(1);
+    const isCopying = (): boolean => directoriesOf(cluster, 1).some((it) => it.endsWith('-delete'));
+    cluster.runUntil(isCopying, 'the start of the copy');
+    cluster.kill(1);
+    cluster.restart(1);
+    cluster.awaitInSync();
+    cluster.runFor(2000);
+    cluster.electPreferred();
+    expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1, 2, 3]);
+  });
+
+  it('stays online if the new leader has no records', () => {
+    const cluster = afterUncleanElection();
+    cluster.restart(1);
+    cluster.awaitInSync();
+    cluster.runFor(2000);
+    cluster.append(-1, 'new');
+    cluster.awaitInSync();
+    expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1]);
+  });
 });
