@@ -48,7 +48,7 @@ export interface DiskSpace {
   readonly limitBytes: number;
   /** For metrics only, because a recording does not have it. */
   readonly usedBytes: number;
-  /** Returns `limitBytes`. The disk itself rejects nothing. */
+  /** Returns `limitBytes`, through a call that a recording captures. The disk itself rejects nothing. */
   measureLimit(): number;
   /** Returns `usedBytes`. */
   measure(): number;

@@ -36,7 +36,7 @@ export function isPurged({ purge }: GroupSoft, topic: string, offset: StoredOffs
   );
 }
 
-/** Returns the existing topics in which a group has an offset without a topic id, which may be that of a deleted topic. */
+/** Returns the existing topics in which a group has an offset without a topic id: it may predate their recreation. */
 export function topicsWithUnverifiedOffsets(
   hard: GroupHardView,
   soft: GroupSoft,
@@ -88,7 +88,7 @@ export function onTopicsDeleted(
 
 /**
  * After the log is loaded, starts to delete the offsets without a topic id whose topics no longer exist. Older releases
- * stored such offsets, and Apache Kafka does for a commit with its own retention time.
+ * stored such offsets, and Apache Kafka still stores one for a commit with its own retention time.
  *
  * The metadata image is recent enough to decide that: it has this broker's election, which followed every commit.
  */

@@ -138,8 +138,8 @@ export class LogManager {
       (it) => it.isMetadataLog && it.logEndOffset > 0,
     );
     for (const loss of findSuspectedLosses(loaded)) this.store.suspectedLosses.push(loss);
-    // A log that has lost its topic id despite a clean shutdown stays suspect, because Apache Kafka may have run last, and
-    // does not update the checkpoint.
+    // After a clean shutdown, topic ids are restored only now, so that their logs still count as suspected losses: Apache
+    // Kafka may have run last, and does not update `topic-id-checkpoint`.
     for (const { logs, isClean } of loaded) {
       const directory = logs[0]?.logDirectory;
       if (!isClean || directory === undefined) continue;

@@ -115,7 +115,7 @@ export class RemoteTopics {
     }
   }
 
-  /** Returns the target's default replication factor if it exceeds Java's, which may be no more than `min.insync.replicas`. */
+  /** Returns the target's default replication factor if it exceeds MirrorMaker's 2, with which one failure can block writes. */
   private async higherDefault(name: string): Promise<number | undefined> {
     const replicas = (await findDefaultReplicas(this.targetClient, name)) ?? 0;
     return replicas > REPLICAS_MAX ? replicas : undefined;
