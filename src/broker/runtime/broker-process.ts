@@ -343,7 +343,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.evidence = new LockFileEvidence(this.locks, directories);
   }
 
-  /** A shutdown or a halt is no kill. A broker that has not registered has written no record, and passes on what it found. */
+  /** Withdraws the kill evidence at a shutdown or a halt. A broker that never registered wrote no record, and keeps it. */
   private endEvidence(): void {
     const { broker, evidence } = this;
     if (broker !== null) evidence.intactEpochs = broker.brokerEpoch < 0 ? broker.intactEpochs : [];

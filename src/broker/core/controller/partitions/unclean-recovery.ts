@@ -40,7 +40,7 @@ export function decideLogEnds(
   for (const [brokerId, count] of passedOver) {
     out.warnings.push(
       `elected the leaders of ${count} partition(s) without waiting for broker ${brokerId}, ` +
-        'because an in-sync replica of each was only killed and has lost no write',
+        'because each has a member of its last ISR whose process died without losing a write',
     );
   }
 }
