@@ -68,8 +68,12 @@ export type MarkerResult = {
   readonly receipt: MarkerReceipt | undefined;
 };
 
-/** Returns whether a marker must be retried later. */
-type HoldsMarker = (partition: Partition, marker: TransactionMarker) => boolean;
+/** Returns whether a marker must be retried later. With `mayBeManual`, an operator may have sent it. */
+type HoldsMarker = (
+  partition: Partition,
+  marker: TransactionMarker,
+  mayBeManual: boolean,
+) => boolean;
 
 type Job = {
   readonly topic: string;
@@ -223,11 +227,13 @@ export class MarkerWriter {
       this.report(job, partitionIndex, answer, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       return;
     }
+    // Only a coordinator asks for receipts.
+    const mayBeManual = owner.kind === 'request' && owner.pending.receipts === undefined;
     let errorCode = partitions.checkLeader(partition);
     // Reject the marker below `min.insync.replicas`: it could not commit, and every retry would append another.
     if (
       errorCode === ErrorCode.NONE &&
-      (partition.isUnderMinIsr || this.holds(partition, marker))
+      (partition.isUnderMinIsr || this.holds(partition, marker, mayBeManual))
     ) {
       errorCode = ErrorCode.NOT_ENOUGH_REPLICAS;
     }

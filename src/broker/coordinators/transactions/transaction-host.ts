@@ -133,8 +133,8 @@ export class TransactionHost implements Coordinator {
     this.answers = answers;
     this.topic = new InternalTopic(node, channel, answers, TRANSACTION_STATE_TOPIC_NAME);
     this.producerIds = new ProducerIdBlocks(node, channel, tickets, answers);
-    this.markerWriter = new MarkerWriter(node, partitions, groups, answers, (partition, marker) =>
-      this.resolver.holdsMarker(partition, marker),
+    this.markerWriter = new MarkerWriter(node, partitions, groups, answers, (...args) =>
+      this.resolver.holdsMarker(...args),
     );
     const toOthers = new PeerTransactionChannel(node, peers);
     this.markers = new MarkerSender(this.markerPorts(toOthers), this.markerWriter);

@@ -31,9 +31,9 @@ const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2000;
 /** Apache Kafka omits a shard from its list until it has learned that it leads it. */
 const UNLISTED_WAIT_MS = 1000;
-/** The time in which a coordinator is taken to abort a transaction that has timed out. */
+/** How long a coordinator may need to abort a transaction after its timeout. */
 const ABORT_DELAY_MS = 60_000;
-/** After this time without a coordinator's response, an abort marker is accepted, because it may be an operator's. */
+/** After this time without a coordinator's response, an abort marker that may be an operator's is accepted. */
 const ABORT_HOLD_MS = 5000;
 const UNKNOWN_PRODUCER: CoordinatorFacts = { latest: null, receipt: null };
 
@@ -123,7 +123,7 @@ export class TransactionResolver {
   }
 
   /** Returns whether the sender must retry a marker, because it may belong to a later transaction than the open one. */
-  holdsMarker(partition: Partition, marker: TransactionMarker): boolean {
+  holdsMarker(partition: Partition, marker: TransactionMarker, mayBeManual: boolean): boolean {
     const { producerId, isCommit } = marker;
     const suspect = this.find(partition, producerId);
     if (suspect === undefined) return false;
@@ -135,7 +135,7 @@ export class TransactionResolver {
     if (resolution === 'continue' || resolution === (isCommit ? 'awaitCommit' : 'awaitAbort'))
       return false;
     this.checkSoon();
-    if (isCommit || resolution !== null) return true;
+    if (isCommit || !mayBeManual || resolution !== null) return true;
     if (this.node.nowMs - suspect.sinceMs < ABORT_HOLD_MS) return true;
     this.node.logger.warn(
       `Accepting an abort marker for the transaction of producer ${producerId} from offset ${suspect.firstOffset} of ` +
@@ -222,8 +222,10 @@ export class TransactionResolver {
     const entry = entryOf(suspect);
     if (entry === undefined || isEnding(suspect.resolution)) return;
     const { producerEpoch, previousTransaction } = entry;
+    // Only on a single broker do the marker and the coordinator's state have timestamps of the same clock.
     const previous = this.node.image.brokers.size === 1 ? previousTransaction : null;
-    const open = { producerEpoch, previous, ...openRangeOf(suspect.partition.log!, entry) };
+    const range = openRangeOf(suspect.partition.log!, entry);
+    const open = { producerEpoch, previous, currentLeaderEpoch: suspect.leaderEpoch, ...range };
     suspect.resolution = resolveTransaction(open, facts);
     suspect.transactionalId = facts.latest?.transactionalId ?? null;
     suspect.unlistedIn.clear();

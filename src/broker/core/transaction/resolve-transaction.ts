@@ -11,6 +11,7 @@ import { TransactionStatus } from './transaction-hard.ts';
 
 export type OpenTransaction = TransactionRange & {
   readonly producerEpoch: number;
+  readonly currentLeaderEpoch: number;
   /** The producer's preceding transaction in the partition. Null if it is unknown, or was timed by another clock. */
   readonly previous: { readonly firstOffset: number; readonly endedAtMs: number } | null;
 };
@@ -39,9 +40,9 @@ export type Resolution =
   /** The coordinator has decided the transaction, and is sending its markers. */
   | 'awaitCommit'
   | 'awaitAbort'
-  /** A receipt proves the outcome. With `commitRest`, the transaction's last records were lost with the marker. */
+  /** A receipt proves the outcome. With `commitPartial`, the transaction's last records were lost with the marker. */
   | 'commit'
-  | 'commitRest'
+  | 'commitPartial'
   | 'abort'
   /** The transaction has ended, and may have been committed. */
   | 'abortInDoubt';
@@ -70,15 +71,18 @@ export function resolveTransaction(open: OpenTransaction, facts: CoordinatorFact
 }
 
 /** Returns whether all records of the transaction were appended before the marker of the receipt. */
-function precedes({ leaderEpoch, lastOffset }: OpenTransaction, receipt: MarkerReceipt): boolean {
-  return leaderEpoch >= 0 && leaderEpoch <= receipt.leaderEpoch && lastOffset <= receipt.lastOffset;
+function precedes(open: OpenTransaction, receipt: MarkerReceipt): boolean {
+  if (open.leaderEpoch < 0 || open.leaderEpoch > receipt.leaderEpoch) return false;
+  if (open.lastOffset <= receipt.lastOffset) return true;
+  // A leader in between had a shorter log. A receipt of an even higher epoch predates a rollback of the metadata.
+  return open.leaderEpoch < receipt.leaderEpoch && receipt.leaderEpoch < open.currentLeaderEpoch;
 }
 
 function outcomeOf(open: OpenTransaction, receipt: MarkerReceipt): Resolution {
   if (open.firstOffset !== receipt.firstOffset || open.leaderEpoch !== receipt.leaderEpoch)
     return 'abortInDoubt';
   if (!receipt.isCommit) return 'abort';
-  return open.lastOffset === receipt.lastOffset ? 'commit' : 'commitRest';
+  return open.lastOffset === receipt.lastOffset ? 'commit' : 'commitPartial';
 }
 
 /** Returns whether the prepared transaction is an earlier one, whose completion the coordinator has lost. */

@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { CoordinatorLookups } from '../../../../src/broker/coordinators/transactions/coordinator-lookups.ts';
 import { PeerTransactionChannel } from '../../../../src/broker/coordinators/transactions/peer-transaction-channel.ts';
 import { STANDARD_AUTHORIZER } from '../../../../src/broker/core/metadata/authorizer.ts';
 import { encodeSubjects } from '../../../../src/broker/core/transaction/producer-lookup.ts';
@@ -132,6 +133,21 @@ describe.each([1, 2])('transaction version %i', (version) => {
     expect(bench.doubts()).toEqual(inDoubt(0));
   });
 
+  it("the next transaction's abort marker waits for a lookup, however late that is", () => {
+    const bench = new Bench(version, REMOTE);
+    bench.transact('a', true);
+    bench.write('b');
+    bench.crash(2, { t: 2 });
+    bench.end(false);
+    const lookups = vi.spyOn(CoordinatorLookups.prototype, 'start').mockReturnValue();
+    onTestFinished(() => lookups.mockRestore());
+    bench.start(2);
+    bench.cluster.runFor(7000);
+    lookups.mockRestore();
+    expect(bench.read()).toEqual(['a']);
+    expect(bench.doubts()).toEqual([]);
+  });
+
   it('a commit whose last records are lost is reported', () => {
     const bench = new Bench(version);
     bench.write('a');
@@ -229,6 +245,25 @@ describe.each([1, 2])('transaction version %i', (version) => {
       },
     );
   });
+});
+
+it('a transaction that was aborted while its volume was missing does not join the next one', () => {
+  const bench = new Bench(1, REMOTE);
+  const { disk } = bench.cluster.node(2).sim;
+  bench.transact('a', true);
+  bench.write('aborted');
+  bench.crash(2);
+  disk.rename('/data', '/unmounted');
+  bench.start(2);
+  bench.end(false);
+  bench.add();
+  bench.crash(2);
+  disk.rename('/data', '/interim');
+  disk.rename('/unmounted', '/data');
+  bench.start(2);
+  bench.end(true);
+  expect(bench.read()).toEqual(['a']);
+  expect(bench.doubts()).toEqual(inDoubt(2));
 });
 
 it('an operator can abort a transaction whose coordinator stays down', () => {

@@ -15,7 +15,7 @@ import {
 import { TransactionStatus } from '../../../../src/broker/core/transaction/transaction-hard.ts';
 
 const RANGE = { firstOffset: 10, lastOffset: 12, leaderEpoch: 3 };
-const OPEN: OpenTransaction = { producerEpoch: 5, previous: null, ...RANGE };
+const OPEN: OpenTransaction = { producerEpoch: 5, previous: null, currentLeaderEpoch: 5, ...RANGE };
 const COMMITTED: MarkerReceipt = {
   producerId: 1,
   topicId: ZERO_UUID,
@@ -63,11 +63,13 @@ it.each<[Status, Partial<CoordinatedTransaction>, Resolution]>([
 it.each<[string, Partial<MarkerReceipt>, Resolution]>([
   ['its commit', {}, 'commit'],
   ['its abort', { isCommit: false }, 'abort'],
-  ['its commit with more records', { lastOffset: 14 }, 'commitRest'],
+  ['its commit with more records', { lastOffset: 14 }, 'commitPartial'],
   ['its abort with more records', { lastOffset: 14, isCommit: false }, 'abort'],
   ['a later transaction', { firstOffset: 14, lastOffset: 14 }, 'abortInDoubt'],
   ['the same offsets under a later leader', { leaderEpoch: 4 }, 'abortInDoubt'],
   ['the same offsets under an earlier leader', { leaderEpoch: 2 }, 'continue'],
+  ['lower offsets under a later leader', { ...EARLIER, leaderEpoch: 4 }, 'abortInDoubt'],
+  ['lower offsets before a metadata rollback', { ...EARLIER, leaderEpoch: 5 }, 'continue'],
   ['only its first records', { lastOffset: 10 }, 'continue'],
 ])('a transaction in an ongoing epoch, and the receipt of %s', (_, more, resolution) => {
   const facts = { latest: state('ONGOING'), receipt: { ...COMMITTED, ...more } };
