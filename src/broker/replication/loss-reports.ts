@@ -75,7 +75,7 @@ export class LossReports {
         `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} ` +
         `again. The partition had continued in the directory with the id ${image.directories[0]}, whose local records ` +
         `are now missing. They may have reused ${describeOffsets(log)}, and later offsets are assigned again, ` +
-        'so reset the consumer groups.';
+        'so reset the consumer groups. If you have only copied that directory to a newly formatted one, nothing is missing.';
       this.raise(partition, 'former log', 'recordsMissing', sentence);
     }
   }
