@@ -18,8 +18,6 @@ import { FetchSessionClient, isSessionError } from '../core/replica/fetch-sessio
 import {
   type FetchPartitionRequest,
   type FollowerStep,
-  fetchRequestFor,
-  onFetchResponse,
   onLeaderError,
   onLeaderRange,
 } from '../core/replica/follower.ts';
@@ -51,8 +49,6 @@ const SERVING_LEADER_CODES: readonly number[] = [
   ErrorCode.NONE,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ];
-
-const REPOSITIONING_STEPS: readonly FollowerStep['kind'][] = ['truncate', 'askRange', 'bootstrap'];
 
 type AppendStep = Extract<FollowerStep, { kind: 'append' }>;
 
@@ -386,7 +382,7 @@ export class FollowerFetcher {
     // A log with an offset gap must not be fetched. The range request only shows that the leader is serving.
     const isDue = !following.isRepositioning && following.notBeforeMs <= nowMs;
     if (isDue && hasGap(following.partition)) this.askRange(following, null);
-    const { partition, leaderEpoch, notBeforeMs, isRepositioning, delay } = following;
+    const { partition, notBeforeMs, isRepositioning, delay } = following;
     const log = this.copies.targetOf(following);
     const isDelayed = notBeforeMs > nowMs;
     if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
@@ -396,7 +392,7 @@ export class FollowerFetcher {
     else paused.delete(following);
     if (log === null || log.isOffline || isDelayed || isPaused || isRepositioning)
       session.forget(partition);
-    else session.setPartition(partition, fetchRequestFor(log, leaderEpoch));
+    else session.setPartition(partition, this.copies.requestFor(following, log));
   }
 
   /**
@@ -436,7 +432,7 @@ export class FollowerFetcher {
     if (log === null) return;
     const { divergingEpoch, errorCode, highWatermark, logStartOffset } = answer;
     if (errorCode === ErrorCode.NONE) following.leaderHighWatermark = highWatermark;
-    const step = onFetchResponse(log, asked, {
+    const step = this.copies.stepFor(following, log, asked, {
       errorCode,
       highWatermark,
       logStartOffset,
@@ -445,9 +441,7 @@ export class FollowerFetcher {
           ? null
           : { leaderEpoch: divergingEpoch.epoch, endOffset: divergingEpoch.endOffset },
     });
-    // A copy is never repositioned. The next fetch finds out what the replica's own log needs.
-    if (REPOSITIONING_STEPS.includes(step.kind) && this.copies.discard(following)) return;
-    this.step(following, log, step, answer.records as Buffer | null);
+    if (step !== null) this.step(following, log, step, answer.records as Buffer | null);
   }
 
   private step(

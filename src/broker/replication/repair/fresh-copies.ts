@@ -4,10 +4,17 @@
  * remove it.
  *
  * Invariants: the old log, which is outdated but consistent, stays the replica until the copy is as long and durable. The copy
- * replaces it before a fetch that can bring the follower into the ISR. The exception is a log that `beforeTruncation` has
- * marked: its copy begins only after the fetch that confirms the truncation.
+ * replaces it before a fetch that can bring the follower into the ISR.
  */
 import { assert } from '../../../base/assert.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import {
+  type FetchPartitionRequest,
+  type FetchPartitionResponse,
+  type FollowerStep,
+  fetchRequestFor,
+  onFetchResponse,
+} from '../../core/replica/follower.ts';
 import { NEEDS_COPY_FILE } from '../../log/file-names.ts';
 import type { Log } from '../../log/log.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
@@ -17,10 +24,16 @@ import { hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 import type { PartitionTable } from '../partition-table.ts';
 
+/** A fetch at this offset returns only where its `lastFetchedEpoch` ends on the leader, and does not count as progress. */
+const PROBE_OFFSET = Number.MAX_SAFE_INTEGER;
+const REPOSITIONING_STEPS: readonly FollowerStep['kind'][] = ['truncate', 'askRange', 'bootstrap'];
+
 export class FreshCopies {
   private readonly logs: LogManager;
   private readonly partitions: PartitionTable;
   private readonly copies: Map<FollowedPartition, Log> = new Map();
+  /** Where the leader's epoch begins. A new leader's high watermark can lag behind its compacted part, but this cannot. */
+  private readonly epochStartOffsets: WeakMap<FollowedPartition, number> = new WeakMap();
   /** Caches whether each log has `NEEDS_COPY_FILE`. */
   private readonly marked: WeakMap<Log, boolean> = new WeakMap();
 
@@ -34,12 +47,55 @@ export class FreshCopies {
     return this.copies.get(following) ?? following.partition.log;
   }
 
+  /** Returns the next fetch. A copy first probes for the start of the leader's epoch, and a marked log for the end of its own. */
+  requestFor(following: FollowedPartition, target: Log): FetchPartitionRequest {
+    const request = fetchRequestFor(target, following.leaderEpoch);
+    if (!this.copies.has(following)) {
+      const probes = target.latestEpoch >= 0 && this.isMarked(target);
+      return probes ? { ...request, fetchOffset: PROBE_OFFSET } : request;
+    }
+    if (this.epochStartOffsets.has(following)) return request;
+    return { ...request, fetchOffset: PROBE_OFFSET, lastFetchedEpoch: following.leaderEpoch - 1 };
+  }
+
+  /** Returns the step for the response to `requestFor`'s fetch, or null if the next fetch can follow at once. */
+  stepFor(
+    following: FollowedPartition,
+    target: Log,
+    asked: FetchPartitionRequest,
+    response: FetchPartitionResponse,
+  ): FollowerStep | null {
+    if (asked.fetchOffset !== PROBE_OFFSET) {
+      const step = onFetchResponse(target, asked, response);
+      // A copy is never repositioned. The next fetch finds out what the replica's own log needs.
+      return REPOSITIONING_STEPS.includes(step.kind) && this.discard(following) ? null : step;
+    }
+    const { divergingEpoch: end, errorCode } = response;
+    // The error means that no epoch precedes the leader's.
+    if (
+      this.copies.has(following) &&
+      (end !== null || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+    ) {
+      this.epochStartOffsets.set(following, end?.endOffset ?? 0);
+      return null;
+    }
+    // The probe belongs to a copy that a shutdown has discarded.
+    if (end !== null && asked.lastFetchedEpoch !== target.latestEpoch) return null;
+    // Go on as if the fetch had been at the log end, and had returned no records.
+    const fetchOffset = target.logEndOffset;
+    const agrees = end?.leaderEpoch === asked.lastFetchedEpoch && end.endOffset >= fetchOffset;
+    const divergingEpoch = agrees ? null : end;
+    return onFetchResponse(target, { ...asked, fetchOffset }, { ...response, divergingEpoch });
+  }
+
   /**
    * After an unclean election, a truncation can remove a key's newer record although the cleaner has removed the older one.
    * The truncated log does not show that, so it is marked durably first.
    */
   beforeTruncation(log: Log, endOffset: number): void {
-    if (endOffset === 0 || endOffset >= log.cleanedEndOffset) return;
+    // The replica may also have copied what another replica's cleaner has left of its committed records.
+    const copiedEndOffset = log.config.cleanupCompact ? log.highWatermark : 0;
+    if (endOffset === 0 || endOffset >= Math.max(log.cleanedEndOffset, copiedEndOffset)) return;
     const { store, logDirectory, directory } = log;
     this.marked.set(log, true);
     store.attempt(logDirectory, `writing to ${directory}`, () =>
@@ -50,9 +106,8 @@ export class FreshCopies {
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
   isNeeded({ continuity }: FollowedPartition, target: Log, batches: Buffer): boolean {
     const { config, producers } = target;
-    if (config.remoteStorageEnable) return false;
     if (this.isMarked(target)) return true;
-    if (continuity.isUnbroken) return false;
+    if (continuity.isUnbroken || config.remoteStorageEnable) return false;
     // The topic may have been compacted while this replica was behind, whatever its policy is now.
     const dependsOnLater =
       config.cleanupCompact ||
@@ -102,7 +157,11 @@ export class FreshCopies {
     const copy = this.copies.get(following);
     if (copy === undefined) return false;
     const { partition, leaderHighWatermark } = following;
-    return copy.logEndOffset >= Math.max(leaderHighWatermark, partition.log!.logEndOffset);
+    const epochStartOffset = this.epochStartOffsets.get(following) ?? Infinity;
+    return (
+      copy.logEndOffset >=
+      Math.max(leaderHighWatermark, epochStartOffset, partition.log!.logEndOffset)
+    );
   }
 
   get isDue(): boolean {
@@ -129,7 +188,7 @@ export class FreshCopies {
         );
       });
     }
-    return this.marked.get(log) === true;
+    return this.marked.get(log) === true && !log.config.remoteStorageEnable;
   }
 
   private mayFinish(following: FollowedPartition, copy: Log): boolean {
@@ -149,8 +208,12 @@ export class FreshCopies {
     } else {
       assert(log.isFollower, "only a follower's log is replaced with a copy");
       this.copies.delete(following);
-      if (this.logs.moves.replaceInPlace(log, copy)) partition.log = copy;
       this.partitions.touch(partition);
+      if (!this.logs.moves.replaceInPlace(log, copy)) return;
+      partition.log = copy;
+      log.store.logger.info(
+        `Replaced ${copy.directory} with its copy, which ends at offset ${copy.logEndOffset}.`,
+      );
     }
   }
 

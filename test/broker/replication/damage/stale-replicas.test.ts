@@ -30,7 +30,8 @@ function outliveTombstones(cluster: DamageCluster): void {
 
 /** Broker 1 is stopped, and has the key `gone` at offset 1 and the key `kept` at 3. Broker 2 has no trace of `gone`. */
 function withDeletedKey(seed = 1): DamageCluster {
-  const cluster = new DamageCluster(3, CLEANING, COMPACTED, seed);
+  const configs = { ...COMPACTED, 'min.insync.replicas': '2' };
+  const cluster = new DamageCluster(3, CLEANING, configs, seed);
   cluster.append(-1, 'gone');
   cluster.append(-1, 'kept');
   cluster.awaitInSync();
@@ -97,6 +98,18 @@ describe('a replica that was away for longer than delete.retention.ms', () => {
       cluster.awaitInSync();
       expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
     }
+  });
+
+  it("keeps its old log until the copy is whole, although the leader's high watermark is outdated", () => {
+    const cluster = withDeletedKey();
+    const { logEndOffset } = cluster.log(2);
+    cluster.stopCleanly(3);
+    cluster.stopCleanly(2);
+    cluster.disk(2).remove('/data/replication-offset-checkpoint');
+    cluster.restart(2);
+    beginCopy(cluster);
+    cluster.runUntil(() => cluster.log(1).logEndOffset > 4, 'the replacement');
+    expect(cluster.log(1).flushedEndOffset).toBe(logEndOffset);
   });
 
   it('copies from the next leader if its leader stops', () => {
@@ -184,6 +197,15 @@ describe('a follower whose cleaner has relied on records that an unclean electio
     expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1]);
   });
 
+  it('has it back before it rejoins the ISR', () => {
+    const cluster = afterUncleanElection('key');
+    cluster.restart(1);
+    const old = cluster.node(1).sim.broker.logs.findLog('t', 0);
+    const partition = cluster.node(2).sim.broker.partitions.find('t', 0)!;
+    cluster.runUntil(() => partition.isrCount === 3, 'the full ISR');
+    expect(cluster.log(1) === old).toBe(false);
+  });
+
   it('gets it back although it restarts between the truncation and the end of the copy', () => {
     const cluster = afterUncleanElection('key', 'last');
     cluster.restart(1);
@@ -192,7 +214,6 @@ describe('a follower whose cleaner has relied on records that an unclean electio
     cluster.kill(1);
     cluster.restart(1);
     cluster.awaitInSync();
-    cluster.runFor(2000);
     cluster.electPreferred();
     expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1, 2, 3]);
   });
