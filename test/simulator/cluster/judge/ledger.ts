@@ -179,8 +179,10 @@ export class Ledger {
       const copies = withTier(after);
       for (const [told, wasSafe] of safeBefore) {
         const isSafe = this.safety(told, after);
+        // The tier may still have an unfinished upload of a record that a deletion has removed.
+        const holders = told.offset < this.deletedBefore ? after.copies : copies;
         if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told);
-        else if (isWipe && !copies.some((it) => it.holds(told.offset, told.record.id)))
+        else if (isWipe && !holders.some((it) => it.holds(told.offset, told.record.id)))
           this.forget(told);
       }
       const [wasHeld, isHeld] = [heldIn(before), heldIn(after)];
