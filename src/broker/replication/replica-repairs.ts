@@ -16,7 +16,7 @@ import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { RangeFetch } from '../log/repair/range-fetch.ts';
 import { SegmentRepair } from '../log/repair/segment-repair.ts';
-import { describeDamage } from '../log/soundness/segment-scan.ts';
+import { type Damage, describeDamage } from '../log/soundness/segment-scan.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { consumerFetchRequest } from '../peers/log-requests.ts';
@@ -312,9 +312,11 @@ export class ReplicaRepairs {
     replica.obstacles = [];
     this.repairedRangeCount += repaired.length;
     this.partitions.touch(replica.partition);
+    const ranges = repaired.flatMap((range) => readablePart(repair.log, range));
+    if (ranges.length === 0) return;
     const source = suppliers.size === 0 ? '' : ` from broker ${[...suppliers].join(' and ')}`;
     this.node.logger.warn(
-      `Repaired ${segment.file.path}${source}: ${repaired.map(describeDamage).join(', ')}.`,
+      `Repaired ${segment.file.path}${source}: ${ranges.map(describeDamage).join(', ')}.`,
     );
   }
 
@@ -329,7 +331,10 @@ export class ReplicaRepairs {
   }
 
   private report({ partition, obstacles }: DamagedReplica, log: Log): void {
-    const { damage } = log;
+    const damage = log.damage.flatMap(({ segment, range }) =>
+      readablePart(log, range).map((part) => ({ segment, range: part })),
+    );
+    if (damage.length === 0) return;
     const places = damage
       .slice(0, RANGES_NAMED_MAX)
       .map(({ segment, range }) => `${segment.file.path}, ${describeDamage(range)}`);
@@ -351,6 +356,14 @@ export class ReplicaRepairs {
       'error',
     );
   }
+}
+
+/** Omits the offsets of a removed file that lie below the log start offset. No reader misses them, and no repair fetches them. */
+function readablePart({ logStartOffset }: Log, range: Damage): Damage[] {
+  const { startBytes, startOffset, endOffset } = range;
+  if (startBytes > 0 || startOffset === endOffset) return [range];
+  if (endOffset <= logStartOffset) return [];
+  return [{ ...range, startOffset: Math.max(startOffset, logStartOffset) }];
 }
 
 function subjectOf({ topicId, partitionIndex }: Partition): string {

@@ -15,7 +15,7 @@ const LOGGED: Readonly<Record<string, RegExp>> = {
   'recovery drops a torn batch': /^Loading .*was truncated at byte/,
   'a follower starts from the tier': /^replicating from the end of a remote segment/,
   'damaged records are fetched from another replica': /^Repaired \S+\.log/,
-  'removed first segments are fetched again': /^Repaired .* from broker .*byte 0: it is missing/,
+  'removed first segments are fetched again': /^Repaired .* from broker .*the file is missing/,
   'a follower copies a compacted log again': /^Copying \S+ again/,
   'a damaged index is rebuilt': /is damaged: .*rebuilding it/,
   'a lost transaction marker is restored': /its coordinator has recorded this outcome/,

@@ -22,7 +22,7 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
-import { firstStoredOffset } from '../../log/repair/lost-start.ts';
+import { earliestOffset, firstStoredOffset } from '../../log/repair/lost-start.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
@@ -241,7 +241,7 @@ function find(
     case LATEST_TIMESTAMP:
       return { timestamp: -1, offset: lastFetchableOffset, leaderEpoch };
     case EARLIEST_TIMESTAMP:
-      return withEpoch(log, log.logStartOffset);
+      return withEpoch(log, earliestOffset(log));
     case EARLIEST_LOCAL_TIMESTAMP:
       return withEpoch(
         log,

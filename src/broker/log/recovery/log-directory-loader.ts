@@ -87,7 +87,7 @@ export function loadDirectory(
     for (const key of offsets.keys()) if (!keys.has(key)) store.markStale(key);
   }
   if (!isClean) restoreTopicIds(store, root, logs);
-  markLostStarts(store.disk, root, logs, checkpoints.recoveryPoints);
+  markLostStarts(store.disk, root, logs, isClean);
   return { logs, futures, checkpoints, isClean };
 }
 

@@ -16,7 +16,6 @@ import {
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
 import type { LogState } from '../log-state.ts';
-import { readTopicIds } from './topic-id-checkpoint.ts';
 
 const FINAL_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX];
 
@@ -30,7 +29,7 @@ export function markLostStarts(
   disk: Disk,
   root: string,
   logs: readonly LogState[],
-  recoveryPoints: ReadonlyMap<string, number>,
+  isClean: boolean,
 ): void {
   const late = logs.filter(
     (log) => !log.isMetadataLog && log.epochs.epochForOffset(log.localLogStartOffset - 1) >= 0,
@@ -39,14 +38,11 @@ export function markLostStarts(
   // A checkpoint without entries has no checksum, so the recovery points tell who wrote both files.
   const points = disk.readFile(`${root}/${RECOVERY_POINT_FILE}`);
   const starts = disk.readFile(`${root}/${LOG_START_OFFSET_FILE}`);
-  const areOurs =
-    points !== null && hasChecksum(points) && starts !== null && parseOffsets(starts) !== null;
-  // A broker that was killed may not have checkpointed its newest partitions yet.
-  const created = readTopicIds(disk, root);
-  for (const log of late) {
-    const key = `${log.topic}-${log.partition}`;
-    log.lacksFirstSegments = recoveryPoints.has(key) ? areOurs : created.get(key) === log.topicId;
-  }
+  // A broker that was killed may not have checkpointed anything yet.
+  const isEarly = !isClean && (points === null || parseOffsets(points)?.length === 0);
+  const areOurs = isEarly || (points !== null && hasChecksum(points));
+  const areStartsKnown = starts === null ? !isClean : parseOffsets(starts) !== null;
+  for (const log of late) log.lacksFirstSegments = areOurs && areStartsKnown;
 }
 
 /**

@@ -26,6 +26,20 @@ export function addLostSegment(log: LogState, startOffset: number): void {
   store.damagedLogs.add(log);
 }
 
+/**
+ * Returns the offset at which a consumer begins. If files were removed under a running broker without peers, the log start offset
+ * is about to pass them, and a consumer that began there would reset its position, by default to the end.
+ */
+export function earliestOffset(log: LogState): number {
+  const { store, segments, logStartOffset } = log;
+  if (log.hasPeers || log.config.remoteStorageEnable || segments.count < 2) return logStartOffset;
+  let exists = true;
+  store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+    exists = store.disk.exists(segments.first.file.path);
+  });
+  return exists ? logStartOffset : firstStoredOffset(log);
+}
+
 /** Returns the first local offset that is not in a removed or emptied file. */
 export function firstStoredOffset(log: LogState): number {
   const { store, segments } = log;

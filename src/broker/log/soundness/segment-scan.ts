@@ -40,11 +40,13 @@ const CHAIN_BYTES = 2 * 1024 * 1024;
 const ZEROS = Buffer.alloc(MAGIC_POSITION + 1);
 
 /** Returns a text such as "offsets 5 to 9 (the batch at byte 300: its CRC is wrong)". */
-export function describeDamage({ startOffset, endOffset, startBytes, reason }: Damage): string {
+export function describeDamage(damage: Damage): string {
+  const { startOffset, endOffset, startBytes, endBytes, reason } = damage;
   const offsets =
     endOffset === Infinity
       ? `the offsets from ${startOffset} on`
       : `offsets ${startOffset} to ${endOffset - 1}`;
+  if (endBytes === 0 && startOffset < endOffset) return `${offsets} (the file is missing or empty)`;
   const where = startOffset < endOffset ? offsets : `no offsets, before offset ${endOffset}`;
   return `${where} (the batch at byte ${startBytes}: ${reason})`;
 }

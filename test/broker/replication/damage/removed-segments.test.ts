@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { offsetOfName } from '../../../../src/broker/log/file-names.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { EARLIEST_TIMESTAMP } from '../../../../src/protocol/list-offsets-timestamps.ts';
 import { requestNode } from '../../../simulator/request-node.ts';
 import { DamageCluster, DIRECTORY } from './damage-cluster.ts';
 
@@ -100,6 +101,36 @@ it('a running broker whose oldest segments are removed serves the rest', () => {
   expect(cluster.fetchFrom(1, 0).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
   expectRecordsFrom(cluster, 1, startOffset);
   expectLossBefore(cluster, 1, startOffset);
+});
+
+it('a running broker does not start a consumer in a removed segment, from where it would reset to the end', () => {
+  const cluster = filled(1);
+  const offset = removeOldest(cluster, 1, 2);
+  cluster.log(1).closeIdleFiles();
+  const topics = [{ name: 't', partitions: [{ timestamp: EARLIEST_TIMESTAMP }] }];
+  const response = requestNode(cluster, 1, 'ListOffsets', 8, { replicaId: -1, topics });
+  expect(response.topics[0]!.partitions).toMatchObject([{ offset }]);
+  expectLossBefore(cluster, 1, offset);
+});
+
+it('records that a compacted log has given up are not logged as damaged or repaired', () => {
+  const cluster = new DamageCluster(1, {}, { 'cleanup.policy': 'compact' });
+  for (let i = 0; i < 40; i++) cluster.append(-1, `key ${i}`);
+  cluster.stopCleanly(1);
+  const offset = removeOldest(cluster, 1, 1);
+  restart(cluster, 1);
+  cluster.awaitRepairs(1);
+  expectLossBefore(cluster, 1, offset);
+  expect(JSON.stringify(cluster.node(1).sim.lines)).not.toMatch(/Repaired|damaged records/);
+});
+
+it('a killed broker notices the removal in a log that no checkpoint lists, as after a move', () => {
+  const cluster = filled(1);
+  cluster.kill(1);
+  cluster.disk(1).remove('/data/topic-id-checkpoint');
+  const offset = removeOldest(cluster, 1, 2);
+  restart(cluster, 1);
+  expectLossBefore(cluster, 1, offset);
 });
 
 it('fetched segments keep to segment.bytes, because a file cannot exceed 2 GiB', () => {
