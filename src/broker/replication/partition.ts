@@ -144,6 +144,15 @@ export class Partition {
   }
 
   /**
+   * Whether a new leader's high watermark is still below its epoch's start offset, and so may be lower than that of the
+   * previous leader (KIP-207). That lasts until the ISR has its minimum size, and all its members have fetched.
+   */
+  get isHighWatermarkBelowEpochStart(): boolean {
+    const { leader, log } = this;
+    return leader !== null && log !== null && log.highWatermark < leader.epochStartOffset;
+  }
+
+  /**
    * Whether the ISR is smaller than acks=all requires. The minimum is capped at the number of replicas
    * (Partition.effectiveMinIsr).
    */

@@ -374,7 +374,9 @@ export class Fetcher {
     } else if (divergingEpoch.epoch >= 0) position.leaderEpoch = divergingEpoch.epoch;
     else {
       position.topicId = topicId;
-      this.watermarksByName.set(name, { logStartOffset, highWatermark, lastStableOffset });
+      // A new leader may not know its high watermark yet.
+      if (highWatermark >= 0)
+        this.watermarksByName.set(name, { logStartOffset, highWatermark, lastStableOffset });
       if (data.records === null || data.records.length === 0) return;
       // Move the partition to the end of the fetch order, for fairness: a leader fills its response in request order.
       this.positionByName.delete(name);

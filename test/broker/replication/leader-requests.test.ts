@@ -7,7 +7,13 @@ import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { LATEST_TIMESTAMP } from '../../../src/protocol/list-offsets-timestamps.ts';
 import { requestNode } from '../../simulator/request-node.ts';
-import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import {
+  batchOf,
+  fetchRequest,
+  PRODUCE_BY_NAME,
+  produceRequest,
+  valuesOf,
+} from '../../simulator/topics.ts';
 import { createSimClusterTopic } from '../../support/create-topic.ts';
 import { ReplicaCluster } from './replica-cluster.ts';
 
@@ -83,6 +89,27 @@ it('a new leader returns no end offset until its high watermark has reached its 
   expect(list(5, 0)).toBe('offset 0');
   expect(list(5, LATEST_TIMESTAMP, 3)).toBe('offset 2');
 });
+
+it.each([0, 1])(
+  'a new leader shows a consumer no false end (isolation level %i)',
+  (isolationLevel) => {
+    const cluster = new ReplicaCluster([1, 2, 3]);
+    cluster.write(1, 'a');
+    stopFetching(cluster, 3);
+    cluster.write(1, 'b', 1);
+    cluster.runUntil(() => cluster.log(2).logEndOffset === 2, 'the record on broker 2');
+    cluster.stopCleanly(1);
+    cluster.runUntil(() => cluster.replica(2)!.leaderId === 2, 'the new leader');
+    const fetchAt = (offset: number) =>
+      requestNode(cluster, 2, 'Fetch', 12, fetchRequest('t', 0, offset, { isolationLevel }))
+        .responses[0]!.partitions[0]!;
+    expect(valuesOf(fetchAt(0))).toEqual(['a']);
+    expect(fetchAt(1)).toMatchObject({ errorCode: NONE, highWatermark: -1, lastStableOffset: -1 });
+    cluster.runUntil(() => cluster.log(2).highWatermark === 2, 'the commit');
+    expect(valuesOf(fetchAt(1))).toEqual(['b']);
+    expect(fetchAt(2)).toMatchObject({ highWatermark: 2, lastStableOffset: 2 });
+  },
+);
 
 it('a leader removes a lagging follower with one request at a time, and retries after a backoff', () => {
   const cluster = new ReplicaCluster([1, 2], {}, { 'replica.lag.time.max.ms': '1000' });

@@ -155,7 +155,7 @@ function readItem(
   if (isRemote && plan.replicaId >= 0)
     return failedPartition(index, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
   if (isRemote || endOffset !== log.logEndOffset) result.isAtEnd = false;
-  if (fetchOffset >= endOffset) return withoutRecords(plan, item.asked, partition);
+  if (fetchOffset >= endOffset) return atEndOffset(plan, item.asked, partition);
   if (plan.replicaId >= 0 && isThrottled(broker, plan.replicaId, partition)) {
     return withoutRecords(plan, item.asked, partition);
   }
@@ -359,6 +359,24 @@ function withoutRecords(
     asked.answeredLogStartOffset === logStartOffset;
   if (isKnown) return null;
   const data = readablePartition(asked.partitionIndex, partition);
+  if (plan.isReadCommitted) data.abortedTransactions = [];
+  return data;
+}
+
+/**
+ * Builds the entry of a partition whose fetcher has reached the offset that it may see. A consumer would take a stale high
+ * watermark for the end of the partition, so it gets -1, which means unknown. A retriable error would make clients back
+ * off after every failover, and KafkaJS would discard the records of the response's other partitions.
+ */
+function atEndOffset(
+  plan: FetchPlan,
+  asked: FetchPartition,
+  partition: Partition,
+): FetchResponsePartitionData | null {
+  if (plan.replicaId >= 0 || !partition.isHighWatermarkBelowEpochStart)
+    return withoutRecords(plan, asked, partition);
+  const data = failedPartition(asked.partitionIndex, ErrorCode.NONE);
+  data.logStartOffset = partition.log!.logStartOffset;
   if (plan.isReadCommitted) data.abortedTransactions = [];
   return data;
 }

@@ -195,7 +195,7 @@ function answerOf(
   const { partitionIndex } = partition;
   const isBounded = timestamp >= MAX_TIMESTAMP;
   const isUnsure =
-    isBounded && request.replicaId === CONSUMER_ID && isHighWatermarkBelowEpochStart(partition);
+    isBounded && request.replicaId === CONSUMER_ID && partition.isHighWatermarkBelowEpochStart;
   if (isUnsure && (timestamp === LATEST_TIMESTAMP || found.offset < 0)) {
     const isKnown = context.apiVersion >= FIRST_VERSION_WITH_NOT_AVAILABLE;
     const { OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE } = ErrorCode;
@@ -212,15 +212,6 @@ function checkReplica(
   const leaderError = partitions.checkLeader(partition);
   const isFollower = leaderError === ErrorCode.NOT_LEADER_OR_FOLLOWER && partition.log !== null;
   return isFollower && askerId === DEBUGGING_REPLICA_ID ? ErrorCode.NONE : leaderError;
-}
-
-/**
- * Returns whether a new leader's high watermark is still below its epoch's start offset. In that state, which lasts
- * until all ISR members have fetched, ListOffsets could return a lower end offset than the previous leader did
- * (KIP-207).
- */
-function isHighWatermarkBelowEpochStart({ leader, log }: Partition): boolean {
-  return leader !== null && log !== null && log.highWatermark < leader.epochStartOffset;
 }
 
 /**
