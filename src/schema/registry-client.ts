@@ -1,9 +1,12 @@
 /** An HTTP client for any schema registry that has Confluent's API. */
+
+import { UserError } from '../base/user-error.ts';
 import {
   ServiceClient,
   type ServiceClientOptions,
   ServiceUnreachableError,
 } from '../http/service-client.ts';
+import { nowMs } from '../platform/real-time.ts';
 import type { StoredSchema } from './core/registered-schema.ts';
 import type { SchemaId } from './core/schema-id.ts';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT } from './core/subject-name.ts';
@@ -23,6 +26,9 @@ export type RegistryClientOptions = ServiceClientOptions & {
 
 const SERVICE = { name: 'schema registry', mediaType: 'application/vnd.schemaregistry.v1+json' };
 
+/** The timeout of each request that searches the contexts, and the time without searches after one has failed. */
+const CONTEXT_SEARCH = { timeoutMs: 2000, pauseMs: 60_000 };
+
 /** Returns whether a failed request may succeed if it is repeated. */
 export function isTemporaryFailure(error: unknown): boolean {
   if (!(error instanceof RegistryResponseError)) return error instanceof ServiceUnreachableError;
@@ -31,12 +37,15 @@ export function isTemporaryFailure(error: unknown): boolean {
 
 export class RegistryClient implements SchemaSource {
   private readonly instances: readonly ServiceClient[];
+  private readonly options: RegistryClientOptions;
+  private searchesContextsAtMs: number = -Infinity;
 
   /**
    * Creates a client without connecting to the registry.
    * @throws UserError If a URL is invalid.
    */
   constructor({ fallbackUrls = [], ...options }: RegistryClientOptions) {
+    this.options = { ...options, fallbackUrls };
     const urls = [options.url, ...fallbackUrls];
     this.instances = urls.map((url) => new ServiceClient(SERVICE, { ...options, url }));
   }
@@ -76,9 +85,24 @@ export class RegistryClient implements SchemaSource {
     return this.requestById(`/schemas/ids/${id}/versions`, query, subject);
   }
 
+  /** A schema can be used without this search, so a failure is only a warning. */
   async subjectsInContexts(id: number, subject?: string): Promise<string[]> {
     if (subject === undefined || subject.startsWith(':.') || this.url.includes('/contexts/'))
       return [];
+    if (nowMs() < this.searchesContextsAtMs) return [];
+    const { timeoutMs, pauseMs } = CONTEXT_SEARCH;
+    try {
+      return await new RegistryClient({ ...this.options, timeoutMs }).searchContexts(id, subject);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      const warning = `cannot check whether schema ids are ambiguous between contexts: ${error.message}`;
+      if (nowMs() >= this.searchesContextsAtMs) process.emitWarning(warning, 'OdradekWarning');
+      this.searchesContextsAtMs = nowMs() + pauseMs;
+      return [];
+    }
+  }
+
+  private async searchContexts(id: number, subject: string): Promise<string[]> {
     const contexts = await this.request<string[]>('GET', '/contexts').catch(emptyIfRefused);
     if (!Array.isArray(contexts) || contexts.length < 2) return [];
     const found: string[] = [];

@@ -1,4 +1,7 @@
 /** A record does not name its context, so a reader cannot choose between contexts that have its subject and schema id. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SchemaCopier } from '../../src/cli/mirror/schema-copier.ts';
 import { registryOf } from '../../src/cli/schemas/registry-client.ts';
@@ -82,6 +85,29 @@ it.each(Object.keys(READERS))(
     await expect(READERS[name]!('named')).rejects.toThrow(NAMED);
     expect(JSON.stringify(await READERS[name]!('mixed'))).toContain('age');
     expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining(MIXED)]);
+  },
+);
+
+it.each(['{}', '<html>', null])(
+  'schemas load with one warning if GET /contexts fails (body: %s)',
+  async (body) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    let count = 0;
+    const server = createServer((request, response) => {
+      if (request.url !== '/contexts')
+        return void response.end(JSON.stringify({ schema: '"int"' }));
+      count++;
+      if (body !== null) response.writeHead(500).end(body);
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => {
+      warn.mockRestore();
+      server.close().closeAllConnections();
+    });
+    await once(server, 'listening');
+    const serde = externalRegistry(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    for (const id of [1, 2]) expect(await serde.byId(id, 't-value')).toMatchObject({ id });
+    expect(count).toBe(1);
+    expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('contexts')]);
   },
 );
 
