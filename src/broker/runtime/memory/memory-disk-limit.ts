@@ -11,11 +11,13 @@ const MIB = 1024 * 1024;
 /** A broker with less data is not the cause of a shortage. */
 const LIMIT_BYTES_MIN = 16 * MIB;
 /** The memory that stays free for requests in flight, replicas and consumers. */
-const RESERVE = { share: 1 / 8, bytesMin: 40 * MIB, bytesMax: 512 * MIB };
+const RESERVE = { share: 1 / 8, bytesMin: 40 * MIB, bytesMax: 128 * MIB };
 /** The share of the reserve that stays free while new data replaces deleted data. */
 const RESERVE_SHARE_ON_REUSE = 1 / 5;
 /** A measurement holds for this time, and until the data has changed by this share of the room. */
 const MEASUREMENT = { ageMsMax: 100, roomShare: 1 / 32 };
+/** Far below the minimum limit, only the metrics need a measurement. */
+const SMALL_DATA = { bytesMax: LIMIT_BYTES_MIN / 2, ageMsMax: 60_000 };
 const COLLECTION_INTERVAL_MS = 5000;
 
 export function memoryDiskLimit(config: KafkaConfig): SpaceLimit {
@@ -35,16 +37,20 @@ class AdaptiveLimit {
   at(usedBytes: number): number {
     const { atMs, usedBytes: before, roomBytes } = this.last;
     const stepBytes = Math.max(MIB / 2, roomBytes * MEASUREMENT.roomShare);
-    if (nowMs() - atMs >= MEASUREMENT.ageMsMax || Math.abs(usedBytes - before) >= stepBytes)
+    const { ageMsMax } = usedBytes < SMALL_DATA.bytesMax ? SMALL_DATA : MEASUREMENT;
+    const reachesMin = before < LIMIT_BYTES_MIN && usedBytes >= LIMIT_BYTES_MIN;
+    if (reachesMin || nowMs() - atMs >= ageMsMax || Math.abs(usedBytes - before) >= stepBytes)
       this.last = { usedBytes, roomBytes: this.measureRoom(usedBytes), atMs: nowMs() };
     return Math.max(LIMIT_BYTES_MIN, Math.floor(this.last.usedBytes + this.last.roomBytes));
   }
 
   private measureRoom(usedBytes: number): number {
     const roomBytes = findRoom();
+    if (usedBytes < LIMIT_BYTES_MIN) return roomBytes;
     // Deleted data and stopped brokers keep their memory until a garbage collection.
     const mayHaveGarbage =
       this.last.roomBytes > 0 ||
+      this.last.usedBytes < LIMIT_BYTES_MIN ||
       usedBytes < this.last.usedBytes ||
       nowMs() - this.collectedAtMs >= COLLECTION_INTERVAL_MS;
     if (roomBytes > 0 || !mayHaveGarbage) return roomBytes;

@@ -39,11 +39,12 @@ export function measureSystemMemory(read: (path: string) => string = readText): 
       totalBytes: containerBytes,
       availableBytes: containerBytes - process.memoryUsage.rss(),
     });
-  const availableKib = numberAfter('MemAvailable:', read('/proc/meminfo'));
+  const meminfo = read('/proc/meminfo');
+  const availableKib = numberAfter('MemAvailable:', meminfo);
   const availableBytes =
     availableKib === null
       ? machineBytes * MACHINE_SHARE - process.memoryUsage.rss()
-      : availableKib * 1024;
+      : (availableKib + (numberAfter('SwapFree:', meminfo) ?? 0)) * 1024;
   return [...limits, { totalBytes: machineBytes, availableBytes }];
 }
 

@@ -44,14 +44,18 @@ it('refuses records only when memory is short, and a replay refuses the same one
   expect(endOffset).toBe(count + 1);
 });
 
-it('the memory of deleted data counts as free only while the process still has it', async () => {
+async function newLimit() {
   vi.resetModules();
   const { memoryDiskLimit } = await import(
     '../../../../src/broker/runtime/memory/memory-disk-limit.ts'
   );
-  const limitAt = memoryDiskLimit({ long: () => -1 } as unknown as KafkaConfig) as (
+  return memoryDiskLimit({ long: () => -1 } as unknown as KafkaConfig) as (
     usedBytes: number,
   ) => number;
+}
+
+it('the memory of deleted data counts as free only while the process still has it', async () => {
+  const limitAt = await newLimit();
   const usage = process.memoryUsage();
   const spy = vi.spyOn(process, 'memoryUsage');
   onTestFinished(() => spy.mockRestore());
@@ -64,4 +68,23 @@ it('the memory of deleted data counts as free only while the process still has i
   expect(hasRoom(20, 180, 15)).toBe(true);
   expect(hasRoom(30, 90, 30)).toBe(false);
   expect(hasRoom(40, 180, 5)).toBe(false);
+});
+
+it('a large machine with 300 MiB left still has room', async () => {
+  const before = { ...container };
+  onTestFinished(() => void Object.assign(container, before));
+  Object.assign(container, { totalBytes: 8192 * MIB, availableBytes: 300 * MIB });
+  expect((await newLimit())(100 * MIB)).toBeGreaterThan(200 * MIB);
+});
+
+it('a broker with little data forces no garbage collection', async () => {
+  const limitAt = await newLimit();
+  const gc = vi.fn();
+  const spy = vi.spyOn(process.getBuiltinModule('node:vm'), 'runInNewContext').mockReturnValue(gc);
+  onTestFinished(() => spy.mockRestore());
+  container.availableBytes = MIB;
+  for (const mib of [0, 15]) expect(limitAt(mib * MIB)).toBe(16 * MIB);
+  expect(gc).not.toHaveBeenCalled();
+  limitAt(16 * MIB);
+  expect(gc).toHaveBeenCalled();
 });

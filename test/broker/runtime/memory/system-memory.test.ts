@@ -29,3 +29,9 @@ it.each<[string, Record<string, string>]>([
     { availableBytes: 4096 },
   ]);
 });
+
+it('free swap is available', () => {
+  const read = (path: string) =>
+    path === '/proc/meminfo' ? 'MemAvailable: 4 kB\nSwapFree: 6 kB\n' : '';
+  expect(measureSystemMemory(read).at(-1)).toMatchObject({ availableBytes: 10_240 });
+});
