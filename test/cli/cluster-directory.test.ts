@@ -62,6 +62,11 @@ it('verify reports a node whose directory is missing or empty, also after a repa
   expect(await verify('--repair', '--execute')).toMatchObject(expected);
 });
 
+it('verify reports the missing directory of the last broker', async () => {
+  rmSync(node(3), { recursive: true });
+  expect(await verify()).toMatchObject({ verdict: `damage found in ${node(3)}`, exitCode: 1 });
+});
+
 it('verify refuses a directory in which it finds no node', async () => {
   for (const id of [1, 2, 3]) empty(node(id));
   await expect(verify()).rejects.toThrow('is not a data directory');

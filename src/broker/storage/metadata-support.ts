@@ -27,7 +27,15 @@ import { metadataVersionName } from '../core/metadata/release-versions.ts';
 import { decodeControlRecord } from '../core/raft/control-record.ts';
 import { findFrameFault } from '../log/soundness/batch-frame.ts';
 
+const DECODED_KEYS: ReadonlySet<number> = new Set([
+  MetadataRecordKey.FeatureLevelRecord,
+  MetadataRecordKey.RegisterBrokerRecord,
+  MetadataRecordKey.UnregisterBrokerRecord,
+]);
+
 export class MetadataSupport {
+  /** The brokers that are registered after the batches so far. */
+  readonly brokerIds: Set<number> = new Set();
   private readonly cursor: RecordCursor = new RecordCursor();
   private readonly levels: Map<string, number> = new Map();
   private unknownRecord: string | null = null;
@@ -91,7 +99,7 @@ export class MetadataSupport {
 
   private addRecord(value: Buffer): void {
     try {
-      if (metadataRecordKey(value) !== MetadataRecordKey.FeatureLevelRecord) return;
+      if (!DECODED_KEYS.has(metadataRecordKey(value))) return;
     } catch (error) {
       if (!(error instanceof UnknownRecordError)) throw error;
       this.unknownRecord ??= error.message;
@@ -99,6 +107,8 @@ export class MetadataSupport {
     }
     const record = decodeMetadataRecord(value, 0, value.length);
     if (record.kind === 'FeatureLevelRecord') this.levels.set(record.name, record.featureLevel);
+    else if (record.kind === 'RegisterBrokerRecord') this.brokerIds.add(record.brokerId);
+    else if (record.kind === 'UnregisterBrokerRecord') this.brokerIds.delete(record.brokerId);
   }
 }
 

@@ -1,7 +1,9 @@
 /** Finds the nodes in a directory that a command was given, which may be that of a local cluster. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { checkMetadata } from '../../broker/storage/metadata-check.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
 import { storedNodeIds } from '../../start/cluster-directories.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
@@ -14,7 +16,7 @@ export function hasNode(directory: string): boolean {
 
 /**
  * Returns the data directories directly below `path`, or none if `path` is a node's own. For a local cluster, the result
- * includes each `broker-N` that is empty, or missing below the highest id.
+ * includes each `broker-N` that is empty, or missing although it is registered or below the highest id.
  */
 export function nestedNodeDirectories(path: string): string[] {
   if (!existsSync(path) || !statSync(path).isDirectory() || hasNode(path)) return [];
@@ -25,7 +27,18 @@ export function nestedNodeDirectories(path: string): string[] {
   // Higher ids are not those of a local cluster, and need not be consecutive.
   const lastId = Math.max(...ids);
   if (lastId <= BROKERS_MAX) for (let id = 1; id < lastId; id++) names.add(`broker-${id}`);
+  for (const id of ids.flatMap((it) => registeredBrokerIds(join(path, `broker-${it}`))))
+    if (id <= BROKERS_MAX) names.add(`broker-${id}`);
   return [...names]
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
     .map((name) => join(path, name));
+}
+
+function registeredBrokerIds(directory: string): number[] {
+  try {
+    return [...(checkMetadata(new ReadOnlyDisk(), directory, false)?.support.brokerIds ?? [])];
+  } catch {
+    // The command reports an unreadable directory when it reads that node.
+    return [];
+  }
 }
