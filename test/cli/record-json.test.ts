@@ -103,6 +103,7 @@ describe('records as JSON', () => {
     ['{"value":1,"partition":-1}', 'partition must be a whole number, got -1'],
     ['{"value":1,"partition":"x"}', 'partition must be a whole number, got "x"'],
     ['{"value":1,"timestamp":"2026-01-01T00:00:00"}', 'a time with a zone'],
+    ['{"value":1,"timestamp":"2024-02-30T00:00:00Z"}', 'a date that does not exist'],
     ['{"value":1,"timestamp":"yesterday"}', 'timestamp must be milliseconds'],
     ['{"value":1,"timestamp":1.5}', 'timestamp must be milliseconds'],
     ['{"value":1,"timestamp":[5]}', 'timestamp must be milliseconds'],

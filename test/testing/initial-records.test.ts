@@ -47,8 +47,11 @@ it('a timestamp can be an ISO 8601 date, or a time with a zone', async () => {
   const given = texts.map((timestamp) => ({ value: 'a', timestamp }));
   await using kafka = await startTestBroker({ topics: { a: { records: given } } });
   expect(await kafka.records('a')).toMatchObject([...records, ...records, ...records]);
-  for (const timestamp of ['2024-01-01T00:00:00', '2024-02-30T00:00:00Z', '01/02/2024'])
+  for (const timestamp of ['2024-01-01T00:00:00', '01/02/2024'])
     await expect(kafka.produce('a', { value: 'a', timestamp })).rejects.toThrow('with a zone');
+  await expect(
+    kafka.produce('a', { value: 'a', timestamp: '2024-02-30T00:00:00Z' }),
+  ).rejects.toThrow('a date that does not exist');
 });
 
 it('each topic can have its own replication factor', async () => {

@@ -6,6 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/json/is-object.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
+import { hasImpossibleDate } from '../../base/text/iso-instant.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
@@ -157,5 +158,7 @@ function timestampOf(json: string): number | null {
 
 function parseTimestamp(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
+  if (hasImpossibleDate(text))
+    throw new UserError(`timestamp has a date that does not exist: ${excerpt(text)}`);
   return ISO_TIME.test(text) ? Date.parse(text.replace(',', '.')) : Number.NaN;
 }

@@ -7,7 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
 import { JsonText, parseExactly, stringifyExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
-import { parseIsoInstant } from '../../base/text/iso-instant.ts';
+import { hasImpossibleDate, parseIsoInstant } from '../../base/text/iso-instant.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
@@ -80,6 +80,8 @@ export function timestampOf({ timestamp }: NewRecord, wallMs: number): number {
   const number = Number(timestamp ?? wallMs);
   const timeMs = Number.isNaN(number) ? parseIsoInstant(String(timestamp)) : number;
   if (Number.isSafeInteger(timeMs)) return timeMs;
+  if (hasImpossibleDate(String(timestamp)))
+    throw new TypeError(`the timestamp of a record has a date that does not exist: ${timestamp}`);
   throw new TypeError(
     `the timestamp of a record must be a time with a zone (2024-01-01T12:00:00Z), a Date or ms since the epoch, not ${timestamp}`,
   );
