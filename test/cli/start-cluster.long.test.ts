@@ -144,6 +144,21 @@ it('a cluster outlives a killed broker, starts it again on SIGUSR2, and fails wi
   expect(await program.ended).toBe(1);
 }, 180_000);
 
+it('a broker keeps its admin port when SIGUSR2 starts it again', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'odradek-admin-port-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const options = ['--port', '0', '--admin-port', '0', '--brokers', '3', '--json', '-d', dataDir];
+  const program = new Program(['start', ...options]);
+  await expect.poll(() => program.output, PATIENT).toContain('"warnings"');
+  const { adminUrl, brokers } = JSON.parse(/^\{"bootstrapServers.*/m.exec(program.output)![0]);
+  process.kill(brokers[0].pid, 'SIGKILL');
+  await expect.poll(() => program.output, PATIENT).toContain('and 2 of 3 brokers keep running');
+  program.signal('SIGUSR2');
+  await expect.poll(() => program.output, PATIENT).toContain('broker 1 is running again');
+  expect((await fetch(`${adminUrl}/metrics`)).status).toBe(200);
+  await program.stop();
+}, 180_000);
+
 it('odradek testing brokers stops, kills and restarts a broker', async () => {
   const program = new Program([...START, '--brokers', '3', '--testing']);
   await program.serving();

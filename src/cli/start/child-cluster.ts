@@ -21,6 +21,7 @@ import type { StartOptions } from './start.ts';
 
 /** The signal that starts the brokers that have exited. Windows has no such signal. */
 const RESTART_SIGNAL = process.platform === 'win32' ? null : 'SIGUSR2';
+const ADMIN_LISTENER = 'odradek.admin.listener';
 
 export class ChildCluster {
   /** Resolves to the brokers' announcements once all are ready, or to null if the cluster stops before that. */
@@ -31,6 +32,8 @@ export class ChildCluster {
   private readonly options: StartOptions;
   /** The processes that have not exited, by node id. */
   private readonly children: Map<number, ChildProcess> = new Map();
+  /** The admin address of each broker, which a restart keeps even if the system has chosen the port. */
+  private readonly adminUrls: Map<number, string> = new Map();
   private readonly log: NonBlockingOutput = new NonBlockingOutput(2);
   private isServing: boolean = false;
   private isStopping: boolean = false;
@@ -88,9 +91,9 @@ export class ChildCluster {
   }
 
   /** Starts a broker and forwards its log. Resolves to its announcement, or to null if it exits before that. */
-  private spawn(config: KafkaConfig): Promise<Announcement | null> {
+  private async spawn(config: KafkaConfig): Promise<Announcement | null> {
     const { nodeId } = config;
-    const child = spawnMember(config, this.options);
+    const child = spawnMember(config, this.options, this.adminUrls.get(nodeId));
     this.children.set(nodeId, child);
     createInterface({ input: child.stderr! }).on('line', (line) => {
       this.log.write(`broker ${nodeId} | ${line}\n`);
@@ -101,7 +104,9 @@ export class ChildCluster {
       child.once('close', (code, signal) => resolve(exitText(code, signal)));
     });
     void exiting.then((how) => this.onExit(nodeId, `broker ${nodeId} exited (${how})`));
-    return announcementOf(child).catch(() => null);
+    const announcement = await announcementOf(child).catch(() => null);
+    if (announcement?.adminUrl) this.adminUrls.set(nodeId, announcement.adminUrl);
+    return announcement;
   }
 
   private onExit(nodeId: number, text: string): void {
@@ -128,13 +133,18 @@ export class ChildCluster {
 function spawnMember(
   { nodeId, staticProperties }: KafkaConfig,
   { logLevel, startupLogLevel, record }: StartOptions,
+  formerAdminUrl: string | undefined,
 ): ChildProcess {
+  const properties = new Map(staticProperties);
+  const listener = properties.get(ADMIN_LISTENER);
+  if (listener !== undefined && formerAdminUrl !== undefined)
+    properties.set(ADMIN_LISTENER, listener.replace(/:0$/, `:${new URL(formerAdminUrl).port}`));
   return spawnStart({
     options: {
       logLevel,
       startupLogLevel,
       record: record === undefined ? undefined : `${record}.${nodeId}`,
-      override: [...staticProperties].map(([key, value]) => `${key}=${value}`),
+      override: [...properties].map(([key, value]) => `${key}=${value}`),
     },
     args: ['--member', process.stderr.isTTY === true ? 'pretty' : 'json'],
     // The `KAFKA_*` variables have already been applied to the config.
