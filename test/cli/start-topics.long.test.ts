@@ -69,3 +69,17 @@ it('refuses a bad file before it creates the data directory', async () => {
   expect(await program.ended).toBe(1);
   expect(existsSync(join(cwd, 'odradek-data'))).toBe(false);
 });
+
+it.each([[[]], [['--brokers', '3']], [['--brokers', '3', '--testing']]])(
+  'with %j, --json has the warning about old records',
+  async (more) => {
+    const topics =
+      '"old": { "config": { "retention.ms": 1000 }, "records": [{ "value": "a", "timestamp": 1 }] }';
+    const program = start(topics, ['--memory', '--json', ...more]);
+    await expect.poll(() => program.output, { timeout: 60_000 }).toContain('"warnings"');
+    expect(program.output).toMatch(
+      /"warnings":\s*\[\s*"topics.json: topic old has an initial record/,
+    );
+  },
+  180_000,
+);

@@ -24,7 +24,7 @@ export type Announcement = ServiceUrls & {
   readonly consoleUrl: string | null;
   /** The CA that clients must trust, with `--tls`. */
   readonly caFile?: string | undefined;
-  /** The warnings about the config. They have also been logged, so the text omits them. */
+  /** The warnings about the config and `--topics`. They have also been logged, so the text omits them. */
   readonly warnings: readonly string[];
   /** Further lines for people, which the JSON form omits. */
   readonly lines: readonly string[];

@@ -41,8 +41,11 @@ export function seedTopics(
   created: ReadonlySet<string>,
   { connection, certificate }: Partial<Pick<SecuredStart, 'certificate' | 'connection'>>,
 ): ServiceStarter {
-  return async ({ broker, logger }, { schemaRegistryUrl: url }) => {
-    const warn = (text: string): void => logger.warn(`${path}: ${text}`);
+  return async ({ broker, logger }, { schemaRegistryUrl: url }, _restoreCount, warnings) => {
+    const warn = (text: string): void => {
+      logger.warn(`${path}: ${text}`);
+      warnings.push(`${path}: ${text}`);
+    };
     const due = Object.entries(topics).filter(([name, it]) => hasSeed(it) || !created.has(name));
     if (due.length === 0) return null;
     const login = connection?.user === undefined ? null : parseUser(connection.user, process.env);

@@ -43,10 +43,13 @@ export type ServiceStarter = (
   others: ServiceUrls,
   /** Returns how many snapshots the broker has restored. */
   restoreCount: () => number,
+  /** Takes the logged warnings that the announcement repeats, for users who do not see the log. */
+  warnings: string[],
 ) => Promise<RunningService | null>;
 
 /** A broker and its embedded services, which shut down together. */
 export class ServiceGroup {
+  readonly warnings: string[] = [];
   private readonly broker: ServedBroker;
   private readonly services: RunningService[];
 
@@ -79,7 +82,12 @@ export class ServiceGroup {
       for (const start of starts) {
         const { listeners, clusterServers } = this.broker;
         const embedding = { broker: { config, listeners, clusterServers }, logger };
-        const service = await start(embedding, this.urls, () => this.broker.restoreCount ?? 0);
+        const service = await start(
+          embedding,
+          this.urls,
+          () => this.broker.restoreCount ?? 0,
+          this.warnings,
+        );
         if (service !== null) this.services.push(service);
       }
     } catch (error) {

@@ -58,7 +58,7 @@ export async function startCluster(options: StartOptions, brokers: number): Prom
         adminUrl: null,
         memberAdminUrls,
         consoleUrl: members[0]!.consoleUrl,
-        warnings,
+        warnings: [...warnings, ...group.warnings],
         lines: [
           ...lines,
           ...nodes.map(({ nodeId, pid }) => `odradek: broker ${nodeId} has pid ${pid}`),

@@ -51,7 +51,7 @@ export async function runTestingCluster(
     dataDirs: dataDir === undefined ? null : [resolve(dataDir)],
     adminUrl,
     consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
-    warnings: startupWarnings(config, options),
+    warnings: [...startupWarnings(config, options), ...services.warnings],
     lines,
   });
 }

@@ -98,7 +98,7 @@ export async function start(options: StartOptions): Promise<void> {
     dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
     adminUrl,
     consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
-    warnings,
+    warnings: [...warnings, ...serviceGroup.warnings],
     lines,
   });
   if (member === undefined && level !== logLevel) logger.level = logLevel;
