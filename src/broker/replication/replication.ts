@@ -213,7 +213,9 @@ export class Replication {
       leader.onProposalAccepted(proposed, answer.partitionEpoch);
       return;
     }
-    this.node.logger.warn('the controller rejected an ISR change', {
+    // The controller has changed the partition meanwhile, as it does when a replica gets a new log directory.
+    const isOutdated = errorCode === ErrorCode.INVALID_UPDATE_VERSION;
+    this.node.logger[isOutdated ? 'debug' : 'warn']('the controller rejected an ISR change', {
       partition: `${partition.topic}-${partition.partitionIndex}`,
       error: errorName(errorCode),
     });

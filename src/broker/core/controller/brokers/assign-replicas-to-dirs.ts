@@ -64,7 +64,7 @@ export function decideAssignReplicasToDirs(
   if (replaced.length > 0) {
     warnings.push(
       `broker ${brokerId} has replaced the log directory with the only replica of ${replaced.length} partition(s), ` +
-        `such as ${replaced[0]}; they continue with the records in the new directory`,
+        `such as ${replaced[0]}; they continue with the records in the directory that it uses now`,
     );
   }
   if (offline.size > 0) pushPartitionsOffline(context, brokerId, offline, records);
