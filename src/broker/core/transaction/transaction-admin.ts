@@ -101,15 +101,22 @@ export function listTransactions(d: Decision, command: ListTransactionsCommand):
 }
 
 export function findTimedOut(d: Decision): void {
+  const { futureStartsById } = d.soft;
   for (const [transactionalId, metadata] of d.hard.metadataById) {
-    if (hasTimedOut(d, metadata)) d.soft.timedOutIds.push(transactionalId);
+    // The clock was set back, or the previous coordinator's was ahead.
+    const isInFuture =
+      metadata.status === TransactionStatus.ONGOING && metadata.startTimestampMs > d.wallMs;
+    if (isInFuture && !futureStartsById.has(transactionalId))
+      futureStartsById.set(transactionalId, d.nowMs);
+    if (hasTimedOut(d, transactionalId, metadata)) d.soft.timedOutIds.push(transactionalId);
   }
 }
 
-function hasTimedOut(d: Decision, metadata: TransactionMetadata): boolean {
+function hasTimedOut(d: Decision, transactionalId: string, metadata: TransactionMetadata): boolean {
   if (metadata.status !== TransactionStatus.ONGOING) return false;
   if (metadata.transactionTimeoutMs === NO_TIMEOUT_MS) return false;
-  return metadata.startTimestampMs + metadata.transactionTimeoutMs < d.wallMs;
+  const watchedMs = d.nowMs - (d.soft.futureStartsById.get(transactionalId) ?? d.nowMs);
+  return Math.max(d.wallMs - metadata.startTimestampMs, watchedMs) > metadata.transactionTimeoutMs;
 }
 
 export function abortNextTimedOut(d: Decision): void {
@@ -117,7 +124,7 @@ export function abortNextTimedOut(d: Decision): void {
   if (transactionalId === undefined) return;
   const metadata = d.hard.metadataById.get(transactionalId);
   // The transaction may have ended since the check found it.
-  if (metadata === undefined || !hasTimedOut(d, metadata)) return;
+  if (metadata === undefined || !hasTimedOut(d, transactionalId, metadata)) return;
   const { producerId, producerEpoch } = metadata;
   fence(d, {
     kind: 'fence',

@@ -47,6 +47,7 @@ export function newTransactionSoft(config: TransactionConfig): TransactionSoft {
     config,
     lastProducerEpochById: new Map(),
     outstandingById: new Map(),
+    futureStartsById: new Map(),
     nextTimeoutCheckAtMs: Infinity,
     nextExpirationCheckAtMs: Infinity,
     timedOutIds: [],

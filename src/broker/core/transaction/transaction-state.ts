@@ -39,6 +39,8 @@ export type TransactionSoft = {
    */
   readonly lastProducerEpochById: Map<string, number>;
   readonly outstandingById: Map<string, OutstandingMarkers>;
+  /** The ongoing transactions whose start was ahead of the wall clock, with the monotonic time at which a check saw that. */
+  readonly futureStartsById: Map<string, number>;
   nextTimeoutCheckAtMs: number;
   nextExpirationCheckAtMs: number;
   /** The ids that the current timeout and expiration checks have found and not yet processed. */

@@ -26,6 +26,7 @@ export function transition(
   if (before === undefined)
     assert(value.status === TransactionStatus.EMPTY, 'a new transactional id starts empty');
   else assertTransition(before, value);
+  if (isComplete(value)) d.soft.futureStartsById.delete(transactionalId);
   d.out.records.push(
     receipts.length > 0 ? { transactionalId, value, receipts } : { transactionalId, value },
   );
