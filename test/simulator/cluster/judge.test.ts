@@ -142,7 +142,7 @@ describe('the judge', () => {
     const { judge, transaction } = judgeOf('A');
     judge.transactions.onState(transaction, state);
     expect(() => {
-      for (const view of views) judge.transactions.onSeen(transaction, view, 'A');
+      for (const view of views) judge.transactions.onSeen(transaction, view, 'A', 't-0');
     }).toThrow(message);
   });
 
@@ -151,16 +151,19 @@ describe('the judge', () => {
       judge: { transactions },
     } = judgeOf('');
     const report = () =>
-      transactions.onLogged('Broker 1 has aborted the transaction of producer 2 at');
-    const [silent, reported, aborted] = (['committed', 'committed', 'aborted'] as const).map(
-      (state) => Object.assign(transactions.begin(state, 2), { state }),
-    );
+      transactions.onLogged(
+        'Broker 1 has aborted the transaction of producer 2 at offsets 0 to 1 of t-0, which',
+      );
+    const [silent, elsewhere, reported, aborted] = (
+      ['committed', 'committed', 'committed', 'aborted'] as const
+    ).map((state) => Object.assign(transactions.begin(state, 2), { state }));
     expect(report).toThrow('has lost nothing');
     transactions.onEndLost([2]);
-    expect(() => transactions.onSeen(silent!, 'hidden', 'A')).toThrow('is committed');
+    expect(() => transactions.onSeen(silent!, 'hidden', 'A', 't-0')).toThrow('is committed');
     report();
-    transactions.onSeen(reported!, 'hidden', 'A');
-    expect(() => transactions.onSeen(aborted!, 'visible', 'A')).toThrow('is aborted');
+    transactions.onSeen(reported!, 'hidden', 'A', 't-0');
+    expect(() => transactions.onSeen(elsewhere!, 'hidden', 'A', 't-1')).toThrow('is committed');
+    expect(() => transactions.onSeen(aborted!, 'visible', 'A', 't-0')).toThrow('is aborted');
   });
 
   it('convicts a committed offset that has gone back, unless the node may have been deposed', () => {

@@ -105,7 +105,7 @@ export class Consumer {
         const { transaction } = ledger.onRead(record);
         if (transaction === null || !this.options.isReadCommitted) continue;
         const what = `${record.id} at ${ledger.name}@${record.offset} on node ${nodeId}`;
-        judge.transactions.onSeen(transaction, seenAs, what);
+        judge.transactions.onSeen(transaction, seenAs, what, ledger.name);
         if (seenAs === 'hidden') reached.add('a consumer drops an aborted record');
       }
       ledger.onSkipped(this.position, batch.lastOffset + 1, nodeId);

@@ -1,7 +1,7 @@
 /** The promises of the group and share coordinators: committed offsets, assignments and acknowledgements last. */
 import { committedRecords } from './batches.ts';
 import type { Copy } from './disks.ts';
-import { isCommitted, type Transaction, type Transactions } from './transactions.ts';
+import { isCommitted, OFFSETS, type Transaction, type Transactions } from './transactions.ts';
 import { type JudgeContext, Violation } from './violation.ts';
 
 export type Commit = {
@@ -71,11 +71,12 @@ export class Groups {
     const read = commits.find((it) => it.offset === offset);
     if (read === undefined && offset !== -1)
       throw new Violation(subject, `node ${nodeId} returned ${offset}, which no client committed`);
-    if (read?.transaction) this.transactions.onSeen(read.transaction, 'visible', 'its offset');
+    if (read?.transaction)
+      this.transactions.onSeen(read.transaction, 'visible', 'its offset', OFFSETS);
     const newer = commits.findLast(
       (it) =>
         it.isAcknowledged &&
-        (it.transaction === null || isCommitted(it.transaction)) &&
+        (it.transaction === null || isCommitted(it.transaction, OFFSETS)) &&
         it.startedAtMs > (read?.endedAtMs ?? -Infinity) &&
         it.endedAtMs < (it.nodeId === nodeId ? startedAtMs : freshUpToMs),
     );

@@ -311,7 +311,7 @@ export class Ledger {
   /** Returns whether compaction may remove the record without leaving a successor. */
   private mayBeCleaned({ record }: Told): boolean {
     if (this.rules.isCompacted !== true) return false;
-    if (record.transaction !== null && !isCommitted(record.transaction)) return true;
+    if (record.transaction !== null && !isCommitted(record.transaction, this.name)) return true;
     if (this.rules.removesTombstones !== true) return false;
     return record.isTombstone || this.hasSentSuccessor(record, true);
   }

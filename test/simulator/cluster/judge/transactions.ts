@@ -8,18 +8,28 @@ export type Transaction = {
   state: 'open' | 'committing' | 'committed' | 'aborted';
   /** What consumers got of its records. */
   seenAs: 'visible' | 'hidden' | null;
-  /** Set if every replica has lost a batch of its producer from the end of a log, and `reported` once a broker has aborted in doubt. */
-  loss: 'possible' | 'reported' | null;
+  /** Set if every replica has lost a batch of its producer from the end of a log. */
+  hasLoss: boolean;
+  /** The partitions in which a broker has aborted a transaction of its producer in doubt since then. */
+  readonly reportedIn: Set<string>;
   /** Set if the coordinator's state may be lost, or a marker in an offset gap. Its outcome is then open. */
   isExempt: boolean;
 };
 
-/** A deposed leader may log this too. Its marker is never committed, so it raises no finding. */
-const ABORTING = /^Aborting the transaction of producer (\d+) .* does not have it open/;
-const FINDING = /^Broker \d+ has aborted the transaction of producer (\d+) /;
+/** A producer commits offsets for one group, so the topic's name stands for that group's partition. */
+export const OFFSETS = '__consumer_offsets';
 
-export function isCommitted({ state, seenAs, loss, isExempt }: Transaction): boolean {
-  return !isExempt && loss !== 'reported' && (state === 'committed' || seenAs === 'visible');
+/** A deposed leader may log this too. Its marker is never committed, so it raises no finding. */
+const ABORTING =
+  /^Aborting the transaction of producer (\d+) .* of (\S+), which .* does not have it open/;
+const FINDING =
+  /^Broker \d+ has aborted the transaction of producer (\d+) at offsets \S+ to \S+ of (\S+),/;
+
+export function isCommitted(
+  { state, seenAs, reportedIn, isExempt }: Transaction,
+  partition: string,
+): boolean {
+  return !isExempt && !reportedIn.has(partition) && (state === 'committed' || seenAs === 'visible');
 }
 
 export class Transactions {
@@ -38,7 +48,8 @@ export class Transactions {
       producerId,
       state: 'open',
       seenAs: null,
-      loss: null,
+      hasLoss: false,
+      reportedIn: new Set(),
       isExempt: false,
     };
     this.all.push(transaction);
@@ -51,9 +62,14 @@ export class Transactions {
     check(transaction);
   }
 
-  onSeen(transaction: Transaction, seenAs: 'visible' | 'hidden', what: string): void {
+  onSeen(
+    transaction: Transaction,
+    seenAs: 'visible' | 'hidden',
+    what: string,
+    partition: string,
+  ): void {
     if (transaction.isExempt || transaction.seenAs === seenAs) return;
-    if (transaction.loss === 'reported' && seenAs === 'hidden') return;
+    if (transaction.reportedIn.has(partition) && seenAs === 'hidden') return;
     this.context.note(transaction.name, `${what} is ${seenAs}`);
     if (transaction.seenAs !== null)
       throw new Violation(transaction.name, `${what} is ${seenAs}, unlike what was read before`);
@@ -62,17 +78,18 @@ export class Transactions {
   }
 
   onEndLost(producerIds: readonly number[]): void {
-    for (const it of this.all) if (producerIds.includes(it.producerId)) it.loss ??= 'possible';
+    for (const it of this.all) if (producerIds.includes(it.producerId)) it.hasLoss = true;
   }
 
   /** A broker may abort a committed transaction only after a loss, and must say so. */
   onLogged(message: string): void {
-    const [, id] = ABORTING.exec(message) ?? FINDING.exec(message) ?? [];
+    const [, id, partition] = ABORTING.exec(message) ?? FINDING.exec(message) ?? [];
     if (id === undefined) return;
     const affected = this.all.filter(
-      (it) => it.producerId === Number(id) && (it.loss !== null || it.isExempt),
+      (it) => it.producerId === Number(id) && (it.hasLoss || it.isExempt),
     );
-    for (const it of affected) it.loss = 'reported';
+    for (const it of affected)
+      it.reportedIn.add(partition!.startsWith(OFFSETS) ? OFFSETS : partition!);
     if (affected.length === 0 && FINDING.test(message))
       throw new Violation(`producer ${id}`, `has lost nothing, but: ${message}`);
   }
