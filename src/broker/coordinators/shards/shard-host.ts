@@ -12,12 +12,14 @@
  * `min.insync.replicas`, and the wait for the commit has a timeout. Records that time out may still commit, so they
  * stay in the core's state, as in the log.
  */
+
 import { assert } from '../../../base/assert.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
+import { markerTimestamp } from '../../core/transaction/prepare-times.ts';
 import type { Log, LogAppendInfo } from '../../log/log.ts';
 import { type BudgetShare, Cost } from '../../log/slices/tick-budget.ts';
 import { DamagedBatchError, suspectOffset } from '../../log/soundness/loaded-batches.ts';
@@ -32,6 +34,7 @@ export type TransactionMarker = ShardProducer & {
   readonly coordinatorEpoch: number;
   /** The transaction version of the producer. It determines how producer epochs are compared (KIP-890). */
   readonly transactionVersion: number;
+  readonly preparedAtMs?: number | undefined;
 };
 
 /** The services of the broker that a shard uses. */
@@ -437,7 +440,8 @@ export class ShardHost<
       coordinatorEpoch,
       transactionVersion,
     } = marker;
-    const batch = buildEndTxnMarkerBatch(isCommit, coordinatorEpoch, id, producerEpoch, wallMs);
+    const timestamp = markerTimestamp(marker.preparedAtMs, wallMs);
+    const batch = buildEndTxnMarkerBatch(isCommit, coordinatorEpoch, id, producerEpoch, timestamp);
     const offset = log.logEndOffset;
     const info = this.ports.append(this.partition, batch, wallMs, transactionVersion);
     if (info.errorCode !== ErrorCode.NONE) return info.errorCode;

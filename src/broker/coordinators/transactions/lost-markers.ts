@@ -60,6 +60,7 @@ export class LostMarkers {
     const marker = { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion: 0 };
     if (this.append(partition, marker) !== ErrorCode.NONE) return;
     log.requestFlush();
+    if (ending === 'abortInDoubt') entry.abortedEpoch = producerEpoch;
     const transaction =
       `the transaction of producer ${producerId}${transactionalId === null ? '' : ` (${transactionalId})`} ` +
       `at offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}`;
@@ -72,6 +73,19 @@ export class LostMarkers {
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, which had lost its marker or its ` +
       `coordinator's state. ${CONSEQUENCES[ending]}: see docs/operating/lost-markers.md.`;
+    this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
+  }
+
+  /** Reports the open transaction that this marker is about to end. */
+  reportUnproved(partition: Partition, { producerId, isCommit }: TransactionMarker): void {
+    const { topic, partitionIndex, leaderEpoch } = partition;
+    const { producers, logEndOffset: markerOffset } = partition.log!;
+    const { currentTxnFirstOffset, lastDataOffset } = producers.find(producerId)!;
+    const sentence =
+      `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
+      `offsets ${currentTxnFirstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, but the marker may belong to an ` +
+      'earlier transaction. Its coordinator has lost records, or a clock was wrong. Compare this outcome with the ' +
+      "application's: see docs/operating/lost-markers.md.";
     this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
   }
 

@@ -14,6 +14,7 @@ import type {
   WriteTxnMarkersResponse,
 } from '../../../protocol/generated/write-txn-markers.ts';
 import { decodeReceipts, type MarkerReceipt } from '../../core/transaction/marker-receipts.ts';
+import { encodePrepareTimes } from '../../core/transaction/prepare-times.ts';
 import type { MarkerOutcome, WriteMarkers } from '../../core/transaction/transaction-command.ts';
 import type { MarkerWriter, StartedMarkers } from './marker-writer.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
@@ -206,9 +207,11 @@ export class MarkerSender {
       else same.push(order);
     }
     const request: WriteTxnMarkersRequest = { markers: [] };
+    const times: (number | undefined)[] = [];
     for (const [send, ofSend] of bySend) {
       const coordinatorEpoch = this.epochFor(send);
       if (coordinatorEpoch === undefined) continue;
+      times.push(send.preparedAtMs);
       request.markers.push({
         producerId: send.producerId,
         producerEpoch: send.producerEpoch,
@@ -218,6 +221,7 @@ export class MarkerSender {
         transactionVersion: send.transactionVersion,
       });
     }
+    if (times.some((it) => it !== undefined)) request.extension = encodePrepareTimes(times);
     return request;
   }
 }

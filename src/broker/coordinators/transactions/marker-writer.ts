@@ -19,6 +19,7 @@ import {
   type MarkerReceipt,
   type TransactionRange,
 } from '../../core/transaction/marker-receipts.ts';
+import { markerTimestamp } from '../../core/transaction/prepare-times.ts';
 import type { WriteMarkers } from '../../core/transaction/transaction-command.ts';
 import type { Log } from '../../log/log.ts';
 import type { ProducerEntry } from '../../log/producers/producer-entry.ts';
@@ -264,7 +265,7 @@ export class MarkerWriter {
       coordinatorEpoch,
       producerId,
       producerEpoch,
-      wallMs,
+      markerTimestamp(marker.preparedAtMs, wallMs),
     );
     const { transactionVersion } = marker;
     return partitions.appendAsCoordinator(partition, batch, wallMs, transactionVersion).errorCode;

@@ -14,6 +14,7 @@ import type { PartitionImage } from '../../core/metadata/image.ts';
 import type { LookupSubject, ShardFacts } from '../../core/transaction/producer-lookup.ts';
 import {
   type CoordinatorFacts,
+  hasEndedBefore,
   type Resolution,
   resolveTransaction,
 } from '../../core/transaction/resolve-transaction.ts';
@@ -52,6 +53,8 @@ export type Suspect = LookupSubject & {
   readonly unlistedIn: Map<number, { readonly firstMs: number; readonly lastMs: number }>;
   /** Whether the producer has tried to write with a higher epoch. */
   isSuperseded: boolean;
+  /** Whether the awaited marker may be that of an earlier transaction. */
+  isUnproved: boolean;
 };
 
 export interface ResolverPorts {
@@ -125,15 +128,22 @@ export class TransactionResolver {
   /** Returns whether the sender must retry a marker, because it may belong to a later transaction than the open one. */
   holdsMarker(partition: Partition, marker: TransactionMarker, mayBeManual: boolean): boolean {
     const { producerId, isCommit } = marker;
-    const suspect = this.find(partition, producerId);
+    const entry = partition.log?.producers.find(producerId);
+    const needsLookup = entry !== undefined && mayBeRepeated(marker, entry);
+    const suspect = needsLookup
+      ? this.suspect(partition, entry, null)
+      : this.find(partition, producerId);
     if (suspect === undefined) return false;
     const { producerEpoch, coordinatorEpoch } = entryOf(suspect)!;
     // The log rejects a fenced marker.
     if (marker.producerEpoch < producerEpoch || marker.coordinatorEpoch < coordinatorEpoch)
       return false;
     const { resolution } = suspect;
-    if (resolution === 'continue' || resolution === (isCommit ? 'awaitCommit' : 'awaitAbort'))
+    if (resolution === 'continue' && !needsLookup) return false;
+    if (resolution === (isCommit ? 'awaitCommit' : 'awaitAbort')) {
+      if (needsLookup && suspect.isUnproved) this.ports.markers.reportUnproved(partition, marker);
       return false;
+    }
     this.checkSoon();
     if (isCommit || !mayBeManual || resolution !== null) return true;
     if (this.node.nowMs - suspect.sinceMs < ABORT_HOLD_MS) return true;
@@ -222,12 +232,17 @@ export class TransactionResolver {
     const entry = entryOf(suspect);
     if (entry === undefined || isEnding(suspect.resolution)) return;
     const { producerEpoch, previousTransaction } = entry;
-    // Only on a single broker do the marker and the coordinator's state have timestamps of the same clock.
-    const previous = this.node.image.brokers.size === 1 ? previousTransaction : null;
+    const { latest, receipt } = facts;
+    // In a cluster, a later timestamp may come from another clock. That justifies a report, but no abort.
+    const isComparable =
+      this.node.image.brokers.size === 1 || previousTransaction?.endedAtMs === latest?.updatedAtMs;
+    const previous = isComparable ? previousTransaction : null;
+    suspect.isUnproved =
+      latest !== null && hasEndedBefore({ previous: previousTransaction }, latest, receipt);
     const range = openRangeOf(suspect.partition.log!, entry);
     const open = { producerEpoch, previous, currentLeaderEpoch: suspect.leaderEpoch, ...range };
     suspect.resolution = resolveTransaction(open, facts);
-    suspect.transactionalId = facts.latest?.transactionalId ?? null;
+    suspect.transactionalId = latest?.transactionalId ?? null;
     suspect.unlistedIn.clear();
   }
 
@@ -300,6 +315,7 @@ export class TransactionResolver {
       unknownIn: new Set(),
       unlistedIn: new Map(),
       isSuperseded: false,
+      isUnproved: false,
     };
     this.suspects.set(
       partition,
@@ -347,6 +363,16 @@ function entryOf({
   return partition.leaderEpoch === leaderEpoch && entry?.currentTxnFirstOffset === firstOffset
     ? entry
     : undefined;
+}
+
+/** Returns whether a new coordinator's marker may be that of a transaction before the open one. */
+function mayBeRepeated(marker: TransactionMarker, entry: ProducerEntry): boolean {
+  return (
+    entry.currentTxnFirstOffset >= 0 &&
+    marker.producerEpoch === entry.producerEpoch &&
+    marker.coordinatorEpoch > entry.coordinatorEpoch &&
+    (marker.preparedAtMs ?? Infinity) <= (entry.previousTransaction?.endedAtMs ?? -1)
+  );
 }
 
 function isEnding(resolution: Resolution | null): resolution is Ending {

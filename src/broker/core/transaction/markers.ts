@@ -5,6 +5,7 @@
  * Markers may be requested more than once, because a new coordinator starts over. A result for another epoch, or for a
  * partition that is already done, is therefore ignored.
  */
+import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import type { MarkerReceipt } from './marker-receipts.ts';
 import type { TransactionCommand } from './transaction-command.ts';
@@ -53,6 +54,7 @@ function writeMarkers(d: Decision, transactionalId: string, metadata: Transactio
     remaining,
     receipts: [],
   });
+  const bumpsEpoch = metadata.clientTransactionVersion >= TransactionVersion.EPOCH_BUMP;
   d.out.sends.push({
     kind: 'writeMarkers',
     transactionalId,
@@ -60,6 +62,7 @@ function writeMarkers(d: Decision, transactionalId: string, metadata: Transactio
     producerEpoch,
     isCommit: metadata.status === TransactionStatus.PREPARE_COMMIT,
     transactionVersion: metadata.clientTransactionVersion,
+    preparedAtMs: bumpsEpoch ? undefined : metadata.lastUpdateTimestampMs,
     topics,
   });
 }

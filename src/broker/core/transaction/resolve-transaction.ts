@@ -12,7 +12,7 @@ import { TransactionStatus } from './transaction-hard.ts';
 export type OpenTransaction = TransactionRange & {
   readonly producerEpoch: number;
   readonly currentLeaderEpoch: number;
-  /** The producer's preceding transaction in the partition. Null if it is unknown, or was timed by another clock. */
+  /** The producer's preceding transaction in the partition. Null if it is unknown, or its time proves nothing. */
   readonly previous: { readonly firstOffset: number; readonly endedAtMs: number } | null;
 };
 
@@ -86,8 +86,8 @@ function outcomeOf(open: OpenTransaction, receipt: MarkerReceipt): Resolution {
 }
 
 /** Returns whether the prepared transaction is an earlier one, whose completion the coordinator has lost. */
-function hasEndedBefore(
-  { previous }: OpenTransaction,
+export function hasEndedBefore(
+  { previous }: Pick<OpenTransaction, 'previous'>,
   prepared: CoordinatedTransaction,
   receipt: MarkerReceipt | null,
 ): boolean {

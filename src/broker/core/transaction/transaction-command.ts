@@ -115,6 +115,8 @@ export type WriteMarkers = {
   readonly producerEpoch: number;
   readonly isCommit: boolean;
   readonly transactionVersion: number;
+  /** Set below transaction version 2 (`prepare-times.ts`). */
+  readonly preparedAtMs?: number | undefined;
   readonly topics: readonly TransactionTopic[];
 };
 

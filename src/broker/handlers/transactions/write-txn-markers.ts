@@ -12,6 +12,7 @@ import type {
   PendingWriteTxnMarkers,
 } from '../../coordinators/transactions/marker-writer.ts';
 import type { ApiError } from '../../core/controller/api-error.ts';
+import { decodePrepareTime } from '../../core/transaction/prepare-times.ts';
 import type { TransactionPorts } from './transaction-ports.ts';
 
 export function handleWriteTxnMarkers(
@@ -22,14 +23,15 @@ export function handleWriteTxnMarkers(
   const response: WriteTxnMarkersResponse = { markers: [] };
   const pending: PendingWriteTxnMarkers = { ticket: context.ticket, response, remaining: 0 };
   if (request.extension !== undefined) pending.receipts = [];
-  for (const { transactionResult, topics, ...marker } of request.markers) {
+  for (const [index, { transactionResult, topics, ...marker }] of request.markers.entries()) {
+    const preparedAtMs = decodePrepareTime(request.extension, index);
     const results = topics.map(({ name, partitionIndexes }) => {
       const answers: PartitionMarkerResult[] = [];
       pending.remaining++;
       broker.transactions.markerWriter.write(
         name,
         partitionIndexes,
-        { isCommit: transactionResult, ...marker },
+        { isCommit: transactionResult, preparedAtMs, ...marker },
         { kind: 'request', pending, answers },
       );
       return { name, partitions: answers };

@@ -37,6 +37,8 @@ export class ProducerEntry {
   batches: BatchMetadata[];
   /** The last transaction that a marker has ended. Snapshots do not store it. */
   previousTransaction: { readonly firstOffset: number; readonly endedAtMs: number } | null = null;
+  /** The epoch in which this broker has aborted a transaction without its coordinator. Snapshots do not store it. */
+  abortedEpoch: number | null = null;
 
   constructor(producerId: number) {
     this.producerId = producerId;

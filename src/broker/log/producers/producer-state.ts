@@ -145,6 +145,12 @@ export class ProducerState {
     verification: ProducerVerification | undefined,
   ): boolean {
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return true;
+    // Under transaction version 2, the write itself would reopen the aborted transaction, and its rest could commit.
+    if (
+      verification?.hasEpochPerTransaction &&
+      this.find(producerId)?.abortedEpoch === producerEpoch
+    )
+      return false;
     return verification !== undefined && this.findVerification(producerId) === verification;
   }
 

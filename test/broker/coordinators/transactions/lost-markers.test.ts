@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CoordinatorLookups } from '../../../../src/broker/coordinators/transactions/coordinator-lookups.ts';
 import { PeerTransactionChannel } from '../../../../src/broker/coordinators/transactions/peer-transaction-channel.ts';
 import { STANDARD_AUTHORIZER } from '../../../../src/broker/core/metadata/authorizer.ts';
+import { MarkerReceipts } from '../../../../src/broker/core/transaction/marker-receipts.ts';
 import { encodeSubjects } from '../../../../src/broker/core/transaction/producer-lookup.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { replace } from '../../../simulator/mutation.ts';
@@ -148,6 +149,19 @@ describe.each([1, 2])('transaction version %i', (version) => {
     expect(bench.doubts()).toEqual([]);
   });
 
+  it('a transaction times out although its coordinator has set its clock back', () => {
+    const bench = new Bench(version);
+    const { sim } = bench.cluster.node(1);
+    sim.skewMs = 7_200_000;
+    bench.write('a');
+    sim.skewMs = 0;
+    bench.cluster.runFor(59_000);
+    expect(bench.log.lastStableOffset).toBe(0);
+    bench.cluster.runFor(25_000);
+    expect(bench.log.lastStableOffset).toBe(2);
+    expect(bench.read()).toEqual([]);
+  });
+
   it('a commit whose last records are lost is reported', () => {
     const bench = new Bench(version);
     bench.write('a');
@@ -245,6 +259,79 @@ describe.each([1, 2])('transaction version %i', (version) => {
       },
     );
   });
+});
+
+describe.each([-5000, 0, 5000])(
+  "version 1, and a leader's clock that is off by %i ms",
+  (skewMs) => {
+    const after = (isCommit: boolean): Bench => {
+      const bench = new Bench(1, REMOTE);
+      bench.cluster.node(2).sim.skewMs = skewMs;
+      bench.transact('a', isCommit);
+      return bench;
+    };
+
+    it.each([
+      [true, [3]],
+      [false, [3]],
+      [true, [2, 3]],
+    ])(
+      'a repeated marker (commit: %s) decides no later transaction after a crash of %j',
+      (isCommit, nodeIds) => {
+        const bench = after(isCommit);
+        bench.write('open');
+        for (const nodeId of nodeIds) bench.crash(nodeId, nodeId === 3 ? { [STATE]: 2 } : {});
+        bench.start(...nodeIds);
+        expect(bench.read()).toEqual(isCommit ? ['a'] : []);
+        expect(bench.doubts()).toEqual(inDoubt(2));
+        bench.init();
+        bench.transact('next', true);
+        expect(bench.read()).toContain('next');
+      },
+    );
+
+    it('a marker that is older than the previous one is reported', () => {
+      const bench = after(true);
+      bench.transact('b', true);
+      bench.write('open');
+      bench.bounce(3, { [STATE]: 5 });
+      bench.read();
+      expect(bench.doubts()).toEqual([
+        expect.stringMatching('offsets 4 to 4 of t-0.*earlier transaction'),
+      ]);
+    });
+
+    it.each(['receipts', 'clock'])(
+      'a prepared commit outlasts kills without reliable %s',
+      (what) => {
+        const bench = after(true);
+        const receipts = vi.spyOn(MarkerReceipts.prototype, 'find');
+        onTestFinished(() => receipts.mockRestore());
+        if (what === 'receipts') receipts.mockReturnValue(undefined);
+        else bench.cluster.node(3).sim.skewMs = -5000;
+        bench.write('b');
+        bench.crash(2);
+        bench.end(true);
+        bench.crash(3);
+        bench.start(2, 3);
+        expect(bench.read()).toEqual(['a', 'b']);
+        expect(bench.doubts()).toEqual([]);
+      },
+    );
+  },
+);
+
+it('a producer of version 2 cannot continue a transaction that was aborted in doubt', () => {
+  const bench = new Bench(2, REMOTE);
+  bench.write('a');
+  bench.writeOffset(7);
+  bench.bounce(3, { [STATE]: 2 });
+  bench.cluster.runUntil(() => bench.doubts().length === 2, 'both aborts');
+  expect(bench.tryWrite('b')).toBe(ErrorCode.INVALID_TXN_STATE);
+  expect(bench.tryWriteOffset(8)).toBe(ErrorCode.INVALID_TXN_STATE);
+  bench.end(false);
+  bench.transact('c', true);
+  expect(bench.read()).toEqual(['c']);
 });
 
 it('a transaction that was aborted while its volume was missing does not join the next one', () => {
