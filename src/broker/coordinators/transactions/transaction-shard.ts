@@ -96,6 +96,8 @@ export class TransactionCore
   }
 
   replay(record: TransactionRecord): void {
+    const expired = record.value === null && this.metadataById.get(record.transactionalId);
+    if (expired) this.receipts.forget(expired.producerId);
     replay(this.hard, record);
     for (const receipt of record.receipts ?? []) this.receipts.add(receipt);
   }

@@ -30,26 +30,42 @@ export const RECEIPT_BYTES = 49;
 /** A shard remembers at least this many receipts, and at most twice as many. */
 const GENERATION_SIZE = 5000;
 
+/** Receipts by producer id and partition. */
+type Generation = Map<number, Map<string, MarkerReceipt>>;
+
 /** The latest receipt of each producer and partition. A missing receipt proves nothing. */
 export class MarkerReceipts {
-  private newer: Map<string, MarkerReceipt> = new Map();
-  private older: Map<string, MarkerReceipt> | null = null;
+  private newer: Generation = new Map();
+  private older: Generation | null = null;
+  private newerCount = 0;
 
   add(receipt: MarkerReceipt): void {
-    this.newer.set(receiptKey(receipt), receipt);
-    if (this.newer.size < GENERATION_SIZE) return;
+    const own = this.newer.get(receipt.producerId) ?? new Map<string, MarkerReceipt>();
+    const key = partitionKey(receipt);
+    if (!own.has(key)) this.newerCount++;
+    this.newer.set(receipt.producerId, own.set(key, receipt));
+    if (this.newerCount < GENERATION_SIZE) return;
     this.older = this.newer;
     this.newer = new Map();
+    this.newerCount = 0;
   }
 
   find(subject: ProducerPartition): MarkerReceipt | undefined {
-    const key = receiptKey(subject);
-    return this.newer.get(key) ?? this.older?.get(key);
+    const { producerId } = subject;
+    const key = partitionKey(subject);
+    return this.newer.get(producerId)?.get(key) ?? this.older?.get(producerId)?.get(key);
+  }
+
+  /** Removes the receipts of a producer whose transactional id has expired. */
+  forget(producerId: number): void {
+    this.newerCount -= this.newer.get(producerId)?.size ?? 0;
+    this.newer.delete(producerId);
+    this.older?.delete(producerId);
   }
 }
 
-function receiptKey({ producerId, topicId, partitionIndex }: ProducerPartition): string {
-  return `${producerId} ${topicId} ${partitionIndex}`;
+function partitionKey({ topicId, partitionIndex }: ProducerPartition): string {
+  return `${topicId} ${partitionIndex}`;
 }
 
 export function encodeReceipts(receipts: readonly MarkerReceipt[]): Buffer {
