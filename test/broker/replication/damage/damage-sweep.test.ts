@@ -99,7 +99,11 @@ function expectRightLookups(cluster: DamageCluster, prng: Prng): void {
       cluster.log(cluster.leaderId).gaps.length +
         cluster.log(cluster.leaderId).expectedGaps.length >
       0;
-    if (found.errorCode === ErrorCode.NONE && !isLost) expect(found.offset).toBe(offset);
+    // An only replica gives up a removed first segment, and must report that.
+    const firstKept = Math.max(offset, cluster.log(cluster.leaderId).logStartOffset);
+    if (firstKept > offset)
+      expect(cluster.findings(1).join()).toContain(`has lost offsets 0 to ${firstKept - 1}`);
+    if (found.errorCode === ErrorCode.NONE && !isLost) expect(found.offset).toBe(firstKept);
   }
 }
 
@@ -165,7 +169,7 @@ function expectRightOrError(cluster: DamageCluster, { file }: Target, prng: Prng
   for (const isCommitted of log.lastStableOffset === log.logEndOffset && !isReported
     ? [true, false]
     : [false]) {
-    const { values, failed } = cluster.consume(1, isCommitted);
+    const { values, failed } = cluster.consume(1, isCommitted, log.logStartOffset);
     const expected = cluster.expected(isCommitted);
     for (const [offset, value] of values)
       expect(value, `offset ${offset}`).toBe(expected.get(offset));
