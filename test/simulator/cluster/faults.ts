@@ -116,7 +116,9 @@ export class Faults {
         else this.crashTogether();
         break;
       case 'wipe':
-        this.wipe(nodeId);
+        if (this.mayLoseAllReplicas && prng.chance(0.5))
+          for (const id of stage.world.brokerIds) this.wipe(id, 1);
+        else this.wipe(nodeId);
         break;
       case 'lostTopicIds':
         this.loseTopicIds(stage.pick(stage.world.brokerIds));
@@ -243,13 +245,13 @@ export class Faults {
   }
 
   /** Empties a node's disk or one of its log directories, or removes the directories of its partitions. */
-  private wipe(nodeId: number): void {
+  private wipe(nodeId: number, part = this.stage.pick([0, 0.5, 1, 1])): void {
     const { stage } = this;
     const { machines, world, directories } = stage;
     const disk = machines.disk(nodeId);
     const mayLoseMetadata = this.mayLoseMetadataOf(nodeId);
     const isAllowed = (it: string): boolean => mayLoseMetadata || it !== world.metadataLogDir;
-    const roots = stage.some(directories, stage.pick([0, 0.5, 1, 1])).filter(isAllowed);
+    const roots = stage.some(directories, part).filter(isAllowed);
     const isPartition = (path: string): boolean =>
       /^\/[^/]+\/[^/]+-\d+(\/|$)/.test(path) && !path.includes('/__cluster_metadata');
     const isLost = (path: string): boolean =>
@@ -304,6 +306,12 @@ export class Faults {
     stage.waitFor(untilRepaired(stage, nodeId), RECOVERY_MS);
     stage.isDamaged = false;
     operator.recover();
+  }
+
+  /** Whether every broker of a replicated cluster can start without its volumes, while the voters keep their metadata. */
+  private get mayLoseAllReplicas(): boolean {
+    const { replicationFactor, brokerIds, controllerIds } = this.stage.world;
+    return replicationFactor > 1 && !brokerIds.some((id) => controllerIds.includes(id));
   }
 
   private mayLoseMetadataOf(nodeId: number): boolean {
