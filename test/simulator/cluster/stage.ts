@@ -5,6 +5,7 @@ import { Choices } from '../choices.ts';
 import type { SimNode } from '../sim-cluster.ts';
 import { filesOf, hasPendingChanges, readTree, settledTree } from './files.ts';
 import { EVERYTHING, History, LOGGED } from './history.ts';
+import { readBatches } from './judge/batches.ts';
 import { Disks, type Files } from './judge/disks.ts';
 import { Judge } from './judge/judge.ts';
 import { Leaderships } from './leaderships.ts';
@@ -171,9 +172,21 @@ export class Stage extends Choices {
     const before = this.readDisks();
     this.audited = null;
     fault();
+    if (kind === 'unflushed') this.noteTornFiles();
     const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
     for (const name of rewound)
       this.reached.add(name.startsWith('__') ? 'internal state is lost' : 'records are lost');
+  }
+
+  /** Recovery "keeps the valid batches after" a torn one, so the judge must see them, and the hole before them. */
+  private noteTornFiles(): void {
+    for (const nodeId of this.world.brokerIds) {
+      const files = filesOf(settledTree(this.machines.disk(nodeId), this.directories));
+      for (const [path, bytes] of files) {
+        if (path.endsWith('.log') && readBatches(bytes).endPosition < bytes.length)
+          this.damagedSizes.set(`${nodeId} ${path}`, bytes.length);
+      }
+    }
   }
 
   /** Forgets the leader epochs, which a cluster that was restored from a backup uses again. */
