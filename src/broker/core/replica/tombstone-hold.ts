@@ -1,6 +1,6 @@
 /**
  * Decides when a follower may append records from which compaction has removed some. A removed record can be the tombstone of a
- * key, or the marker of a transaction, that the follower already has. Appending would then keep that key or transaction for good.
+ * key, or the marker of a transaction, that the follower already has. The follower would never remove those records.
  *
  * Only a follower that copies the log from its start is safe, and only while its leader's cleaner keeps tombstones and markers.
  * Both sides derive that hold from the fetches, so they need no message and no common clock:

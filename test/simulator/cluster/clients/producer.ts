@@ -22,7 +22,7 @@ export type SentBatch = { readonly ids: readonly string[]; readonly bytes: Buffe
 /** The keys of each partition that were written once, and wait for their tombstone. */
 const shortLivedKeys = new WeakMap<Ledger, string[]>();
 
-/** Of the recurring keys, only the first gets tombstones. A short-lived key stays deleted, so its return shows. */
+/** Only the first recurring key gets tombstones. A short-lived key is never rewritten, so the judge notices if it returns. */
 function drawKey(stage: Stage, ledger: Ledger): { key: string; isTombstone: boolean } {
   const { prng } = stage;
   if (prng.chance(0.75)) {
