@@ -1,28 +1,12 @@
-/** `odradek run --audit`: reads the broker's audit when the command has ended, and formats it. */
+/** Formats the report of `odradek run --audit`. */
 
-import { messageOf } from '../../base/error-message.ts';
 import { formatCount, numberText } from '../../broker/core/why/formatting.ts';
 import type { AuditFinding, AuditReport } from '../../testing/audit/core/report-types.ts';
-import { fetchAudit } from '../../testing/audit/remote-audit.ts';
-import { printJson, printNote } from '../output.ts';
-import type { Announcement } from '../start/announce.ts';
+import { printJson } from '../output.ts';
 import type { ExitStatus } from './foreground-command.ts';
 
 /** The number of findings of one kind that the text lists. */
 const LISTED_MAX = 10;
-
-/** Returns the report, or null after it has printed why there is none. */
-export async function readAudit(
-  { adminUrl }: Announcement,
-  accept: readonly string[],
-): Promise<AuditReport | null> {
-  try {
-    return await fetchAudit(adminUrl!, { accept });
-  } catch (error) {
-    printNote(`odradek: cannot read the audit: ${messageOf((error as Error).cause ?? error)}`);
-    return null;
-  }
-}
 
 /** Returns the command's own failure, and otherwise 1 unless the audit was read and has no loss. */
 export function statusWithAudit(status: ExitStatus, report: AuditReport | null): ExitStatus {

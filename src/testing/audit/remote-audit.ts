@@ -10,10 +10,21 @@ export async function fetchAudit(adminUrl: string, options: AuditOptions): Promi
   const query = new URLSearchParams(
     acceptedOf(options).map((it): [string, string] => ['accept', it]),
   );
-  const response = await fetch(`${adminUrl}/testing/audit?${query}`, {
+  return (await requestTesting(adminUrl, `audit?${query}`)) as AuditReport;
+}
+
+/** Calls a route under `/testing`, with POST if there is a body. Returns the response's JSON, or null if it has none. */
+export async function requestTesting(
+  adminUrl: string,
+  path: string,
+  body?: object,
+): Promise<unknown> {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(`${adminUrl}/testing/${path}`, {
     signal: AbortSignal.timeout(TIMEOUT_MS),
+    ...(body && { method: 'POST', headers, body: JSON.stringify(body) }),
   });
-  if (response.ok) return (await response.json()) as AuditReport;
+  if (response.ok) return response.status === 204 ? null : response.json();
   throw new Error(`the admin server returned ${response.status}: ${await response.text()}`);
 }
 

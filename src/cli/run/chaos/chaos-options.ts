@@ -50,7 +50,9 @@ export function takeChaosOptions(
     return [null, others];
   }
   if (faults !== undefined && seed === undefined) run.error('error: --faults requires --seed');
-  const unknown = (faults as string[] | undefined)?.find((id) => !isPlanned(seed, id));
+  const unknown = (faults as string[] | undefined)?.find(
+    (id) => !isPlanned(seed, splitFaultId(id)[1]),
+  );
   if (unknown !== undefined)
     run.error(`error: seed ${seed} has no fault ${JSON.stringify(unknown)}`);
   if (others['dataDir'] !== undefined) {
@@ -65,6 +67,12 @@ export function takeChaosOptions(
   }
   const first = seed ?? Math.floor(Math.random() * RANDOM_SEED_LIMIT);
   return [{ seed: first, runCount: runs ?? null, only: faults ?? null }, others];
+}
+
+/** Splits `2:write-1-1` into the ordinal of its broker and the id within that broker. The run's own broker is 0. */
+export function splitFaultId(text: string): [ordinal: number, id: string] {
+  const [, ordinal = '0', id] = /^(?:(\d+):)?(.*)$/s.exec(text)!;
+  return [Number(ordinal), id!];
 }
 
 /** Returns the command line of `words`, which begin with `run`, for one seed and optionally only some of its faults. */

@@ -3,7 +3,7 @@ import { UserError } from '../../../base/user-error.ts';
 import type { AuditFinding, AuditReport } from '../../../testing/audit/core/report-types.ts';
 import type { ChaosFault } from '../../../testing/chaos/core/fault-text.ts';
 import { printNote } from '../../output.ts';
-import { requestJson } from '../../testing/testing.ts';
+import { BrokerWatch } from '../broker-watch.ts';
 import {
   type CommandOutput,
   EXIT_CODE_NOT_FOUND,
@@ -11,7 +11,6 @@ import {
   runInForeground,
 } from '../foreground-command.ts';
 import type { RunSettings } from '../run.ts';
-import { readAudit } from '../run-audit.ts';
 import { brokerVariables, unusedBrokerNote } from '../run-environment.ts';
 import { TemporaryBroker } from '../temporary-broker.ts';
 
@@ -61,7 +60,7 @@ export class InterruptedError extends Error {
 
 export async function runTrial(
   command: readonly string[],
-  { options, variables, showsLog, audit: auditSettings }: RunSettings,
+  { options, variables, showsLog, audit: auditSettings, source }: RunSettings,
   { seed, only, output, limitMs, isFirst }: TrialPlan,
 ): Promise<Trial> {
   // A repetition must not overwrite the recording of the failure.
@@ -75,22 +74,29 @@ export async function runTrial(
     const { warnings, consoleUrl, adminUrl } = announcement;
     if (isFirst && !showsLog) for (const warning of warnings) printNote(`odradek: ${warning}`);
     if (consoleUrl !== null && output !== 'none') printNote(`odradek: console on ${consoleUrl}`);
-    const admin = { admin: adminUrl! };
-    if (seed !== null)
-      await requestJson(admin, 'POST', 'chaos', { seed, faults: only ?? undefined });
-    const env = { ...process.env, ...brokerVariables(announcement, variables, process.env) };
+    const chaos = seed === null ? null : { seed, only };
+    const watch = new BrokerWatch({ accept: auditSettings!.accept, chaos });
+    await watch.add({ name: null, adminUrl: adminUrl! });
+    const others = await source?.(watch, { isFirst, isQuiet: output === 'none' });
+    const env = {
+      ...process.env,
+      ...others?.env,
+      ...brokerVariables(announcement, variables, process.env),
+    };
     const startMs = performance.now();
     const signals: NodeJS.Signals[] = [];
     const onSignal = (signal: NodeJS.Signals): number => signals.push(signal);
     const exitStatus = await runInForeground(command, env, { output, limitMs, onSignal });
     const durationMs = Math.ceil(performance.now() - startMs);
-    const audit = broker.isRunning ? await readAudit(announcement, auditSettings!.accept) : null;
+    await others?.stop();
+    const observed = broker.isRunning ? await watch.finish() : null;
     const run = seed === null ? 'the run without faults' : `the run of seed ${seed}`;
-    if (audit === null) throw new UserError(`the broker failed in ${run}\n${broker.log}`.trimEnd());
-    const { items: faults } = (await requestJson(admin, 'GET', 'chaos')) as { items: ChaosFault[] };
+    if (observed === null)
+      throw new UserError(`the broker failed in ${run}\n${broker.log}`.trimEnd());
+    const { audit, faults } = observed;
     const interrupt = signals.find((it) => INTERRUPTS.includes(it));
     if (interrupt !== undefined) throw new InterruptedError(run, interrupt, faults);
-    if (isFirst && !broker.hasServedClient && exitStatus !== EXIT_CODE_NOT_FOUND)
+    if (isFirst && !source && !broker.hasServedClient && exitStatus !== EXIT_CODE_NOT_FOUND)
       printNote(unusedBrokerNote(announcement));
     const timedOut = durationMs >= (limitMs ?? Infinity);
     const outcome = outcomeOf(exitStatus !== 0 || timedOut, audit, faults);

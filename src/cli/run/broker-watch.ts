@@ -1,0 +1,105 @@
+/** Audits and disturbs the brokers of one run of the command, which may start and stop while it runs. */
+import { messageOf } from '../../base/error-message.ts';
+import type { AuditFinding, AuditReport } from '../../testing/audit/core/report-types.ts';
+import { fetchAudit, requestTesting } from '../../testing/audit/remote-audit.ts';
+import type { ChaosFault } from '../../testing/chaos/core/fault-text.ts';
+import { printNote } from '../output.ts';
+import { splitFaultId } from './chaos/chaos-options.ts';
+
+/** Provides brokers besides the run's own. It is opened for each run of the command, and stopped when that has ended. */
+export type BrokerSource = (
+  watch: BrokerWatch,
+  run: { readonly isFirst: boolean; readonly isQuiet: boolean },
+) => Promise<{ readonly env: Readonly<Record<string, string>>; stop(): Promise<void> }>;
+
+type WatchedBroker = {
+  /** The name in findings and faults, which should be the same in each run. Null for the run's own broker. */
+  readonly name: string | null;
+  /** The URL under which the broker serves `/testing`. */
+  readonly adminUrl: string;
+};
+
+type WatchPlan = {
+  readonly accept: readonly string[];
+  readonly chaos: { readonly seed: number; readonly only: readonly string[] | null } | null;
+};
+
+type Observed = { readonly audit: AuditReport; readonly faults: readonly ChaosFault[] };
+
+export class BrokerWatch {
+  private readonly plan: WatchPlan | null;
+  private readonly readers: (() => Promise<Observed | null>)[] = [];
+  private namedCount: number = 0;
+
+  /** Without a plan, the watch does nothing. */
+  constructor(plan: WatchPlan | null) {
+    this.plan = plan;
+  }
+
+  get isAudited(): boolean {
+    return this.plan !== null;
+  }
+
+  /**
+   * Starts a broker's chaos. Returns the function that reads its audit, which must be called before the broker stops.
+   * That function never rejects, and may be called again.
+   */
+  async add(broker: WatchedBroker): Promise<() => Promise<void>> {
+    const { plan } = this;
+    if (plan === null) return async () => {};
+    const ordinal = broker.name === null ? 0 : ++this.namedCount;
+    if (plan.chaos !== null) {
+      const { only, ...chaos } = plan.chaos;
+      const faults = only?.map(splitFaultId).flatMap(([at, id]) => (at === ordinal ? [id] : []));
+      await requestTesting(broker.adminUrl, 'chaos', { ...chaos, faults });
+    }
+    let result: Promise<Observed | null> | undefined;
+    const read = (): Promise<Observed | null> => (result ??= observe(broker, ordinal, plan));
+    this.readers.push(read);
+    return async () => void (await read());
+  }
+
+  /** Returns what all brokers have seen. Returns null without a plan, or after it has printed why an audit is missing. */
+  async finish(): Promise<Observed | null> {
+    const all = await Promise.all(this.readers.map((read) => read()));
+    if (this.plan === null || !all.every((it) => it !== null)) return null;
+    const audits = all.map(({ audit }) => audit);
+    const audit = {
+      losses: audits.flatMap(({ losses }) => losses),
+      risks: audits.flatMap(({ risks }) => risks),
+      accepted: audits.flatMap(({ accepted }) => accepted),
+      gaps: [...new Set(audits.flatMap(({ gaps }) => gaps))],
+      producedRecords: audits.reduce((sum, it) => sum + it.producedRecords, 0),
+      fetchedRecords: audits.reduce((sum, it) => sum + it.fetchedRecords, 0),
+    };
+    return { audit, faults: all.flatMap(({ faults }) => faults) };
+  }
+}
+
+async function observe(
+  { name, adminUrl }: WatchedBroker,
+  ordinal: number,
+  { accept }: WatchPlan,
+): Promise<Observed | null> {
+  try {
+    const audit = await fetchAudit(adminUrl, { accept });
+    const { items: faults } = (await requestTesting(adminUrl, 'chaos')) as { items: ChaosFault[] };
+    return name === null ? { audit, faults } : withName({ audit, faults }, name, ordinal);
+  } catch (error) {
+    const what = name === null ? 'the audit' : `the audit of ${name}`;
+    printNote(`odradek: cannot read ${what}: ${messageOf((error as Error).cause ?? error)}`);
+    return null;
+  }
+}
+
+function withName({ audit, faults }: Observed, broker: string, ordinal: number): Observed {
+  const named = (findings: readonly AuditFinding[]): AuditFinding[] =>
+    findings.map((it) => ({ ...it, broker, sentence: `[${broker}] ${it.sentence}` }));
+  const { losses, risks, accepted } = audit;
+  return {
+    audit: { ...audit, losses: named(losses), risks: named(risks), accepted: named(accepted) },
+    faults: faults.map((it) => {
+      return { ...it, broker, id: `${ordinal}:${it.id}`, text: `[${broker}] ${it.text}` };
+    }),
+  };
+}
