@@ -23,7 +23,7 @@ import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
 import { epochToClaim } from './log/recovery/suspected-losses.ts';
-import type { ScrubOptions } from './log/soundness/scrubber.ts';
+import type { ScrubOptions } from './log/repair/scrubber.ts';
 import { COMMITTED_OFFSET_FILE } from './quorum/committed-offset-file.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
 import type { QuorumOptions } from './quorum/quorum-host.ts';

@@ -1,6 +1,6 @@
 /** File ranges that are still queued while their log changes. `SimSendfile` fails a test if a range changes. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { LentFiles } from '../../src/broker/log/reading/lent-files.ts';
+import { LentFiles } from '../../src/broker/log/cache/lent-files.ts';
 import { createSimClusterTopic } from '../support/create-topic.ts';
 import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';

@@ -14,13 +14,13 @@ import {
   type TransactionHard,
   TransactionStatus,
 } from '../../src/broker/core/transaction/transaction-hard.ts';
-import { LogState } from '../../src/broker/log/log-state.ts';
 import {
   type AppendOrigin,
   ProducerAppend,
 } from '../../src/broker/log/producers/producer-append.ts';
 import { ProducerState } from '../../src/broker/log/producers/producer-state.ts';
 import { TransactionIndex } from '../../src/broker/log/segments/transaction-index.ts';
+import { LogState } from '../../src/broker/log/state/log-state.ts';
 import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { type Mutation, replace, type Undo } from './mutation.ts';

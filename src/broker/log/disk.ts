@@ -8,7 +8,7 @@
  * removal that Windows refuses because a file is open is not a failure: `broker/runtime/disk/deferring-disk.ts` completes it
  * later.
  */
-import type { BatchChecks, UncheckedLog } from './recovery/batch-checks.ts';
+import type { BatchChecks, UncheckedLog } from './batch-checks.ts';
 
 export type FileHandle = number;
 

@@ -26,18 +26,6 @@ import { PARTITION_METADATA_FILE } from './file-names.ts';
 import type { EpochEndOffset } from './leader-epochs.ts';
 import { type LogConfig, NEVER } from './log-config.ts';
 import type { LogDirectory } from './log-directory.ts';
-import { LogFlush } from './log-flush.ts';
-import { rollAt, rollBefore } from './log-roll.ts';
-import { type LogParts, LogState, type OffsetGap } from './log-state.ts';
-import type { LogStore } from './log-store.ts';
-import {
-  type RemoteLogState,
-  restartAfterRemote,
-  truncateFully,
-  truncateLog,
-} from './log-truncation.ts';
-import { forgetGapsFrom, recordInnerGap } from './offset-gaps.ts';
-import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { findTransactionObstacle, type Obstacle } from './reading/committed-read.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
@@ -47,11 +35,23 @@ import {
   findOffsetByTimestamp,
   findOffsetOfMaxTimestamp,
 } from './reading/timestamp-lookup.ts';
-import { addLostSegment } from './repair/lost-start.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, AbortedTransaction } from './segments/transaction-index.ts';
-import { Cost } from './slices/tick-budget.ts';
-import { WriteQueue } from './write-queue.ts';
+import { addLostSegment } from './soundness/lost-start.ts';
+import { type LogParts, LogState, type OffsetGap } from './state/log-state.ts';
+import type { LogStore } from './state/log-store.ts';
+import { forgetGapsFrom, recordInnerGap } from './state/offset-gaps.ts';
+import { Cost } from './tasks/tick-budget.ts';
+import {
+  type RemoteLogState,
+  restartAfterRemote,
+  truncateFully,
+  truncateLog,
+} from './truncation/log-truncation.ts';
+import { searchLogForDuplicate } from './writing/duplicate-search.ts';
+import { LogFlush } from './writing/log-flush.ts';
+import { rollAt, rollBefore } from './writing/log-roll.ts';
+import { WriteQueue } from './writing/write-queue.ts';
 
 export type { LogRead } from './reading/log-read.ts';
 

@@ -5,7 +5,7 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { MetadataImageView } from '../core/metadata/image.ts';
-import type { TickBudget } from '../log/slices/tick-budget.ts';
+import type { TickBudget } from '../log/tasks/tick-budget.ts';
 import type { NodeFindings } from './node-findings.ts';
 
 export interface NodeView {

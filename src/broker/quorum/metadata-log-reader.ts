@@ -11,8 +11,8 @@ import {
   partitionLeaderEpoch,
 } from '../../protocol/records/record-batch.ts';
 import type { Log } from '../log/log.ts';
+import { findFrameFault } from '../log/scan/batch-frame.ts';
 import { findPositionSync, type Segment } from '../log/segments/segment.ts';
-import { findFrameFault } from '../log/soundness/batch-frame.ts';
 import { decodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { StorageError } from '../storage/storage-format.ts';
 

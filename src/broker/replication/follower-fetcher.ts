@@ -37,12 +37,12 @@ import {
   type OffsetRangeRequest,
 } from './follower-requests.ts';
 import { FollowerTruncations } from './follower-truncations.ts';
-import { GapResolver } from './gap-resolver.ts';
 import type { LossReports } from './loss-reports.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
 import { FreshCopies } from './repair/fresh-copies.ts';
+import { GapResolver } from './repair/gap-resolver.ts';
 
 /** The results of ListOffsets that let a gap repair begin. Unlike Fetch, it needs Describe on the topic. */
 const SERVING_LEADER_CODES: readonly number[] = [

@@ -3,8 +3,8 @@
  * a follower learns of it one fetch late, and restarts from a checkpoint.
  */
 import type { Log } from '../log/log.ts';
-import type { LogStore } from '../log/log-store.ts';
-import { PreservingTruncation } from '../log/set-aside/preserving-truncation.ts';
+import type { LogStore } from '../log/state/log-store.ts';
+import { PreservingTruncation } from '../log/truncation/preserving-truncation.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowedPartition } from './follower-requests.ts';
 import type { Partition } from './partition.ts';

@@ -7,7 +7,7 @@ import type { PartitionImage } from '../core/metadata/image.ts';
 import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
-import type { SuspectedLoss } from '../log/log-store.ts';
+import type { SuspectedLoss } from '../log/state/log-store.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { isDirectoryReplaced, isFormerLog } from './leaderless/replaced-directory.ts';
 import type { Partition } from './partition.ts';

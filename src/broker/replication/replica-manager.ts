@@ -27,7 +27,7 @@ import {
 import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { SwappedLog } from '../log/manager/log-moves.ts';
-import { type BudgetShare, Cost } from '../log/slices/tick-budget.ts';
+import { type BudgetShare, Cost } from '../log/tasks/tick-budget.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';

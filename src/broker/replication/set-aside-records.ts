@@ -7,14 +7,14 @@
 import { takeAll } from '../../base/collections/take-all.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
-import type { LogStore } from '../log/log-store.ts';
-import type { PreservingTruncation } from '../log/set-aside/preserving-truncation.ts';
 import {
   PARTIAL_SUFFIX,
   type SetAsideFile,
   type SetAsideOrigin,
   setAsidePath,
-} from '../log/set-aside/set-aside-file.ts';
+} from '../log/set-aside-file.ts';
+import type { LogStore } from '../log/state/log-store.ts';
+import type { PreservingTruncation } from '../log/truncation/preserving-truncation.ts';
 import type { NodeView } from '../node/node-view.ts';
 
 const BYTES_CONFIG = 'odradek.set.aside.bytes';

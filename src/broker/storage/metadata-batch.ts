@@ -16,7 +16,7 @@ import { RecordCursor } from '../../protocol/records/record-cursor.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { decodeMetadataRecord } from '../core/metadata/record-codec.ts';
 import { decodeControlRecord, type OffsetControlRecord } from '../core/raft/control-record.ts';
-import { findFrameFault } from '../log/soundness/batch-frame.ts';
+import { findFrameFault } from '../log/scan/batch-frame.ts';
 
 export type MetadataBatchRecord = { readonly key: Buffer | null; readonly value: Buffer };
 

@@ -13,14 +13,14 @@ import {
 import type { EpochEndOffset } from '../core/raft/raft-message.ts';
 import type { EpochEntry } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
-import { isOneBitOff } from '../log/soundness/batch-frame.ts';
-import { runSync } from '../log/soundness/file-window.ts';
+import { isOneBitOff } from '../log/scan/batch-frame.ts';
+import { runSync } from '../log/scan/file-window.ts';
 import {
   type BatchVisitor,
   type Damage,
   describeDamage,
   SegmentScan,
-} from '../log/soundness/segment-scan.ts';
+} from '../log/scan/segment-scan.ts';
 
 export type SegmentFile = {
   readonly path: string;

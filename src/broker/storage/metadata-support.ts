@@ -25,7 +25,7 @@ import {
 } from '../core/metadata/record-codec.ts';
 import { metadataVersionName } from '../core/metadata/release-versions.ts';
 import { decodeControlRecord } from '../core/raft/control-record.ts';
-import { findFrameFault } from '../log/soundness/batch-frame.ts';
+import { findFrameFault } from '../log/scan/batch-frame.ts';
 
 const DECODED_KEYS: ReadonlySet<number> = new Set([
   MetadataRecordKey.FeatureLevelRecord,

@@ -19,7 +19,7 @@ import {
   votersFromRecord,
   votersRecord,
 } from '../core/raft/voters/voter-set.ts';
-import { findFrameFault } from '../log/soundness/batch-frame.ts';
+import { findFrameFault } from '../log/scan/batch-frame.ts';
 import {
   decodeMetadataBatch,
   encodeMetadataBatch,

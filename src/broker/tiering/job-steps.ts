@@ -20,10 +20,10 @@ import {
 import type { TierSettings } from '../core/tiering/tier-settings.ts';
 import { formatEpochs } from '../log/checkpoints.ts';
 import type { Log } from '../log/log.ts';
-import { producerSnapshotAt } from '../log/producers/producer-rebuild.ts';
-import { limitOf } from '../log/retention.ts';
+import { limitOf } from '../log/manager/retention.ts';
 import type { IndexEntries } from '../log/segments/index-entries.ts';
 import type { Segment } from '../log/segments/segment.ts';
+import { producerSnapshotAt } from '../log/state/producer-rebuild.ts';
 import type { ObjectRequest, ObjectSource } from './object-store.ts';
 import type { RemoteLog } from './remote-log.ts';
 import type { TierHost } from './remote-tier.ts';

@@ -1,8 +1,8 @@
 /** Reads what a log needs in order to continue after a remote segment. */
 import type { RemoteSegment } from '../core/tiering/segment-event.ts';
 import { type EpochEntry, parseEpochs } from '../log/checkpoints.ts';
-import type { RemoteLogState } from '../log/log-truncation.ts';
 import { parseProducerSnapshot } from '../log/producers/producer-snapshot.ts';
+import type { RemoteLogState } from '../log/truncation/log-truncation.ts';
 import { Unavailable } from './object-cache.ts';
 import type { RemoteLog } from './remote-log.ts';
 import { openSegment, type SegmentAccess } from './segment-objects.ts';

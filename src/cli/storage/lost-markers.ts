@@ -5,10 +5,10 @@
  */
 import type { Log } from '../../broker/log/log.ts';
 import { readEndTxnMarker } from '../../broker/log/producers/end-txn-marker.ts';
+import { runSync } from '../../broker/log/scan/file-window.ts';
+import { type Damage, SegmentScan } from '../../broker/log/scan/segment-scan.ts';
 import type { AbortedEntry } from '../../broker/log/segments/transaction-index.ts';
-import { runSync } from '../../broker/log/soundness/file-window.ts';
 import { boundsOf } from '../../broker/log/soundness/segment-check.ts';
-import { type Damage, SegmentScan } from '../../broker/log/soundness/segment-scan.ts';
 import { buildEndTxnMarkerBatch } from '../../protocol/records/control-record.ts';
 import {
   baseOffset,

@@ -6,11 +6,11 @@ import type { MetadataRecord } from '../../broker/core/metadata/metadata-record.
 import type { Disk } from '../../broker/log/disk.ts';
 import type { Log } from '../../broker/log/log.ts';
 import { unknownLogConfig } from '../../broker/log/log-config.ts';
-import type { SuspectedLoss } from '../../broker/log/log-store.ts';
 import { LogManager } from '../../broker/log/manager/log-manager.ts';
-import { addLostSegment } from '../../broker/log/repair/lost-start.ts';
 import type { Segment } from '../../broker/log/segments/segment.ts';
+import { addLostSegment } from '../../broker/log/soundness/lost-start.ts';
 import { checkSegmentSync, type SegmentVerdict } from '../../broker/log/soundness/segment-check.ts';
+import type { SuspectedLoss } from '../../broker/log/state/log-store.ts';
 import { readMetadataLogSync } from '../../broker/quorum/metadata-log-reader.ts';
 import { MetadataSnapshots } from '../../broker/quorum/metadata-snapshots.ts';
 import { StorageError } from '../../broker/storage/storage-format.ts';

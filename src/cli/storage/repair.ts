@@ -2,7 +2,7 @@
  * `odradek verify --repair --execute`: removes the damaged bytes from a stopped broker's directory, and rebuilds what the
  * logs determine. The removed bytes stay in `.damaged` files.
  *
- * A segment is split at each damaged range, and the range becomes an offset gap (`log/offset-gaps.ts`). A replica that
+ * A segment is split at each damaged range, and the range becomes an offset gap (`log/state/offset-gaps.ts`). A replica that
  * finds a leader therefore copies the records again, and one that has to lead reports them as missing.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
@@ -19,16 +19,16 @@ import {
   TXN_INDEX_SUFFIX,
 } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
-import type { OffsetGap } from '../../broker/log/log-state.ts';
 import type { LogManager } from '../../broker/log/manager/log-manager.ts';
-import { mergeRanges, writeGaps } from '../../broker/log/offset-gaps.ts';
-import { OldFormatError } from '../../broker/log/recovery/legacy-message-format.ts';
 import { refuseOldFormat } from '../../broker/log/recovery/log-end.ts';
+import { OldFormatError } from '../../broker/log/scan/legacy-message-format.ts';
 import {
   ABORTED_ENTRY_BYTES,
   type AbortedEntry,
   TransactionIndex,
 } from '../../broker/log/segments/transaction-index.ts';
+import type { OffsetGap } from '../../broker/log/state/log-state.ts';
+import { mergeRanges, writeGaps } from '../../broker/log/state/offset-gaps.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { FileDisk } from '../../broker/runtime/disk/file-disk.ts';
 import { checkMetadata, type MetadataCheck } from '../../broker/storage/metadata-check.ts';

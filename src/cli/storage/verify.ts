@@ -18,9 +18,9 @@ import {
   RECOVERY_POINT_FILE,
 } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
-import { readGaps } from '../../broker/log/offset-gaps.ts';
 import { epochToClaim } from '../../broker/log/recovery/suspected-losses.ts';
-import { describeDamage } from '../../broker/log/soundness/segment-scan.ts';
+import { describeDamage } from '../../broker/log/scan/segment-scan.ts';
+import { readGaps } from '../../broker/log/state/offset-gaps.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';

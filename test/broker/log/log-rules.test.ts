@@ -2,9 +2,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
-import { jitterMs } from '../../../src/broker/log/log-roll.ts';
-import { readGaps } from '../../../src/broker/log/offset-gaps.ts';
 import { ProducerSnapshots } from '../../../src/broker/log/producers/producer-snapshots.ts';
+import { readGaps } from '../../../src/broker/log/state/offset-gaps.ts';
+import { jitterMs } from '../../../src/broker/log/writing/log-roll.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';

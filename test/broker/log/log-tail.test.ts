@@ -1,7 +1,7 @@
 /** The tail that all logs share, and one log's entries in it. */
 import { expect, it } from 'vitest';
-import { LogTail } from '../../../src/broker/log/reading/log-tail.ts';
-import { Tail } from '../../../src/broker/log/reading/tail.ts';
+import { LogTail } from '../../../src/broker/log/cache/log-tail.ts';
+import { Tail } from '../../../src/broker/log/cache/tail.ts';
 import { batchOf } from './store.ts';
 
 const MEBIBYTE = 1024 * 1024;

@@ -1,7 +1,7 @@
 /** Whenever a truncation is interrupted, each of its records is still in the log or already set aside. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { PreservingTruncation } from '../../../src/broker/log/set-aside/preserving-truncation.ts';
+import { PreservingTruncation } from '../../../src/broker/log/truncation/preserving-truncation.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import { valuesIn } from '../replication/replica-cluster.ts';
 import { batchOf, newManager, openLog, ROOT, readValues, settle, WALL_MS } from './store.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ReadBuffers } from '../../../src/broker/log/reading/read-buffers.ts';
+import { ReadBuffers } from '../../../src/broker/log/cache/read-buffers.ts';
 
 const KIB = 1024;
 

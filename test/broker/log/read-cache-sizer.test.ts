@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   ReadCacheSizer,
   UNSHARED_BYTES_MAX,
-} from '../../../src/broker/log/reading/read-cache-sizer.ts';
+} from '../../../src/broker/log/cache/read-cache-sizer.ts';
 
 const READ_CACHE_BYTES_MAX = 24 * 1024 * 1024;
 

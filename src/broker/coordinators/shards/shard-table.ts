@@ -12,7 +12,7 @@ import {
   newDeadline,
 } from '../../../base/collections/deadline-heap.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
-import type { BudgetShare, TickBudget } from '../../log/slices/tick-budget.ts';
+import type { BudgetShare, TickBudget } from '../../log/tasks/tick-budget.ts';
 import type { NotePlace, ShardPlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ShardCore } from './shard-core.ts';

@@ -22,7 +22,7 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
-import { earliestOffset, firstStoredOffset } from '../../log/repair/lost-start.ts';
+import { earliestOffset, firstStoredOffset } from '../../log/soundness/lost-start.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';

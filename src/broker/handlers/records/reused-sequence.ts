@@ -7,8 +7,8 @@
 import { baseSequence, crc, producerId } from '../../../protocol/records/record-batch.ts';
 import { recordDigests } from '../../../protocol/records/record-digests.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { TailRead } from '../../log/cache/log-tail.ts';
 import type { LogAppendInfo } from '../../log/log.ts';
-import type { TailRead } from '../../log/reading/log-tail.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { RecordPorts } from './record-ports.ts';
 

@@ -5,7 +5,7 @@
  */
 import type { FileHandle } from '../disk.ts';
 import type { LogFile } from '../file-pool.ts';
-import type { LogStore } from '../log-store.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 /**
  * The reason why the cleaner's generator yielded. `slice`: the cleaner has done all the work that it may do in one

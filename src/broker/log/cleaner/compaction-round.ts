@@ -21,11 +21,11 @@ import {
 } from '../../../protocol/records/record-batch.ts';
 import { decompressedBytesMaxFor, RecordCursor } from '../../../protocol/records/record-cursor.ts';
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
-import { expectGaps } from '../offset-gaps.ts';
-import { recallRecentBatches } from '../producers/duplicate-search.ts';
 import type { Segment } from '../segments/segment.ts';
 import { verifySegment } from '../soundness/verify-segment.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { expectGaps } from '../state/offset-gaps.ts';
+import { recallRecentBatches } from '../writing/duplicate-search.ts';
 import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
 import { CleanedTransactions, collectAborted } from './cleaned-transactions.ts';

@@ -3,7 +3,7 @@
  * follower's cleaner uses it as a bound, so that a local clock that is ahead ends neither `min.compaction.lag.ms` nor
  * `delete.retention.ms` early. The leader's clock would be the better bound, but no Fetch response carries it.
  */
-import type { LogState } from '../log-state.ts';
+import type { LogState } from '../state/log-state.ts';
 
 /** The estimate is a few seconds late, and clocks that differ by less than this count as equal. */
 const TOLERANCE_MS = 60_000;

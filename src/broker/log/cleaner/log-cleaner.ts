@@ -11,9 +11,9 @@ import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoin
 import { CLEANER_OFFSET_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogStore } from '../log-store.ts';
-import type { Job } from '../slices/job-queue.ts';
-import { Cost } from '../slices/tick-budget.ts';
+import type { LogStore } from '../state/log-store.ts';
+import type { Job } from '../tasks/job-queue.ts';
+import { Cost } from '../tasks/tick-budget.ts';
 import { findWork, type LogToClean } from './cleanable.ts';
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
 import { CompactionRound } from './compaction-round.ts';

@@ -15,8 +15,8 @@
 import { CLEANED_SUFFIX, INDEX_SUFFIXES, SWAP_SUFFIX } from '../file-names.ts';
 import { LogFile } from '../file-pool.ts';
 import type { Log } from '../log.ts';
-import { deleteSegmentFiles, removeSegmentFiles } from '../log-deletion.ts';
 import { Segment } from '../segments/segment.ts';
+import { deleteSegmentFiles, removeSegmentFiles } from '../writing/log-deletion.ts';
 import { type CleanerIo, type CleanerSteps, run } from './cleaner-io.ts';
 import type { SlicePacer } from './slice-pacer.ts';
 

@@ -20,10 +20,10 @@ import {
 } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogStore } from '../log-store.ts';
-import { BackgroundFlushes, rootOf } from '../slices/background-flushes.ts';
-import type { Job } from '../slices/job-queue.ts';
-import { Cost } from '../slices/tick-budget.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { BackgroundFlushes, rootOf } from '../tasks/background-flushes.ts';
+import type { Job } from '../tasks/job-queue.ts';
+import { Cost } from '../tasks/tick-budget.ts';
 
 type Logs = ReadonlyMap<string, Log>;
 

@@ -4,7 +4,7 @@
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { removeLogDirectory } from './log-removal.ts';
 
 export class DuplicateLogs {

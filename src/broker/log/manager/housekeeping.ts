@@ -4,10 +4,10 @@
  */
 import type { LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Log } from '../log.ts';
-import { flushFirstSegmentNameLater, rollLate } from '../log-roll.ts';
-import type { LogStore } from '../log-store.ts';
-import { type Job, JobQueue } from '../slices/job-queue.ts';
-import { Cost } from '../slices/tick-budget.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { type Job, JobQueue } from '../tasks/job-queue.ts';
+import { Cost } from '../tasks/tick-budget.ts';
+import { flushFirstSegmentNameLater, rollLate } from '../writing/log-roll.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { RetentionJob } from './retention-job.ts';

@@ -9,8 +9,8 @@ import { flushFileSync } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE, LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { firstUnflushed } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
+import { firstUnflushed } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 import type { Checkpointer } from './checkpointer.ts';
 
 export function closeLogs(

@@ -8,11 +8,11 @@ import { LeaderEpochs } from '../leader-epochs.ts';
 import { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogStore } from '../log-store.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
 import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 export function makeEmptyLog(
   store: LogStore,

@@ -4,8 +4,8 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { CleanerOptions } from '../cleaner/log-cleaner.ts';
 import type { IsHeld } from '../log-directory.ts';
+import type { ScrubOptions } from '../repair/scrubber.ts';
 import type { Sendfile } from '../sendfile.ts';
-import type { ScrubOptions } from '../soundness/scrubber.ts';
 
 export type LogManagerOptions = {
   /** `log.dirs` and `metadata.log.dir`, with the ids from their meta.properties. The directories must exist. */

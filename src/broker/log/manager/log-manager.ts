@@ -9,6 +9,8 @@
 import { takeAll } from '../../../base/collections/take-all.ts';
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import type { ReadLog } from '../cache/cold-reads.ts';
+import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import { type Disk, type DiskCompletion, idOf } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts';
@@ -16,9 +18,6 @@ import type { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { LogStore, type SuspectedLoss } from '../log-store.ts';
-import type { ReadLog } from '../reading/cold-reads.ts';
-import type { FrameRetention } from '../reading/tail.ts';
 import {
   type LoadedDirectory,
   loadDirectory,
@@ -27,6 +26,7 @@ import {
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
 import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
 import { SoundnessTasks } from '../repair/soundness-tasks.ts';
+import { LogStore, type SuspectedLoss } from '../state/log-store.ts';
 import { CaseVariants } from './case-variants.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DuplicateLogs } from './duplicate-logs.ts';

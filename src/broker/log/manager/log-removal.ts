@@ -4,9 +4,9 @@ import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type DirectoryKind, markedDirectoryName, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogStore } from '../log-store.ts';
-import { Cost } from '../slices/tick-budget.ts';
 import { reportRebuilt } from '../soundness/verify-segment.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { Cost } from '../tasks/tick-budget.ts';
 
 /** Returns a unique path for a deleted, future or stray log. */
 export function markedPath(

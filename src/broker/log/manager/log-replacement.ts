@@ -6,7 +6,7 @@
 import { flushFileSync } from '../disk.ts';
 import { LEADER_EPOCH_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { markedPath } from './log-removal.ts';
 
 /** Like `replaceLog`, for a copy of another replica's log that lies in the same log directory. */

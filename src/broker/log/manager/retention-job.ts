@@ -8,14 +8,14 @@
  * A log can change between two slices. The job then leaves it to the next run, which follows soon.
  */
 import type { Log } from '../log.ts';
-import { deleteSegment } from '../log-deletion.ts';
-import { prepareRoll, rollAt, rollBlocks, rollCost } from '../log-roll.ts';
-import type { LogStore } from '../log-store.ts';
-import { type DueSegments, findDueSegments, isUploading, mayDeleteFirst } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
-import { BackgroundFlushes } from '../slices/background-flushes.ts';
-import type { Job } from '../slices/job-queue.ts';
-import { Cost } from '../slices/tick-budget.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { BackgroundFlushes } from '../tasks/background-flushes.ts';
+import type { Job } from '../tasks/job-queue.ts';
+import { Cost } from '../tasks/tick-budget.ts';
+import { deleteSegment } from '../writing/log-deletion.ts';
+import { prepareRoll, rollAt, rollBlocks, rollCost } from '../writing/log-roll.ts';
+import { type DueSegments, findDueSegments, isUploading, mayDeleteFirst } from './retention.ts';
 
 /** The most segments of a log that one step examines. It may have to read the end of each one's time index. */
 const SEGMENTS_PER_STEP_MAX = 128;

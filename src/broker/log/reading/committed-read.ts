@@ -2,8 +2,9 @@
  * Decides whether the transaction indexes can be trusted for a read_committed read. An index has no checksum, and a missing
  * one looks like a segment without aborts, so each segment that can hold a marker of the read's records is checked once.
  */
-import type { LogState } from '../log-state.ts';
+
 import type { AbortedEntry } from '../segments/transaction-index.ts';
+import type { LogState } from '../state/log-state.ts';
 import { damagedRead, type LogRead } from './log-read.ts';
 
 export type Obstacle = Extract<LogRead, { kind: 'pending' | 'failed' }>;

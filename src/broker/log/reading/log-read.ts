@@ -3,7 +3,7 @@
  * if possible, and otherwise from a disk request that completes in a later tick.
  *
  * A read starts with the batch that contains the offset and ends before the first batch that reaches `endOffset`. Bytes
- * from a file are checked first (`soundness/read-check.ts`), and a read never passes damage.
+ * from a file are checked first (`segments/read-check.ts`), and a read never passes damage.
  */
 
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -12,11 +12,11 @@ import {
   HEADER_SIZE_BYTES,
   lastOffset,
 } from '../../../protocol/records/record-batch.ts';
+import type { ColdRead } from '../cache/cold-reads.ts';
 import { INDEX_SUFFIX } from '../file-names.ts';
-import type { LogState } from '../log-state.ts';
+import { soundEndBytes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
-import { soundEndBytes } from '../soundness/read-check.ts';
-import type { ColdRead } from './cold-reads.ts';
+import type { LogState } from '../state/log-state.ts';
 
 export type LogRead =
   | {

@@ -14,9 +14,9 @@ import {
   lastOffset,
   magic,
 } from '../../../protocol/records/record-batch.ts';
-import type { LogState } from '../log-state.ts';
+import type { LentFiles } from '../cache/lent-files.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { LentFiles } from './lent-files.ts';
+import type { LogState } from '../state/log-state.ts';
 
 export type RangeRead = {
   readonly kind: 'range';

@@ -24,13 +24,13 @@ import {
   findOffsetOfMaxTimestamp as findOffsetInBatch,
   findRecordByTimestamp,
 } from '../../../protocol/records/timestamp-search.ts';
-import type { LogState } from '../log-state.ts';
+import { findFrameFault } from '../scan/batch-frame.ts';
+import { describeDamage } from '../scan/segment-scan.ts';
+import { isMaxTimestampRight, isTimeEntryRight } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
-import { findFrameFault } from '../soundness/batch-frame.ts';
-import { isMaxTimestampRight, isTimeEntryRight } from '../soundness/read-check.ts';
 import { endOffsetOf, mayBeCompacted } from '../soundness/segment-check.ts';
-import { describeDamage } from '../soundness/segment-scan.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
+import type { LogState } from '../state/log-state.ts';
 
 export type FoundOffset = {
   readonly offset: number;

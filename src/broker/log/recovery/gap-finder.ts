@@ -1,8 +1,9 @@
 /** Decides, while a log is loaded, which gaps between its segments are lost records (see `offset-gaps.ts`). */
 import type { FileInfo } from '../disk.ts';
 import { OFFSET_GAP_FILE, offsetOfName } from '../file-names.ts';
-import type { OffsetGap } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
+import type { Segments } from '../segments/segments.ts';
+import type { OffsetGap } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 import {
   clipRanges,
   covers,
@@ -10,8 +11,7 @@ import {
   mergeRanges,
   readGaps,
   writeGaps,
-} from '../offset-gaps.ts';
-import type { Segments } from '../segments/segments.ts';
+} from '../state/offset-gaps.ts';
 
 export class GapFinder {
   private readonly store: LogStore;

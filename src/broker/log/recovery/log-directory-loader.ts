@@ -16,10 +16,10 @@ import {
 import { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogParts } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
-import { parseSetAsideFile } from '../set-aside/set-aside-file.ts';
-import { OldFormatError } from './legacy-message-format.ts';
+import { OldFormatError } from '../scan/legacy-message-format.ts';
+import { parseSetAsideFile } from '../set-aside-file.ts';
+import type { LogParts } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
 import { markLostStarts } from './lost-segments.ts';
 import { ParallelRecovery } from './parallel-recovery.ts';

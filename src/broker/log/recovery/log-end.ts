@@ -7,14 +7,14 @@ import {
   magic,
   partitionLeaderEpoch,
 } from '../../../protocol/records/record-batch.ts';
-import type { LogStore } from '../log-store.ts';
-import type { Segment } from '../segments/segment.ts';
 import {
   isLegacyMessage,
   LEGACY_HEADER_BYTES,
   legacyMessageBytes,
   OldFormatError,
-} from './legacy-message-format.ts';
+} from '../scan/legacy-message-format.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 export type SegmentEnd = {
   /** The offset after the last complete batch. */

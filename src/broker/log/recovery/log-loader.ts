@@ -15,6 +15,7 @@ import {
   MAGIC_V2,
   magic,
 } from '../../../protocol/records/record-batch.ts';
+import type { CheckedBatches } from '../batch-checks.ts';
 import { parsePartitionMetadata } from '../checkpoints.ts';
 import type { FileInfo } from '../disk.ts';
 import {
@@ -33,11 +34,6 @@ import {
 } from '../file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
-import { jitterMs } from '../log-roll.ts';
-import type { LogParts } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
-import { describeGaps } from '../offset-gaps.ts';
-import { producersAt, rebuildProducers } from '../producers/producer-rebuild.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
 import { OFFSET_ENTRY_BYTES } from '../segments/offset-index.ts';
@@ -45,7 +41,11 @@ import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
 import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
-import type { CheckedBatches } from './batch-checks.ts';
+import type { LogParts } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { describeGaps } from '../state/offset-gaps.ts';
+import { producersAt, rebuildProducers } from '../state/producer-rebuild.ts';
+import { jitterMs } from '../writing/log-roll.ts';
 import { epochsOfFile, findOldEpochs } from './epoch-loader.ts';
 import { GapFinder } from './gap-finder.ts';
 import { readSegmentEnd, refuseOldFormat } from './log-end.ts';

@@ -15,7 +15,7 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
-import type { LogState } from '../log-state.ts';
+import type { LogState } from '../state/log-state.ts';
 
 const FINAL_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX];
 

@@ -1,7 +1,7 @@
 /** Decides when worker threads assist in recovering the logs of a directory. */
 
-import type { LogStore } from '../log-store.ts';
-import type { BatchChecks, CheckedBatches, UncheckedLog } from './batch-checks.ts';
+import type { BatchChecks, CheckedBatches, UncheckedLog } from '../batch-checks.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 /**
  * Bytes that the main thread recovers alone before it starts worker threads. A worker takes 30 ms to start, so a

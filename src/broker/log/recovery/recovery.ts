@@ -17,18 +17,18 @@ import {
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
+import { checkedSizeBytes } from '../batch-checks.ts';
 import { CLEANED_SUFFIX } from '../file-names.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
-import type { LogStore } from '../log-store.ts';
 import { ProducerAppend } from '../producers/producer-append.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
+import { isOneBitOff } from '../scan/batch-frame.ts';
+import { nextHeaderAt, type SegmentBounds } from '../scan/batch-order.ts';
+import { runSync, WINDOW_BYTES } from '../scan/file-window.ts';
+import { type Damage, SegmentScan, UNCONFIRMED_BYTES_MAX } from '../scan/segment-scan.ts';
 import { Segment } from '../segments/segment.ts';
-import { isOneBitOff } from '../soundness/batch-frame.ts';
-import { nextHeaderAt, type SegmentBounds } from '../soundness/batch-order.ts';
-import { runSync, WINDOW_BYTES } from '../soundness/file-window.ts';
-import { type Damage, SegmentScan, UNCONFIRMED_BYTES_MAX } from '../soundness/segment-scan.ts';
-import { checkedSizeBytes } from './batch-checks.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { refuseOldFormat } from './log-end.ts';
 
 export type RecoveryRequest = {

@@ -5,8 +5,8 @@
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import type { Log } from '../log.ts';
-import type { SuspectedLoss } from '../log-store.ts';
-import { describeGaps } from '../offset-gaps.ts';
+import type { SuspectedLoss } from '../state/log-store.ts';
+import { describeGaps } from '../state/offset-gaps.ts';
 import type { LoadedDirectory } from './log-directory-loader.ts';
 
 export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): SuspectedLoss[] {

@@ -10,8 +10,8 @@ import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { Disk } from '../disk.ts';
 import { TOPIC_ID_FILE } from '../file-names.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogState } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
+import type { LogState } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 /** The file is rewritten once it has grown by its former length and this many lines. */
 const SPARE_LINES = 100;

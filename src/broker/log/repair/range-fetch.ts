@@ -8,8 +8,8 @@ import {
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
-import type { LogState } from '../log-state.ts';
-import { findFrameFault } from '../soundness/batch-frame.ts';
+import { findFrameFault } from '../scan/batch-frame.ts';
+import type { LogState } from '../state/log-state.ts';
 
 export type PeerRecords = {
   readonly records: Buffer;

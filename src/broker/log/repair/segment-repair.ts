@@ -18,11 +18,10 @@ import {
 import { SlicePacer } from '../cleaner/slice-pacer.ts';
 import { INDEX_SUFFIX } from '../file-names.ts';
 import type { Log } from '../log.ts';
-import { deleteSegment } from '../log-deletion.ts';
-import { reloadProducers } from '../log-truncation.ts';
-import { expectGaps } from '../offset-gaps.ts';
+import { WINDOW_BYTES } from '../scan/file-window.ts';
+import type { Damage } from '../scan/segment-scan.ts';
 import { RELATIVE_OFFSET_MAX, type Segment } from '../segments/segment.ts';
-import { WINDOW_BYTES } from '../soundness/file-window.ts';
+import { addLostSegment } from '../soundness/lost-start.ts';
 import {
   boundsOf,
   checkSegment,
@@ -30,9 +29,10 @@ import {
   mayBeCompacted,
   type SegmentVerdict,
 } from '../soundness/segment-check.ts';
-import type { Damage } from '../soundness/segment-scan.ts';
 import { applyVerdict, readInSlices } from '../soundness/verify-segment.ts';
-import { addLostSegment } from './lost-start.ts';
+import { expectGaps } from '../state/offset-gaps.ts';
+import { reloadProducers } from '../truncation/log-truncation.ts';
+import { deleteSegment } from '../writing/log-deletion.ts';
 import { RangeFetch } from './range-fetch.ts';
 
 /** Positions in a segment are 32-bit integers. */

@@ -1,16 +1,16 @@
 /** The background work that keeps the logs sound: the checks that readers wait for, the scrubber, and one repair at a time. */
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
 import { BackgroundTask } from '../soundness/background-task.ts';
-import { RequestedChecks } from '../soundness/requested-checks.ts';
-import { Scrubber, type ScrubOptions } from '../soundness/scrubber.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { RequestedChecks } from './requested-checks.ts';
+import { Scrubber, type ScrubOptions } from './scrubber.ts';
 
 const NO_SCRUBBING: ScrubOptions = { bytesPerSecond: 0, intervalMs: Infinity };
 
 export class SoundnessTasks {
   readonly checks: RequestedChecks;
   readonly scrubber: Scrubber;
-  /** `replication/replica-repairs.ts` starts and drives this task, because it needs the other replicas. */
+  /** `replication/repair/replica-repairs.ts` starts and drives this task, because it needs the other replicas. */
   readonly repair: BackgroundTask;
   private readonly store: LogStore;
   private readonly tasks: readonly BackgroundTask[];

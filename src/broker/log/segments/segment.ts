@@ -25,9 +25,9 @@ import {
 } from '../file-names.ts';
 import { type FilePool, LogFile } from '../file-pool.ts';
 import { type LogConfig, rollAfterMs } from '../log-config.ts';
-import { SegmentSoundness } from '../soundness/segment-soundness.ts';
 import type { IndexEntries } from './index-entries.ts';
 import { OFFSET_ENTRY_BYTES, OffsetIndex } from './offset-index.ts';
+import { SegmentSoundness } from './segment-soundness.ts';
 import { TIME_ENTRY_BYTES, TimeIndex } from './time-index.ts';
 import { ABORTED_ENTRY_BYTES, TransactionIndex } from './transaction-index.ts';
 

@@ -1,7 +1,7 @@
 /** Runs one generator at a time on a log, in slices, and abandons it when the log changes under it. */
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from '../cleaner/cleaner-io.ts';
-import type { LogState } from '../log-state.ts';
-import type { LogStore } from '../log-store.ts';
+import type { LogState } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 type Running = {
   readonly log: LogState;

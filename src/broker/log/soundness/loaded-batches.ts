@@ -5,8 +5,8 @@ import {
   batchSizeBytes,
   hasWholeBatch,
 } from '../../../protocol/records/record-batch.ts';
-import type { LogState } from '../log-state.ts';
-import { findFrameFault } from './batch-frame.ts';
+import { findFrameFault } from '../scan/batch-frame.ts';
+import type { LogState } from '../state/log-state.ts';
 
 export class DamagedBatchError extends ProtocolError {}
 

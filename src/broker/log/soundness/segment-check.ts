@@ -11,20 +11,20 @@ import {
 } from '../../../protocol/records/record-batch.ts';
 import type { EpochEntry } from '../checkpoints.ts';
 import { INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
-import type { LogState } from '../log-state.ts';
-import { covers } from '../offset-gaps.ts';
-import { producersAt } from '../producers/producer-rebuild.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
+import type { SegmentBounds } from '../scan/batch-order.ts';
+import { type Reads, runSync } from '../scan/file-window.ts';
+import { type Damage, SegmentScan } from '../scan/segment-scan.ts';
 import { Segment } from '../segments/segment.ts';
 import {
   ABORTED_ENTRY_BYTES,
   type AbortedTransaction,
   type TransactionIndex,
 } from '../segments/transaction-index.ts';
-import type { SegmentBounds } from './batch-order.ts';
-import { type Reads, runSync } from './file-window.ts';
+import type { LogState } from '../state/log-state.ts';
+import { covers } from '../state/offset-gaps.ts';
+import { producersAt } from '../state/producer-rebuild.ts';
 import { OffsetIndexCheck, TimeIndexCheck } from './index-checks.ts';
-import { type Damage, SegmentScan } from './segment-scan.ts';
 import { TransactionScan } from './transaction-scan.ts';
 
 export type IndexFault = { readonly suffix: string; readonly reason: string };

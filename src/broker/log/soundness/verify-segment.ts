@@ -1,15 +1,15 @@
 /**
  * Acts on the verdict of a segment: rebuilds what the batches determine (the indexes and the leader epoch cache), and
- * records damage, which readers then avoid and `replication/replica-repairs.ts` repairs.
+ * records damage, which readers then avoid and `replication/repair/replica-repairs.ts` repairs.
  */
 import type { EpochEntry } from '../checkpoints.ts';
 import type { CleanerIo, CleanerSteps } from '../cleaner/cleaner-io.ts';
 import { run } from '../cleaner/cleaner-io.ts';
 import { LEADER_EPOCH_FILE } from '../file-names.ts';
-import { rollAt, type WritableLog } from '../log-roll.ts';
-import type { LogState } from '../log-state.ts';
+import type { Reads } from '../scan/file-window.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { Reads } from './file-window.ts';
+import type { LogState } from '../state/log-state.ts';
+import { rollAt, type WritableLog } from '../writing/log-roll.ts';
 import { checkSegment, checkSegmentSync, type SegmentVerdict } from './segment-check.ts';
 
 /** Runs a check of this segment's file as a background task, which yields after each read. */

@@ -1,5 +1,5 @@
 /**
- * Gives up the removed oldest segments of a log (`log/repair/lost-start.ts`) once no copy can exist: it advances the log start
+ * Gives up the removed oldest segments of a log (`log/soundness/lost-start.ts`) once no copy can exist: it advances the log start
  * offset and reports the loss. Only a leader does that, because its followers adopt the offset and delete what lies before it.
  *
  * An only replica goes on at once. Any other leader first asks every replica which offsets it stores, and waits for those that
@@ -12,15 +12,15 @@ import {
   LATEST_TIMESTAMP,
 } from '../../../protocol/list-offsets-timestamps.ts';
 import type { Log } from '../../log/log.ts';
-import { deleteSegment } from '../../log/log-deletion.ts';
-import { firstStoredOffset } from '../../log/repair/lost-start.ts';
-import { mayDeleteFirst } from '../../log/retention.ts';
+import { mayDeleteFirst } from '../../log/manager/retention.ts';
+import { firstStoredOffset } from '../../log/soundness/lost-start.ts';
+import { deleteSegment } from '../../log/writing/log-deletion.ts';
 import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { DEBUGGING_REPLICA_ID, offsetRequest } from '../../peers/log-requests.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
-import type { GapResolver } from '../gap-resolver.ts';
 import type { Partition } from '../partition.ts';
+import type { GapResolver } from './gap-resolver.ts';
 
 /** One step of a survey, which asks the other replicas in turn for their first and their end offset. */
 export type LostStartTag = {

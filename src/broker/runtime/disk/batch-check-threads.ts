@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { loadPackage, resolvePackage } from '../../../base/load-package.ts';
-import type { BatchChecks, CheckedBatches, UncheckedLog } from '../../log/recovery/batch-checks.ts';
+import type { BatchChecks, CheckedBatches, UncheckedLog } from '../../log/batch-checks.ts';
 import { type BatchCheckJob, type CheckedLog, checkBatches } from './check-batches.ts';
 
 type Threads = typeof import('node:worker_threads');

@@ -4,7 +4,7 @@
  * outside itself.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { UncheckedLog } from '../../log/recovery/batch-checks.ts';
+import type { UncheckedLog } from '../../log/batch-checks.ts';
 
 export type BatchCheckJob = {
   /** The logs to validate. Workers start with the last one. */

@@ -12,8 +12,8 @@
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { isSharingViolation } from '../../../platform/files/sharing-violation.ts';
 import { sleep } from '../../../platform/timers.ts';
+import type { BatchChecks, UncheckedLog } from '../../log/batch-checks.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
-import type { BatchChecks, UncheckedLog } from '../../log/recovery/batch-checks.ts';
 import { nameOf, parentOf } from './disk-paths.ts';
 import {
   isAbsent,

@@ -6,7 +6,7 @@ import type { ControllerChannel } from '../../../../src/broker/controller/contro
 import { GroupHost } from '../../../../src/broker/coordinators/groups/group-host.ts';
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
-import { TickBudget } from '../../../../src/broker/log/slices/tick-budget.ts';
+import { TickBudget } from '../../../../src/broker/log/tasks/tick-budget.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
 import { ResponseQueue } from '../../../../src/broker/node/response-queue.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';

@@ -10,7 +10,7 @@ import { type ClusterView, EMPTY_CLUSTER } from '../../../../src/broker/core/gro
 import type { GroupCommand } from '../../../../src/broker/core/group/group-command.ts';
 import type { GroupRecord } from '../../../../src/broker/core/group/group-hard.ts';
 import type { GroupContinuation } from '../../../../src/broker/core/group/group-state.ts';
-import { TickBudget } from '../../../../src/broker/log/slices/tick-budget.ts';
+import { TickBudget } from '../../../../src/broker/log/tasks/tick-budget.ts';
 import { defaultGroupConfig } from '../../core/group/group-harness.ts';
 import { FakePartition } from './fake-partition.ts';
 

@@ -11,7 +11,7 @@ import type { MetadataImageView } from '../../../../src/broker/core/metadata/ima
 import type { TransactionCommand } from '../../../../src/broker/core/transaction/transaction-command.ts';
 import type { TransactionRecord } from '../../../../src/broker/core/transaction/transaction-hard.ts';
 import type { TransactionContinuation } from '../../../../src/broker/core/transaction/transaction-state.ts';
-import { TickBudget } from '../../../../src/broker/log/slices/tick-budget.ts';
+import { TickBudget } from '../../../../src/broker/log/tasks/tick-budget.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ConsumerGroupDescribeResponse } from '../../../../src/protocol/generated/consumer-group-describe.ts';
 import { FakeCluster } from '../../core/group/fake-cluster.ts';

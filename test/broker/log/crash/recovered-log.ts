@@ -6,9 +6,9 @@
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import type { Disk } from '../../../../src/broker/log/disk.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
-import type { OffsetGap } from '../../../../src/broker/log/log-state.ts';
 import { readEndTxnMarker } from '../../../../src/broker/log/producers/end-txn-marker.ts';
 import type { Segment } from '../../../../src/broker/log/segments/segment.ts';
+import type { OffsetGap } from '../../../../src/broker/log/state/log-state.ts';
 import {
   baseOffset,
   batchSizeBytes,

@@ -12,7 +12,7 @@ import type { Log, LogAppendInfo } from '../../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../../src/broker/log/log-config.ts';
 import { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
-import { acceptGaps } from '../../../../src/broker/log/offset-gaps.ts';
+import { acceptGaps } from '../../../../src/broker/log/state/offset-gaps.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
   baseOffset,

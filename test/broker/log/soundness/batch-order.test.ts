@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { BatchOrder } from '../../../../src/broker/log/soundness/batch-order.ts';
+import { BatchOrder } from '../../../../src/broker/log/scan/batch-order.ts';
 import { batchOf } from '../store.ts';
 
 it.each([

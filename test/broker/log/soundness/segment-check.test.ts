@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
-import { isOneBitOff } from '../../../../src/broker/log/soundness/batch-frame.ts';
-import { runSync } from '../../../../src/broker/log/soundness/file-window.ts';
+import { isOneBitOff } from '../../../../src/broker/log/scan/batch-frame.ts';
+import { runSync } from '../../../../src/broker/log/scan/file-window.ts';
+import { SegmentScan } from '../../../../src/broker/log/scan/segment-scan.ts';
 import { checkSegmentSync } from '../../../../src/broker/log/soundness/segment-check.ts';
-import { SegmentScan } from '../../../../src/broker/log/soundness/segment-scan.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {

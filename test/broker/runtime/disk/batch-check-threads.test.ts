@@ -4,13 +4,10 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { afterEach, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
+import type { BatchChecks, UncheckedLog } from '../../../../src/broker/log/batch-checks.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import { defaultLogConfig } from '../../../../src/broker/log/log-config.ts';
 import { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
-import type {
-  BatchChecks,
-  UncheckedLog,
-} from '../../../../src/broker/log/recovery/batch-checks.ts';
 import { BatchCheckThreads } from '../../../../src/broker/runtime/disk/batch-check-threads.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';

@@ -1,5 +1,5 @@
 /**
- * A damaged leader yields by reporting its replica as lost, or by asking to be fenced (`replication/replica-repairs.ts`).
+ * A damaged leader yields by reporting its replica as lost, or by asking to be fenced (`replication/repair/replica-repairs.ts`).
  * An ISR can shrink while that request is in flight. The controller ignores the request if it would then start an unclean
  * election. Brokers of Apache Kafka never yield, so their requests keep their meaning.
  */

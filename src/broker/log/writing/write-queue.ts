@@ -3,12 +3,12 @@
  * write per log is in flight, so the written end offset only moves forward, and a truncation runs after the writes
  * queued before it.
  */
-import { assert } from '../../base/assert.ts';
-import { firstUnflushed, type LogState } from './log-state.ts';
-import type { LogStore } from './log-store.ts';
-import type { Slab, TailEntry } from './reading/tail.ts';
-import type { Segment } from './segments/segment.ts';
-import type { WriteSlots } from './write-slots.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Slab, TailEntry } from '../cache/tail.ts';
+import type { Segment } from '../segments/segment.ts';
+import { firstUnflushed, type LogState } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
+import type { WriteSlots } from '../state/write-slots.ts';
 
 type Run = { readonly slab: Slab; readonly start: number; end: number; pins: number };
 

@@ -11,16 +11,16 @@ import { baseOffset, HEADER_SIZE_BYTES } from '../../../protocol/records/record-
 import { flushFileSync } from '../disk.ts';
 import { LogFile } from '../file-pool.ts';
 import type { Log } from '../log.ts';
-import type { QueuedFlush } from '../log-store.ts';
-import { soundTruncationOffset, truncateFully, truncateLog } from '../log-truncation.ts';
-import { forgetGapsFrom } from '../offset-gaps.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import {
   PARTIAL_SUFFIX,
   type SetAsideFile,
   type SetAsideOrigin,
   setAsidePath,
-} from './set-aside-file.ts';
+} from '../set-aside-file.ts';
+import type { QueuedFlush } from '../state/log-store.ts';
+import { forgetGapsFrom } from '../state/offset-gaps.ts';
+import { soundTruncationOffset, truncateFully, truncateLog } from './log-truncation.ts';
 
 const SLICE_BYTES = 1024 * 1024;
 

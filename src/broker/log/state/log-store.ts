@@ -4,23 +4,23 @@
  * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
  */
 
-import type { SnapshotPeriod } from '../../base/data-age.ts';
-import type { BrokerLogger } from '../../base/logger.ts';
-import type { Prng } from '../../base/prng.ts';
-import type { Uuid } from '../../base/uuid.ts';
-import { Deletions } from './deletions.ts';
-import type { Disk, DiskCompletion } from './disk.ts';
-import { FilePool } from './file-pool.ts';
-import type { IsHeld, LogDirectory } from './log-directory.ts';
-import { ProducerAppend } from './producers/producer-append.ts';
-import { ColdReads, type ReadLog } from './reading/cold-reads.ts';
-import { LentFiles } from './reading/lent-files.ts';
-import { Tail } from './reading/tail.ts';
-import type { Segment } from './segments/segment.ts';
-import type { Sendfile } from './sendfile.ts';
-import type { SetAsideFile } from './set-aside/set-aside-file.ts';
-import { DeferredSteps } from './slices/deferred-steps.ts';
-import { type BudgetShare, Cost, TickBudget } from './slices/tick-budget.ts';
+import type { SnapshotPeriod } from '../../../base/data-age.ts';
+import type { BrokerLogger } from '../../../base/logger.ts';
+import type { Prng } from '../../../base/prng.ts';
+import type { Uuid } from '../../../base/uuid.ts';
+import { ColdReads, type ReadLog } from '../cache/cold-reads.ts';
+import { LentFiles } from '../cache/lent-files.ts';
+import { Tail } from '../cache/tail.ts';
+import type { Disk, DiskCompletion } from '../disk.ts';
+import { FilePool } from '../file-pool.ts';
+import type { IsHeld, LogDirectory } from '../log-directory.ts';
+import { ProducerAppend } from '../producers/producer-append.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { Sendfile } from '../sendfile.ts';
+import type { SetAsideFile } from '../set-aside-file.ts';
+import { DeferredSteps } from '../tasks/deferred-steps.ts';
+import { Deletions } from '../tasks/deletions.ts';
+import { type BudgetShare, Cost, TickBudget } from '../tasks/tick-budget.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
@@ -106,7 +106,7 @@ export class LogStore {
   readonly foundSetAside: SetAsideFile[];
   /** The partitions that startup has found incomplete, until the broker takes them. */
   readonly suspectedLosses: SuspectedLoss[] = [];
-  /** The segments to check, in order (`soundness/requested-checks.ts`). */
+  /** The segments to check, in order (`repair/requested-checks.ts`). */
   readonly wantedChecks: Map<Segment, WantedCheck> = new Map();
   /** The logs whose damage has changed, until the broker takes them. */
   readonly damagedLogs: Set<ReadLog> = new Set();

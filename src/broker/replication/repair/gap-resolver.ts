@@ -4,15 +4,15 @@
  * responded, the log stays as it is, because it may be the best copy: after a power loss of all nodes, the metadata still
  * names a leader that is down.
  */
-import type { Log } from '../log/log.ts';
-import { acceptGaps, describeGaps } from '../log/offset-gaps.ts';
-import { producerSnapshotAt } from '../log/producers/producer-rebuild.ts';
-import { parseProducerSnapshot } from '../log/producers/producer-snapshot.ts';
-import { firstStoredOffset } from '../log/repair/lost-start.ts';
-import type { NodeView } from '../node/node-view.ts';
-import type { FollowerTruncations } from './follower-truncations.ts';
-import type { LossReports } from './loss-reports.ts';
-import type { Partition } from './partition.ts';
+import type { Log } from '../../log/log.ts';
+import { parseProducerSnapshot } from '../../log/producers/producer-snapshot.ts';
+import { firstStoredOffset } from '../../log/soundness/lost-start.ts';
+import { acceptGaps, describeGaps } from '../../log/state/offset-gaps.ts';
+import { producerSnapshotAt } from '../../log/state/producer-rebuild.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { FollowerTruncations } from '../follower-truncations.ts';
+import type { LossReports } from '../loss-reports.ts';
+import type { Partition } from '../partition.ts';
 
 /** The last record that a follower truncated to repair a gap. */
 type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };

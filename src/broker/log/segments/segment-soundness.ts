@@ -1,5 +1,5 @@
 /** What this process knows about the soundness of one segment. Nothing of it is stored: a later startup finds it again. */
-import type { Damage } from './segment-scan.ts';
+import type { Damage } from '../scan/segment-scan.ts';
 
 type TrustedRange = { readonly startBytes: number; endBytes: number; readonly untilMs: number };
 

@@ -19,8 +19,8 @@ import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { Disk } from '../disk.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { IsHeld, LogDirectory } from '../log-directory.ts';
+import type { ReadBytes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { ReadBytes } from '../soundness/read-check.ts';
 import { capacityFor, ReadBuffers } from './read-buffers.ts';
 import { ReadCacheSizer } from './read-cache-sizer.ts';
 

@@ -6,12 +6,12 @@ import { parseEpochs, parsePartitionMetadata } from '../checkpoints.ts';
 import { type CleanerSteps, run } from '../cleaner/cleaner-io.ts';
 import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
-import { producersAt } from '../producers/producer-rebuild.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { Segment } from '../segments/segment.ts';
-import { BackgroundTask } from './background-task.ts';
-import { reportRebuilt, verifySegment } from './verify-segment.ts';
+import { BackgroundTask } from '../soundness/background-task.ts';
+import { reportRebuilt, verifySegment } from '../soundness/verify-segment.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { producersAt } from '../state/producer-rebuild.ts';
 
 export type ScrubOptions = {
   /** odradek.scrub.bytes.per.second. 0 disables the scrubber. */

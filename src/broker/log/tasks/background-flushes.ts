@@ -4,7 +4,7 @@
  */
 import { LogFile } from '../file-pool.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import type { LogStore, QueuedFlush } from '../log-store.ts';
+import type { LogStore, QueuedFlush } from '../state/log-store.ts';
 import type { Job } from './job-queue.ts';
 import { Cost } from './tick-budget.ts';
 

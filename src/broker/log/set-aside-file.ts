@@ -5,10 +5,10 @@
  * start beside an unknown directory, and runs log recovery on a `-stray` one. The name starts with the offset, as
  * Kafka's DumpLogSegments requires.
  */
-import type { Uuid } from '../../../base/uuid.ts';
-import type { FileInfo } from '../disk.ts';
-import { offsetName } from '../file-names.ts';
-import type { LogDirectory } from '../log-directory.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import type { FileInfo } from './disk.ts';
+import { offsetName } from './file-names.ts';
+import type { LogDirectory } from './log-directory.ts';
 
 /** What the files of one truncation have in common. */
 export type SetAsideOrigin = {

@@ -8,8 +8,8 @@
  * Invariant: a log's files are deleted only after the rename of its directory is durable. Otherwise a crash could
  * restore a partly deleted log.
  */
-import type { Disk } from './disk.ts';
-import type { LogDirectory } from './log-directory.ts';
+import type { Disk } from '../disk.ts';
+import type { LogDirectory } from '../log-directory.ts';
 
 /** The part of `LogStore` that `Deletions` depends on. */
 export type DeletionPorts = {

@@ -1,9 +1,9 @@
 /** Checks the segments that readers wait for (`LogState.requestCheck`), one at a time and as fast as the disk allows. */
 import type { Log } from '../log.ts';
-import type { LogStore } from '../log-store.ts';
 import type { Segment } from '../segments/segment.ts';
-import { BackgroundTask } from './background-task.ts';
-import { verifySegment } from './verify-segment.ts';
+import { BackgroundTask } from '../soundness/background-task.ts';
+import { verifySegment } from '../soundness/verify-segment.ts';
+import type { LogStore } from '../state/log-store.ts';
 
 /** A slice is one read of 256 KiB. */
 const SLICES_PER_CALL = 8;

@@ -5,26 +5,26 @@
  * A leader repairs its log while it keeps leading. It yields only if an in-sync follower cannot copy the damaged records:
  * they are then uncommitted, and no replica serves those.
  */
-import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../protocol/first-versions.ts';
-import { type FetchResponse, fetch } from '../../protocol/generated/fetch.ts';
-import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
-import type { BrokerLifecycle } from '../controller/broker-lifecycle.ts';
-import { MetadataVersion } from '../core/metadata/features.ts';
-import { metadataVersionOf, type PartitionImage } from '../core/metadata/image.ts';
-import type { Log } from '../log/log.ts';
-import type { LogManager } from '../log/manager/log-manager.ts';
-import type { RangeFetch } from '../log/repair/range-fetch.ts';
-import { SegmentRepair } from '../log/repair/segment-repair.ts';
-import { type Damage, describeDamage } from '../log/soundness/segment-scan.ts';
-import { findPeer } from '../node/metadata-view.ts';
-import type { NodeView } from '../node/node-view.ts';
-import { consumerFetchRequest } from '../peers/log-requests.ts';
-import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
-import type { Partition } from './partition.ts';
-import type { PartitionTable } from './partition-table.ts';
-import type { LostStarts } from './repair/lost-starts.ts';
-import type { ReplicaManager } from './replica-manager.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
+import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../../protocol/first-versions.ts';
+import { type FetchResponse, fetch } from '../../../protocol/generated/fetch.ts';
+import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
+import type { BrokerLifecycle } from '../../controller/broker-lifecycle.ts';
+import { MetadataVersion } from '../../core/metadata/features.ts';
+import { metadataVersionOf, type PartitionImage } from '../../core/metadata/image.ts';
+import type { Log } from '../../log/log.ts';
+import type { LogManager } from '../../log/manager/log-manager.ts';
+import type { RangeFetch } from '../../log/repair/range-fetch.ts';
+import { SegmentRepair } from '../../log/repair/segment-repair.ts';
+import { type Damage, describeDamage } from '../../log/scan/segment-scan.ts';
+import { findPeer } from '../../node/metadata-view.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import { consumerFetchRequest } from '../../peers/log-requests.ts';
+import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import type { Partition } from '../partition.ts';
+import type { PartitionTable } from '../partition-table.ts';
+import type { ReplicaManager } from '../replica-manager.ts';
+import type { LostStarts } from './lost-starts.ts';
 
 export type RepairTag = { readonly kind: 'repair'; readonly attempt: Attempt };
 

@@ -27,9 +27,9 @@ import {
   producerEpoch,
   producerId,
 } from '../../../protocol/records/record-batch.ts';
-import type { LogState } from '../log-state.ts';
+import type { BatchMetadata, ProducerEntry } from '../producers/producer-entry.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
-import type { BatchMetadata, ProducerEntry } from './producer-entry.ts';
+import type { LogState } from '../state/log-state.ts';
 
 const WINDOW_BYTES = 256 * 1024;
 

@@ -14,10 +14,10 @@
  * for work, as in Kafka's LogCleaner. `manager/retention-job.ts` carries out what this file decides.
  */
 
-import { ageMs } from '../../base/data-age.ts';
-import type { Log } from './log.ts';
-import type { Segment } from './segments/segment.ts';
-import { isMaxTimestampRight } from './soundness/read-check.ts';
+import { ageMs } from '../../../base/data-age.ts';
+import type { Log } from '../log.ts';
+import { isMaxTimestampRight } from '../segments/read-check.ts';
+import type { Segment } from '../segments/segment.ts';
 
 /** The most uploaded segments of a log that one run deletes, because each waits for an fsync. */
 const UPLOADED_PER_RUN_MAX = 16;

@@ -13,10 +13,10 @@ import {
   partitionLeaderEpoch,
 } from '../../../protocol/records/record-batch.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
-import { findPositionSync, type Segment } from '../segments/segment.ts';
-import type { Segments } from '../segments/segments.ts';
-import { findHeaderFault, hasValidCrc } from './batch-frame.ts';
-import { UNCONFIRMED_BYTES_MAX } from './segment-scan.ts';
+import { findHeaderFault, hasValidCrc } from '../scan/batch-frame.ts';
+import { UNCONFIRMED_BYTES_MAX } from '../scan/segment-scan.ts';
+import { findPositionSync, type Segment } from './segment.ts';
+import type { Segments } from './segments.ts';
 
 /** The part of `LogState` that the check needs. */
 export type CheckedLog = {

@@ -2,10 +2,10 @@
  * Deletes segments from a log. Their files get the suffix `.deleted` immediately and are removed after
  * `file.delete.delay.ms`. At startup, the loader removes any file with that suffix.
  */
-import type { Disk } from './disk.ts';
-import { DELETED_SUFFIX } from './file-names.ts';
-import type { LogState } from './log-state.ts';
-import { SEGMENT_SUFFIXES, type Segment } from './segments/segment.ts';
+import type { Disk } from '../disk.ts';
+import { DELETED_SUFFIX } from '../file-names.ts';
+import { SEGMENT_SUFFIXES, type Segment } from '../segments/segment.ts';
+import type { LogState } from '../state/log-state.ts';
 
 /**
  * Removes a segment from the log and schedules its deletion. The caller updates the log's offsets. Throws on an I/O

@@ -6,9 +6,9 @@
  * - An `expected` range may contain gaps. It is durable before the cleaner or a follower creates a gap in it.
  * - A `lost` range is a gap that recovery has found. It stays until the replica truncates it away or accepts it.
  */
-import { parseLines, writeLines } from './checkpoints.ts';
-import type { Disk } from './disk.ts';
-import { OFFSET_GAP_FILE } from './file-names.ts';
+import { parseLines, writeLines } from '../checkpoints.ts';
+import type { Disk } from '../disk.ts';
+import { OFFSET_GAP_FILE } from '../file-names.ts';
 import type { LogState, OffsetGap } from './log-state.ts';
 
 /** Both lists are in offset order. */

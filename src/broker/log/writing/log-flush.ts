@@ -9,7 +9,7 @@
  * The flushes are asynchronous and run one at a time, oldest segment first. A power loss between two of them must not
  * leave a newer segment without the end of an older one.
  */
-import type { Uuid } from '../../base/uuid.ts';
+import type { Uuid } from '../../../base/uuid.ts';
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
@@ -18,10 +18,10 @@ import {
   SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
-} from './file-names.ts';
-import { LogFile } from './file-pool.ts';
-import { firstUnflushed, type LogState } from './log-state.ts';
-import type { LogStore } from './log-store.ts';
+} from '../file-names.ts';
+import { LogFile } from '../file-pool.ts';
+import { firstUnflushed, type LogState } from '../state/log-state.ts';
+import type { LogStore } from '../state/log-store.ts';
 import type { WriteQueue } from './write-queue.ts';
 
 /** One fsync: of `file`, or of `directory` if `file` is null. */

@@ -8,7 +8,7 @@ import {
   batchSizeBytes,
   HEADER_SIZE_BYTES,
   isControlBatch,
-} from '../../../protocol/records/record-batch.ts';
+} from '../../protocol/records/record-batch.ts';
 
 export type UncheckedLog = {
   readonly directory: string;

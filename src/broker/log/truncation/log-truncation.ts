@@ -5,23 +5,23 @@
  * The in-memory state changes immediately. The file is truncated after the writes that are already queued.
  */
 
-import { assert } from '../../base/assert.ts';
+import { assert } from '../../../base/assert.ts';
 import {
   baseOffset,
   batchSizeBytes,
   lastOffset,
   maxTimestamp,
-} from '../../protocol/records/record-batch.ts';
-import { type EpochEntry, formatEpochs } from './checkpoints.ts';
-import { LEADER_EPOCH_FILE } from './file-names.ts';
-import { deleteSegment } from './log-deletion.ts';
-import { addSegment, findBatchEndOffset, type WritableLog } from './log-roll.ts';
-import { recordInnerGap } from './offset-gaps.ts';
-import { ProducerAppend } from './producers/producer-append.ts';
-import { rebuildProducers, replayBatch } from './producers/producer-rebuild.ts';
-import { findPositionSync, type Segment } from './segments/segment.ts';
-import { leadsToOffset } from './soundness/read-check.ts';
-import { verifySegmentSync } from './soundness/verify-segment.ts';
+} from '../../../protocol/records/record-batch.ts';
+import { type EpochEntry, formatEpochs } from '../checkpoints.ts';
+import { LEADER_EPOCH_FILE } from '../file-names.ts';
+import { ProducerAppend } from '../producers/producer-append.ts';
+import { leadsToOffset } from '../segments/read-check.ts';
+import { findPositionSync, type Segment } from '../segments/segment.ts';
+import { verifySegmentSync } from '../soundness/verify-segment.ts';
+import { recordInnerGap } from '../state/offset-gaps.ts';
+import { rebuildProducers, replayBatch } from '../state/producer-rebuild.ts';
+import { deleteSegment } from '../writing/log-deletion.ts';
+import { addSegment, findBatchEndOffset, type WritableLog } from '../writing/log-roll.ts';
 
 /** What a replica needs to know about the records of a tiered log that it does not copy. */
 export type RemoteLogState = {

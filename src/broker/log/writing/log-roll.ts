@@ -1,14 +1,14 @@
 /** Rolls a log to a new segment (Kafka's UnifiedLog.roll). */
-import { INDEX_SUFFIXES, offsetName } from './file-names.ts';
-import type { LogConfig } from './log-config.ts';
+import { INDEX_SUFFIXES, offsetName } from '../file-names.ts';
+import type { LogConfig } from '../log-config.ts';
+import { findPositionSync, Segment } from '../segments/segment.ts';
+import type { LogState } from '../state/log-state.ts';
+import type { LogStore, QueuedFlush } from '../state/log-store.ts';
+import { expectGaps } from '../state/offset-gaps.ts';
+import { BackgroundFlushes } from '../tasks/background-flushes.ts';
+import type { Job } from '../tasks/job-queue.ts';
+import { Cost } from '../tasks/tick-budget.ts';
 import type { LogFlush } from './log-flush.ts';
-import type { LogState } from './log-state.ts';
-import type { LogStore, QueuedFlush } from './log-store.ts';
-import { expectGaps } from './offset-gaps.ts';
-import { findPositionSync, Segment } from './segments/segment.ts';
-import { BackgroundFlushes } from './slices/background-flushes.ts';
-import type { Job } from './slices/job-queue.ts';
-import { Cost } from './slices/tick-budget.ts';
 import type { WriteQueue } from './write-queue.ts';
 
 /** A log's state together with its write queue and its flusher. */

@@ -8,22 +8,22 @@
  * watermark.
  */
 
-import { assert } from '../../base/assert.ts';
-import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
-import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
-import { formatEpochs, formatPartitionMetadata } from './checkpoints.ts';
-import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from './file-names.ts';
-import type { LeaderEpochs } from './leader-epochs.ts';
-import { type LogConfig, NEVER } from './log-config.ts';
-import type { LogDirectory } from './log-directory.ts';
+import { assert } from '../../../base/assert.ts';
+import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import { LogTail } from '../cache/log-tail.ts';
+import { formatEpochs, formatPartitionMetadata } from '../checkpoints.ts';
+import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
+import type { LeaderEpochs } from '../leader-epochs.ts';
+import { type LogConfig, NEVER } from '../log-config.ts';
+import type { LogDirectory } from '../log-directory.ts';
+import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
+import type { ProducerState } from '../producers/producer-state.ts';
+import type { Damage } from '../scan/segment-scan.ts';
+import { measureRegular, type ReadBytes } from '../segments/read-check.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { Segments } from '../segments/segments.ts';
 import type { LogStore } from './log-store.ts';
-import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
-import type { ProducerState } from './producers/producer-state.ts';
-import { LogTail } from './reading/log-tail.ts';
-import type { Segment } from './segments/segment.ts';
-import type { Segments } from './segments/segments.ts';
-import { measureRegular, type ReadBytes } from './soundness/read-check.ts';
-import type { Damage } from './soundness/segment-scan.ts';
 
 /** A range of offsets that a log lacks, or may lack. `endOffset` is exclusive. */
 export type OffsetGap = { readonly startOffset: number; readonly endOffset: number };

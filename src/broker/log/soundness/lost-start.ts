@@ -4,9 +4,9 @@
  * offset stays where it was and a repair fetches the records. `replication/repair/lost-starts.ts` decides when to give up.
  */
 import { assert } from '../../../base/assert.ts';
-import type { LogState } from '../log-state.ts';
 import { Segment } from '../segments/segment.ts';
-import { verifySegmentSync } from '../soundness/verify-segment.ts';
+import type { LogState } from '../state/log-state.ts';
+import { verifySegmentSync } from './verify-segment.ts';
 
 /** Adds an empty, damaged segment that ends where the next one begins. Throws on an I/O error. */
 export function addLostSegment(log: LogState, startOffset: number): void {

@@ -11,16 +11,16 @@ import {
   isControlBatch,
   lastOffset,
 } from '../../../protocol/records/record-batch.ts';
-import type { LogStore } from '../log-store.ts';
+import { ProducerAppend } from '../producers/producer-append.ts';
+import { formatProducerSnapshot, parseProducerSnapshot } from '../producers/producer-snapshot.ts';
+import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
+import { ProducerState } from '../producers/producer-state.ts';
+import { runSync } from '../scan/file-window.ts';
+import { type BatchVisitor, type Damage, SegmentScan } from '../scan/segment-scan.ts';
 import type { Segment } from '../segments/segment.ts';
 import { findPositionSync } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
-import { runSync } from '../soundness/file-window.ts';
-import { type BatchVisitor, type Damage, SegmentScan } from '../soundness/segment-scan.ts';
-import { ProducerAppend } from './producer-append.ts';
-import { formatProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts';
-import { ProducerSnapshots } from './producer-snapshots.ts';
-import { ProducerState } from './producer-state.ts';
+import type { LogStore } from './log-store.ts';
 
 export type ProducerRebuild = {
   readonly store: LogStore;
