@@ -8,7 +8,7 @@ import { builtCommit, isBuildCurrent, markBuilt } from './build-state.js';
 import { findCommit, writeCommit } from './commit.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
+const bundler = join(root, 'node_modules', 'rolldown');
 
 // An interrupted pack leaves package.json in its published form, without the `prepare` script. Restore it.
 if (readFileSync(join(root, 'package.json'), 'utf8').includes('"prepare-clone":')) {
@@ -20,20 +20,20 @@ const hasOtherCommit = () =>
   process.argv.includes('--exact-commit') && builtCommit() !== findCommit(root);
 
 if (!isBuildCurrent() || hasOtherCommit()) {
-  if (existsSync(compiler)) {
-    build();
+  if (existsSync(bundler)) {
+    await build();
   } else {
     // An install without development dependencies builds elsewhere, so it must not fail here.
     console.error('odradek: not built: the build requires the development dependencies');
   }
 }
 
-function build() {
+async function build() {
   console.error('odradek: building');
   const startedAt = new Date();
   const commit = findCommit(root);
   rmSync(join(root, 'dist'), { recursive: true, force: true });
-  run(compiler, '-p', 'config/build/tsconfig.build.json');
+  (await import('./compile.js')).compileSources(root);
   if (commit !== null) writeCommit(root, commit);
   run('config/build/bundle.js');
   run('config/build/declarations.js');

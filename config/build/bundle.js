@@ -1,4 +1,4 @@
-// Bundles the output of tsc in dist/ into the few files that are published: loading three hundred modules one by one
+// Bundles the compiled modules in dist/ into the few files that are published: loading three hundred modules one by one
 // takes longer than the broker's own startup. Code that only some commands need stays in separate chunks, which are
 // loaded lazily.
 //

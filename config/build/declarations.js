@@ -1,11 +1,12 @@
-// Copies the type declarations that are reachable from each entry point into a folder that every `moduleResolution`
+// Writes the type declarations that are reachable from each entry point into a folder that every `moduleResolution`
 // mode can resolve. They are CommonJS declarations, with a `.d.mts` file that re-exports them for ES modules.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { declarationsOf } from './compile.js';
 
-const dist = fileURLToPath(new URL('../../dist', import.meta.url));
-const types = join(dist, 'types');
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const types = join(root, 'dist/types');
 const copied = new Set();
 /** Matches a line outside comments that still names a TypeScript file or has a default export. */
 const UNPUBLISHABLE = /^(?!\s*\/?\*).*\.tsx?['"].*|^export (?:default|\{.*\bas default)\b.*/m;
@@ -27,8 +28,8 @@ for (const entry of ['index', 'environment', 'setup']) copy(`testing/jest/${entr
 function copy(name) {
   if (copied.has(name)) return;
   copied.add(name);
-  const text = readFileSync(join(dist, `${name}.d.ts`), 'utf8');
-  const imported = /(?<=\bfrom ')(\.[^']*)\.ts(?=')/g;
+  const text = declarationsOf(join(root, 'src', `${name}.ts`));
+  const imported = /(?<=\bfrom ")(\.[^"]*)\.ts(?=")/g;
   // When a module has only a default export, the bundler assigns it to `module.exports`.
   const exported = text.replace(/^export default (?=\w+;$)/m, 'export = ');
   const rewritten = exported.replace(imported, '$1.js');

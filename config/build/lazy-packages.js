@@ -3,9 +3,9 @@
 // fails only for users. So the build fails on any use of `loadPackage` that has an unknown form.
 import { isInstalled } from './bundle-parts.js';
 
-const LITERAL_CALL = /\bloadPackage\('([^']+)'\)/g;
+const LITERAL_CALL = /\bloadPackage\(["']([^"']+)["']\)/g;
 /** Matches a call with any other argument, and an import under another name. */
-const OTHER_USE = /(?<!function )\bloadPackage(?:\((?!'[^']+'\))| as ).*/;
+const OTHER_USE = /(?<!function )\bloadPackage(?:\((?!["'][^"']+["']\))| as ).*/;
 /** These modules compute the name of a package that is installed separately, or of a built-in module. */
 const COMPUTING_MODULES = [
   'broker/runtime/net/linux-calls.js',

@@ -58,7 +58,7 @@ describe.each([
     hook: 'transform',
     result: 'loadPackage("./packages/pino.cjs")',
     changes: [
-      ["('pino')", '("pino")', 'one string literal'],
+      ["('pino')", '(`pino`)', 'one string literal'],
       ["('pino')", '(name)', 'one string literal'],
       [/^/, "import { loadPackage as load } from 'node:x';", 'one string literal'],
     ],
@@ -140,9 +140,10 @@ it.each(['export declare const a: import("./a.ts").A;', 'export default function
     const clone = mkdtempSync(join(tmpdir(), 'odradek-declarations-'));
     onTestFinished(() => rmSync(clone, { recursive: true }));
     const script = join(clone, 'config/build/declarations.mjs');
-    for (const path of [dirname(script), join(clone, 'dist')]) mkdirSync(path, { recursive: true });
+    mkdirSync(dirname(script), { recursive: true });
     copyFileSync(join(root, 'config/build/declarations.js'), script);
-    writeFileSync(join(clone, 'dist/index.d.ts'), declaration);
+    const compiler = `exports.declarationsOf = () => ${JSON.stringify(declaration)};`;
+    writeFileSync(join(clone, 'config/build/compile.js'), compiler);
     const { stderr } = spawnSync(process.execPath, [script], { encoding: 'utf8' });
     expect(stderr).toContain(`index.d.ts has an unknown form: ${declaration}`);
   },

@@ -30,6 +30,10 @@ beforeEach(() => {
   for (const name of ['config/build', 'src', 'dist'])
     mkdirSync(join(clone, name), { recursive: true });
   for (const name of FILES) copyFileSync(join(root, name), join(clone, name));
+  writeFileSync(
+    join(clone, 'config/build/compile.js'),
+    "export * from '../../node_modules/compile.mjs';",
+  );
   writeFileSync(join(clone, 'dist', '.built'), '');
 });
 afterEach(() => rmSync(clone, { recursive: true, force: true }));
@@ -51,10 +55,10 @@ it('restores package.json after a pack that was interrupted', () => {
 
 /** Builds with a compiler that runs this script. Returns false if the build was already current. */
 function buildsWith(script: string): boolean {
-  mkdirSync(join(clone, 'node_modules/typescript/bin'), { recursive: true });
+  mkdirSync(join(clone, 'node_modules/rolldown'), { recursive: true });
   writeFileSync(
-    join(clone, 'node_modules/typescript/bin/tsc'),
-    `const fs = process.getBuiltinModule('node:fs'); fs.mkdirSync('dist'); ${script}`,
+    join(clone, 'node_modules/compile.mjs'),
+    `import fs from 'node:fs'; export function compileSources() { fs.mkdirSync('dist'); ${script} }`,
   );
   const { status, stderr } = spawnSync(process.execPath, ['config/build/build.js'], {
     cwd: clone,
