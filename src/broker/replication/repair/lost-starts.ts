@@ -5,7 +5,7 @@
  * An only replica goes on at once. Any other leader first asks every replica which offsets it stores, and waits for those that
  * are down. If it lacks offsets 0 to 339, and another replica only 0 to 169, the log starts at 170 and a repair fetches the rest.
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { type ListOffsetsResponse, listOffsets } from '../../../protocol/generated/list-offsets.ts';
 import {
   EARLIEST_LOCAL_TIMESTAMP,
@@ -43,6 +43,8 @@ export class LostStarts {
   private readonly gaps: GapResolver;
   private readonly peers: PeerSender<LostStartTag>;
   private readonly surveyed: WeakSet<Partition> = new WeakSet();
+  /** Why each partition's last survey has failed. A reason is logged once, although the survey repeats every second. */
+  private readonly obstacles: WeakMap<Partition, string> = new WeakMap();
 
   constructor(node: NodeView, gaps: GapResolver, peers: PeerSender<LostStartTag>) {
     this.node = node;
@@ -65,9 +67,20 @@ export class LostStarts {
     const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
     const { log } = partition;
     this.surveyed.delete(partition);
-    if (outcome.kind === 'failed' || log === null || partition.leaderEpoch !== leaderEpoch) return;
+    if (log === null || partition.leaderEpoch !== leaderEpoch) return;
+    if (outcome.kind === 'failed') {
+      const isTooOld = outcome.reason === 'unsupportedVersion';
+      this.warn(
+        tag,
+        isTooOld ? `lacks ListOffsets v${LIST_OFFSETS_VERSION_MIN}` : 'does not respond',
+      );
+      return;
+    }
     const result = (outcome.response as ListOffsetsResponse).topics[0]?.partitions[0];
-    if (result?.errorCode !== ErrorCode.NONE || result.offset < 0) return;
+    if (result?.errorCode !== ErrorCode.NONE || result.offset < 0) {
+      this.warn(tag, `returns ${result?.errorCode ? errorName(result.errorCode) : 'no offset'}`);
+      return;
+    }
     if (peerStartOffset === null) {
       this.proceed({ ...tag, peerStartOffset: result.offset });
       return;
@@ -78,15 +91,29 @@ export class LostStarts {
     this.proceed({ ...tag, brokerIds: brokerIds.slice(1), peerStartOffset: null, lowestOffset });
   }
 
+  private warn({ partition, brokerIds }: LostStartTag, reason: string): void {
+    const obstacle = `broker ${brokerIds[0]} ${reason}`;
+    if (this.obstacles.get(partition) === obstacle) return;
+    this.obstacles.set(partition, obstacle);
+    this.node.logger.warn(
+      `Cannot tell whether another replica has the removed first segments of ${partition.topic}-${partition.partitionIndex}, ` +
+        `because ${obstacle}. The log start offset stays until every replica has responded to ListOffsets.`,
+    );
+  }
+
   private proceed(tag: LostStartTag): void {
     const { node } = this;
     const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
     if (brokerIds.length === 0) {
+      this.obstacles.delete(partition);
       this.gaps.acceptLostStart(partition, partition.log!, tag.lowestOffset);
       return;
     }
     const address = findPeer(node, brokerIds[0]!);
-    if (address === undefined) return;
+    if (address === undefined) {
+      this.warn(tag, 'has no known address');
+      return;
+    }
     const timestamp = peerStartOffset === null ? EARLIEST_LOCAL_TIMESTAMP : LATEST_TIMESTAMP;
     this.surveyed.add(partition);
     this.peers.send(

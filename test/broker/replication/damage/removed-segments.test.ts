@@ -173,6 +173,8 @@ it('the leader gives up only what every replica lacks, and only once all have re
   cluster.runFor(5000);
   expect(cluster.log(cluster.leaderId).logStartOffset).toBe(0);
   expect(cluster.findings(cluster.leaderId).join()).toContain('broker 3 is down');
+  const warning = 'removed first segments of t-0, because broker 3 does not respond';
+  expect(cluster.node(cluster.leaderId).sim.linesWith(warning)).toHaveLength(1);
   restart(cluster, 3);
   for (const nodeId of [1, 2, 3]) cluster.awaitRepairs(nodeId);
   for (const nodeId of [1, 2, 3]) expectRecordsFrom(cluster, nodeId, startOffset!);
