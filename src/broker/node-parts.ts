@@ -158,6 +158,7 @@ export class NodeParts implements NodeView {
   readonly intactReplicas: IntactReplicas;
   readonly isNewToCluster: boolean;
   readonly hasStartedBlank: boolean;
+  private readonly cleanBrokerEpoch: number;
   readonly access: Access;
   readonly authenticator: Authenticator;
   readonly quotas: QuotaHost;
@@ -196,8 +197,10 @@ export class NodeParts implements NodeView {
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, frameMemory(this));
     this.storage = node.storage;
     this.logs = node.logs;
+    this.cleanBrokerEpoch = node.cleanBrokerEpoch;
+    const wasShutDown = node.cleanBrokerEpoch >= 0;
     // A killed broker leaves no clean shutdown marker, so one that appears was restored from a backup.
-    const intactEpochs = node.wasShutDown ? [] : (options.intactEpochs ?? []);
+    const intactEpochs = wasShutDown ? [] : (options.intactEpochs ?? []);
     this.intactReplicas = new IntactReplicas(config.nodeId, intactEpochs);
     this.metadata = new MetadataLoader(this.intactReplicas);
     this.budget = node.logs.store.budget;
@@ -212,7 +215,7 @@ export class NodeParts implements NodeView {
     const ports = quorumPorts(this, peers, answers);
     const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
-    const hasRun = node.wasShutDown || intactEpochs.length > 0;
+    const hasRun = wasShutDown || intactEpochs.length > 0;
     this.hasStartedBlank =
       !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
@@ -265,6 +268,17 @@ export class NodeParts implements NodeView {
 
   get brokerEpoch(): number {
     return this.lifecycle?.brokerEpoch ?? -1;
+  }
+
+  get resumedRun(): NodeView['resumedRun'] {
+    const lastEpoch = this.metadata.lastServingEpochs.get(this.nodeId) ?? -1;
+    if (
+      this.cleanBrokerEpoch < 0 ||
+      this.cleanBrokerEpoch > lastEpoch ||
+      lastEpoch === this.brokerEpoch
+    )
+      return 'unknown';
+    return this.cleanBrokerEpoch === lastEpoch ? 'last' : 'earlier';
   }
 
   get image(): MetadataImageView {

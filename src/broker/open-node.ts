@@ -53,8 +53,8 @@ export type OpenNode = {
   readonly quorumOptions: QuorumOptions;
   /** The broker epoch of the last clean shutdown, or -1 if it was not clean or records may have been lost since. */
   readonly previousBrokerEpoch: number;
-  /** Whether the log directories were those of a registered broker that had shut down cleanly. */
-  readonly wasShutDown: boolean;
+  /** The broker epoch in the clean shutdown markers of all log directories, or -1. */
+  readonly cleanBrokerEpoch: number;
 };
 
 /** Tells the logs whether unsent responses still reference a buffer, and lets them release request frames. */
@@ -124,8 +124,7 @@ export function openNode(
     maxRetentionBytes: config.long('metadata.max.retention.bytes'),
     maxRetentionMs: config.long('metadata.max.retention.ms'),
   };
-  const wasShutDown = cleanBrokerEpoch >= 0;
-  return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch, wasShutDown };
+  return { storage, logs, metadataLog: log, quorumOptions, previousBrokerEpoch, cleanBrokerEpoch };
 }
 
 /** Runs before the first write, so that the release that wrote unsupported metadata finds its directories unchanged. */

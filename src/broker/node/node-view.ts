@@ -16,6 +16,11 @@ export interface NodeView {
   readonly isNewToCluster: boolean;
   /** Whether this member of a cluster has started on log directories without a partition or a sign of an earlier run. */
   readonly hasStartedBlank: boolean;
+  /**
+   * Which of this broker's runs has left the log directories, by the epoch in their clean shutdown marker. A copy of a
+   * stopped broker is from the `last` run, and a backup from an `earlier` one. Valid once the image has the registration.
+   */
+  readonly resumedRun: 'last' | 'earlier' | 'unknown';
   /** The monotonic time and the wall-clock time of the current tick. */
   readonly nowMs: number;
   readonly wallMs: number;

@@ -24,6 +24,8 @@ export class MetadataLoader {
   applyErrorCount: number;
   /** Whether any batch was committed since startup, which means that a leader has reported the high watermark. */
   hasCommitted: boolean;
+  /** The epoch in which each broker last served, if it has been fenced or has registered since the last snapshot. */
+  readonly lastServingEpochs: Map<number, number> = new Map();
   private committed: MetadataImage;
   private readonly intact: IntactReplicas;
 
@@ -50,6 +52,7 @@ export class MetadataLoader {
     image.metadataTimestampMs = snapshot.lastContainedLogTimestampMs;
     this.committed = image;
     this.intact.clear();
+    this.lastServingEpochs.clear();
     this.snapshotCount++;
     return metadataDeltaBetween(before, image);
   }
@@ -71,6 +74,14 @@ export class MetadataLoader {
     const image = this.committed;
     for (const record of batch.records) {
       this.intact.onRecord(image, record);
+      if (
+        record.kind === 'RegisterBrokerRecord' ||
+        record.kind === 'BrokerRegistrationChangeRecord'
+      ) {
+        const before = image.brokers.get(record.brokerId);
+        if (before?.fenced === false)
+          this.lastServingEpochs.set(record.brokerId, before.brokerEpoch);
+      }
       replay(image, record, delta);
     }
     image.metadataOffset = batch.lastOffset;

@@ -62,8 +62,18 @@ export class LossReports {
   }
 
   /** Compares a log that startup has found or created with the metadata. */
-  onLoaded(partition: Partition, image: PartitionImage, log: Log): void {
+  onLoaded(partition: Partition, image: PartitionImage, log: Log, wasFound: boolean): void {
     const { node } = this;
+    const isOnlyReplica = image.replicas.length === 1;
+    // An operator has at most copied the stopped broker's files to a directory with a new id.
+    if (isOnlyReplica && wasFound && node.resumedRun === 'last') return;
+    if (isOnlyReplica && node.resumedRun === 'earlier' && !isDirectoryReplaced(node, image)) {
+      const sentence =
+        `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from an older copy of ${log.logDirectory.path}, such ` +
+        `as a backup. Any records that it had from offset ${log.logEndOffset} on are missing, and their offsets are ` +
+        'assigned again, so reset the consumer groups.';
+      this.raise(partition, 'former log', 'recordsMissing', sentence);
+    }
     if (log.logEndOffset === 0) {
       // A broker's restart raises the leader epoch of a partition that depends on it, so one in epoch 0 is new.
       const isLost = node.hasStartedBlank

@@ -381,7 +381,7 @@ export class ReplicaManager {
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
     partition.log = log;
-    if (!this.hasLoaded) this.losses.onLoaded(partition, image, log);
+    if (!this.hasLoaded) this.losses.onLoaded(partition, image, log, log === loaded);
     for (const stray of duplicates) this.losses.onDuplicateSetAside(partition, stray);
     this.partitions.touch(partition);
   }

@@ -4,6 +4,7 @@ import { SUPPORTED_FEATURES } from '../../../src/broker/core/metadata/features.t
 import { offlineReason } from '../../../src/broker/core/why/partition-reasons.ts';
 import { topicFacts } from '../../../src/broker/server/diagnostics/partition-facts.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { readTree, removeTree, writeTree } from '../../simulator/cluster/files.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import {
@@ -365,6 +366,39 @@ describe('a replica whose log directory is gone', () => {
     expect(consume(cluster, 1)).toEqual(VALUES);
     expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([
       expect.stringMatching(/t-0 from its former log directory \/unmounted.*offsets 0 to 2/),
+    ]);
+  });
+
+  it('reports nothing if the stopped broker was copied to a directory with a new id', () => {
+    const cluster = clusterWithRecords([1], {}, SEPARATE_METADATA);
+    createSimClusterTopic(cluster, 1, 'empty', { replicas: [[1]] });
+    cluster.runFor(1000);
+    cluster.stopCleanly(1);
+    const { disk } = cluster.node(1).sim;
+    const lines = String(disk.readFile('/data/meta.properties')).replace(/^#.*\n/gm, '');
+    const formatted = lines.replace(/directory\.id=.*/, 'directory.id=bmV3IGRpcmVjdG9yeSBpZA');
+    disk.writeFileAtomic('/data/meta.properties', Buffer.from(formatted), true);
+    start(cluster, 1);
+    cluster.runFor(1000);
+    expect(consume(cluster, 1)).toEqual(VALUES);
+    expect(partitionOf(cluster).directories).toEqual(['bmV3IGRpcmVjdG9yeSBpZA']);
+    expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([]);
+  });
+
+  it('reports the loss if a backup has replaced the directory of an only replica', () => {
+    const cluster = clusterWithRecords([1]);
+    cluster.stopCleanly(1);
+    const { disk } = cluster.node(1).sim;
+    const backup = readTree(disk, ['/data']);
+    start(cluster, 1);
+    produce(cluster, 1, 'later');
+    cluster.kill(1);
+    removeTree(disk, ['/data']);
+    writeTree(disk, backup);
+    start(cluster, 1);
+    expect(consume(cluster, 1)).toEqual(VALUES);
+    expect(findingsOf(cluster, 1, 'recordsMissing')).toEqual([
+      expect.stringMatching(/t-0 from an older copy of \/data.* from offset 3 on are missing/),
     ]);
   });
 
