@@ -1,9 +1,14 @@
 /** Damages a file of a simulated disk as a failing drive or a careless operator would. The change is durable. */
 import type { Prng } from '../../src/base/prng.ts';
 import type { Disk } from '../../src/broker/log/disk.ts';
-import { batchSizeBytes, hasWholeBatch } from '../../src/protocol/records/record-batch.ts';
+import {
+  batchSizeBytes,
+  HEADER_SIZE_BYTES,
+  hasWholeBatch,
+} from '../../src/protocol/records/record-batch.ts';
 
-export const DAMAGE_KINDS = ['flip', 'zero', 'truncate', 'remove'] as const;
+/** `flip` changes one bit, and `bytes` up to eight bytes. `sector` overwrites a sector with random bytes, and `zero` with zeros. */
+export const DAMAGE_KINDS = ['flip', 'zero', 'truncate', 'remove', 'bytes', 'sector'] as const;
 export type DamageKind = (typeof DAMAGE_KINDS)[number];
 
 /** The position and size of each field of a batch header. */
@@ -23,20 +28,22 @@ export const HEADER_FIELDS = {
   recordCount: [57, 4],
 } as const;
 export type HeaderField = keyof typeof HEADER_FIELDS;
+export type BatchPart = HeaderField | 'records';
 
-const BLOCK_BYTES = 512;
+const SECTOR_BYTES = 512;
+const RUN_BYTES_MAX = 8;
 
 /**
  * Damages a file at a random place, and returns a description. Returns null if the file is missing or has nothing to
- * damage. With `field`, a flip hits that field of a random batch of a `.log` file. Open handles see the change, except
- * for a removal, as on Linux.
+ * damage. With `part`, `flip` and `bytes` hit that part of a random batch of a `.log` file. Open handles see the change,
+ * except for a removal, as on Linux.
  */
 export function damageFile(
   disk: Disk,
   path: string,
   kind: DamageKind,
   prng: Prng,
-  field?: HeaderField,
+  part?: BatchPart,
 ): string | null {
   const content = disk.readFile(path);
   if (content === null) return null;
@@ -55,21 +62,39 @@ export function damageFile(
     change(disk, path, (file) => disk.truncate(file, at));
     return `truncated ${path} to ${at} bytes`;
   }
-  if (kind === 'zero') {
-    const start = at - (at % BLOCK_BYTES);
-    const zeros = Buffer.alloc(Math.min(BLOCK_BYTES, content.length - start));
-    change(disk, path, (file) => disk.writeSync(file, start, zeros));
-    return `zeroed ${zeros.length} bytes at ${start} of ${path}`;
+  if (kind === 'zero' || kind === 'sector') {
+    const start = at - (at % SECTOR_BYTES);
+    const sector = content.subarray(start, start + SECTOR_BYTES);
+    const bytes = kind === 'zero' ? Buffer.alloc(sector.length) : scrambled(sector, prng);
+    change(disk, path, (file) => disk.writeSync(file, start, bytes));
+    return `${kind === 'zero' ? 'zeroed' : 'overwrote'} ${bytes.length} bytes at ${start} of ${path}`;
   }
-  if (field !== undefined) {
+  let end = content.length;
+  if (part !== undefined) {
     if (batchAt < 0) return null;
-    const [start, sizeBytes] = HEADER_FIELDS[field];
-    // A low bit gives a plausible value, which is the hardest to detect.
+    const [start, sizeBytes] =
+      part === 'records'
+        ? [HEADER_SIZE_BYTES, batchSizeBytes(content, batchAt) - HEADER_SIZE_BYTES]
+        : HEADER_FIELDS[part];
+    if (sizeBytes <= 0) return null;
+    end = batchAt + start + sizeBytes;
+    // A low byte gives a plausible value, which is the hardest to detect.
     at = batchAt + start + (prng.chance(0.5) ? sizeBytes - 1 : prng.below(sizeBytes));
+  }
+  if (kind === 'bytes') {
+    const old = content.subarray(at, Math.min(end, at + 1 + prng.below(RUN_BYTES_MAX)));
+    const [text, bytes] = [old.toString('hex'), scrambled(old, prng)];
+    change(disk, path, (file) => disk.writeSync(file, at, bytes));
+    return `changed 0x${text} to 0x${bytes.toString('hex')} at byte ${at} of ${path}`;
   }
   const mask = 1 << prng.below(8);
   flipBits(disk, path, at, mask);
   return `flipped 0x${mask.toString(16)} in byte ${at} of ${path}`;
+}
+
+/** Returns random bytes, each of which differs from the original. */
+function scrambled(original: Buffer, prng: Prng): Buffer {
+  return Buffer.from(original.map((byte) => byte ^ (1 + prng.below(255))));
 }
 
 export function flipBits(disk: Disk, path: string, positionBytes: number, mask: number): void {

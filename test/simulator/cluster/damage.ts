@@ -1,11 +1,11 @@
 /** Damages the files of one node, in the ways that the manual promises to detect (docs/operating/disk-damage.md). */
-import { DAMAGE_KINDS, damageFile, HEADER_FIELDS, type HeaderField } from '../file-damage.ts';
+import { type BatchPart, DAMAGE_KINDS, damageFile, HEADER_FIELDS } from '../file-damage.ts';
 import { filesOf, readTree, removeTree, settledTree, writeTree } from './files.ts';
 import type { Stage } from './stage.ts';
 
 const PARTITION = String.raw`^/[^/]+/(?!__cluster_metadata)[^/.]+-\d+/`;
-const IN_PARTITIONS = [
-  ...Array(3).fill(String.raw`\d+\.log`),
+const SEGMENTS = new RegExp(String.raw`${PARTITION}\d+\.log$`);
+const BESIDE_SEGMENTS = [
   ...['index', 'timeindex', 'txnindex', 'snapshot'].map((suffix) => String.raw`\d+\.${suffix}`),
   'leader-epoch-checkpoint',
   'partition.metadata',
@@ -24,12 +24,11 @@ export type DamageScope = {
 export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): void {
   const disk = stage.machines.disk(nodeId);
   const paths = [...filesOf(readTree(disk, stage.directories)).keys()];
-  const atStartup = scope.mayLoseMetadata ? [CHECKPOINTS, METADATA, METADATA] : [CHECKPOINTS];
-  const pattern = stage.pick([...IN_PARTITIONS, ...(scope.moment === 'running' ? [] : atStartup)]);
+  const pattern = pickFiles(stage, scope);
   const candidates = stage.shuffled(paths.filter((path) => pattern.test(path)));
-  const isWidespread = pattern !== METADATA && stage.prng.chance(0.3);
+  const isWidespread = pattern !== METADATA && stage.prng.chance(0.5);
   for (const path of candidates.slice(0, isWidespread ? Infinity : 1)) {
-    const field = path.endsWith('.log') ? pickField(stage, path, scope) : undefined;
+    const part = path.endsWith('.log') ? pickPart(stage, path, scope) : undefined;
     stage.damagedSizes.set(`${nodeId} ${path}`, disk.readFile(path)!.length);
     // The manual lists the removal of a segment as undetectable if it has no indexes, or at a crash just after its compaction.
     const hasIndex = paths.includes(path.replace(/\.log$/, '.timeindex'));
@@ -40,10 +39,20 @@ export function damageFiles(stage: Stage, nodeId: number, scope: DamageScope): v
       path,
       kind === 'remove' && (!hasIndex || hasLeftover) ? 'truncate' : kind,
       stage.prng,
-      field,
+      part,
     );
-    if (what !== null) stage.note(`node ${nodeId}: ${what}`);
+    if (what === null) continue;
+    stage.note(`node ${nodeId}: ${what}`);
+    stage.judge.findings.onDamaged(nodeId, path.split('/')[2]!);
   }
+}
+
+function pickFiles(stage: Stage, { moment, mayLoseMetadata }: DamageScope): RegExp {
+  // "A change within `odradek.read.trust.ms` of a write" is not detected, and no seed lasts longer than the default.
+  const isTrusted = moment === 'running' && !('odradek.read.trust.ms' in stage.world.properties);
+  if (!isTrusted && stage.prng.chance(0.65)) return SEGMENTS;
+  const atStartup = mayLoseMetadata ? [CHECKPOINTS, METADATA, METADATA] : [CHECKPOINTS];
+  return stage.pick([...BESIDE_SEGMENTS, ...(moment === 'running' ? [] : atStartup)]);
 }
 
 /** Removes the oldest segments of a stopped node's partitions with their indexes, as someone does whose disk is full. */
@@ -61,6 +70,7 @@ export function removeOldestSegments(stage: Stage, nodeId: number): void {
     if (later.length === 0) continue;
     const firstKept = stage.pick(later).slice(0, -'.log'.length);
     stage.note(`node ${nodeId}: removed the segments before ${firstKept}`);
+    stage.judge.findings.onDamaged(nodeId, directory.split('/')[2]!);
     for (const path of paths) if (path < firstKept) tree.delete(path);
   }
   removeTree(disk, stage.directories);
@@ -70,8 +80,9 @@ export function removeOldestSegments(stage: Stage, nodeId: number): void {
 }
 
 /** Leaves out the two fields whose damage the manual lists as undetectable in some logs. */
-function pickField(stage: Stage, path: string, { moment }: DamageScope): HeaderField {
-  const fields = (Object.keys(HEADER_FIELDS) as HeaderField[]).filter(
+function pickPart(stage: Stage, path: string, { moment }: DamageScope): BatchPart {
+  if (stage.prng.chance(0.25)) return 'records';
+  const fields = (Object.keys(HEADER_FIELDS) as BatchPart[]).filter(
     (field) =>
       (field !== 'baseOffset' || !COMPACTED.test(path)) &&
       (field !== 'leaderEpoch' || moment === 'shutdown'),

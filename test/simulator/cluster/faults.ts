@@ -48,7 +48,9 @@ export class Faults {
     const { stage, operator } = this;
     const { prng, world } = stage;
     if (world.work.has('lulls')) this.workload.lull();
-    const first = stage.pick(world.faults);
+    // Damage cannot join the round of another fault, so it begins more rounds than they do.
+    const first =
+      world.faults.includes('damage') && prng.chance(0.35) ? 'damage' : stage.pick(world.faults);
     if (first === 'backup') {
       this.useBackup();
       // Few seeds would otherwise draw this fault twice, and restore what they have backed up.
@@ -257,7 +259,7 @@ export class Faults {
     const isLost = (path: string): boolean =>
       roots.length === 0 ? isPartition(path) : roots.some((it) => `${path}/`.startsWith(`${it}/`));
     stage.note(`node ${nodeId} loses ${roots.length === 0 ? 'its partitions' : roots}`);
-    stage.destroy('flushed', () => {
+    stage.destroy({ wipedId: nodeId }, () => {
       machines.kill(nodeId);
       const tree = settledTree(disk, directories);
       this.replaceFiles(nodeId, new Map([...tree].filter(([path]) => !isLost(path))));
@@ -274,7 +276,7 @@ export class Faults {
     const { stage } = this;
     const { machines, directories } = stage;
     stage.note(`node ${nodeId} loses its topic ids`);
-    stage.destroy('flushed', () => {
+    stage.destroy({ wipedId: nodeId }, () => {
       machines.kill(nodeId);
       const tree = settledTree(machines.disk(nodeId), directories);
       this.replaceFiles(nodeId, new Map([...tree].filter(([path]) => !TOPIC_IDS.test(path))));
@@ -289,7 +291,7 @@ export class Faults {
     const { prng, world } = stage;
     this.settle();
     this.mayLoseMetadata = true;
-    const nodeId = stage.pick(world.nodeIds);
+    const nodeId = stage.pick(prng.chance(0.5) ? world.brokerIds : world.nodeIds);
     const moment = stage.pick(
       (['running', 'kill', 'shutdown'] as const).slice(fault === 'damage' ? 0 : 1),
     );
@@ -378,7 +380,9 @@ export class Faults {
       this.stop(nodeId);
       stage.note(`restoring node ${nodeId} alone`);
       stage.reached.add('one node is rolled back');
-      stage.destroy('flushed', () => this.replaceFiles(nodeId, backup.trees.get(nodeId)!));
+      stage.destroy({ wipedId: nodeId }, () =>
+        this.replaceFiles(nodeId, backup.trees.get(nodeId)!),
+      );
       operator.recover();
       return;
     }

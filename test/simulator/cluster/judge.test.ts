@@ -28,11 +28,14 @@ function segment(text: string): Buffer {
   return Buffer.concat(batches);
 }
 
-/** Takes the log of each node, and after a space what it has set aside. */
+/** Takes the log of each node, after a space what it has set aside, and after `@` its checkpointed high watermark. */
 function disks(...logs: string[]): Disks {
   const files = logs.map((text, i) => {
-    const [log = '', aside = ''] = text.split(' ');
+    const [stored = '', highWatermark = 0] = text.split('@');
+    const [log = '', aside = ''] = stored.split(' ');
     const entries = {
+      '/data/meta.properties': Buffer.of(),
+      '/data/replication-offset-checkpoint': Buffer.from(`0\n1\nt 0 ${highWatermark}\n`),
       '/data/t-0/0.log': segment(log),
       '/data/t-0/partition.metadata': Buffer.of(),
       '/data/0.t-0.id.1.committed.log': segment(aside),
@@ -106,16 +109,75 @@ describe('the judge', () => {
 
   it('excuses only the records that a fault has removed from every disk', () => {
     const { judge, check } = judgeOf('abc');
-    judge.onFault(disks('abc', 'abc'), disks('a', 'ab'), false);
+    judge.onFault(disks('abc', 'abc'), disks('a', 'ab'));
     expect(check('ab', 'ab')).not.toThrow();
     expect(check('a', 'a')).toThrow('no disk holds b');
   });
 
   it('demands that a record beyond a gap is kept or set aside', () => {
     const { judge, check } = judgeOf('abc');
-    judge.onFault(disks('abc', 'abc'), disks('a_c', 'ab'), false);
+    judge.onFault(disks('abc', 'abc'), disks('a_c', 'ab'));
     expect(check('ab __c', 'ab')).not.toThrow();
     expect(check('ab', 'ab')).toThrow('c at 2 was truncated without being set aside');
+  });
+
+  it('demands the same of a compacted topic', () => {
+    const { judge, check } = judgeOf('abc', { isCompacted: true });
+    judge.onFault(disks('abc', 'abc'), disks('a_c', 'ab'));
+    expect(check('ab', 'ab')).toThrow('c at 2 was truncated without being set aside');
+  });
+
+  it('excuses no wipe after a reassignment while the other replica has the records', () => {
+    const { judge, clock, check } = judgeOf('ab');
+    const { assignments } = judge.historyOf('t-0');
+    assignments.onRequested([3, 1], [1, 2]);
+    assignments.onCommitted([1, 2, 3], true, clock.nowMs++);
+    assignments.onCommitted([1, 2], false, clock.nowMs++);
+    judge.onFault(disks('ab', 'ab', ''), disks('', 'ab', ''), 1);
+    expect(check('', '')).toThrow('no disk holds a');
+  });
+
+  it('excuses only the remote records of a lost tier that no replica has locally', () => {
+    const { ledger, check } = judgeOf('abc');
+    const tier = [...disks('ab').of('t-0').copies[0]!.batches];
+    ledger.onTierLost({ ...disks('_bc', '_bc').of('t-0'), tier });
+    expect(check('_bc', '_bc')).not.toThrow();
+    expect(check('__c', '__c')).toThrow('no disk holds b');
+  });
+
+  it('convicts an alarm without a loss, also if an earlier loss has been dealt with', () => {
+    const { judge } = judgeOf('abc');
+    const raise = (cause: string) => () =>
+      judge.findings.onRaised(1, { cause, sentence: `${cause} in t-0`, topic: 't' });
+    judge.onFault(disks('abc', 'abc'), disks('a', 'abc'));
+    for (const cause of ['recordsMissing', 'recordsSetAside'])
+      expect(raise(cause)).toThrow('has lost nothing');
+    judge.onFault(disks('a', 'abc'), disks('a', 'ab'));
+    expect(raise('recordsMissing')).not.toThrow();
+    judge.findings.onDamaged(2, 't-0');
+    expect(raise('recordsDamaged')).toThrow('has lost nothing');
+    judge.findings.onDamaged(1, 't-0');
+    expect(raise('recordsDamaged')).not.toThrow();
+    judge.findings.onWhole(() => disks('ab', 'ab'));
+    expect(raise('recordsMissing')).toThrow('has lost nothing');
+  });
+
+  it.each([
+    ['a checkpoint covers', 'a@2'],
+    ['a later batch reveals', 'a_c'],
+  ])('demands a report of a loss that %s', (_, witness) => {
+    const { judge } = judgeOf('abc');
+    const recover = () => judge.findings.onWhole(() => disks('a', 'a'));
+    judge.onFault(disks('abc', 'abc'), disks('a', witness));
+    expect(recover).toThrow('no finding reports the loss of b at 1');
+    judge.findings.onRaised(2, { cause: 'recordsMissing', sentence: 't-0', topic: 't' });
+    expect(recover).not.toThrow();
+  });
+
+  it('demands no report of a lost end that no checkpoint covers', () => {
+    const { judge } = judgeOf('abc');
+    judge.onFault(disks('abc', 'abc'), disks('a@1', 'ab@2'));
+    expect(() => judge.findings.onWhole(() => disks('ab', 'ab'))).not.toThrow();
   });
 
   it('allows retention only by the true clock or by that of a leader', () => {
@@ -127,10 +189,8 @@ describe('the judge', () => {
 
   it('convicts compaction that has relied on a marker which a power loss removes', () => {
     const { judge } = judgeOf('aB', { isCompacted: true });
-    expect(() => judge.onFault(disks('_B+', '_B+'), disks('_B+', '_B'), false)).not.toThrow();
-    expect(() => judge.onFault(disks('_B+', '_B'), disks('_B', '_B'), false)).toThrow(
-      'no disk holds a',
-    );
+    expect(() => judge.onFault(disks('_B+', '_B+'), disks('_B+', '_B'))).not.toThrow();
+    expect(() => judge.onFault(disks('_B+', '_B'), disks('_B', '_B'))).toThrow('no disk holds a');
   });
 
   it.each([

@@ -96,6 +96,7 @@ export class Operator {
       return this.findUnhealthy(wantedOffset);
     }, RECOVERY_MS);
     stage.isolated.clear();
+    if (!stage.isDamaged) stage.judge.findings.onWhole(() => stage.readDisks());
   }
 
   findUnhealthy(wantedOffset: number = Infinity): string | undefined {
@@ -113,6 +114,8 @@ export class Operator {
         broker.image.metadataOffset < Math.min(wantedOffset, image.metadataOffset)
       )
         return `node ${nodeId} has not caught up with the quorum`;
+      for (const { awaitsTier, topic, partitionIndex } of broker.partitions.values())
+        if (awaitsTier) return `${topic}-${partitionIndex}: node ${nodeId} waits for the tier`;
       for (const { cause, sentence } of broker.findings.values()) {
         if (cause === 'notVoter') return sentence;
         if (cause === 'tierNotOwned' && !this.stage.judge.mayNeedTakeover)

@@ -1,5 +1,6 @@
 /** What the clients, the faults and the operator of one seed share. */
 import { Prng } from '../../../src/base/prng.ts';
+import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import { checkStateInvariants } from '../checkers/state-invariants.ts';
 import { Choices } from '../choices.ts';
 import type { SimNode } from '../sim-cluster.ts';
@@ -47,6 +48,8 @@ export class Stage extends Choices {
   private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
   /** The compacted topic at the last audit, unless a fault has changed a disk since. */
   private audited: Disks | null = null;
+  /** The offset of the latest metadata that the judge has the assignments of. */
+  private metadataOffset = -1;
   private lastId = 0;
 
   constructor(seed: number) {
@@ -166,14 +169,15 @@ export class Stage extends Choices {
   }
 
   /** Runs a fault that removes data from disks, and shows the judge the disks before and after it. */
-  destroy(kind: 'unflushed' | 'flushed', fault: () => void): void {
+  destroy(loss: 'unflushed' | { wipedId: number }, fault: () => void): void {
     // The clients first take the responses that the brokers have sent.
     this.machines.deliverDue();
     const before = this.readDisks();
     this.audited = null;
     fault();
-    if (kind === 'unflushed') this.noteTornFiles();
-    const rewound = this.judge.onFault(before, this.readDisks(), kind === 'flushed');
+    if (loss === 'unflushed') this.noteTornFiles();
+    const wipedId = loss === 'unflushed' ? null : loss.wipedId;
+    const rewound = this.judge.onFault(before, this.readDisks(), wipedId);
     for (const name of rewound)
       this.reached.add(name.startsWith('__') ? 'internal state is lost' : 'records are lost');
   }
@@ -192,6 +196,7 @@ export class Stage extends Choices {
   /** Forgets the leader epochs, which a cluster that was restored from a backup uses again. */
   onRestored(backupAtMs: number): void {
     this.leaderships.clear();
+    this.metadataOffset = -1;
     this.audited = null;
     this.judge.onRestored(backupAtMs);
   }
@@ -211,8 +216,11 @@ export class Stage extends Choices {
         atMs: this.nowMs,
       });
       this.judge.transactions.onLogged(message);
+      for (const finding of sim.broker.findings.values())
+        if (finding.sentence === message) this.judge.findings.onRaised(nodeId, finding);
       for (const situation of situationsIn(message)) this.logged.add(situation);
     }
+    if (sim.broker.image.metadataOffset > this.metadataOffset) this.onCommitted(sim.broker.image);
     if (!node.isUp) return;
     if (this.machines.clock.ticks % TICKS_BETWEEN_CHECKS === 0)
       checkStateInvariants(sim.broker, this.judge.groups.isWhole);
@@ -221,6 +229,17 @@ export class Stage extends Choices {
     for (const { topic, topicId, partitionIndex, leaderId } of sim.broker.partitions.values()) {
       if (leaderId !== nodeId || topic.startsWith('__')) continue;
       this.judge.ledger(topic, topicId, partitionIndex).onLeaderClock(this.wallMs + sim.skewMs);
+    }
+  }
+
+  private onCommitted({ metadataOffset, topicsById }: MetadataImageView): void {
+    this.metadataOffset = metadataOffset;
+    for (const { name, partitions } of topicsById.values()) {
+      for (const [index, { replicas }] of partitions.entries()) {
+        const { assignments } = this.judge.historyOf(`${name}-${index}`);
+        const isMoving = replicas.length > this.world.replicationFactor;
+        assignments.onCommitted(replicas, isMoving, this.wallMs);
+      }
     }
   }
 

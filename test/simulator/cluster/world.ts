@@ -138,9 +138,6 @@ const GROUP_TIMEOUTS: Properties = {
   ),
 };
 
-/** The simulated disk has no page cache that would hide damage from a reader. */
-const SCRUBBING: Properties = { 'odradek.scrub.interval.ms': '3000', 'odradek.read.trust.ms': '0' };
-
 const AUTHORIZER: Properties = {
   ...SECURE_NODES,
   'connections.max.reauth.ms': '0',
@@ -199,7 +196,8 @@ function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): To
     };
     return { ...rules, partitionCount, configs };
   };
-  const expiry = prng.chance(0.5) ? { retentionMs: 4000 } : { retentionBytes: 2000 };
+  const [byTime, bySize] = [{ retentionMs: 4000 }, { retentionBytes: 2000 }];
+  const expiry = new Choices(prng).pick([byTime, bySize, { ...byTime, ...bySize }]);
   const byWork: Partial<Record<Work, JudgedTopic>> = {
     retention: { name: 'expiring', ...expiry },
     compaction: { name: 'compacted', isCompacted: true, removesTombstones: prng.chance(0.5) },
@@ -240,7 +238,7 @@ function drawProperties(prng: Prng, world: Outline): Properties {
       : {}),
     ...(world.work.has('acls') ? AUTHORIZER : {}),
     ...(world.faults.includes('damage') || world.faults.includes('removedSegments')
-      ? SCRUBBING
+      ? { 'odradek.scrub.interval.ms': '3000', ...sometimes(0.5, { 'odradek.read.trust.ms': '0' }) }
       : {}),
     ...sometimes(0.95, SHORT_TIMEOUTS),
     ...sometimes(0.15, SECURE_NODES),

@@ -35,8 +35,7 @@ function* reassign(agent: Agent, name: string, index: number, from: readonly num
     const topics = [{ name, partitions: [{ partitionIndex: index, replicas }] }];
     return askAny(agent, 'AlterPartitionReassignments', 0, { topics, timeoutMs: TIMEOUT_MS });
   };
-  if (to.some((nodeId) => !from.includes(nodeId)) || from.length > to.length)
-    stage.judge.historyOf(`${name}-${index}`).onReassigning(from, to);
+  stage.judge.historyOf(`${name}-${index}`).assignments.onRequested(from, to);
   yield* alter(to);
   if (stage.prng.chance(0.2)) yield* alter(null);
   yield agent.pause();

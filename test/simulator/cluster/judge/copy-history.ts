@@ -2,6 +2,7 @@
  * What faults have done to the copies of one partition. A copy that has lost a batch is complete only up to that hole:
  * "if every replica has lost records, the brokers do not merge their logs".
  */
+import { Assignments } from './assignments.ts';
 import type { Batch } from './batches.ts';
 import type { Copy } from './disks.ts';
 
@@ -13,29 +14,14 @@ const identityOf = ({ baseOffset, leaderEpoch }: Batch): string => `${baseOffset
 export class CopyHistory {
   /** When a fault last left no complete copy of a batch, even of one that was never committed. */
   shortenedAtMs: number = -Infinity;
-  /** The replicas before and after each reassignment. Any of these sets may be the only one that remains. */
-  private readonly assignments: (readonly number[])[] = [];
+  readonly assignments: Assignments = new Assignments();
   private readonly holes: Map<string, Hole[]> = new Map();
   private readonly holedNodeIds: Set<number> = new Set();
   /** When each batch was first seen on as many disks as a commit needs. */
   private readonly replicatedAtMs: Map<string, number> = new Map();
 
-  get isReassigned(): boolean {
-    return this.assignments.length > 0;
-  }
-
   hasHadHole({ nodeId }: Copy): boolean {
     return this.holedNodeIds.has(nodeId);
-  }
-
-  onReassigning(from: readonly number[], to: readonly number[]): void {
-    this.assignments.push(from, to);
-  }
-
-  /** Returns the copies, grouped by the sets of nodes that may be the partition's replicas. */
-  replicaSets(copies: readonly Copy[]): (readonly Copy[])[] {
-    if (!this.isReassigned) return [copies];
-    return this.assignments.map((ids) => copies.filter(({ nodeId }) => ids.includes(nodeId)));
   }
 
   /** Returns whether the copy has no hole before this offset, apart from holes that were made before `sinceMs`. */
@@ -61,7 +47,9 @@ export class CopyHistory {
     nowMs: number,
   ): number {
     this.noteReplicated(before, commitCopies, nowMs);
-    const completeBefore = this.replicaSets(before).map((it) => this.completeBatches(it, nowMs));
+    const completeBefore = this.assignments
+      .replicaSets(before)
+      .map((it) => this.completeBatches(it, nowMs));
     for (const old of before) {
       const copy = after.find((it) => it.isSameAs(old));
       const lost = old.batches.filter(
@@ -72,7 +60,7 @@ export class CopyHistory {
       this.holes.set(keyOf(old), [...(this.holes.get(keyOf(old)) ?? []), ...holes]);
     }
     let rewoundTo = Infinity;
-    for (const [i, copies] of this.replicaSets(after).entries()) {
+    for (const [i, copies] of this.assignments.replicaSets(after).entries()) {
       const complete = this.completeBatches(copies, nowMs);
       for (const [identity, offset] of completeBefore[i]!) {
         if (complete.has(identity)) continue;

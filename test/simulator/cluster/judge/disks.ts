@@ -51,22 +51,33 @@ export type Stored = {
   readonly tier: Batch[];
   /** The topic id in each copy's `partition.metadata`. */
   readonly topicIds: Map<Copy, string>;
+  /** The offsets in each node's checkpoint files. */
+  readonly highWatermarks: Map<number, number>;
+  readonly recoveryPoints: Map<number, number>;
 };
 
 const SEGMENT = /^(\/[^/]+\/([^/]+-\d+))\/\d+\.log(?:\.swap)?$/;
 const SET_ASIDE = /^\/[^/]+\/\d+\.([^/]+?-\d+)\.[^/]+\.log$/;
 const OTHER_DIRECTORY = /^\/[^/]+\/([^/]+-\d+)\.\w+-(?:stray|future)\/\d+\.log$/;
+const CHECKPOINT = /^\/[^/]+\/(replication|recovery-point)-offset-checkpoint$/;
 const OBJECT = /(?:^|\/)([^/]+)-[\w-]{22}\/(\d+)\/[^/]+\.log$/;
 
 export class Disks {
   private readonly byName: Map<string, Stored> = new Map();
+  /** The formatted log directories of each node, such as `/data/`. */
+  private readonly logDirectories: Map<number, string[]> = new Map();
 
   constructor(
     filesByNode: ReadonlyMap<number, Files>,
     objects: Files,
     damaged: DamagedSizes = new Map(),
   ) {
-    for (const [nodeId, files] of filesByNode) this.addNode(nodeId, files, damaged);
+    for (const [nodeId, files] of filesByNode) {
+      this.addNode(nodeId, files, damaged);
+      this.addCheckpoints(nodeId, files);
+      const roots = [...files.keys()].flatMap((it) => it.match(/^.*(?=meta\.properties$)/) ?? []);
+      this.logDirectories.set(nodeId, roots);
+    }
     for (const [key, bytes] of objects) {
       const [, topic, index] = OBJECT.exec(key) ?? [];
       // The manifest is uploaded last.
@@ -84,10 +95,33 @@ export class Disks {
   of(name: string): Stored {
     let stored = this.byName.get(name);
     if (stored === undefined) {
-      stored = { copies: [], aside: new Set(), tier: [], topicIds: new Map() };
+      stored = {
+        copies: [],
+        aside: new Set(),
+        tier: [],
+        topicIds: new Map(),
+        highWatermarks: new Map(),
+        recoveryPoints: new Map(),
+      };
       this.byName.set(name, stored);
     }
     return stored;
+  }
+
+  hasLogDirectoryOf({ nodeId, directory }: Copy): boolean {
+    return this.logDirectories.get(nodeId)!.some((it) => directory.startsWith(it));
+  }
+
+  private addCheckpoints(nodeId: number, files: Files): void {
+    for (const [path, bytes] of files) {
+      const [, kind] = CHECKPOINT.exec(path) ?? [];
+      if (kind === undefined) continue;
+      for (const [, topic, index, offset] of String(bytes).matchAll(/^(\S+) (\d+) (\d+)/gm)) {
+        const { highWatermarks, recoveryPoints } = this.of(`${topic}-${index}`);
+        const offsets = kind === 'replication' ? highWatermarks : recoveryPoints;
+        offsets.set(nodeId, Math.max(Number(offset), offsets.get(nodeId) ?? 0));
+      }
+    }
   }
 
   private addNode(nodeId: number, files: Files, damaged: DamagedSizes): void {

@@ -5,6 +5,7 @@
 import { CopyHistory } from './copy-history.ts';
 import { Deliveries } from './deliveries.ts';
 import { Copy, type Disks, type Stored } from './disks.ts';
+import { Findings } from './findings.ts';
 import { Groups } from './groups.ts';
 import { checkKeyStates } from './key-states.ts';
 import { Ledger, type TopicRules } from './ledger.ts';
@@ -37,6 +38,7 @@ export class Judge {
   readonly groups: Groups;
   readonly deliveries: Deliveries;
   readonly metadata: Metadata;
+  readonly findings: Findings;
   private readonly context: JudgeContext;
   private readonly topics: readonly JudgedTopic[];
   /** The number of disks that hold a batch before it is committed: the smaller of the minimum ISR and the replicas. */
@@ -53,6 +55,8 @@ export class Judge {
     this.groups = new Groups(context, this.transactions);
     this.deliveries = new Deliveries(context);
     this.metadata = new Metadata(context);
+    const unclean = topics.filter((it) => it.allowsUncleanElection === true);
+    this.findings = new Findings(unclean.map(({ name }) => name));
   }
 
   ledger(topic: string, topicId: string, index: number): Ledger {
@@ -72,24 +76,28 @@ export class Judge {
     return this.histories.get(name)!;
   }
 
-  /** Judges the disks just before and just after a fault. Returns the partitions that have lost committed batches. */
-  onFault(before: Disks, after: Disks, isWipe: boolean): string[] {
+  /**
+   * Judges the disks just before and just after a fault, and returns the partitions that have lost committed batches.
+   * `wipedId` is the node that has lost flushed data too.
+   */
+  onFault(before: Disks, after: Disks, wipedId: number | null = null): string[] {
+    const isWipe = wipedId !== null;
     for (const name of before.names()) this.historyOf(name).onInspected(before.of(name).copies);
     this.audit(before);
     const excuses = this.liveLedgers().map(
-      (ledger) => [ledger.name, ledger.beforeFault(before.of(ledger.name), isWipe)] as const,
+      (ledger) => [ledger, ledger.beforeFault(before.of(ledger.name), isWipe)] as const,
     );
     const rewound = new Map<string, number>();
     for (const name of before.names()) {
       const copies = [before.of(name).copies, after.of(name).copies] as const;
-      const offset = this.historyOf(name).onFault(
-        ...copies,
-        this.commitCopies,
-        this.context.nowMs(),
-      );
+      const [history, nowMs] = [this.historyOf(name), this.context.nowMs()];
+      const offset = history.onFault(...copies, this.commitCopies, nowMs);
+      if (history.shortenedAtMs === nowMs) this.findings.onShortened(name);
       if (offset < Infinity) rewound.set(name, offset);
     }
-    for (const [name, excuse] of excuses) excuse(after.of(name));
+    this.findings.onFault(before, after, wipedId);
+    for (const [ledger, excuse] of excuses)
+      this.findings.onLost(ledger, excuse(after.of(ledger.name)), before, after);
     if ([...rewound.keys()].some((name) => name.startsWith('__remote_log_metadata'))) {
       this.mayNeedTakeover = true;
       this.isTierLost ||= isWipe;
@@ -132,7 +140,7 @@ export class Judge {
   onRestored(backupAtMs: number): void {
     for (const it of [...this.ledgers.values(), this.groups, this.metadata])
       it.onRestored(backupAtMs);
-    this.transactions.exempt();
+    this.transactions.generation++;
     this.deliveries.isExempt = true;
   }
 

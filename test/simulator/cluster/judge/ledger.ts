@@ -31,7 +31,10 @@ export type SentRecord = {
 };
 
 /** A record whose offset a client was told. */
-type Told = { readonly record: SentRecord; readonly offset: number; readonly atMs: number };
+export type Told = { readonly record: SentRecord; readonly offset: number; readonly atMs: number };
+
+/** A record that need not stay in the log. `holderIds` had it in their logs at `sinceMs`, if the judge saw the disks then. */
+type Stranded = Told & { readonly holderIds: readonly number[] | null; readonly sinceMs: number };
 
 /** A record whose offset no client has learned by this time after it was sent is no longer on its way. */
 const IN_FLIGHT_MS_MAX = 30_000;
@@ -48,7 +51,7 @@ export class Ledger {
   /** The last offset that a client was told for each record. */
   private readonly toldOffsets: Map<string, number> = new Map();
   /** Records that only incomplete copies hold. They must stay in the log, or be set aside. */
-  private stranded: Told[] = [];
+  private stranded: Stranded[] = [];
   private sentBytes = 0;
   private deletedBefore = 0;
   private expiredUpToMs = -Infinity;
@@ -63,6 +66,10 @@ export class Ledger {
   /** The offset after the last record that must survive. */
   get toldEndOffset(): number {
     return Math.max(-1, ...this.told.keys()) + 1;
+  }
+
+  isReplica(nodeId: number): boolean {
+    return this.history.assignments.isReplica(nodeId);
   }
 
   /** Whether the partition may have lost records since this time, within the promise. */
@@ -110,8 +117,7 @@ export class Ledger {
   onSkipped(fromOffset: number, toOffset: number, nodeId: number): void {
     for (let offset = fromOffset; offset < toOffset; offset++) {
       const told = this.told.get(offset);
-      if (told === undefined || this.mayBeDeleted(told) || this.mayBeCleaned(told)) continue;
-      if (this.rules.isCompacted === true && this.hasSentSuccessor(told.record)) continue;
+      if (told === undefined || this.mayBeRemoved(told)) continue;
       if (this.rules.allowsUncleanElection === true) continue;
       this.fail(`node ${nodeId} let a consumer skip ${told.record.id} at ${offset}`);
     }
@@ -170,18 +176,20 @@ export class Ledger {
   }
 
   /**
-   * Returns a function that excuses what a fault has destroyed. Call this before the fault. `isWipe` says that the fault
-   * removes flushed data too, and with it the successors of records that compaction has removed.
+   * Returns a function that excuses what a fault has destroyed, and returns those records. Call this before the fault.
+   * `isWipe` says that the fault removes flushed data too, and with it the successors of compacted records.
    */
-  beforeFault(before: Stored, isWipe: boolean): (after: Stored) => void {
+  beforeFault(before: Stored, isWipe: boolean): (after: Stored) => Told[] {
     const safeBefore = [...this.told.values()].map((it) => [it, this.safety(it, before)] as const);
     return (after) => {
       const copies = withTier(after);
+      const lost: Told[] = [];
       for (const [told, wasSafe] of safeBefore) {
         const isSafe = this.safety(told, after);
+        if (wasSafe[0] && !isSafe[0]) lost.push(told);
         // The tier may still have an unfinished upload of a record that a deletion has removed.
         const holders = told.offset < this.deletedBefore ? after.copies : copies;
-        if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told);
+        if (wasSafe.some((it, i) => it && !isSafe[i])) this.strand(told, after);
         else if (isWipe && !holders.some((it) => it.holds(told.offset, told.record.id)))
           this.forget(told);
       }
@@ -190,14 +198,25 @@ export class Ledger {
       this.stranded = this.stranded.filter((it) => isHeld(it) || !(isWipe || wasHeld(it)));
       if (count > this.stranded.length)
         this.note(`${count - this.stranded.length} records are on no disk`);
+      return lost;
     };
   }
 
-  /** "The objects are useless without `__remote_log_metadata`." */
-  onTierLost({ tier }: Stored): void {
-    const endOffset = Math.max(-1, ...tier.map(({ lastOffset }) => lastOffset)) + 1;
-    for (const told of this.told.values()) if (told.offset < endOffset) this.forget(told);
-    this.stranded = this.stranded.filter(({ offset }) => offset >= endOffset);
+  /** Returns whether a loss concerns users: consumers should get the record, and the log no longer has it. */
+  isMissing(told: Told, witnessIds: readonly number[], stored: Stored): boolean {
+    const { assignments } = this.history;
+    if (!witnessIds.every((id) => assignments.isReplicaSince(id, told.atMs))) return false;
+    if (this.rules.allowsUncleanElection === true || this.mayBeRemoved(told)) return false;
+    return !this.keptBy(withTier(stored))(told);
+  }
+
+  /** "The objects are useless without `__remote_log_metadata`." The records on the replicas' disks must still survive. */
+  onTierLost({ copies, tier, aside }: Stored): void {
+    const remoteIds = new Set(tier.flatMap(({ records }) => records.map(({ id }) => id)));
+    const isOnlyRemote = ({ record: { id }, offset }: Told): boolean =>
+      remoteIds.has(id) && !copies.some((it) => this.isReplica(it.nodeId) && it.holds(offset, id));
+    for (const told of this.told.values()) if (isOnlyRemote(told)) this.forget(told);
+    this.stranded = this.stranded.filter((it) => aside.has(it.record.id) || !isOnlyRemote(it));
   }
 
   /** A backup of the whole cluster replaces everything that clients were told later. */
@@ -221,11 +240,9 @@ export class Ledger {
       this.checkOwnership(replica);
       this.checkOrder(replica);
     }
-    // The files of a replica that a reassignment has removed are deleted, whatever they hold.
-    if (this.history.isReassigned) return;
     const isHeld = heldIn(stored);
     for (const told of this.stranded) {
-      if (isHeld(told) || this.mayBeDeleted(told) || this.rules.isCompacted === true) continue;
+      if (isHeld(told) || this.mayBeRemoved(told) || this.hasLeftWithReplica(told)) continue;
       // Local retention removes a follower's records once an uncleanly elected leader has uploaded their range.
       const isUploaded = stored.tier.some(({ baseOffset }) => baseOffset > told.offset);
       if (isUploaded && this.rules.allowsUncleanElection === true) continue;
@@ -272,16 +289,25 @@ export class Ledger {
     this.told.delete(offset);
   }
 
-  private strand(told: Told): void {
+  private strand(told: Told, stored?: Stored): void {
     this.forget(told);
-    this.stranded.push(told);
+    const holders = stored?.copies.filter((it) => it.holds(told.offset, told.record.id));
+    const holderIds = holders?.length ? holders.map(({ nodeId }) => nodeId) : null;
+    this.stranded.push({ ...told, holderIds, sinceMs: this.context.nowMs() });
+  }
+
+  /** The files of a replica that a reassignment removes are deleted, whatever they hold. */
+  private hasLeftWithReplica({ holderIds, sinceMs }: Stranded): boolean {
+    const { assignments } = this.history;
+    if (holderIds === null) return assignments.hasRemovedReplica;
+    return holderIds.some((id) => !assignments.isReplicaSince(id, sinceMs));
   }
 
   /** Returns, for each possible set of replicas, whether one of them holds the record with no hole before it. */
   private safety({ record, offset, atMs }: Told, { copies }: Stored): boolean[] {
     const isSafeIn = (copy: Copy): boolean =>
       copy.holds(offset, record.id) && this.history.isCompleteUpTo(copy, offset, atMs);
-    return this.history.replicaSets(copies).map((it) => it.some(isSafeIn));
+    return this.history.assignments.replicaSets(copies).map((it) => it.some(isSafeIn));
   }
 
   /** "Compaction removes a record only after its successor, and the marker that decides a transaction, are flushed." */
@@ -296,6 +322,11 @@ export class Ledger {
     }
     return ({ record, offset }) =>
       (newest.get(record.key) ?? -1) > offset || copies.some((it) => it.holds(offset, record.id));
+  }
+
+  private mayBeRemoved(told: Told): boolean {
+    if (this.mayBeDeleted(told) || this.mayBeCleaned(told)) return true;
+    return this.rules.isCompacted === true && this.hasSentSuccessor(told.record);
   }
 
   private mayBeDeleted({ record, offset }: Told): boolean {

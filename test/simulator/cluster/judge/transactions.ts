@@ -33,7 +33,7 @@ export function isCommitted(
 }
 
 export class Transactions {
-  /** Rises when earlier transactions become exempt. The producers then continue under new transactional ids. */
+  /** Rises at a restore, and when transactions become exempt. The producers then use new transactional ids. */
   generation = 0;
   private readonly context: JudgeContext;
   private readonly all: Transaction[] = [];

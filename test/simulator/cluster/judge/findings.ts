@@ -1,0 +1,125 @@
+/**
+ * Judges what the brokers report in `/health/cluster`. An alarm needs a loss, and a loss needs an alarm unless the manual
+ * lists it under "Damage that is not detected". Both count from the last time that the cluster was whole.
+ */
+import type { Disks, Stored } from './disks.ts';
+import type { Ledger, Told } from './ledger.ts';
+import { Violation } from './violation.ts';
+
+export type Finding = {
+  readonly cause: string;
+  readonly sentence: string;
+  readonly topic?: string;
+};
+
+/** A promised record that a fault has taken, and the nodes whose disks show that. */
+type Loss = {
+  readonly ledger: Ledger;
+  readonly told: Told;
+  readonly witnessIds: readonly number[];
+};
+
+const JUDGED_CAUSES = ['recordsDamaged', 'recordsMissing', 'recordsSetAside'];
+
+export class Findings {
+  /** The topics that lose records without a fault, through unclean elections. */
+  private readonly uncleanTopics: readonly string[];
+  /** A finding about set-aside files returns after each restart. */
+  private readonly knownSentences: Set<string> = new Set();
+  /** The replicas with a damaged file, such as `2 orders-0`. */
+  private readonly damaged: Set<string> = new Set();
+  /** The partitions that have lost the last complete copy of a batch. */
+  private readonly shortened: Set<string> = new Set();
+  /** The disks after each fault that has replaced or emptied directories of a node. */
+  private replacements: { readonly nodeId: number; readonly disks: Disks }[] = [];
+  private readonly reported: Set<string> = new Set();
+  private losses: Loss[] = [];
+
+  constructor(uncleanTopics: readonly string[]) {
+    this.uncleanTopics = uncleanTopics;
+  }
+
+  onDamaged(nodeId: number, name: string): void {
+    this.damaged.add(`${nodeId} ${name}`);
+  }
+
+  onShortened(name: string): void {
+    this.shortened.add(name);
+  }
+
+  /** Must run before `onLost`. A fault may destroy the evidence of an earlier loss before a broker has acted on it. */
+  onFault(before: Disks, after: Disks, wipedId: number | null): void {
+    if (wipedId !== null) this.replacements.push({ nodeId: wipedId, disks: after });
+    this.losses = this.losses.filter(({ ledger: { name }, told: { offset }, witnessIds }) =>
+      witnessIds.every(
+        (id) =>
+          id !== wipedId &&
+          (provesLoss(after.of(name), id, offset) || !provesLoss(before.of(name), id, offset)),
+      ),
+    );
+  }
+
+  /** Demands a report, except for "the loss of whole batches at the end of the log that no checkpoint covers yet". */
+  onLost(ledger: Ledger, records: readonly Told[], before: Disks, after: Disks): void {
+    const stored = after.of(ledger.name);
+    const replicas = before.of(ledger.name).copies.filter((it) => ledger.isReplica(it.nodeId));
+    const nodeIds = replicas.map(({ nodeId }) => nodeId);
+    for (const told of records) {
+      // A replica that has lost flushed records does not know whether they were committed, so only a leader reports it.
+      const isShortEverywhere = replicas.every(
+        (it) =>
+          !after.hasLogDirectoryOf(it) || told.offset < (stored.recoveryPoints.get(it.nodeId) ?? 0),
+      );
+      const witnessIds = nodeIds.filter(
+        (id) => isShortEverywhere || provesLoss(stored, id, told.offset),
+      );
+      if (witnessIds.length > 0) this.losses.push({ ledger, told, witnessIds });
+    }
+  }
+
+  /** Takes a finding that a node has just raised. */
+  onRaised(nodeId: number, finding: Finding): void {
+    const { cause, sentence, topic } = finding;
+    if (!JUDGED_CAUSES.includes(cause) || this.knownSentences.has(sentence)) return;
+    if (cause === 'recordsSetAside') this.knownSentences.add(sentence);
+    const name = new RegExp(`${topic ?? '\\w+'}-\\d+`).exec(sentence)![0];
+    if (!this.isFounded(nodeId, name, finding))
+      throw new Violation(name, `has lost nothing, but node ${nodeId} reports: ${sentence}`);
+    this.reported.add(name);
+  }
+
+  /** Checks that each record that has not returned is reported. Every replica must be in sync. */
+  onWhole(readDisks: () => Disks): void {
+    let disks: Disks | undefined;
+    for (const { ledger, told, witnessIds } of this.losses) {
+      if (this.reported.has(ledger.name)) continue;
+      disks ??= readDisks();
+      if (!ledger.isMissing(told, witnessIds, disks.of(ledger.name))) continue;
+      throw new Violation(
+        ledger.name,
+        `no finding reports the loss of ${told.record.id} at ${told.offset}, which the disk of node ${witnessIds} showed`,
+      );
+    }
+    for (const it of [this.damaged, this.shortened, this.reported]) it.clear();
+    this.replacements = [];
+    this.losses = [];
+  }
+
+  private isFounded(nodeId: number, name: string, { cause, topic }: Finding): boolean {
+    if (cause === 'recordsDamaged') return this.damaged.has(`${nodeId} ${name}`);
+    if (this.shortened.has(name) || this.uncleanTopics.includes(topic ?? '')) return true;
+    // A node without its former files, and without a peer's, cannot know that they had no further records.
+    return this.replacements.some(
+      (it) =>
+        it.nodeId === nodeId &&
+        (topic === undefined ||
+          it.disks.of(name).copies.every((copy) => copy.nodeId === nodeId || copy.endOffset === 0)),
+    );
+  }
+}
+
+/** Returns whether the node has a later batch, or a checkpoint of a later high watermark. */
+function provesLoss({ copies, highWatermarks }: Stored, nodeId: number, offset: number): boolean {
+  if (offset < (highWatermarks.get(nodeId) ?? 0)) return true;
+  return copies.some((it) => it.nodeId === nodeId && offset < it.endOffset);
+}
