@@ -54,9 +54,9 @@ type Case = { file: string; kind: DamageKind; field?: HeaderField; stop: Stop };
 
 const CASES: Case[] = (['clean', 'kill'] as const).flatMap((stop) => [
   ...STATE_FILES.flatMap((file) => DAMAGE_KINDS.map((kind) => ({ file, kind, stop }))),
-  ...(Object.keys(HEADER_FIELDS) as HeaderField[]).map((field) => {
-    return { file: METADATA_LOG, kind: 'flip' as const, field, stop };
-  }),
+  ...(Object.keys(HEADER_FIELDS) as HeaderField[]).flatMap((field) =>
+    (['flip', 'bytes'] as const).map((kind) => ({ file: METADATA_LOG, kind, field, stop })),
+  ),
 ]);
 
 function runCase(busy: BusyCluster, { file, kind, field, stop }: Case, prng: Prng): void {

@@ -27,11 +27,9 @@ type Moment = 'running' | 'stopped' | 'killed';
 const TARGETS: readonly Target[] = [
   ...FILES.flatMap((file) => DAMAGE_KINDS.map((kind) => ({ file, kind }))),
   ...LOGS.flatMap((file) =>
-    (Object.keys(HEADER_FIELDS) as HeaderField[]).map((field) => ({
-      file,
-      kind: 'flip' as const,
-      field,
-    })),
+    (Object.keys(HEADER_FIELDS) as HeaderField[]).flatMap((field) =>
+      (['flip', 'bytes'] as const).map((kind) => ({ file, kind, field })),
+    ),
   ),
 ];
 const SHORT_TARGET_COUNT = 2;
@@ -153,6 +151,7 @@ function expectRepaired(cluster: DamageCluster, nodeId: number, role: Role, prng
   expect(cluster.log(nodeId).epochs.list()).toEqual(cluster.log(otherId).epochs.list());
   expect(producersOf(nodeId)).toEqual(producersOf(otherId));
   expectSoundFiles(cluster, nodeId);
+  expect([1, 2, 3].flatMap((id) => cluster.findings(id))).toEqual([]);
 }
 
 /** A record may be absent only after an error at its offset, or if the broker reports that it has lost it. */
