@@ -24,7 +24,7 @@ const BODY_PREFIX = 'export default ';
 const BROKER_STOPPED = 'odradek:broker:stopped';
 const BROKER_RESTART = 'odradek:broker:restart';
 
-/** Runs the bundled CLI. `isStart` is true for `odradek start`. */
+/** Runs the bundled CLI. `isStart` is true for `odradek start` and `odradek host`. */
 function runCommand(dist, isStart) {
   openBundle(dist, isStart).run('main.cjs');
 }
@@ -54,10 +54,13 @@ function openBundle(dist, isStart, moduleByName = new Map()) {
     subscribe(BROKER_RESTART, () => {
       cacheName = 'restart';
     });
+    // A host has a server of its own, and its first broker opens an admin server before its listener.
+    const serversMin = process.argv[2] === 'host' ? 3 : 1;
     const timer = setInterval(() => {
       // The process is not listening yet if it waits for another broker to exit, and never listens as the parent of a
       // cluster.
-      if (!process.getActiveResourcesInfo().includes('TCPServerWrap')) return;
+      const servers = process.getActiveResourcesInfo().filter((it) => it === 'TCPServerWrap');
+      if (servers.length < serversMin) return;
       clearInterval(timer);
       scripts.saveCache(cacheName);
     }, SAVE_AFTER_MS).unref();

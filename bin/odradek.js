@@ -9,7 +9,7 @@ const { join } = require('node:path');
 
 const dist = join(__dirname, '..', 'dist');
 if (existsSync(join(dist, 'bundle', 'main.cjs'))) {
-  require('./compiled.cjs').runCommand(dist, process.argv[2] === 'start');
+  require('./compiled.cjs').runCommand(dist, ['start', 'host'].includes(process.argv[2]));
 } else {
   console.error('odradek: this clone is not built yet: run npm run build or npm start');
   process.exitCode = 1;

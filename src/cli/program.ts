@@ -14,6 +14,7 @@ import { addConsole } from './console/console-command.ts';
 import { addStatusAndStop } from './detached/detached-commands.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { examplesOf, GuidingCommand } from './help/guiding-command.ts';
+import { addHost } from './host/host-command.ts';
 import { addInstall } from './install/install-command.ts';
 import { addMirror } from './mirror/mirror-command.ts';
 import { duration } from './option-values.ts';
@@ -38,7 +39,7 @@ const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void
   ['Write and read records:', addProduce, addConsume, addSql, addMirror],
   ['Manage topics, groups and schemas:', addTopics, addGroups, addConfigs, addSchemas],
   ['Find problems:', addWhy, addConsole, addTransactions],
-  ['Test applications:', addTesting, addReplay],
+  ['Test applications:', addTesting, addHost, addReplay],
   ['Run services for any Kafka cluster:', addSchemaRegistry, addRest, addConnect, addConnectors],
   ['Operate a cluster:', addPartitions, addQuorum, addFeatures],
   ['Control access:', addAccessCommands],
@@ -46,7 +47,7 @@ const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void
   ['Set up this tool:', addInstall, addCompletion],
 ];
 
-/** Builds the command tree. `name` is the command that is about to run: `start` and `run` omit the other commands. */
+/** Builds the command tree. `name` is the command that is about to run: `start`, `run` and `host` omit the other commands. */
 export function newProgram(name?: string): Command {
   const program = new GuidingCommand('odradek')
     .description('A Kafka-compatible broker and its command-line tools.')
@@ -62,6 +63,10 @@ export function newProgram(name?: string): Command {
   if (name === 'run') {
     // Every word after the name of the user's command belongs to that command, even `--version` and `--help`.
     addRun(program.enablePositionalOptions()).passThroughOptions();
+    return program;
+  }
+  if (name === 'host') {
+    addHost(program);
     return program;
   }
   addStart(program.commandsGroup('Run a broker:'));

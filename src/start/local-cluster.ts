@@ -8,9 +8,15 @@ import { logVersion } from '../base/version.ts';
 import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
+import type { LimitAt } from '../broker/runtime/memory/memory-disk-limit.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { announceBrokerStopped } from '../platform/process/code-cache-channels.ts';
-import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
+import {
+  LazyPinoLogger,
+  LOG_LEVELS,
+  type LogLevel,
+  type LogOutput,
+} from '../platform/process/pino-logger.ts';
 import { isListenerPortInUse } from '../platform/start-errors.ts';
 import { DEFAULT_HOST, hostAndPortText } from '../protocol/config/endpoints.ts';
 import { startAdmin } from './admin.ts';
@@ -45,6 +51,13 @@ export const CLUSTER_OPTION_TYPES: OptionTypes<StartClusterOptions> = {
 /** Creates a broker process. It is called for every startup and restart. */
 export type NewProcess = (options: BrokerProcessOptions) => BrokerProcess;
 
+/** What a broker host gives to a broker or cluster in place of the resources of a whole process. */
+export type Hosting = {
+  readonly logOutput: LogOutput;
+  /** Returns one broker's share of the host's memory limit. */
+  newLimit(): LimitAt;
+};
+
 /** The settings that only the command line has. */
 export type LaunchSettings = {
   /** Without the `ports` option, the ports are consecutive from this one. Default: 0, which selects free ports. */
@@ -52,6 +65,7 @@ export type LaunchSettings = {
   readonly security?: ClusterSecurity | undefined;
   /** The log level until all brokers are running. Default: the `logLevel` option. */
   readonly startupLogLevel?: LogLevel;
+  readonly hosting?: Hosting | undefined;
 };
 
 /** The maximum number of startup attempts. Another process can take a free port before the broker binds it. */
@@ -123,6 +137,7 @@ function layOutMembers(
     kafkaVersion,
     unref = false,
     record,
+    hosting,
   } = options;
   const given = userProperties({
     adminPort,
@@ -139,9 +154,10 @@ function layOutMembers(
     properties.set('log.dirs', directory ?? `broker-${member.nodeId}`);
     return new KafkaConfig(properties);
   });
-  warnOfConfigs(configs[0]!);
+  // A host writes these warnings to the cluster's own log.
+  if (hosting === undefined) warnOfConfigs(configs[0]!);
   if (directories !== null) makeClusterDirectories(directories);
-  return configs.map((it) => new Member(it, startupLogLevel, unref, newProcess, record));
+  return configs.map((it) => new Member(it, startupLogLevel, unref, newProcess, record, hosting));
 }
 
 function clusterOf(members: readonly Member[]): Cluster {
@@ -176,16 +192,19 @@ class Member implements ClusterBroker {
     unref: boolean,
     newProcess: NewProcess,
     record: string | undefined,
+    hosting: Hosting | undefined,
   ) {
     const [listener] = config.advertisedListeners;
     this.nodeId = config.nodeId;
     this.bootstrapServers = hostAndPortText(listener!.host, listener!.port);
     this.config = config;
-    this.logger = new LazyPinoLogger({ level: logLevel, fd: 2, pretty: false });
+    const output = hosting?.logOutput;
+    this.logger = new LazyPinoLogger({ level: logLevel, fd: 2, pretty: false, output });
     logVersion(this.logger);
     this.memoryDisk = new MemoryDisk();
     this.unref = unref;
-    this.newProcess = newProcess;
+    const sharedLimit = hosting?.newLimit();
+    this.newProcess = (options) => newProcess({ ...options, sharedLimit });
     this.record = record;
     this.runCount = 0;
     this.process = null;

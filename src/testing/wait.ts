@@ -116,6 +116,6 @@ async function pollUntil<Thing>(
   throw waitError(wanted, timeoutMs, `${lastState}${await why()}`);
 }
 
-function waitError(wanted: string, timeoutMs: number, state: string): WaitError {
+export function waitError(wanted: string, timeoutMs: number, state: string): WaitError {
   return new WaitError(`waited ${timeoutMs} ms for ${wanted}: ${state}`);
 }

@@ -46,7 +46,7 @@ function launch(chunks, main) {
     requireFile()(script);
     return;
   }
-  const isStart = process.argv[2] === 'start';
+  const isStart = process.argv[2] === 'start' || process.argv[2] === 'host';
   chunks.attach(() => {
     const require = requireFile();
     const dist = unpacked.path('dist');

@@ -41,7 +41,7 @@ import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
 import { type KillEvidence, LockFileEvidence } from './kill-evidence.ts';
 import { logDirError } from './log-dir-error.ts';
-import { memoryDiskLimit } from './memory/memory-disk-limit.ts';
+import { type LimitAt, memoryDiskLimit } from './memory/memory-disk-limit.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
 import { SocketEventRelay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
@@ -59,6 +59,8 @@ export type BrokerProcessOptions = RecordingOptions &
   TierOptions & {
     /** With `odradek.memory`: the in-memory disk that an earlier broker left when it was stopped or killed. */
     readonly memoryDisk?: MemoryDisk;
+    /** With `odradek.memory`: the limit for the data, if the broker shares it with others. */
+    readonly sharedLimit?: LimitAt | undefined;
     readonly startAdmin: StartAdmin;
     /** For tests: creates a fault injection port for each broker instance that this process runs. */
     readonly newFaultPort?: (() => FaultPort) | undefined;
@@ -148,7 +150,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.leavesNothing = isDiskOwn && options.config.isAlone;
     if (isInMemory) {
       this.disk = options.memoryDisk ?? new MemoryDisk();
-      this.disk.handOver(wake, memoryDiskLimit(options.config));
+      this.disk.handOver(wake, memoryDiskLimit(options.config, options.sharedLimit));
       this.evidence = this.disk;
       this.disk.faults = options.diskFaults ?? null;
     } else {
@@ -369,6 +371,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
   tick(nowMs: number, wallMs: number): number {
     this.locks?.check(wallMs);
+    this.relay?.throwFailure();
     const broker = this.broker!;
     const { excessCount } = this.server;
     if (excessCount !== this.excessCount) {
@@ -546,7 +549,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   /** Waits until the condition holds after a tick. Returns without an error after `timeoutMs`, unless that is 0. */
-  protected async until(condition: () => boolean, timeoutMs = 0): Promise<void> {
+  async until(condition: () => boolean, timeoutMs = 0): Promise<void> {
     this.loop?.wake();
     await this.conditions.wait(condition, timeoutMs);
   }

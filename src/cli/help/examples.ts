@@ -87,6 +87,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
   'testing brokers kill': ['odradek testing brokers kill 3'],
   'testing requests': ['odradek testing requests api=Produce'],
   snapshot: ['odradek snapshot orders-snapshot'],
+  host: ['odradek host --with-stdin'],
   replay: ['odradek replay run.odr --print requests'],
   'schema-registry': ['odradek schema-registry -b localhost:9092'],
   rest: ['odradek rest -b localhost:9092 --schema-registry-url localhost:8081'],

@@ -62,15 +62,17 @@ async function announcerOf(options: OptionValues, isChild: boolean): Promise<Ann
   return (announcement) => printAnnouncement(announcement, options['json'] === true);
 }
 
-async function runStart(
-  settings: string[],
-  options: OptionValues,
-  announce: Announcer,
-): Promise<void> {
-  const [{ start }, { splitKeyValue }] = await Promise.all([
-    import('./start.ts'),
-    import('../key-values.ts'),
-  ]);
+/** What the options of `start` ask for. */
+export type StartPlan = {
+  readonly options: StartOptions;
+  /** The size of the cluster, or undefined for a single broker. */
+  readonly brokers: number | undefined;
+  readonly snapshot: LoadedSnapshot | null;
+};
+
+/** Converts the parsed options, and reads the files that they name. */
+export async function planStart(options: OptionValues): Promise<StartPlan> {
+  const { splitKeyValue } = await import('../key-values.ts');
   const snapshot = await findSnapshot(options);
   const brokers = clusterSizeOf(
     snapshot?.cluster?.brokerCount ?? options['brokers'],
@@ -81,7 +83,17 @@ async function runStart(
   const services = await servicesOf(options, secured);
   const topicsFile = await findTopicsFile(options);
   const from = snapshot?.broker;
-  const startOptions = { ...given, ...secured, services, topicsFile, announce, from };
+  return { options: { ...given, ...secured, services, topicsFile, from }, brokers, snapshot };
+}
+
+async function runStart(
+  settings: string[],
+  options: OptionValues,
+  announce: Announcer,
+): Promise<void> {
+  const { start } = await import('./start.ts');
+  const { options: planned, brokers, snapshot } = await planStart(options);
+  const startOptions = { ...planned, announce };
   if (options['container'] === true || options['printConfig'] === true || settings.length > 0) {
     const { runContainer } = await import('./container.ts');
     await runContainer(startOptions, settings, { ...options, brokers });

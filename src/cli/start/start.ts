@@ -89,18 +89,7 @@ export async function start(options: StartOptions): Promise<void> {
     if (error instanceof StoppedAtStartError) return;
     throw toUserError(error, options);
   }
-  const lines = await serviceGroup.start(await startersOf(options, broker), config, logger);
-  if (options.onReady !== undefined) lines.push(...(await options.onReady(broker, config)));
-  const { adminUrl, bootstrapServers } = broker;
-  announceWith(options, {
-    ...serviceGroup.urls,
-    brokers: [{ nodeId: config.nodeId, bootstrapServers }],
-    dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
-    adminUrl,
-    consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
-    warnings: [...warnings, ...serviceGroup.warnings],
-    lines,
-  });
+  announceWith(options, await completeStart(broker, serviceGroup, logger, options, warnings));
   if (member === undefined && level !== logLevel) logger.level = logLevel;
   const advertisesLocalhost = config.advertisedListeners.every(
     ({ host }) => host === WILDCARD_ADVERTISED_HOST,
@@ -125,6 +114,29 @@ export async function start(options: StartOptions): Promise<void> {
   }
 }
 
+/** Creates the topics and starts the services of a broker that is serving. Resolves to what there is to announce. */
+export async function completeStart(
+  broker: BrokerProcess,
+  serviceGroup: ServiceGroup,
+  logger: LazyPinoLogger,
+  options: StartOptions,
+  warnings: readonly string[],
+): Promise<Omit<Announcement, 'pid'>> {
+  const { config } = broker;
+  const lines = await serviceGroup.start(await startersOf(options, broker), config, logger);
+  if (options.onReady !== undefined) lines.push(...(await options.onReady(broker, config)));
+  const { adminUrl, bootstrapServers } = broker;
+  return {
+    ...serviceGroup.urls,
+    brokers: [{ nodeId: config.nodeId, bootstrapServers }],
+    dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
+    adminUrl,
+    consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
+    warnings: [...warnings, ...serviceGroup.warnings],
+    lines,
+  };
+}
+
 /** Returns the steps that follow the startup of `broker`, or of a local cluster if that is null. */
 export async function startersOf(
   options: StartOptions,
@@ -135,12 +147,19 @@ export async function startersOf(
   return (await import('./initial-topics.ts')).withTopics(services, options, broker);
 }
 
-/** Completes the announcement with what `options` determines, and passes it on. */
 export function announceWith(options: StartOptions, own: Omit<Announcement, 'pid'>): void {
-  const { invitation, connection, announce = (it) => printAnnouncement(it, false) } = options;
+  const { announce = (it) => printAnnouncement(it, false) } = options;
+  announce(completeAnnouncement(options, own));
+}
+
+/** Adds what `options` determines to an announcement. */
+export function completeAnnouncement(
+  { invitation, connection }: StartOptions,
+  own: Omit<Announcement, 'pid'>,
+): Announcement {
   const example = invitation === undefined ? [] : [invitation(bootstrapServersOf(own.brokers))];
   const lines = [...own.lines, ...example];
-  announce({ ...own, lines, caFile: connection?.tlsCa, pid: process.pid });
+  return { ...own, lines, caFile: connection?.tlsCa, pid: process.pid };
 }
 
 export async function checkServicePorts(config: KafkaConfig, options: StartOptions): Promise<void> {
@@ -151,7 +170,7 @@ export async function checkServicePorts(config: KafkaConfig, options: StartOptio
 }
 
 /** Reads the config. `--testing` requires an admin server, so one is added on a free port if none is configured. */
-function readStartConfig(options: StartOptions): KafkaConfig {
+export function readStartConfig(options: StartOptions): KafkaConfig {
   const config = readNodeConfig(options);
   const needsAdmin = options.testing === true && config.adminListener === null;
   return needsAdmin ? readNodeConfig({ ...options, adminPort: 0 }) : config;

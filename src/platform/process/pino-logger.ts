@@ -12,7 +12,7 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 
 type LineLevel = Exclude<LogLevel, 'silent'>;
 type PinoLogger = { readonly [level in LineLevel]: (fields: object, message: string) => void };
-type Pino = (options: object, stream: { write(line: string): void }) => PinoLogger;
+type Pino = (options: object, stream: LogOutput) => PinoLogger;
 type PinoPretty = { prettyFactory(options: object): (line: string) => string };
 type Line = {
   readonly level: LineLevel;
@@ -21,11 +21,16 @@ type Line = {
   readonly time: number;
 };
 
+/** Takes each line of a log, with its line break. */
+export type LogOutput = { write(line: string): void };
+
 export type PinoLoggerOptions = {
   readonly level: LogLevel;
   /** A file descriptor: 1 is standard output, 2 is standard error. */
   readonly fd: 1 | 2;
   readonly pretty: boolean;
+  /** Takes the lines in place of `fd`, without the delay at startup. */
+  readonly output?: LogOutput | undefined;
 };
 
 /** Delay before pino is loaded. It is longer than startup takes, even on a busy machine. */
@@ -83,14 +88,14 @@ export class LazyPinoLogger implements BrokerLogger {
   private write(level: LineLevel, message: string, fields: object): void {
     if (LOG_LEVELS.indexOf(level) < this.lowest) return;
     this.kept.push({ level, message, fields, time: wallMs() });
-    if (this.pino !== null) this.flush();
+    if (this.pino !== null || this.options.output !== undefined) this.flush();
     else if (this.kept.length === 1) setTimeout(() => this.flush(), LOAD_DELAY_MS).unref();
   }
 }
 
 function newPino(options: PinoLoggerOptions): PinoLogger {
   const pino = loadPackage('pino') as Pino;
-  const output = new NonBlockingOutput(options.fd);
+  const output = options.output ?? new NonBlockingOutput(options.fd);
   // Each line carries the time at which it was logged, not the time at which it is written. The level is checked before
   // lines reach pino, because it can change at run time.
   const common = { level: 'debug', base: null, timestamp: false };

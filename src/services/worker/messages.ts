@@ -1,5 +1,6 @@
 /** The messages between the broker's thread and the worker thread of a service. All of them are structured-cloneable. */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
+import type { MessagePort } from 'node:worker_threads';
 
 /** The name of a service that runs in a worker thread. `src/service-worker.ts` maps each name to the service's code. */
 export type ServiceName =
@@ -41,6 +42,8 @@ export type ToWorker =
   | { readonly kind: 'reopen' }
   /** Checks that the worker's event loop is running. It responds with `pong`. */
   | { readonly kind: 'ping' }
+  /** Tells the worker to run a new instance of its service, whose messages use `port` (`thread-reuse.ts`). */
+  | { readonly kind: 'assign'; readonly settings: unknown; readonly port: MessagePort }
   | { readonly kind: 'close' };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -25,9 +25,15 @@ export type ServiceCatalog = { readonly [name in ServiceName]: () => Promise<Ope
 
 export function runService(catalog: ServiceCatalog): void {
   const { name, settings } = workerData as WorkerData;
-  new ServiceThread(parentPort!, async (logger, host) => {
-    const open = await catalog[name]();
-    return open(settings as never, logger, host as never);
+  const run = (port: MessagePort, own: unknown): void => {
+    new ServiceThread(port, async (logger, host) => {
+      const open = await catalog[name]();
+      return open(own as never, logger, host as never);
+    });
+  };
+  run(parentPort!, settings);
+  parentPort!.on('message', (message: ToWorker) => {
+    if (message.kind === 'assign') run(message.port, message.settings);
   });
 }
 
@@ -74,7 +80,7 @@ class ServiceThread {
       this.post({ kind: 'pong' });
     } else if (message.kind === 'close') {
       void this.app.close().then(() => this.post({ kind: 'closed' }));
-    } else {
+    } else if (message.kind !== 'assign') {
       deliver(message, this.exchanges.get(message.id));
     }
   }

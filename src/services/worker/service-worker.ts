@@ -16,7 +16,8 @@ import type { HttpApp } from '../../http/lazy-server.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
 import type { FromWorker, Post, RunnerFailure, ServiceName, ToWorker } from './messages.ts';
 import { deliver, type Exchange, PortReader, PortWriter } from './port-streams.ts';
-import { type Runner, startServiceThread } from './service-thread.ts';
+import type { Runner, startServiceThread } from './service-thread.ts';
+import { acquireServiceThread } from './thread-reuse.ts';
 
 export { HEAP_CONFIG } from './service-thread.ts';
 
@@ -156,7 +157,7 @@ class WorkerThread {
 
   /** `onFailure` is called if the thread fails, and returns whether a restart is scheduled. */
   constructor(options: ServiceWorkerOptions<unknown>, onFailure: () => boolean) {
-    const { name, settings, heapMegabytes, startRunner = startServiceThread } = options;
+    const { name, settings, heapMegabytes, startRunner = acquireServiceThread } = options;
     this.onFailure = onFailure;
     this.hasEnded = false;
     this.options = options;

@@ -29,8 +29,15 @@ export type TestingClusterOptions = Omit<TestClusterOptions, 'config'> & {
   readonly findConnect: FindConnect;
 };
 
-export type TestingCluster = Pick<RunningBroker, 'bootstrapServers' | 'restoreCount' | 'stop'> &
-  ListeningBroker & { readonly adminUrl: string; readonly brokers: readonly ClusterBroker[] };
+export type TestingCluster = Pick<
+  RunningBroker,
+  'bootstrapServers' | 'restoreCount' | 'stop' | 'kill'
+> &
+  ListeningBroker & {
+    readonly adminUrl: string;
+    readonly brokers: readonly ClusterBroker[];
+    readonly target: TestTarget;
+  };
 
 const ADMIN_LISTENER = 'odradek.admin.listener';
 const ADMIN_CONFIG = /^odradek\.(?:admin\.listener$|console(?:\.|$))/;
@@ -75,11 +82,17 @@ export async function startTestingCluster({
     bootstrapServers: cluster.bootstrapServers,
     brokers: cluster.brokers,
     adminUrl: admin.url,
+    target,
     get restoreCount() {
       return restoreCount;
     },
     stop: async () => {
       await admin.close();
+      await cluster.stop();
+    },
+    kill: async () => {
+      await admin.close();
+      await Promise.all(cluster.brokers.map((broker) => broker.kill()));
       await cluster.stop();
     },
   };

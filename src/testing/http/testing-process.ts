@@ -14,7 +14,9 @@ export type TestingProcessOptions = Omit<TestProcessOptions, 'startAdmin'> & {
   readonly findConnect?: FindConnect;
 };
 
-export function newTestingProcess(options: TestingProcessOptions): BrokerProcess {
+export type TestingProcess = BrokerProcess & { readonly target: TestTarget };
+
+export function newTestingProcess(options: TestingProcessOptions): TestingProcess {
   const { config, findRegistry = () => null, findConnect = () => null } = options;
   const faults = new TestFaults(undefined, config.boolean('odradek.memory'));
   const process = new TestProcess({
@@ -41,5 +43,5 @@ export function newTestingProcess(options: TestingProcessOptions): BrokerProcess
     restore: (snapshot) => process.restore(snapshot as MemorySnapshot),
     cutPower: () => process.cutPower(),
   };
-  return process;
+  return Object.assign(process, { target });
 }

@@ -1,9 +1,10 @@
 /** Creates topics through a broker in this process. That needs no listener, and therefore no credentials. */
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
+import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { overridesFrom } from '../../start/node-properties.ts';
-import { SEED_TIMEOUT_MS, waitFor } from '../wait.ts';
+import { SEED_TIMEOUT_MS, waitError } from '../wait.ts';
 import type { TopicOptions } from './topics.ts';
 
 /**
@@ -25,10 +26,11 @@ export async function createTopicsInProcess(
   });
   const request = { topics: creatable, timeoutMs: SEED_TIMEOUT_MS, validateOnly: false };
   process.intervene({ kind: 'createTopics', request });
-  const response = await waitFor(wanted, SEED_TIMEOUT_MS, async () => {
-    const found = process.broker!.ownTopicCreations.shift();
-    return found ? { found } : { instead: 'the controller did not respond' };
-  });
+  const until = (condition: () => boolean): Promise<void> =>
+    keepProcessAlive(process.until(condition, SEED_TIMEOUT_MS));
+  await until(() => process.broker!.ownTopicCreations.length > 0);
+  const response = process.broker!.ownTopicCreations.shift();
+  if (!response) throw waitError(wanted, SEED_TIMEOUT_MS, 'the controller did not respond');
   for (const { name, errorCode, errorMessage } of response.topics) {
     if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
     checkResponse(`creating topic ${name}`, errorCode, errorMessage);
@@ -37,8 +39,7 @@ export async function createTopicsInProcess(
   const isLed = (name: string): boolean =>
     process.broker!.image.topicsByName.get(name)?.partitions.every(({ leader }) => leader >= 0) ??
     false;
-  await waitFor(wanted, SEED_TIMEOUT_MS, async () => {
-    const missing = names.find((name) => !isLed(name));
-    return missing === undefined ? { found: undefined } : { instead: `${missing} has no leader` };
-  });
+  await until(() => names.every(isLed));
+  const missing = names.find((name) => !isLed(name));
+  if (missing !== undefined) throw waitError(wanted, SEED_TIMEOUT_MS, `${missing} has no leader`);
 }

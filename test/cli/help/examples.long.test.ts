@@ -143,6 +143,10 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
         .replace('localhost:8081', new URL(env['SCHEMA_REGISTRY_URL']!).host)
         .replace(/^odradek testing brokers .*/, `$& --admin ${clusterAdmin}`)
         .replace('--user alice', `--user alice -b ${secureServers}`);
+      if (command === 'host') {
+        expect(await shell(`true | ${line}`)).toContain('hostUrl');
+        continue;
+      }
       if (/^odradek (?:start|console|schema-registry|rest|connect(?! check)) /.test(line)) {
         await serve(line);
         continue;

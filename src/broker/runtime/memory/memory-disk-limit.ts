@@ -19,12 +19,51 @@ const MEASUREMENT = { ageMsMax: 100, roomShare: 1 / 32 };
 /** Far below the minimum limit, only the metrics need a measurement. */
 const SMALL_DATA = { bytesMax: LIMIT_BYTES_MIN / 2, ageMsMax: 60_000 };
 const COLLECTION_INTERVAL_MS = 5000;
+/** What a broker may store while others have filled the limit that it shares with them. */
+const SHARE_BYTES_MIN = MIB;
 
-export function memoryDiskLimit(config: KafkaConfig): SpaceLimit {
+/** Returns the current limit for data of this size. */
+export type LimitAt = (usedBytes: number) => number;
+
+/** Returns the configured limit, or else `shared`, or else an adaptive limit for this broker alone. */
+export function memoryDiskLimit(config: KafkaConfig, shared?: LimitAt): SpaceLimit {
   const limitBytes = config.long('odradek.memory.bytes');
-  if (limitBytes > 0) return limitBytes;
+  return limitBytes > 0 ? limitBytes : (shared ?? adaptiveLimit());
+}
+
+function adaptiveLimit(): LimitAt {
   const limit = new AdaptiveLimit();
   return (usedBytes) => limit.at(usedBytes);
+}
+
+export type LimitShare = {
+  readonly limitAt: LimitAt;
+  /** Stops counting the data of a broker that has ended. */
+  release(): void;
+};
+
+/** One limit for the total data of several brokers. With separate limits, each would count on the same free memory. */
+export class SharedLimit {
+  private readonly totalLimitAt: LimitAt;
+  private totalBytes: number = 0;
+
+  constructor(totalLimitAt: LimitAt = adaptiveLimit()) {
+    this.totalLimitAt = totalLimitAt;
+  }
+
+  newShare(): LimitShare {
+    let ownBytes = 0;
+    const count = (usedBytes: number): void => {
+      this.totalBytes += usedBytes - ownBytes;
+      ownBytes = usedBytes;
+    };
+    const limitAt: LimitAt = (usedBytes) => {
+      count(usedBytes);
+      const otherBytes = this.totalBytes - ownBytes;
+      return Math.max(SHARE_BYTES_MIN, this.totalLimitAt(this.totalBytes) - otherBytes);
+    };
+    return { limitAt, release: () => count(0) };
+  }
 }
 
 /** The memory of this process, with all its brokers, during the shortage in which it had the most buffers. */

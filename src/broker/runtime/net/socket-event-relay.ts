@@ -1,4 +1,7 @@
-/** Forwards socket events to the broker instance that the process currently runs. */
+/**
+ * Forwards socket events to the broker instance that the process currently runs. If the broker throws, its next tick
+ * fails with that error. An uncaught exception would also end every other broker in the process.
+ */
 import type { Broker } from '../../broker.ts';
 import type { ConnectionInfo, TransportEvents } from '../../connections/transport.ts';
 
@@ -11,6 +14,7 @@ export class SocketEventRelay implements TransportEvents {
   private readonly wake: () => void;
   /** For each connection whose request is being prepared: that request and the later events, in their order. */
   private readonly held: Map<number, (() => void)[]> = new Map();
+  private failure: { readonly error: unknown } | null = null;
 
   constructor(broker: Broker, prepare: PrepareRequest, wake: () => void) {
     this.broker = broker;
@@ -18,32 +22,48 @@ export class SocketEventRelay implements TransportEvents {
     this.wake = wake;
   }
 
+  /** Throws the first error that the broker has thrown for an event. */
+  throwFailure(): void {
+    if (this.failure !== null) throw this.failure.error;
+  }
+
   onConnected(connection: ConnectionInfo): void {
-    this.broker.onConnected(connection);
+    this.deliver(() => this.broker.onConnected(connection));
   }
 
   onFrame(connectionId: number, frame: Buffer): void {
     const held = this.held.get(connectionId) ?? this.holdIfUnprepared(connectionId, frame);
-    if (held === null) this.broker.onFrame(connectionId, frame);
+    if (held === null) this.deliver(() => this.broker.onFrame(connectionId, frame));
     else held.push(() => this.broker.onFrame(connectionId, frame));
   }
 
   onClosed(connectionId: number, problem?: string | null): void {
     const held = this.held.get(connectionId);
-    if (held === undefined) this.broker.onClosed(connectionId, problem);
+    if (held === undefined) this.deliver(() => this.broker.onClosed(connectionId, problem));
     else held.push(() => this.broker.onClosed(connectionId, problem));
   }
 
   onTurnedAway(host: string, listenerName: string, reason: string): void {
-    this.broker.onTurnedAway(host, listenerName, reason);
+    this.deliver(() => this.broker.onTurnedAway(host, listenerName, reason));
   }
 
   onDrained(connectionId: number): boolean {
-    return this.broker.onDrained(connectionId);
+    return this.deliver(() => this.broker.onDrained(connectionId)) ?? false;
   }
 
   isAwaitingRequest(connectionId: number, isProduce: boolean): boolean {
     return !this.held.has(connectionId) && this.broker.isAwaitingRequest(connectionId, isProduce);
+  }
+
+  private deliver<Result>(event: () => Result): Result | null {
+    if (this.failure !== null) return null;
+    try {
+      return event();
+    } catch (error) {
+      this.failure = { error };
+      this.wake();
+      return null;
+    }
   }
 
   private holdIfUnprepared(connectionId: number, frame: Buffer): (() => void)[] | null {
@@ -54,7 +74,7 @@ export class SocketEventRelay implements TransportEvents {
     this.held.set(connectionId, events);
     void prepared.then(() => {
       this.held.delete(connectionId);
-      for (const deliver of events) deliver();
+      for (const event of events) this.deliver(event);
       this.wake();
     });
     return events;

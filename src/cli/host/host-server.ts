@@ -1,0 +1,129 @@
+/**
+ * The HTTP API of `odradek host`. The response that creates a broker stays open and carries its log. The broker ends when
+ * that connection closes, which the operating system does however the creator ends.
+ *
+ * A broker's options can name files, so the URL contains a secret that keeps out other users and web pages. The two routes
+ * do without fastify, which takes about as long to load as the first broker takes to start.
+ */
+import { timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { UserError } from '../../base/user-error.ts';
+import { type LazyServer, listenLazily } from '../../http/lazy-server.ts';
+import { randomBytes } from '../../platform/random-bytes.ts';
+import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
+import { addressesOf } from '../start/announce.ts';
+import type { BrokerHost, HostedBroker } from './broker-host.ts';
+import { parseHostedArguments } from './hosted-arguments.ts';
+
+const ROUTE = /^\/([\da-f]{32})\/brokers(?:\/(\d+))?$/;
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+/** The most log text that waits for a creator that is not reading. Further lines are dropped. */
+const UNSENT_LOG_BYTES_MAX = 1024 * 1024;
+
+/** Listens on a free port of the loopback address. Closing the server also closes the host. */
+export async function serveHost(host: BrokerHost): Promise<Pick<LazyServer, 'url' | 'close'>> {
+  const secret = randomBytes(16);
+  const routes = new HostRoutes(host, secret);
+  const { url, close } = await listenLazily(DEFAULT_HOST, 0, async () => routes);
+  return { url: `${url}/${secret.toString('hex')}`, close };
+}
+
+class HostRoutes {
+  private readonly host: BrokerHost;
+  private readonly secret: Buffer;
+  private readonly brokers: Map<number, HostedBroker> = new Map();
+  private lastId: number = 0;
+
+  constructor(host: BrokerHost, secret: Buffer) {
+    this.host = host;
+    this.secret = secret;
+  }
+
+  routing(request: IncomingMessage, response: ServerResponse): void {
+    this.route(request, response).catch((error: Error) => {
+      sendError(response, error instanceof UserError ? 400 : 500, error.message);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.host.close();
+  }
+
+  private async route(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const [, secret, id] = ROUTE.exec(request.url!) ?? [];
+    if (secret !== undefined && timingSafeEqual(Buffer.from(secret, 'hex'), this.secret)) {
+      if (request.method === 'POST' && id === undefined) return this.create(request, response);
+      if (request.method === 'DELETE' && id !== undefined) return this.remove(Number(id), response);
+    }
+    const routes = 'POST /brokers and DELETE /brokers/ID';
+    sendError(
+      response,
+      404,
+      `the routes are ${routes}, below the hostUrl that the host has printed`,
+    );
+  }
+
+  private async create(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const disconnected = new Promise((resolve) => response.once('close', resolve));
+    const options = await parseHostedArguments(argumentsOf(await readBody(request)));
+    let startupLog = '';
+    const onLog = (line: string): void => {
+      if (startupLog.length + response.writableLength > UNSENT_LOG_BYTES_MAX) return;
+      if (!response.headersSent) startupLog += `${line}\n`;
+      else if (!response.writableEnded) response.write(`${line}\n`);
+    };
+    const broker = await this.host.create({ ...options, onLog });
+    const id = ++this.lastId;
+    this.brokers.set(id, broker);
+    response.writeHead(201, { 'content-type': 'application/x-ndjson', connection: 'close' });
+    response.write(`${JSON.stringify({ id, ...addressesOf(broker.announcement) })}\n${startupLog}`);
+    startupLog = '';
+    try {
+      await Promise.race([disconnected, broker.ended]);
+      await broker.remove();
+    } finally {
+      this.brokers.delete(id);
+    }
+    response.end();
+  }
+
+  private async remove(id: number, response: ServerResponse): Promise<void> {
+    const broker = this.brokers.get(id);
+    if (broker === undefined) return sendError(response, 404, `there is no broker ${id}`);
+    await broker.remove();
+    response.writeHead(204).end();
+  }
+}
+
+function readBody(request: IncomingMessage): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let sizeBytes = 0;
+    request.on('data', (chunk: Buffer) => {
+      sizeBytes += chunk.length;
+      if (sizeBytes <= BODY_BYTES_MAX) chunks.push(chunk);
+    });
+    request.on('error', reject).on('end', () => {
+      if (sizeBytes <= BODY_BYTES_MAX) resolve(Buffer.concat(chunks).toString());
+      else reject(new UserError(`the body exceeds ${BODY_BYTES_MAX} bytes`));
+    });
+  });
+}
+
+function argumentsOf(body: string): string[] {
+  try {
+    const parsed = JSON.parse(body.trim() || '{}');
+    const { args = [], ...others } = parsed;
+    const isList = Array.isArray(args) && args.every((it) => typeof it === 'string');
+    if (isList && parsed.constructor === Object && Object.keys(others).length === 0) return args;
+  } catch {
+    // The message below shows the expected form.
+  }
+  throw new UserError('the body must be JSON such as {"args": ["--topic=orders"]}');
+}
+
+/** If the response has begun, the error becomes the last line of the broker's log. */
+function sendError(response: ServerResponse, status: number, error: string): void {
+  if (!response.headersSent) response.writeHead(status, { 'content-type': 'application/json' });
+  response.end(`${JSON.stringify({ error })}\n`);
+}

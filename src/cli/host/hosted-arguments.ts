@@ -1,0 +1,34 @@
+/** Converts the arguments of `odradek start` to the options of a hosted broker. */
+import { Command, CommanderError } from 'commander';
+import { UserError } from '../../base/user-error.ts';
+import { addBrokerOptions, refuseOptionsAsValues } from '../start/broker-options.ts';
+import { planStart } from '../start/start-command.ts';
+import type { HostedOptions } from './broker-host.ts';
+
+/** The options that write files or run a user's code. Only the end of a process reliably ends what they start. */
+const OWN_PROCESS_OPTION = /^--(?:connect|record|data-dir$|tier$|tls$)/;
+
+/** @throws {UserError} If an argument is invalid, or requires a process of its own. */
+export async function parseHostedArguments(args: readonly string[]): Promise<HostedOptions> {
+  const command = refuseOptionsAsValues(addBrokerOptions(new Command(), true))
+    .helpOption(false)
+    .exitOverride()
+    .configureOutput({ writeErr: () => {} });
+  try {
+    command.parse(args, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    throw new UserError(error.message.replace(/^error: /, ''));
+  }
+  for (const option of command.options) {
+    if (!OWN_PROCESS_OPTION.test(option.long!)) continue;
+    if (command.getOptionValueSource(option.attributeName()) !== 'cli') continue;
+    throw new UserError(
+      `${option.long} requires a process of its own: use odradek start --testing`,
+    );
+  }
+  const given = command.opts();
+  const adminPort = given['console'] === true ? 0 : undefined;
+  const { options, brokers, snapshot } = await planStart({ adminPort, ...given, memory: true });
+  return { ...options, brokers, clusterFrom: snapshot?.cluster };
+}

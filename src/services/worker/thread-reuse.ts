@@ -1,0 +1,86 @@
+/**
+ * Lets a process with many short-lived brokers pass a service's thread from one broker to the next. A new thread takes
+ * longer to load its code than a host takes to start dozens of brokers. A thread serves one broker at a time, over a
+ * message channel of its own, so nothing that a closed service still sends can reach the next broker.
+ */
+import { MessageChannel } from 'node:worker_threads';
+import type { FromWorker, ServiceName } from './messages.ts';
+import {
+  type Runner,
+  type RunnerEvents,
+  type RunnerOptions,
+  startServiceThread,
+} from './service-thread.ts';
+
+/** The services that keep no state outside their app. */
+const REUSABLE: readonly ServiceName[] = ['testing', 'schema-registry'];
+const IDLE_THREADS_MAX = 8;
+
+type Thread = {
+  /** The service and its heap limit. */
+  readonly kind: string;
+  readonly runner: Runner;
+  /** The current user's listeners, or null while the thread is idle. */
+  events: RunnerEvents | null;
+};
+
+/** Null until `reuseServiceThreads` is called. */
+let idle: Set<Thread> | null = null;
+
+/** Keeps the threads of closed services from now on. An idle thread does not keep the process alive. */
+export function reuseServiceThreads(): void {
+  idle ??= new Set();
+}
+
+/** Runs a service in an idle thread if there is one, and otherwise in a new thread. */
+export function acquireServiceThread(options: RunnerOptions, events: RunnerEvents): Runner {
+  if (idle === null || !REUSABLE.includes(options.name)) return startServiceThread(options, events);
+  const thread = takeThread(options, idle);
+  thread.events = events;
+  const { port1: port, port2 } = new MessageChannel();
+  thread.runner.post({ kind: 'assign', settings: options.settings, port: port2 }, [port2 as never]);
+  let unansweredCount = 0;
+  let isClosed = false;
+  let isReleased = false;
+  port.on('message', (message: FromWorker) => {
+    if (message.kind === 'response') unansweredCount--;
+    if (message.kind === 'closed') isClosed = true;
+    events.onMessage(message);
+  });
+  port.unref();
+  return {
+    post: (message, transfer = []) => {
+      if (message.kind === 'request') unansweredCount++;
+      port.postMessage(message, transfer);
+    },
+    setReferenced: thread.runner.setReferenced,
+    terminate: async () => {
+      if (isReleased) return;
+      isReleased = true;
+      thread.events = null;
+      port.close();
+      // An unanswered request may still be at work, and could reach a later broker on the same port.
+      if (isClosed && unansweredCount === 0 && idle!.size < IDLE_THREADS_MAX) idle!.add(thread);
+      else await thread.runner.terminate();
+    },
+  };
+}
+
+function takeThread({ entry, name, heapMegabytes }: RunnerOptions, threads: Set<Thread>): Thread {
+  const kind = `${name} ${heapMegabytes}`;
+  for (const thread of threads) {
+    if (thread.kind === kind && threads.delete(thread)) return thread;
+  }
+  const runner = startServiceThread(
+    { entry, name, heapMegabytes, settings: null },
+    {
+      onMessage: () => {},
+      onFailure: (failure) => {
+        threads.delete(thread);
+        thread.events?.onFailure(failure);
+      },
+    },
+  );
+  const thread: Thread = { kind, runner, events: null };
+  return thread;
+}
