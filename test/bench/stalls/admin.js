@@ -1,5 +1,6 @@
 // Each administrative API at ten times a usual size, one after another on the same broker: 1,000 topics with 5,000
-// partitions, 1,000 groups, transactional ids, ACLs and quotas, and 100 users.
+// partitions, 1,000 groups, transactional ids, ACLs and quotas, and 100 users. A second case sends those requests that
+// have a list to a cluster with ten times as much else, which should not change their cost.
 import { readdirSync, rmSync } from 'node:fs';
 import { until } from '../../support/until.js';
 import { buildBatch, check, randomText, ZERO_ID } from '../wire.js';
@@ -23,6 +24,16 @@ const ANY_ACL = {
   operation: 1,
   permissionType: 1,
 };
+
+const readAcl = (resourceName, principal) => ({
+  resourceType: TOPIC,
+  resourceName,
+  resourcePatternType: 3,
+  principal,
+  host: '*',
+  operation: 3,
+  permissionType: 3,
+});
 
 const topicResources = (fields) =>
   TOPICS.map((resourceName) => ({ resourceType: TOPIC, resourceName, ...fields }));
@@ -231,15 +242,7 @@ const SECURITY_REQUESTS = [
     'CreateAcls',
     '1,000 ACLs',
     {
-      creations: TOPICS.map((resourceName) => ({
-        resourceType: TOPIC,
-        resourceName,
-        resourcePatternType: 3,
-        principal: 'User:reader',
-        host: '*',
-        operation: 3,
-        permissionType: 3,
-      })),
+      creations: TOPICS.map((name) => readAcl(name, 'User:reader')),
     },
   ],
   ['DescribeAcls', '1,000 ACLs', ANY_ACL],
@@ -345,6 +348,62 @@ async function askAll({ kafka, measure }) {
     await ask(request);
 }
 
+/** Adds 10,000 topics with a config, 10,000 groups and quotas, and 20,000 ACLs. */
+async function addBystanders(kafka) {
+  const ask = async (api, message) => checkAll(api, await kafka.request(api, message));
+  const configs = [{ name: 'retention.ms', value: '300000000' }];
+  const topic = { numPartitions: 1, replicationFactor: 1, assignments: [], configs };
+  const ops = [{ key: 'producer_byte_rate', value: 1e6, remove: false }];
+  await kafka.waitForCoordinators(GROUPS, 0);
+  for (const part of range(5)) {
+    const names = range(2000, (i) => `other${part}-${i}`);
+    const topics = names.map((name) => ({ name, ...topic }));
+    await ask('CreateTopics', { topics, timeoutMs, validateOnly: false });
+    const creations = names.flatMap((it) => [readAcl(it, 'User:a'), readAcl('*', `User:${it}`)]);
+    await ask('CreateAcls', { creations });
+    const entries = names.map((entityName) => ({
+      entity: [{ entityType: 'user', entityName }],
+      ops,
+    }));
+    await ask('AlterClientQuotas', { entries, validateOnly: false });
+    await Promise.all(names.map((name) => commit(kafka, name, 'wide', 1)));
+  }
+}
+
+const DELETE_EXACT_ACLS = [
+  'DeleteAcls',
+  '2,000 exact filters',
+  {
+    filters: range(2000, (i) => ({
+      resourceTypeFilter: TOPIC,
+      resourceNameFilter: `other0-${i}`,
+      patternTypeFilter: 3,
+      principalFilter: 'User:a',
+      hostFilter: '*',
+      operation: 3,
+      permissionType: 3,
+    })),
+  },
+];
+
+/** Returns whether a request names many items, rather than asking for everything. */
+function hasLongList(value) {
+  if (typeof value !== 'object' || value === null) return false;
+  return (Array.isArray(value) && value.length >= 100) || Object.values(value).some(hasLongList);
+}
+
+async function askInLargeCluster({ kafka, measure }) {
+  await kafka.createTopic('wide', WIDE.length);
+  await addBystanders(kafka);
+  await addGroupsAndTransactions(kafka);
+  const requests = [...TOPIC_REQUESTS, ...GROUP_REQUESTS, ...SECURITY_REQUESTS];
+  for (const [api, size, message] of [...requests, DELETE_EXACT_ACLS, DELETE_TOPICS]) {
+    if (!hasLongList(message)) continue;
+    const ask = async () => checkAll(api, await kafka.request(api, message));
+    await measure(`large cluster: ${api}, ${size}`, ask);
+  }
+}
+
 const CONFIGS = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
@@ -375,4 +434,5 @@ async function moveReplicas({ withBroker, bench }) {
 export const CASES = {
   'admin: log directories': moveReplicas,
   'admin: APIs': ({ withBroker }) => withBroker({ configs: CONFIGS }, askAll),
+  'admin: large cluster': ({ withBroker }) => withBroker({ configs: CONFIGS }, askInLargeCluster),
 };

@@ -175,6 +175,19 @@ function checkOffsets(hard: GroupHardView, soft: GroupSoft): void {
   }
   for (const pending of hard.pendingByProducer.values())
     for (const { groupId } of pending.values()) assertGroup(groupId);
+  assertPendingIndex(hard);
+}
+
+function assertPendingIndex({ pendingByProducer, pendingByGroup }: GroupHardView): void {
+  const unindexed = new Set([...pendingByProducer.values()].flatMap((it) => [...it.values()]));
+  for (const [groupId, byKey] of pendingByGroup) {
+    const isExact = [...byKey.values()].every(
+      (byProducer) =>
+        byProducer.size > 0 && [...byProducer.values()].every((it) => unindexed.delete(it)),
+    );
+    assert(byKey.size > 0 && isExact, `the index of the pending offsets of ${groupId} is stale`);
+  }
+  assert(unindexed.size === 0, 'a pending offset is not indexed by its group');
 }
 
 function assertCounts(what: string, counts: ReadonlyMap<string, number>, keys: string[]): void {

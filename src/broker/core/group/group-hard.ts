@@ -7,6 +7,7 @@
  * changes nothing, an offset may come before its group or without one, and a marker may end a transaction whose offsets
  * were compacted away.
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import {
@@ -111,6 +112,8 @@ export type GroupHard = {
   readonly offsetsByGroup: Map<string, OffsetsByTopic>;
   /** Offsets of open transactions, by producer id, then by `pendingKey`. */
   readonly pendingByProducer: Map<number, Map<string, PendingOffset>>;
+  /** The same offsets by group id, `pendingKey` and producer id. Inner maps are removed when they become empty. */
+  readonly pendingByGroup: Map<string, Map<string, Map<number, PendingOffset>>>;
 };
 
 export type OffsetsByTopicView = ReadonlyMap<string, ReadonlyMap<number, StoredOffset>>;
@@ -122,6 +125,10 @@ export type GroupHardView = {
   readonly streamsGroupById: ReadonlyMap<string, StreamsGroupView>;
   readonly offsetsByGroup: ReadonlyMap<string, OffsetsByTopicView>;
   readonly pendingByProducer: ReadonlyMap<number, ReadonlyMap<string, PendingOffset>>;
+  readonly pendingByGroup: ReadonlyMap<
+    string,
+    ReadonlyMap<string, ReadonlyMap<number, PendingOffset>>
+  >;
 };
 
 export function newGroupHard(): GroupHard {
@@ -132,6 +139,7 @@ export function newGroupHard(): GroupHard {
     streamsGroupById: new Map(),
     offsetsByGroup: new Map(),
     pendingByProducer: new Map(),
+    pendingByGroup: new Map(),
   };
 }
 
@@ -165,17 +173,15 @@ export function replay(hard: GroupHard, record: GroupRecord, recordOffset: numbe
       const { groupId, topic, partition, producerId, value } = record;
       if (value === null) {
         removeOffset(hard, groupId, topic, partition);
-        removePending(hard, pendingKey(groupId, topic, partition));
+        const key = pendingKey(groupId, topic, partition);
+        for (const id of hard.pendingByGroup.get(groupId)?.get(key)?.keys() ?? []) {
+          removePending(hard, id, groupId, key);
+        }
       } else if (producerId === NO_PRODUCER_ID) {
         putOffset(hard, groupId, topic, partition, storedAt(value, recordOffset));
       } else {
-        let pending = hard.pendingByProducer.get(producerId);
-        if (pending === undefined) {
-          pending = new Map();
-          hard.pendingByProducer.set(producerId, pending);
-        }
-        const key = pendingKey(groupId, topic, partition);
-        pending.set(key, { groupId, topic, partition, value: storedAt(value, recordOffset) });
+        const stored = storedAt(value, recordOffset);
+        putPending(hard, producerId, { groupId, topic, partition, value: stored });
       }
       return;
     }
@@ -197,9 +203,9 @@ function pendingKey(groupId: string, topic: string, partition: number): string {
 function endTransaction(hard: GroupHard, producerId: number, committed: boolean): void {
   const pending = hard.pendingByProducer.get(producerId);
   if (pending === undefined) return;
-  hard.pendingByProducer.delete(producerId);
-  if (!committed) return;
-  for (const { groupId, topic, partition, value } of pending.values()) {
+  for (const [key, { groupId, topic, partition, value }] of pending) {
+    removePending(hard, producerId, groupId, key);
+    if (!committed) continue;
     const existing = hard.offsetsByGroup.get(groupId)?.get(topic)?.get(partition);
     // If another commit for this partition has a higher offset in `__consumer_offsets`, it wins over the transactional
     // one, even though the commit marker is later. Log offsets give the same order after compaction (KAFKA-17306).
@@ -237,11 +243,22 @@ function removeOffset(hard: GroupHard, groupId: string, topic: string, partition
   if (byTopic.size === 0) hard.offsetsByGroup.delete(groupId);
 }
 
-function removePending(hard: GroupHard, key: string): void {
-  for (const [producerId, pending] of hard.pendingByProducer) {
-    // Remove the producer's entry when tombstones have deleted all of its pending offsets.
-    if (pending.delete(key) && pending.size === 0) hard.pendingByProducer.delete(producerId);
-  }
+function putPending(hard: GroupHard, producerId: number, offset: PendingOffset): void {
+  const key = pendingKey(offset.groupId, offset.topic, offset.partition);
+  getOrMake(hard.pendingByProducer, producerId, () => new Map()).set(key, offset);
+  const ofGroup = getOrMake(hard.pendingByGroup, offset.groupId, () => new Map());
+  getOrMake(ofGroup, key, () => new Map()).set(producerId, offset);
+}
+
+function removePending(hard: GroupHard, producerId: number, groupId: string, key: string): void {
+  const ofProducer = hard.pendingByProducer.get(producerId)!;
+  ofProducer.delete(key);
+  if (ofProducer.size === 0) hard.pendingByProducer.delete(producerId);
+  const ofGroup = hard.pendingByGroup.get(groupId)!;
+  const ofPartition = ofGroup.get(key)!;
+  ofPartition.delete(producerId);
+  if (ofPartition.size === 0) ofGroup.delete(key);
+  if (ofGroup.size === 0) hard.pendingByGroup.delete(groupId);
 }
 
 /** Returns true if an open transaction has a pending offset for this group and partition. */
@@ -253,8 +270,7 @@ export function hasPendingOffset(
 ): boolean {
   if (hard.pendingByProducer.size === 0) return false;
   const key = pendingKey(groupId, topic, partition);
-  for (const pending of hard.pendingByProducer.values()) if (pending.has(key)) return true;
-  return false;
+  return hard.pendingByGroup.get(groupId)?.has(key) === true;
 }
 
 /** Returns the offsets that open transactions have for this group and partition. */
@@ -266,18 +282,16 @@ export function pendingOffsetsAt(
 ): StoredOffset[] {
   if (hard.pendingByProducer.size === 0) return [];
   const key = pendingKey(groupId, topic, partition);
-  return [...hard.pendingByProducer.values()].flatMap((pending) => pending.get(key)?.value ?? []);
+  return [...(hard.pendingByGroup.get(groupId)?.get(key)?.values() ?? [])].map((it) => it.value);
 }
 
 export function* pendingOffsetsOf(hard: GroupHardView, groupId: string): Iterable<PendingOffset> {
-  for (const pending of hard.pendingByProducer.values()) {
-    for (const offset of pending.values()) if (offset.groupId === groupId) yield offset;
-  }
+  for (const byProducer of hard.pendingByGroup.get(groupId)?.values() ?? [])
+    yield* byProducer.values();
 }
 
 export function hasPendingOffsetsOf(hard: GroupHardView, groupId: string): boolean {
-  for (const _ of pendingOffsetsOf(hard, groupId)) return true;
-  return false;
+  return hard.pendingByGroup.has(groupId);
 }
 
 /**

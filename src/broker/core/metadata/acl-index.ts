@@ -1,5 +1,5 @@
 /**
- * An index of ACLs by resource, so that authorization does not slow down as ACLs are added (StandardAuthorizerData,
+ * An index of ACLs by resource and principal, so that authorization does not slow down as ACLs are added (StandardAuthorizerData,
  * AclCache).
  *
  * The ACLs that apply to a resource are those with its name, a prefix of its name, or the name `*`. Among those that
@@ -42,10 +42,13 @@ const CACHED_RESULTS_MAX = 100_000;
  */
 const CACHED_NAME_CHARS_MAX = 256;
 
+/** The ACLs of one resource pattern, by principal. It is never empty. */
+type PatternAcls = Map<string, Set<AclImage>>;
+
 /** All ACLs of one resource type. */
 type TypedAcls = {
-  readonly literal: Map<string, Set<AclImage>>;
-  readonly prefixed: Map<string, Set<AclImage>>;
+  readonly literal: Map<string, PatternAcls>;
+  readonly prefixed: Map<string, PatternAcls>;
   /** The number of distinct prefixes of each length. */
   readonly countByPrefixLength: Map<number, number>;
 };
@@ -107,10 +110,10 @@ export class AclIndex {
     type: number,
     name: string,
   ): AclImage | null {
-    const isForClient = this.matcherOf(principal, host);
+    const isForHost = this.matcherOf(host);
     let allow: AclImage | null = null;
-    for (const acl of this.applicable(type, name)) {
-      if (!isForClient(acl)) continue;
+    for (const acl of this.applicable(type, name).flatMap((it) => aclsOf(it, principal))) {
+      if (!isForHost(acl)) continue;
       if ((impliedOperations(acl) & (1 << operation)) === 0) continue;
       if (acl.permissionType !== AclPermissionType.ALLOW) return acl;
       allow = acl;
@@ -127,18 +130,14 @@ export class AclIndex {
     if ((named & (1 << operation)) !== 0) return true;
     const acls = this.byType.get(type);
     if (acls === undefined) return false;
-    const isForClient = this.matcherOf(principal, host);
+    const isForHost = this.matcherOf(host);
     const decides = (acl: AclImage): boolean =>
-      isForClient(acl) && (acl.operation === operation || acl.operation === AclOperation.ALL);
+      isForHost(acl) && (acl.operation === operation || acl.operation === AclOperation.ALL);
     const { ALLOW } = AclPermissionType;
-    const denies = (list: Iterable<AclImage> = []): boolean => {
-      for (const acl of list) if (acl.permissionType !== ALLOW && decides(acl)) return true;
-      return false;
-    };
-    const allows = (list: Iterable<AclImage> = []): boolean => {
-      for (const acl of list) if (acl.permissionType === ALLOW && decides(acl)) return true;
-      return false;
-    };
+    const denies = (pattern: PatternAcls | undefined): boolean =>
+      aclsOf(pattern, principal).some((acl) => acl.permissionType !== ALLOW && decides(acl));
+    const allows = (pattern: PatternAcls | undefined): boolean =>
+      aclsOf(pattern, principal).some((acl) => acl.permissionType === ALLOW && decides(acl));
     if (denies(acls.literal.get(WILDCARD))) return false;
     if (allows(acls.literal.get(WILDCARD))) return true;
     const isCovered = (name: string): boolean => {
@@ -157,39 +156,38 @@ export class AclIndex {
   }
 
   private decide(principal: string, host: string, type: number, name: string): number {
-    const isForClient = this.matcherOf(principal, host);
+    const patterns = this.applicable(type, name);
+    if (patterns.length === 0) return this.allowsUnnamed ? ALL_OPERATIONS : 0;
+    const isForHost = this.matcherOf(host);
     let allowed = 0;
     let denied = 0;
-    let isNamed = false;
-    for (const acl of this.applicable(type, name)) {
-      isNamed = true;
-      if (!isForClient(acl)) continue;
+    for (const acl of patterns.flatMap((it) => aclsOf(it, principal))) {
+      if (!isForHost(acl)) continue;
       if (acl.permissionType === AclPermissionType.ALLOW) allowed |= impliedOperations(acl);
       else denied |= impliedOperations(acl);
     }
-    if (!isNamed) return this.allowsUnnamed ? ALL_OPERATIONS : 0;
     return allowed & ~denied;
   }
 
-  /** Returns a test of whether an ACL names this client. */
-  private matcherOf(principal: string, host: string): (acl: AclImage) => boolean {
+  /** Returns a test of whether an ACL names the client's host. */
+  private matcherOf(host: string): (acl: AclImage) => boolean {
     const isJoined = this.joinsLoopbacks && host === IPV6_LOOPBACK_HOST;
     const hosts = isJoined ? [host, IPV4_LOOPBACK_HOST] : [host];
     const addresses = this.subnetById.size === 0 ? [] : hosts.filter(isIP).map(addressBytes);
     return (acl) => {
-      if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
       if (acl.host === WILDCARD || acl.host === host) return true;
       const subnet = this.subnetById.get(acl.id);
       return subnet !== undefined && addresses.some((it) => isInSubnet(it, subnet));
     };
   }
 
-  private *applicable(type: number, name: string): Iterable<AclImage> {
+  private applicable(type: number, name: string): PatternAcls[] {
     const acls = this.byType.get(type);
-    if (acls === undefined) return;
-    yield* acls.literal.get(name) ?? [];
-    for (const prefix of prefixesOf(acls, name)) yield* acls.prefixed.get(prefix) ?? [];
-    if (name !== WILDCARD) yield* acls.literal.get(WILDCARD) ?? [];
+    if (acls === undefined) return [];
+    const patterns = [acls.literal.get(name)];
+    for (const prefix of prefixesOf(acls, name)) patterns.push(acls.prefixed.get(prefix));
+    if (name !== WILDCARD) patterns.push(acls.literal.get(WILDCARD));
+    return patterns.filter((it) => it !== undefined);
   }
 
   private add(acl: AclImage): void {
@@ -198,13 +196,10 @@ export class AclIndex {
     if (subnet !== null) this.subnetById.set(acl.id, subnet);
     const acls = this.typed(acl.resourceType);
     const byName = byNameOf(acls, acl);
-    const list = byName.get(acl.resourceName);
-    if (list !== undefined) {
-      list.add(acl);
-      return;
-    }
-    byName.set(acl.resourceName, new Set([acl]));
-    if (byName === acls.prefixed) countPrefix(acls, acl.resourceName.length, 1);
+    const pattern = getOrMake(byName, acl.resourceName, (): PatternAcls => new Map());
+    if (pattern.size === 0 && byName === acls.prefixed)
+      countPrefix(acls, acl.resourceName.length, 1);
+    getOrMake(pattern, acl.principal, () => new Set<AclImage>()).add(acl);
   }
 
   private remove(acl: AclImage): void {
@@ -212,9 +207,11 @@ export class AclIndex {
     this.subnetById.delete(acl.id);
     const acls = this.typed(acl.resourceType);
     const byName = byNameOf(acls, acl);
-    const list = byName.get(acl.resourceName)!;
+    const pattern = byName.get(acl.resourceName)!;
+    const list = pattern.get(acl.principal)!;
     list.delete(acl);
-    if (list.size > 0) return;
+    if (list.size === 0) pattern.delete(acl.principal);
+    if (pattern.size > 0) return;
     byName.delete(acl.resourceName);
     if (byName === acls.prefixed) countPrefix(acls, acl.resourceName.length, -1);
   }
@@ -248,7 +245,12 @@ export class AclIndex {
   }
 }
 
-function byNameOf(acls: TypedAcls, acl: AclImage): Map<string, Set<AclImage>> {
+/** Returns the ACLs of a pattern that name the principal, or all principals. */
+function aclsOf(pattern: PatternAcls | undefined, principal: string): AclImage[] {
+  return [...(pattern?.get(principal) ?? []), ...(pattern?.get(WILDCARD_PRINCIPAL) ?? [])];
+}
+
+function byNameOf(acls: TypedAcls, acl: AclImage): Map<string, PatternAcls> {
   return acl.patternType === PatternType.LITERAL ? acls.literal : acls.prefixed;
 }
 

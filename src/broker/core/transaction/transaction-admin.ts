@@ -80,6 +80,7 @@ export function findUnknownStates(names: readonly string[]): string[] {
 export function listTransactions(d: Decision, command: ListTransactionsCommand): void {
   const { ticket, producerIdFilters, durationFilterMs, transactionalIdPattern } = command;
   const statuses = new Set(command.stateFilters.map((it) => TRANSACTION_STATUS_NAMES.indexOf(it)));
+  const producerIds = new Set(producerIdFilters);
   const response: ListTransactionsResponse = {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
@@ -88,7 +89,7 @@ export function listTransactions(d: Decision, command: ListTransactionsCommand):
   };
   for (const [transactionalId, metadata] of d.hard.metadataById) {
     const { producerId, status } = metadata;
-    if (producerIdFilters.length > 0 && !producerIdFilters.includes(producerId)) continue;
+    if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
     // An unknown state in the filter matches no transaction.
     if (command.stateFilters.length > 0 && !statuses.has(status)) continue;
     if (durationFilterMs >= 0 && d.wallMs - metadata.startTimestampMs <= durationFilterMs) continue;

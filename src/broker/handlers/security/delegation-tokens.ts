@@ -28,7 +28,6 @@ import {
 import type { ApiError } from '../../core/controller/api-error.ts';
 import {
   createTokenErrorResponse,
-  isOwnerOrRenewer,
   ownerOf,
 } from '../../core/controller/security/delegation-tokens.ts';
 import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
@@ -125,10 +124,9 @@ export function handleDescribeDelegationToken(
   else if (key === null) errorCode = ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   const response: DescribeDelegationTokenResponse = { errorCode, tokens: [], throttleTimeMs: 0 };
   if (key !== null && errorCode === ErrorCode.NONE) {
-    const asked = owners?.map((it) => `${it.principalType}:${it.principalName}`) ?? null;
+    const asked = new Set(owners?.map((it) => `${it.principalType}:${it.principalName}`));
     for (const token of broker.image.delegationTokens.values()) {
-      if (asked !== null && !asked.some((owner) => isOwnerRenewerOrRequester(token, owner)))
-        continue;
+      if (owners !== null && !principalsOf(token).some((it) => asked.has(it))) continue;
       if (mayDescribeToken(broker, requester, token)) response.tokens.push(describe(token, key));
     }
   }
@@ -154,11 +152,11 @@ function allowsTokenRequests(
 }
 
 /**
- * Returns whether the principal is a token's owner, renewer or requester (TokenInformation.ownerOrRenewer). A requester
+ * Returns a token's owner, requester and renewers (TokenInformation.ownerOrRenewer). A requester
  * may see the token but not renew it.
  */
-function isOwnerRenewerOrRequester(token: DelegationTokenImage, principal: string): boolean {
-  return token.requester === principal || isOwnerOrRenewer(token, principal);
+function principalsOf({ owner, renewers, requester }: DelegationTokenImage): string[] {
+  return [owner, requester, ...renewers];
 }
 
 function mayDescribeToken(
@@ -168,7 +166,7 @@ function mayDescribeToken(
 ): boolean {
   const { DESCRIBE, DESCRIBE_TOKENS } = AclOperation;
   return (
-    isOwnerRenewerOrRequester(token, requester.principal) ||
+    principalsOf(token).includes(requester.principal) ||
     access.isQuietlyAllowedOnToken(requester, DESCRIBE, token.tokenId) ||
     access.isQuietlyAllowedOnUser(requester, DESCRIBE_TOKENS, token.owner)
   );

@@ -43,6 +43,7 @@ import {
   isUnknownResourceType,
   matchesFilter,
 } from '../../metadata/acl.ts';
+import { AclSearch } from '../../metadata/acl-search.ts';
 import { MetadataVersion } from '../../metadata/features.ts';
 import { type AclImage, type MetadataImageView, metadataVersionOf } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
@@ -167,12 +168,12 @@ export function decideDeleteAcls(
 ): DeleteAclsResponse {
   const deleted = new Map<Uuid, AclImage>();
   const filterResults: DeleteAclsResponse['filterResults'] = [];
+  const search = new AclSearch(image.acls.values());
   let toldCount = 0;
   for (const filter of request.filters) {
     const error = filterError(filter);
-    const matching: AclImage[] = [];
-    for (const acl of error === null ? matchingAcls(image, filter) : []) {
-      matching.push(acl);
+    const matching = error === null ? search.find(filter) : [];
+    for (const acl of matching) {
       deleted.set(acl.id, acl);
       toldCount++;
       if (deleted.size <= RECORDS_MAX && toldCount <= RESPONSE_ACLS_MAX) continue;
@@ -199,10 +200,6 @@ function filterError(filter: AclFilter): ApiError | null {
   return null;
 }
 
-function* matchingAcls(image: MetadataImageView, filter: AclFilter): Iterable<AclImage> {
-  for (const acl of image.acls.values()) if (matchesFilter(acl, filter)) yield acl;
-}
-
 function toMatchingAcl({ id: _id, ...acl }: AclImage): DeleteAclsResponseDeleteAclsMatchingAcl {
   return { ...NO_ERROR, ...acl };
 }
@@ -213,7 +210,8 @@ export function describeAcls(
   filter: DescribeAclsRequest,
 ): DescribeAclsResponse {
   const byPattern = new Map<string, DescribeAclsResponse['resources'][number]>();
-  for (const acl of matchingAcls(image, filter)) {
+  for (const acl of image.acls.values()) {
+    if (!matchesFilter(acl, filter)) continue;
     const { resourceType, resourceName, patternType } = acl;
     const key = `${resourceType} ${patternType} ${resourceName}`;
     let resource = byPattern.get(key);

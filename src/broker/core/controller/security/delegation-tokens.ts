@@ -199,7 +199,7 @@ function findToken(context: ControllerContext, secret: Buffer): DelegationTokenI
   return token ?? ErrorCode.DELEGATION_TOKEN_NOT_FOUND;
 }
 
-export function isOwnerOrRenewer(token: DelegationTokenImage, principal: string): boolean {
+function isOwnerOrRenewer(token: DelegationTokenImage, principal: string): boolean {
   return token.owner === principal || token.renewers.includes(principal);
 }
 
