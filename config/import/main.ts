@@ -1,30 +1,36 @@
 /**
  * `npm run import:kafka -- 4.4.0`: reads the jars of an Apache Kafka release from Maven Central, rewrites the tables in
  * `src/protocol/schema` and the files that are generated from them, and prints what needs code. With `--older`, it
- * only adds the releases to `releases.table`. It needs Java 17 and Maven. `CLIENTS_CACHE` sets the folder for the jars.
+ * only adds the releases to `releases.table` and `release-configs.table`. It needs Java 17 and Maven.
+ * `CLIENTS_CACHE` sets the folder for the jars.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot, schemaFolder } from '../../src/protocol/generator/generate.ts';
 import { FACTS_FOLDER, factFiles, readFacts } from './facts.ts';
+import { withReleaseConfigs } from './release-configs.ts';
 import { countUndecidedConfigs, reportWork } from './report.ts';
 import { printTables, UNDECIDED, withRelease } from './tables.ts';
 
 const here = join(packageRoot, 'config/import');
 const cache = process.env['CLIENTS_CACHE'] ?? join(homedir(), '.cache/odradek-clients');
 
-/** Downloads an artifact with its dependencies once, and returns their folder. */
-function fetchJars(artifact: string, version: string): string {
-  const folder = join(cache, 'import', `${artifact}-${version}`);
+/** Downloads the broker with its dependencies once, and returns their folder. */
+function fetchJars(version: string): string {
+  const folder = join(cache, 'import', `kafka_2.13-${version}`);
   const marker = join(folder, '.complete');
   if (existsSync(marker)) return folder;
-  const properties = [`-Dkafka.artifact=${artifact}`, `-Dkafka.version=${version}`];
   const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${folder}`];
-  execFileSync('mvn', ['-B', '-q', '-f', join(here, 'pom.xml'), ...properties, ...goal], {
-    stdio: 'inherit',
-  });
+  execFileSync(
+    'mvn',
+    ['-B', '-q', '-f', join(here, 'pom.xml'), `-Dkafka.version=${version}`, ...goal],
+    {
+      stdio: 'inherit',
+    },
+  );
   writeFileSync(marker, '');
   return folder;
 }
@@ -38,14 +44,24 @@ function runJava(program: string, jars: string): string {
   });
 }
 
-function addToReleases(version: string, jars: string): void {
+/** Writes the release's row of `releases.table`, and returns the output of `Release.java`. */
+function addToReleases(version: string, jars: string): string {
   const path = join(schemaFolder(), 'releases.table');
-  const words = runJava('Release.java', jars).match(/^(\d+:|[a-z.]+=)\d+|^topic\/[\w.]+/gm)!;
+  const output = runJava('Release.java', jars);
+  const words = output.match(/^(\d+:\d+-|[a-z.]+=)\d+|^topic\/[\w.]+/gm)!;
   writeFileSync(path, withRelease(readFileSync(path, 'utf8'), version, words));
+  return output;
+}
+
+function importOlderRelease(version: string): void {
+  const output = addToReleases(version, fetchJars(version));
+  const path = join(schemaFolder(), 'release-configs.table');
+  const { configs } = readFacts(packageRoot);
+  writeFileSync(path, withReleaseConfigs(readFileSync(path, 'utf8'), version, output, configs));
 }
 
 function importRelease(version: string): void {
-  const jars = fetchJars('kafka_2.13', version);
+  const jars = fetchJars(version);
   addToReleases(version, jars);
   const output = runJava('Definitions.java', jars);
   for (const [file, text] of factFiles(output)) {
@@ -81,7 +97,7 @@ if (!isComplete || !versions.every((version) => /^\d+\.\d+\.\d+$/.test(version))
 }
 for (const version of versions) {
   try {
-    if (isOlder) addToReleases(version, fetchJars('kafka-server-common', version));
+    if (isOlder) importOlderRelease(version);
     else importRelease(version);
   } catch (error) {
     console.error(

@@ -1,4 +1,4 @@
-<!-- The jars that the importer reads. main.ts sets both properties. -->
+<!-- The jars that the importer reads. main.ts sets the version. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>odradek</groupId>
@@ -7,7 +7,7 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>${kafka.artifact}</artifactId>
+      <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
     </dependency>
     <dependency>

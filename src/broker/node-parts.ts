@@ -188,7 +188,7 @@ export class NodeParts implements NodeView {
     this.refusals = new RateLimitedWarnings(logger);
     this.clientRefusals = new RecentClientErrors();
     this.absoluteLogDirs = options.absoluteLogDirs ?? new Map();
-    this.idleConfigs = new IneffectiveConfigs(logger);
+    this.idleConfigs = new IneffectiveConfigs(logger, config.kafkaRelease);
     this.answers = new ResponseQueue();
     this.faultPort = options.faultPort ?? null;
     this.tickets = new InternalTickets(this.answers);

@@ -86,7 +86,7 @@ export class Parts extends NodeParts implements RequestPorts {
     const { access, answers, channel, counters, logs, peers, tickets } = this;
     this.apis = servedApis;
     this.clientApis =
-      config.kafkaRelease === null ? servedApis : servedApis.limitedTo(config.kafkaRelease);
+      config.kafkaRelease === null ? servedApis : servedApis.forRelease(config.kafkaRelease);
     this.findKeyStoreProblem = options.findKeyStoreProblem;
     this.waiting = new ProduceFetchPurgatory();
     this.partitions = new PartitionTable(config);

@@ -3,6 +3,9 @@
  * file.
  */
 
+/** Earlier Produce and Fetch versions carry the message formats 0 and 1 (KIP-98). */
+export const FIRST_PRODUCE_WITH_BATCHES = 3;
+export const FIRST_FETCH_WITH_BATCHES = 4;
 export const FIRST_PRODUCE_WITH_TOPIC_IDS = 13;
 export const FIRST_FETCH_WITH_TOPIC_IDS = 13;
 /** The first Fetch version with the ReplicaState field, which carries the follower's id and broker epoch (KIP-903). */

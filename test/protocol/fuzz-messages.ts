@@ -107,7 +107,8 @@ function randomFields(
   depth: number,
 ): JsonObject {
   const message: Record<string, unknown> = {};
-  for (const field of fields) message[field.name] = randomField(prng, field, version, depth);
+  const present = fields.filter((it) => !it.isRemoved || includes(it.versions, version));
+  for (const field of present) message[field.name] = randomField(prng, field, version, depth);
   return message;
 }
 

@@ -10,7 +10,7 @@ import {
   type MessageCodec,
   messageRegistry,
 } from '../../src/protocol/generated/message-registry.ts';
-import { readSchemas } from '../../src/protocol/generator/generate.ts';
+import { readCodecSchemas } from '../../src/protocol/generator/generate.ts';
 import type { Message } from '../../src/protocol/generator/parse-schema.ts';
 import { ProtocolError } from '../../src/protocol/protocol-error.ts';
 import { WireReader } from '../../src/protocol/wire-reader.ts';
@@ -58,7 +58,7 @@ class Fuzzer {
   subject: Subject | null;
 
   constructor(seed: number) {
-    this.schemas = [...readSchemas().values()].flat();
+    this.schemas = [...readCodecSchemas().values()].flat();
     this.seed = seed;
     this.decoded = 0;
     this.refused = 0;

@@ -6,7 +6,7 @@ import type { Api } from '../../src/protocol/api.ts';
 import { responseHeaderVersion } from '../../src/protocol/api-keys.ts';
 import * as everyApi from '../../src/protocol/generated/every-api.ts';
 import { readResponseHeader } from '../../src/protocol/generated/headers.ts';
-import { readSchemas } from '../../src/protocol/generator/generate.ts';
+import { readCodecSchemas } from '../../src/protocol/generator/generate.ts';
 import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
 import { writeRequest } from '../../src/protocol/request-frame.ts';
 import { WireReader } from '../../src/protocol/wire-reader.ts';
@@ -46,7 +46,7 @@ const apis: ReadonlyMap<string, Api<unknown, never>> = new Map(
 );
 
 const messages: ReadonlyMap<string, Message> = new Map(
-  [...readSchemas().values()].flat().map((message) => [message.name, message]),
+  [...readCodecSchemas().values()].flat().map((message) => [message.name, message]),
 );
 
 export function schemaOf(name: string): Message {

@@ -8,12 +8,17 @@ type ClientIdentity = {
   readonly listenerName: string;
 };
 
+/**
+ * Determines what resolves a rejection. A later authentication resolves `authentication`. A new connection does not
+ * resolve `version`, because the client reconnects without being able to send its request.
+ */
+export type RejectionKind = 'authentication' | 'version' | 'other';
+
 export type RejectedClient = ClientIdentity & {
   readonly reason: string;
   readonly count: number;
   readonly lastAtMs: number;
-  /** Whether the client failed to authenticate, so that a later authentication resolves the rejection. */
-  readonly isAuthentication: boolean;
+  readonly kind: RejectionKind;
 };
 
 const KEPT_MAX = 200;
@@ -21,7 +26,7 @@ const KEPT_MAX = 200;
 export class RejectedConnections {
   private readonly recent: RecentItems<RejectedClient> = new RecentItems(KEPT_MAX);
 
-  note(client: ClientIdentity, reason: string, nowMs: number, isAuthentication = false): void {
+  note(client: ClientIdentity, reason: string, nowMs: number, kind: RejectionKind = 'other'): void {
     const { clientId, host, listenerName } = client;
     const key = keyOf(client, reason);
     const count = (this.recent.find(key)?.count ?? 0) + 1;
@@ -32,7 +37,7 @@ export class RejectedConnections {
       reason,
       count,
       lastAtMs: nowMs,
-      isAuthentication,
+      kind,
     });
   }
 
@@ -41,7 +46,7 @@ export class RejectedConnections {
     for (const it of this.recent.values()) {
       const isOwn =
         it.clientId === clientId && it.host === host && it.listenerName === listenerName;
-      if (isOwn && it.isAuthentication) this.recent.delete(keyOf(it, it.reason));
+      if (isOwn && it.kind === 'authentication') this.recent.delete(keyOf(it, it.reason));
     }
   }
 

@@ -6,6 +6,7 @@
 import { inBatches } from '../../base/collections/batches.ts';
 import { getOrMake } from '../../base/collections/maps.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
+import type { KafkaRelease } from '../../protocol/kafka-release.ts';
 import {
   findIneffectiveConfigs,
   findUnusableConfigs,
@@ -23,9 +24,11 @@ const NAMES_PER_WARNING = 100;
 
 export class IneffectiveConfigs {
   private readonly logger: BrokerLogger;
+  private readonly release: KafkaRelease | null;
   private readonly loggedKeys: Set<string>;
 
-  constructor(logger: BrokerLogger) {
+  constructor(logger: BrokerLogger, release: KafkaRelease | null) {
+    this.release = release;
     this.logger = logger;
     this.loggedKeys = new Set();
   }
@@ -35,7 +38,7 @@ export class IneffectiveConfigs {
     const news = new Map<string, string>();
     for (const { resourceType, values } of resources) {
       if (values.size === 0) continue;
-      for (const [name, reason] of findIneffectiveConfigs(resourceType, values)) {
+      for (const [name, reason] of findIneffectiveConfigs(resourceType, values, this.release)) {
         if (!this.loggedKeys.has(name)) news.set(name, reason);
       }
     }
@@ -50,7 +53,12 @@ export class IneffectiveConfigs {
   private warnOfUnusable(resources: readonly ConfigResourceView[], hasQueues: boolean): void {
     const resourcesByWarning = new Map<string, string[]>();
     for (const { resourceType, resourceName, values } of resources) {
-      for (const [name, reason] of findUnusableConfigs(resourceType, values, hasQueues)) {
+      for (const [name, reason] of findUnusableConfigs(
+        resourceType,
+        values,
+        hasQueues,
+        this.release,
+      )) {
         const warning = `cannot apply the stored ${resourceKindOf(resourceType)} config ${name}: ${reason}`;
         const key = `${warning} ${resourceName}`;
         if (this.loggedKeys.has(key)) continue;

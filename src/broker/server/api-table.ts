@@ -7,7 +7,7 @@ import { onlyOn, type ServedApi } from '../handlers/served-api.ts';
 export type AdvertisedApi = { apiKey: number; minVersion: number; maxVersion: number };
 
 /**
- * The lowest Produce version that ApiVersions advertises, although versions 0 to 2 are rejected. librdkafka assumes
+ * The lowest Produce version that ApiVersions advertises, even if versions 0 to 2 are rejected. librdkafka assumes
  * that a broker without Produce version 0 supports no compression (KAFKA-18659).
  */
 const PRODUCE_ADVERTISED_MIN_VERSION = 0;
@@ -32,16 +32,24 @@ export class ApiTable<Ports> {
     this.advertisedByController = advertise(this.ofController);
   }
 
-  /** Returns a table whose broker listeners serve only what `release` has too. Controller listeners serve everything. */
-  limitedTo({ maxVersionByApi }: KafkaRelease): ApiTable<Ports> {
+  /**
+   * Returns a table whose broker listeners serve the versions of `release`. Controller listeners keep their versions, and
+   * gain the older ones that brokers forward.
+   */
+  forRelease({ versionsByApi }: KafkaRelease): ApiTable<Ports> {
+    const minVersionOf = ({ key, minVersion }: ServedApi<Ports>): number =>
+      Math.min(minVersion, versionsByApi.get(key)?.[0] ?? minVersion);
     const ofBroker = this.ofBroker.flatMap((api) => {
       if (api === undefined) return [];
-      const maxVersion = Math.min(api.maxVersion, maxVersionByApi.get(api.key) ?? -1);
-      return maxVersion < api.minVersion ? [] : onlyOn('broker', { ...api, maxVersion });
+      const minVersion = minVersionOf(api);
+      const maxVersion = Math.min(api.maxVersion, versionsByApi.get(api.key)?.[1] ?? -1);
+      return maxVersion < minVersion ? [] : onlyOn('broker', { ...api, minVersion, maxVersion });
     });
-    const ofController = this.ofController.flatMap((api) =>
-      api === undefined ? [] : onlyOn('controller', api),
-    );
+    const ofController = this.ofController.flatMap((api) => {
+      if (api === undefined) return [];
+      const minVersion = api.isForwardable ? minVersionOf(api) : api.minVersion;
+      return onlyOn('controller', { ...api, minVersion });
+    });
     return new ApiTable([...ofBroker, ...ofController]);
   }
 

@@ -5,16 +5,23 @@
  * the connection. ApiVersions is the exception (KIP-511): an unknown version gets a response that every client can
  * parse. Source: kafka.network.SocketServer, RequestContext.
  */
+
 import {
   ApiKey,
   apiName,
   HEADER_PREFIX_BYTES,
   requestHeaderVersion,
 } from '../../protocol/api-keys.ts';
+import { FIRST_PRODUCE_WITH_BATCHES } from '../../protocol/first-versions.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
+import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
+import type { ProduceRequest } from '../../protocol/generated/produce.ts';
+import { findLastReleaseWith } from '../../protocol/kafka-release.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import type { Connection } from '../connections/connection.ts';
+import type { RejectionKind } from '../connections/rejected-connections.ts';
+import { upConvertProduce } from '../handlers/records/legacy/legacy-produce.ts';
 import type { ServedApi } from '../handlers/served-api.ts';
 import { admitFrame } from './admit-frame.ts';
 import { apisFor, unsupportedApiVersions } from './api-versions.ts';
@@ -64,10 +71,7 @@ export function dispatchFrame(broker: RequestPorts, connection: Connection, fram
       deliver(broker);
       return;
     }
-    const name = apiName(apiKey) ?? `API ${apiKey}`;
-    // The client id is JSON-encoded to prevent log injection.
-    const client = JSON.stringify(clientIdOf(frame));
-    refuse(broker, connection, `${name} version ${apiVersion} is not supported (client ${client})`);
+    refuseVersion(broker, connection, frame);
     return;
   }
   try {
@@ -116,6 +120,8 @@ function handleFrame(
     clientId,
     requester: connection.requester,
   };
+  if (apiVersion < FIRST_PRODUCE_WITH_BATCHES && apiKey === ApiKey.Produce)
+    upConvertProduce(broker, context, request as ProduceRequest);
   const isForwarded =
     api.isForwardable && !connection.requester.isController && !broker.controller.isActive;
   const { faultPort } = broker;
@@ -149,9 +155,35 @@ function handleFrame(
   if (startMicros > 0) quotas.onHandled(slot);
 }
 
-function refuse(broker: RequestPorts, connection: Connection, why: string): void {
+/** Refuses an unsupported version, and names the setting of `--kafka-version` that would serve it. */
+function refuseVersion(broker: RequestPorts, connection: Connection, frame: Buffer): void {
+  const [apiKey, apiVersion] = [frame.readInt16BE(0), frame.readInt16BE(2)];
+  const { requester } = connection;
+  const name = apiName(apiKey) ?? `API ${apiKey}`;
+  const clientId = clientIdOf(frame);
+  // The client id is JSON-encoded to prevent log injection.
+  const why = `${name} version ${apiVersion} is not supported (client ${JSON.stringify(clientId)})`;
+  const release = requester.isController ? undefined : findLastReleaseWith(apiKey, apiVersion);
+  if (release === undefined || broker.apis.find(apiKey, false) === undefined) {
+    refuse(broker, connection, why);
+    return;
+  }
+  requester.clientId ||= clientId ?? '';
+  const advice =
+    release === KAFKA_RELEASE
+      ? `Kafka ${broker.config.kafkaRelease?.name} lacks it; start the broker without --kafka-version`
+      : `Kafka removed it after ${release}; upgrade the client, or start the broker with --kafka-version ${release}`;
+  refuse(broker, connection, `${why}: ${advice} (odradek.kafka.version)`, 'version');
+}
+
+function refuse(
+  broker: RequestPorts,
+  connection: Connection,
+  why: string,
+  kind?: RejectionKind,
+): void {
   const { remoteAddress, remotePort, listenerName } = connection.requester;
-  broker.connections.turnedAway.note(connection.requester, why, broker.nowMs);
+  broker.connections.turnedAway.note(connection.requester, why, broker.nowMs, kind);
   broker.refusals.warn(broker.nowMs, `closing connection: ${why}`, {
     client: `${remoteAddress}:${remotePort}`,
     software:

@@ -45,7 +45,7 @@ function handleForwarded(
   }
   const apiKey = requestData.readInt16BE(0);
   const apiVersion = requestData.readInt16BE(2);
-  const api = broker.apis.findAt(apiKey, apiVersion, true);
+  const api = broker.clientApis.findAt(apiKey, apiVersion, true);
   if (api === undefined) return ErrorCode.UNSUPPORTED_VERSION;
   if (!api.isForwardable) return ErrorCode.INVALID_REQUEST;
   try {

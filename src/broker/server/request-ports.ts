@@ -53,7 +53,7 @@ export interface RequestPorts
     TelemetryPorts,
     TransactionPorts {
   readonly apis: ApiTable<RequestPorts>;
-  /** `apis`, limited by `odradek.kafka.version`. */
+  /** `apis`, with the versions of `odradek.kafka.version`. */
   readonly clientApis: ApiTable<RequestPorts>;
   readonly tickets: InternalTickets<FollowUp>;
   /** The fault injection hook. Null outside tests. */

@@ -31,7 +31,7 @@ function readCreateAclsRequestAclCreation(r: WireReader, version: number): Creat
   const flexible = version >= 2;
   const resourceType = r.int8();
   const resourceName = flexible ? r.compactString() : r.string();
-  const resourcePatternType = r.int8();
+  const resourcePatternType = version >= 1 ? r.int8() : 3;
   const principal = flexible ? r.compactString() : r.string();
   const host = flexible ? r.compactString() : r.string();
   const operation = r.int8();
@@ -66,7 +66,7 @@ function writeCreateAclsRequestAclCreation(w: WireWriter, m: CreateAclsRequestAc
   w.int8(m.resourceType);
   if (flexible) w.compactString(m.resourceName);
   else w.string(m.resourceName);
-  w.int8(m.resourcePatternType);
+  if (version >= 1) w.int8(m.resourcePatternType);
   if (flexible) w.compactString(m.principal);
   else w.string(m.principal);
   if (flexible) w.compactString(m.host);

@@ -101,7 +101,7 @@ export function readCreateTopicsRequest(r: WireReader, version: number): CreateT
   const flexible = version >= 5;
   const topics: CreateTopicsRequestCreatableTopic[] = readCreateTopicsRequestCreatableTopicArray(r, version, flexible ? r.compactArrayCount(10, 72) : r.arrayCount(10, 72));
   const timeoutMs = r.int32();
-  const validateOnly = r.bool();
+  const validateOnly = version >= 1 ? r.bool() : false;
   if (flexible) r.skipTaggedFields();
   return { topics, timeoutMs, validateOnly };
 }
@@ -145,7 +145,7 @@ export function writeCreateTopicsRequest(w: WireWriter, m: CreateTopicsRequest, 
   else w.arrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeCreateTopicsRequestCreatableTopic(w, m.topics[i]!, version);
   w.int32(m.timeoutMs);
-  w.bool(m.validateOnly);
+  if (version >= 1) w.bool(m.validateOnly);
   if (flexible) w.unsignedVarint(0);
 }
 
@@ -170,7 +170,7 @@ function readCreateTopicsResponseCreatableTopicResult(r: WireReader, version: nu
   const name = flexible ? r.compactString() : r.string();
   const topicId = version >= 7 ? r.uuid() : ZERO_UUID;
   const errorCode = r.int16();
-  const errorMessage = flexible ? r.compactNullableString() : r.nullableString();
+  const errorMessage = version >= 1 ? (flexible ? r.compactNullableString() : r.nullableString()) : '';
   let topicConfigErrorCode: number = 0;
   const numPartitions = version >= 5 ? r.int32() : -1;
   const replicationFactor = version >= 5 ? r.int16() : -1;
@@ -208,8 +208,8 @@ export function readCreateTopicsResponse(r: WireReader, version: number): Create
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 5;
-  const throttleTimeMs = r.int32();
-  const topics: CreateTopicsResponseCreatableTopicResult[] = readCreateTopicsResponseCreatableTopicResultArray(r, version, flexible ? r.compactArrayCount(6, 128) : r.arrayCount(6, 128));
+  const throttleTimeMs = version >= 2 ? r.int32() : 0;
+  const topics: CreateTopicsResponseCreatableTopicResult[] = readCreateTopicsResponseCreatableTopicResultArray(r, version, flexible ? r.compactArrayCount(4, 128) : r.arrayCount(4, 128));
   if (flexible) r.skipTaggedFields();
   return { throttleTimeMs, topics };
 }
@@ -229,8 +229,10 @@ function writeCreateTopicsResponseCreatableTopicResult(w: WireWriter, m: CreateT
   else w.string(m.name);
   if (version >= 7) w.uuid(m.topicId);
   w.int16(m.errorCode);
-  if (flexible) w.compactNullableString(m.errorMessage);
-  else w.nullableString(m.errorMessage);
+  if (version >= 1) {
+    if (flexible) w.compactNullableString(m.errorMessage);
+    else w.nullableString(m.errorMessage);
+  }
   if (version >= 5) w.int32(m.numPartitions);
   if (version >= 5) w.int16(m.replicationFactor);
   if (version >= 5) {
@@ -252,7 +254,7 @@ function writeCreateTopicsResponseCreatableTopicResult(w: WireWriter, m: CreateT
 
 export function writeCreateTopicsResponse(w: WireWriter, m: CreateTopicsResponse, version: number): void {
   const flexible = version >= 5;
-  w.int32(m.throttleTimeMs);
+  if (version >= 2) w.int32(m.throttleTimeMs);
   if (flexible) w.compactArrayCount(m.topics.length);
   else w.arrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeCreateTopicsResponseCreatableTopicResult(w, m.topics[i]!, version);

@@ -44,7 +44,7 @@ function readDeleteAclsRequestDeleteAclsFilter(r: WireReader, version: number): 
   const flexible = version >= 2;
   const resourceTypeFilter = r.int8();
   const resourceNameFilter = flexible ? r.compactNullableString() : r.nullableString();
-  const patternTypeFilter = r.int8();
+  const patternTypeFilter = version >= 1 ? r.int8() : 3;
   const principalFilter = flexible ? r.compactNullableString() : r.nullableString();
   const hostFilter = flexible ? r.compactNullableString() : r.nullableString();
   const operation = r.int8();
@@ -79,7 +79,7 @@ function writeDeleteAclsRequestDeleteAclsFilter(w: WireWriter, m: DeleteAclsRequ
   w.int8(m.resourceTypeFilter);
   if (flexible) w.compactNullableString(m.resourceNameFilter);
   else w.nullableString(m.resourceNameFilter);
-  w.int8(m.patternTypeFilter);
+  if (version >= 1) w.int8(m.patternTypeFilter);
   if (flexible) w.compactNullableString(m.principalFilter);
   else w.nullableString(m.principalFilter);
   if (flexible) w.compactNullableString(m.hostFilter);
@@ -103,7 +103,7 @@ function readDeleteAclsResponseDeleteAclsMatchingAcl(r: WireReader, version: num
   const errorMessage = flexible ? r.compactNullableString() : r.nullableString();
   const resourceType = r.int8();
   const resourceName = flexible ? r.compactString() : r.string();
-  const patternType = r.int8();
+  const patternType = version >= 1 ? r.int8() : 3;
   const principal = flexible ? r.compactString() : r.string();
   const host = flexible ? r.compactString() : r.string();
   const operation = r.int8();
@@ -161,7 +161,7 @@ function writeDeleteAclsResponseDeleteAclsMatchingAcl(w: WireWriter, m: DeleteAc
   w.int8(m.resourceType);
   if (flexible) w.compactString(m.resourceName);
   else w.string(m.resourceName);
-  w.int8(m.patternType);
+  if (version >= 1) w.int8(m.patternType);
   if (flexible) w.compactString(m.principal);
   else w.string(m.principal);
   if (flexible) w.compactString(m.host);

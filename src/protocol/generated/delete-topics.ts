@@ -91,7 +91,7 @@ export function readDeleteTopicsResponse(r: WireReader, version: number): Delete
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 4;
-  const throttleTimeMs = r.int32();
+  const throttleTimeMs = version >= 1 ? r.int32() : 0;
   const responses: DeleteTopicsResponseDeletableTopicResult[] = readDeleteTopicsResponseDeletableTopicResultArray(r, version, flexible ? r.compactArrayCount(4, 64) : r.arrayCount(4, 64));
   if (flexible) r.skipTaggedFields();
   return { throttleTimeMs, responses };
@@ -114,7 +114,7 @@ function writeDeleteTopicsResponseDeletableTopicResult(w: WireWriter, m: DeleteT
 
 export function writeDeleteTopicsResponse(w: WireWriter, m: DeleteTopicsResponse, version: number): void {
   const flexible = version >= 4;
-  w.int32(m.throttleTimeMs);
+  if (version >= 1) w.int32(m.throttleTimeMs);
   if (flexible) w.compactArrayCount(m.responses.length);
   else w.arrayCount(m.responses.length);
   for (let i = 0; i < m.responses.length; i++) writeDeleteTopicsResponseDeletableTopicResult(w, m.responses[i]!, version);

@@ -38,7 +38,7 @@ export function readDescribeAclsRequest(r: WireReader, version: number): Describ
   const flexible = version >= 2;
   const resourceTypeFilter = r.int8();
   const resourceNameFilter = flexible ? r.compactNullableString() : r.nullableString();
-  const patternTypeFilter = r.int8();
+  const patternTypeFilter = version >= 1 ? r.int8() : 3;
   const principalFilter = flexible ? r.compactNullableString() : r.nullableString();
   const hostFilter = flexible ? r.compactNullableString() : r.nullableString();
   const operation = r.int8();
@@ -60,7 +60,7 @@ export function writeDescribeAclsRequest(w: WireWriter, m: DescribeAclsRequest, 
   w.int8(m.resourceTypeFilter);
   if (flexible) w.compactNullableString(m.resourceNameFilter);
   else w.nullableString(m.resourceNameFilter);
-  w.int8(m.patternTypeFilter);
+  if (version >= 1) w.int8(m.patternTypeFilter);
   if (flexible) w.compactNullableString(m.principalFilter);
   else w.nullableString(m.principalFilter);
   if (flexible) w.compactNullableString(m.hostFilter);
@@ -90,7 +90,7 @@ function readDescribeAclsResponseDescribeAclsResource(r: WireReader, version: nu
   const flexible = version >= 2;
   const resourceType = r.int8();
   const resourceName = flexible ? r.compactString() : r.string();
-  const patternType = r.int8();
+  const patternType = version >= 1 ? r.int8() : 3;
   const acls: DescribeAclsResponseAclDescription[] = readDescribeAclsResponseAclDescriptionArray(r, version, flexible ? r.compactArrayCount(5, 64) : r.arrayCount(5, 64));
   if (flexible) r.skipTaggedFields();
   return { resourceType, resourceName, patternType, acls };
@@ -130,7 +130,7 @@ function writeDescribeAclsResponseDescribeAclsResource(w: WireWriter, m: Describ
   w.int8(m.resourceType);
   if (flexible) w.compactString(m.resourceName);
   else w.string(m.resourceName);
-  w.int8(m.patternType);
+  if (version >= 1) w.int8(m.patternType);
   if (flexible) w.compactArrayCount(m.acls.length);
   else w.arrayCount(m.acls.length);
   for (let i = 0; i < m.acls.length; i++) writeDescribeAclsResponseAclDescription(w, m.acls[i]!, version);

@@ -32,6 +32,7 @@ export type DescribeConfigsResponseDescribeConfigsResourceResult = {
   name: string;
   value: string | null;
   readOnly: boolean;
+  isDefault?: boolean;
   configSource: number;
   isSensitive: boolean;
   synonyms: DescribeConfigsResponseDescribeConfigsSynonym[];
@@ -64,7 +65,7 @@ function readDescribeConfigsRequestDescribeConfigsResourceArray(r: WireReader, v
 export function readDescribeConfigsRequest(r: WireReader, version: number): DescribeConfigsRequest {
   const flexible = version >= 4;
   const resources: DescribeConfigsRequestDescribeConfigsResource[] = readDescribeConfigsRequestDescribeConfigsResourceArray(r, version, flexible ? r.compactArrayCount(4, 56) : r.arrayCount(4, 56));
-  const includeSynonyms = r.bool();
+  const includeSynonyms = version >= 1 ? r.bool() : false;
   const includeDocumentation = version >= 3 ? r.bool() : false;
   if (flexible) r.skipTaggedFields();
   return { resources, includeSynonyms, includeDocumentation };
@@ -89,7 +90,7 @@ export function writeDescribeConfigsRequest(w: WireWriter, m: DescribeConfigsReq
   if (flexible) w.compactArrayCount(m.resources.length);
   else w.arrayCount(m.resources.length);
   for (let i = 0; i < m.resources.length; i++) writeDescribeConfigsRequestDescribeConfigsResource(w, m.resources[i]!, version);
-  w.bool(m.includeSynonyms);
+  if (version >= 1) w.bool(m.includeSynonyms);
   if (version >= 3) w.bool(m.includeDocumentation);
   if (flexible) w.unsignedVarint(0);
 }
@@ -114,12 +115,14 @@ function readDescribeConfigsResponseDescribeConfigsResourceResult(r: WireReader,
   const name = flexible ? r.compactString() : r.string();
   const value = flexible ? r.compactNullableString() : r.nullableString();
   const readOnly = r.bool();
-  const configSource = r.int8();
+  const isDefault = version <= 0 ? r.bool() : false;
+  const configSource = version >= 1 ? r.int8() : -1;
   const isSensitive = r.bool();
-  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = readDescribeConfigsResponseDescribeConfigsSynonymArray(r, version, flexible ? r.compactArrayCount(4, 56) : r.arrayCount(4, 56));
+  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = version >= 1 ? (readDescribeConfigsResponseDescribeConfigsSynonymArray(r, version, flexible ? r.compactArrayCount(4, 56) : r.arrayCount(4, 56))) : [];
   const configType = version >= 3 ? r.int8() : 0;
   const documentation = version >= 3 ? (flexible ? r.compactNullableString() : r.nullableString()) : '';
   if (flexible) r.skipTaggedFields();
+  if (version <= 0) return { name, value, readOnly, configSource, isSensitive, synonyms, configType, documentation, isDefault };
   return { name, value, readOnly, configSource, isSensitive, synonyms, configType, documentation };
 }
 
@@ -135,7 +138,7 @@ function readDescribeConfigsResponseDescribeConfigsResult(r: WireReader, version
   const errorMessage = flexible ? r.compactNullableString() : r.nullableString();
   const resourceType = r.int8();
   const resourceName = flexible ? r.compactString() : r.string();
-  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = readDescribeConfigsResponseDescribeConfigsResourceResultArray(r, version, flexible ? r.compactArrayCount(9, 96) : r.arrayCount(9, 96));
+  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = readDescribeConfigsResponseDescribeConfigsResourceResultArray(r, version, flexible ? r.compactArrayCount(7, 136) : r.arrayCount(7, 136));
   if (flexible) r.skipTaggedFields();
   return { errorCode, errorMessage, resourceType, resourceName, configs };
 }
@@ -173,11 +176,14 @@ function writeDescribeConfigsResponseDescribeConfigsResourceResult(w: WireWriter
   if (flexible) w.compactNullableString(m.value);
   else w.nullableString(m.value);
   w.bool(m.readOnly);
-  w.int8(m.configSource);
+  if (version <= 0) w.bool((m.isDefault ?? false));
+  if (version >= 1) w.int8(m.configSource);
   w.bool(m.isSensitive);
-  if (flexible) w.compactArrayCount(m.synonyms.length);
-  else w.arrayCount(m.synonyms.length);
-  for (let i = 0; i < m.synonyms.length; i++) writeDescribeConfigsResponseDescribeConfigsSynonym(w, m.synonyms[i]!, version);
+  if (version >= 1) {
+    if (flexible) w.compactArrayCount(m.synonyms.length);
+    else w.arrayCount(m.synonyms.length);
+    for (let i = 0; i < m.synonyms.length; i++) writeDescribeConfigsResponseDescribeConfigsSynonym(w, m.synonyms[i]!, version);
+  }
   if (version >= 3) w.int8(m.configType);
   if (version >= 3) {
     if (flexible) w.compactNullableString(m.documentation);

@@ -188,8 +188,8 @@ export function readFetchRequest(r: WireReader, version: number): FetchRequest {
   let replicaState: FetchRequestReplicaState = defaultFetchRequestReplicaState();
   const maxWaitMs = r.int32();
   const minBytes = r.int32();
-  const maxBytes = r.int32();
-  const isolationLevel = r.int8();
+  const maxBytes = version >= 3 ? r.int32() : 2147483647;
+  const isolationLevel = version >= 4 ? r.int8() : 0;
   const sessionId = version >= 7 ? r.int32() : 0;
   const sessionEpoch = version >= 7 ? r.int32() : -1;
   const topics: FetchRequestFetchTopic[] = readFetchRequestFetchTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
@@ -277,8 +277,8 @@ export function writeFetchRequest(w: WireWriter, m: FetchRequest, version: numbe
   if (version <= 14) w.int32(m.replicaId);
   w.int32(m.maxWaitMs);
   w.int32(m.minBytes);
-  w.int32(m.maxBytes);
-  w.int8(m.isolationLevel);
+  if (version >= 3) w.int32(m.maxBytes);
+  if (version >= 4) w.int8(m.isolationLevel);
   if (version >= 7) w.int32(m.sessionId);
   if (version >= 7) w.int32(m.sessionEpoch);
   if (flexible) w.compactArrayCount(m.topics.length);
@@ -369,12 +369,12 @@ function readFetchResponsePartitionData(r: WireReader, version: number): FetchRe
   const partitionIndex = r.int32();
   const errorCode = r.int16();
   const highWatermark = r.int64();
-  const lastStableOffset = r.int64();
+  const lastStableOffset = version >= 4 ? r.int64() : -1;
   const logStartOffset = version >= 5 ? r.int64() : -1;
   let divergingEpoch: FetchResponseEpochEndOffset = defaultFetchResponseEpochEndOffset();
   let currentLeader: FetchResponseLeaderIdAndEpoch = defaultFetchResponseLeaderIdAndEpoch();
   let snapshotId: FetchResponseSnapshotId = defaultFetchResponseSnapshotId();
-  const abortedTransactionsCount = flexible ? r.compactNullableArrayCount(1, 80) : r.nullableArrayCount(1, 80);
+  const abortedTransactionsCount = version >= 4 ? (flexible ? r.compactNullableArrayCount(1, 80) : r.nullableArrayCount(1, 80)) : 0;
   const abortedTransactions = abortedTransactionsCount < 0 ? null : readFetchResponseAbortedTransactionArray(r, version, abortedTransactionsCount);
   const preferredReadReplica = version >= 11 ? r.int32() : -1;
   const records = flexible ? r.compactNullableBytes() : r.nullableBytes();
@@ -417,7 +417,7 @@ function readFetchResponseFetchableTopicResponse(r: WireReader, version: number)
   const flexible = version >= 12;
   const topic = version <= 12 ? (flexible ? r.compactString() : r.string()) : '';
   const topicId = version >= 13 ? r.uuid() : ZERO_UUID;
-  const partitions: FetchResponsePartitionData[] = readFetchResponsePartitionDataArray(r, version, flexible ? r.compactArrayCount(30, 320) : r.arrayCount(30, 320));
+  const partitions: FetchResponsePartitionData[] = readFetchResponsePartitionDataArray(r, version, flexible ? r.compactArrayCount(18, 352) : r.arrayCount(18, 352));
   if (flexible) r.skipTaggedFields();
   return { topic, topicId, partitions };
 }
@@ -447,7 +447,7 @@ export function readFetchResponse(r: WireReader, version: number): FetchResponse
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 12;
-  const throttleTimeMs = r.int32();
+  const throttleTimeMs = version >= 1 ? r.int32() : 0;
   const errorCode = version >= 7 ? r.int16() : 0;
   const sessionId = version >= 7 ? r.int32() : 0;
   const responses: FetchResponseFetchableTopicResponse[] = readFetchResponseFetchableTopicResponseArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
@@ -500,12 +500,14 @@ function writeFetchResponsePartitionData(w: WireWriter, m: FetchResponsePartitio
   w.int32(m.partitionIndex);
   w.int16(m.errorCode);
   w.int64(m.highWatermark);
-  w.int64(m.lastStableOffset);
+  if (version >= 4) w.int64(m.lastStableOffset);
   if (version >= 5) w.int64(m.logStartOffset);
-  if (flexible) w.compactArrayCount(m.abortedTransactions === null ? -1 : m.abortedTransactions.length);
-  else w.arrayCount(m.abortedTransactions === null ? -1 : m.abortedTransactions.length);
-  if (m.abortedTransactions !== null) {
-    for (let i = 0; i < m.abortedTransactions.length; i++) writeFetchResponseAbortedTransaction(w, m.abortedTransactions[i]!, version);
+  if (version >= 4) {
+    if (flexible) w.compactArrayCount(m.abortedTransactions === null ? -1 : m.abortedTransactions.length);
+    else w.arrayCount(m.abortedTransactions === null ? -1 : m.abortedTransactions.length);
+    if (m.abortedTransactions !== null) {
+      for (let i = 0; i < m.abortedTransactions.length; i++) writeFetchResponseAbortedTransaction(w, m.abortedTransactions[i]!, version);
+    }
   }
   if (version >= 11) w.int32(m.preferredReadReplica);
   if (flexible) w.compactRecords(m.records);
@@ -556,7 +558,7 @@ function writeFetchResponseNodeEndpoint(w: WireWriter, m: FetchResponseNodeEndpo
 
 export function writeFetchResponse(w: WireWriter, m: FetchResponse, version: number): void {
   const flexible = version >= 12;
-  w.int32(m.throttleTimeMs);
+  if (version >= 1) w.int32(m.throttleTimeMs);
   if (version >= 7) w.int16(m.errorCode);
   if (version >= 7) w.int32(m.sessionId);
   if (flexible) w.compactArrayCount(m.responses.length);

@@ -19,6 +19,7 @@ export type ListOffsetsRequestListOffsetsPartition = {
   partitionIndex: number;
   currentLeaderEpoch: number;
   timestamp: number;
+  maxNumOffsets?: number;
 };
 
 export type ListOffsetsResponse = {
@@ -34,6 +35,7 @@ export type ListOffsetsResponseListOffsetsTopicResponse = {
 export type ListOffsetsResponseListOffsetsPartitionResponse = {
   partitionIndex: number;
   errorCode: number;
+  oldStyleOffsets?: number[];
   timestamp: number;
   offset: number;
   leaderEpoch: number;
@@ -44,7 +46,9 @@ function readListOffsetsRequestListOffsetsPartition(r: WireReader, version: numb
   const partitionIndex = r.int32();
   const currentLeaderEpoch = version >= 4 ? r.int32() : -1;
   const timestamp = r.int64();
+  const maxNumOffsets = version <= 0 ? r.int32() : 1;
   if (flexible) r.skipTaggedFields();
+  if (version <= 0) return { partitionIndex, currentLeaderEpoch, timestamp, maxNumOffsets };
   return { partitionIndex, currentLeaderEpoch, timestamp };
 }
 
@@ -57,7 +61,7 @@ function readListOffsetsRequestListOffsetsPartitionArray(r: WireReader, version:
 function readListOffsetsRequestListOffsetsTopic(r: WireReader, version: number): ListOffsetsRequestListOffsetsTopic {
   const flexible = version >= 6;
   const name = flexible ? r.compactString() : r.string();
-  const partitions: ListOffsetsRequestListOffsetsPartition[] = readListOffsetsRequestListOffsetsPartitionArray(r, version, flexible ? r.compactArrayCount(12, 72) : r.arrayCount(12, 72));
+  const partitions: ListOffsetsRequestListOffsetsPartition[] = readListOffsetsRequestListOffsetsPartitionArray(r, version, flexible ? r.compactArrayCount(12, 80) : r.arrayCount(12, 80));
   if (flexible) r.skipTaggedFields();
   return { name, partitions };
 }
@@ -83,6 +87,7 @@ function writeListOffsetsRequestListOffsetsPartition(w: WireWriter, m: ListOffse
   w.int32(m.partitionIndex);
   if (version >= 4) w.int32(m.currentLeaderEpoch);
   w.int64(m.timestamp);
+  if (version <= 0) w.int32((m.maxNumOffsets ?? 1));
   if (flexible) w.unsignedVarint(0);
 }
 
@@ -111,10 +116,12 @@ function readListOffsetsResponseListOffsetsPartitionResponse(r: WireReader, vers
   const flexible = version >= 6;
   const partitionIndex = r.int32();
   const errorCode = r.int16();
-  const timestamp = r.int64();
-  const offset = r.int64();
+  const oldStyleOffsets: number[] = version <= 0 ? r.int64Array(r.arrayCount(8, 8)) : [];
+  const timestamp = version >= 1 ? r.int64() : -1;
+  const offset = version >= 1 ? r.int64() : -1;
   const leaderEpoch = version >= 4 ? r.int32() : -1;
   if (flexible) r.skipTaggedFields();
+  if (version <= 0) return { partitionIndex, errorCode, timestamp, offset, leaderEpoch, oldStyleOffsets };
   return { partitionIndex, errorCode, timestamp, offset, leaderEpoch };
 }
 
@@ -127,7 +134,7 @@ function readListOffsetsResponseListOffsetsPartitionResponseArray(r: WireReader,
 function readListOffsetsResponseListOffsetsTopicResponse(r: WireReader, version: number): ListOffsetsResponseListOffsetsTopicResponse {
   const flexible = version >= 6;
   const name = flexible ? r.compactString() : r.string();
-  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = readListOffsetsResponseListOffsetsPartitionResponseArray(r, version, flexible ? r.compactArrayCount(22, 104) : r.arrayCount(22, 104));
+  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = readListOffsetsResponseListOffsetsPartitionResponseArray(r, version, flexible ? r.compactArrayCount(10, 144) : r.arrayCount(10, 144));
   if (flexible) r.skipTaggedFields();
   return { name, partitions };
 }
@@ -152,8 +159,12 @@ function writeListOffsetsResponseListOffsetsPartitionResponse(w: WireWriter, m: 
   const flexible = version >= 6;
   w.int32(m.partitionIndex);
   w.int16(m.errorCode);
-  w.int64(m.timestamp);
-  w.int64(m.offset);
+  if (version <= 0) {
+    w.arrayCount((m.oldStyleOffsets ?? []).length);
+    w.int64Array((m.oldStyleOffsets ?? []));
+  }
+  if (version >= 1) w.int64(m.timestamp);
+  if (version >= 1) w.int64(m.offset);
   if (version >= 4) w.int32(m.leaderEpoch);
   if (flexible) w.unsignedVarint(0);
 }

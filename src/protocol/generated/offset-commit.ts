@@ -23,6 +23,7 @@ export type OffsetCommitRequestPartition = {
   partitionIndex: number;
   committedOffset: number;
   committedLeaderEpoch: number;
+  commitTimestamp?: number;
   committedMetadata: string | null;
 };
 
@@ -47,8 +48,10 @@ function readOffsetCommitRequestPartition(r: WireReader, version: number): Offse
   const partitionIndex = r.int32();
   const committedOffset = r.int64();
   const committedLeaderEpoch = version >= 6 ? r.int32() : -1;
+  const commitTimestamp = version >= 1 && version <= 1 ? r.int64() : -1;
   const committedMetadata = flexible ? r.compactNullableString() : r.nullableString();
   if (flexible) r.skipTaggedFields();
+  if (version >= 1 && version <= 1) return { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata, commitTimestamp };
   return { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata };
 }
 
@@ -62,7 +65,7 @@ function readOffsetCommitRequestTopic(r: WireReader, version: number): OffsetCom
   const flexible = version >= 8;
   const name = version <= 9 ? (flexible ? r.compactString() : r.string()) : '';
   const topicId = version >= 10 ? r.uuid() : ZERO_UUID;
-  const partitions: OffsetCommitRequestPartition[] = readOffsetCommitRequestPartitionArray(r, version, flexible ? r.compactArrayCount(14, 80) : r.arrayCount(14, 80));
+  const partitions: OffsetCommitRequestPartition[] = readOffsetCommitRequestPartitionArray(r, version, flexible ? r.compactArrayCount(14, 104) : r.arrayCount(14, 104));
   if (flexible) r.skipTaggedFields();
   return { name, topicId, partitions };
 }
@@ -76,10 +79,10 @@ function readOffsetCommitRequestTopicArray(r: WireReader, version: number, count
 export function readOffsetCommitRequest(r: WireReader, version: number): OffsetCommitRequest {
   const flexible = version >= 8;
   const groupId = flexible ? r.compactString() : r.string();
-  const generationIdOrMemberEpoch = r.int32();
-  const memberId = flexible ? r.compactString() : r.string();
+  const generationIdOrMemberEpoch = version >= 1 ? r.int32() : -1;
+  const memberId = version >= 1 ? (flexible ? r.compactString() : r.string()) : '';
   const groupInstanceId = version >= 7 ? (flexible ? r.compactNullableString() : r.nullableString()) : null;
-  const retentionTimeMs = version <= 4 ? r.int64() : -1;
+  const retentionTimeMs = version >= 2 && version <= 4 ? r.int64() : -1;
   const topics: OffsetCommitRequestTopic[] = readOffsetCommitRequestTopicArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
   if (flexible) r.skipTaggedFields();
   return { groupId, generationIdOrMemberEpoch, memberId, groupInstanceId, retentionTimeMs, topics };
@@ -90,6 +93,7 @@ function writeOffsetCommitRequestPartition(w: WireWriter, m: OffsetCommitRequest
   w.int32(m.partitionIndex);
   w.int64(m.committedOffset);
   if (version >= 6) w.int32(m.committedLeaderEpoch);
+  if (version >= 1 && version <= 1) w.int64((m.commitTimestamp ?? -1));
   if (flexible) w.compactNullableString(m.committedMetadata);
   else w.nullableString(m.committedMetadata);
   if (flexible) w.unsignedVarint(0);
@@ -112,14 +116,16 @@ export function writeOffsetCommitRequest(w: WireWriter, m: OffsetCommitRequest, 
   const flexible = version >= 8;
   if (flexible) w.compactString(m.groupId);
   else w.string(m.groupId);
-  w.int32(m.generationIdOrMemberEpoch);
-  if (flexible) w.compactString(m.memberId);
-  else w.string(m.memberId);
+  if (version >= 1) w.int32(m.generationIdOrMemberEpoch);
+  if (version >= 1) {
+    if (flexible) w.compactString(m.memberId);
+    else w.string(m.memberId);
+  }
   if (version >= 7) {
     if (flexible) w.compactNullableString(m.groupInstanceId);
     else w.nullableString(m.groupInstanceId);
   }
-  if (version <= 4) w.int64(m.retentionTimeMs);
+  if (version >= 2 && version <= 4) w.int64(m.retentionTimeMs);
   if (flexible) w.compactArrayCount(m.topics.length);
   else w.arrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeOffsetCommitRequestTopic(w, m.topics[i]!, version);

@@ -39,7 +39,7 @@ export type OffsetForLeaderEpochResponseEpochEndOffset = {
 function readOffsetForLeaderEpochRequestOffsetForLeaderPartition(r: WireReader, version: number): OffsetForLeaderEpochRequestOffsetForLeaderPartition {
   const flexible = version >= 4;
   const partition = r.int32();
-  const currentLeaderEpoch = r.int32();
+  const currentLeaderEpoch = version >= 2 ? r.int32() : -1;
   const leaderEpoch = r.int32();
   if (flexible) r.skipTaggedFields();
   return { partition, currentLeaderEpoch, leaderEpoch };
@@ -54,7 +54,7 @@ function readOffsetForLeaderEpochRequestOffsetForLeaderPartitionArray(r: WireRea
 function readOffsetForLeaderEpochRequestOffsetForLeaderTopic(r: WireReader, version: number): OffsetForLeaderEpochRequestOffsetForLeaderTopic {
   const flexible = version >= 4;
   const topic = flexible ? r.compactString() : r.string();
-  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = readOffsetForLeaderEpochRequestOffsetForLeaderPartitionArray(r, version, flexible ? r.compactArrayCount(12, 56) : r.arrayCount(12, 56));
+  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = readOffsetForLeaderEpochRequestOffsetForLeaderPartitionArray(r, version, flexible ? r.compactArrayCount(8, 56) : r.arrayCount(8, 56));
   if (flexible) r.skipTaggedFields();
   return { topic, partitions };
 }
@@ -76,7 +76,7 @@ export function readOffsetForLeaderEpochRequest(r: WireReader, version: number):
 function writeOffsetForLeaderEpochRequestOffsetForLeaderPartition(w: WireWriter, m: OffsetForLeaderEpochRequestOffsetForLeaderPartition, version: number): void {
   const flexible = version >= 4;
   w.int32(m.partition);
-  w.int32(m.currentLeaderEpoch);
+  if (version >= 2) w.int32(m.currentLeaderEpoch);
   w.int32(m.leaderEpoch);
   if (flexible) w.unsignedVarint(0);
 }
@@ -104,7 +104,7 @@ function readOffsetForLeaderEpochResponseEpochEndOffset(r: WireReader, version: 
   const flexible = version >= 4;
   const errorCode = r.int16();
   const partition = r.int32();
-  const leaderEpoch = r.int32();
+  const leaderEpoch = version >= 1 ? r.int32() : -1;
   const endOffset = r.int64();
   if (flexible) r.skipTaggedFields();
   return { errorCode, partition, leaderEpoch, endOffset };
@@ -119,7 +119,7 @@ function readOffsetForLeaderEpochResponseEpochEndOffsetArray(r: WireReader, vers
 function readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(r: WireReader, version: number): OffsetForLeaderEpochResponseOffsetForLeaderTopicResult {
   const flexible = version >= 4;
   const topic = flexible ? r.compactString() : r.string();
-  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = readOffsetForLeaderEpochResponseEpochEndOffsetArray(r, version, flexible ? r.compactArrayCount(18, 80) : r.arrayCount(18, 80));
+  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = readOffsetForLeaderEpochResponseEpochEndOffsetArray(r, version, flexible ? r.compactArrayCount(14, 80) : r.arrayCount(14, 80));
   if (flexible) r.skipTaggedFields();
   return { topic, partitions };
 }
@@ -134,7 +134,7 @@ export function readOffsetForLeaderEpochResponse(r: WireReader, version: number)
   // Responses come from a node that we called, so the allocation budget does not apply.
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 4;
-  const throttleTimeMs = r.int32();
+  const throttleTimeMs = version >= 2 ? r.int32() : 0;
   const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] = readOffsetForLeaderEpochResponseOffsetForLeaderTopicResultArray(r, version, flexible ? r.compactArrayCount(3, 48) : r.arrayCount(3, 48));
   if (flexible) r.skipTaggedFields();
   return { throttleTimeMs, topics };
@@ -144,7 +144,7 @@ function writeOffsetForLeaderEpochResponseEpochEndOffset(w: WireWriter, m: Offse
   const flexible = version >= 4;
   w.int16(m.errorCode);
   w.int32(m.partition);
-  w.int32(m.leaderEpoch);
+  if (version >= 1) w.int32(m.leaderEpoch);
   w.int64(m.endOffset);
   if (flexible) w.unsignedVarint(0);
 }
@@ -161,7 +161,7 @@ function writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(w: WireWrit
 
 export function writeOffsetForLeaderEpochResponse(w: WireWriter, m: OffsetForLeaderEpochResponse, version: number): void {
   const flexible = version >= 4;
-  w.int32(m.throttleTimeMs);
+  if (version >= 2) w.int32(m.throttleTimeMs);
   if (flexible) w.compactArrayCount(m.topics.length);
   else w.arrayCount(m.topics.length);
   for (let i = 0; i < m.topics.length; i++) writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(w, m.topics[i]!, version);

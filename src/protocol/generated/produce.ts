@@ -93,7 +93,7 @@ function readProduceRequestTopicProduceDataArray(r: WireReader, version: number,
 
 export function readProduceRequest(r: WireReader, version: number): ProduceRequest {
   const flexible = version >= 9;
-  const transactionalId = flexible ? r.compactNullableString() : r.nullableString();
+  const transactionalId = version >= 3 ? (flexible ? r.compactNullableString() : r.nullableString()) : null;
   const acks = r.int16();
   const timeoutMs = r.int32();
   const topicData: ProduceRequestTopicProduceData[] = readProduceRequestTopicProduceDataArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
@@ -124,8 +124,10 @@ function writeProduceRequestTopicProduceData(w: WireWriter, m: ProduceRequestTop
 
 export function writeProduceRequest(w: WireWriter, m: ProduceRequest, version: number): void {
   const flexible = version >= 9;
-  if (flexible) w.compactNullableString(m.transactionalId);
-  else w.nullableString(m.transactionalId);
+  if (version >= 3) {
+    if (flexible) w.compactNullableString(m.transactionalId);
+    else w.nullableString(m.transactionalId);
+  }
   w.int16(m.acks);
   w.int32(m.timeoutMs);
   if (flexible) w.compactArrayCount(m.topicData.length);
@@ -160,7 +162,7 @@ function readProduceResponsePartitionProduceResponse(r: WireReader, version: num
   const index = r.int32();
   const errorCode = r.int16();
   const baseOffset = r.int64();
-  const logAppendTimeMs = r.int64();
+  const logAppendTimeMs = version >= 2 ? r.int64() : -1;
   const logStartOffset = version >= 5 ? r.int64() : -1;
   const recordErrors: ProduceResponseBatchIndexAndErrorMessage[] = version >= 8 ? (readProduceResponseBatchIndexAndErrorMessageArray(r, version, flexible ? r.compactArrayCount(6, 48) : r.arrayCount(6, 48))) : [];
   const errorMessage = version >= 8 ? (flexible ? r.compactNullableString() : r.nullableString()) : null;
@@ -197,7 +199,7 @@ function readProduceResponseTopicProduceResponse(r: WireReader, version: number)
   const flexible = version >= 9;
   const name = version <= 12 ? (flexible ? r.compactString() : r.string()) : '';
   const topicId = version >= 13 ? r.uuid() : ZERO_UUID;
-  const partitionResponses: ProduceResponsePartitionProduceResponse[] = readProduceResponsePartitionProduceResponseArray(r, version, flexible ? r.compactArrayCount(22, 216) : r.arrayCount(22, 216));
+  const partitionResponses: ProduceResponsePartitionProduceResponse[] = readProduceResponsePartitionProduceResponseArray(r, version, flexible ? r.compactArrayCount(14, 216) : r.arrayCount(14, 216));
   if (flexible) r.skipTaggedFields();
   return { name, topicId, partitionResponses };
 }
@@ -228,7 +230,7 @@ export function readProduceResponse(r: WireReader, version: number): ProduceResp
   r.budgetBytes = Number.POSITIVE_INFINITY;
   const flexible = version >= 9;
   const responses: ProduceResponseTopicProduceResponse[] = readProduceResponseTopicProduceResponseArray(r, version, flexible ? r.compactArrayCount(3, 56) : r.arrayCount(3, 56));
-  const throttleTimeMs = r.int32();
+  const throttleTimeMs = version >= 1 ? r.int32() : 0;
   let nodeEndpoints: ProduceResponseNodeEndpoint[] = [];
   if (flexible) {
     for (let left = r.taggedFieldCount(); left > 0; left--) {
@@ -262,7 +264,7 @@ function writeProduceResponsePartitionProduceResponse(w: WireWriter, m: ProduceR
   w.int32(m.index);
   w.int16(m.errorCode);
   w.int64(m.baseOffset);
-  w.int64(m.logAppendTimeMs);
+  if (version >= 2) w.int64(m.logAppendTimeMs);
   if (version >= 5) w.int64(m.logStartOffset);
   if (version >= 8) {
     if (flexible) w.compactArrayCount(m.recordErrors.length);
@@ -310,7 +312,7 @@ export function writeProduceResponse(w: WireWriter, m: ProduceResponse, version:
   if (flexible) w.compactArrayCount(m.responses.length);
   else w.arrayCount(m.responses.length);
   for (let i = 0; i < m.responses.length; i++) writeProduceResponseTopicProduceResponse(w, m.responses[i]!, version);
-  w.int32(m.throttleTimeMs);
+  if (version >= 1) w.int32(m.throttleTimeMs);
   if (flexible) {
     const hasNodeEndpoints = version >= 10 && m.nodeEndpoints.length > 0;
     w.unsignedVarint((hasNodeEndpoints ? 1 : 0));

@@ -216,9 +216,9 @@ function grouped(expression: string): string {
 }
 
 function emitReturn(struct: StructLike): string[] {
-  const names = struct.fields.map((field) =>
-    local(field) === field.name ? field.name : `${field.name}: ${local(field)}`,
-  );
+  const names = struct.fields
+    .filter((field) => !field.isRemoved)
+    .map((field) => (local(field) === field.name ? field.name : `${field.name}: ${local(field)}`));
   if (struct.isExtensible) {
     return [
       `const message: ${struct.typeName} = { ${names.join(', ')} };`,
@@ -227,6 +227,11 @@ function emitReturn(struct: StructLike): string[] {
     ];
   }
   const line = `return { ${names.join(', ')} };`;
+  const removed = struct.fields.find((field) => field.isRemoved);
+  if (removed !== undefined) {
+    const all = [...names, removed.name].join(', ');
+    return [`if (${condition(removed.versions, struct.range)}) return { ${all} };`, line];
+  }
   if (line.length <= 98) return [names.length === 0 ? 'return {};' : line];
   return ['return {', ...names.map((name) => `  ${name},`), '};'];
 }

@@ -77,7 +77,8 @@ export function defaultValue(field: Field): string {
 export function emitType(struct: StructLike, message: Message): string[] {
   if (struct.fields.length === 0) return [`export type ${struct.typeName} = Record<never, never>;`];
   const out = [`export type ${struct.typeName} = {`];
-  for (const field of struct.fields) out.push(`  ${field.name}: ${fieldType(field, message)};`);
+  for (const field of struct.fields)
+    out.push(`  ${field.name}${field.isRemoved ? '?' : ''}: ${fieldType(field, message)};`);
   if (struct.isExtensible) out.push('  extension?: Buffer;');
   out.push('};');
   return out;

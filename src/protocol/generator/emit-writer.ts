@@ -141,7 +141,7 @@ class WriterEmitter {
   }
 
   private emitValue(field: Field, present: Versions): string[] {
-    const value = `m.${field.name}`;
+    const value = fieldValue(field);
     if (field.isArray) return this.emitArray(field, present);
     if (field.struct !== null) {
       const call = this.structCall(field.struct, value);
@@ -163,7 +163,7 @@ class WriterEmitter {
   }
 
   private emitArray(field: Field, present: Versions): string[] {
-    const value = `m.${field.name}`;
+    const value = fieldValue(field);
     const nullable = isNullable(field);
     const out = this.pickNullable(field, present, (mayBeNull) => {
       const missing = mayBeNull ? '-1' : '0';
@@ -216,7 +216,7 @@ class WriterEmitter {
   }
 
   private differsFromDefault(field: Field): string {
-    const value = `m.${field.name}`;
+    const value = fieldValue(field);
     const byDefault = defaultValue(field);
     if (byDefault === 'null') return `${value} !== null`;
     const orNull = isNullable(field) ? `${value} === null || ` : '';
@@ -254,4 +254,8 @@ function emitDefault(struct: Struct): string[] {
 
 export function emitWriters(message: Message): string[] {
   return new WriterEmitter(message).emit();
+}
+
+function fieldValue(field: Field): string {
+  return field.isRemoved ? `(m.${field.name} ?? ${defaultValue(field)})` : `m.${field.name}`;
 }

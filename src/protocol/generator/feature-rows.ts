@@ -1,4 +1,4 @@
-/** Generates TypeScript from `schema/features.table`, `schema/releases.table` and `schema/kafka-version`. */
+/** Generates TypeScript from `schema/features.table`, the tables of releases and `schema/kafka-version`. */
 import { tableLines } from './tables.ts';
 
 export function emitKafkaVersion(version: string): string {
@@ -58,16 +58,22 @@ ${features.join('\n')}
 }
 
 /** The rows stay text, because a broker parses at most one of them. */
-export function emitReleaseRows(table: string): string {
+export function emitReleaseRows(table: string, configTable: string): string {
+  const configs = (configTable.match(/^\d.*/gm) ?? []).map((row) => `  '${row}',`);
   const rows = tableLines(table).map(
     ([version, ...words]) => `  ['${minorRelease(version!)}', '${words.join(' ')}'],`,
   );
-  return `// Generated from ../schema/releases.table by ../generator, do not edit.
+  return `// Generated from ../schema/release*.table by ../generator, do not edit.
 
 /** The APIs and features of each minor release, oldest first, in the table's notation. */
 export const releaseRows: ReadonlyMap<string, string> = new Map([
 ${rows.join('\n')}
 ]);
+
+/** The rows of \`release-configs.table\`. */
+export const releaseConfigRows: readonly string[] = [
+${configs.join('\n')}
+];
 `;
 }
 

@@ -2,6 +2,7 @@
  * Generates all files from the schema tables. `generateAll` only returns their content: `main.ts` writes it, and a test
  * compares it with the committed files.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +16,7 @@ import { emitType, messageAsStruct, structsOf } from './emit-types.ts';
 import { emitWriters } from './emit-writer.ts';
 import { emitFeatureRows, emitKafkaVersion, emitReleaseRows } from './feature-rows.ts';
 import { type Message, parseSchema } from './parse-schema.ts';
+import { withRemovedVersions } from './removed-versions.ts';
 import { type ApiRow, emitApis, emitErrors, parseApis, parseErrors } from './tables.ts';
 
 const OUTPUT = 'src/protocol/generated';
@@ -27,19 +29,28 @@ export function schemaFolder(root: string = packageRoot): string {
 }
 
 /** Parses every `.schema` file and returns its messages, keyed by the file name without the extension. */
-export function readSchemas(root: string = packageRoot): Map<string, Message[]> {
+export function readSchemas(
+  root: string = packageRoot,
+  edit: (file: string, text: string) => string = (_, text) => text,
+): Map<string, Message[]> {
   const folder = schemaFolder(root);
   const messagesByFile = new Map<string, Message[]>();
   for (const file of readdirSync(folder).sort()) {
     if (!file.endsWith('.schema')) continue;
     try {
-      const messages = parseSchema(readFileSync(join(folder, file), 'utf8'));
+      const messages = parseSchema(edit(file, readFileSync(join(folder, file), 'utf8')));
       messagesByFile.set(file.replace('.schema', ''), messages);
     } catch (error) {
       throw new Error(`${file}: ${(error as Error).message}`);
     }
   }
   return messagesByFile;
+}
+
+/** Like `readSchemas`, but with the versions and fields that only older releases have. */
+export function readCodecSchemas(root: string = packageRoot): Map<string, Message[]> {
+  const releases = readFileSync(join(schemaFolder(root), 'releases.table'), 'utf8');
+  return readSchemas(root, (file, text) => withRemovedVersions(file, text, releases));
 }
 
 function header(source: string): string[] {
@@ -149,11 +160,11 @@ function emitRegistry(messagesByFile: ReadonlyMap<string, Message[]>): string {
 
 /** Returns the content of every generated file, keyed by its path in the package. */
 export function generateAll(root: string = packageRoot): Map<string, string> {
-  const messagesByFile = readSchemas(root);
   const files = new Map<string, string>();
   const flexibleByKey = new Map<number, number>();
   const listenersByKey = new Map<number, readonly string[]>();
   const table = (name: string): string => readFileSync(join(schemaFolder(root), name), 'utf8');
+  const messagesByFile = readCodecSchemas(root);
   const apis = parseApis(table('apis.table'));
   for (const [name, messages] of messagesByFile) {
     files.set(`${OUTPUT}/${name}.ts`, emitFile(name, messages, apis));
@@ -180,7 +191,10 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
   for (const page of pages) files.set(...page);
   files.set(`${OUTPUT}/kafka-version.ts`, emitKafkaVersion(version));
   files.set(`${OUTPUT}/feature-rows.ts`, emitFeatureRows(table('features.table')));
-  files.set(`${OUTPUT}/release-rows.ts`, emitReleaseRows(table('releases.table')));
+  files.set(
+    `${OUTPUT}/release-rows.ts`,
+    emitReleaseRows(table('releases.table'), table('release-configs.table')),
+  );
   const messages = [...messagesByFile.values()].flat();
   files.set(`${OUTPUT}/error-paths.ts`, emitErrorPaths(messages));
   files.set(`${OUTPUT}/api-shapes.ts`, emitApiShapes(messages));

@@ -43,6 +43,8 @@ export type Field = {
   /** The default value as written, without quotes, or `undefined` if the table has none. */
   readonly defaultText: string | undefined;
   readonly ignorable: boolean;
+  /** True if only older releases have the field (`removed-versions.ts`). Messages of other versions omit it. */
+  readonly isRemoved: boolean;
   readonly mapKey: boolean;
   readonly zeroCopy: boolean;
   readonly entityType: string | undefined;
@@ -224,6 +226,7 @@ class SchemaParser {
       tag: tag === undefined ? null : Number(tag),
       defaultText: after('=')?.replace(/^'(.*)'$/, '$1'),
       ignorable: marks.includes('ignorable'),
+      isRemoved: marks.includes('removed'),
       mapKey: marks.includes('mapKey'),
       zeroCopy: marks.includes('zeroCopy'),
       entityType: after('entity'),

@@ -1,10 +1,14 @@
 /** Finds where the records of a Fetch response end, without copying them. */
+
 import { assert } from '../../base/assert.ts';
 import { FileRange } from '../../protocol/file-range.ts';
+import { readMessages } from '../../protocol/records/legacy/message.ts';
 import {
   batchSizeBytes,
   HEADER_SIZE_BYTES,
   lastOffset,
+  MAGIC_POSITION,
+  MAGIC_V2,
 } from '../../protocol/records/record-batch.ts';
 import { type RecordsData, recordsSizeBytes } from '../../protocol/wire-writer.ts';
 
@@ -13,6 +17,8 @@ export function endOffsetOf(records: RecordsData): number {
   if (records === null) return -1;
   assert(!(records instanceof FileRange), 'a broker with a fault port does not use sendfile');
   const pieces = Buffer.isBuffer(records) ? [records] : records;
+  if (Buffer.isBuffer(records) && records[MAGIC_POSITION]! < MAGIC_V2)
+    return endOfMessageSet(records);
   let leftBytes = recordsSizeBytes(records);
   let endOffset = -1;
   let index = 0;
@@ -31,5 +37,11 @@ export function endOffsetOf(records: RecordsData): number {
     at += sizeBytes;
     leftBytes -= sizeBytes;
   }
+  return endOffset;
+}
+
+function endOfMessageSet(set: Buffer): number {
+  let endOffset = -1;
+  for (const { offset } of readMessages(set)) endOffset = offset + 1;
   return endOffset;
 }

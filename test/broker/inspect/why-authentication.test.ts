@@ -33,9 +33,9 @@ it('forgets a rejection once the client has authenticated, also after it has dis
 it('keeps the rejections that an authentication does not resolve', () => {
   const rejected = new RejectedConnections();
   const client = { clientId: 'app', host: '127.0.0.1', listenerName: 'SASL_PLAINTEXT' };
-  rejected.note(client, 'wrong password', 1, true);
+  rejected.note(client, 'wrong password', 1, 'authentication');
   rejected.note(client, 'malformed request', 2);
-  rejected.note({ ...client, host: '127.0.0.2' }, 'malformed request', 3, true);
+  rejected.note({ ...client, host: '127.0.0.2' }, 'malformed request', 3, 'authentication');
   rejected.onAuthenticated(client);
   const kept = [...rejected.values()].map(({ host, reason }) => `${host} ${reason}`);
   expect(kept).toEqual(['127.0.0.1 malformed request', '127.0.0.2 malformed request']);

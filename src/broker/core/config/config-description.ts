@@ -95,7 +95,7 @@ export function describeTopicConfigs(
 ): ConfigDescription[] {
   const values = effectiveTopicValues(overrides, broker);
   const described: ConfigDescription[] = [];
-  for (const definition of configDefinitions('topic').values()) {
+  for (const definition of broker.definitions('topic').values()) {
     const { name } = definition;
     if (!isWanted(names, name)) continue;
     const own = overrides.get(name);
@@ -143,7 +143,7 @@ function brokerSynonyms(broker: KafkaConfig, name: string): ConfigSynonym[] {
     }
   }
   for (const synonym of names) {
-    const value = configDefinitions('broker').get(synonym)?.defaultValue ?? null;
+    const value = broker.definitions('broker').get(synonym)?.defaultValue ?? null;
     if (value !== null) {
       found.push({ name: synonym, value, source: ConfigSource.DEFAULT_CONFIG });
     }

@@ -1,4 +1,5 @@
 /** Warnings about unknown configs and configs without effect, logged at startup and when configs change. */
+
 import { javaTrim } from '../../../base/text/java-trim.ts';
 import { nearestWord } from '../../../base/text/nearest-word.ts';
 import {
@@ -13,6 +14,7 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import { definitionsIn, type KafkaRelease } from '../../../protocol/kafka-release.ts';
 import { topicNameError } from '../topic-names.ts';
 import { assignorNames, TOPOLOGY_PLUGIN, TOPOLOGY_PLUGIN_CONFIG } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
@@ -77,10 +79,11 @@ function pluginWarnings(config: KafkaConfig): string[] {
 export function findIneffectiveConfigs(
   resourceType: number,
   values: ReadonlyMap<string, string>,
+  release: KafkaRelease | null = null,
 ): Map<string, string> {
   const reasonByName = new Map<string, string>();
   for (const [name, text] of values) {
-    const definition = findDefinition(resourceType, name);
+    const definition = findDefinition(resourceType, name, release);
     if (definition?.effect !== 'nothing') continue;
     if (text.trim() === defaultConfigValue(definition).text) continue;
     reasonByName.set(name, definition.reason);
@@ -96,6 +99,7 @@ export function findUnusableConfigs(
   resourceType: number,
   values: ReadonlyMap<string, string>,
   hasDeadLetterQueues: boolean,
+  release: KafkaRelease | null = null,
 ): Map<string, string> {
   const textByName = new Map<string, string>();
   const isGroup = resourceType === ConfigResourceType.GROUP;
@@ -107,7 +111,7 @@ export function findUnusableConfigs(
     if (reason !== null) textByName.set(DEAD_LETTER_TOPIC, reason);
   }
   for (const [name, text] of values) {
-    const definition = findDefinition(resourceType, name);
+    const definition = findDefinition(resourceType, name, release);
     try {
       if (definition === undefined) textByName.set(name, 'this release does not know it');
       else if (resourceType !== ConfigResourceType.BROKER) parseConfigValue(definition, text);
@@ -128,9 +132,13 @@ export function resourceKindOf(resourceType: number): string {
   return SET_BY_RESOURCE_TYPE[resourceType] ?? 'broker';
 }
 
-function findDefinition(resourceType: number, name: string): ConfigDefinition | undefined {
+function findDefinition(
+  resourceType: number,
+  name: string,
+  release: KafkaRelease | null,
+): ConfigDefinition | undefined {
   const set = SET_BY_RESOURCE_TYPE[resourceType];
-  return set === undefined ? findBrokerDefinition(name) : configDefinitions(set).get(name);
+  return set === undefined ? findBrokerDefinition(name) : definitionsIn(release, set).get(name);
 }
 
 /** Formats the warning as `configs without effect: a, b (reason); c (reason)`. */

@@ -3,13 +3,12 @@
  * (ClientMetricsConfigs) and brokers (DynamicBrokerConfig). The caller passes the complete set of overrides as it would
  * be after the change.
  */
+
 import { parseList } from '../../../base/text/config-def.ts';
 import { compileRe2 } from '../../../base/text/re2.ts';
 import {
   type ConfigDefinition,
-  type ConfigSet,
   configDefinitions,
-  findBrokerDefinition,
   listenerConfigBaseName,
 } from '../../../protocol/config/config-definitions.ts';
 import {
@@ -18,6 +17,7 @@ import {
   parseConfigValue,
 } from '../../../protocol/config/config-value.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { findBrokerDefinitionIn } from '../../../protocol/kafka-release.ts';
 import { TASK_ASSIGNOR } from './assignor-names.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { checkKeptListeners } from './listener-change.ts';
@@ -29,6 +29,7 @@ import { topicConfigDefault } from './topic-config.ts';
  */
 export type ConfigRejection = { readonly errorCode: ErrorCode; readonly error: string };
 
+type Definitions = ReadonlyMap<string, ConfigDefinition>;
 type Overrides = ReadonlyMap<string, string>;
 
 const NONE: Overrides = new Map();
@@ -52,8 +53,10 @@ function rejectionOf(check: () => ConfigRejection | null): ConfigRejection | nul
 }
 
 /** Parses the overrides. The caller must reject unknown names first. */
-function parseAll(set: ConfigSet, overrides: Overrides): ReadonlyMap<string, ConfigValue> {
-  const definitions = configDefinitions(set);
+function parseAll(
+  definitions: Definitions,
+  overrides: Overrides,
+): ReadonlyMap<string, ConfigValue> {
   const values = new Map<string, ConfigValue>();
   for (const [name, text] of overrides) {
     values.set(name, parseConfigValue(definitions.get(name)!, text).value);
@@ -61,9 +64,9 @@ function parseAll(set: ConfigSet, overrides: Overrides): ReadonlyMap<string, Con
   return values;
 }
 
-function findUnknownName(set: ConfigSet, overrides: Overrides): string | undefined {
+function findUnknownName(definitions: Definitions, overrides: Overrides): string | undefined {
   for (const name of overrides.keys()) {
-    if (!configDefinitions(set).has(name)) return name;
+    if (!definitions.has(name)) return name;
   }
   return undefined;
 }
@@ -88,10 +91,12 @@ export function validateTopicConfig(
   broker: KafkaConfig,
   existing: Overrides = NONE,
 ): ConfigRejection | null {
-  const unknown = findUnknownName('topic', overrides) ?? findLaterName(overrides, existing, broker);
+  const unknown =
+    findUnknownName(broker.definitions('topic'), overrides) ??
+    findLaterName(overrides, existing, broker);
   if (unknown !== undefined) return invalidConfig(`Unknown topic config name: ${unknown}`);
   return rejectionOf(() => {
-    const own = parseAll('topic', overrides);
+    const own = parseAll(broker.definitions('topic'), overrides);
     const value = (name: string): ConfigValue => {
       const definition = configDefinitions('topic').get(name)!;
       return own.has(name) ? own.get(name)! : topicConfigDefault(definition, broker).value;
@@ -196,10 +201,10 @@ export function validateGroupConfig(
   overrides: Overrides,
   broker: KafkaConfig,
 ): ConfigRejection | null {
-  const unknown = findUnknownName('group', overrides);
+  const unknown = findUnknownName(configDefinitions('group'), overrides);
   if (unknown !== undefined) return invalidConfig(`Unknown group config name: ${unknown}`);
   return rejectionOf(() => {
-    const own = parseAll('group', overrides);
+    const own = parseAll(configDefinitions('group'), overrides);
     for (const [name, value] of own) {
       if (typeof value !== 'number' || exceededBound(name, value, broker) === null) continue;
       return invalidConfig(`${name} must be ${rangeText(boundsOf(name, broker))}`);
@@ -287,12 +292,12 @@ export function validateClientMetricsConfig(
   overrides: Overrides,
 ): ConfigRejection | null {
   if (subscriptionName === '') return invalidRequest("Subscription name can't be empty");
-  const unknown = findUnknownName('client-metrics', overrides);
+  const unknown = findUnknownName(configDefinitions('client-metrics'), overrides);
   if (unknown !== undefined) {
     return invalidRequest(`Unknown client metrics configuration: ${unknown}`);
   }
   return rejectionOf(() => {
-    const own = parseAll('client-metrics', overrides);
+    const own = parseAll(configDefinitions('client-metrics'), overrides);
     const intervalMs = own.get('interval.ms') as number | undefined;
     if (
       intervalMs !== undefined &&
@@ -357,7 +362,7 @@ export function validateBrokerConfig(
   }
   return rejectionOf(() => {
     for (const [name, text] of overrides) {
-      const definition = findBrokerDefinition(name);
+      const definition = findBrokerDefinitionIn(broker.kafkaRelease, name);
       if (definition === undefined) continue;
       if (broker.isStrict && text !== stored.get(name) && repeatsEntry(definition, text)) {
         return invalidConfig(`Configuration '${name}' values must not be duplicated.`);

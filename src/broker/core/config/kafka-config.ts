@@ -11,7 +11,7 @@ import { assert } from '../../../base/assert.ts';
 import { hasSameEntries } from '../../../base/collections/maps.ts';
 import {
   type ConfigDefinition,
-  configDefinitions,
+  type ConfigSet,
   findBrokerDefinition,
   listenerConfigBaseName,
 } from '../../../protocol/config/config-definitions.ts';
@@ -38,6 +38,8 @@ import {
   type SecurityProtocolName,
 } from '../../../protocol/config/endpoints.ts';
 import {
+  definitionsIn,
+  findBrokerDefinitionIn,
   KAFKA_VERSION_CONFIG,
   type KafkaRelease,
   parseKafkaRelease,
@@ -111,8 +113,10 @@ export class KafkaConfig {
     this.derived = null;
     this.base = this;
     this.parsed = new Map();
+    const release = this.textAsSet(KAFKA_VERSION_CONFIG);
+    this.kafkaRelease = release === undefined ? null : parseKafkaRelease(release.trim());
     for (const set of ['broker', 'odradek'] as const) {
-      for (const definition of configDefinitions(set).values()) {
+      for (const definition of this.definitions(set).values()) {
         // Defaults are parsed lazily, because most are never read.
         if (!definition.required && !this.isSet(definition.name)) continue;
         this.parsed.set(definition.name, this.parse(definition));
@@ -122,8 +126,6 @@ export class KafkaConfig {
 
     this.nodeId = this.int('node.id');
     this.isStrict = this.boolean('odradek.strict');
-    const release = this.nullableString(KAFKA_VERSION_CONFIG);
-    this.kafkaRelease = release === null ? null : parseKafkaRelease(release);
     const roles = this.list('process.roles');
     this.isBroker = roles.includes('broker');
     this.isController = roles.includes('controller');
@@ -199,7 +201,7 @@ export class KafkaConfig {
     const usable = (values: ReadonlyMap<string, string>): Map<string, string> => {
       const kept = new Map(values);
       for (const [name, text] of values) {
-        const error = unusableError(name, text);
+        const error = unusableError(name, text, this.kafkaRelease);
         if (error === null) continue;
         kept.delete(name);
         onUnusable(error);
@@ -222,6 +224,11 @@ export class KafkaConfig {
         onUnusable(error);
       }
     }
+  }
+
+  /** Returns the definitions of a config set, which depend on `odradek.kafka.version`. */
+  definitions(set: ConfigSet): ReadonlyMap<string, ConfigDefinition> {
+    return definitionsIn(this.kafkaRelease, set);
   }
 
   /** Returns the value of an INT, SHORT or LONG config. */
@@ -382,7 +389,7 @@ export class KafkaConfig {
   private findParsed(name: string): ParsedConfig {
     const parsed = this.parsed.get(name);
     if (parsed !== undefined) return parsed;
-    const definition = findBrokerDefinition(name);
+    const definition = findBrokerDefinitionIn(this.kafkaRelease, name);
     assert(definition !== undefined, `unknown config ${name}`);
     const fallback = defaultConfigValue(definition);
     this.parsed.set(name, fallback);
@@ -479,8 +486,12 @@ function checkListenerPrincipalBuilders(properties: ReadonlyMap<string, string>)
   }
 }
 
-function unusableError(name: string, text: string): ConfigError | null {
-  const definition = findBrokerDefinition(name);
+function unusableError(
+  name: string,
+  text: string,
+  release: KafkaRelease | null,
+): ConfigError | null {
+  const definition = findBrokerDefinitionIn(release, name);
   if (definition === undefined) return null;
   try {
     parseConfigValue(definition, text);

@@ -39,6 +39,8 @@ export type TopicConfig = {
   /** `max.decompressed.message.bytes`, or null if neither the topic nor the broker sets it. */
   readonly maxDecompressedMessageBytes: number | null;
   readonly maxMessageBytes: number;
+  /** `message.downconversion.enable`, which only releases before 4.0 have. */
+  readonly messageDownconversionEnable: boolean;
   readonly messageTimestampAfterMaxMs: number;
   readonly messageTimestampBeforeMaxMs: number;
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
@@ -101,6 +103,9 @@ export const brokerConfigByTopicConfig: ReadonlyMap<string, string> = new Map([
   ['unclean.leader.election.enable', 'unclean.leader.election.enable'],
 ]);
 
+const DIFFERENCE_MAX = 'message.timestamp.difference.max.ms';
+/** Java's Long.MAX_VALUE as a double. */
+const UNLIMITED_MS = 2 ** 63;
 const DECOMPRESSED_MAX = 'max.decompressed.message.bytes';
 
 /** Returns the value that a topic without an override has on this broker. */
@@ -160,7 +165,7 @@ export function effectiveTopicValues(
   broker: KafkaConfig,
 ): ReadonlyMap<string, ParsedConfig> {
   const parsedByName = new Map<string, ParsedConfig>();
-  for (const definition of configDefinitions('topic').values()) {
+  for (const definition of broker.definitions('topic').values()) {
     const text = overrides.get(definition.name);
     const own = text === undefined ? null : parseTopicOverride(definition, text);
     parsedByName.set(definition.name, own ?? topicConfigDefault(definition, broker));
@@ -208,6 +213,11 @@ function toTopicConfig(
   };
   const boolean = (name: string): boolean => value(name) === true;
   const list = (name: string): readonly string[] => value(name) as readonly string[];
+  // Before 4.0, `difference` applies to each direction that has no limit of its own (KIP-937).
+  const timestampLimitMs = (name: string): number =>
+    number(
+      number(name) >= UNLIMITED_MS && parsedByName.has(DIFFERENCE_MAX) ? DIFFERENCE_MAX : name,
+    );
   const policies = list('cleanup.policy');
   return {
     cleanupCompact: policies.includes('compact'),
@@ -228,8 +238,9 @@ function toTopicConfig(
     maxCompactionLagMs: number('max.compaction.lag.ms'),
     maxDecompressedMessageBytes: isDecompressedMaxSet ? number(DECOMPRESSED_MAX) : null,
     maxMessageBytes: number('max.message.bytes'),
-    messageTimestampAfterMaxMs: number('message.timestamp.after.max.ms'),
-    messageTimestampBeforeMaxMs: number('message.timestamp.before.max.ms'),
+    messageDownconversionEnable: parsedByName.get('message.downconversion.enable')?.value !== false,
+    messageTimestampAfterMaxMs: timestampLimitMs('message.timestamp.after.max.ms'),
+    messageTimestampBeforeMaxMs: timestampLimitMs('message.timestamp.before.max.ms'),
     messageTimestampType: value('message.timestamp.type') as 'CreateTime' | 'LogAppendTime',
     minCleanableDirtyRatio: number('min.cleanable.dirty.ratio'),
     minCompactionLagMs: number('min.compaction.lag.ms'),

@@ -67,6 +67,8 @@ export type OffsetCommitPartition = {
   readonly committedOffset: number;
   readonly committedLeaderEpoch: number;
   readonly committedMetadata: string | null;
+  /** The time from which the offset's retention counts, or -1 for now. Only OffsetCommit 1 has it. */
+  readonly commitTimestamp?: number;
 };
 
 export type OffsetCommitCommand = {

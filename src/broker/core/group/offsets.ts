@@ -126,6 +126,7 @@ export function commitPartition(d: Decision, commit: OffsetToCommit): ErrorCode 
   const { groupId, topic, topicId, partition, producer, expireTimestampMs } = commit;
   assert(hasGroup(d, groupId), 'a committed offset belongs to a group');
   if (hasLongMetadata(d, partition)) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+  const { commitTimestamp = -1 } = partition;
   d.out.records.push({
     kind: 'offsetCommit',
     groupId,
@@ -136,7 +137,7 @@ export function commitPartition(d: Decision, commit: OffsetToCommit): ErrorCode 
       offset: partition.committedOffset,
       leaderEpoch: partition.committedLeaderEpoch,
       metadata: partition.committedMetadata ?? '',
-      commitTimestampMs: d.wallMs,
+      commitTimestampMs: commitTimestamp === -1 ? d.wallMs : commitTimestamp,
       expireTimestampMs,
       topicId,
     },

@@ -68,6 +68,10 @@ export function handleDescribeConfigs(
     resultByKey.set(key, result);
     return { ...result, resourceName: resource.resourceName };
   });
+  if (context.apiVersion === 0) {
+    for (const config of results.flatMap(({ configs }) => configs))
+      config.isDefault = config.configSource === ConfigSource.DEFAULT_CONFIG;
+  }
   const response: DescribeConfigsResponse = { throttleTimeMs: 0, results };
   broker.reply(context.ticket, response);
 }

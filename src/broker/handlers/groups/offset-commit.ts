@@ -48,7 +48,10 @@ export function handleOffsetCommit(
     broker.reply(ticket, groupErrorResponse(command, ErrorCode.NONE));
     return;
   }
-  broker.groups.submit(groupId, command);
+  // Version 0 stores offsets in ZooKeeper, so a KRaft broker advertises it but cannot serve it.
+  if (apiVersion === 0)
+    broker.reply(ticket, groupErrorResponse(command, ErrorCode.UNSUPPORTED_VERSION));
+  else broker.groups.submit(groupId, command);
 }
 
 /** Resolves a topic of OffsetCommit or TxnOffsetCommit, and sets the error of each partition. */

@@ -27,6 +27,16 @@ export function handleOffsetFetch(
   context: RequestContext,
   request: OffsetFetchRequest,
 ): void {
+  if (context.apiVersion === 0) {
+    // Version 0 reads offsets from ZooKeeper, so a KRaft broker advertises it but cannot serve it.
+    const group = {
+      groupId: request.groupId,
+      errorCode: ErrorCode.UNSUPPORTED_VERSION,
+      topics: [],
+    };
+    broker.reply(context.ticket, singleResponse(group, request, 0));
+    return;
+  }
   const asked = requestedGroups(context, request);
   const groups: OffsetFetchRequestGroup[] = [];
   const denied: OffsetFetchResponseGroup[] = [];

@@ -2,6 +2,7 @@
  * Validates and appends the records of one partition of a Produce request, or rejects them with the same errors as
  * Apache Kafka (ReplicaManager.appendRecordsToLeader).
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ProduceResponsePartitionProduceResponse } from '../../../protocol/generated/produce.ts';
 import { checkRequestBatch } from '../../../protocol/records/request-batch.ts';
@@ -11,6 +12,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { checkSchemas } from './check-schemas.ts';
+import type { ProducedData } from './legacy/legacy-produce.ts';
 import { awaitsResolution, isOutsideTransaction } from './produce-transactions.ts';
 import type { RecordPorts } from './record-ports.ts';
 import { warnIfSequenceReused } from './reused-sequence.ts';
@@ -39,12 +41,13 @@ const validation: ValidationResult = new ValidationResult();
  */
 export function isOneBatch(
   { apiVersion }: RequestContext,
-  records: Buffer | null,
+  data: ProducedData,
   answer: ProduceResponsePartitionProduceResponse,
 ): boolean {
+  const { records } = data;
   if (records === null) {
     // Reject null records with INVALID_RECORD. Apache Kafka sends no response at all to such a request.
-    answer.errorCode = ErrorCode.INVALID_RECORD;
+    answer.errorCode = data.conversionError ?? ErrorCode.INVALID_RECORD;
     return false;
   }
   answer.errorCode = checkRequestBatch(records, 0, records.length, apiVersion, validation);

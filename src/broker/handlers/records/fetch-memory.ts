@@ -2,6 +2,7 @@
  * Reads for a consumer while slow clients hold much of the memory for responses (`MemoryPressure`). Its records then stay in
  * their files as ranges, which the transport sends piece by piece. Records that cannot be a range get a small allowance.
  */
+import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import { MemoryPressure } from '../../connections/memory-limits.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogRead } from '../../log/reading/log-read.ts';
@@ -35,7 +36,9 @@ export function allowanceOf(
   const pressure = plan.replicaId < 0 ? updatePressure(broker) : MemoryPressure.none;
   if (pressure === MemoryPressure.none) return null;
   const isExhausted = pressure === MemoryPressure.exhausted;
-  return new FetchAllowance(isExhausted, broker.connections.acceptsCopiedRanges(ticket));
+  const allowsRanges =
+    plan.apiVersion >= FIRST_FETCH_WITH_BATCHES && broker.connections.acceptsCopiedRanges(ticket);
+  return new FetchAllowance(isExhausted, allowsRanges);
 }
 
 export class FetchAllowance {

@@ -1,9 +1,11 @@
 /** Turns a Fetch request into a plan: its fetch session, its partitions, and its size limits. */
+
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { RACK_AWARE_SELECTOR } from '../../../protocol/config/config-value.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
+  FIRST_FETCH_WITH_BATCHES,
   FIRST_FETCH_WITH_REPLICA_STATE,
   FIRST_FETCH_WITH_TOPIC_IDS,
 } from '../../../protocol/first-versions.ts';
@@ -92,7 +94,10 @@ export function planFetch(
     minBytes,
     maxBytes,
     fromDiskBytes: Math.max(minBytes, fromDiskBytesOf(broker, context)),
-    asRangesBytes: broker.connections.acceptsRanges(context.ticket) ? RANGES_BYTES_MAX : 0,
+    asRangesBytes:
+      apiVersion >= FIRST_FETCH_WITH_BATCHES && broker.connections.acceptsRanges(context.ticket)
+        ? RANGES_BYTES_MAX
+        : 0,
     isReadCommitted: request.isolationLevel === READ_COMMITTED,
     readsFollowers: replicaId < 0 && apiVersion >= FIRST_VERSION_WITH_RACK_ID,
     rackId: replicaId < 0 && selectsPreferredReadReplica(broker, request) ? request.rackId : '',

@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import type { FetchResponsePartitionData } from '../../../protocol/generated/fetch.ts';
 import type { PartitionLeader } from '../../core/replica/leader.ts';
 import { selectReplica } from '../../core/replica/replica-selector.ts';
@@ -15,6 +16,7 @@ import type { Partition } from '../../replication/partition.ts';
 import type { FetchAllowance } from './fetch-memory.ts';
 import { failedBeforeRead, failedPartition, NO_LEADER } from './fetch-partition-errors.ts';
 import type { PlanRead } from './fetch-response.ts';
+import { withDownConversion } from './legacy/legacy-fetch.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 /** Records that a follower has everything before its fetch offsets, unless its log has diverged. */
@@ -70,9 +72,11 @@ export function readPlan(
     isReplicaCurrent: isReplicaCurrent(broker, plan),
     allowance,
   };
+  const readOne =
+    plan.apiVersion < FIRST_FETCH_WITH_BATCHES ? withDownConversion(readItem) : readItem;
   let bytesLeft = plan.maxBytes;
   for (const item of plan.items) {
-    const read = readItem(broker, plan, item, bytesLeft, result);
+    const read = readOne(broker, plan, item, bytesLeft, result);
     result.partitions.push(read);
     if (read === null) continue;
     if (read.errorCode !== ErrorCode.NONE) result.failedCount++;

@@ -151,7 +151,7 @@ function uniquePartitions({
   return [...new Map(partitions.map((asked) => [asked.partitionIndex, asked])).values()];
 }
 
-function listOne(
+export function listOne(
   broker: RecordPorts,
   context: RequestContext,
   request: ListOffsetsRequest,
@@ -262,7 +262,7 @@ function bounded(found: FoundOffset | null, lastFetchableOffset: number): FoundO
   return found === null || found.offset >= lastFetchableOffset ? NOTHING : found;
 }
 
-function failed(
+export function failed(
   partitionIndex: number,
   errorCode: ErrorCode,
 ): ListOffsetsResponseListOffsetsPartitionResponse {

@@ -198,7 +198,7 @@ function produce(
       partition.traffic.producedPartitions++;
       const { records } = data;
       const isGood =
-        isOneBatch(context, records, answer) && !refuse(context, partition, refused, answer);
+        isOneBatch(context, data, answer) && !refuse(context, partition, refused, answer);
       const requiredOffset = isGood
         ? appendRecords(broker, context, request.acks, partition, records!, verifications, answer)
         : -1;

@@ -14,6 +14,7 @@ import { onlyOn, type ServedApi, serve } from '../served-api.ts';
 import { handleDeleteRecords } from './delete-records.ts';
 import { handleDescribeProducers } from './describe-producers.ts';
 import { handleFetch } from './fetch.ts';
+import { handleLegacyListOffsets } from './legacy/legacy-list-offsets.ts';
 import { handleListOffsets, onRemoteOffsets } from './list-offsets.ts';
 import { handleOffsetForLeaderEpoch } from './offset-for-leader-epoch.ts';
 import { handleProduce, produceVerified, produceWithSchemas } from './produce.ts';
@@ -22,7 +23,14 @@ import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
 export const recordApis: readonly ServedApi<RecordPorts>[] = [
   serve(produceApi, handleProduce, 'byHandler'),
   onlyOn('broker', serve(fetchApi, handleFetch, 'byHandler')),
-  serve(listOffsetsApi, handleListOffsets, 'byHandler'),
+  serve(
+    listOffsetsApi,
+    (broker: RecordPorts, context, request) => {
+      const handle = context.apiVersion === 0 ? handleLegacyListOffsets : handleListOffsets;
+      handle(broker, context, request);
+    },
+    'byHandler',
+  ),
   serve(deleteRecordsApi, handleDeleteRecords, 'byHandler'),
   serve(offsetForLeaderEpochApi, handleOffsetForLeaderEpoch, 'byHandler'),
   serve(describeProducersApi, handleDescribeProducers, 'byHandler'),

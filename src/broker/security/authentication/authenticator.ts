@@ -245,7 +245,8 @@ export class Authenticator {
 
   logRejection({ requester }: Connection, reason: string): void {
     const isAuthentication = requester.principal === ANONYMOUS_PRINCIPAL;
-    this.connections.turnedAway.note(requester, reason, this.node.nowMs, isAuthentication);
+    const kind = isAuthentication ? 'authentication' : 'other';
+    this.connections.turnedAway.note(requester, reason, this.node.nowMs, kind);
     this.refusals.warn(this.node.nowMs, `closing connection: ${reason}`, {
       client: `${requester.remoteAddress}:${requester.remotePort}`,
       listener: requester.listenerName,

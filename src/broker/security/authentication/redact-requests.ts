@@ -120,7 +120,7 @@ function redactorFor<Request>(
 ): readonly [number, RedactBody] {
   const hideInBody: RedactBody = (reader, apiVersion, known) => {
     const { buffer, position } = reader;
-    if (apiVersion < served.minVersion || apiVersion > served.maxVersion) {
+    if (apiVersion < 0 || apiVersion > served.maxVersion) {
       throw new ProtocolError(`${served.name} version ${apiVersion} is not supported`);
     }
     const request = served.read(reader, apiVersion);

@@ -50,8 +50,8 @@ export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] 
     const { clientId, host, listenerName, reason, count, lastAtMs } = closing;
     const agoMs = nowMs - lastAtMs;
     if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
-    // The client has connected successfully since the rejection.
-    if ((servedAtMs.get(memberKey(clientId, host)) ?? -Infinity) > lastAtMs) continue;
+    const hasReconnected = (servedAtMs.get(memberKey(clientId, host)) ?? -Infinity) > lastAtMs;
+    if (hasReconnected && closing.kind !== 'version') continue;
     const { closings } = found.find(clientId, host, ANONYMOUS_PRINCIPAL);
     closings.unshift({ listener: listenerName, reason, count, agoMs });
   }

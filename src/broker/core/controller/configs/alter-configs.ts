@@ -88,7 +88,7 @@ function alterOne(
 ): ApiError {
   const { resourceType, resourceName } = resource;
   const stored = configsOf(image, resourceType, resourceName);
-  const existing = supportedConfigs(resourceType, stored);
+  const existing = supportedConfigs(resourceType, stored, config);
   const changed: ChangedValue[] = [];
   for (const change of resource.changes) {
     const current = existing.get(change.name) ?? null;

@@ -17,6 +17,7 @@ import {
   validateTopicConfig,
 } from '../../config/config-validation.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
+import { parseTopicOverride } from '../../config/topic-config.ts';
 import { topicNameError } from '../../topic-names.ts';
 import { type ApiError, apiError } from '../api-error.ts';
 
@@ -86,15 +87,25 @@ const SET_BY_RESOURCE_TYPE: { readonly [resourceType: number]: ConfigSet } = {
 };
 
 /**
- * Returns `values` without the configs that this version does not know, so that a config left in the log by an earlier
+ * Returns `values` without the configs that this version ignores, so that a config left in the log by an earlier
  * version does not block a change (DefaultSupportedConfigChecker). Broker configs are all kept, because a plugin may
  * define any key.
  */
-export function supportedConfigs(resourceType: number, values: Values): Values {
+export function supportedConfigs(
+  resourceType: number,
+  values: Values,
+  config: KafkaConfig,
+): Values {
   const set = SET_BY_RESOURCE_TYPE[resourceType];
   if (set === undefined || set === 'broker') return values;
-  const definitions = configDefinitions(set);
-  return new Map([...values].filter(([name]) => definitions.has(name)));
+  const definitions = config.definitions(set);
+  const isSupported = ([name, text]: [string, string]): boolean => {
+    const definition = definitions.get(name);
+    return (
+      definition !== undefined && (set !== 'topic' || parseTopicOverride(definition, text) !== null)
+    );
+  };
+  return new Map([...values].filter(isSupported));
 }
 
 /** Returns whether the config has type LIST, which APPEND and SUBTRACT require. */

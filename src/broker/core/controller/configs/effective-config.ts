@@ -4,7 +4,6 @@
  * the topic's millisecond config, whereas DescribeConfigs does not report it.
  */
 
-import { configDefinitions } from '../../../../protocol/config/config-definitions.ts';
 import { ConfigSource } from '../../../../protocol/config/config-source.ts';
 import type { ParsedConfig } from '../../../../protocol/config/config-value.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
@@ -27,7 +26,7 @@ export function effectiveTopicConfigs(
 ): EffectiveConfig[] {
   const parsed = effectiveTopicValues(overrides, config);
   const entries: EffectiveConfig[] = [];
-  for (const [name, definition] of configDefinitions('topic')) {
+  for (const [name, definition] of config.definitions('topic')) {
     const value = overrides.get(name);
     if (value !== undefined) {
       entries.push({ name, value, source: ConfigSource.DYNAMIC_TOPIC_CONFIG });

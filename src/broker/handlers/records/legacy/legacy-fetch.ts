@@ -1,0 +1,74 @@
+/** Fetch 0 to 3. Each partition's batches are converted as they are read, so all size limits count converted bytes. */
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import type { FetchResponsePartitionData } from '../../../../protocol/generated/fetch.ts';
+import { downConvert } from '../../../../protocol/records/legacy/down-convert.ts';
+import { ConversionError } from '../../../../protocol/records/legacy/message.ts';
+import type { FetchItem } from '../../../replication/fetch-item.ts';
+import type { FetchPlan } from '../../../replication/fetch-plan.ts';
+import { failedPartition, NO_RECORDS } from '../fetch-partition-errors.ts';
+import type { PlanRead } from '../fetch-response.ts';
+import type { RecordPorts } from '../record-ports.ts';
+import { reportConversionFailure } from './conversion-failure.ts';
+
+type ReadItem = (
+  broker: RecordPorts,
+  plan: FetchPlan,
+  item: FetchItem,
+  bytesLeft: number,
+  result: PlanRead,
+) => FetchResponsePartitionData | null;
+
+const FIRST_VERSION_WITH_FORMAT_1 = 2;
+/** The size before compression of the messages that one response converts. It bounds the time and the memory. */
+const WORK_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Returns a function like `readItem` that returns message sets. It serves one attempt to read a plan. */
+export function withDownConversion(readItem: ReadItem): ReadItem {
+  let workBytesLeft = WORK_BYTES_MAX;
+  return (broker, plan, asked, bytesLeft, result) => {
+    for (let item = asked; ; ) {
+      const { sizeBytes } = result;
+      const data = readItem(broker, plan, item, Math.min(bytesLeft, workBytesLeft), result);
+      if (data === null || data.records === NO_RECORDS) return data;
+      const { partition, fetchOffset } = item;
+      // While memory is scarce, the messages may not outgrow the batches that the allowance has granted.
+      const grantedBytes = result.allowance === null ? Infinity : result.sizeBytes - sizeBytes;
+      result.sizeBytes = sizeBytes;
+      try {
+        if (!partition!.config.messageDownconversionEnable)
+          throw new ConversionError(
+            ErrorCode.UNSUPPORTED_VERSION,
+            'message.downconversion.enable is false',
+          );
+        const { set, endOffset, workBytes } = downConvert(Buffer.concat(data.records as Buffer[]), {
+          magic: plan.apiVersion < FIRST_VERSION_WITH_FORMAT_1 ? 0 : 1,
+          fetchOffset,
+          sizeBytesMax: Math.min(item.partitionMaxBytes, bytesLeft),
+          workBytesMax: Math.min(workBytesLeft, grantedBytes),
+        });
+        workBytesLeft -= workBytes;
+        broker.counters.decompressedBytes += workBytes;
+        result.sizeBytes += set.length;
+        if (endOffset === null || workBytesLeft <= 0) result.mustRespond = true;
+        if (set.length > 0 || endOffset === null || endOffset <= fetchOffset)
+          return { ...data, records: set };
+        item = skipTo(plan, item, endOffset);
+      } catch (error) {
+        return failedPartition(
+          data.partitionIndex,
+          reportConversionFailure(broker, plan.requester, partition!, error),
+        );
+      }
+    }
+  };
+}
+
+/**
+ * Moves a fetch past batches without messages, such as transaction markers. The client cannot see them, so it would ask
+ * for the same offset forever. The plan keeps the new offset in case the fetch is parked.
+ */
+function skipTo(plan: FetchPlan, item: FetchItem, fetchOffset: number): FetchItem {
+  const moved = { ...item, fetchOffset };
+  plan.items = plan.items.with(plan.items.indexOf(item), moved);
+  return moved;
+}
