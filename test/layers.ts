@@ -129,6 +129,12 @@ const BROKER_MODULES: readonly string[] = [
   'broker/inspect',
 ];
 
+/** The parts of `broker/log` from the bottom up: each may import those before it. '' is the ports and formats at its top. */
+const LOG_PARTS: readonly string[] = [
+  ...['', 'tasks', 'scan', 'segments', 'producers', 'cache', 'state', 'writing', 'soundness'],
+  ...['reading', 'truncation', 'log.ts', 'cleaner', 'repair', 'recovery', 'manager'],
+];
+
 /** Returns the layer of a file, given by its path below src/. */
 export function layerOf(path: string): string {
   // The recorder wraps the runtime's ports and the runtime opens the recorder, so they form one layer.
@@ -146,6 +152,7 @@ export function mayImport(from: string, to: string): boolean {
   const layer = layerOf(from);
   if (layer !== layerOf(to)) return LAYERS[layer]!.includes(layerOf(to));
   if (layer === 'broker') return brokerLevelOf(to) <= brokerLevelOf(from);
+  if (layer === 'broker/log') return logLevelOf(to) <= logLevelOf(from);
   if (layer !== 'broker/core') return true;
   const [own, other] = [from, to].map((path) => /^broker\/core\/([^/]+)\//.exec(path)?.[1]);
   // The files at the top of `broker/core` are shared by all of its parts.
@@ -157,6 +164,13 @@ function brokerLevelOf(path: string): number {
   if (module === 'broker' && path.split('/').length > 2)
     throw new Error(`${path}: its folder is missing from BROKER_MODULES`);
   return BROKER_MODULES.indexOf(module);
+}
+
+function logLevelOf(path: string): number {
+  const part = path.split('/')[2]!;
+  if (!LOG_PARTS.includes(part) && !part.endsWith('.ts'))
+    throw new Error(`${path}: its folder is missing from LOG_PARTS`);
+  return Math.max(0, LOG_PARTS.indexOf(part));
 }
 
 function longestFolder(folders: readonly string[], path: string): string {

@@ -133,6 +133,11 @@ export interface Disk {
   takeCompletions(): readonly DiskCompletion[];
 }
 
+/** Returns whether an error has the code of a system call, such as EIO. Those of Node and zlib have an underscore. */
+export function isDiskError(error: unknown): boolean {
+  return /^(E[A-Z\d]+$|unknown)/i.test(String((error as { code?: unknown }).code));
+}
+
 /** Fsyncs a file if it exists. */
 export function flushFileSync(disk: Disk, path: string): void {
   if (!disk.exists(path)) return;

@@ -41,6 +41,7 @@ import { addLostSegment } from './soundness/lost-start.ts';
 import { type LogParts, LogState, type OffsetGap } from './state/log-state.ts';
 import type { LogStore } from './state/log-store.ts';
 import { forgetGapsFrom, recordInnerGap } from './state/offset-gaps.ts';
+import type { Task } from './tasks/task.ts';
 import { Cost } from './tasks/tick-budget.ts';
 import {
   type RemoteLogState,
@@ -320,13 +321,14 @@ export class Log extends LogState {
     if (this.highWatermark < offset) this.highWatermark = offset;
     this.epochs.truncateFromStart(offset);
     // The file can wait, because loading drops the epochs below the log start offset too.
-    if (this.epochs.isDirty) {
-      const costMicros = Cost.file + (this.hasRemoteRecords ? 2 * Cost.blockingFsync : 0);
-      this.store.epochWrites.run(this, costMicros, () => {
-        if (!this.isDeleted) this.saveEpochs();
-      });
-    }
+    if (this.epochs.isDirty) this.store.epochWrites.add(this.saveEpochsLater()).advance();
     this.producers.onLogStartOffset(offset, this.snapshots.newestOffset);
+  }
+
+  private *saveEpochsLater(): Task {
+    if (this.isDeleted || !this.epochs.isDirty) return;
+    this.saveEpochs();
+    yield Cost.file + (this.hasRemoteRecords ? 2 * Cost.blockingFsync : 0);
   }
 
   /** Truncates the log: removes all records at or after `offset`. */

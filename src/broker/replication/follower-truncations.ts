@@ -4,6 +4,9 @@
  */
 import type { Log } from '../log/log.ts';
 import type { LogStore } from '../log/state/log-store.ts';
+import { runBlocking } from '../log/tasks/task.ts';
+import type { Lane } from '../log/tasks/task-runner.ts';
+import type { BudgetShare } from '../log/tasks/tick-budget.ts';
 import { PreservingTruncation } from '../log/truncation/preserving-truncation.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowedPartition } from './follower-requests.ts';
@@ -19,13 +22,15 @@ export class FollowerTruncations {
   committedCount = 0;
   private readonly node: NodeView;
   private readonly store: LogStore;
-  private readonly running: Map<Partition, PreservingTruncation> = new Map();
-  private readonly cancelled: Set<Partition> = new Set();
+  private readonly running: Map<Partition, { truncation: PreservingTruncation; lane: Lane }> =
+    new Map();
+  private readonly share: BudgetShare;
   private lastAtMs = 0;
 
   constructor(node: NodeView, store: LogStore) {
     this.node = node;
     this.store = store;
+    this.share = store.budget.newShare();
     this.setAside = new SetAsideRecords(node, store);
   }
 
@@ -35,7 +40,9 @@ export class FollowerTruncations {
     const isCommitted =
       Math.max(offset, log.logStartOffset) < log.highWatermark ||
       log.epochForOffset(log.logEndOffset - 1) >= leaderEpoch;
-    this.running.set(partition, this.prepare(log, offset, isCommitted));
+    const truncation = this.prepare(log, offset, isCommitted);
+    const lane = this.store.runner.newLane(this.share).add(truncation.run(), truncation.scope);
+    this.running.set(partition, { truncation, lane });
   }
 
   /** Truncates at once, for the repair of a log that has no pending write. A full disk takes its directory offline. */
@@ -45,7 +52,11 @@ export class FollowerTruncations {
       return;
     }
     const truncation = this.prepare(log, offset, isCommitted);
-    truncation.runSync();
+    if (log.isOffline) return;
+    this.store.attempt(log.logDirectory, truncation.scope.doing, () => {
+      runBlocking(this.store, truncation.run());
+      if (truncation.outcome === 'noSpace') throw new Error('the disk is full');
+    });
     if (truncation.outcome === 'truncated') this.onTruncated(truncation);
   }
 
@@ -64,12 +75,13 @@ export class FollowerTruncations {
 
   /** Leaves the log as it is, because the leader that asked for the truncation has been replaced. */
   cancel(partition: Partition): void {
-    if (this.running.has(partition)) this.cancelled.add(partition);
+    const running = this.running.get(partition);
+    if (running !== undefined) running.truncation.isCancelled = true;
   }
 
   nextDeadlineMs(): number {
     if (this.store.isClosing) return Infinity;
-    for (const truncation of this.running.values()) if (!truncation.isWaiting) return 0;
+    for (const { lane } of this.running.values()) if (lane.isDue) return 0;
     return this.setAside.nextDeadlineMs;
   }
 
@@ -77,13 +89,12 @@ export class FollowerTruncations {
   advance(nowMs: number): Partition[] {
     const refused: Partition[] = [];
     let bytesLeft = COPIED_BYTES_PER_TICK_MAX;
-    for (const [partition, truncation] of this.running) {
+    for (const [partition, { truncation, lane }] of this.running) {
       if (bytesLeft <= 0) break;
-      if (truncation.isWaiting) continue;
       const { copiedBytes } = truncation;
-      truncation.advance(!this.cancelled.delete(partition));
+      lane.advance();
       bytesLeft -= truncation.copiedBytes - copiedBytes;
-      if (truncation.outcome !== null) this.running.delete(partition);
+      if (lane.isEmpty) this.running.delete(partition);
       if (truncation.outcome === 'truncated') this.onTruncated(truncation);
       if (truncation.outcome === 'noSpace') refused.push(partition);
     }

@@ -1,5 +1,5 @@
 /**
- * Splits the segments of the metadata log into runs of batches that can be trusted. `log/soundness` finds the intact
+ * Splits the segments of the metadata log into runs of batches that can be trusted. `log/scan` finds the intact
  * batches. The metadata log is stricter than a partition: it has no offset gaps, and only a control batch begins an epoch.
  * That reveals any damage to the two header fields that the CRC does not cover.
  */
@@ -13,14 +13,15 @@ import {
 import type { EpochEndOffset } from '../core/raft/raft-message.ts';
 import type { EpochEntry } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
+import { LogFile } from '../log/file-pool.ts';
 import { isOneBitOff } from '../log/scan/batch-frame.ts';
-import { runSync } from '../log/scan/file-window.ts';
 import {
   type BatchVisitor,
   type Damage,
   describeDamage,
   SegmentScan,
 } from '../log/scan/segment-scan.ts';
+import { runBlocking } from '../log/tasks/task.ts';
 
 export type SegmentFile = {
   readonly path: string;
@@ -88,14 +89,18 @@ export class MetadataScan {
       if (seenCount === scan.damage.length) return;
       this.close(faultOf(file, scan.damage[seenCount++]!, read));
     };
-    const scan: SegmentScan = new SegmentScan(bounds, (buffer, at, positionBytes) => {
-      noteDamage();
-      this.see(buffer, at, { file, positionBytes });
-      onBatch(buffer, at, positionBytes);
-    });
+    const scan: SegmentScan = new SegmentScan(
+      new LogFile(file.path),
+      bounds,
+      (buffer, at, positionBytes) => {
+        noteDamage();
+        this.see(buffer, at, { file, positionBytes });
+        onBatch(buffer, at, positionBytes);
+      },
+    );
     scan.positionBytes = startBytes;
     try {
-      runSync(scan.run(), read);
+      runBlocking({ disk, files: { use: () => handle } }, scan.run());
       noteDamage();
     } finally {
       disk.close(handle);

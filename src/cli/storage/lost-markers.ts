@@ -5,10 +5,10 @@
  */
 import type { Log } from '../../broker/log/log.ts';
 import { readEndTxnMarker } from '../../broker/log/producers/end-txn-marker.ts';
-import { runSync } from '../../broker/log/scan/file-window.ts';
 import { type Damage, SegmentScan } from '../../broker/log/scan/segment-scan.ts';
 import type { AbortedEntry } from '../../broker/log/segments/transaction-index.ts';
 import { boundsOf } from '../../broker/log/soundness/segment-check.ts';
+import { runBlocking } from '../../broker/log/tasks/task.ts';
 import { buildEndTxnMarkerBatch } from '../../protocol/records/control-record.ts';
 import {
   baseOffset,
@@ -69,7 +69,6 @@ export function findLostMarkers(
 
 /** Keeps only the steps that matter: each producer's last one before a range, and its first marker after one. */
 function stepsByProducer(log: Log, damage: readonly Damage[]): Map<number, Step[]> {
-  const { disk, files } = log.store;
   const byProducer = new Map<number, Step[]>();
   const rangeAfter = (offset: number): number => damage.findIndex((it) => it.startOffset > offset);
   const visit = (buffer: Buffer, at: number): void => {
@@ -90,9 +89,7 @@ function stepsByProducer(log: Log, damage: readonly Damage[]): Map<number, Step[
     });
   };
   for (const segment of log.segments.all) {
-    runSync(new SegmentScan(boundsOf(log, segment), visit).run(), (positionBytes, target) =>
-      disk.readSync(files.use(segment.file), positionBytes, target),
-    );
+    runBlocking(log.store, new SegmentScan(segment.file, boundsOf(log, segment), visit).run());
   }
   return byProducer;
 }

@@ -112,7 +112,7 @@ describe('a deleted log', () => {
     expect(inFlight).toBeGreaterThan(0);
     disk.isHeld = false;
     manager.onCompletions(disk.takeCompletions());
-    expect(manager.pendingIoCount).toBe(inFlight - 1);
+    expect(manager.pendingIoCount).toBe(0);
     expect(manager.nextDeadlineMs()).toBeGreaterThan(DUE_MS);
     manager.advance(DUE_MS, WALL_MS);
     expect(disk.notes).toEqual([`flush ${ROOT}`]);

@@ -22,13 +22,15 @@ function prepare(offset: number, seed = 1, padding = '') {
   const { logDirectory, topic, topicId, partition } = log;
   const origin = { logDirectory, topic, topicId, partition, atMs: WALL_MS, isCommitted: true };
   const truncation = new PreservingTruncation(log, offset, origin, Infinity);
+  const lane = manager.store.runner.newLane().add(truncation.run(), truncation.scope);
   const step = (isWanted = true): void => {
     manager.onCompletions(disk.takeCompletions());
-    if (!truncation.isWaiting) truncation.advance(isWanted);
+    truncation.isCancelled = !isWanted;
+    lane.advance();
     manager.writeQueued();
   };
   const finish = (isWanted = true): void => {
-    for (let i = 0; i < 1000 && truncation.outcome === null; i++) step(isWanted);
+    for (let i = 0; i < 1000 && !lane.isEmpty; i++) step(isWanted);
   };
   return { disk, manager, log, truncation, step, finish };
 }

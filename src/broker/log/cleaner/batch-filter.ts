@@ -39,8 +39,8 @@ import {
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
+import type { Task } from '../tasks/task.ts';
 import type { CleanedTransactions } from './cleaned-transactions.ts';
-import type { CleanerSteps } from './cleaner-io.ts';
 import type { OffsetMap } from './offset-map.ts';
 import type { SlicePacer } from './slice-pacer.ts';
 
@@ -84,7 +84,7 @@ export class BatchFilter {
    * Returns the batch without the records that compaction removes, or null if the whole batch is dropped. The result
    * may be a view of `buffer` and is valid until the next call.
    */
-  *filter(buffer: Buffer, at: number): CleanerSteps<Buffer | null> {
+  *filter(buffer: Buffer, at: number): Task<Buffer | null> {
     const { transactions, wallMs, deleteRetentionMs } = this.options;
     const isControl = isControlBatch(buffer, at);
     const horizonMs = hasDeleteHorizon(buffer, at) ? baseTimestamp(buffer, at) : -1;
@@ -146,7 +146,7 @@ export class BatchFilter {
     isControl: boolean,
     horizonMs: number,
     kept: Kept,
-  ): CleanerSteps<void> {
+  ): Task {
     const { cursor, pacer } = this;
     const { decompressedBytesMax } = this.options;
     yield* pacer.open(cursor, buffer, at, decompressedBytesMax);
@@ -169,12 +169,7 @@ export class BatchFilter {
     return map.isNewest(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset);
   }
 
-  private *rebuild(
-    buffer: Buffer,
-    at: number,
-    horizonMs: number,
-    keptCount: number,
-  ): CleanerSteps<Buffer> {
+  private *rebuild(buffer: Buffer, at: number, horizonMs: number, keptCount: number): Task<Buffer> {
     const { cursor, pacer } = this;
     const roomBytes = HEADER_SIZE_BYTES + cursor.bytes.length;
     if (this.room.length < roomBytes) this.room = Buffer.allocUnsafeSlow(roomBytes);

@@ -13,7 +13,6 @@ import {
 import type { Log } from '../log.ts';
 import { readEndTxnMarker } from '../producers/end-txn-marker.ts';
 import type { AbortedEntry, TransactionIndex } from '../segments/transaction-index.ts';
-import { run } from './cleaner-io.ts';
 
 type Aborted = { readonly entry: AbortedEntry; hasBatches: boolean };
 
@@ -94,7 +93,7 @@ export function collectAborted(log: Log, startOffset: number, endOffset: number)
   let i = Math.max(0, log.segments.floorIndex(startOffset));
   for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
     const from = segment;
-    if (run(() => from.txnIndex).collect(startOffset, endOffset, found)) break;
+    if (from.txnIndex.collect(startOffset, endOffset, found)) break;
   }
   return found;
 }

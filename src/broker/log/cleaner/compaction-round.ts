@@ -7,8 +7,7 @@
  * 3. Copy all segments from the log start to the end of the mapped range, in groups, omitting superseded records.
  * 4. Replace each group with its new segment.
  *
- * The caller must check `isStale` after every yield unless `swapping` is set. A truncation aborts the round, as does
- * removing `compact` from `cleanup.policy`.
+ * A truncation ends the round, as does removing `compact` from `cleanup.policy`, but a swap that has begun is completed first.
  */
 
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
@@ -25,11 +24,11 @@ import type { Segment } from '../segments/segment.ts';
 import { verifySegment } from '../soundness/verify-segment.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { expectGaps } from '../state/offset-gaps.ts';
+import type { Task } from '../tasks/task.ts';
 import { recallRecentBatches } from '../writing/duplicate-search.ts';
 import { BatchFilter } from './batch-filter.ts';
 import type { LogToClean } from './cleanable.ts';
 import { CleanedTransactions, collectAborted } from './cleaned-transactions.ts';
-import { type CleanerIo, type CleanerSteps, run } from './cleaner-io.ts';
 import type { OffsetMap } from './offset-map.ts';
 import { groupSegments } from './segment-groups.ts';
 import { SegmentReader } from './segment-reader.ts';
@@ -49,7 +48,6 @@ export class CompactionRound {
   private readonly store: LogStore;
   private readonly work: LogToClean;
   private readonly map: OffsetMap;
-  private readonly io: CleanerIo;
   private readonly pacer: SlicePacer;
   private readonly reader: SegmentReader;
   private readonly wallMs: number;
@@ -68,7 +66,6 @@ export class CompactionRound {
     store: LogStore,
     work: LogToClean,
     map: OffsetMap,
-    io: CleanerIo,
     pacer: SlicePacer,
     ioBufferBytes: number,
     wallMs: number,
@@ -79,9 +76,8 @@ export class CompactionRound {
     this.store = store;
     this.work = work;
     this.map = map;
-    this.io = io;
     this.pacer = pacer;
-    this.reader = new SegmentReader(io, ioBufferBytes);
+    this.reader = new SegmentReader(ioBufferBytes);
     this.wallMs = wallMs;
     this.clockLeadMs = store.wallMs - wallMs;
     this.layoutVersion = work.log.layoutVersion;
@@ -108,10 +104,10 @@ export class CompactionRound {
   /**
    * Runs the compaction round. Returns the offset below which the log is now compacted, or -1 if the round was aborted.
    */
-  *run(): CleanerSteps<number> {
+  *run(): Task<number> {
     const { log, work, map } = this;
     if (log.isVerified && !(yield* this.verify())) return -1;
-    while (!this.isStale && run(() => recallRecentBatches(log))) yield 'slice';
+    while (!this.isStale && recallRecentBatches(log)) yield 'slice';
     yield* this.buildMap();
     const endOffset = map.latestOffset + 1;
     if (endOffset <= work.firstDirtyOffset) {
@@ -130,18 +126,18 @@ export class CompactionRound {
   }
 
   /** Returns false if the log has damage. Later segments matter only for their transaction indexes. */
-  private *verify(): CleanerSteps<boolean> {
-    const { log, io, pacer } = this;
+  private *verify(): Task<boolean> {
+    const { log, pacer } = this;
     let hasTransactions = false;
     for (const segment of [...log.segments.all]) {
       const { soundness, sizeBytes } = segment;
       const isCleaned = segment.baseOffset < this.work.firstUncleanableOffset;
       if (!isCleaned && !hasTransactions) break;
       // Loading the index may show that it has changed since the last check.
-      run(() => segment.txnIndex);
+      void segment.txnIndex;
       const isTrusted = !isCleaned || soundness.trustedEndBytes(0, this.store.nowMs) >= sizeBytes;
       if (!soundness.isChecked || !isTrusted) {
-        yield* verifySegment(log, segment, io);
+        yield* verifySegment(log, segment);
         pacer.movedBytes += sizeBytes;
       }
       hasTransactions ||= soundness.hasTransactions;
@@ -149,7 +145,7 @@ export class CompactionRound {
     return log.damage.length === 0;
   }
 
-  private *buildMap(): CleanerSteps<void> {
+  private *buildMap(): Task {
     const { log, map, work } = this;
     const { firstDirtyOffset: start, firstUncleanableOffset: end } = work;
     const transactions = new CleanedTransactions();
@@ -166,12 +162,12 @@ export class CompactionRound {
   }
 
   /** Adds the keys of a segment to the offset map. Returns false if the map filled up before the end of the segment. */
-  private *mapSegment(segment: Segment, transactions: CleanedTransactions): CleanerSteps<boolean> {
+  private *mapSegment(segment: Segment, transactions: CleanedTransactions): Task<boolean> {
     const { map, reader, pacer } = this;
     const start = this.work.firstDirtyOffset;
     reader.start(segment);
     const cursor = new RecordCursor();
-    let position = run(() => segment.findStartSync(start));
+    let position = segment.findStartSync(start);
     while (position < segment.sizeBytes) {
       pacer.movedBytes += yield* reader.load(position);
       const { buffer, at } = reader;
@@ -205,11 +201,8 @@ export class CompactionRound {
    * Compacts a group of adjacent segments into one new segment that replaces them. Returns false if the log changed
    * meanwhile and the new segment was discarded.
    */
-  private *cleanGroup(
-    group: readonly Segment[],
-    transactions: CleanedTransactions,
-  ): CleanerSteps<boolean> {
-    const { log, store, stats, io, pacer } = this;
+  private *cleanGroup(group: readonly Segment[], transactions: CleanedTransactions): Task<boolean> {
+    const { log, store, stats, pacer } = this;
     const first = group[0]!;
     const last = group.at(-1)!;
     const cleaned = newCleanedSegment(log, first.baseOffset, last.createdAtMs);
@@ -219,16 +212,16 @@ export class CompactionRound {
       transactions.index = cleaned.txnIndex;
       for (const segment of group) yield* this.copySegment(segment, cleaned, transactions);
       yield* this.writeOutput(cleaned);
-      yield* flushCleaned(log, cleaned, io);
+      yield* flushCleaned(log, cleaned);
       cleaned.soundness.hasGaps = true;
       cleaned.soundness.hasTransactions = group.some((it) => it.soundness.hasTransactions);
       cleaned.soundness.trust(0, cleaned.sizeBytes, store.nowMs, store.options.trustMs);
       const endOffset = nextBaseOffset(log, group.at(-1)!);
       if (this.keptEndOffset < endOffset) {
-        run(() => expectGaps(log, 0, this.work.firstUncleanableOffset));
+        expectGaps(log, 0, this.work.firstUncleanableOffset);
       }
       const isStale = (): boolean => this.isStale;
-      isIn = yield* swapIn(log, cleaned, group, endOffset, io, pacer, isStale, () => {
+      isIn = yield* swapIn(log, cleaned, group, endOffset, pacer, isStale, () => {
         isIn = true;
         this.swapping = { segment: cleaned, old: group };
       });
@@ -256,7 +249,7 @@ export class CompactionRound {
     segment: Segment,
     cleaned: Segment,
     transactions: CleanedTransactions,
-  ): CleanerSteps<void> {
+  ): Task {
     const { log, reader, pacer, map } = this;
     const segmentEnd = nextBaseOffset(log, segment);
     transactions.add(collectAborted(log, segment.baseOffset, segmentEnd));
@@ -287,7 +280,7 @@ export class CompactionRound {
     }
   }
 
-  private *append(batch: Buffer, cleaned: Segment): CleanerSteps<void> {
+  private *append(batch: Buffer, cleaned: Segment): Task {
     if (this.outputBytes + batch.length > this.output.length) yield* this.writeOutput(cleaned);
     const position = cleaned.sizeBytes;
     const { config } = this.log;
@@ -296,7 +289,7 @@ export class CompactionRound {
     cleaned.sizeBytes += batch.length;
     this.keptEndOffset = last + 1;
     if (batch.length > this.output.length) {
-      yield* this.io.write(cleaned.file, position, batch);
+      yield { kind: 'write', file: cleaned.file, positionBytes: position, bytes: batch };
       cleaned.writtenBytes += batch.length;
       this.pacer.movedBytes += batch.length;
       return;
@@ -305,10 +298,10 @@ export class CompactionRound {
     this.outputBytes += batch.length;
   }
 
-  private *writeOutput(cleaned: Segment): CleanerSteps<void> {
+  private *writeOutput(cleaned: Segment): Task {
     if (this.outputBytes === 0) return;
     const bytes = this.output.subarray(0, this.outputBytes);
-    yield* this.io.write(cleaned.file, cleaned.writtenBytes, bytes);
+    yield { kind: 'write', file: cleaned.file, positionBytes: cleaned.writtenBytes, bytes };
     cleaned.writtenBytes += bytes.length;
     this.pacer.movedBytes += bytes.length;
     this.outputBytes = 0;

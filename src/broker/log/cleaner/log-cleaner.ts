@@ -8,14 +8,15 @@
 
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoints.ts';
+import { isDiskError } from '../disk.ts';
 import { CLEANER_OFFSET_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
-import type { Job } from '../tasks/job-queue.ts';
+import type { Task } from '../tasks/task.ts';
+import type { Lane } from '../tasks/task-runner.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 import { findWork, type LogToClean } from './cleanable.ts';
-import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
 import { CompactionRound } from './compaction-round.ts';
 import { ControllerClock } from './controller-clock.ts';
 import { KeyHash } from './key-hash.ts';
@@ -51,17 +52,15 @@ const IO_BUFFER_BYTES_MIN = 1024;
 /** The checkpoint lists all compacted logs, so a series of rounds writes it at most this often, and at its end. */
 const CHECKPOINT_INTERVAL_MS = 1000;
 
-type Round = { readonly cleaning: CompactionRound; readonly steps: CleanerSteps<number> };
-
 export class LogCleaner {
   private readonly clock: ControllerClock = new ControllerClock();
   private options: CleanerOptions;
   private readonly store: LogStore;
   private readonly logs: ReadonlyMap<string, Log>;
-  private readonly io: CleanerIo;
   private readonly hash: KeyHash;
   private readonly uncleanable: Set<Log>;
-  private round: Round | null;
+  private readonly lane: Lane;
+  private round: CompactionRound | null;
   /** The logs that the last search found, dirtiest last. */
   private candidates: Log[] = [];
   private searchedAtMs = 0;
@@ -76,7 +75,7 @@ export class LogCleaner {
     this.options = options;
     this.store = store;
     this.logs = logs;
-    this.io = new CleanerIo(store);
+    this.lane = store.runner.newLane();
     // Seed the key hash from a separate random stream, so that other users of the PRNG are not affected.
     const prng = store.prng.split();
     this.hash = new KeyHash(prng.uint32(), prng.uint32());
@@ -84,10 +83,6 @@ export class LogCleaner {
     this.round = null;
     this.pacer = new SlicePacer();
     this.deadlineMs = Infinity;
-  }
-
-  get isIoPending(): boolean {
-    return this.io.isPending;
   }
 
   start(nowMs: number): void {
@@ -112,12 +107,8 @@ export class LogCleaner {
     }
   }
 
-  onCompleted(id: number, sizeBytes: number, error: Error | null): boolean {
-    return this.io.onCompleted(id, sizeBytes, error);
-  }
-
   nextDeadlineMs(): number {
-    return this.io.isPending || this.isSearching || this.store.isClosing
+    return this.lane.isWaiting || this.isSearching || this.store.isClosing
       ? Infinity
       : this.deadlineMs;
   }
@@ -128,7 +119,7 @@ export class LogCleaner {
   }
 
   /** Returns the job that finds the logs to compact, among those that `compacted` returns. The cleaner waits for its end. */
-  search(compacted: Job<readonly Log[]>): Job {
+  search(compacted: Task<readonly Log[]>): Task {
     const { nowMs, wallMs } = this.store;
     this.isSearching = true;
     this.searchedAtMs = nowMs;
@@ -138,7 +129,7 @@ export class LogCleaner {
     return this.findCandidates(compacted, nowMs, wallMs);
   }
 
-  private *findCandidates(compacted: Job<readonly Log[]>, nowMs: number, wallMs: number): Job {
+  private *findCandidates(compacted: Task<readonly Log[]>, nowMs: number, wallMs: number): Task {
     const found: LogToClean[] = [];
     for (const log of yield* compacted) {
       const work = this.findWork(log, nowMs, wallMs);
@@ -160,7 +151,10 @@ export class LogCleaner {
     this.clock.observe(this.logs.get(`${CLUSTER_METADATA_TOPIC_NAME}-0`), nowMs);
     if (nowMs < this.nextDeadlineMs()) return;
     if (this.round === null) this.startRound(nowMs, wallMs);
-    if (this.round !== null) this.runSlice(this.round, nowMs);
+    if (this.round === null) return;
+    this.lane.advance();
+    if (this.lane.isEmpty) this.endRound(nowMs);
+    else this.deadlineMs = nowMs + this.pauseMs();
   }
 
   /** Stops the cleaner for a clean shutdown. Discards a partly written segment and completes a swap in progress. */
@@ -170,12 +164,11 @@ export class LogCleaner {
     this.saveUnsaved();
     if (round === null) return;
     this.round = null;
-    const { cleaning } = round;
-    const { log, swapping } = cleaning;
+    const { log, swapping } = round;
     this.store.attempt(log.logDirectory, `closing ${log.directory}`, () => {
       if (swapping !== null) finishSwapSync(log, swapping.segment, swapping.old);
     });
-    round.steps.return(-1);
+    this.lane.stop();
   }
 
   private startRound(nowMs: number, wallMs: number): void {
@@ -204,33 +197,19 @@ export class LogCleaner {
       store,
       work,
       map,
-      this.io,
       this.pacer,
       ioBufferBytes,
       this.clock.wallMsFor(work.log, nowMs, wallMs),
     );
-    this.round = { cleaning, steps: cleaning.run() };
+    const { logDirectory, directory } = work.log;
+    const isStale = (): boolean => cleaning.swapping === null && cleaning.isStale;
+    this.round = cleaning;
+    this.lane.add(this.clean(cleaning), { logDirectory, doing: `cleaning ${directory}`, isStale });
     work.log.isBeingCleaned = true;
     store.logger.debug(
       `Cleaning ${work.log.directory} from offset ${work.firstDirtyOffset} ` +
         `to ${work.firstUncleanableOffset}.`,
     );
-  }
-
-  private runSlice(round: Round, nowMs: number): void {
-    const { cleaning, steps } = round;
-    if (cleaning.swapping === null && cleaning.isStale) {
-      steps.return(-1);
-      this.endRound(nowMs);
-      return;
-    }
-    try {
-      const step = steps.next();
-      if (step.done) this.finishRound(cleaning, step.value, nowMs);
-      else this.deadlineMs = nowMs + this.pauseMs();
-    } catch (error) {
-      this.failRound(cleaning, error, nowMs);
-    }
   }
 
   private pauseMs(): number {
@@ -241,38 +220,31 @@ export class LogCleaner {
     return (movedBytes * 1000) / bytesPerSecondMax;
   }
 
-  private finishRound(cleaning: CompactionRound, endOffset: number, nowMs: number): void {
+  private *clean(cleaning: CompactionRound): Task {
     const { log, stats } = cleaning;
-    // Advance the cleaner checkpoint, unless the round was aborted or a truncation has moved the checkpoint back.
-    if (endOffset >= 0 && !cleaning.isStale) {
+    const { logger } = this.store;
+    try {
+      const endOffset = yield* cleaning.run();
+      // A truncation during the last swap may have moved the cleaner's checkpoint back.
+      if (endOffset < 0 || cleaning.isStale) return;
       log.cleanedEndOffset = endOffset;
       this.unsaved.add(log.logDirectory);
-      this.store.logger.info(
+      logger.info(
         `Cleaned ${log.directory} up to offset ${endOffset}: ${stats.segmentsBefore} segment(s), ` +
           `${stats.bytesBefore} bytes before, ${stats.bytesAfter} bytes now.`,
       );
-    }
-    this.endRound(nowMs);
-  }
-
-  private failRound(cleaning: CompactionRound, error: unknown, nowMs: number): void {
-    const { log } = cleaning;
-    const { logger } = this.store;
-    if (error instanceof CleanerDiskError) {
-      this.store.fail(log.logDirectory, `cleaning ${log.directory}`, error.cause ?? error);
-    } else {
+    } catch (error) {
+      if (isDiskError(error) || cleaning.swapping !== null) throw error;
       this.uncleanable.add(log);
       logger.error(
-        `${log.directory} cannot be cleaned and keeps growing until the broker is restarted: ` +
-          `${(error as Error).message}`,
+        `${log.directory} cannot be cleaned and keeps growing until the broker is restarted: ${(error as Error).message}`,
       );
     }
-    this.endRound(nowMs);
   }
 
   /** Ends the current compaction round and makes the next round or search due. */
   private endRound(nowMs: number): void {
-    if (this.round !== null) this.round.cleaning.log.isBeingCleaned = false;
+    if (this.round !== null) this.round.log.isBeingCleaned = false;
     this.round = null;
     this.deadlineMs = nowMs;
     // A long series of rounds must not keep a busy log waiting that has become dirtier than the remaining ones.

@@ -5,7 +5,7 @@
  */
 import type { LogConfig } from '../log-config.ts';
 import { RELATIVE_OFFSET_MAX, type Segment } from '../segments/segment.ts';
-import { type CleanerSteps, run } from './cleaner-io.ts';
+import type { Task } from '../tasks/task.ts';
 import type { SlicePacer } from './slice-pacer.ts';
 
 /**
@@ -19,7 +19,7 @@ export function* groupSegments(
   config: LogConfig,
   firstUncleanableOffset: number,
   pacer: SlicePacer,
-): CleanerSteps<Segment[][]> {
+): Task<Segment[][]> {
   const groups: Segment[][] = [];
   let logBytes = 0;
   let indexBytes = 0;
@@ -27,8 +27,8 @@ export function* groupSegments(
   for (let i = 0; i < segments.length; i++) {
     const segment = segments[i]!;
     const group = groups.at(-1);
-    const ownIndexBytes = run(() => segment.offsetIndex.entries.sizeBytes);
-    const ownTimeIndexBytes = run(() => segment.timeIndex.entries.sizeBytes);
+    const ownIndexBytes = segment.offsetIndex.entries.sizeBytes;
+    const ownTimeIndexBytes = segment.timeIndex.entries.sizeBytes;
     const lastOffset = (segments[i + 1]?.baseOffset ?? firstUncleanableOffset) - 1;
     logBytes += segment.sizeBytes;
     indexBytes += ownIndexBytes;

@@ -7,25 +7,23 @@ import {
   magic,
 } from '../../../protocol/records/record-batch.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { CleanerIo, CleanerSteps } from './cleaner-io.ts';
+import type { Task } from '../tasks/task.ts';
 
 export class SegmentReader {
   buffer: Buffer;
   /** Position of the current batch in `buffer`. Valid until the next `load`. */
   at: number;
   batchBytes: number;
-  private readonly io: CleanerIo;
   private readonly chunkBytes: number;
   private segment: Segment | null;
   private windowStart: number;
   private windowBytes: number;
 
-  constructor(io: CleanerIo, chunkBytes: number) {
+  constructor(chunkBytes: number) {
     this.chunkBytes = chunkBytes;
     this.buffer = Buffer.allocUnsafeSlow(chunkBytes);
     this.at = 0;
     this.batchBytes = 0;
-    this.io = io;
     this.segment = null;
     this.windowStart = 0;
     this.windowBytes = 0;
@@ -42,7 +40,7 @@ export class SegmentReader {
    * Loads the batch at `positionBytes`. Returns the number of bytes read from disk, or 0 if the batch was already
    * buffered. Throws if there is no complete batch.
    */
-  *load(positionBytes: number): CleanerSteps<number> {
+  *load(positionBytes: number): Task<number> {
     const before = this.windowStart + this.windowBytes;
     yield* this.ensure(positionBytes, HEADER_SIZE_BYTES);
     const sizeBytes = batchSizeBytes(this.buffer, this.at);
@@ -58,7 +56,7 @@ export class SegmentReader {
     return new ProtocolError(`${what} at byte ${positionBytes} of ${this.segment?.file.path}`);
   }
 
-  private *ensure(positionBytes: number, sizeBytes: number): CleanerSteps<void> {
+  private *ensure(positionBytes: number, sizeBytes: number): Task {
     const segment = this.segment!;
     this.at = positionBytes - this.windowStart;
     const isInside = this.at >= 0 && this.at + sizeBytes <= this.windowBytes;
@@ -73,7 +71,7 @@ export class SegmentReader {
     const wantedBytes = Math.min(this.buffer.length, segment.writtenBytes - positionBytes);
     const target = this.buffer.subarray(0, wantedBytes);
     this.windowStart = positionBytes;
-    this.windowBytes = yield* this.io.read(segment.file, positionBytes, target);
+    this.windowBytes = yield { kind: 'read', file: segment.file, positionBytes, bytes: target };
     this.at = 0;
     if (this.windowBytes < sizeBytes) {
       throw this.damaged(positionBytes, `cannot read ${sizeBytes} bytes`);

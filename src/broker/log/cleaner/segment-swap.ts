@@ -12,12 +12,11 @@
  * A truncation first rolls back or completes the swap durably (`LogState.endSwapSync`). Otherwise the loader would
  * complete the swap after a crash and restore truncated records, from the `.swap` file or from the old segments.
  */
-import { CLEANED_SUFFIX, INDEX_SUFFIXES, SWAP_SUFFIX } from '../file-names.ts';
-import { LogFile } from '../file-pool.ts';
+import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import { Segment } from '../segments/segment.ts';
+import { DIRECTORY, flushOf, type Task } from '../tasks/task.ts';
 import { deleteSegmentFiles, removeSegmentFiles } from '../writing/log-deletion.ts';
-import { type CleanerIo, type CleanerSteps, run } from './cleaner-io.ts';
 import type { SlicePacer } from './slice-pacer.ts';
 
 /**
@@ -33,32 +32,20 @@ export function newCleanedSegment(log: Log, baseOffset: number, createdAtMs: num
   segment.setFileSuffix(CLEANED_SUFFIX);
   segment.startEmpty();
   segment.isFlushedWhole = true;
-  run(() => {
-    removeSegmentFiles(disk, segment);
-    files.use(segment.file);
-  });
+  removeSegmentFiles(disk, segment);
+  files.use(segment.file);
   return segment;
 }
 
 /** Writes the indexes of the new segment and flushes all its files. The `.log` file must already be written. */
-export function* flushCleaned(log: Log, segment: Segment, io: CleanerIo): CleanerSteps<void> {
+export function* flushCleaned(log: Log, segment: Segment): Task {
   segment.onBecomeInactive();
-  run(() => {
-    segment.persistIndexesSync(false);
-    segment.completeIndexFiles();
-  });
-  yield* io.flush(segment.file);
-  for (const suffix of INDEX_SUFFIXES) {
-    const path = segment.pathOf(suffix);
-    if (!log.store.disk.exists(path)) continue;
-    const file = new LogFile(path);
-    // Mark the index file as retired, so that the file pool closes it as soon as the fsync completes.
-    file.isRetired = true;
-    yield* io.flush(file);
-  }
+  segment.persistIndexesSync(false);
+  segment.completeIndexFiles();
+  yield flushOf(log, segment.file, ...segment.indexNames);
   // Fsync the directory, so that all `.cleaned` files exist durably before the first one is renamed to `.swap`. After a
   // crash, a remaining `.cleaned` file tells the log loader that the renaming did not finish.
-  yield* io.flushDirectory(log.directory);
+  yield flushOf(log, DIRECTORY);
 }
 
 /**
@@ -71,16 +58,15 @@ export function* swapIn(
   segment: Segment,
   old: readonly Segment[],
   endOffset: number,
-  io: CleanerIo,
   pacer: SlicePacer,
   isStale: () => boolean,
   onReplaced: () => void,
-): CleanerSteps<boolean> {
+): Task<boolean> {
   const { store } = log;
   const rollBack = (): void => discardCleaned(log, segment);
   log.endSwapSync = rollBack;
-  run(() => segment.renameFiles(SWAP_SUFFIX));
-  yield* io.flushDirectory(log.directory);
+  segment.renameFiles(SWAP_SUFFIX);
+  yield flushOf(log, DIRECTORY);
   // A truncation that sets records aside rolls the swap back some ticks before it changes the log.
   if (isStale() || log.endSwapSync !== rollBack) return false;
   log.endSwapSync = () => finishSwapSync(log, segment, old);
@@ -98,9 +84,9 @@ export function* swapIn(
     yield* pacer.spend(RENAME_COST_BYTES);
   }
   if (log.isOffline) return true;
-  yield* io.flushDirectory(log.directory);
+  yield flushOf(log, DIRECTORY);
   finishSwap(log, segment);
-  if (!log.isOffline) yield* io.flushDirectory(log.directory);
+  if (!log.isOffline) yield flushOf(log, DIRECTORY);
   return true;
 }
 
@@ -129,12 +115,12 @@ export function finishSwapSync(log: Log, segment: Segment, old: readonly Segment
 
 function deleteReplaced(log: Log, segment: Segment, replaced: Segment): void {
   const keepsSnapshot = replaced.baseOffset === segment.baseOffset;
-  run(() => deleteSegmentFiles(log, replaced, log.config.fileDeleteDelayMs, keepsSnapshot));
+  deleteSegmentFiles(log, replaced, log.config.fileDeleteDelayMs, keepsSnapshot);
 }
 
 /** Removes the `.swap` suffix, unless truncation or retention has removed the segment or the log was deleted. */
 function finishSwap(log: Log, segment: Segment): void {
   if (log.isOffline || segment.hasFinalName || !log.segments.all.includes(segment)) return;
-  run(() => segment.renameFiles(''));
+  segment.renameFiles('');
   log.directoryIsDirty = true;
 }

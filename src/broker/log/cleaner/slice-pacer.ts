@@ -7,7 +7,7 @@ import {
   decompressedBytesMaxFor,
   type RecordCursor,
 } from '../../../protocol/records/record-cursor.ts';
-import type { CleanerSteps } from './cleaner-io.ts';
+import type { Task } from '../tasks/task.ts';
 
 const SLICE_BYTES_MAX = 96 * 1024;
 /**
@@ -46,7 +46,7 @@ export class SlicePacer {
     return true;
   }
 
-  *spend(sizeBytes: number): CleanerSteps<void> {
+  *spend(sizeBytes: number): Task {
     if (this.isSpentAfter(sizeBytes)) yield 'slice';
   }
 
@@ -56,12 +56,7 @@ export class SlicePacer {
    * `decompressedBytesMax` and the limit for the batch's own size, because the batch may have been written under a
    * larger `max.message.bytes`.
    */
-  *open(
-    cursor: RecordCursor,
-    buffer: Buffer,
-    at: number,
-    decompressedBytesMax: number,
-  ): CleanerSteps<void> {
+  *open(cursor: RecordCursor, buffer: Buffer, at: number, decompressedBytesMax: number): Task {
     const isCompressed = compressionType(buffer, at) !== 0;
     const batchBytes = batchSizeBytes(buffer, at);
     if (isCompressed) yield* this.beforeCodec(batchBytes);
@@ -69,13 +64,13 @@ export class SlicePacer {
     if (isCompressed) yield* this.afterCodec(cursor.bytes.length);
   }
 
-  *beforeCodec(sizeBytes: number): CleanerSteps<void> {
+  *beforeCodec(sizeBytes: number): Task {
     if (this.spentBytes === 0 || sizeBytes < LARGE_BATCH_BYTES) return;
     this.endSlice();
     yield 'slice';
   }
 
-  *afterCodec(sizeBytes: number): CleanerSteps<void> {
+  *afterCodec(sizeBytes: number): Task {
     yield* this.spend(sizeBytes * CODEC_COST_FACTOR);
   }
 

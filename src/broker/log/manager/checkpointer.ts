@@ -11,7 +11,7 @@
  * truncation or a shutdown, supersedes one that is in progress.
  */
 import { formatWithChecksum, offsetLines, type TopicPartitionOffset } from '../checkpoints.ts';
-import { type Disk, flushFileSync } from '../disk.ts';
+import type { Disk } from '../disk.ts';
 import {
   HIGH_WATERMARK_FILE,
   LOG_START_OFFSET_FILE,
@@ -21,8 +21,15 @@ import {
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { BackgroundFlushes, rootOf } from '../tasks/background-flushes.ts';
-import type { Job } from '../tasks/job-queue.ts';
+import {
+  DIRECTORY,
+  type FlushTarget,
+  flushOf,
+  flushSync,
+  rootOf,
+  type Task,
+  targetsOf,
+} from '../tasks/task.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 
 type Logs = ReadonlyMap<string, Log>;
@@ -45,33 +52,28 @@ export class Checkpointer {
     this.logsOf = logsOf;
   }
 
-  *saveHighWatermarks(): Job {
+  *saveHighWatermarks(): Task {
     this.writeHighWatermarks(false);
     yield this.logsOf().size * Cost.visit;
   }
 
-  *saveRecoveryPoints(): Job {
+  *saveRecoveryPoints(): Task {
     this.writeRecoveryPoints(false);
     yield this.logsOf().size * Cost.visit;
   }
 
   /** Makes the log start offsets durable in the background. Only one such job may run at a time. */
-  *saveLogStarts(): Job {
-    const flushes = new BackgroundFlushes(this.store);
+  *saveLogStarts(): Task {
     const logs = [...this.logsOf().values()].filter(needsIdentityFlush);
     const topicIds = logs.map(({ topicId }) => topicId);
-    for (const log of logs) yield* flushes.add(log, [PARTITION_METADATA_FILE], true);
-    for (const directory of new Set(logs.map((log) => log.logDirectory))) {
-      yield* flushes.add(rootOf(directory), [], true);
-    }
-    yield* flushes.finish();
+    yield { kind: 'flush', targets: identityTargets(logs) };
     for (const [i, log] of logs.entries()) {
       if (!log.isOffline && log.topicId === topicIds[i]) log.identityIsDirty = false;
     }
-    for (const directory of this.directories) yield* this.replaceLogStarts(directory, flushes);
+    for (const directory of this.directories) yield* this.replaceLogStarts(directory);
   }
 
-  private *replaceLogStarts(directory: LogDirectory, flushes: BackgroundFlushes): Job {
+  private *replaceLogStarts(directory: LogDirectory): Task {
     const { store, writtenByPath } = this;
     const { disk } = store;
     const path = `${directory.path}/${LOG_START_OFFSET_FILE}`;
@@ -83,15 +85,13 @@ export class Checkpointer {
     writtenByPath.delete(path);
     attempt(() => overwrite(disk, temporary, this.format(written)));
     yield Cost.file + written.logs.length * Cost.visit;
-    yield* flushes.add(rootOf(directory), [TEMPORARY_START_FILE], false);
-    yield* flushes.finish();
+    yield flushOf(rootOf(directory), TEMPORARY_START_FILE);
     if (writtenByPath.has(path)) {
       attempt(() => disk.exists(temporary) && disk.remove(temporary));
       return;
     }
     attempt(() => disk.rename(temporary, path));
-    yield* flushes.add(rootOf(directory), [], true);
-    yield* flushes.finish();
+    yield flushOf(rootOf(directory), DIRECTORY);
     if (writtenByPath.has(path) || directory.error !== null) return;
     writtenByPath.set(path, written);
     noteLogStarts(written);
@@ -122,9 +122,7 @@ export class Checkpointer {
     for (const log of this.logsOf().values()) {
       if (!needsIdentityFlush(log) || !isNeeded(log)) continue;
       store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
-        flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
-        store.disk.flushDirectorySync(log.directory);
-        store.disk.flushDirectorySync(log.logDirectory.path);
+        for (const target of identityTargets([log])) flushSync(store.disk, target);
         log.identityIsDirty = false;
       });
     }
@@ -189,6 +187,12 @@ export class Checkpointer {
  */
 function needsIdentityFlush(log: Log): boolean {
   return log.logStartOffset > 0 && log.identityIsDirty && !log.isMetadataLog;
+}
+
+function identityTargets(logs: readonly Log[]): FlushTarget[] {
+  const roots = [...new Set(logs.map((log) => log.logDirectory))].map(rootOf);
+  const own = logs.flatMap((log) => targetsOf(log, PARTITION_METADATA_FILE, DIRECTORY));
+  return own.concat(roots.flatMap((root) => targetsOf(root, DIRECTORY)));
 }
 
 /** Returns the log's entry in `log-start-offset-checkpoint`, or -1 for none. A log that has an entry never loses it. */

@@ -5,9 +5,10 @@
 import type { LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Log } from '../log.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { type Job, JobQueue } from '../tasks/job-queue.ts';
+import type { Task } from '../tasks/task.ts';
+import type { Lane } from '../tasks/task-runner.ts';
 import { Cost } from '../tasks/tick-budget.ts';
-import { flushFirstSegmentNameLater, rollLate } from '../writing/log-roll.ts';
+import { flushFirstSegmentNames, rollLate } from '../writing/log-roll.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { RetentionJob } from './retention-job.ts';
@@ -18,9 +19,9 @@ const TIMED_FLUSH_CHECK_MS = 1000;
 const RETENTION_RETRY_MS = 1000;
 
 type Pass = {
-  readonly queue: JobQueue;
+  readonly lane: Lane;
   readonly intervalMs: number;
-  readonly job: (wallMs: number) => Job;
+  readonly job: (wallMs: number) => Task;
   deadlineMs: number;
   isRunning: boolean;
 };
@@ -32,8 +33,8 @@ export class Housekeeping {
   private readonly cleaner: LogCleaner;
   private readonly initialDelayMs: number;
   /** The jobs that wait for fsyncs, which must not delay the others. Only one may prepare rolls or checkpoints at a time. */
-  private readonly durableJobs: JobQueue;
-  private readonly quickJobs: JobQueue;
+  private readonly durableJobs: Lane;
+  private readonly quickJobs: Lane;
   private readonly retention: Pass;
   private readonly producers: Pass;
   private readonly timedFlush: Pass;
@@ -53,11 +54,11 @@ export class Housekeeping {
     this.checkpointer = checkpointer;
     this.cleaner = cleaner;
     this.initialDelayMs = options.initialTaskDelayMs ?? 30_000;
-    this.durableJobs = new JobQueue(store.budget);
-    this.quickJobs = new JobQueue(store.budget);
+    this.durableJobs = store.runner.newLane();
+    this.quickJobs = store.runner.newLane();
     const { durableJobs, quickJobs } = this;
-    const pass = (queue: JobQueue, intervalMs: number, job: Pass['job']): Pass => {
-      return { queue, intervalMs, job, deadlineMs: Infinity, isRunning: false };
+    const pass = (lane: Lane, intervalMs: number, job: Pass['job']): Pass => {
+      return { lane, intervalMs, job, deadlineMs: Infinity, isRunning: false };
     };
     const {
       retentionCheckIntervalMs = 300_000,
@@ -125,7 +126,7 @@ export class Housekeeping {
 
   /** Lets the cleaner look for work. Retention runs first, because expired segments need no compaction. */
   searchForCleaner(wallMs: number): void {
-    this.durableJobs.start(this.cleaner.search(this.cleanUpCompacted(wallMs)));
+    this.durableJobs.add(this.cleaner.search(this.cleanUpCompacted(wallMs))).advance();
   }
 
   /** Makes retention and producer expiration due, because the wall clock has jumped. */
@@ -148,16 +149,16 @@ export class Housekeeping {
   }
 
   private run(pass: Pass, wallMs: number): void {
-    function* steps(): Job {
+    function* steps(): Task {
       yield* pass.job(wallMs);
       pass.isRunning = false;
     }
     pass.isRunning = true;
-    pass.queue.start(steps());
+    pass.lane.add(steps()).advance();
   }
 
   /** Applies retention to every log, unloads indexes above the memory limit, and prepares first rolls. */
-  private *cleanUp(wallMs: number): Job {
+  private *cleanUp(wallMs: number): Task {
     const { store, retention } = this;
     store.retentionWaits = false;
     yield* this.deleteOldSegments(this.logs.values(), wallMs);
@@ -168,26 +169,26 @@ export class Housekeeping {
         indexBytes += segment.loadedIndexBytes;
         if (indexBytes > INDEX_BYTES_MAX) segment.dropIndexes();
       }
-      flushFirstSegmentNameLater(log);
       yield log.segments.count * Cost.visit;
     }
+    yield* flushFirstSegmentNames(this.logs.values());
     if (store.retentionWaits && retention.deadlineMs > store.nowMs) {
       retention.deadlineMs = store.nowMs + RETENTION_RETRY_MS;
     }
   }
 
-  private *cleanUpCompacted(wallMs: number): Job<readonly Log[]> {
+  private *cleanUpCompacted(wallMs: number): Task<readonly Log[]> {
     const compacted: Log[] = [];
     for (const log of this.logs.values()) if (log.config.cleanupCompact) compacted.push(log);
     yield* this.deleteOldSegments(compacted, wallMs);
     return compacted;
   }
 
-  private deleteOldSegments(logs: Iterable<Log>, wallMs: number): Job {
+  private deleteOldSegments(logs: Iterable<Log>, wallMs: number): Task {
     return new RetentionJob(this.store, wallMs).run(logs, () => this.checkpointer.saveLogStarts());
   }
 
-  private *expireProducers(wallMs: number): Job {
+  private *expireProducers(wallMs: number): Task {
     for (const { producers } of this.logs.values()) {
       const costMicros = (1 + producers.count) * Cost.visit;
       producers.removeExpired(wallMs);
@@ -195,7 +196,7 @@ export class Housekeeping {
     }
   }
 
-  private *flushByTime(wallMs: number): Job {
+  private *flushByTime(wallMs: number): Task {
     for (const log of this.logs.values()) {
       if (log.recoveryPoint >= log.logEndOffset) log.lastFlushAtMs = wallMs;
       else if (wallMs - log.lastFlushAtMs >= log.config.flushMs) {

@@ -12,11 +12,10 @@ import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ReadLog } from '../cache/cold-reads.ts';
 import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
-import { type Disk, type DiskCompletion, idOf } from '../disk.ts';
+import type { Disk, DiskCompletion } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
-import type { LogConfig } from '../log-config.ts';
-import { defaultLogConfig } from '../log-config.ts';
+import { defaultLogConfig, type LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import {
   type LoadedDirectory,
@@ -302,14 +301,7 @@ export class LogManager {
 
   /** Dispatches the disk completions since the last tick. Unknown ids are ignored. */
   onCompletions(completions: readonly DiskCompletion[]): void {
-    const { cleaner, soundness, store } = this;
-    this.moves.onCompletions(completions);
-    for (const completion of completions) {
-      const id = idOf(completion);
-      const sizeBytes = completion.kind === 'read' ? completion.sizeBytes : 0;
-      if (cleaner.onCompleted(id, sizeBytes, completion.error)) continue;
-      if (!soundness.onCompleted(id, sizeBytes, completion.error)) store.onCompleted(completion);
-    }
+    for (const completion of completions) this.store.onCompleted(completion);
   }
 
   /** Starts one write per modified file, then the requested flushes and cold reads. Called once per tick. */
@@ -362,18 +354,17 @@ export class LogManager {
 
   /** Number of pending writes, flushes, reads and removals. Wait until it is 0 before `closeCleanly`. */
   get pendingIoCount(): number {
-    const { writesInFlight, flushesInFlight, coldReads, deletions } = this.store;
-    let others = (this.cleaner.isIoPending ? 1 : 0) + (deletions.isInFlight ? 1 : 0);
-    others += this.soundness.pendingIoCount;
+    const { writesInFlight, runner, coldReads, wantedChecks } = this.store;
+    let others = wantedChecks.size;
     for (const slots of this.store.writeSlots.values()) others += slots.waitingCount;
-    return writesInFlight.size + flushesInFlight.size + coldReads.pendingCount + others;
+    return writesInFlight.size + runner.pendingCount + coldReads.pendingCount + others;
   }
 
   nextDeadlineMs(): number {
     if (this.isChangingDirectories || !this.store.epochWrites.isEmpty) return 0;
     return Math.min(
       this.housekeeping.nextDeadlineMs(),
-      this.store.deletions.nextDeadlineMs(),
+      this.store.isClosing ? Infinity : this.store.deletions.nextDeadlineMs(),
       this.cleaner.nextDeadlineMs(),
       this.moves.nextDeadlineMs(),
       this.soundness.nextDeadlineMs(),
@@ -387,7 +378,8 @@ export class LogManager {
     this.store.removals.advance();
     this.store.epochWrites.advance();
     this.housekeeping.advance(nowMs, wallMs);
-    this.store.deletions.advance(nowMs);
+    // A clean shutdown starts no removal, and waits for the one in flight, which could race with the next startup.
+    if (!this.store.isClosing) this.store.deletions.advance(nowMs);
     if (this.cleaner.isSearchDue(nowMs)) this.housekeeping.searchForCleaner(wallMs);
     this.cleaner.advance(nowMs, wallMs);
     this.soundness.advance(nowMs);

@@ -15,12 +15,14 @@ import { takeAll } from '../../../base/collections/take-all.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { baseOffset } from '../../../protocol/records/record-batch.ts';
 import { formatPartitionMetadata } from '../checkpoints.ts';
-import type { DiskCompletion } from '../disk.ts';
 import { PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { producerSnapshotAt } from '../state/producer-rebuild.ts';
+import type { Task } from '../tasks/task.ts';
+import type { Lane } from '../tasks/task-runner.ts';
+import type { BudgetShare } from '../tasks/tick-budget.ts';
 import type { CaseVariants } from './case-variants.ts';
 import { makeEmptyLog } from './log-creation.ts';
 import { markedPath, removeLogDirectory } from './log-removal.ts';
@@ -38,6 +40,7 @@ export type SwappedLog = { readonly log: Log; readonly future: Log };
 export type LogMove = {
   readonly log: Log;
   readonly future: Log;
+  readonly lane: Lane;
   /** The source log's `layoutVersion` when copying began. A truncation changes the version, which restarts the copy. */
   layoutVersion: number;
   /** Offset up to which the future log must be flushed: its end offset when it first caught up. -1 until then. */
@@ -65,8 +68,9 @@ export class LogMoves {
   private readonly preferredPathByName: Map<string, string>;
   /** Whether this tick has already copied data for a move. Each tick copies one chunk of about `SLICE_BYTES`. */
   private isSliceSpent: boolean;
-  /** Whether every move is waiting, so that no tick is needed before the next disk completion. */
-  private isBlocked: boolean;
+  /** Counts the events that a move can wait for: the writes of a tick, and an assignment. */
+  private eventCount = 0;
+  private readonly share: BudgetShare;
   private lastSlice: { readonly atMs: number; readonly sizeBytes: number };
 
   constructor(store: LogStore, logsByName: Map<string, Log>, caseVariants: CaseVariants) {
@@ -80,7 +84,7 @@ export class LogMoves {
     this.completed = [];
     this.preferredPathByName = new Map();
     this.isSliceSpent = false;
-    this.isBlocked = false;
+    this.share = store.budget.newShare();
     this.lastSlice = { atMs: 0, sizeBytes: 0 };
   }
 
@@ -256,10 +260,11 @@ export class LogMoves {
     const name = nameOf(log);
     assert(!this.moves.has(name), `${name} is being moved`);
     log.isMoving = true;
-    this.isBlocked = false;
+    const lane = this.store.runner.newLane(this.share);
     const { layoutVersion } = log;
-    const move: LogMove = { log, future, layoutVersion, flushOffset: -1, state: 'copying' };
+    const move: LogMove = { log, future, lane, layoutVersion, flushOffset: -1, state: 'copying' };
     this.moves.set(name, move);
+    lane.add(this.copyAndSwap(move));
     this.store.logger.info(`Moving ${log.directory} to ${future.logDirectory.path}.`);
   }
 
@@ -276,13 +281,9 @@ export class LogMoves {
     this.isSliceSpent = false;
   }
 
-  onCompletions(completions: readonly DiskCompletion[]): void {
-    if (completions.length > 0) this.isBlocked = false;
-  }
-
   nextDeadlineMs(): number {
-    if (this.moves.size === 0 || this.isBlocked) return Infinity;
-    return this.notBeforeMs;
+    if (this.moves.size === 0) return Infinity;
+    return [...this.moves.values()].some(({ lane }) => lane.isDue) ? this.notBeforeMs : Infinity;
   }
 
   /** Records that the metadata now assigns the partition to the directory of its future log. */
@@ -290,7 +291,7 @@ export class LogMoves {
     const move = this.find(log);
     if (move?.state !== 'complete' || move.future.logDirectory.directoryId !== directoryId) return;
     move.state = 'assigned';
-    this.isBlocked = false;
+    this.eventCount++;
   }
 
   /**
@@ -303,18 +304,19 @@ export class LogMoves {
 
   /** Copies one chunk for a log move and swaps in the future logs that are ready. Runs after the tick's writes. */
   run(): void {
-    let isBlocked = true;
-    for (const move of this.moves.values()) {
-      // If either log directory is offline, abandon the move but keep its files for the next startup.
-      if (move.log.isOffline || move.future.isOffline) {
-        this.end(move);
-        continue;
-      }
+    this.eventCount++;
+    for (const { lane } of this.moves.values()) lane.advance();
+  }
+
+  private *copyAndSwap(move: LogMove): Task {
+    while (!move.log.isOffline && !move.future.isOffline) {
       const outcome = this.step(move);
-      if (outcome === 'ready') this.swap(move);
-      else if (outcome === 'more') isBlocked = false;
+      if (outcome === 'ready') return this.swap(move);
+      const { eventCount } = this;
+      yield outcome === 'more' ? 'slice' : () => this.eventCount > eventCount;
     }
-    this.isBlocked = isBlocked;
+    // The files stay for the next startup.
+    this.end(move);
   }
 
   private swap(move: LogMove): void {
@@ -396,7 +398,7 @@ export class LogMoves {
     const read = log.read(from, SLICE_BYTES, log.writtenEndOffset, true);
     if (read.kind === 'pending') return 'waits';
     if (read.kind !== 'data' || read.sizeBytes === 0) {
-      this.give(move, read.kind);
+      this.abandon(move, read.kind);
       return 'waits';
     }
     this.isSliceSpent = true;
@@ -413,13 +415,13 @@ export class LogMoves {
       future.truncateFullyAndStartAt(first, this.store.wallMs);
     }
     const info = future.appendAsFollower(chunk, this.store.wallMs);
-    if (info.errorCode !== 0) this.give(move, `error ${info.errorCode}`);
+    if (info.errorCode !== 0) this.abandon(move, `error ${info.errorCode}`);
     if (future.logStartOffset < log.logStartOffset && future.logEndOffset > log.logStartOffset) {
       future.moveLogStartOffset(log.logStartOffset);
     }
   }
 
-  private give(move: LogMove, why: string): void {
+  private abandon(move: LogMove, why: string): void {
     const { log, future } = move;
     this.end(move);
     this.store.logger.error(

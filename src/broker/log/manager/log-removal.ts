@@ -6,6 +6,7 @@ import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { reportRebuilt } from '../soundness/verify-segment.ts';
 import type { LogStore } from '../state/log-store.ts';
+import { runBlocking, type Task } from '../tasks/task.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 
 /** Returns a unique path for a deleted, future or stray log. */
@@ -69,14 +70,15 @@ export function removeLogDirectory(
   log.isDeleted = true;
   for (const segment of log.segments.all) store.files.retire(segment.file);
   if (store.uncreatedLogs.delete(log)) return;
-  const rename = (): void => {
+  function* rename(): Task {
     store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
       store.disk.rename(log.directory, target);
       log.directory = target;
       if (kind === 'stray') return;
       store.deleteLater(log.logDirectory, target, true, log.config.fileDeleteDelayMs);
     });
-  };
-  if (mayWait) store.removals.run(log, Cost.rename, rename);
-  else rename();
+    yield Cost.rename;
+  }
+  if (mayWait) store.removals.add(rename()).advance();
+  else runBlocking(store, rename());
 }

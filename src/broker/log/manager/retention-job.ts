@@ -10,8 +10,7 @@
 import type { Log } from '../log.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { BackgroundFlushes } from '../tasks/background-flushes.ts';
-import type { Job } from '../tasks/job-queue.ts';
+import { DIRECTORY, type FlushTarget, flushOf, type Task } from '../tasks/task.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 import { deleteSegment } from '../writing/log-deletion.ts';
 import { prepareRoll, rollAt, rollBlocks, rollCost } from '../writing/log-roll.ts';
@@ -31,16 +30,14 @@ type Selection = {
 export class RetentionJob {
   private readonly store: LogStore;
   private readonly wallMs: number;
-  private readonly flushes: BackgroundFlushes;
   private readonly selections: Selection[] = [];
 
   constructor(store: LogStore, wallMs: number) {
     this.store = store;
     this.wallMs = wallMs;
-    this.flushes = new BackgroundFlushes(store);
   }
 
-  *run(logs: Iterable<Log>, saveLogStarts: () => Job): Job {
+  *run(logs: Iterable<Log>, saveLogStarts: () => Task): Task {
     for (let left = logs; ; ) {
       yield* this.select(left);
       if (this.selections.length === 0) return;
@@ -54,17 +51,18 @@ export class RetentionJob {
     }
   }
 
-  private *select(logs: Iterable<Log>): Job {
+  private *select(logs: Iterable<Log>): Task {
+    const targets: FlushTarget[] = [];
     const prepared = new Map<Log, () => boolean>();
     for (const log of logs) {
       const due = this.findDue(log);
       if (due.needsRoll && rollBlocks(log, log.logEndOffset)) {
-        prepared.set(log, yield* prepareRoll(log, this.flushes));
+        prepared.set(log, yield* prepareRoll(log, targets));
       } else {
         yield this.take(log, due, false);
       }
     }
-    yield* this.flushes.finish();
+    yield { kind: 'flush', targets };
     for (const [log, isUnchanged] of prepared) {
       const isPrepared = isUnchanged();
       const due = this.findDue(log);
@@ -103,7 +101,7 @@ export class RetentionJob {
   }
 
   /** Returns false if the log has changed, so that some of the segments remain. */
-  private *deleteSegments({ log, layoutVersion, segments }: Selection): Job<boolean> {
+  private *deleteSegments({ log, layoutVersion, segments }: Selection): Task<boolean> {
     for (const segment of segments) {
       const isDue = (): boolean =>
         log.layoutVersion === layoutVersion &&
@@ -113,7 +111,7 @@ export class RetentionJob {
       const isInLog = log.segments.at(1)!.baseOffset > log.logStartOffset;
       // The log start offset does not hide an uploaded segment that a power loss restores. To leave no gap after such a
       // segment, each deletion must be durable before the next one.
-      if (isInLog && (log.directoryIsDirty || !log.flush.isIdle)) yield* this.flushDirectory(log);
+      if (isInLog && (log.directoryIsDirty || !log.flush.isIdle)) yield flushOf(log, DIRECTORY);
       if (!isDue()) return false;
       this.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
         deleteSegment(log, segment, log.config.fileDeleteDelayMs);
@@ -122,10 +120,5 @@ export class RetentionJob {
       yield DELETION_COST;
     }
     return true;
-  }
-
-  private *flushDirectory(log: Log): Job {
-    yield* this.flushes.add(log, [], true);
-    yield* this.flushes.finish();
   }
 }

@@ -25,10 +25,11 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { isOneBitOff } from '../scan/batch-frame.ts';
 import { nextHeaderAt, type SegmentBounds } from '../scan/batch-order.ts';
-import { runSync, WINDOW_BYTES } from '../scan/file-window.ts';
+import { WINDOW_BYTES } from '../scan/file-window.ts';
 import { type Damage, SegmentScan, UNCONFIRMED_BYTES_MAX } from '../scan/segment-scan.ts';
 import { Segment } from '../segments/segment.ts';
 import type { LogStore } from '../state/log-store.ts';
+import { runBlocking } from '../tasks/task.ts';
 import { refuseOldFormat } from './log-end.ts';
 
 export type RecoveryRequest = {
@@ -98,7 +99,7 @@ class SegmentRecovery {
       if (this.scan.damage.length > this.kept.length) this.judgeDamage();
       if (this.cut === null) this.recoverBatch(buffer, at, positionBytes);
     };
-    this.scan = new SegmentScan(bounds, visit, store.recoveryWindow);
+    this.scan = new SegmentScan(segment.file, bounds, visit, store.recoveryWindow);
   }
 
   run(): RecoveredSegment {
@@ -111,7 +112,7 @@ class SegmentRecovery {
       if (!scan.offer(checked, at, next)) break;
       at = nextAt;
     }
-    runSync(scan.run(), (positionBytes, target) => this.read(positionBytes, target));
+    runBlocking(store, scan.run());
     for (const { startBytes } of scan.damage) refuseOldFormat(store, segment, startBytes);
     if (scan.damage.length > kept.length) this.judgeDamage();
     const { cut } = this;

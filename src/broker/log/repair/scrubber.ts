@@ -3,15 +3,15 @@
  * still has a good copy. A pass begins every `odradek.scrub.interval.ms`, and the first one some time after startup.
  */
 import { parseEpochs, parsePartitionMetadata } from '../checkpoints.ts';
-import { type CleanerSteps, run } from '../cleaner/cleaner-io.ts';
 import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { Segment } from '../segments/segment.ts';
-import { BackgroundTask } from '../soundness/background-task.ts';
 import { reportRebuilt, verifySegment } from '../soundness/verify-segment.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { producersAt } from '../state/producer-rebuild.ts';
+import type { Task } from '../tasks/task.ts';
+import type { Lane } from '../tasks/task-runner.ts';
 
 export type ScrubOptions = {
   /** odradek.scrub.bytes.per.second. 0 disables the scrubber. */
@@ -35,7 +35,7 @@ const FIRST_PASS_AFTER_MS = 10 * 60_000;
 const SEGMENT_COST_BYTES = 64 * 1024;
 
 export class Scrubber {
-  readonly task: BackgroundTask;
+  readonly lane: Lane;
   private readonly store: LogStore;
   private readonly logs: ReadonlyMap<string, Log>;
   private readonly options: ScrubOptions;
@@ -55,12 +55,12 @@ export class Scrubber {
     this.store = store;
     this.logs = logs;
     this.options = options;
-    this.task = new BackgroundTask(store);
+    this.lane = store.runner.newLane();
   }
 
   get progress(): ScrubProgress {
     const { passCount, endedAtMs } = this;
-    const { readBytes } = this.task.io;
+    const { readBytes } = this.lane;
     const ratio = Math.min(1, (readBytes - this.passStartReadBytes) / Math.max(1, this.passBytes));
     return { ratio: this.remaining && ratio, passCount, endedAtMs, readBytes };
   }
@@ -71,7 +71,7 @@ export class Scrubber {
 
   nextDeadlineMs(): number {
     const { bytesPerSecond, intervalMs } = this.options;
-    if (bytesPerSecond === 0 || this.store.isClosing || this.task.io.isPending) return Infinity;
+    if (bytesPerSecond === 0 || this.store.isClosing || this.lane.isWaiting) return Infinity;
     if (this.remaining !== null) return this.nextSliceAtMs;
     const waitMs = this.passCount === 0 ? Math.min(intervalMs, FIRST_PASS_AFTER_MS) : intervalMs;
     return Math.max(this.startedAtMs + waitMs, this.nextSliceAtMs);
@@ -79,12 +79,12 @@ export class Scrubber {
 
   advance(nowMs: number): void {
     if (nowMs < this.nextDeadlineMs()) return;
-    const { task } = this;
-    const startsSegment = !task.isRunning;
+    const { lane } = this;
+    const startsSegment = lane.isEmpty;
     if (startsSegment) this.startNext(nowMs);
-    const { readBytes } = task.io;
-    task.step();
-    const costBytes = task.io.readBytes - readBytes + (startsSegment ? SEGMENT_COST_BYTES : 0);
+    const { readBytes } = lane;
+    lane.advance();
+    const costBytes = lane.readBytes - readBytes + (startsSegment ? SEGMENT_COST_BYTES : 0);
     this.nextSliceAtMs = nowMs + (costBytes * 1000) / this.options.bytesPerSecond;
   }
 
@@ -92,7 +92,7 @@ export class Scrubber {
     if (this.remaining === null) {
       this.remaining = [...this.logs.values()].filter((log) => !log.isMetadataLog).reverse();
       this.passBytes = this.remaining.reduce((sum, log) => sum + log.sizeBytes, 0);
-      this.passStartReadBytes = this.task.io.readBytes;
+      this.passStartReadBytes = this.lane.readBytes;
       this.startedAtMs = nowMs;
     }
     for (let log = this.remaining.at(-1); log !== undefined; log = this.remaining.at(-1)) {
@@ -100,7 +100,10 @@ export class Scrubber {
       if (segment !== undefined && !log.isOffline && log.logEndOffset > 0) {
         // Segments that roll meanwhile wait for the next pass, which a busy log would otherwise never allow.
         this.nextOffset = segment === log.segments.active ? Infinity : segment.baseOffset + 1;
-        this.task.start(log, this.scrub(log, segment), () => segment.file.isRetired);
+        this.lane.add(
+          this.scrub(log, segment),
+          log.scopeOf('verifying', () => segment.file.isRetired),
+        );
         return;
       }
       this.remaining.pop();
@@ -111,15 +114,13 @@ export class Scrubber {
     this.endedAtMs = nowMs;
   }
 
-  private *scrub(log: Log, segment: Segment): CleanerSteps<void> {
-    run(() => {
-      if (segment === log.segments.active) scrubControlFiles(log);
-      scrubSnapshot(log, segment.baseOffset);
-      // The check must see the index files, not their copies in memory.
-      if (segment.isFlushedWhole && segment.areIndexesPersisted) segment.dropIndexes();
-    });
+  private *scrub(log: Log, segment: Segment): Task {
+    if (segment === log.segments.active) scrubControlFiles(log);
+    scrubSnapshot(log, segment.baseOffset);
+    // The check must see the index files, not their copies in memory.
+    if (segment.isFlushedWhole && segment.areIndexesPersisted) segment.dropIndexes();
     if (segment.sizeBytes > 0 || segment !== log.segments.active)
-      yield* verifySegment(log, segment, this.task.io);
+      yield* verifySegment(log, segment);
   }
 }
 

@@ -8,7 +8,6 @@
  * has the size of the damaged bytes, or if neither log has compacted it. Otherwise the whole compacted part of the log is
  * replaced with one replica's version.
  */
-import { type CleanerIo, type CleanerSteps, run } from '../cleaner/cleaner-io.ts';
 import {
   discardCleaned,
   flushCleaned,
@@ -29,8 +28,9 @@ import {
   mayBeCompacted,
   type SegmentVerdict,
 } from '../soundness/segment-check.ts';
-import { applyVerdict, readInSlices } from '../soundness/verify-segment.ts';
+import { applyVerdict } from '../soundness/verify-segment.ts';
 import { expectGaps } from '../state/offset-gaps.ts';
+import { flushOf, type Task } from '../tasks/task.ts';
 import { reloadProducers } from '../truncation/log-truncation.ts';
 import { deleteSegment } from '../writing/log-deletion.ts';
 import { RangeFetch } from './range-fetch.ts';
@@ -47,29 +47,27 @@ export class SegmentRepair {
   repaired: readonly Damage[] = [];
   /** Why a range stays damaged although a replica may have it, or null. */
   obstacle: string | null = null;
-  private readonly io: CleanerIo;
   private isReplaced = false;
   /** The position in the old file up to which the new one is complete. */
   private copiedBytes = 0;
   private hasOtherVersion = false;
 
-  constructor(log: Log, segment: Segment, io: CleanerIo) {
+  constructor(log: Log, segment: Segment) {
     this.log = log;
     this.segment = segment;
-    this.io = io;
   }
 
   get isStale(): boolean {
     return this.segment.file.isRetired && !this.isReplaced;
   }
 
-  *run(): CleanerSteps<void> {
+  *run(): Task {
     const { log, segment } = this;
     log.isBeingCleaned = true;
     try {
       yield* this.close(segment);
       yield* this.writeNew([segment], (copy) => this.replaceRanges(copy));
-      run(() => this.alignLostStart());
+      this.alignLostStart();
       if (!this.hasOtherVersion || segment.file.isRetired) return;
       const group = this.compactedSegments();
       yield* this.close(group.at(-1)!);
@@ -91,23 +89,20 @@ export class SegmentRepair {
 
   private hasSpace(neededBytes: number): boolean {
     const { store, logDirectory } = this.log;
-    const usableBytes = run(() => store.disk.usableSpaceBytes(logDirectory.path));
+    const usableBytes = store.disk.usableSpaceBytes(logDirectory.path);
     if (usableBytes < 0 || usableBytes >= neededBytes) return true;
     this.obstacle = `the repair needs ${neededBytes} bytes of free space`;
     return false;
   }
 
-  private *close(segment: Segment): CleanerSteps<void> {
+  private *close(segment: Segment): Task {
     const { log } = this;
     if (segment === log.segments.active) log.roll(log.store.wallMs);
-    while (segment.writtenBytes < segment.sizeBytes) yield 'slice';
+    yield () => segment.writtenBytes >= segment.sizeBytes;
   }
 
   /** Runs `fill` on a new segment, and removes that segment unless `fill` has put it into the log. */
-  private *writeNew(
-    old: readonly Segment[],
-    fill: (copy: Segment) => CleanerSteps<void>,
-  ): CleanerSteps<void> {
+  private *writeNew(old: readonly Segment[], fill: (copy: Segment) => Task): Task {
     const { log } = this;
     const { store, logDirectory } = log;
     if (!this.hasSpace(2 * old.reduce((sum, it) => sum + it.sizeBytes, 0))) return;
@@ -127,7 +122,7 @@ export class SegmentRepair {
     }
   }
 
-  private *replaceRanges(copy: Segment): CleanerSteps<void> {
+  private *replaceRanges(copy: Segment): Task {
     const { log, segment } = this;
     const { damage } = segment.soundness;
     const repaired: Damage[] = [];
@@ -142,13 +137,13 @@ export class SegmentRepair {
       log.requestCheck(segment, false);
       return;
     }
-    yield* this.io.flush(copy.file);
-    run(() => this.replaceFile(copy, verdict));
+    yield flushOf(log, copy.file);
+    this.replaceFile(copy, verdict);
     this.repaired = repaired.map((it) => ({ ...it, endOffset: Math.min(it.endOffset, endOffset) }));
   }
 
   /** Writes the new file up to the end of this range. Returns false, and leaves the range to copy, if no replica has it. */
-  private *replaceRange(copy: Segment, range: Damage): CleanerSteps<boolean> {
+  private *replaceRange(copy: Segment, range: Damage): Task<boolean> {
     const { log, segment } = this;
     const { startBytes, endBytes, startOffset, endOffset } = range;
     const allowsGaps = segment.soundness.hasGaps || mayBeCompacted(log, startOffset);
@@ -170,20 +165,20 @@ export class SegmentRepair {
     if (batches !== null && fits) {
       this.copiedBytes = endBytes;
       if (fetch.endOffset < endOffset) {
-        run(() => addLostSegment(log, fetch.endOffset));
+        addLostSegment(log, fetch.endOffset);
         segment.soundness.damage = [{ ...range, endOffset: fetch.endOffset }];
       }
       return true;
     }
     this.hasOtherVersion ||= batches !== null;
     const { disk, files } = log.store;
-    run(() => disk.truncate(files.use(copy.file), positionBytes));
+    disk.truncate(files.use(copy.file), positionBytes);
     copy.sizeBytes = copy.writtenBytes = positionBytes;
     return false;
   }
 
-  private *replaceAll(copy: Segment, group: readonly Segment[]): CleanerSteps<void> {
-    const { log, io } = this;
+  private *replaceAll(copy: Segment, group: readonly Segment[]): Task {
+    const { log } = this;
     const endOffset = endOffsetOf(log, group.at(-1)!);
     const fetch = new RangeFetch(log, copy.baseOffset, endOffset, true);
     for (
@@ -203,8 +198,8 @@ export class SegmentRepair {
     const verdict = yield* this.check(copy, endOffset, true);
     if (verdict.damage.length > 0) return;
     copy.adoptIndexes(verdict.rebuilt);
-    yield* flushCleaned(log, copy, io);
-    run(() => expectGaps(log, 0, endOffset));
+    yield* flushCleaned(log, copy);
+    expectGaps(log, 0, endOffset);
     // The other replica may have records that this log's cleaner had removed. They must go again before their tombstones do.
     log.cleanedEndOffset = Math.min(log.cleanedEndOffset, copy.baseOffset);
     log.store.saveMovedBack();
@@ -215,57 +210,53 @@ export class SegmentRepair {
       copy,
       group,
       endOffset,
-      io,
       new SlicePacer(),
       () => false,
       () => {
         this.isReplaced = true;
         this.repaired = damage;
-        run(() =>
-          this.onReplaced(copy, group, { ...verdict, indexFaults: [], hasOtherAborts: false }),
-        );
+        this.onReplaced(copy, group, { ...verdict, indexFaults: [], hasOtherAborts: false });
       },
     );
   }
 
   /** Returns the next batches of the range: none at its end, and null if no replica can supply them. */
-  private *take(fetch: RangeFetch): CleanerSteps<Buffer | null> {
+  private *take(fetch: RangeFetch): Task<Buffer | null> {
     this.fetch = fetch;
     fetch.ask();
-    while (fetch.isWaiting) yield 'io';
+    yield () => !fetch.isWaiting;
     // The size of removed files is not known in advance, and they were probably removed because the disk was full.
     return fetch.batches?.length && !this.hasSpace(fetch.sizeBytes + fetch.batches.length)
       ? null
       : fetch.batches;
   }
 
-  private *write(copy: Segment, bytes: Buffer): CleanerSteps<void> {
-    yield* this.io.write(copy.file, copy.sizeBytes, bytes);
+  private *write(copy: Segment, bytes: Buffer): Task {
+    yield { kind: 'write', file: copy.file, positionBytes: copy.sizeBytes, bytes };
     copy.sizeBytes += bytes.length;
     copy.writtenBytes = copy.sizeBytes;
     yield 'slice';
   }
 
-  private *copyUpTo(copy: Segment, endBytes: number): CleanerSteps<void> {
+  private *copyUpTo(copy: Segment, endBytes: number): Task {
     const buffer = Buffer.allocUnsafeSlow(Math.min(WINDOW_BYTES, endBytes - this.copiedBytes));
     while (this.copiedBytes < endBytes) {
       const bytes = buffer.subarray(0, endBytes - this.copiedBytes);
       // The check of the new file finds what a short read has left out.
-      bytes.fill(0, yield* this.io.read(this.segment.file, this.copiedBytes, bytes));
+      bytes.fill(
+        0,
+        yield { kind: 'read', file: this.segment.file, positionBytes: this.copiedBytes, bytes },
+      );
       yield* this.write(copy, bytes);
       this.copiedBytes += bytes.length;
     }
   }
 
-  private *check(
-    copy: Segment,
-    endOffset: number,
-    mayEndEarly: boolean,
-  ): CleanerSteps<SegmentVerdict> {
+  private *check(copy: Segment, endOffset: number, mayEndEarly: boolean): Task<SegmentVerdict> {
     const isGapExpected = (): boolean => mayEndEarly;
     const { log } = this;
     const bounds = { ...boundsOf(log, copy), endOffset, doubtsEpochs: false, isGapExpected };
-    const verdict = yield* readInSlices(checkSegment(log, copy, null, bounds), copy, this.io);
+    const verdict = yield* checkSegment(log, copy, bounds);
     return { ...verdict, indexFaults: [] };
   }
 

@@ -15,9 +15,11 @@ import {
   MAGIC_V2,
   magic,
 } from '../../../protocol/records/record-batch.ts';
+import type { LogFile } from '../file-pool.ts';
+import type { Task } from '../tasks/task.ts';
 import { findHeaderFault, hasValidCrc } from './batch-frame.ts';
 import { BatchOrder, type NextHeader, nextHeaderAt, type SegmentBounds } from './batch-order.ts';
-import { FileWindow, type Reads } from './file-window.ts';
+import { FileWindow } from './file-window.ts';
 
 /** The bytes of a segment that cannot be trusted, and the offsets that they may have held. Either range can be empty. */
 export type Damage = {
@@ -64,10 +66,15 @@ export class SegmentScan {
   private open: Omit<Damage, 'endBytes' | 'endOffset'> | null = null;
 
   /** `buffer` is memory for the reads, which scans may share if they run one after another. */
-  constructor(bounds: SegmentBounds, visit: BatchVisitor, buffer: Buffer | null = null) {
+  constructor(
+    file: LogFile,
+    bounds: SegmentBounds,
+    visit: BatchVisitor,
+    buffer: Buffer | null = null,
+  ) {
     this.bounds = bounds;
     this.order = new BatchOrder(bounds);
-    this.window = new FileWindow(bounds.sizeBytes, buffer);
+    this.window = new FileWindow(file, bounds.sizeBytes, buffer);
     this.visit = visit;
   }
 
@@ -84,7 +91,7 @@ export class SegmentScan {
     return true;
   }
 
-  *run(): Reads<readonly Damage[]> {
+  *run(): Task<readonly Damage[]> {
     const { window, order, bounds } = this;
     while (this.positionBytes < window.sizeBytes) {
       if (!this.acceptRegular()) yield* this.step();
@@ -115,7 +122,7 @@ export class SegmentScan {
     return true;
   }
 
-  private *step(): Reads<void> {
+  private *step(): Task {
     const { window, order, positionBytes } = this;
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
@@ -160,7 +167,7 @@ export class SegmentScan {
   }
 
   /** Loads the batch at this position into the window. Returns why it is not intact, or null. */
-  private *loadBatch(positionBytes: number): Reads<string | null> {
+  private *loadBatch(positionBytes: number): Task<string | null> {
     const { window } = this;
     if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES)))
       return 'it is shorter than a header';
@@ -175,14 +182,14 @@ export class SegmentScan {
       : 'its CRC is wrong';
   }
 
-  private *matchesCrc(positionBytes: number, sizeBytes: number): Reads<boolean> {
+  private *matchesCrc(positionBytes: number, sizeBytes: number): Task<boolean> {
     const { window } = this;
     if (!(yield* window.load(positionBytes, sizeBytes))) return false;
     return hasValidCrc(window.buffer, window.at(positionBytes), sizeBytes);
   }
 
   /** Returns whether the file ends at this position, or has a plausible header there. */
-  private *isBoundary(positionBytes: number): Reads<boolean> {
+  private *isBoundary(positionBytes: number): Task<boolean> {
     const { window } = this;
     if (positionBytes === window.sizeBytes) return true;
     return (yield* window.load(positionBytes, HEADER_SIZE_BYTES)) && this.isHeader(positionBytes);
@@ -197,7 +204,7 @@ export class SegmentScan {
   }
 
   /** Returns the position of the first batch after the broken one at `positionBytes`, or the end of the file. */
-  private *findResumption(positionBytes: number): Reads<number> {
+  private *findResumption(positionBytes: number): Task<number> {
     const { window } = this;
     if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) return window.sizeBytes;
     const statedBytes = batchSizeBytes(window.buffer, window.at(positionBytes));
@@ -215,7 +222,7 @@ export class SegmentScan {
     return (yield* this.isBoundary(endBytes)) ? endBytes : yield* this.search(endBytes);
   }
 
-  private *search(fromBytes: number): Reads<number> {
+  private *search(fromBytes: number): Task<number> {
     const { window } = this;
     for (let positionBytes = fromBytes; ; positionBytes++) {
       const isLoaded =
@@ -233,7 +240,7 @@ export class SegmentScan {
   }
 
   /** Follows the headers from an intact batch. Returns where something other than a header or zeros follows, or -1. */
-  private *followChain(startBytes: number): Reads<number> {
+  private *followChain(startBytes: number): Task<number> {
     const { window } = this;
     let nextOffset = 0;
     for (let positionBytes = startBytes; positionBytes < startBytes + CHAIN_BYTES; ) {

@@ -128,6 +128,10 @@ export class Segment {
     return `${this.directory}/${offsetName(this.baseOffset)}${suffix}${this.fileSuffix}`;
   }
 
+  get indexNames(): string[] {
+    return INDEX_SUFFIXES.map((suffix) => offsetName(this.baseOffset) + suffix + this.fileSuffix);
+  }
+
   /** Changes the suffix in the paths without renaming anything, for files that do not exist yet. */
   setFileSuffix(fileSuffix: string): void {
     this.fileSuffix = fileSuffix;

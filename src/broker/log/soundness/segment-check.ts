@@ -13,7 +13,6 @@ import type { EpochEntry } from '../checkpoints.ts';
 import { INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { SegmentBounds } from '../scan/batch-order.ts';
-import { type Reads, runSync } from '../scan/file-window.ts';
 import { type Damage, SegmentScan } from '../scan/segment-scan.ts';
 import { Segment } from '../segments/segment.ts';
 import {
@@ -24,6 +23,7 @@ import {
 import type { LogState } from '../state/log-state.ts';
 import { covers } from '../state/offset-gaps.ts';
 import { producersAt } from '../state/producer-rebuild.ts';
+import { runBlocking, type Task } from '../tasks/task.ts';
 import { OffsetIndexCheck, TimeIndexCheck } from './index-checks.ts';
 import { TransactionScan } from './transaction-scan.ts';
 
@@ -88,22 +88,15 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
 
 /** Checks a segment with blocking reads. Throws on an I/O error. */
 export function checkSegmentSync(log: LogState, segment: Segment): SegmentVerdict {
-  const { disk, files } = log.store;
-  return runSync(checkSegment(log, segment), (positionBytes, target) =>
-    disk.readSync(files.use(segment.file), positionBytes, target),
-  );
+  return runBlocking(log.store, checkSegment(log, segment));
 }
 
-/**
- * Checks a segment in slices: the generator yields each read of the `.log` file. The caller must abandon it if the log
- * is truncated. Indexes and the producer snapshot are read synchronously, which throws on an I/O error.
- */
+/** The task reads the `.log` file in slices, and the indexes and the producer snapshot at once. A truncation must end it. */
 export function* checkSegment(
   log: LogState,
   segment: Segment,
-  buffer: Buffer | null = null,
   bounds: SegmentBounds = boundsOf(log, segment),
-): Reads<SegmentVerdict> {
+): Task<SegmentVerdict> {
   const { store, config } = log;
   const rebuilt = new Segment(store.disk, store.files, log.directory, segment.baseOffset, 0, 0);
   rebuilt.startEmpty();
@@ -131,7 +124,7 @@ export function* checkSegment(
     if (leaderEpoch >= 0 && leaderEpoch !== epochs.at(-1)?.leaderEpoch)
       epochs.push({ leaderEpoch, startOffset: baseOffset(batch, at) });
   };
-  const scan: SegmentScan = new SegmentScan(bounds, visit, buffer);
+  const scan: SegmentScan = new SegmentScan(segment.file, bounds, visit);
   const damage = yield* scan.run();
   noteDamage();
   rebuilt.onBecomeInactive();

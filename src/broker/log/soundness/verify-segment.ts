@@ -3,46 +3,25 @@
  * records damage, which readers then avoid and `replication/repair/replica-repairs.ts` repairs.
  */
 import type { EpochEntry } from '../checkpoints.ts';
-import type { CleanerIo, CleanerSteps } from '../cleaner/cleaner-io.ts';
-import { run } from '../cleaner/cleaner-io.ts';
 import { LEADER_EPOCH_FILE } from '../file-names.ts';
-import type { Reads } from '../scan/file-window.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
+import type { Task } from '../tasks/task.ts';
 import { rollAt, type WritableLog } from '../writing/log-roll.ts';
 import { checkSegment, checkSegmentSync, type SegmentVerdict } from './segment-check.ts';
 
-/** Runs a check of this segment's file as a background task, which yields after each read. */
-export function* readInSlices<Result>(
-  reads: Reads<Result>,
-  segment: Segment,
-  io: CleanerIo,
-): CleanerSteps<Result> {
-  let step = run(() => reads.next(0));
-  while (!step.done) {
-    const readBytes = yield* io.read(segment.file, step.value.positionBytes, step.value.target);
-    yield 'slice';
-    step = run(() => reads.next(readBytes));
-  }
-  return step.value;
-}
-
 /** Checks a segment in slices and acts on the result. The caller must abandon the task if the segment leaves the log. */
-export function* verifySegment(
-  log: WritableLog,
-  segment: Segment,
-  io: CleanerIo,
-): CleanerSteps<void> {
+export function* verifySegment(log: WritableLog, segment: Segment): Task {
   for (;;) {
-    const wasRemoved = run(() => isRemoved(log, segment));
-    const verdict = yield* readInSlices(checkSegment(log, segment), segment, io);
+    const wasRemoved = isRemoved(log, segment);
+    const verdict = yield* checkSegment(log, segment);
     if (!needsIndexes(verdict) || verdict.bounds.sizeBytes === segment.sizeBytes) {
-      run(() => applyVerdict(log, segment, verdict, wasRemoved));
+      applyVerdict(log, segment, verdict, wasRemoved);
       return;
     }
     // The rebuilt indexes lack the batches that were appended meanwhile, so end the segment and check it again.
     if (segment === log.segments.active) rollAt(log, log.logEndOffset, log.store.wallMs);
-    while (segment.writtenBytes < segment.sizeBytes) yield 'slice';
+    yield () => segment.writtenBytes >= segment.sizeBytes;
   }
 }
 

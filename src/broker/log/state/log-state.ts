@@ -23,6 +23,7 @@ import type { Damage } from '../scan/segment-scan.ts';
 import { measureRegular, type ReadBytes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Segments } from '../segments/segments.ts';
+import type { TaskScope } from '../tasks/task-runner.ts';
 import type { LogStore } from './log-store.ts';
 
 /** A range of offsets that a log lacks, or may lack. `endOffset` is exclusive. */
@@ -251,6 +252,18 @@ export class LogState {
     else if (checksCrcs)
       soundness.trust(positionBytes, positionBytes + soundBytes, nowMs, options.trustMs);
     return soundBytes >= 0;
+  }
+
+  /** Returns the scope of a task on this log. A truncation, a deletion and a shutdown end the task, as does `isStale`. */
+  scopeOf(verb: string, isStale: () => boolean): TaskScope {
+    const { logDirectory, layoutVersion, store } = this;
+    const hasChanged = (): boolean =>
+      this.isDeleted || this.layoutVersion !== layoutVersion || store.isClosing;
+    return {
+      logDirectory,
+      doing: `${verb} ${this.directory}`,
+      isStale: () => hasChanged() || isStale(),
+    };
   }
 
   /** Marks everything from `offset` on as uncompacted and invalidates a cleaning round in progress. */

@@ -4,6 +4,7 @@
  * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
  */
 
+import { AssertionError } from '../../../base/assert.ts';
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Prng } from '../../../base/prng.ts';
@@ -18,8 +19,8 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Sendfile } from '../sendfile.ts';
 import type { SetAsideFile } from '../set-aside-file.ts';
-import { DeferredSteps } from '../tasks/deferred-steps.ts';
 import { Deletions } from '../tasks/deletions.ts';
+import { type Lane, TaskRunner } from '../tasks/task-runner.ts';
 import { type BudgetShare, Cost, TickBudget } from '../tasks/tick-budget.ts';
 import { WriteSlots } from './write-slots.ts';
 
@@ -34,7 +35,7 @@ const NEW_DIRECTORIES_PER_TICK_MAX = 100;
 export type QueuedWrites = { run(): void; onWritten(error: Error | null): void };
 
 /** The part of a log's `LogFlush` that the store calls. `start` returns false while the flush waits for a write. */
-export type QueuedFlush = { start(): boolean; onFlushed(error: Error | null): void };
+export type QueuedFlush = { start(): boolean };
 
 /** The part of `LogState` that the store calls to create a new log's directory. */
 type UncreatedLog = { ensureDirectory(): void };
@@ -77,10 +78,11 @@ export class LogStore {
   readonly rolls: BudgetShare = this.budget.newShare();
   /** The active segments whose roll did not fit into its tick, with their `topic-partition`. */
   readonly lateRolls: Map<Segment, string> = new Map();
-  /** The writes of leader epoch checkpoints that only drop deleted epochs, by log. */
-  readonly epochWrites: DeferredSteps<object> = new DeferredSteps(this.budget);
-  /** The renames of the directories of deleted topics, by log. */
-  readonly removals: DeferredSteps<object> = new DeferredSteps(this.budget);
+  readonly runner: TaskRunner = new TaskRunner(this);
+  /** The writes of leader epoch checkpoints that only drop deleted epochs. */
+  readonly epochWrites: Lane = this.runner.newLane();
+  /** The renames of the directories of deleted topics. */
+  readonly removals: Lane = this.runner.newLane();
   readonly tail: Tail;
   readonly coldReads: ColdReads;
   /** Null if records are always copied. */
@@ -117,7 +119,6 @@ export class LogStore {
   readonly deletions: Deletions;
   readonly writesInFlight: Map<number, QueuedWrites>;
   readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;
-  readonly flushesInFlight: Map<number, QueuedFlush>;
   /** Monotonic time of the current tick, set by the manager. Deletion delays count from it. */
   nowMs: number;
   /** Wall-clock time of the current tick. */
@@ -182,11 +183,10 @@ export class LogStore {
     this.failedDirectories = [];
     this.unloadable = new Map();
     this.foundSetAside = [];
-    this.deletions = new Deletions(this, disk);
+    this.deletions = new Deletions(this.runner);
     this.writesInFlight = new Map();
     const slotCount = Math.max(1, Math.floor(this.files.inFlightMax / options.directories.length));
     this.writeSlots = new Map(options.directories.map((it) => [it, new WriteSlots(slotCount)]));
-    this.flushesInFlight = new Map();
     this.nowMs = 0;
     this.wallMs = 0;
     this.recallBytesLeft = RECALL_BYTES_PER_TICK;
@@ -224,9 +224,8 @@ export class LogStore {
 
   /** Starts requested flushes up to the in-flight limit. A flush that must wait for a write stays in `wantFlush`. */
   startFlushes(): void {
-    const { wantFlush, flushesInFlight, files } = this;
-    for (let left = wantFlush.length; left > 0; left--) {
-      if (flushesInFlight.size >= files.inFlightMax) return;
+    const { wantFlush, runner } = this;
+    for (let left = wantFlush.length; left > 0 && runner.mayFlush; left--) {
       const flush = wantFlush.shift()!;
       if (!flush.start()) wantFlush.push(flush);
     }
@@ -235,34 +234,15 @@ export class LogStore {
   /** Passes a completion to the write, flush, removal or read that waits for it. Unknown ids are ignored. */
   onCompleted(completion: DiskCompletion): void {
     const { error } = completion;
-    switch (completion.kind) {
-      case 'written': {
-        const writes = this.writesInFlight.get(completion.writeId);
-        this.writesInFlight.delete(completion.writeId);
-        writes?.onWritten(error);
-        break;
-      }
-      case 'flushed': {
-        const { flushId } = completion;
-        if (this.deletions.onCompleted(flushId, error)) break;
-        const flush = this.flushesInFlight.get(flushId);
-        this.flushesInFlight.delete(flushId);
-        flush?.onFlushed(error);
-        break;
-      }
-      case 'removed':
-        this.deletions.onCompleted(completion.removeId, error);
-        break;
-      default: {
-        const read = this.coldReads.complete(
-          completion.readId,
-          completion.sizeBytes,
-          error !== null,
-        );
-        if (read !== null && error !== null) {
-          this.fail(read.log.logDirectory, `reading ${read.segment.file.path}`, error);
-        }
-      }
+    if (this.runner.onCompleted(completion)) return;
+    if (completion.kind === 'written') {
+      const writes = this.writesInFlight.get(completion.writeId);
+      this.writesInFlight.delete(completion.writeId);
+      writes?.onWritten(error);
+    } else if (completion.kind === 'read') {
+      const read = this.coldReads.complete(completion.readId, completion.sizeBytes, error !== null);
+      if (read !== null && error !== null)
+        this.fail(read.log.logDirectory, `reading ${read.segment.file.path}`, error);
     }
   }
 
@@ -277,6 +257,7 @@ export class LogStore {
   }
 
   fail(directory: LogDirectory, doing: string, error: unknown): void {
+    if (error instanceof AssertionError) throw error;
     if (directory.error !== null) return;
     const code = (error as { code?: string }).code;
     const text = error instanceof Error ? error.message : String(error);

@@ -15,11 +15,10 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import { formatProducerSnapshot, parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
-import { runSync } from '../scan/file-window.ts';
 import { type BatchVisitor, type Damage, SegmentScan } from '../scan/segment-scan.ts';
-import type { Segment } from '../segments/segment.ts';
-import { findPositionSync } from '../segments/segment.ts';
+import { findPositionSync, type Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
+import { runBlocking } from '../tasks/task.ts';
 import type { LogStore } from './log-store.ts';
 
 export type ProducerRebuild = {
@@ -129,11 +128,9 @@ function replaySoundBatches(
     isGapExpected: () => true,
   };
   const scanFrom = (startBytes: number, visit: BatchVisitor): readonly Damage[] => {
-    const scan = new SegmentScan(bounds, visit);
+    const scan = new SegmentScan(segment.file, bounds, visit);
     scan.positionBytes = startBytes;
-    return runSync(scan.run(), (positionBytes, target) =>
-      store.disk.readSync(store.files.use(segment.file), positionBytes, target),
-    );
+    return runBlocking(store, scan.run());
   };
   const { soundness } = segment;
   const isSound = soundness.damage.length === 0;

@@ -9,8 +9,6 @@
 import { assert } from '../../../base/assert.ts';
 import { baseOffset, HEADER_SIZE_BYTES } from '../../../protocol/records/record-batch.ts';
 import { flushFileSync } from '../disk.ts';
-import { LogFile } from '../file-pool.ts';
-import type { Log } from '../log.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import {
   PARTIAL_SUFFIX,
@@ -18,8 +16,10 @@ import {
   type SetAsideOrigin,
   setAsidePath,
 } from '../set-aside-file.ts';
-import type { QueuedFlush } from '../state/log-store.ts';
 import { forgetGapsFrom } from '../state/offset-gaps.ts';
+import { DIRECTORY, flushOf, rootOf, runBlocking, type Task } from '../tasks/task.ts';
+import type { TaskScope } from '../tasks/task-runner.ts';
+import type { WritableLog } from '../writing/log-roll.ts';
 import { soundTruncationOffset, truncateFully, truncateLog } from './log-truncation.ts';
 
 const SLICE_BYTES = 1024 * 1024;
@@ -27,8 +27,8 @@ const SLICE_BYTES = 1024 * 1024;
 /** `abandoned`: the log has changed meanwhile. `noSpace`: the disk cannot hold the copy. Both leave the log as it is. */
 export type TruncationOutcome = 'truncated' | 'abandoned' | 'noSpace';
 
-export class PreservingTruncation implements QueuedFlush {
-  readonly log: Log;
+export class PreservingTruncation {
+  readonly log: WritableLog;
   readonly origin: SetAsideOrigin;
   /** The offsets that are removed. The end is exclusive. */
   startOffset: number;
@@ -37,96 +37,48 @@ export class PreservingTruncation implements QueuedFlush {
   /** The bytes that were not set aside, because a file would have exceeded `fileBytesMax`. */
   droppedBytes = 0;
   copiedBytes = 0;
-  outcome: TruncationOutcome | null = null;
+  /** The result, once the task has ended. */
+  outcome: TruncationOutcome = 'abandoned';
+  /** Set it once the leader that asked for the truncation has been replaced. */
+  isCancelled = false;
+  readonly scope: TaskScope;
+  private readonly wantedOffset: number;
   private readonly fileBytesMax: number;
-  private readonly steps: Generator<void, TruncationOutcome>;
-  /** The segment that is being copied, and the current path of its copy. */
-  private copy: { readonly segment: Segment; path: string } | null = null;
-  /** The fsync that is queued or in flight. */
-  private flushing: LogFile | 'directory' | null = null;
-  private requiredRecoveryPoint = 0;
-  private isBlocking = false;
+  /** The segment that the truncation cuts. The cleaner may replace it meanwhile. */
+  private cut: Segment | null = null;
+  private copyPath: string | null = null;
 
-  constructor(log: Log, offset: number, origin: SetAsideOrigin, fileBytesMax: number) {
+  constructor(log: WritableLog, offset: number, origin: SetAsideOrigin, fileBytesMax: number) {
     assert(offset < log.logEndOffset, 'a truncation shortens the log');
     this.log = log;
     this.origin = origin;
     this.startOffset = Math.max(offset, log.localLogStartOffset);
     this.endOffset = log.logEndOffset;
     this.fileBytesMax = fileBytesMax;
-    this.steps = this.run(offset);
+    this.wantedOffset = offset;
+    const hasChanged = (): boolean =>
+      log.logEndOffset !== this.endOffset || this.cut?.file.isRetired === true;
+    this.scope = log.scopeOf('setting aside records of', () => this.isCancelled || hasChanged());
   }
 
-  /** Whether the next step needs a disk completion. */
-  get isWaiting(): boolean {
+  *run(): Task {
     const { log } = this;
-    if (this.flushing !== null) return true;
-    if (log.isOffline) return false;
-    return log.hasWriteInFlight || log.recoveryPoint < this.requiredRecoveryPoint;
+    try {
+      yield () => log.writes.isIdle;
+      const outcome = yield* this.truncate();
+      if (!log.isOffline) this.outcome = outcome;
+    } finally {
+      if (this.copyPath !== null) log.store.deleteLater(log.logDirectory, this.copyPath, false, 0);
+    }
   }
 
-  /** Runs the next step. `isWanted` is false once the leader that asked for the truncation has been replaced. */
-  advance(isWanted: boolean): void {
-    assert(this.outcome === null && !this.isWaiting, 'the truncation can advance');
-    const { log } = this;
-    const isDone = this.attempt(() => {
-      // The truncation would complete the cleaner's swap, which replaces the segments that were examined.
-      if (!log.isOffline) log.endSwapSync?.();
-      const hasChanged = log.logEndOffset !== this.endOffset || this.copy?.segment.file.isRetired;
-      if (isWanted && !log.isOffline && !hasChanged) {
-        this.outcome = this.steps.next().value ?? null;
-        return;
-      }
-      if (this.copy !== null) log.store.deleteLater(log.logDirectory, this.copy.path, false, 0);
-      this.outcome = 'abandoned';
-    });
-    if (!isDone || log.isOffline) this.outcome = 'abandoned';
-  }
-
-  /** Runs all steps with synchronous fsyncs. The log must have no pending write. */
-  runSync(): void {
-    this.isBlocking = true;
-    while (this.outcome === null) this.advance(true);
-  }
-
-  start(): boolean {
-    const { flushing, log } = this;
-    const { store } = log;
-    const isStarted = this.attempt(() => {
-      const flushId = store.nextId();
-      if (flushing instanceof LogFile) {
-        store.disk.requestFlush(store.files.use(flushing), flushId);
-        store.files.pin(flushing);
-        store.files.retire(flushing);
-      } else {
-        store.disk.requestFlushDirectory(log.logDirectory.path, flushId);
-      }
-      store.flushesInFlight.set(flushId, this);
-    });
-    if (!isStarted) this.flushing = null;
-    return true;
-  }
-
-  onFlushed(error: Error | null): void {
-    const { store, logDirectory } = this.log;
-    if (this.flushing instanceof LogFile) store.files.unpin(this.flushing);
-    this.flushing = null;
-    if (error !== null) store.fail(logDirectory, this.doing, error);
-  }
-
-  private get doing(): string {
-    return `setting aside records of ${this.log.directory}`;
-  }
-
-  private attempt(action: () => void): boolean {
-    return this.log.store.attempt(this.log.logDirectory, this.doing, action);
-  }
-
-  private *run(wantedOffset: number): Generator<void, TruncationOutcome> {
-    const { log } = this;
+  private *truncate(): Task<TruncationOutcome> {
+    const { log, wantedOffset } = this;
     const { segments, store } = log;
+    log.endSwapSync?.();
     this.startOffset = soundTruncationOffset(log, this.startOffset);
     const cut = segments.at(Math.max(0, segments.floorIndex(this.startOffset)))!;
+    this.cut = cut;
     const positionBytes = findPositionSync(cut, this.startOffset, null);
     const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
     // A leader with another history can name an offset inside a batch, which is removed whole.
@@ -142,18 +94,15 @@ export class PreservingTruncation implements QueuedFlush {
     const copyBytes = firstRenamed > cut.baseOffset ? cut.sizeBytes - positionBytes : 0;
     if (this.admits(copyBytes)) {
       const usableBytes = store.disk.usableSpaceBytes(log.logDirectory.path);
-      if (usableBytes >= 0 && usableBytes < copyBytes && !this.isBlocking) return 'noSpace';
+      if (usableBytes >= 0 && usableBytes < copyBytes) return 'noSpace';
       yield* this.copyDurably(cut, positionBytes);
     }
-    if (this.isBlocking) {
+    // The segments that are renamed must be durable too, oldest first as in `LogFlush`.
+    if (segments.active.baseOffset >= firstRenamed && log.recoveryPoint < this.endOffset) {
       for (const { file } of segments.between(log.recoveryPoint, Infinity))
-        flushFileSync(store.disk, file.path);
-    } else if (segments.active.baseOffset >= firstRenamed && log.recoveryPoint < this.endOffset) {
-      this.requiredRecoveryPoint = this.endOffset;
-      log.requestFlush();
-      yield;
+        yield flushOf(log, file);
     }
-    if (this.copy === null && cut.file.isRetired) return 'abandoned';
+    this.copyPath = null;
     const keep = (segment: Segment): void => {
       if (segment.baseOffset >= firstRenamed && this.admits(segment.sizeBytes)) this.move(segment);
     };
@@ -171,22 +120,23 @@ export class PreservingTruncation implements QueuedFlush {
     return false;
   }
 
-  private *copyDurably(segment: Segment, positionBytes: number): Generator<void> {
+  private *copyDurably(segment: Segment, positionBytes: number): Task {
     const { log, origin } = this;
     const path = setAsidePath(origin, this.startOffset);
-    this.copy = { segment, path: path + PARTIAL_SUFFIX };
-    yield* this.copySlices(segment, positionBytes, this.copy.path);
-    yield this.requestFlush(new LogFile(this.copy.path));
-    log.store.disk.rename(this.copy.path, path);
-    this.copy.path = path;
-    yield this.requestFlush('directory');
+    const root = rootOf(log.logDirectory);
+    this.copyPath = path + PARTIAL_SUFFIX;
+    yield* this.copySlices(segment, positionBytes, this.copyPath);
+    yield flushOf(root, this.copyPath.slice(root.directory.length + 1));
+    log.store.disk.rename(this.copyPath, path);
+    this.copyPath = path;
+    yield flushOf(root, DIRECTORY);
     this.files.push({ origin, path, sizeBytes: segment.sizeBytes - positionBytes });
   }
 
   /** Holds neither memory nor an open file between two slices. */
-  private *copySlices(segment: Segment, positionBytes: number, path: string): Generator<void> {
+  private *copySlices(segment: Segment, positionBytes: number, path: string): Task {
     for (let at = positionBytes; at < segment.sizeBytes; at += SLICE_BYTES) {
-      if (at > positionBytes) yield;
+      if (at > positionBytes) yield 'slice';
       this.copySlice(segment, at, path, at - positionBytes);
     }
   }
@@ -206,18 +156,6 @@ export class PreservingTruncation implements QueuedFlush {
     this.copiedBytes += slice.length;
   }
 
-  private requestFlush(target: LogFile | 'directory'): void {
-    const { store, logDirectory } = this.log;
-    if (!this.isBlocking) {
-      this.flushing = target;
-      store.wantFlush.push(this);
-    } else if (target === 'directory') {
-      store.disk.flushDirectorySync(logDirectory.path);
-    } else {
-      flushFileSync(store.disk, target.path);
-    }
-  }
-
   private move(segment: Segment): void {
     const { log, origin } = this;
     const { store } = log;
@@ -228,7 +166,7 @@ export class PreservingTruncation implements QueuedFlush {
     } catch {
       // Windows refuses to move a file that another program has open, and only a rename within a directory is deferred.
       const partial = path + PARTIAL_SUFFIX;
-      Array.from(this.copySlices(segment, 0, partial));
+      runBlocking(store, this.copySlices(segment, 0, partial));
       flushFileSync(store.disk, partial);
       store.disk.rename(partial, path);
     }

@@ -11,50 +11,37 @@
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import {
-  INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
   offsetName,
   PARTITION_METADATA_FILE,
   SNAPSHOT_SUFFIX,
-  TIME_INDEX_SUFFIX,
-  TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
-import { LogFile } from '../file-pool.ts';
+import type { LogFile } from '../file-pool.ts';
 import { firstUnflushed, type LogState } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
+import { DIRECTORY, type FlushTarget, rootOf, targetsOf } from '../tasks/task.ts';
 import type { WriteQueue } from './write-queue.ts';
-
-/** One fsync: of `file`, or of `directory` if `file` is null. */
-type Step = { readonly file: LogFile | null; readonly directory: string };
 
 export class LogFlush {
   private readonly store: LogStore;
   private readonly log: LogState;
   private readonly writes: WriteQueue;
-  private wantedOffset: number;
+  private wantedOffset = 0;
   /** A last stable offset whose transactions all have their markers below `wantedOffset`. */
-  private wantedStableOffset: number;
-  private targetOffset: number;
-  private targetStableOffset: number;
+  private wantedStableOffset = 0;
+  private targetOffset = 0;
+  private targetStableOffset = 0;
   /** The topic id that the running flush makes durable. */
-  private targetTopicId: Uuid | null;
-  private isListed: boolean;
-  private readonly steps: Step[];
-  /** The fsync in flight, or null. Its file is pinned, so that the file pool keeps it open. */
-  private current: Step | null;
+  private targetTopicId: Uuid | null = null;
+  private isListed = false;
+  private isRunning = false;
+  /** The fsyncs of the running flush that have not started. */
+  private readonly steps: FlushTarget[] = [];
 
   constructor(store: LogStore, log: LogState, writes: WriteQueue) {
     this.store = store;
     this.log = log;
     this.writes = writes;
-    this.wantedOffset = 0;
-    this.wantedStableOffset = 0;
-    this.targetOffset = 0;
-    this.targetStableOffset = 0;
-    this.targetTopicId = null;
-    this.isListed = false;
-    this.steps = [];
-    this.current = null;
   }
 
   /** Requests a flush that advances the recovery point to `offset`. It starts once those records are written. */
@@ -62,7 +49,7 @@ export class LogFlush {
     if (offset > this.wantedOffset) this.wantedOffset = offset;
     // Under constant writes the high watermark has passed `offset` when the flush starts, so take the value now.
     this.noteStableOffset();
-    if (this.isListed || this.current !== null) return;
+    if (this.isListed || this.isRunning) return;
     this.isListed = true;
     const { wantFlush, files } = this.store;
     // Queue the metadata log's fsync first, so that the Raft quorum does not wait behind thousands of partitions.
@@ -71,7 +58,7 @@ export class LogFlush {
   }
 
   get isIdle(): boolean {
-    return this.current === null && this.steps.length === 0 && !this.isListed;
+    return !this.isRunning && !this.isListed;
   }
 
   /** The recovery point once the running flush, if there is one, has finished. */
@@ -100,7 +87,7 @@ export class LogFlush {
    */
   start(): boolean {
     const log = this.log;
-    if (this.current !== null || log.isOffline || this.wantedOffset <= log.recoveryPoint) {
+    if (this.isRunning || log.isOffline || this.wantedOffset <= log.recoveryPoint) {
       this.isListed = false;
       return true;
     }
@@ -109,43 +96,18 @@ export class LogFlush {
     this.targetOffset = Math.min(log.writtenEndOffset, this.wantedOffset);
     this.noteStableOffset();
     this.targetStableOffset = this.wantedStableOffset;
-    this.attempt(() => this.listSteps());
+    this.store.attempt(log.logDirectory, `flushing ${log.directory}`, () => this.listSteps());
+    this.isRunning = true;
     this.next();
     return true;
   }
 
-  onFlushed(error: Error | null): void {
-    const step = this.current;
-    this.current = null;
-    if (step?.file) this.store.files.unpin(step.file);
-    if (error !== null) {
-      this.store.fail(this.log.logDirectory, `flushing ${this.log.directory}`, error);
-    }
-    this.next();
-  }
-
   private next(): void {
-    const { store, log } = this;
-    if (log.isOffline) this.steps.length = 0;
-    let step = this.steps.shift();
-    while (step?.file && store.files.isGone(step.file)) step = this.steps.shift();
-    if (step === undefined) {
-      this.finish();
-      return;
+    for (let step = this.steps.shift(); step !== undefined; step = this.steps.shift()) {
+      if (this.store.runner.startFlush(step, () => this.next())) return;
     }
-    const flushId = store.nextId();
-    const isStarted = this.attempt(() => {
-      if (step.file === null) {
-        store.disk.requestFlushDirectory(step.directory, flushId);
-        return;
-      }
-      const handle = store.files.use(step.file);
-      store.disk.requestFlush(handle, flushId);
-      store.files.pin(step.file);
-    });
-    if (!isStarted) return;
-    this.current = step;
-    store.flushesInFlight.set(flushId, this);
+    this.isRunning = false;
+    this.finish();
   }
 
   private listSteps(): void {
@@ -154,44 +116,34 @@ export class LogFlush {
     let i = firstUnflushed(log);
     for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
       if (segment.baseOffset >= this.targetOffset) break;
-      this.steps.push({ file: segment.file, directory: '' });
+      this.add(segment.file);
       if (segment === active && !this.store.isClosing) continue;
       if (segment === active) segment.onBecomeInactive();
       segment.isFlushedWhole = true;
       segment.persistIndexesSync(false);
-      this.addPath(segment.pathOf(INDEX_SUFFIX));
-      this.addPath(segment.pathOf(TIME_INDEX_SUFFIX));
-      if (segment.txnIndex.count > 0) this.addPath(segment.pathOf(TXN_INDEX_SUFFIX));
+      this.add(...segment.indexNames);
     }
     for (const offset of log.snapshots.offsets) {
       if (offset < log.recoveryPoint || offset > this.targetOffset) continue;
-      this.addPath(`${log.directory}/${offsetName(offset)}${SNAPSHOT_SUFFIX}`);
+      this.add(offsetName(offset) + SNAPSHOT_SUFFIX);
     }
     if (log.epochsAreDirty) {
       log.epochsAreDirty = false;
-      this.addPath(`${log.directory}/${LEADER_EPOCH_FILE}`);
+      this.add(LEADER_EPOCH_FILE);
     }
-    if (log.identityIsDirty) this.addPath(`${log.directory}/${PARTITION_METADATA_FILE}`);
+    if (log.identityIsDirty) this.add(PARTITION_METADATA_FILE);
     if (log.directoryIsDirty) {
       log.directoryIsDirty = false;
-      this.steps.push({ file: null, directory: log.directory });
+      this.add(DIRECTORY);
     }
     if (log.identityIsDirty) {
       this.targetTopicId = log.topicId;
-      this.steps.push({ file: null, directory: log.logDirectory.path });
+      this.steps.push({ owner: rootOf(log.logDirectory), file: DIRECTORY });
     }
   }
 
-  /** Queues an fsync of a file that is opened only for that fsync. Does nothing if the file does not exist. */
-  private addPath(path: string): void {
-    if (!this.store.disk.exists(path)) return;
-    const file = new LogFile(path);
-    file.isRetired = true;
-    this.steps.push({ file, directory: '' });
-  }
-
-  private attempt(action: () => void): boolean {
-    return this.store.attempt(this.log.logDirectory, `flushing ${this.log.directory}`, action);
+  private add(...files: (LogFile | string)[]): void {
+    this.steps.push(...targetsOf(this.log, ...files));
   }
 
   private finish(): void {

@@ -1,12 +1,10 @@
 /** Rolls a log to a new segment (Kafka's UnifiedLog.roll). */
-import { INDEX_SUFFIXES, offsetName } from '../file-names.ts';
 import type { LogConfig } from '../log-config.ts';
 import { findPositionSync, Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
-import type { LogStore, QueuedFlush } from '../state/log-store.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { expectGaps } from '../state/offset-gaps.ts';
-import { BackgroundFlushes } from '../tasks/background-flushes.ts';
-import type { Job } from '../tasks/job-queue.ts';
+import { DIRECTORY, type FlushTarget, type Task, targetsOf } from '../tasks/task.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 import type { LogFlush } from './log-flush.ts';
 import type { WriteQueue } from './write-queue.ts';
@@ -41,8 +39,8 @@ export function rollBefore(log: WritableLog, append: Append, wallMs: number): vo
 }
 
 /** Does the rolls that `rollBefore` has postponed. Compaction and retention must not wait for another append. */
-export function* rollLate(store: LogStore, logs: ReadonlyMap<string, WritableLog>): Job {
-  const flushes = new BackgroundFlushes(store);
+export function* rollLate(store: LogStore, logs: ReadonlyMap<string, WritableLog>): Task {
+  const targets: FlushTarget[] = [];
   const findDue = (segment: Segment, name: string): WritableLog | null => {
     const log = logs.get(name);
     return log?.segments.active === segment && segment.sizeBytes > 0 && !log.isOffline ? log : null;
@@ -53,9 +51,9 @@ export function* rollLate(store: LogStore, logs: ReadonlyMap<string, WritableLog
   for (const [segment, name] of late) {
     const log = findDue(segment, name);
     if (log !== null && rollBlocks(log, log.logEndOffset))
-      prepared.set(segment, yield* prepareRoll(log, flushes));
+      prepared.set(segment, yield* prepareRoll(log, targets));
   }
-  yield* flushes.finish();
+  yield { kind: 'flush', targets };
   for (const [segment, name] of late) {
     const isPrepared = prepared.get(segment)?.() === true;
     const log = findDue(segment, name);
@@ -87,10 +85,10 @@ export function rollBlocks(log: WritableLog, newBaseOffset: number): boolean {
 }
 
 /**
- * Starts the fsyncs of a roll at the log end offset in the background. Once they have finished, the returned function must
+ * Adds the fsyncs of a roll at the log end offset to `targets`. Once they have finished, the returned function must
  * be called. It returns whether the log is unchanged, so that `rollAt` may omit them.
  */
-export function* prepareRoll(log: WritableLog, flushes: BackgroundFlushes): Job<() => boolean> {
+export function* prepareRoll(log: WritableLog, targets: FlushTarget[]): Task<() => boolean> {
   const { logEndOffset, layoutVersion, store } = log;
   const { active } = log.segments;
   store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
@@ -100,8 +98,7 @@ export function* prepareRoll(log: WritableLog, flushes: BackgroundFlushes): Job<
     store.files.use(active.file);
   });
   yield 2 * Cost.file;
-  const names = INDEX_SUFFIXES.map((suffix) => offsetName(active.baseOffset) + suffix);
-  yield* flushes.add(log, names, true);
+  targets.push(...targetsOf(log, ...active.indexNames, DIRECTORY));
   return (): boolean => {
     if (log.isOffline || log.layoutVersion !== layoutVersion) return false;
     active.isNameFlushed = true;
@@ -165,27 +162,13 @@ function needsNameFlush({ segments, recoveryPoint }: LogState): boolean {
  * Spares a log's first roll its blocking fsync, by doing it in the background. Thousands of partitions that were created
  * together reach `segment.ms` together.
  */
-export function flushFirstSegmentNameLater(log: LogState): void {
-  if (log.isOffline || !needsNameFlush(log) || log.segments.first.writtenBytes === 0) return;
-  const { store, logDirectory } = log;
-  const { first } = log.segments;
-  const doing = `flushing ${log.directory}`;
-  const flush: QueuedFlush = {
-    start(): boolean {
-      if (log.isOffline || store.isClosing || !needsNameFlush(log)) return true;
-      store.attempt(logDirectory, doing, () => {
-        const flushId = store.nextId();
-        store.disk.requestFlushDirectory(log.directory, flushId);
-        store.flushesInFlight.set(flushId, flush);
-      });
-      return true;
-    },
-    onFlushed(error: Error | null): void {
-      if (error === null) first.isNameFlushed = true;
-      else if (!log.isDeleted) store.fail(logDirectory, doing, error);
-    },
-  };
-  store.wantFlush.push(flush);
+export function* flushFirstSegmentNames(logs: Iterable<LogState>): Task {
+  const due = [...logs].filter(
+    (log) => !log.isOffline && needsNameFlush(log) && log.segments.first.writtenBytes > 0,
+  );
+  const segments = due.map((log) => log.segments.first);
+  yield { kind: 'flush', targets: due.flatMap((log) => targetsOf(log, DIRECTORY)) };
+  for (const segment of segments) segment.isNameFlushed = true;
 }
 
 export function addSegment(log: WritableLog, newBaseOffset: number, wallMs: number): void {

@@ -100,7 +100,11 @@ export class ReplicaRepairs {
     const { store, soundness } = this.logs;
     if (store.isClosing) return Infinity;
     if (store.damagedLogs.size > 0) return 0;
-    if (this.attempt !== null && !this.attempt.isInFlight && !soundness.repair.io.isPending)
+    const { attempt } = this;
+    if (
+      attempt?.isInFlight === false &&
+      (!soundness.repair.isWaiting || attempt.repair.fetch?.isWaiting)
+    )
       return 0;
     return this.damaged.size > 0 ? this.checkAtMs : Infinity;
   }
@@ -202,9 +206,11 @@ export class ReplicaRepairs {
       return;
     }
     replica.nextOffset = next.segment.baseOffset + 1;
-    const task = this.logs.soundness.repair;
-    const repair = new SegmentRepair(log, next.segment, task.io);
-    task.start(log, repair.run(), () => repair.isStale);
+    const repair = new SegmentRepair(log, next.segment);
+    this.logs.soundness.repair.add(
+      repair.run(),
+      log.scopeOf('repairing', () => repair.isStale),
+    );
     const [suppliers, refusals] = [new Set<number>(), new Map<number, string>()];
     this.attempt = {
       replica,
@@ -261,10 +267,10 @@ export class ReplicaRepairs {
   }
 
   private step(attempt: Attempt): void {
-    const task = this.logs.soundness.repair;
-    task.step();
+    const lane = this.logs.soundness.repair;
+    lane.advance();
     const { fetch: wanted } = attempt.repair;
-    if (!task.isRunning) this.finish(attempt);
+    if (lane.isEmpty) this.finish(attempt);
     else if (wanted?.isWaiting) this.ask(attempt, wanted);
   }
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import { FilePool, LogFile } from '../../../../src/broker/log/file-pool.ts';
 import { isOneBitOff } from '../../../../src/broker/log/scan/batch-frame.ts';
-import { runSync } from '../../../../src/broker/log/scan/file-window.ts';
 import { SegmentScan } from '../../../../src/broker/log/scan/segment-scan.ts';
 import { checkSegmentSync } from '../../../../src/broker/log/soundness/segment-check.ts';
+import { runBlocking } from '../../../../src/broker/log/tasks/task.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
@@ -34,8 +35,12 @@ function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: n
     doubtsEpochs: false,
     isGapExpected: () => false,
   };
-  const reads = new SegmentScan(bounds, (buffer, at) => sound.push(baseOffset(buffer, at))).run();
-  const damage = runSync(reads, (positionBytes, target) => content.copy(target, 0, positionBytes));
+  const disk = new MemoryDisk();
+  disk.writeFileAtomic('/segment', content, false);
+  const found = new SegmentScan(new LogFile('/segment'), bounds, (buffer, at) =>
+    sound.push(baseOffset(buffer, at)),
+  );
+  const damage = runBlocking({ disk, files: new FilePool(disk, 1) }, found.run());
   return { sound, damaged: damage.map((it) => [it.startOffset, it.endOffset]) };
 }
 
