@@ -32,8 +32,8 @@ import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
 import { Redeliveries } from './replication/redeliveries.ts';
-import { LostStarts } from './replication/repair/lost-starts.ts';
-import { ReplicaRepairs } from './replication/repair/replica-repairs.ts';
+import { MissingRecords } from './replication/repair/missing-records.ts';
+import type { ReplicaRepairs } from './replication/repair/replica-repairs.ts';
 import { ReplicaManager } from './replication/replica-manager.ts';
 import { Replication } from './replication/replication.ts';
 import { RegisteredSchemas } from './schemas/registered-schemas.ts';
@@ -56,7 +56,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly replication: Replication;
   readonly follower: FollowerFetcher;
   readonly replicas: ReplicaManager;
-  readonly lostStarts: LostStarts;
+  readonly missing: MissingRecords;
   readonly repairs: ReplicaRepairs;
   readonly directories: DirectoryAssignment;
   readonly logEnds: LogEndReporter;
@@ -94,21 +94,12 @@ export class Parts extends NodeParts implements RequestPorts {
     this.endOffsets = new EndOffsets(this, partitions, peers, answers);
     this.leaderEndOffsets = new LeaderEndOffsets(this, partitions, peers);
     this.replication = new Replication(this, partitions, channel, tickets, counters);
+    this.missing = new MissingRecords(this, logs, partitions, this.lifecycle, peers, this.losses);
+    this.repairs = this.missing.repairs;
     this.follower = newFollower(this);
-    const { replication, follower, losses } = this;
+    const { replication, losses } = this;
     this.replicas = newReplicas(this);
     const { replicas } = this;
-    this.lostStarts = new LostStarts(this, follower.gaps, peers);
-    const { lifecycle, lostStarts } = this;
-    this.repairs = new ReplicaRepairs(
-      this,
-      logs,
-      partitions,
-      replicas,
-      lifecycle,
-      peers,
-      lostStarts,
-    );
     this.directories = new DirectoryAssignment(this, logs, partitions, replicas, channel, tickets);
     this.logEnds = new LogEndReporter(
       this,
@@ -148,14 +139,23 @@ export class Parts extends NodeParts implements RequestPorts {
 }
 
 function newFollower(node: Parts): FollowerFetcher {
-  const { partitions, logs, waiting, peers, counters, losses } = node;
+  const { partitions, logs, waiting, peers, counters, missing } = node;
   const { asFollower } = node.quotas;
-  return new FollowerFetcher(node, partitions, logs, waiting, peers, asFollower, counters, losses);
+  return new FollowerFetcher(node, partitions, logs, waiting, peers, asFollower, counters, missing);
 }
 
 function newReplicas(node: Parts): ReplicaManager {
-  const { logs, partitions, waiting, replication, follower, losses } = node;
-  return new ReplicaManager(node, logs, partitions, waiting, replication, follower, losses);
+  const { logs, partitions, waiting, replication, follower, losses, missing } = node;
+  return new ReplicaManager(
+    node,
+    logs,
+    partitions,
+    waiting,
+    replication,
+    follower,
+    losses,
+    missing,
+  );
 }
 
 function newTransactions(node: Parts): TransactionHost {

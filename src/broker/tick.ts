@@ -146,10 +146,8 @@ function takeOutcomes(broker: Parts): void {
         broker.logEnds.onOutcome(tag, outcome);
         break;
       case 'repair':
-        broker.repairs.onOutcome(tag, outcome);
-        break;
       case 'lostStart':
-        broker.lostStarts.onOutcome(tag, outcome);
+        broker.missing.onOutcome(tag, outcome);
         break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);

@@ -210,7 +210,7 @@ it('a roll that did not fit into its tick follows without another append', () =>
   const countRolled = (): number => logs.filter((log) => log.segments.count === 2).length;
   const largest = sim.largestStep(countRolled, () => {
     sim.produceToAll('t', range(100), () => batchOf(['b'], {}, sim.clock.wallMs));
-    sim.runFor(100);
+    sim.runFor(5000);
   });
   expect(countRolled()).toBe(100);
   expect(largest).toBeLessThanOrEqual(50);

@@ -31,16 +31,13 @@ export function reservedFiles(openFilesMax: number): number {
 export class LogFile {
   /** Current path. It changes when the file or its directory is renamed; an open handle stays valid. */
   path: string;
-  handle: FileHandle;
-  pins: number;
+  handle: FileHandle = CLOSED;
+  pins = 0;
   /** Whether the file pool closes the file as soon as no I/O on it is in flight, for example because it was deleted. */
-  isRetired: boolean;
+  isRetired = false;
 
   constructor(path: string) {
     this.path = path;
-    this.handle = CLOSED;
-    this.pins = 0;
-    this.isRetired = false;
   }
 }
 
@@ -49,13 +46,12 @@ export class FilePool {
   private readonly disk: Disk;
   private readonly openMax: number;
   /** The open files, least recently used first. */
-  private readonly open: Set<LogFile>;
+  private readonly open: Set<LogFile> = new Set();
 
   constructor(disk: Disk, openMax: number) {
     this.inFlightMax = inFlightMaxOf(disk.openFilesMax);
     this.disk = disk;
     this.openMax = openMax;
-    this.open = new Set();
     // Let the disk close an idle log file when the process runs out of descriptors, instead of failing the log
     // directory.
     disk.closeOne = () => this.closeOldest();

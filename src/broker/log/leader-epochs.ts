@@ -17,11 +17,10 @@ export type EpochEndOffset = { readonly leaderEpoch: number; readonly endOffset:
 export class LeaderEpochs {
   /** First offset at which the checkpoint file differs from `entries`, or Infinity if the file is up to date. */
   private dirtyFrom: number;
-  private entries: EpochEntry[];
+  private entries: EpochEntry[] = [];
 
   constructor(entries: readonly EpochEntry[]) {
     this.dirtyFrom = Infinity;
-    this.entries = [];
     for (const entry of entries) this.assign(entry.leaderEpoch, entry.startOffset);
     this.dirtyFrom = Infinity;
   }

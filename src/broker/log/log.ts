@@ -5,8 +5,6 @@
  * A log whose directory is offline returns KAFKA_STORAGE_ERROR and no longer changes.
  */
 
-import { assert } from '../../base/assert.ts';
-import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   baseOffset,
@@ -21,11 +19,8 @@ import {
   TimestampType,
   timestampType,
 } from '../../protocol/records/record-batch.ts';
-import { formatPartitionMetadata } from './checkpoints.ts';
-import { PARTITION_METADATA_FILE } from './file-names.ts';
 import type { EpochEndOffset } from './leader-epochs.ts';
-import { type LogConfig, NEVER } from './log-config.ts';
-import type { LogDirectory } from './log-directory.ts';
+import type { LogConfig } from './log-config.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { findTransactionObstacle, type Obstacle } from './reading/committed-read.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
@@ -35,14 +30,12 @@ import {
   findOffsetByTimestamp,
   findOffsetOfMaxTimestamp,
 } from './reading/timestamp-lookup.ts';
+import type { OffsetRange } from './scan/hole.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, AbortedTransaction } from './segments/transaction-index.ts';
 import { addLostSegment } from './soundness/lost-start.ts';
-import { type LogParts, LogState, type OffsetGap } from './state/log-state.ts';
-import type { LogStore } from './state/log-store.ts';
-import { forgetGapsFrom, recordInnerGap } from './state/offset-gaps.ts';
-import type { Task } from './tasks/task.ts';
-import { Cost } from './tasks/tick-budget.ts';
+import { LogState } from './state/log-state.ts';
+import { commitAppend } from './state/producer-rebuild.ts';
 import {
   type RemoteLogState,
   restartAfterRemote,
@@ -80,23 +73,8 @@ export type LogAppendInfo = {
 };
 
 export class Log extends LogState {
-  readonly writes: WriteQueue;
-  readonly flush: LogFlush;
-
-  constructor(
-    store: LogStore,
-    logDirectory: LogDirectory,
-    directory: string,
-    topic: string,
-    partition: number,
-    topicId: Uuid,
-    config: LogConfig,
-    parts: LogParts,
-  ) {
-    super(store, logDirectory, directory, topic, partition, topicId, config, parts);
-    this.writes = new WriteQueue(store, this);
-    this.flush = new LogFlush(store, this, this.writes);
-  }
+  readonly writes: WriteQueue = new WriteQueue(this.store, this);
+  readonly flush: LogFlush = new LogFlush(this.store, this, this.writes);
 
   get hasWriteInFlight(): boolean {
     return !this.writes.isIdle;
@@ -179,7 +157,7 @@ export class Log extends LogState {
     append.begin(this.producers, 'replication', 0);
     info.firstOffset = batches.length === 0 ? this.logEndOffset : baseOffset(batches, 0);
     let nextOffset = this.logEndOffset;
-    const gaps: OffsetGap[] = [];
+    const gaps: OffsetRange[] = [];
     for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
       const first = baseOffset(batches, at);
       if (first > nextOffset && gaps.length < 2)
@@ -195,7 +173,7 @@ export class Log extends LogState {
     if (!this.makeRoom(info, wallMs)) return info;
     // After a roll, the first gap lies between two segments.
     const gap = gaps.find(({ endOffset }) => endOffset > this.segments.active.baseOffset);
-    if (gap !== undefined && !recordInnerGap(this, gap))
+    if (gap !== undefined && !this.recordInnerGap(gap))
       return refuse(info, ErrorCode.KAFKA_STORAGE_ERROR);
     this.appendStamped(batches, info);
     return info;
@@ -211,16 +189,14 @@ export class Log extends LogState {
   }
 
   updateConfig(config: LogConfig): void {
-    this.config = config;
-    if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
+    this.setConfig(config);
     // Turning tiered storage off needs `remote.log.delete.on.disable`, and deletes the records before the first segment.
-    const hasLostStart = this.lacksFirstSegments && !config.remoteLogDeleteOnDisable;
-    this.lacksFirstSegments = false;
+    const hasLostStart = this.missing.lacksFirstSegments && !config.remoteLogDeleteOnDisable;
+    this.missing.lacksFirstSegments = false;
     if (config.remoteStorageEnable) return;
-    this.uploadedEndOffset = -1;
     if (hasLostStart) {
       const add = (): void => addLostSegment(this, this.logStartOffset);
-      this.store.attempt(this.logDirectory, `writing to ${this.directory}`, add);
+      this.attempt('writing to', add);
     }
     this.moveLogStartOffset(this.localLogStartOffset);
   }
@@ -269,7 +245,7 @@ export class Log extends LogState {
    */
   findTransactionObstacle(startOffset: number, endOffset: number): Obstacle | null {
     let obstacle: Obstacle | null = { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
-    this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
+    this.attempt('reading', () => {
       obstacle = findTransactionObstacle(this, startOffset, endOffset);
     });
     return obstacle;
@@ -282,7 +258,7 @@ export class Log extends LogState {
   findAbortedTransactions(startOffset: number, endOffset: number): AbortedTransaction[] | null {
     const found: AbortedEntry[] = [];
     let i = Math.max(0, this.segments.floorIndex(startOffset));
-    const isWhole = this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
+    const isWhole = this.attempt('reading', () => {
       for (let segment = this.segments.at(i); segment; segment = this.segments.at(++i)) {
         if (segment.txnIndex.collect(startOffset, endOffset, found)) break;
       }
@@ -299,14 +275,6 @@ export class Log extends LogState {
     return this.epochs.epochForOffset(offset);
   }
 
-  /** Sets the high watermark, clamped to the log's offset range, and returns the new value. */
-  updateHighWatermark(offset: number): number {
-    const bounded = Math.max(this.localLogStartOffset, Math.min(offset, this.logEndOffset));
-    this.highWatermark = bounded;
-    this.producers.onHighWatermark(bounded);
-    return bounded;
-  }
-
   /** Advances the log start offset, for DeleteRecords or to follow the leader. Retention deletes the segments later. */
   deleteRecordsBefore(offset: number): ErrorCode {
     if (this.isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -315,38 +283,19 @@ export class Log extends LogState {
     return ErrorCode.NONE;
   }
 
-  moveLogStartOffset(offset: number): void {
-    if (offset <= this.logStartOffset) return;
-    this.logStartOffset = offset;
-    if (this.highWatermark < offset) this.highWatermark = offset;
-    this.epochs.truncateFromStart(offset);
-    // The file can wait, because loading drops the epochs below the log start offset too.
-    if (this.epochs.isDirty) this.store.epochWrites.add(this.saveEpochsLater()).advance();
-    this.producers.onLogStartOffset(offset, this.snapshots.newestOffset);
-  }
-
-  private *saveEpochsLater(): Task {
-    if (this.isDeleted || !this.epochs.isDirty) return;
-    this.saveEpochs();
-    yield Cost.file + (this.hasRemoteRecords ? 2 * Cost.blockingFsync : 0);
-  }
-
   /** Truncates the log: removes all records at or after `offset`. */
   truncateTo(offset: number, wallMs: number): void {
     truncateLog(this, offset, wallMs);
-    forgetGapsFrom(this, offset);
   }
 
   /** Deletes all records and restarts the empty log at `offset`. */
   truncateFullyAndStartAt(offset: number, wallMs: number): void {
     truncateFully(this, offset, wallMs);
-    forgetGapsFrom(this, 0);
   }
 
   /** Deletes all local records, and continues the log after the records that the remote tier has. */
   restartAfterRemote(state: RemoteLogState, wallMs: number): void {
     restartAfterRemote(this, state, wallMs);
-    forgetGapsFrom(this, 0);
   }
 
   /** Requests a flush of everything appended so far. `flushedEndOffset` advances when it completes. */
@@ -360,42 +309,12 @@ export class Log extends LogState {
     rollAt(this, this.logEndOffset, wallMs);
   }
 
-  /** Assigns a topic id to a log that has none. The caller must know that its records belong to that topic. */
-  setTopicId(topicId: Uuid): void {
-    if (topicId === this.topicId || topicId === ZERO_UUID) return;
-    assert(this.topicId === ZERO_UUID, `${this.directory} has topic id ${this.topicId}`);
-    this.ensureDirectory();
-    this.writeTopicId(topicId, false);
-  }
-
-  /** Replaces a damaged `partition.metadata` durably, because no flush may follow. */
-  restoreTopicId(topicId: Uuid): void {
-    this.writeTopicId(topicId, true);
-  }
-
-  private writeTopicId(topicId: Uuid, isDurable: boolean): void {
-    this.topicId = topicId;
-    const path = `${this.directory}/${PARTITION_METADATA_FILE}`;
-    this.store.attempt(this.logDirectory, `writing ${path}`, () => {
-      this.store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), isDurable);
-      this.identityIsDirty = true;
-      this.directoryIsDirty = true;
-    });
-  }
-
   /**
    * Closes the segment files that have no I/O in flight, because Windows cannot rename a directory that contains an
    * open file. A file is reopened when it is next used.
    */
   closeIdleFiles(): void {
     for (const { file } of this.segments.all) if (file.pins === 0) this.store.files.close(file);
-  }
-
-  /** Updates all paths after the partition directory was renamed. */
-  onDirectoryRenamed(directory: string): void {
-    this.directory = directory;
-    this.snapshots.directory = directory;
-    for (const segment of this.segments.all) segment.onDirectoryRenamed(directory);
   }
 
   private newAppendInfo(sizeBytes: number): LogAppendInfo {
@@ -440,7 +359,6 @@ export class Log extends LogState {
 
   private appendStamped(batches: Buffer, info: LogAppendInfo): void {
     if (batches.length === 0) return;
-    this.appendedBytes += batches.length;
     const endOffset = info.lastOffset + 1;
     const segment = this.segments.active;
     segment.modifiedAtMs = this.store.wallMs;
@@ -467,22 +385,10 @@ export class Log extends LogState {
       this.store.options.trustMs,
     );
     if (this.epochs.isDirty) this.saveEpochs();
-    this.logEndOffset = endOffset;
-    this.commitProducers(segment);
+    this.onAppended(endOffset, batches.length);
+    commitAppend(this.store.producerAppend, this.producers, segment.txnIndex);
+    this.producers.mapEndOffset = endOffset;
     if (this.logEndOffset - this.recoveryPoint >= this.config.flushMessages) this.requestFlush();
-  }
-
-  private commitProducers(segment: Segment): void {
-    const append = this.store.producerAppend;
-    append.commit();
-    for (const completed of append.completed) {
-      if (completed.isAborted) {
-        const lastStableOffset = this.producers.lastStableOffsetAfter(completed);
-        segment.txnIndex.append({ lastStableOffset, ...completed });
-      }
-      this.producers.completeTransaction(completed);
-    }
-    this.producers.mapEndOffset = this.logEndOffset;
   }
 }
 

@@ -36,13 +36,12 @@ import {
   type FollowerTag,
   type OffsetRangeRequest,
 } from './follower-requests.ts';
-import { FollowerTruncations } from './follower-truncations.ts';
-import type { LossReports } from './loss-reports.ts';
+import type { FollowerTruncations } from './follower-truncations.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
 import { FreshCopies } from './repair/fresh-copies.ts';
-import { GapResolver } from './repair/gap-resolver.ts';
+import type { MissingRecords } from './repair/missing-records.ts';
 
 /** The results of ListOffsets that let a gap repair begin. Unlike Fetch, it needs Describe on the topic. */
 const SERVING_LEADER_CODES: readonly number[] = [
@@ -79,7 +78,7 @@ type Source = {
 
 export class FollowerFetcher {
   readonly truncations: FollowerTruncations;
-  readonly gaps: GapResolver;
+  private readonly missing: MissingRecords;
   private readonly copies: FreshCopies;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
@@ -102,15 +101,15 @@ export class FollowerFetcher {
     peers: PeerSender<FollowerTag>,
     throttle: ReplicationThrottle,
     counters: BrokerCounters,
-    losses: LossReports,
+    missing: MissingRecords,
   ) {
     this.node = node;
     this.partitions = partitions;
     this.logs = logs;
     this.waiting = waiting;
     this.requests = new FollowerRequests(node, peers);
-    this.truncations = new FollowerTruncations(node, logs.store);
-    this.gaps = new GapResolver(node, this.truncations, losses);
+    this.truncations = missing.truncations;
+    this.missing = missing;
     this.copies = new FreshCopies(logs, partitions);
     this.throttle = throttle;
     this.counters = counters;
@@ -244,7 +243,7 @@ export class FollowerFetcher {
     if (answer === undefined || log === null) {
       this.backOff(following);
     } else if (hasGap(partition) && SERVING_LEADER_CODES.includes(answer.errorCode)) {
-      this.gaps.repair(partition, log);
+      this.missing.truncateToGap(partition, log);
     } else if (answer.errorCode !== ErrorCode.NONE) {
       this.step(following, log, onLeaderError(answer.errorCode), null);
     } else if (startOffset === null) {

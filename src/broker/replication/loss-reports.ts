@@ -29,8 +29,6 @@ export class LossReports {
   private readonly node: NodeView;
   private reports: Report[] = [];
   private checkAtMs = 0;
-  /** The offset that each shortened log had reached, until the replica leads or has caught up. */
-  private readonly formerEndOffsets: WeakMap<Partition, number> = new WeakMap();
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
   /** The reports of short logs that wait, because the remote tier may continue the log and report that instead. */
@@ -57,8 +55,9 @@ export class LossReports {
   suspect(partition: Partition, { topicId, formerEndOffset }: SuspectedLoss): void {
     if (topicId !== ZERO_UUID && topicId !== partition.topicId) return;
     this.hasSuspected ||= partition.hasReplicaHere;
-    const known = this.formerEndOffsets.get(partition) ?? 0;
-    this.formerEndOffsets.set(partition, Math.max(known, formerEndOffset));
+    const missing = partition.log?.missing;
+    if (missing !== undefined)
+      missing.formerEndOffset = Math.max(missing.formerEndOffset, formerEndOffset);
   }
 
   /** Compares a log that startup has found or created with the metadata. */
@@ -94,12 +93,10 @@ export class LossReports {
     return this.recreated.has(partition);
   }
 
-  /** Must run at each change of the partition, and before the replica leads. */
-  onPartitionChanged(partition: Partition, isr: readonly number[]): void {
-    const formerEndOffset = this.formerEndOffsets.get(partition);
-    const { log, leaderId, topic, partitionIndex } = partition;
+  /** Reports a log that has lost its end, if the replica leads with it. A follower in the ISR has copied the records. */
+  onInSync(partition: Partition, log: Log): void {
+    const { leaderId, topic, partitionIndex } = partition;
     const { nodeId } = this.node;
-    if (log === null || leaderId < 0 || !isr.includes(nodeId)) return;
     if (this.recreated.delete(partition) && leaderId === nodeId && log.logEndOffset === 0) {
       const sentence =
         `Broker ${nodeId} leads ${topic}-${partitionIndex} with an empty log, because the log directory of its replica was ` +
@@ -107,8 +104,8 @@ export class LossReports {
         '"Replaced log directories" in docs/operating/durability.md.';
       this.shortLeaders.set(partition, sentence);
     }
-    if (formerEndOffset === undefined) return;
-    this.formerEndOffsets.delete(partition);
+    const { formerEndOffset } = log.missing;
+    log.missing.formerEndOffset = 0;
     if (leaderId !== nodeId || log.logEndOffset >= formerEndOffset) return;
     const sentence =
       `Broker ${nodeId} leads ${topic}-${partitionIndex} with a log that ends at offset ${log.logEndOffset}, although it had ` +

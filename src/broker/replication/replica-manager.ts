@@ -35,6 +35,7 @@ import type { LossReports } from './loss-reports.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
+import type { MissingRecords } from './repair/missing-records.ts';
 import type { Replication } from './replication.ts';
 
 export type ReplicaDirectory = {
@@ -51,6 +52,7 @@ export class ReplicaManager {
   private readonly replication: Replication;
   private readonly follower: FollowerFetcher;
   private readonly losses: LossReports;
+  private readonly missing: MissingRecords;
   /** The replicas whose log directory differs from the one in the metadata. */
   private readonly misplaced: ReplicaDirectory[];
   /** Replicas that have no log because their directory name differs from another one only in case. */
@@ -68,6 +70,7 @@ export class ReplicaManager {
     replication: Replication,
     follower: FollowerFetcher,
     losses: LossReports,
+    missing: MissingRecords,
   ) {
     this.node = node;
     this.logs = logs;
@@ -76,6 +79,7 @@ export class ReplicaManager {
     this.replication = replication;
     this.follower = follower;
     this.losses = losses;
+    this.missing = missing;
     this.misplaced = [];
     this.colliding = new Map();
     this.opening = node.budget.newShare();
@@ -200,7 +204,7 @@ export class ReplicaManager {
       if (partition === undefined) continue;
       this.losses.suspect(partition, loss);
       const { isr } = image.topicsById.get(partition.topicId)!.partitions[loss.partition]!;
-      this.losses.onPartitionChanged(partition, isr);
+      this.missing.onPartitionChanged(partition, isr);
     }
     // A log that no topic owns was deleted while this broker was down, or belongs to another cluster.
     const stray = [...this.logs.logs()].filter(
@@ -246,18 +250,15 @@ export class ReplicaManager {
     const partition = this.partitions.find(log.topic, log.partition);
     if (partition?.log !== log) return;
     partition.log = future;
-    future.hasPeers = log.hasPeers;
     if (partition.leaderId === this.node.nodeId) future.onLeaderEpoch(partition.leaderEpoch);
     this.partitions.touch(partition);
   }
 
-  /** Reports the replica as lost. `noteDirectory` reports its real directory again once the metadata has changed. */
-  reportLost({ topicId, partitionIndex }: Partition): void {
-    this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
-  }
-
   /** Returns and clears the queued replica-to-directory assignments that must be reported to the controller. */
   takeDirectoryAssignments(): readonly ReplicaDirectory[] {
+    // A leader yields by reporting its replica as lost. `noteDirectory` reports the real directory once the metadata has changed.
+    for (const { topicId, partitionIndex } of takeAll(this.missing.repairs.yielded))
+      this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
     return takeAll(this.misplaced);
   }
 
@@ -318,10 +319,8 @@ export class ReplicaManager {
     }
     if (partition.log === null) this.openLog(partition, image, isNew);
     this.noteDirectory(partition, image);
-    this.follower.gaps.onPartitionChanged(partition, image.isr);
-    this.losses.onPartitionChanged(partition, image.isr);
+    this.missing.onPartitionChanged(partition, image.isr);
     const { log } = partition;
-    if (log !== null) log.hasPeers = image.replicas.length > 1;
     if (log !== null) this.guardRecords(partition, log, image, hasShrunk);
     if (partition.leaderId === this.node.nodeId) {
       log?.onLeaderEpoch(partition.leaderEpoch);
@@ -343,7 +342,7 @@ export class ReplicaManager {
     hasShrunk: boolean,
   ): void {
     const { nodeId } = this.node;
-    log.isFollower = image.leader !== nodeId;
+    log.setRole({ isFollower: image.leader !== nodeId, hasPeers: image.replicas.length > 1 });
     partition.isJoining = image.addingReplicas.includes(nodeId) && !image.isr.includes(nodeId);
     // The removed replicas are deleted after `file.delete.delay.ms`, and may be the only ones that have been fsynced.
     if (hasShrunk) log.requestFlush();

@@ -114,7 +114,7 @@ export class Replication {
   /** Stops tracking a partition that has another leader or was deleted. */
   forget(partition: Partition): void {
     partition.leader = null;
-    if (partition.log !== null) partition.log.keepsTombstonesUntilMs = -Infinity;
+    partition.log?.holdTombstones(-Infinity);
     this.led.delete(partition);
   }
 
@@ -158,7 +158,7 @@ export class Replication {
       const { deleteRetentionMs } = log.config;
       const isEmpty = fetchOffset <= logStartOffset;
       const fetch = { fetchOffset, isEmpty, highWatermark: log.highWatermark, deleteRetentionMs };
-      log.keepsTombstonesUntilMs = hold.onFetch(brokerId, fetch, nowMs);
+      log.holdTombstones(hold.onFetch(brokerId, fetch, nowMs));
     }
     const proposed = leader.proposeExpansion(follower, this.eligibility);
     if (proposed !== null) this.propose(partition, proposed);

@@ -14,13 +14,9 @@ import type { EpochEndOffset } from '../core/raft/raft-message.ts';
 import type { EpochEntry } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
 import { LogFile } from '../log/file-pool.ts';
-import { isOneBitOff } from '../log/scan/batch-frame.ts';
-import {
-  type BatchVisitor,
-  type Damage,
-  describeDamage,
-  SegmentScan,
-} from '../log/scan/segment-scan.ts';
+import { plainBounds } from '../log/scan/batch-order.ts';
+import { describeDamage, type Hole } from '../log/scan/hole.ts';
+import { type BatchVisitor, SegmentScan } from '../log/scan/segment-scan.ts';
 import { runBlocking } from '../log/tasks/task.ts';
 
 export type SegmentFile = {
@@ -53,9 +49,6 @@ export type Run = {
   fault: Fault | null;
 };
 
-/** No batch of the metadata log is larger (KafkaRaftClient.MAX_BATCH_SIZE_BYTES). */
-const BATCH_BYTES_MAX = 8 * 1024 * 1024;
-
 export class MetadataScan {
   readonly runs: Run[] = [];
   private readonly disk: Disk;
@@ -74,20 +67,12 @@ export class MetadataScan {
   add(file: SegmentFile, startBytes: number, onBatch: BatchVisitor): void {
     if (startBytes === 0) this.enter(file);
     const { disk } = this;
-    const bounds = {
-      baseOffset: file.baseOffset,
-      sizeBytes: file.sizeBytes,
-      endOffset: Infinity,
-      epochAt: () => -1,
-      doubtsEpochs: false,
-      isGapExpected: () => true,
-    };
+    const bounds = plainBounds(file.baseOffset, file.sizeBytes, Infinity);
     const handle = disk.open(file.path, false);
-    const read = (at: number, target: Buffer): number => disk.readSync(handle, at, target);
     let seenCount = 0;
     const noteDamage = (): void => {
-      if (seenCount === scan.damage.length) return;
-      this.close(faultOf(file, scan.damage[seenCount++]!, read));
+      if (seenCount === scan.holes.length) return;
+      this.close(faultOf(file, scan.holes[seenCount++]!));
     };
     const scan: SegmentScan = new SegmentScan(
       new LogFile(file.path),
@@ -186,16 +171,11 @@ export class MetadataScan {
   }
 }
 
-function faultOf(
-  { path }: SegmentFile,
-  damage: Damage,
-  read: (positionBytes: number, target: Buffer) => number,
-): Fault {
-  const bytes = Buffer.alloc(Math.min(damage.endBytes - damage.startBytes, BATCH_BYTES_MAX));
-  read(damage.startBytes, bytes);
+/** Bytes at the end of the file that are not recognizable as a batch can be what the disk held before a lost write. */
+function faultOf({ path }: SegmentFile, hole: Hole): Fault {
   return {
     path,
-    problem: describeDamage(damage),
-    mayBeTorn: !isOneBitOff(bytes, damage.startOffset),
+    problem: describeDamage(hole),
+    mayBeTorn: hole.bytes === 'torn' || hole.endOffset === Infinity,
   };
 }

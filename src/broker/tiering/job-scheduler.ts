@@ -232,7 +232,10 @@ function isBeingChecked({ log, local }: UploadSource): boolean {
 /** Tells the log how far local retention may delete. Nothing counts as uploaded while a purge may still delete it. */
 export function updateUploadedEnd(remote: RemoteLog, log: Log): void {
   const end = remote.segments.uploadedEndOffset(log.localLogStartOffset, viewOf(log));
-  log.uploadedEndOffset = remote.isPurging || end === log.logStartOffset ? -1 : end;
+  const uploadedEndOffset = remote.isPurging || end === log.logStartOffset ? -1 : end;
   const { unchecked } = remote;
-  log.doubtedUploadOffset = unchecked === null ? 0 : (unchecked[0]?.startOffset ?? Infinity);
+  log.onUploaded(
+    uploadedEndOffset,
+    unchecked === null ? 0 : (unchecked[0]?.startOffset ?? Infinity),
+  );
 }

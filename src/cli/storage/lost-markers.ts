@@ -5,7 +5,8 @@
  */
 import type { Log } from '../../broker/log/log.ts';
 import { readEndTxnMarker } from '../../broker/log/producers/end-txn-marker.ts';
-import { type Damage, SegmentScan } from '../../broker/log/scan/segment-scan.ts';
+import type { Hole } from '../../broker/log/scan/hole.ts';
+import { SegmentScan } from '../../broker/log/scan/segment-scan.ts';
 import type { AbortedEntry } from '../../broker/log/segments/transaction-index.ts';
 import { boundsOf } from '../../broker/log/soundness/segment-check.ts';
 import { runBlocking } from '../../broker/log/tasks/task.ts';
@@ -32,7 +33,7 @@ type Step = {
 /** Returns the markers to write at the start of each range, by its start offset. `aborted` is from the index files. */
 export function findLostMarkers(
   log: Log,
-  damage: readonly Damage[],
+  damage: readonly Hole[],
   aborted: readonly AbortedEntry[],
 ): Map<number, Buffer[]> {
   const markers = new Map(damage.map(({ startOffset }) => [startOffset, [] as Buffer[]]));
@@ -68,7 +69,7 @@ export function findLostMarkers(
 }
 
 /** Keeps only the steps that matter: each producer's last one before a range, and its first marker after one. */
-function stepsByProducer(log: Log, damage: readonly Damage[]): Map<number, Step[]> {
+function stepsByProducer(log: Log, damage: readonly Hole[]): Map<number, Step[]> {
   const byProducer = new Map<number, Step[]>();
   const rangeAfter = (offset: number): number => damage.findIndex((it) => it.startOffset > offset);
   const visit = (buffer: Buffer, at: number): void => {

@@ -9,7 +9,7 @@ import { unknownLogConfig } from '../../broker/log/log-config.ts';
 import { LogManager } from '../../broker/log/manager/log-manager.ts';
 import type { Segment } from '../../broker/log/segments/segment.ts';
 import { addLostSegment } from '../../broker/log/soundness/lost-start.ts';
-import { checkSegmentSync, type SegmentVerdict } from '../../broker/log/soundness/segment-check.ts';
+import { checkSegmentSync, type SegmentReport } from '../../broker/log/soundness/segment-check.ts';
 import type { SuspectedLoss } from '../../broker/log/state/log-store.ts';
 import { readMetadataLogSync } from '../../broker/quorum/metadata-log-reader.ts';
 import { MetadataSnapshots } from '../../broker/quorum/metadata-snapshots.ts';
@@ -20,7 +20,7 @@ import { ProtocolError } from '../../protocol/protocol-error.ts';
 export type CheckedSegment = {
   readonly log: Log;
   readonly segment: Segment;
-  readonly verdict: SegmentVerdict;
+  readonly verdict: SegmentReport;
 };
 
 /**
@@ -43,8 +43,8 @@ export function loadLogs(
   if (metadataLog === undefined) return { manager, losses };
   const { compacted, tiered } = readTopicKinds(metadataLog, logger);
   for (const log of logs) {
-    if (compacted.has(log.topic)) log.config = { ...log.config, cleanupCompact: true };
-    if (log.lacksFirstSegments && tiered?.has(log.topic) === false)
+    if (compacted.has(log.topic)) log.setConfig({ ...log.config, cleanupCompact: true });
+    if (log.missing.lacksFirstSegments && tiered?.has(log.topic) === false)
       addLostSegment(log, log.logStartOffset);
   }
   return { manager, losses };

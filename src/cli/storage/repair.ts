@@ -2,7 +2,7 @@
  * `odradek verify --repair --execute`: removes the damaged bytes from a stopped broker's directory, and rebuilds what the
  * logs determine. The removed bytes stay in `.damaged` files.
  *
- * A segment is split at each damaged range, and the range becomes an offset gap (`log/state/offset-gaps.ts`). A replica that
+ * A segment is split at each damaged range, and the range becomes an offset gap (`log/state/missing-ranges.ts`). A replica that
  * finds a leader therefore copies the records again, and one that has to lead reports them as missing.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
@@ -20,15 +20,13 @@ import {
 } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
 import type { LogManager } from '../../broker/log/manager/log-manager.ts';
-import { refuseOldFormat } from '../../broker/log/recovery/log-end.ts';
-import { OldFormatError } from '../../broker/log/scan/legacy-message-format.ts';
+import type { OffsetRange } from '../../broker/log/scan/hole.ts';
+import { describeOldFormat } from '../../broker/log/scan/legacy-message-format.ts';
 import {
   ABORTED_ENTRY_BYTES,
   type AbortedEntry,
   TransactionIndex,
 } from '../../broker/log/segments/transaction-index.ts';
-import type { OffsetGap } from '../../broker/log/state/log-state.ts';
-import { mergeRanges, writeGaps } from '../../broker/log/state/offset-gaps.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { FileDisk } from '../../broker/runtime/disk/file-disk.ts';
 import { checkMetadata, type MetadataCheck } from '../../broker/storage/metadata-check.ts';
@@ -120,12 +118,10 @@ type LogPlan = {
 
 function planLog(log: Log): LogPlan {
   const segments = checkLog(log);
-  try {
-    for (const { segment, verdict } of segments)
-      for (const { startBytes } of verdict.damage) refuseOldFormat(log.store, segment, startBytes);
-  } catch (error) {
-    if (!(error instanceof OldFormatError)) throw error;
-    throw new UserError(`${error.message}. A repair would drop records that are not damaged`);
+  for (const { segment, verdict } of segments) {
+    const message = describeOldFormat(segment.file.path, verdict.damage);
+    if (message !== null)
+      throw new UserError(`${message}. A repair would drop records that are not damaged`);
   }
   const damage = segments.flatMap(({ verdict }) => verdict.damage);
   const markers = damage.length === 0 ? new Map() : findLostMarkers(log, damage, storedAborts(log));
@@ -145,7 +141,7 @@ function storedAborts({ segments, store }: Log): AbortedEntry[] {
 /** The gaps are recorded first and the segment is cut last, so that an interrupted repair can be run again. */
 function repairLog(disk: Disk, { log, segments, markers }: LogPlan): void {
   if (segments.length === 0) return;
-  const gaps: OffsetGap[] = segments
+  const gaps: OffsetRange[] = segments
     .flatMap(({ verdict }) => verdict.damage)
     .map(({ startOffset, endOffset }) => ({
       startOffset: startOffset + markers.get(startOffset)!.length,
@@ -154,8 +150,7 @@ function repairLog(disk: Disk, { log, segments, markers }: LogPlan): void {
     .filter(
       ({ startOffset, endOffset }) => startOffset < endOffset && endOffset < log.logEndOffset,
     );
-  const before = { lost: log.gaps, expected: log.expectedGaps };
-  writeGaps(disk, log.directory, before, { ...before, lost: mergeRanges([...log.gaps, ...gaps]) });
+  log.missing.recordLost(gaps);
   // A log cannot end in a gap, so the empty segments after one are removed.
   const last = segments.at(-1)!;
   if (last.verdict.damage.at(-1)?.endOffset === log.logEndOffset) {

@@ -19,8 +19,7 @@ import {
 } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
 import { epochToClaim } from '../../broker/log/recovery/suspected-losses.ts';
-import { describeDamage } from '../../broker/log/scan/segment-scan.ts';
-import { readGaps } from '../../broker/log/state/offset-gaps.ts';
+import { describeDamage } from '../../broker/log/scan/hole.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
@@ -182,15 +181,11 @@ function checkNodeFiles(disk: Disk, directory: string, isClean: boolean): Proble
 }
 
 /** Returns the offset gaps that recovery has found, and that no broker or repair has reported before. */
-function newGapsOf({ gaps, segments, directory }: Log): Problem[] {
-  if (gaps.length === 0) return [];
-  const known = readGaps(new ReadOnlyDisk(), directory)?.lost ?? [];
-  return gaps
-    .filter((gap) => !known.some(({ startOffset }) => startOffset === gap.startOffset))
-    .map(({ startOffset, endOffset }) => ({
-      path: segments.at(segments.floorIndex(startOffset))!.file.path,
-      problem: `offsets ${startOffset} to ${endOffset - 1} are missing after it`,
-    }));
+function newGapsOf({ missing, segments }: Log): Problem[] {
+  return missing.newlyLost.map(({ startOffset, endOffset }) => ({
+    path: segments.at(segments.floorIndex(startOffset))!.file.path,
+    problem: `offsets ${startOffset} to ${endOffset - 1} are missing after it`,
+  }));
 }
 
 function segmentProblems({ segment, verdict }: CheckedSegment): Problem[] {

@@ -54,7 +54,7 @@ function tick({ disk, manager }: Store, nowMs: number): void {
 
 function cleanAll(store: Store, nowMs: number): void {
   tick(store, nowMs);
-  for (let i = 0; store.log.isBeingCleaned; i++) {
+  for (let i = 0; store.log.isBeingRewritten; i++) {
     if (i > 10_000) throw new Error('the cleaning does not end');
     tick(store, nowMs);
   }
@@ -81,7 +81,7 @@ it('the cleaner stops removing records once cleanup.policy no longer contains co
   append(store, 400);
   const before = readValues(store.disk, store.manager, store.log);
   for (let i = 0; i < 3; i++) tick(store, BACKOFF_MS);
-  expect(store.log.isBeingCleaned).toBe(true);
+  expect(store.log.isBeingRewritten).toBe(true);
   store.log.updateConfig({ ...store.log.config, cleanupCompact: false });
   cleanAll(store, BACKOFF_MS);
   expect(readValues(store.disk, store.manager, store.log)).toEqual(before);
@@ -94,10 +94,10 @@ it('the cleaner applies a new log.cleaner.backoff.ms or io.max.bytes.per.second 
   const store = newStore({}, slow);
   append(store, 400);
   tick(store, BACKOFF_MS);
-  expect(store.log.isBeingCleaned).toBe(false);
+  expect(store.log.isBeingRewritten).toBe(false);
   store.manager.updateCleaner({ ...slow, backoffMs: BACKOFF_MS });
   for (let i = 0; i < 20; i++) tick(store, BACKOFF_MS);
-  expect(store.log.isBeingCleaned).toBe(true);
+  expect(store.log.isBeingRewritten).toBe(true);
   expect(store.manager.nextDeadlineMs()).toBeGreaterThan(BACKOFF_MS);
   store.manager.updateCleaner(defaultCleanerOptions);
   cleanAll(store, BACKOFF_MS);

@@ -33,7 +33,7 @@ function interrupt(step: number, action: (manager: LogManager, log: Log) => void
     manager.onCompletions(disk.takeCompletions());
   };
   for (let i = 0; i < step; i++) tick();
-  if (step > 0 && !log.isBeingCleaned) return false;
+  if (step > 0 && !log.isBeingRewritten) return false;
   action(manager, log);
   for (let i = 0; i < 100; i++) tick();
   expect(manager.directories.map(({ error }) => error)).toEqual([null]);
@@ -53,7 +53,7 @@ function interrupt(step: number, action: (manager: LogManager, log: Log) => void
 it.each<[string, (manager: LogManager, log: Log) => void]>([
   ['deleted', (manager, log) => manager.deleteLog(log)],
   ['emptied', (_manager, log) => log.truncateFullyAndStartAt(100, WALL_MS)],
-  ['prepared for a truncation', (_manager, log) => log.endSwapSync?.()],
+  ['prepared for a truncation', (_manager, log) => log.endSwap()],
 ])('a log can be %s at any step of a compaction round', (_name, action) => {
   let step = 0;
   while (interrupt(step, action)) step++;

@@ -52,7 +52,7 @@ function newStore(changes: Partial<LogConfig> = {}, options: Partial<CleanerOpti
       nowMs += cleaner.backoffMs;
       for (
         let ticks = 0;
-        ticks === 0 || manager.nextDeadlineMs() <= nowMs || log.isBeingCleaned;
+        ticks === 0 || manager.nextDeadlineMs() <= nowMs || log.isBeingRewritten;
       ) {
         if (++ticks > 1000) throw new Error('the cleaning does not end');
         manager.advance(nowMs, wallMs);
@@ -111,10 +111,10 @@ describe('the selection of a log', () => {
     const { manager, log, addSegment } = newStore();
     addSegment(['a', 'a']);
     manager.advance(1, WALL_MS);
-    expect(log.isBeingCleaned).toBe(false);
+    expect(log.isBeingRewritten).toBe(false);
     manager.onClockSet(1);
     manager.advance(1, WALL_MS);
-    expect(log.isBeingCleaned).toBe(true);
+    expect(log.isBeingRewritten).toBe(true);
   });
 });
 
@@ -184,7 +184,8 @@ describe('a compaction round', () => {
 
 it('the cleaner yields before a large compressed batch, unless its slice has just begun', () => {
   const pacer = new SlicePacer();
-  const yieldsBefore = (sizeBytes: number): number => [...pacer.beforeCodec(sizeBytes)].length;
+  const yieldsBefore = (sizeBytes: number): number =>
+    Array.from(pacer.beforeCodec(sizeBytes)).length;
   expect(yieldsBefore(16 * 1024)).toBe(0);
   expect(pacer.isSpentAfter(1)).toBe(false);
   expect(yieldsBefore(16 * 1024 - 1)).toBe(0);

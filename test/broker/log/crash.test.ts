@@ -220,7 +220,7 @@ class History {
     const isHeld = (offset: number): boolean =>
       offset >= log.logStartOffset &&
       offset < log.logEndOffset &&
-      !log.gaps.some((gap) => gap.startOffset <= offset && offset < gap.endOffset);
+      !log.missing.lost.some((gap) => gap.startOffset <= offset && offset < gap.endOffset);
     const heldOf = (batches: readonly ModelBatch[]) =>
       batches
         .flatMap(({ firstOffset, values }) => values.map((it, i) => [firstOffset + i, it] as const))
@@ -233,11 +233,12 @@ class History {
 
   /** Checks that the gap is still known after another restart, and then copies the records as a follower does. */
   private repairGap(): void {
-    const { gaps, gapStartOffset } = this.log;
+    const { gapStartOffset } = this.log;
+    const gaps = this.log.missing.lost;
     if (this.prng.chance(0.5)) this.manager.closeCleanly(7);
     this.disk.crash('power');
     this.reopen();
-    expect(this.log.gaps).toEqual(gaps);
+    expect(this.log.missing.lost).toEqual(gaps);
     this.log.truncateTo(gapStartOffset, WALL_MS);
     for (const { firstOffset, values, leaderEpoch, producerId, baseSequence } of this.batches) {
       if (firstOffset < gapStartOffset) continue;
@@ -246,7 +247,7 @@ class History {
       expect(this.log.appendAsFollower(batchOf(values, options), WALL_MS).errorCode).toBe(0);
     }
     settle(this.disk, this.manager);
-    expect(this.log.gaps).toEqual([]);
+    expect(this.log.missing.lost).toEqual([]);
   }
 
   private keepOnly(endOffset: number): void {
@@ -318,7 +319,7 @@ it.each([
     log.updateHighWatermark(4);
     expect(log.deleteRecordsBefore(3)).toBe(0);
     cleanUp(disk, manager, WALL_MS);
-    log.store.saveLogStart(log);
+    log.store.checkpoints.saveLogStart(log);
     log.truncateTo(1, WALL_MS);
     append('new', 1);
     disk.crash('process');

@@ -71,13 +71,21 @@ describe('a move that has caught up', () => {
     expect(content()).toBe('/b/t-0 xyz');
   });
 
+  it('keeps the mark of a log that must be copied again', () => {
+    const { disk, log, finishMove } = caughtUp();
+    log.missing.setNeedsCopy(true);
+    finishMove();
+    const { directory, missing } = open(disk).openLog();
+    expect([directory, missing.needsCopy]).toEqual(['/b/t-0', true]);
+  });
+
   it('lets the cleaner have the log again when it is cancelled', () => {
     const { disk, manager, log, run } = caughtUp();
     log.updateConfig({ ...log.config, cleanupCompact: true });
     log.roll(WALL_MS);
     run();
     manager.advance(15_000, WALL_MS);
-    expect(log.isBeingCleaned).toBe(false);
+    expect(log.isBeingRewritten).toBe(false);
     manager.moves.moveLog(log, log.logDirectory);
     expect(copiesIn(disk)).toEqual(['delete']);
     manager.advance(30_000, WALL_MS);
@@ -86,7 +94,7 @@ describe('a move that has caught up', () => {
       run();
       manager.advance(30_000, WALL_MS);
     }
-    expect(log.isBeingCleaned).toBe(true);
+    expect(log.isBeingRewritten).toBe(true);
   });
 
   it('follows a truncation and new records at the same offsets', () => {

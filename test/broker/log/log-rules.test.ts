@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import { ProducerSnapshots } from '../../../src/broker/log/producers/producer-snapshots.ts';
-import { readGaps } from '../../../src/broker/log/state/offset-gaps.ts';
+import { readGaps } from '../../../src/broker/log/state/missing-ranges.ts';
 import { jitterMs } from '../../../src/broker/log/writing/log-roll.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

@@ -394,7 +394,7 @@ describe('the manager', () => {
     const log = again.findLog('empty', 0)!;
     expect([log.topicId, log.logStartOffset, log.logEndOffset]).toEqual([topicId, 0, 0]);
     // A clean shutdown does not flush an empty log: its first flush has to do that.
-    expect([log.identityIsDirty, log.directoryIsDirty]).toEqual([true, true]);
+    expect([log.dirty.identity, log.dirty.directory]).toEqual([true, true]);
     // Neither a startup after a crash nor the following shutdown creates segment files.
     newManager(disk).manager.closeCleanly();
     expect(disk.list(`${ROOT}/empty-0`).map(({ name }) => name)).toEqual(['partition.metadata']);

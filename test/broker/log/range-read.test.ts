@@ -48,7 +48,7 @@ function coldLog(
   const sendfile = new FakeSendfile();
   const { manager } = newManager(disk, { sendfile, openFilesMax: 8 }, config);
   const log = manager.openLog('topic', 0, ZERO_UUID, config, WALL_MS);
-  log.highWatermark = log.logEndOffset;
+  log.updateHighWatermark(log.logEndOffset);
   if (isVerified) for (const segment of log.segments.all) verifySegmentSync(log, segment);
   const bytesOf = ({ file, positionBytes, length }: FileRange): Buffer => {
     const bytes = Buffer.alloc(length);
@@ -82,7 +82,7 @@ describe('a read as a file range', () => {
       manager.beginTick(0, WALL_MS);
       const [offset, endOffset] = [prng.below(log.logEndOffset), prng.below(2 * log.logEndOffset)];
       const [sizeBytesMax, atLeastOne] = [prng.below(30_000), prng.chance(0.5)];
-      log.highWatermark = log.logEndOffset - prng.below(50);
+      log.updateHighWatermark(log.logEndOffset - prng.below(50));
       const read = log.readRange(offset, sizeBytesMax, endOffset, atLeastOne);
       if (read === null) continue;
       rangeCount++;
@@ -103,13 +103,13 @@ describe('a read as a file range', () => {
       equalBatches(20),
       smallConfig({ segmentBytes: ALL }),
     );
-    log.highWatermark = 19;
+    log.updateHighWatermark(19);
     expect(log.readRange(0, ALL, ALL, true)?.nextOffset).toBe(19);
     expect(rangeAt(log, 19)).toBeUndefined();
 
     log.appendAsLeader(batchOf(['new']), 0, WALL_MS);
     settle(disk, manager);
-    log.highWatermark = 21;
+    log.updateHighWatermark(21);
     expect(rangeAt(log, 20)).toBeUndefined();
 
     sendfile.rangeBytesMin = 5000;

@@ -146,7 +146,7 @@ it('a follower returns to its partition only if a bootstrap belongs to the curre
   const bench = new Bench();
   const { follower } = bench.sim.broker;
   const log = bench.cluster.log(2);
-  log.config = { ...log.config, remoteStorageEnable: true };
+  log.setConfig({ ...log.config, remoteStorageEnable: true });
   const moved = { errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE };
   expect(bench.respondToFetch(moved).next).toBeUndefined();
   const [following] = follower.takeBootstraps();

@@ -71,7 +71,7 @@ it('a follower reports an error that new metadata will not resolve', () => {
   const [leader, follower] = [cluster.node(1).sim, cluster.node(2).sim];
   cluster.runFor(2000);
   expect(follower.linesWith('cannot replicate')).toEqual([]);
-  leader.broker.logs.findLog('t', 0)!.isDeleted = true;
+  leader.broker.logs.findLog('t', 0)!.markDeleted();
   cluster.runFor(2000);
   expect(follower.linesWith('cannot replicate from the leader')[0]).toMatchObject({
     level: 'warn',

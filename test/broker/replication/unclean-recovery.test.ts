@@ -525,7 +525,7 @@ it.each([
   produce(cluster, 1, 'd', 1);
   cluster.runUntil(() => partitionOf(cluster).isr.length === 1, 'a smaller ISR');
   const { broker } = cluster.node(1).sim;
-  if (how.includes('lost')) broker.replicas.reportLost(broker.partitions.find('t', 0)!);
+  if (how.includes('lost')) broker.repairs.yielded.push(broker.partitions.find('t', 0)!);
   else broker.lifecycle!.requestFencing();
   cluster.runFor(2000);
   expect(consume(cluster, 1)).toEqual([...VALUES, 'd']);

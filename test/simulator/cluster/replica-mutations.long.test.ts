@@ -19,7 +19,7 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
         'updateConfig',
         (original) =>
           function (this: Log, config) {
-            this.lacksFirstSegments = false;
+            this.missing.lacksFirstSegments = false;
             original.call(this, config);
           },
       ),

@@ -77,49 +77,39 @@ const BACKLOG_COUNT_MIN = 24;
 const PASSED_COUNT_MAX = 256;
 
 export class ColdReads {
-  readonly completed: { readonly log: ReadLog; readonly readId: number }[];
+  readonly completed: { readonly log: ReadLog; readonly readId: number }[] = [];
   private readonly disk: Disk;
   private readonly files: FilePool;
   private readonly buffers: ReadBuffers;
   private readonly sizeBytesMax: number;
-  private readonly inFlight: Map<number, ColdRead>;
-  private readonly queue: ColdRead[];
+  private readonly inFlight: Map<number, ColdRead> = new Map();
+  private readonly queue: ColdRead[] = [];
   /** Whether a read was queued since the last `startQueued`. */
-  hasNew: boolean;
+  hasNew = false;
   /** Whether clients compete for memory. Their records are then sent from the page cache, so this cache can be small. */
   isScarce = false;
   /** True from when consumers have requested more reads than the cache keeps, until no read is pending. */
   private hasBacklog = false;
   /** Cached reads, oldest first. */
-  private readonly kept: ColdRead[];
+  private readonly kept: ColdRead[] = [];
   /**
    * Reads that were recently evicted from the cache, without their buffers. Their end positions tell a sequential
    * reader exactly where to continue. The offset index is coarser, and with large batches it would cause one batch to
    * be read twice.
    */
-  private readonly passed: ColdRead[];
+  private readonly passed: ColdRead[] = [];
   private readonly window: ReadCacheSizer;
-  private keptAtOnceBytes: number;
-  private atOnceBytesLeft: number;
-  private inFlightBytes: number;
-  private keptBytes: number;
+  private keptAtOnceBytes = 0;
+  private atOnceBytesLeft = 0;
+  private inFlightBytes = 0;
+  private keptBytes = 0;
 
   constructor(disk: Disk, files: FilePool, sizeBytesMax: number, isHeld: IsHeld) {
-    this.completed = [];
     this.disk = disk;
     this.files = files;
     this.buffers = new ReadBuffers(SPARE_FACTOR * sizeBytesMax, isHeld);
     this.sizeBytesMax = sizeBytesMax;
-    this.inFlight = new Map();
-    this.queue = [];
-    this.hasNew = false;
-    this.kept = [];
-    this.passed = [];
     this.window = new ReadCacheSizer(CACHE_FACTOR * sizeBytesMax);
-    this.keptAtOnceBytes = 0;
-    this.atOnceBytesLeft = 0;
-    this.inFlightBytes = 0;
-    this.keptBytes = 0;
   }
 
   get allocatedBytes(): number {

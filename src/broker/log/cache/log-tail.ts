@@ -25,13 +25,8 @@ export type TailRead = {
 };
 
 export class LogTail {
-  private entries: TailEntry[];
-  private head: number;
-
-  constructor() {
-    this.entries = [];
-    this.head = 0;
-  }
+  private entries: TailEntry[] = [];
+  private head = 0;
 
   get last(): TailEntry | undefined {
     return this.entries.length > this.head ? this.entries.at(-1) : undefined;

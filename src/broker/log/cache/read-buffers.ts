@@ -20,14 +20,12 @@ export class ReadBuffers {
   private readonly sizeBytesMax: number;
   private readonly isHeld: IsHeld;
   /** The pooled buffers, oldest first. */
-  private readonly dropped: Buffer[];
-  private droppedBytes: number;
+  private readonly dropped: Buffer[] = [];
+  private droppedBytes = 0;
 
   constructor(sizeBytesMax: number, isHeld: IsHeld) {
     this.sizeBytesMax = sizeBytesMax;
     this.isHeld = isHeld;
-    this.dropped = [];
-    this.droppedBytes = 0;
   }
 
   /** Total size of the pooled buffers. */

@@ -16,14 +16,12 @@ const READ_CACHE_BYTES_MIN: number = MEBIBYTE;
 export const UNSHARED_BYTES_MAX: number = 128 * MEBIBYTE;
 
 export class ReadCacheSizer {
-  sizeBytes: number;
+  sizeBytes: number = READ_CACHE_BYTES_MIN;
   readonly sizeBytesMax: number;
-  private aloneBytes: number;
+  private aloneBytes = 0;
 
   constructor(sizeBytesMax: number) {
     this.sizeBytesMax = Math.max(sizeBytesMax, READ_CACHE_BYTES_MIN);
-    this.sizeBytes = READ_CACHE_BYTES_MIN;
-    this.aloneBytes = 0;
   }
 
   /** Grows the cache to its maximum size, because recently evicted data is being read again. */

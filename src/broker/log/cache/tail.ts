@@ -30,21 +30,17 @@ export class Slab {
   buffer: Buffer;
   /** Size that the slab counts towards the tail's limit. */
   readonly sizeBytes: number;
-  usedBytes: number;
+  usedBytes = 0;
   /** Number of queued and in-flight writes from this slab. */
-  pins: number;
-  wasHandedOut: boolean;
+  pins = 0;
+  wasHandedOut = false;
   /** Whether slices of this slab were handed out for sending. */
-  wasSent: boolean;
+  wasSent = false;
   readonly use: SlabUse;
 
   constructor(sizeBytes: number, use: SlabUse, buffer: Buffer) {
     this.buffer = buffer;
     this.sizeBytes = sizeBytes;
-    this.usedBytes = 0;
-    this.pins = 0;
-    this.wasHandedOut = false;
-    this.wasSent = false;
     this.use = use;
   }
 }
@@ -74,19 +70,19 @@ export class Tail {
   private readonly isHeld: IsHeld;
   private readonly releaseFrame: (frame: Buffer) => void;
   /** The live slabs, oldest first. */
-  private readonly slabs: Slab[];
+  private readonly slabs: Slab[] = [];
   /** The slab into which appends are currently copied. */
-  private current: Slab | null;
+  private current: Slab | null = null;
   /** Memory of the last evicted shared slab, for reuse by the next one. */
-  private spare: Buffer | null;
-  private sizeBytes: number;
+  private spare: Buffer | null = null;
+  private sizeBytes = 0;
   /** Total size of the appends whose write has not completed. */
-  unwrittenBytes: number;
+  unwrittenBytes = 0;
   /**
    * The request buffer that appends may reference instead of copying, or null. `offeredSlab` wraps it once one does.
    */
-  private offered: Buffer | null;
-  private offeredSlab: Slab | null;
+  private offered: Buffer | null = null;
+  private offeredSlab: Slab | null = null;
   private offeredStay: FrameRetention = 'cached';
 
   /** Creates an empty tail. `releaseFrame` is called when the tail no longer needs a request buffer that it kept. */
@@ -98,13 +94,6 @@ export class Tail {
     this.sizeBytesMax = Math.max(sizeBytesMax, SLAB_BYTES);
     this.isHeld = isHeld;
     this.releaseFrame = releaseFrame;
-    this.slabs = [];
-    this.current = null;
-    this.spare = null;
-    this.sizeBytes = 0;
-    this.unwrittenBytes = 0;
-    this.offered = null;
-    this.offeredSlab = null;
   }
 
   get allocatedBytes(): number {

@@ -68,16 +68,14 @@ export class BatchFilter {
   private readonly pacer: SlicePacer;
   private readonly cursor: RecordCursor;
   /** Start position, in the cursor's bytes, of each record of the current batch that survives compaction. */
-  private readonly keptStarts: number[];
+  private readonly keptStarts: number[] = [];
   /** Reusable buffer in which batches are rebuilt. */
-  private room: Buffer;
+  private room: Buffer = EMPTY_BYTES;
 
   constructor(options: FilterOptions, pacer: SlicePacer) {
     this.options = options;
     this.pacer = pacer;
     this.cursor = new RecordCursor();
-    this.keptStarts = [];
-    this.room = EMPTY_BYTES;
   }
 
   /**

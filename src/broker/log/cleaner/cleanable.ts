@@ -21,7 +21,7 @@ export type LogToClean = {
 /** Returns the log's cleanable range if it exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`, or else null. */
 export function findWork(log: Log, wallMs: number): LogToClean | null {
   if (!log.config.cleanupCompact || log.isOffline || log.isMetadataLog) return null;
-  if (log.isMoving || log.isBeingCleaned) return null;
+  if (log.isMoving || log.isBeingRewritten) return null;
   // Skip a log that has only its active segment, as most logs do: the active segment is never cleaned.
   if (log.segments.count < 2) return null;
   // The lost batches could be the ones that supersede a record or decide a transaction.
@@ -37,7 +37,7 @@ export function findWork(log: Log, wallMs: number): LogToClean | null {
  */
 function tryMeasure(log: Log, wallMs: number): LogToClean | null {
   let work: LogToClean | null = null;
-  log.store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+  log.attempt('reading', () => {
     work = measureLog(log, wallMs);
   });
   return work;

@@ -21,18 +21,11 @@ export class CleanedTransactions {
    * The transaction index of the segment that the cleaner is writing. Aborted transactions that still have a batch are
    * added to it. Null while the offset map is being built.
    */
-  index: TransactionIndex | null;
-  private readonly ongoingCommitted: Set<number>;
-  private readonly ongoingAborted: Map<number, Aborted>;
+  index: TransactionIndex | null = null;
+  private readonly ongoingCommitted: Set<number> = new Set();
+  private readonly ongoingAborted: Map<number, Aborted> = new Map();
   /** Aborted transactions that the cleaner has not reached yet, in descending order of first offset. */
-  private waiting: AbortedEntry[];
-
-  constructor() {
-    this.index = null;
-    this.ongoingCommitted = new Set();
-    this.ongoingAborted = new Map();
-    this.waiting = [];
-  }
+  private waiting: AbortedEntry[] = [];
 
   /**
    * Registers the aborted transactions that overlap the offsets that the cleaner reads next. Duplicates are allowed.

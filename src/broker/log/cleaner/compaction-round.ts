@@ -23,7 +23,6 @@ import type { Log } from '../log.ts';
 import type { Segment } from '../segments/segment.ts';
 import { verifySegment } from '../soundness/verify-segment.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { expectGaps } from '../state/offset-gaps.ts';
 import type { Task } from '../tasks/task.ts';
 import { recallRecentBatches } from '../writing/duplicate-search.ts';
 import { BatchFilter } from './batch-filter.ts';
@@ -40,16 +39,13 @@ export type CleaningStats = { bytesBefore: number; bytesAfter: number; segmentsB
 export class CompactionRound {
   readonly log: Log;
   readonly stats: CleaningStats;
-  /**
-   * The cleaned segment and the old segments that it replaces. Set from the moment the cleaned segment takes over until
-   * its files lose the `.swap` suffix, and null at all other times.
-   */
-  swapping: { readonly segment: Segment; readonly old: readonly Segment[] } | null;
+  /** Whether a cleaned segment has taken over, and its files still have the `.swap` suffix. */
+  isSwapping = false;
   private readonly store: LogStore;
   private readonly work: LogToClean;
   private readonly map: OffsetMap;
   private readonly pacer: SlicePacer;
-  private readonly reader: SegmentReader;
+  private readonly input: Buffer;
   private readonly wallMs: number;
   /** How far the local clock is ahead of `wallMs`. A new delete horizon counts from the later of the two. */
   private readonly clockLeadMs: number;
@@ -57,10 +53,10 @@ export class CompactionRound {
   private readonly keepsTombstones: boolean;
   private readonly decompressedBytesMax: number;
   private readonly output: Buffer;
-  private outputBytes: number;
+  private outputBytes = 0;
   /** The offset after the last batch that the round has kept. */
-  private keptEndOffset: number;
-  private readonly lastMappedOffsets: Map<number, number>;
+  private keptEndOffset = 0;
+  private readonly lastMappedOffsets: Map<number, number> = new Map();
 
   constructor(
     store: LogStore,
@@ -72,12 +68,11 @@ export class CompactionRound {
   ) {
     this.log = work.log;
     this.stats = { bytesBefore: 0, bytesAfter: 0, segmentsBefore: 0 };
-    this.swapping = null;
     this.store = store;
     this.work = work;
     this.map = map;
     this.pacer = pacer;
-    this.reader = new SegmentReader(ioBufferBytes);
+    this.input = Buffer.allocUnsafeSlow(ioBufferBytes);
     this.wallMs = wallMs;
     this.clockLeadMs = store.wallMs - wallMs;
     this.layoutVersion = work.log.layoutVersion;
@@ -89,9 +84,6 @@ export class CompactionRound {
       maxDecompressedMessageBytes,
     );
     this.output = Buffer.allocUnsafeSlow(ioBufferBytes);
-    this.outputBytes = 0;
-    this.keptEndOffset = 0;
-    this.lastMappedOffsets = new Map();
   }
 
   /** Whether the round must be aborted: the log was truncated or deleted, is no longer compacted, or now keeps its tombstones. */
@@ -163,13 +155,14 @@ export class CompactionRound {
 
   /** Adds the keys of a segment to the offset map. Returns false if the map filled up before the end of the segment. */
   private *mapSegment(segment: Segment, transactions: CleanedTransactions): Task<boolean> {
-    const { map, reader, pacer } = this;
+    const { map, pacer } = this;
     const start = this.work.firstDirtyOffset;
-    reader.start(segment);
+    const reader = new SegmentReader(segment, this.input);
     const cursor = new RecordCursor();
     let position = segment.findStartSync(start);
     while (position < segment.sizeBytes) {
-      pacer.movedBytes += yield* reader.load(position);
+      yield* reader.load(position);
+      pacer.movedBytes += reader.batchBytes;
       const { buffer, at } = reader;
       this.noteProducer(buffer, at);
       if (isControlBatch(buffer, at)) {
@@ -216,16 +209,16 @@ export class CompactionRound {
       cleaned.soundness.hasGaps = true;
       cleaned.soundness.hasTransactions = group.some((it) => it.soundness.hasTransactions);
       cleaned.soundness.trust(0, cleaned.sizeBytes, store.nowMs, store.options.trustMs);
-      const endOffset = nextBaseOffset(log, group.at(-1)!);
+      const endOffset = log.segments.after(group.at(-1)!)!.baseOffset;
       if (this.keptEndOffset < endOffset) {
-        expectGaps(log, 0, this.work.firstUncleanableOffset);
+        log.missing.expect(0, this.work.firstUncleanableOffset);
       }
       const isStale = (): boolean => this.isStale;
       isIn = yield* swapIn(log, cleaned, group, endOffset, pacer, isStale, () => {
         isIn = true;
-        this.swapping = { segment: cleaned, old: group };
+        this.isSwapping = true;
       });
-      this.swapping = null;
+      this.isSwapping = false;
     } finally {
       transactions.index = null;
       if (!isIn) {
@@ -236,7 +229,7 @@ export class CompactionRound {
           store.attempt(log.logDirectory, doing, () => discardCleaned(log, cleaned));
         }
       }
-      log.endSwapSync = null;
+      log.setSwap(null);
     }
     if (!isIn) return false;
     for (const segment of group) stats.bytesBefore += segment.sizeBytes;
@@ -250,8 +243,8 @@ export class CompactionRound {
     cleaned: Segment,
     transactions: CleanedTransactions,
   ): Task {
-    const { log, reader, pacer, map } = this;
-    const segmentEnd = nextBaseOffset(log, segment);
+    const { log, pacer, map } = this;
+    const segmentEnd = log.segments.after(segment)!.baseOffset;
     transactions.add(collectAborted(log, segment.baseOffset, segmentEnd));
     const filter = new BatchFilter(
       {
@@ -268,10 +261,11 @@ export class CompactionRound {
       },
       pacer,
     );
-    reader.start(segment);
+    const reader = new SegmentReader(segment, this.input);
     let position = 0;
     while (position < segment.sizeBytes) {
-      pacer.movedBytes += yield* reader.load(position);
+      yield* reader.load(position);
+      pacer.movedBytes += reader.batchBytes;
       const { batchBytes } = reader;
       const kept = yield* filter.filter(reader.buffer, reader.at);
       if (kept !== null) yield* this.append(kept, cleaned);
@@ -307,10 +301,4 @@ export class CompactionRound {
     this.outputBytes = 0;
     yield* this.pacer.spend(bytes.length);
   }
-}
-
-/** Returns the base offset of the segment that follows `segment`, or the log end offset if none follows. */
-function nextBaseOffset(log: Log, segment: Segment): number {
-  const index = log.segments.floorIndex(segment.baseOffset);
-  return log.segments.at(index + 1)?.baseOffset ?? log.logEndOffset;
 }

@@ -5,28 +5,20 @@
  */
 export class KeyHash {
   /** `a` to `d` hold the result of the last `hash` call, as four signed 32-bit words. */
-  a: number;
-  b: number;
-  c: number;
-  d: number;
+  a = 0;
+  b = 0;
+  c = 0;
+  d = 0;
   private readonly secret0: number;
   private readonly secret1: number;
-  private v0: number;
-  private v1: number;
-  private v2: number;
-  private v3: number;
+  private v0 = 0;
+  private v1 = 0;
+  private v2 = 0;
+  private v3 = 0;
 
   constructor(secret0: number, secret1: number) {
-    this.a = 0;
-    this.b = 0;
-    this.c = 0;
-    this.d = 0;
     this.secret0 = secret0 | 0;
     this.secret1 = secret1 | 0;
-    this.v0 = 0;
-    this.v1 = 0;
-    this.v2 = 0;
-    this.v3 = 0;
   }
 
   hash(bytes: Buffer, start: number, sizeBytes: number): void {

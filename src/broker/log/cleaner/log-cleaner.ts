@@ -21,7 +21,6 @@ import { CompactionRound } from './compaction-round.ts';
 import { ControllerClock } from './controller-clock.ts';
 import { KeyHash } from './key-hash.ts';
 import { MAP_ENTRY_BYTES, OffsetMap } from './offset-map.ts';
-import { finishSwapSync } from './segment-swap.ts';
 import { SlicePacer } from './slice-pacer.ts';
 
 export type CleanerOptions = {
@@ -58,9 +57,9 @@ export class LogCleaner {
   private readonly store: LogStore;
   private readonly logs: ReadonlyMap<string, Log>;
   private readonly hash: KeyHash;
-  private readonly uncleanable: Set<Log>;
+  private readonly uncleanable: Set<Log> = new Set();
   private readonly lane: Lane;
-  private round: CompactionRound | null;
+  private round: CompactionRound | null = null;
   /** The logs that the last search found, dirtiest last. */
   private candidates: Log[] = [];
   private searchedAtMs = 0;
@@ -69,7 +68,7 @@ export class LogCleaner {
   private readonly unsaved: Set<LogDirectory> = new Set();
   private savedAtMs = 0;
   private pacer: SlicePacer;
-  private deadlineMs: number;
+  private deadlineMs: number = Infinity;
 
   constructor(store: LogStore, logs: ReadonlyMap<string, Log>, options: CleanerOptions) {
     this.options = options;
@@ -79,10 +78,7 @@ export class LogCleaner {
     // Seed the key hash from a separate random stream, so that other users of the PRNG are not affected.
     const prng = store.prng.split();
     this.hash = new KeyHash(prng.uint32(), prng.uint32());
-    this.uncleanable = new Set();
-    this.round = null;
     this.pacer = new SlicePacer();
-    this.deadlineMs = Infinity;
   }
 
   start(nowMs: number): void {
@@ -164,10 +160,8 @@ export class LogCleaner {
     this.saveUnsaved();
     if (round === null) return;
     this.round = null;
-    const { log, swapping } = round;
-    this.store.attempt(log.logDirectory, `closing ${log.directory}`, () => {
-      if (swapping !== null) finishSwapSync(log, swapping.segment, swapping.old);
-    });
+    const { log } = round;
+    if (!log.isDeleted) log.attempt('closing', () => log.endSwap());
     this.lane.stop();
   }
 
@@ -202,10 +196,10 @@ export class LogCleaner {
       this.clock.wallMsFor(work.log, nowMs, wallMs),
     );
     const { logDirectory, directory } = work.log;
-    const isStale = (): boolean => cleaning.swapping === null && cleaning.isStale;
+    const isStale = (): boolean => !cleaning.isSwapping && cleaning.isStale;
     this.round = cleaning;
     this.lane.add(this.clean(cleaning), { logDirectory, doing: `cleaning ${directory}`, isStale });
-    work.log.isBeingCleaned = true;
+    work.log.beginRewrite();
     store.logger.debug(
       `Cleaning ${work.log.directory} from offset ${work.firstDirtyOffset} ` +
         `to ${work.firstUncleanableOffset}.`,
@@ -227,14 +221,14 @@ export class LogCleaner {
       const endOffset = yield* cleaning.run();
       // A truncation during the last swap may have moved the cleaner's checkpoint back.
       if (endOffset < 0 || cleaning.isStale) return;
-      log.cleanedEndOffset = endOffset;
+      log.onCleaned(endOffset);
       this.unsaved.add(log.logDirectory);
       logger.info(
         `Cleaned ${log.directory} up to offset ${endOffset}: ${stats.segmentsBefore} segment(s), ` +
           `${stats.bytesBefore} bytes before, ${stats.bytesAfter} bytes now.`,
       );
     } catch (error) {
-      if (isDiskError(error) || cleaning.swapping !== null) throw error;
+      if (isDiskError(error) || cleaning.isSwapping) throw error;
       this.uncleanable.add(log);
       logger.error(
         `${log.directory} cannot be cleaned and keeps growing until the broker is restarted: ${(error as Error).message}`,
@@ -244,7 +238,7 @@ export class LogCleaner {
 
   /** Ends the current compaction round and makes the next round or search due. */
   private endRound(nowMs: number): void {
-    if (this.round !== null) this.round.log.isBeingCleaned = false;
+    this.round?.log.endRewrite();
     this.round = null;
     this.deadlineMs = nowMs;
     // A long series of rounds must not keep a busy log waiting that has become dirtier than the remaining ones.

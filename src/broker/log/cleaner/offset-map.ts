@@ -31,11 +31,11 @@ type Part = { hashes: Int32Array; offsets: Float64Array; count: number };
 
 export class OffsetMap {
   /** Last offset of the dirty section that the map covers, or -1 if it covers nothing yet. */
-  latestOffset: number;
-  size: number;
+  latestOffset = -1;
+  size = 0;
   private readonly entriesMax: number;
   private readonly hash: KeyHash;
-  private readonly parts: Part[];
+  private readonly parts: Part[] = [];
   /**
    * Number of slots that each of the 256 hash tables needs when the map is full and the keys are evenly distributed.
    */
@@ -49,11 +49,8 @@ export class OffsetMap {
 
   /** Creates a map for the keys of the records in [startOffset, endOffset). */
   constructor(entriesMax: number, hash: KeyHash, startOffset: number, endOffset: number) {
-    this.latestOffset = -1;
-    this.size = 0;
     this.entriesMax = entriesMax;
     this.hash = hash;
-    this.parts = [];
     this.partSlotsFull = Math.ceil(entriesMax / PART_COUNT / LOAD_FACTOR);
     for (let i = 0; i < PART_COUNT; i++) this.parts.push(newPart(PART_SLOTS_MIN));
     const offsetCount = endOffset - startOffset;

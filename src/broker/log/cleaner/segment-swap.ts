@@ -9,7 +9,7 @@
  *
  * In memory, the new segment takes over at step 2 and is served under its `.swap` name until step 3.
  *
- * A truncation first rolls back or completes the swap durably (`LogState.endSwapSync`). Otherwise the loader would
+ * A truncation first rolls back or completes the swap durably (`LogState.endSwap`). Otherwise the loader would
  * complete the swap after a crash and restore truncated records, from the `.swap` file or from the old segments.
  */
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
@@ -64,12 +64,12 @@ export function* swapIn(
 ): Task<boolean> {
   const { store } = log;
   const rollBack = (): void => discardCleaned(log, segment);
-  log.endSwapSync = rollBack;
+  log.setSwap(rollBack);
   segment.renameFiles(SWAP_SUFFIX);
   yield flushOf(log, DIRECTORY);
   // A truncation that sets records aside rolls the swap back some ticks before it changes the log.
-  if (isStale() || log.endSwapSync !== rollBack) return false;
-  log.endSwapSync = () => finishSwapSync(log, segment, old);
+  if (isStale() || !log.hasSwap) return false;
+  log.setSwap(() => finishSwapSync(log, segment, old));
   log.segments.add(segment);
   for (const replaced of old) {
     if (log.segments.all.includes(replaced)) log.segments.remove(replaced);
@@ -93,19 +93,19 @@ export function* swapIn(
 /** Removes a cleaned segment that has not replaced the old segments. Throws on an I/O error. */
 export function discardCleaned(log: Log, segment: Segment): void {
   const { disk, files } = log.store;
-  const wasSwap = log.endSwapSync !== null;
-  log.endSwapSync = null;
+  const wasSwap = log.hasSwap;
+  log.setSwap(null);
   files.retire(segment.file);
   removeSegmentFiles(disk, segment);
   if (wasSwap) disk.flushDirectorySync(log.directory);
-  else log.directoryIsDirty = true;
+  else log.markDirty('directory');
 }
 
 /**
  * Synchronously completes a `swapIn` whose cleaned segment is already part of the log: deletes the old segments' files
  * and removes the `.swap` suffix. A clean shutdown or a truncation calls it.
  */
-export function finishSwapSync(log: Log, segment: Segment, old: readonly Segment[]): void {
+function finishSwapSync(log: Log, segment: Segment, old: readonly Segment[]): void {
   if (log.isOffline || segment.hasFinalName) return;
   for (const replaced of old) deleteReplaced(log, segment, replaced);
   log.store.disk.flushDirectorySync(log.directory);
@@ -122,5 +122,5 @@ function deleteReplaced(log: Log, segment: Segment, replaced: Segment): void {
 function finishSwap(log: Log, segment: Segment): void {
   if (log.isOffline || segment.hasFinalName || !log.segments.all.includes(segment)) return;
   segment.renameFiles('');
-  log.directoryIsDirty = true;
+  log.markDirty('directory');
 }

@@ -25,15 +25,9 @@ const LARGE_BATCH_BYTES = 16 * 1024;
 
 export class SlicePacer {
   /** Bytes read and written, for I/O throttling. */
-  movedBytes: number;
-  private spentBytes: number;
-  private sliceBytes: number;
-
-  constructor() {
-    this.movedBytes = 0;
-    this.spentBytes = 0;
-    this.sliceBytes = SLICE_BYTES_STEP;
-  }
+  movedBytes = 0;
+  private spentBytes = 0;
+  private sliceBytes: number = SLICE_BYTES_STEP;
 
   /**
    * Counts one processed record. Returns true if the cleaner has used up its work budget and must yield to the event

@@ -68,7 +68,7 @@ export class Checkpointer {
     const topicIds = logs.map(({ topicId }) => topicId);
     yield { kind: 'flush', targets: identityTargets(logs) };
     for (const [i, log] of logs.entries()) {
-      if (!log.isOffline && log.topicId === topicIds[i]) log.identityIsDirty = false;
+      if (!log.isOffline && log.topicId === topicIds[i]) log.markFlushed('identity');
     }
     for (const directory of this.directories) yield* this.replaceLogStarts(directory);
   }
@@ -121,9 +121,9 @@ export class Checkpointer {
     const { store } = this;
     for (const log of this.logsOf().values()) {
       if (!needsIdentityFlush(log) || !isNeeded(log)) continue;
-      store.attempt(log.logDirectory, `flushing ${log.directory}`, () => {
+      log.attempt('flushing', () => {
         for (const target of identityTargets([log])) flushSync(store.disk, target);
-        log.identityIsDirty = false;
+        log.markFlushed('identity');
       });
     }
     for (const written of this.write(LOG_START_OFFSET_FILE, true, startOffsetOf))
@@ -186,7 +186,7 @@ export class Checkpointer {
  * lost its topic id.
  */
 function needsIdentityFlush(log: Log): boolean {
-  return log.logStartOffset > 0 && log.identityIsDirty && !log.isMetadataLog;
+  return log.logStartOffset > 0 && log.dirty.identity && !log.isMetadataLog;
 }
 
 function identityTargets(logs: readonly Log[]): FlushTarget[] {
@@ -202,9 +202,7 @@ function startOffsetOf(log: Log): number {
 }
 
 function noteLogStarts({ logs, offsets }: Written): void {
-  logs.forEach((log, i) => {
-    log.checkpointedStartOffset = Math.max(0, offsets[i]!);
-  });
+  for (const [i, log] of logs.entries()) log.onStartCheckpointed(Math.max(0, offsets[i]!));
 }
 
 function overwrite(disk: Disk, path: string, content: Buffer): void {

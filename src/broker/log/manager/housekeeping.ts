@@ -198,11 +198,7 @@ export class Housekeeping {
 
   private *flushByTime(wallMs: number): Task {
     for (const log of this.logs.values()) {
-      if (log.recoveryPoint >= log.logEndOffset) log.lastFlushAtMs = wallMs;
-      else if (wallMs - log.lastFlushAtMs >= log.config.flushMs) {
-        log.lastFlushAtMs = wallMs;
-        log.requestFlush();
-      }
+      log.flush.requestIfOverdue(wallMs);
       yield Cost.visit;
     }
   }

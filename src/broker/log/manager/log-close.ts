@@ -49,25 +49,26 @@ function closeLog(store: LogStore, log: Log): void {
   const hasFile = log.logEndOffset > 0 || store.disk.exists(log.segments.active.file.path);
   if (hasFile) completeFiles(store, log);
   // Skip the fsync for an empty log: if a power loss removes it, the broker creates it again from the metadata.
-  if (hasFile && (log.logEndOffset > 0 || log.wasTruncated)) flushDirtyFiles(store, log);
-  if (!log.hasWriteInFlight) log.recoveryPoint = log.logEndOffset;
+  if (hasFile && (log.logEndOffset > 0 || log.dirty.truncation)) flushDirtyFiles(store, log);
+  if (!log.hasWriteInFlight) {
+    log.onWritten(log.logEndOffset);
+    log.onFlushed(log.logEndOffset, log.flushedStableOffset);
+  }
   for (const segment of log.segments.all) store.files.close(segment.file);
 }
 
 function flushDirtyFiles(store: LogStore, log: Log): void {
-  if (log.identityIsDirty) flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
-  log.identityIsDirty = false;
-  if (log.epochsAreDirty) flushFileSync(store.disk, `${log.directory}/${LEADER_EPOCH_FILE}`);
-  log.epochsAreDirty = false;
-  if (log.directoryIsDirty) store.disk.flushDirectorySync(log.directory);
-  log.directoryIsDirty = false;
+  if (log.dirty.identity) flushFileSync(store.disk, `${log.directory}/${PARTITION_METADATA_FILE}`);
+  if (log.dirty.epochs) flushFileSync(store.disk, `${log.directory}/${LEADER_EPOCH_FILE}`);
+  if (log.dirty.directory) store.disk.flushDirectorySync(log.directory);
+  log.markFlushed('identity', 'epochs', 'directory');
 }
 
 function completeFiles(store: LogStore, log: Log): void {
   const { disk, files } = store;
   log.segments.active.onBecomeInactive();
   log.producers.mapEndOffset = log.logEndOffset;
-  const isUnflushed = log.recoveryPoint < log.logEndOffset || log.wasTruncated;
+  const isUnflushed = log.recoveryPoint < log.logEndOffset || log.dirty.truncation;
   // Fsync the producer snapshots that were written at segment rolls and that no completed flush has covered yet.
   for (const offset of log.snapshots.offsets) {
     if (isUnflushed && offset >= log.recoveryPoint)
@@ -77,10 +78,10 @@ function completeFiles(store: LogStore, log: Log): void {
   log.snapshots.take(log.producers, true);
   if (log.epochs.isDirtyBefore(log.logEndOffset)) log.saveEpochs();
   for (const segment of log.segments.all.slice(firstUnflushed(log))) {
-    if (segment.completeIndexFiles()) log.directoryIsDirty = true;
+    if (segment.completeIndexFiles()) log.markDirty('directory');
     segment.persistIndexesSync(true);
     const handle = files.use(segment.file);
     if (isUnflushed) disk.flushSync(handle);
   }
-  if (isUnflushed) log.directoryIsDirty = true;
+  if (isUnflushed) log.markDirty('directory');
 }

@@ -13,6 +13,7 @@ import { ProducerState } from '../producers/producer-state.ts';
 import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
 import type { LogStore } from '../state/log-store.ts';
+import { MissingRanges } from '../state/missing-ranges.ts';
 
 export function makeEmptyLog(
   store: LogStore,
@@ -37,6 +38,7 @@ export function makeEmptyLog(
     epochs: new LeaderEpochs([]),
     producers,
     snapshots: new ProducerSnapshots(disk, directory, []),
+    missing: new MissingRanges(disk, directory, segments),
     logStartOffset: startOffset,
     recoveryPoint: startOffset,
     logEndOffset: startOffset,

@@ -89,7 +89,12 @@ export class LogManager {
       isInMemory: options.isInMemory === true,
       trustMs: options.trustMs ?? 600_000,
     };
-    this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
+    this.store = new LogStore(disk, storeOptions, options.logger, options.prng, {
+      saveLogStart: (log) => this.checkpointer.writeLogStarts((it) => it === log),
+      saveMovedBack: () => this.saveMovedBack(),
+      saveTopicIds: (directory) => topicIds.save(directory, this.logs()),
+    });
+    const topicIds = new TopicIdCheckpoint(this.store);
     this.logsByName = new LogTable();
     this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
     this.duplicates = new DuplicateLogs(this.store, this.logsByName);
@@ -102,10 +107,6 @@ export class LogManager {
     this.checkpointer = new Checkpointer(this.store, this.directories, () => this.logsAndFutures());
     const { store, logsByName, checkpointer, cleaner } = this;
     this.housekeeping = new Housekeeping(store, logsByName, checkpointer, cleaner, options);
-    this.store.saveLogStart = (log) => checkpointer.writeLogStarts((it) => it === log);
-    this.store.saveMovedBack = () => this.saveMovedBack();
-    const topicIds = new TopicIdCheckpoint(this.store);
-    this.store.saveTopicIds = (directory) => topicIds.save(directory, this.logs());
   }
 
   /** Loads all logs, synchronously at startup. Returns the partitions that may have lost records. */

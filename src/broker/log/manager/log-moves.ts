@@ -54,36 +54,29 @@ export type LogMove = {
 
 export class LogMoves {
   /** Moves in progress, by `topic-partition`. */
-  readonly moves: Map<string, LogMove>;
+  readonly moves: Map<string, LogMove> = new Map();
   /** Future logs found at startup whose partition has not been opened yet. */
-  readonly found: Map<string, Log>;
+  readonly found: Map<string, Log> = new Map();
   /** `replica.alter.log.dirs.io.max.bytes.per.second` */
-  bytesPerSecondMax: number;
+  bytesPerSecondMax: number = Infinity;
   private readonly store: LogStore;
   private readonly logsByName: Map<string, Log>;
   private readonly caseVariants: CaseVariants;
-  private readonly swapped: SwappedLog[];
-  private readonly completed: LogMove[];
+  private readonly swapped: SwappedLog[] = [];
+  private readonly completed: LogMove[] = [];
   /** Preferred log directory of partitions that are not on this broker yet, by `topic-partition`. */
-  private readonly preferredPathByName: Map<string, string>;
+  private readonly preferredPathByName: Map<string, string> = new Map();
   /** Whether this tick has already copied data for a move. Each tick copies one chunk of about `SLICE_BYTES`. */
-  private isSliceSpent: boolean;
+  private isSliceSpent = false;
   /** Counts the events that a move can wait for: the writes of a tick, and an assignment. */
   private eventCount = 0;
   private readonly share: BudgetShare;
   private lastSlice: { readonly atMs: number; readonly sizeBytes: number };
 
   constructor(store: LogStore, logsByName: Map<string, Log>, caseVariants: CaseVariants) {
-    this.moves = new Map();
-    this.found = new Map();
-    this.bytesPerSecondMax = Infinity;
     this.store = store;
     this.logsByName = logsByName;
     this.caseVariants = caseVariants;
-    this.swapped = [];
-    this.completed = [];
-    this.preferredPathByName = new Map();
-    this.isSliceSpent = false;
     this.share = store.budget.newShare();
     this.lastSlice = { atMs: 0, sizeBytes: 0 };
   }
@@ -218,7 +211,7 @@ export class LogMoves {
     if (future.isOffline || !mayBeIts) return;
     const { store } = this;
     const directory = `${future.logDirectory.path}/${name}`;
-    store.attempt(future.logDirectory, `renaming ${future.directory}`, () => {
+    future.attempt('renaming', () => {
       future.closeIdleFiles();
       store.disk.rename(future.directory, directory);
       future.onDirectoryRenamed(directory);
@@ -259,7 +252,7 @@ export class LogMoves {
   private begin(log: Log, future: Log): void {
     const name = nameOf(log);
     assert(!this.moves.has(name), `${name} is being moved`);
-    log.isMoving = true;
+    log.setMoving(true);
     const lane = this.store.runner.newLane(this.share);
     const { layoutVersion } = log;
     const move: LogMove = { log, future, lane, layoutVersion, flushOffset: -1, state: 'copying' };
@@ -273,7 +266,7 @@ export class LogMoves {
   }
 
   private end(move: LogMove): void {
-    move.log.isMoving = false;
+    move.log.setMoving(false);
     this.moves.delete(nameOf(move.log));
   }
 
@@ -322,12 +315,14 @@ export class LogMoves {
   private swap(move: LogMove): void {
     const { log, future } = move;
     this.end(move);
+    const mark = (): void => future.missing.setNeedsCopy(true);
+    if (log.missing.needsCopy && !future.attempt('writing to', mark)) return;
     const target = markedPath(this.store, log.logDirectory, log.topic, log.partition, 'delete');
     if (!replaceLog(this.store, log, future, target) && !log.isDeleted) return;
     future.updateConfig(log.config);
-    future.isFollower = log.isFollower;
-    future.cleanedEndOffset = log.cleanedEndOffset;
-    future.keepsTombstonesUntilMs = log.keepsTombstonesUntilMs;
+    future.setRole(log);
+    future.onCleaned(log.cleanedEndOffset);
+    future.holdTombstones(log.keepsTombstonesUntilMs);
     this.logsByName.set(nameOf(log), future);
     this.swapped.push({ log, future });
     this.store.logger.info(`Moved ${nameOf(log)} to ${future.logDirectory.path}.`);
@@ -336,7 +331,7 @@ export class LogMoves {
   private step(move: LogMove): 'ready' | 'more' | 'waits' {
     const { log, future, state } = move;
     // Postpone the move while the cleaner is compacting this log, because the cleaner is about to replace segments.
-    if (log.isBeingCleaned) return 'more';
+    if (log.isBeingRewritten) return 'more';
     // A copy would not know that the log's offset gap is unresolved.
     if (log.gapStartOffset >= 0) return 'waits';
     this.align(move);
@@ -383,7 +378,7 @@ export class LogMoves {
       future.truncateFullyAndStartAt(logStartOffset, wallMs);
       return;
     }
-    this.store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+    log.attempt('reading', () => {
       const epochs = log.epochs.list().filter(({ startOffset }) => startOffset < nextOffset);
       const producerSnapshot = producerSnapshotAt(log, nextOffset, wallMs);
       future.restartAfterRemote({ logStartOffset, nextOffset, epochs, producerSnapshot }, wallMs);

@@ -67,13 +67,12 @@ export function removeLogDirectory(
   mayWait = false,
 ): void {
   const target = markedPath(store, log.logDirectory, log.topic, log.partition, kind);
-  log.isDeleted = true;
-  for (const segment of log.segments.all) store.files.retire(segment.file);
+  log.markDeleted();
   if (store.uncreatedLogs.delete(log)) return;
   function* rename(): Task {
-    store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
+    log.attempt('renaming', () => {
       store.disk.rename(log.directory, target);
-      log.directory = target;
+      log.onDirectoryRenamed(target);
       if (kind === 'stray') return;
       store.deleteLater(log.logDirectory, target, true, log.config.fileDeleteDelayMs);
     });

@@ -13,13 +13,11 @@ import { markedPath } from './log-removal.ts';
 export function replaceWithCopy(store: LogStore, log: Log, copy: Log): boolean {
   const { logDirectory, topic, partition } = log;
   // The checkpoints know a log by its name, so they must be right for the copy first. It may be less compacted than the log.
-  log.cleanedEndOffset = -1;
-  store.saveMovedBack();
+  log.markUncleanedFrom(-1);
   log.moveLogStartOffset(Math.min(copy.logStartOffset, log.logEndOffset));
-  store.saveLogStart(log);
-  copy.checkpointedStartOffset = log.checkpointedStartOffset;
-  copy.isFollower = log.isFollower;
-  copy.hasPeers = log.hasPeers;
+  store.checkpoints.saveLogStart(log);
+  copy.onStartCheckpointed(log.checkpointedStartOffset);
+  copy.setRole(log);
   copy.updateConfig(log.config);
   copy.updateHighWatermark(Math.max(log.highWatermark, copy.highWatermark));
   // An epoch whose records compaction has removed can still be another follower's last one.
@@ -52,17 +50,17 @@ export function replaceLog(
   deletedDirectory: string,
 ): boolean {
   const { disk } = store;
-  const isAside = store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
+  const isAside = log.attempt('renaming', () => {
     log.closeIdleFiles();
     disk.rename(log.directory, deletedDirectory);
     disk.flushDirectorySync(log.logDirectory.path);
   });
   if (!isAside) return false;
-  log.isDeleted = true;
-  for (const segment of log.segments.all) store.files.retire(segment.file);
+  log.markDeleted();
+  future.missing.formerEndOffset = log.missing.formerEndOffset;
   store.coldReads.forget(log);
   const directory = `${future.logDirectory.path}/${log.topic}-${log.partition}`;
-  const isInPlace = store.attempt(future.logDirectory, `renaming ${future.directory}`, () => {
+  const isInPlace = future.attempt('renaming', () => {
     future.closeIdleFiles();
     disk.rename(future.directory, directory);
     future.onDirectoryRenamed(directory);

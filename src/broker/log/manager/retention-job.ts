@@ -111,12 +111,12 @@ export class RetentionJob {
       const isInLog = log.segments.at(1)!.baseOffset > log.logStartOffset;
       // The log start offset does not hide an uploaded segment that a power loss restores. To leave no gap after such a
       // segment, each deletion must be durable before the next one.
-      if (isInLog && (log.directoryIsDirty || !log.flush.isIdle)) yield flushOf(log, DIRECTORY);
+      if (isInLog && (log.dirty.directory || !log.flush.isIdle)) yield flushOf(log, DIRECTORY);
       if (!isDue()) return false;
-      this.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
+      log.attempt('deleting from', () => {
         deleteSegment(log, segment, log.config.fileDeleteDelayMs);
       });
-      if (isInLog) log.directoryIsDirty = true;
+      if (isInLog) log.markDirty('directory');
       yield DELETION_COST;
     }
     return true;

@@ -36,7 +36,7 @@ export type DueSegments = {
 export function findDueSegments(log: Log, wallMs: number, countMax: number): DueSegments {
   const due: DueSegments = { segments: [], reasons: [], countMax, needsRoll: false };
   // Skip retention while the cleaner is compacting this log, because the cleaner is about to replace segments.
-  if (log.isBeingCleaned || log.isOffline) return due;
+  if (log.isBeingRewritten || log.isOffline) return due;
   try {
     addDue(log, wallMs, due);
   } catch (error) {
@@ -54,7 +54,7 @@ export function findDueSegments(log: Log, wallMs: number, countMax: number): Due
  */
 export function mayDeleteFirst(log: Log): boolean {
   const endOffset = log.segments.at(1)?.baseOffset;
-  if (endOffset === undefined || log.isOffline || log.isBeingCleaned) return false;
+  if (endOffset === undefined || log.isOffline || log.isBeingRewritten) return false;
   if (endOffset <= log.logStartOffset)
     return log.isMetadataLog || endOffset <= log.checkpointedStartOffset;
   return isUploading(log) && endOffset <= Math.min(log.uploadedEndOffset, log.doubtedUploadOffset);

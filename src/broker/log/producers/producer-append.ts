@@ -42,23 +42,17 @@ type PendingEntry = {
 
 export class ProducerAppend {
   /** Metadata of the original batch if `check` found that the append is a duplicate, otherwise null. */
-  duplicate: BatchMetadata | null;
-  readonly completed: CompletedTransaction[];
-  private state: ProducerState | null;
+  duplicate: BatchMetadata | null = null;
+  readonly completed: CompletedTransaction[] = [];
+  private state: ProducerState | null = null;
   private origin: AppendOrigin;
-  private transactionVersion: number;
-  private readonly pending: PendingEntry[];
+  private transactionVersion = 0;
+  private readonly pending: PendingEntry[] = [];
   /** The transactions that this append starts, in offset order. A follower's append can start several for one producer. */
-  private readonly started: TransactionState[];
+  private readonly started: TransactionState[] = [];
 
   constructor() {
-    this.duplicate = null;
-    this.completed = [];
-    this.state = null;
     this.origin = 'client';
-    this.transactionVersion = 0;
-    this.pending = [];
-    this.started = [];
   }
 
   begin(state: ProducerState, origin: AppendOrigin, transactionVersion: number): void {

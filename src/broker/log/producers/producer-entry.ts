@@ -28,13 +28,13 @@ function firstSequenceOf(batch: BatchMetadata): number {
 
 export class ProducerEntry {
   readonly producerId: number;
-  producerEpoch: number;
-  coordinatorEpoch: number;
-  lastTimestamp: number;
+  producerEpoch: number = NO_PRODUCER_EPOCH;
+  coordinatorEpoch = -1;
+  lastTimestamp = -1;
   /** First offset of the open transaction, or -1 if none is open. */
-  currentTxnFirstOffset: number;
+  currentTxnFirstOffset = -1;
   /** The producer's last batches, oldest first. */
-  batches: BatchMetadata[];
+  batches: BatchMetadata[] = [];
   /** The last transaction that a marker has ended. Snapshots do not store it. */
   previousTransaction: { readonly firstOffset: number; readonly endedAtMs: number } | null = null;
   /** The epoch in which this broker has aborted a transaction without its coordinator. Snapshots do not store it. */
@@ -42,11 +42,6 @@ export class ProducerEntry {
 
   constructor(producerId: number) {
     this.producerId = producerId;
-    this.producerEpoch = NO_PRODUCER_EPOCH;
-    this.coordinatorEpoch = -1;
-    this.lastTimestamp = -1;
-    this.currentTxnFirstOffset = -1;
-    this.batches = [];
   }
 
   /** Returns a copy without the batches, in which an append in progress collects its changes. */

@@ -33,39 +33,30 @@ export class ProducerState {
   /** `producer.id.expiration.ms`, updated when the config changes. */
   expirationMs: number;
   /** End offset (exclusive) of the part of the log that this state covers. */
-  mapEndOffset: number;
+  mapEndOffset = 0;
   /** Offset of the newest producer snapshot. A new snapshot is written only if `mapEndOffset` is beyond it. */
-  lastSnapshotOffset: number;
+  lastSnapshotOffset = 0;
   /**
    * Offset down to which the log has been scanned for producers' recent batches (`duplicate-search.ts`). Below it, only
    * the last batch of each producer is known, from the snapshot.
    */
-  recalledFromOffset: number;
+  recalledFromOffset = 0;
   /** Bytes of this log that may still be scanned for batches that producers may retry (`duplicate-search.ts`). */
-  recallBytesLeft: number;
-  private readonly producers: Map<number, ProducerEntry>;
+  recallBytesLeft = 0;
+  private readonly producers: Map<number, ProducerEntry> = new Map();
   /**
    * Transactions that are being verified with the coordinator (KIP-890), by producer id. This map, `ongoing` and
    * `unreplicated` are null until needed, because most partitions have no transactions and an empty map takes 200
    * bytes.
    */
-  private verifications: Map<number, ProducerVerification> | null;
+  private verifications: Map<number, ProducerVerification> | null = null;
   /** Open transactions by first offset. Appends come in offset order, so insertion order is offset order. */
-  private ongoing: Map<number, TransactionState> | null;
-  private unreplicated: Map<number, TransactionState> | null;
-  private firstUnstable: number;
+  private ongoing: Map<number, TransactionState> | null = null;
+  private unreplicated: Map<number, TransactionState> | null = null;
+  private firstUnstable = -1;
 
   constructor(expirationMs: number) {
     this.expirationMs = expirationMs;
-    this.mapEndOffset = 0;
-    this.lastSnapshotOffset = 0;
-    this.recalledFromOffset = 0;
-    this.recallBytesLeft = 0;
-    this.producers = new Map();
-    this.verifications = null;
-    this.ongoing = null;
-    this.unreplicated = null;
-    this.firstUnstable = -1;
   }
 
   /**

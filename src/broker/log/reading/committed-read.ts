@@ -26,13 +26,7 @@ export function findTransactionObstacle(
     const isOwn = startOffset >= log.loadedEndOffset && segment === segments.active;
     if (!soundness.isChecked && !isOwn)
       return { kind: 'pending', readId: log.requestCheck(segment, false) };
-    const isUndecided = soundness.damage.some(
-      (it, k) =>
-        it.startOffset < it.endOffset &&
-        it.endOffset > startOffset &&
-        (soundness.undecidedOffsets?.[k] ?? -1) < endOffset,
-    );
-    if (isUndecided) return damagedRead(log);
+    if (soundness.mayHideMarker(startOffset, endOffset)) return damagedRead(log);
     if (txnIndex.collect(startOffset, endOffset, found)) break;
     const nextOffset = segments.at(i + 1)?.baseOffset ?? Infinity;
     if (Math.min(soundness.firstOpenOffset, nextOffset) >= endOffset) break;

@@ -67,7 +67,7 @@ export function readLog(
 /** Clients retry KAFKA_STORAGE_ERROR by themselves, so they get CORRUPT_MESSAGE only if no repair is in sight. */
 export function damagedRead(log: LogState): LogRead & { kind: 'failed' } {
   const mayBeInTier = log.config.remoteStorageEnable && log.segments.first.sizeBytes === 0;
-  const isTransient = (log.hasPeers || mayBeInTier) && !log.hasRepairFailed;
+  const isTransient = (log.hasPeers || mayBeInTier) && !log.missing.hasRepairFailed;
   return {
     kind: 'failed',
     errorCode: isTransient ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE,
@@ -91,8 +91,13 @@ function readCold(
   for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
     if (segment.baseOffset >= endOffset) break;
     const { soundness } = segment;
-    if (soundness.damage.length > 0 && soundness.damageAt(Math.max(offset, segment.baseOffset)))
-      return damagedRead(log);
+    const hole =
+      soundness.damage.length > 0
+        ? soundness.damageAt(Math.max(offset, segment.baseOffset))
+        : undefined;
+    if (hole?.verdict === 'unsupported')
+      return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+    if (hole !== undefined) return damagedRead(log);
     const kept = coldReads.find(segment, offset);
     if (kept !== undefined) {
       if (purpose === 'keep') kept.wasHandedOut = true;

@@ -6,7 +6,7 @@
  * Reads are synchronous. If timestamps increase with offsets, they cover one index interval and one batch. Otherwise
  * they may cover much of a segment, so the scan uses small windows and decodes only batches that reach the timestamp.
  *
- * An I/O error takes the directory offline, and the lookup returns null. Damage that may hide the result throws
+ * An I/O error takes the directory offline, and the lookup returns null. Hole that may hide the result throws
  * a ProtocolError (CORRUPT_MESSAGE) and leaves the directory online. An index entry is compared with its batch before the
  * lookup relies on it. At any sign of damage, the segment is verified and the lookup starts again.
  */
@@ -25,10 +25,10 @@ import {
   findRecordByTimestamp,
 } from '../../../protocol/records/timestamp-search.ts';
 import { findFrameFault } from '../scan/batch-frame.ts';
-import { describeDamage } from '../scan/segment-scan.ts';
+import { describeDamage } from '../scan/hole.ts';
 import { isMaxTimestampRight, isTimeEntryRight } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
-import { endOffsetOf, mayBeCompacted } from '../soundness/segment-check.ts';
+import { endOffsetOf } from '../soundness/segment-check.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
 import type { LogState } from '../state/log-state.ts';
 
@@ -159,18 +159,18 @@ function searchMaxTimestamp(log: LogState): FoundOffset | null {
 class BatchScan {
   /** The buffer that holds the current batch, at position `at`. */
   buffer: Buffer;
-  at: number;
+  at = 0;
   private readonly log: LogState;
   private readonly segment: Segment;
   private readonly timestamp: number;
   private readonly endOffset: number;
-  private readonly chunks: Buffer[];
-  private nextAt: number;
+  private readonly chunks: Buffer[] = [];
+  private nextAt = 0;
   private nextOffset: number;
   /** Read position in the file, or -1 when reading from the tail. */
   private positionBytes: number;
-  private windowStart: number;
-  private windowBytes: number;
+  private windowStart = 0;
+  private windowBytes = 0;
   /** The offset after the last batch that was read from the file, or -1. */
   private expectedOffset = -1;
 
@@ -182,17 +182,12 @@ class BatchScan {
     timestamp: number,
   ) {
     this.buffer = Buffer.alloc(0);
-    this.at = 0;
     this.log = log;
     this.segment = segment;
     this.timestamp = timestamp;
     this.endOffset = Math.min(endOffset, log.writtenEndOffset);
-    this.chunks = [];
-    this.nextAt = 0;
     this.nextOffset = offset;
     this.positionBytes = -1;
-    this.windowStart = 0;
-    this.windowBytes = 0;
     if (this.readTail()) return;
     attempt(log, segment, () => {
       this.positionBytes = segment.findStartSync(offset);
@@ -274,7 +269,8 @@ class BatchScan {
     const isNext = known < 0 || baseOffset(this.buffer, at) === known;
     this.expectedOffset = lastOffset(this.buffer, at) + 1;
     if (isNext || (soundness.isChecked && soundness.hasGaps)) return sizeBytes;
-    if (baseOffset(this.buffer, at) < known || !mayBeCompacted(log, known)) throw suspicion();
+    if (baseOffset(this.buffer, at) < known || !log.missing.mayBeCompacted(log, known))
+      throw suspicion();
     // Compaction explains the gap, unless the batch overlaps what follows it.
     const isLast = endBytes === segment.writtenBytes;
     if (!isLast && !load(sizeBytes + HEADER_SIZE_BYTES)) return -1;

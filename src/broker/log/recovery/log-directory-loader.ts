@@ -3,7 +3,8 @@
  * changed, so that a crash from then on counts as an unclean shutdown.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
-import { parsePartitionMetadata, readOffsets } from '../checkpoints.ts';
+import { hasChecksum, parseOffsets, parsePartitionMetadata, readOffsets } from '../checkpoints.ts';
+import type { Disk } from '../disk.ts';
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
@@ -12,11 +13,13 @@ import {
   PARTITION_METADATA_FILE,
   parseLogDirectoryName,
   RECOVERY_POINT_FILE,
+  TOPIC_ID_FILE,
 } from '../file-names.ts';
 import { Log } from '../log.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { OldFormatError } from '../scan/legacy-message-format.ts';
+import type { HoleFacts } from '../scan/recovery-table.ts';
 import { parseSetAsideFile } from '../set-aside-file.ts';
 import type { LogParts } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -50,6 +53,7 @@ export function loadDirectory(
   const root = logDirectory.path;
   const isClean = takeMarker(store, root);
   const checkpoints = readCheckpoints(store, root, isClean);
+  const writer = findWriter(store.disk, root);
   const logs: Log[] = [];
   const futures: Log[] = [];
   const found = findLogs(store, logDirectory);
@@ -69,13 +73,14 @@ export function loadDirectory(
         recoveryPoint: checkpoints.recoveryPoints.get(key) ?? 0,
         logStartOffset: checkpoints.logStartOffsets.get(key) ?? 0,
         cleanedEndOffset: checkpoints.cleanedOffsets.get(key) ?? -1,
-        endsAtGap: topic === CLUSTER_METADATA_TOPIC_NAME,
+        highWatermark: checkpoints.highWatermarks.get(key) ?? 0,
+        kind: topic === CLUSTER_METADATA_TOPIC_NAME ? 'metadata' : 'partition',
+        writer,
         wallMs,
         checked: isClean ? null : help.take(directory),
       });
       if (parts === null) continue;
       const log = newLog(store, logDirectory, one, config, parts, checkpoints, isClean);
-      log.lastFlushAtMs = wallMs;
       if (one.isFuture) futures.push(log);
       else logs.push(log);
     }
@@ -108,6 +113,17 @@ export function restoreTopicIds(
     );
     log.setTopicId(topicId);
   }
+}
+
+/** Apache Kafka writes no checksums and no `topic-id-checkpoint`. It creates an empty file for the recovery points at startup. */
+function findWriter(disk: Disk, root: string): HoleFacts['writer'] {
+  const isForeign = [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE].some((name) => {
+    const content = disk.readFile(`${root}/${name}`);
+    if (content === null || hasChecksum(content)) return false;
+    if (content.length === 0) return !disk.exists(`${root}/${TOPIC_ID_FILE}`);
+    return (parseOffsets(content)?.length ?? 0) > 0;
+  });
+  return isForeign ? 'foreign' : 'own';
 }
 
 /** Removes the clean-shutdown marker durably and returns whether it existed. */
@@ -176,6 +192,7 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     const { name, isDirectory, linksToDirectory } = entry;
     const parsed = isDirectory || linksToDirectory ? parseLogDirectoryName(name) : null;
     if (parsed === null) continue;
+    if (linksToDirectory) store.deletions.hasLinks = true;
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
     if (kind === 'delete') {
@@ -216,7 +233,7 @@ function newLog(
   const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, parts);
   if (log.recoveryPoint < (recoveryPoints.get(key) ?? 0)) store.checkpointsAreAhead = true;
   const cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
-  if (cleanedEndOffset <= log.logEndOffset) log.cleanedEndOffset = cleanedEndOffset;
+  if (cleanedEndOffset <= log.logEndOffset) log.onCleaned(cleanedEndOffset);
   else store.checkpointsAreAhead = true;
   // Consumers, retention and the cleaner stop at the high watermark, and must not pass an unresolved gap.
   const completeEndOffset = log.gapStartOffset < 0 ? Infinity : log.gapStartOffset;
@@ -225,16 +242,12 @@ function newLog(
   );
   // After an unclean shutdown, the log may have a truncation that was never fsynced. Mark the log as truncated, so that
   // the next clean shutdown fsyncs it.
-  log.wasTruncated = !isClean;
+  if (!isClean) log.markDirty('truncation');
   // After a clean shutdown, the files of a non-empty log are already on disk and need no further fsync.
-  if (isClean && log.logEndOffset > 0) {
-    log.epochsAreDirty = false;
-    log.directoryIsDirty = false;
-    log.identityIsDirty = false;
-  }
+  if (isClean && log.logEndOffset > 0) log.markFlushed('epochs', 'directory', 'identity');
   // The topic id is fsynced before a log start offset is checkpointed.
-  if (logStartOffsets.has(key)) log.identityIsDirty = false;
-  log.checkpointedStartOffset = logStartOffsets.get(key) ?? 0;
+  if (logStartOffsets.has(key)) log.markFlushed('identity');
+  log.onStartCheckpointed(logStartOffsets.get(key) ?? 0);
   if (log.epochs.isDirtyBefore(log.logEndOffset)) log.saveEpochs();
   return log;
 }

@@ -1,11 +1,7 @@
 /**
  * Loads one partition directory at startup (Kafka's LogLoader). After a clean shutdown, only the end of the active
- * `.log` file is read. After an unclean shutdown, every segment from the recovery point on is recovered. Unlike Kafka,
- * the loader keeps the segments after one that has lost its end, and records the gap (`offset-gaps.ts`).
- * `recovery.ts` describes what happens to invalid batches.
- *
- * Leftover `.deleted` and `.cleaned` files are removed, as are `.swap` files of an incomplete split (KAFKA-6264). Other
- * `.swap` files replace the segments that they were built from.
+ * `.log` file is read. After an unclean shutdown, every segment from the recovery point on is recovered. The loader
+ * supplies the evidence for `scan/recovery-table.ts`, and records the ranges that its verdicts give up.
  */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import {
@@ -19,8 +15,6 @@ import type { CheckedBatches } from '../batch-checks.ts';
 import { parsePartitionMetadata } from '../checkpoints.ts';
 import type { FileInfo } from '../disk.ts';
 import {
-  CLEANED_SUFFIX,
-  DELETED_SUFFIX,
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
   LOG_SUFFIX,
@@ -28,7 +22,6 @@ import {
   offsetOfName,
   PARTITION_METADATA_FILE,
   SNAPSHOT_SUFFIX,
-  SWAP_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
@@ -36,6 +29,8 @@ import { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
+import { type Evidence, factsOf, type Hole, type OffsetRange } from '../scan/hole.ts';
+import { type HoleFacts, judge } from '../scan/recovery-table.ts';
 import { OFFSET_ENTRY_BYTES } from '../segments/offset-index.ts';
 import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
@@ -43,14 +38,18 @@ import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
 import type { LogParts } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { describeGaps } from '../state/offset-gaps.ts';
+import { describeGaps, MissingRanges } from '../state/missing-ranges.ts';
 import { producersAt, rebuildProducers } from '../state/producer-rebuild.ts';
 import { jitterMs } from '../writing/log-roll.ts';
 import { epochsOfFile, findOldEpochs } from './epoch-loader.ts';
-import { GapFinder } from './gap-finder.ts';
-import { readSegmentEnd, refuseOldFormat } from './log-end.ts';
+import { removeLeftovers } from './leftovers.ts';
+import { readSegmentEnd } from './log-end.ts';
 import { findLostSegments } from './lost-segments.ts';
-import { type RecoveredSegment, recoverSegment } from './recovery.ts';
+import {
+  type RecoveredSegment,
+  type RecoveryRequest,
+  SegmentRecovery,
+} from './segment-recovery.ts';
 
 export type LoadRequest = {
   readonly directory: string;
@@ -60,8 +59,9 @@ export type LoadRequest = {
   readonly logStartOffset: number;
   /** The cleaner's checkpoint, or -1. */
   readonly cleanedEndOffset: number;
-  /** Whether the log must end at its first gap. The metadata log commits nothing that follows an unflushed record. */
-  readonly endsAtGap: boolean;
+  readonly highWatermark: number;
+  readonly kind: HoleFacts['log'];
+  readonly writer: HoleFacts['writer'];
   readonly wallMs: number;
   /** Batches that worker threads have already validated, or null. */
   readonly checked: CheckedBatches | null;
@@ -94,7 +94,10 @@ class LogLoader {
   private readonly store: LogStore;
   private readonly request: LoadRequest;
   private readonly segments: Segments;
-  private readonly gaps: GapFinder;
+  private readonly missing: MissingRanges;
+  /** The offset below which records are deleted, or replaced by a snapshot of the metadata. */
+  private deletedEndOffset: number;
+  private hasEpochFile = false;
   private epochs: LeaderEpochs;
   private snapshots: ProducerSnapshots;
   private recoveryPoint: number;
@@ -106,10 +109,8 @@ class LogLoader {
     this.store = store;
     this.request = request;
     this.segments = new Segments();
-    const { recoveryPoint, logStartOffset, cleanedEndOffset } = request;
-    // The cleaner's checkpoint explains the gaps in logs that Apache Kafka or an earlier release has compacted.
-    const trustedEndOffset = Math.max(recoveryPoint, logStartOffset, cleanedEndOffset);
-    this.gaps = new GapFinder(store, request.directory, trustedEndOffset);
+    this.missing = new MissingRanges(store.disk, request.directory, this.segments);
+    this.deletedEndOffset = request.logStartOffset;
     this.epochs = new LeaderEpochs([]);
     this.snapshots = new ProducerSnapshots(store.disk, request.directory, []);
     this.recoveryPoint = request.recoveryPoint;
@@ -117,19 +118,8 @@ class LogLoader {
   }
 
   load(): LogParts {
-    const { request, segments, store } = this;
-    const listed = this.list();
-    const files = this.cleanUp(listed);
-    const traces = request.isClean ? files : listed;
-    if (!request.endsAtGap) files.push(...findLostSegments(traces, files, request.logStartOffset));
-    this.loadEpochs(files);
-    this.gaps.load(files);
-    const snapshotOffsets = files
-      .filter((file) => file.name.endsWith(SNAPSHOT_SUFFIX))
-      .map((file) => offsetOfName(file.name))
-      .filter((offset) => offset >= 0);
-    this.snapshots = new ProducerSnapshots(store.disk, request.directory, snapshotOffsets);
-    this.loadSegments(files);
+    const { request, segments, store, missing } = this;
+    this.loadFiles();
     const recovered = request.isClean ? null : this.recoverLog();
     let logEndOffset = recovered?.endOffset ?? this.endOffset;
     if (logEndOffset < request.logStartOffset) {
@@ -157,21 +147,39 @@ class LogLoader {
     const recoveryPoint = request.isClean
       ? logEndOffset
       : Math.min(this.recoveryPoint, logEndOffset);
-    const { lost: gaps, expected } = this.gaps.save(segments, localStartOffset, logEndOffset);
-    if (gaps.length > 0) {
-      this.warn(`${describeGaps(gaps)} are missing; a power loss or disk damage has removed them`);
-    }
-    return {
-      segments,
-      epochs,
-      producers,
-      snapshots,
-      logStartOffset,
-      recoveryPoint,
-      logEndOffset,
-      gaps,
-      expectedGaps: expected,
-    };
+    missing.saveLoaded(localStartOffset, logEndOffset);
+    if (missing.lost.length > 0)
+      this.warn(
+        `${describeGaps(missing.lost)} are missing; a power loss or disk damage has removed them`,
+      );
+    const offsets = { logStartOffset, recoveryPoint, logEndOffset };
+    return { segments, epochs, producers, snapshots, missing, ...offsets };
+  }
+
+  private loadFiles(): void {
+    const { request, store } = this;
+    const listed = this.list();
+    const files = removeLeftovers(store, request.directory, listed) ? this.list() : listed;
+    // The recovery workers' results are keyed by file names, which the cleanup may have changed.
+    if (files !== listed) this.checked = null;
+    const traces = request.isClean ? files : listed;
+    if (request.kind === 'partition')
+      files.push(...findLostSegments(traces, files, request.logStartOffset));
+    const names = files.map(({ name }) => name);
+    const offsetsOf = (suffix: string): number[] =>
+      names
+        .filter((name) => name.endsWith(suffix))
+        .map((name) => offsetOfName(suffix === SNAPSHOT_SUFFIX ? name : name.replace('-', '.')))
+        .filter((offset) => offset >= 0);
+    if (names.includes(LEADER_EPOCH_FILE)) this.loadEpochs();
+    this.missing.load(names, store.logger);
+    this.deletedEndOffset = Math.max(this.deletedEndOffset, ...offsetsOf('.checkpoint'));
+    this.snapshots = new ProducerSnapshots(
+      store.disk,
+      request.directory,
+      offsetsOf(SNAPSHOT_SUFFIX),
+    );
+    this.loadSegments(files);
   }
 
   /** Lists the partition directory. Only segment and index files need their sizes. */
@@ -185,84 +193,13 @@ class LogLoader {
     for (const segment of this.segments.all) this.store.files.close(segment.file);
   }
 
-  /** Removes or renames leftover files and returns the resulting listing. */
-  private cleanUp(files: FileInfo[]): FileInfo[] {
-    const { disk } = this.store;
-    const pathOf = (name: string): string => `${this.request.directory}/${name}`;
-    const isOurs = (name: string): boolean => offsetOfName(name) >= 0;
-    const names = new Set(files.map((file) => file.name));
-    let cleanedMin = Infinity;
-    let hasLeftovers = false;
-    for (const { name } of files) {
-      if (name.endsWith(DELETED_SUFFIX) && !name.endsWith(`.checkpoint${DELETED_SUFFIX}`)) {
-        if (isHalfDeleted(name, names)) {
-          disk.rename(pathOf(name), pathOf(name.slice(0, -DELETED_SUFFIX.length)));
-        } else {
-          disk.remove(pathOf(name));
-        }
-        hasLeftovers = true;
-      } else if (name.endsWith(CLEANED_SUFFIX) && isOurs(name)) {
-        cleanedMin = Math.min(cleanedMin, offsetOfName(name));
-        disk.remove(pathOf(name));
-        hasLeftovers = true;
-      }
-    }
-    const swaps = files.filter((file) => file.name.endsWith(SWAP_SUFFIX) && isOurs(file.name));
-    if (swaps.length > 0) {
-      this.finishSwaps(swaps, cleanedMin);
-      hasLeftovers = true;
-    }
-    if (!hasLeftovers) return files;
-    // Discard the recovery workers' results, because they are keyed by file names that the cleanup may have changed.
-    this.checked = null;
-    return this.list();
-  }
-
-  private finishSwaps(swaps: readonly FileInfo[], cleanedMin: number): void {
-    const { disk, files } = this.store;
-    const { directory, wallMs } = this.request;
-    let from = Infinity;
-    let end = -1;
-    const good = swaps.filter((swap) => {
-      if (offsetOfName(swap.name) < cleanedMin) return true;
-      disk.remove(`${directory}/${swap.name}`);
-      return false;
-    });
-    for (const swap of good) {
-      if (!swap.name.endsWith(LOG_SUFFIX + SWAP_SUFFIX)) continue;
-      const base = offsetOfName(swap.name);
-      const segment = new Segment(disk, files, directory, base, swap.sizeBytes, wallMs);
-      segment.startEmpty();
-      segment.file.path += SWAP_SUFFIX;
-      from = Math.min(from, base);
-      end = Math.max(end, readSegmentEnd(this.store, segment).nextOffset);
-      files.close(segment.file);
-    }
-    // Remove the segments that the `.swap` files replace. Also remove every index file with the base offset of a
-    // `.swap` file, because such an index could describe either the old or the new `.log` file.
-    const bases = new Set(good.map((swap) => offsetOfName(swap.name)));
-    for (const { name } of disk.list(directory)) {
-      const base = offsetOfName(name);
-      const isReplaced = base >= from && base < end && !name.endsWith(SWAP_SUFFIX);
-      const isIndex = bases.has(base) && name.includes('index');
-      if (isIndex || (isReplaced && name !== offsetName(from) + LOG_SUFFIX)) {
-        if (!name.includes('.checkpoint')) disk.remove(`${directory}/${name}`);
-      }
-    }
-    disk.flushDirectorySync(directory);
-    for (const { name } of good) {
-      if (!name.endsWith(LOG_SUFFIX + SWAP_SUFFIX)) continue;
-      disk.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -SWAP_SUFFIX.length)}`);
-    }
-  }
-
-  private loadEpochs(files: readonly FileInfo[]): void {
-    if (!files.some(({ name }) => name === LEADER_EPOCH_FILE)) return;
+  private loadEpochs(): void {
     const content = this.store.disk.readFile(`${this.request.directory}/${LEADER_EPOCH_FILE}`);
     if (content === null) return;
     const epochs = epochsOfFile(content);
     if (epochs !== null) {
       this.epochs = epochs;
+      this.hasEpochFile = true;
       return;
     }
     this.warn('leader-epoch-checkpoint is malformed; rebuilding it from the batches');
@@ -291,26 +228,50 @@ class LogLoader {
       if (!byName.has(offsetName(base) + TXN_INDEX_SUFFIX)) segment.startWithoutAborted();
       const next = logs[i + 1];
       const isActive = next === undefined;
-      if (!this.request.isClean && !isActive && this.isBelowStart(next)) {
+      const endOffset = isActive ? Infinity : offsetOfName(next.name);
+      // A crash can restore some of the segments that retention had deleted, and so leave gaps between them.
+      if (!this.request.isClean && endOffset <= this.request.logStartOffset) {
         this.dropSegment(segment);
         continue;
       }
       // A segment that will be recovered needs no sanity check.
-      const isUnflushed = isActive || offsetOfName(next.name) > this.recoveryPoint;
-      if (!this.request.isClean && isUnflushed) continue;
+      if (!this.request.isClean && endOffset > this.recoveryPoint) continue;
       segment.isFlushedWhole = !isActive;
       const isSane = this.hasSaneIndexes(segment, byName, isActive);
-      if (!isSane || (isActive && !this.leadsToBatch(segment))) this.rebuildIndexes(segment, next);
+      if (!isSane || (isActive && !this.leadsToBatch(segment)))
+        this.rebuildIndexes(segment, endOffset);
       else if (isActive) this.checkEnd(segment);
+      else if (this.request.writer === 'foreign') this.adoptGap(segment, endOffset);
     }
+  }
+
+  /** Judges the gap after a segment that is not read, while the checkpoints still show that another program wrote it. */
+  private adoptGap(segment: Segment, endOffset: number): void {
+    const { nextOffset: startOffset, isWhole } = readSegmentEnd(segment);
+    const gap = { startOffset, endOffset, bytes: 'none' } as const;
+    // The first check of the segment finds any other verdict again.
+    if (
+      isWhole &&
+      startOffset < endOffset &&
+      judge(factsOf(gap, this.evidenceFor(segment, Infinity), false)) === 'assumed'
+    )
+      this.assume(gap);
+    if (segment.areIndexesPersisted) segment.dropIndexes();
+  }
+
+  private assume(gap: OffsetRange): void {
+    this.missing.note('expected', gap);
+    this.warn(
+      `${describeGaps([gap])} are absent; assuming that compaction on another replica has removed them`,
+    );
   }
 
   /** Finds the log end offset after a clean shutdown. If anything contradicts the last headers, it reads the whole segment. */
   private checkEnd(segment: Segment): void {
-    const { recoveryPoint, endsAtGap } = this.request;
-    const { nextOffset, isWhole, lastBaseOffset, lastEpoch } = readSegmentEnd(this.store, segment);
+    const { recoveryPoint, kind } = this.request;
+    const { nextOffset, isWhole, lastBaseOffset, lastEpoch } = readSegmentEnd(segment);
     this.endOffset = nextOffset;
-    if (endsAtGap || segment.sizeBytes === 0) return;
+    if (kind === 'metadata' || segment.sizeBytes === 0) return;
     const { txnIndex } = segment;
     const cachedEpoch = this.epochs.epochForOffset(lastBaseOffset);
     const isConsistent =
@@ -318,15 +279,7 @@ class LogLoader {
       (recoveryPoint === 0 || nextOffset === recoveryPoint) &&
       (cachedEpoch < 0 || cachedEpoch === lastEpoch) &&
       txnIndex.ceilingEntry(nextOffset) === txnIndex.count;
-    if (!isConsistent) this.recoverFlushed(segment, undefined);
-  }
-
-  /**
-   * Returns whether the segment that precedes `next` lies entirely below the log start offset. The broker had deleted
-   * such a segment or was about to. A crash may have restored only some of them, which would leave offset gaps.
-   */
-  private isBelowStart(next: FileInfo): boolean {
-    return offsetOfName(next.name) <= this.request.logStartOffset;
+    if (!isConsistent) this.recoverFlushed(segment, Infinity);
   }
 
   private hasSaneIndexes(
@@ -354,27 +307,25 @@ class LogLoader {
   private leadsToBatch(segment: Segment): boolean {
     const { count, lastPositionBytes, lastOffset: entryOffset } = segment.offsetIndex;
     if (count === 0) return true;
-    refuseOldFormat(this.store, segment, lastPositionBytes);
     const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
     if (!segment.readHeaderSync(lastPositionBytes, header)) return false;
     const isInside = baseOffset(header, 0) >= segment.baseOffset;
     return isInside && magic(header, 0) === MAGIC_V2 && lastOffset(header, 0) <= entryOffset;
   }
 
-  private rebuildIndexes(segment: Segment, next: FileInfo | undefined): void {
+  private rebuildIndexes(segment: Segment, endOffset: number): void {
     if (segment.sizeBytes > 0) {
       this.warn(
         `the indexes of segment ${segment.baseOffset} are missing or corrupt; rebuilding them`,
       );
     }
-    this.recoverFlushed(segment, next);
+    this.recoverFlushed(segment, endOffset);
   }
 
   /** Rebuilds the indexes of a segment that no power loss can have torn. */
-  private recoverFlushed(segment: Segment, next: FileInfo | undefined): void {
+  private recoverFlushed(segment: Segment, endOffset: number): void {
     const producers = this.producersAt(segment.baseOffset);
-    const endOffset = next === undefined ? Infinity : offsetOfName(next.name);
-    const { nextOffset } = this.recover(segment, producers, endOffset, Infinity, () => {});
+    const { nextOffset, rest } = this.recover(segment, producers, endOffset, Infinity, () => {});
     const { soundness } = segment;
     // The producer state comes from a later snapshot.
     soundness.wasReplayedDamaged = false;
@@ -382,7 +333,9 @@ class LogLoader {
     if (soundness.damage.length === 0) segment.replaceIndexFiles();
     // This creates the file of a lost segment.
     else this.store.files.use(segment.file);
-    if (next !== undefined) return;
+    for (const [i, part] of rest.entries())
+      this.recoverFlushed(part, rest[i + 1]?.baseOffset ?? endOffset);
+    if (endOffset < Infinity || rest.length > 0) return;
     this.endOffset = nextOffset;
     segment.isFlushedWhole = this.rollAfterDamage(nextOffset);
   }
@@ -400,44 +353,55 @@ class LogLoader {
     producers: ProducerState,
     endOffset: number,
     flushedEndOffset: number,
-    beforeCut: () => void,
+    beforeCut: RecoveryRequest['beforeCut'],
   ): RecoveredSegment {
-    const { request, gaps } = this;
-    const { recoveryPoint, logStartOffset, cleanedEndOffset, endsAtGap } = request;
-    const { sizeBytes } = segment;
-    const isFlushed = flushedEndOffset === Infinity;
-    const result = recoverSegment(this.store, segment, {
-      config: request.config,
-      directory: request.directory,
-      epochs: this.epochs,
-      producers,
-      endOffset,
-      flushedEndOffset,
-      endsAtDamage: endsAtGap,
-      cleanEndOffset: request.isClean && !endsAtGap ? recoveryPoint : 0,
-      checked: isFlushed
-        ? undefined
-        : this.checked?.get(offsetName(segment.baseOffset) + LOG_SUFFIX),
-      isGapExpected: (start, end) =>
-        endsAtGap ||
-        start >= flushedEndOffset ||
-        end <= logStartOffset ||
-        gaps.isKnownLoss(start, end) ||
-        !segment.indexesRecordsFrom(start, end),
-      mayPrecedeLast: (start, end, nextOffset) =>
-        nextOffset === recoveryPoint ||
-        gaps.isExpected(start, end, Math.max(logStartOffset, cleanedEndOffset)),
-      beforeCut,
-    });
-    const { cut, rest } = result;
-    if (cut !== null) {
-      const droppedBytes = rest.reduce((sum, it) => sum - it.sizeBytes, sizeBytes - cut.startBytes);
+    const { epochs, hasEpochFile } = this;
+    const { config, directory, kind } = this.request;
+    const { sizeBytes, baseOffset: base } = segment;
+    const evidence = this.evidenceFor(segment, flushedEndOffset);
+    const checked =
+      flushedEndOffset === Infinity ? undefined : this.checked?.get(offsetName(base) + LOG_SUFFIX);
+    const log = { config, directory, epochs, hasEpochFile, producers };
+    const request = { ...log, endOffset, evidence, checked, beforeCut };
+    const result = new SegmentRecovery(this.store, segment, request).run();
+    const { removed, rest } = result;
+    for (const part of rest) this.segments.add(part);
+    for (const gap of result.assumed) this.assume(gap);
+    for (const { startOffset, verdict, ...hole } of kind === 'partition' ? removed : []) {
+      const gap = { startOffset, endOffset: verdict === 'end' ? endOffset : hole.endOffset };
+      if (startOffset < gap.endOffset && gap.endOffset < Infinity) this.missing.note('lost', gap);
+    }
+    const droppedBytes = rest.reduce(
+      (sum, it) => sum - it.sizeBytes,
+      sizeBytes - segment.sizeBytes,
+    );
+    if (droppedBytes > 0) {
+      const { startBytes, startOffset, reason } = removed[0]!;
       this.warn(
-        `segment ${segment.baseOffset} was truncated at byte ${cut.startBytes}, offset ` +
-          `${cut.startOffset}: invalid batch (${cut.reason}); ${droppedBytes} bytes are dropped`,
+        `segment ${base} was truncated at byte ${startBytes}, offset ` +
+          `${startOffset}: invalid batch (${reason}); ${droppedBytes} bytes are dropped`,
       );
     }
     return result;
+  }
+
+  private evidenceFor(segment: Segment, flushedEndOffset: number): Evidence {
+    const { missing, deletedEndOffset: logStartOffset } = this;
+    const { kind, writer, isClean, recoveryPoint, highWatermark, cleanedEndOffset } = this.request;
+    // The topic's config arrives only with the metadata.
+    const context = { logStartOffset, cleanedEndOffset, config: { cleanupCompact: true } };
+    // Only a segment's first gap is recorded (`LogState.recordInnerGap`), and a hole beside it can hide it from the scan.
+    const hasRecordedGap = missing.expected.some(({ endOffset }) => endOffset > segment.baseOffset);
+    return {
+      log: kind,
+      writer,
+      flushedEndOffset,
+      cleanEndOffset: isClean ? recoveryPoint : 0,
+      checkpointedOffset: Math.max(recoveryPoint, highWatermark),
+      excuseFor: (range, hasGaps) =>
+        missing.excuseFor(context, range, hasGaps || hasRecordedGap || segment.soundness.hasGaps),
+      isIndexed: (range) => segment.indexesRecordsIn(range),
+    };
   }
 
   /** Recovers the unflushed segments. Returns null if there are none. */
@@ -448,48 +412,39 @@ class LogLoader {
     const producers = this.producersAt(unflushed[0]!.baseOffset);
     let endOffset = -1;
     for (const [i, segment] of unflushed.entries()) {
-      const beforeCut = (): void => {
+      const beforeCut = (removed: readonly Hole[]): void => {
         // Flush older segments first, because a later segment must not become durable before them.
-        for (const older of unflushed.slice(0, i)) {
+        for (const older of removed[0]!.bytes === 'none' ? [] : unflushed.slice(0, i))
           store.disk.flushSync(store.files.use(older.file));
-        }
-        if (request.endsAtGap && segment !== segments.active) this.dropAfter(segment);
+        const end = removed.find(({ verdict }) => verdict === 'end');
+        if (end === undefined || segment === segments.active) return;
+        this.endAt(segment, end.startOffset);
+        unflushed.length = i + 1;
       };
       const bound = unflushed[i + 1]?.baseOffset ?? Infinity;
       // The cleaner rewrites only flushed segments, so no power loss has emptied one below its checkpoint.
       const isEmptied = segment.sizeBytes === 0 && bound <= request.cleanedEndOffset;
       const flushedEndOffset = isEmptied ? bound : request.recoveryPoint;
       const result = this.recover(segment, producers, bound, flushedEndOffset, beforeCut);
-      for (const part of result.rest) segments.add(part);
       unflushed.splice(i + 1, 0, ...result.rest);
       endOffset = result.nextOffset;
-      const wasCut = result.cut !== null;
       const next = unflushed[i + 1];
       producers.mapEndOffset = Math.max(producers.mapEndOffset, endOffset);
       if (next === undefined && this.rollAfterDamage(endOffset)) this.snapshots.take(producers);
-      if (next === undefined || segment === segments.active) break;
+      if (next === undefined) break;
       // After a loss, replace the next segment's snapshot, which describes batches that no longer exist.
-      if (this.gaps.check(endOffset, next.baseOffset, wasCut))
+      if (result.removed.length > 0 && endOffset < next.baseOffset)
         producers.mapEndOffset = next.baseOffset;
       // Write a producer snapshot after each recovered segment except the active one. The producer state at the log end
       // stays in memory, and the next recovery reads the active segment in full again.
       this.snapshots.take(producers);
     }
-    return { producers, endOffset: this.endAtGap(endOffset) };
-  }
-
-  /**
-   * Ends the log at a gap that no record follows, because a follower or consumer could never reach an end offset beyond
-   * it. Returns the new log end offset.
-   */
-  private endAtGap(endOffset: number): number {
-    const { segments, request } = this;
-    const gap = this.gaps.newGaps.find((it) => request.endsAtGap || it.endOffset === endOffset);
-    if (gap === undefined) return endOffset;
-    this.warn(`the records from offset ${gap.startOffset} on are lost, probably in a power loss`);
-    this.dropAfter(segments.at(segments.floorIndex(gap.startOffset))!);
-    segments.active.isFlushedWhole = false;
-    return gap.startOffset;
+    // If offsets 5 to 9 are lost and the segment at 10 is empty, no reader could ever reach a log end offset of 10.
+    const gap = this.missing.lost.at(-1);
+    if (gap?.endOffset !== endOffset || gap.startOffset < unflushed[0]!.baseOffset)
+      return { producers, endOffset };
+    this.endAt(segments.at(segments.floorIndex(gap.startOffset))!, gap.startOffset);
+    return { producers, endOffset: gap.startOffset };
   }
 
   /**
@@ -511,7 +466,7 @@ class LogLoader {
     const producers = new ProducerState(store.options.producerIdExpirationMs);
     const rebuild = { store, segments, snapshots, producers, logStartOffset };
     // The metadata log has no producers.
-    const mayLackSnapshots = request.endsAtGap;
+    const mayLackSnapshots = request.kind === 'metadata';
     rebuildProducers(rebuild, logEndOffset, request.isClean && mayLackSnapshots, request.wallMs);
     return producers;
   }
@@ -534,7 +489,9 @@ class LogLoader {
   }
 
   /** Deletes the segments after `last` durably and newest first, so that no crash leaves another gap. */
-  private dropAfter(last: Segment): void {
+  private endAt(last: Segment, endOffset: number): void {
+    this.warn(`the records from offset ${endOffset} on are lost, probably in a power loss`);
+    last.isFlushedWhole = false;
     const later = this.segments.all.filter(({ baseOffset }) => baseOffset > last.baseOffset);
     this.warn(`${later.length} segment(s) after segment ${last.baseOffset} are dropped`);
     for (const segment of later.reverse()) {
@@ -567,16 +524,4 @@ class LogLoader {
   private warn(message: string): void {
     this.store.logger.warn(`Loading ${this.request.directory}: ${message}.`);
   }
-}
-
-/**
- * Returns whether `name` is a `.txnindex.deleted` file whose `.log` file still has its normal name, because a power
- * loss undid part of the segment's deletion. The loader must rename such an index back. It rebuilds missing offset and
- * time indexes, but cannot tell that a transaction index is missing.
- */
-function isHalfDeleted(name: string, names: ReadonlySet<string>): boolean {
-  if (!name.endsWith(TXN_INDEX_SUFFIX + DELETED_SUFFIX)) return false;
-  if (names.has(name.slice(0, -DELETED_SUFFIX.length))) return false;
-  const log = offsetName(offsetOfName(name)) + LOG_SUFFIX;
-  return names.has(log) && !names.has(log + DELETED_SUFFIX);
 }

@@ -20,10 +20,10 @@ import type { LogState } from '../state/log-state.ts';
 const FINAL_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, SNAPSHOT_SUFFIX];
 
 /**
- * Marks the logs whose oldest segments were removed together with their indexes. This broker checkpoints the log start offset
- * before it deletes a segment, so a first segment above the checkpoint shows a loss, if this broker wrote the checkpoints last:
- * Apache Kafka omits an offset that equals the first segment's. The leader epoch cache must confirm that records are missing,
- * because the checkpoint lags after a hand-over or a move between log directories.
+ * Marks the logs whose oldest segments were removed together with their indexes. Suppose that the first segment begins
+ * at 340, and the checkpointed log start offset is 0. Retention would have checkpointed 340 before it deleted anything, so
+ * offsets 0 to 339 are lost. There are two exceptions. Apache Kafka omits a start offset that equals the first segment's. And
+ * the checkpoint lags after a move between log directories, so the leader epoch cache must still have an epoch for offset 339.
  */
 export function markLostStarts(
   disk: Disk,
@@ -42,7 +42,7 @@ export function markLostStarts(
   const isEarly = !isClean && (points === null || parseOffsets(points)?.length === 0);
   const areOurs = isEarly || (points !== null && hasChecksum(points));
   const areStartsKnown = starts === null ? !isClean : parseOffsets(starts) !== null;
-  for (const log of late) log.lacksFirstSegments = areOurs && areStartsKnown;
+  for (const log of late) log.missing.lacksFirstSegments = areOurs && areStartsKnown;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import type { Log } from '../log.ts';
 import type { SuspectedLoss } from '../state/log-store.ts';
-import { describeGaps } from '../state/offset-gaps.ts';
+import { describeGaps } from '../state/missing-ranges.ts';
 import type { LoadedDirectory } from './log-directory-loader.ts';
 
 export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): SuspectedLoss[] {
@@ -39,7 +39,8 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
   }
   for (const [name, log] of logs) {
     if (log.isUnidentified) add(name, log.logEndOffset, `${name} has records but no topic id`);
-    if (log.gaps.length > 0) add(name, 0, `${name} lacks ${describeGaps(log.gaps)}`);
+    if (log.missing.lost.length > 0)
+      add(name, 0, `${name} lacks ${describeGaps(log.missing.lost)}`);
   }
   return losses;
 }

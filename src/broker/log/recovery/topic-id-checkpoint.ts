@@ -45,8 +45,8 @@ export class TopicIdCheckpoint {
       if (log.logDirectory !== directory) continue;
       if (log.topicId !== ZERO_UUID && !log.isMetadataLog) all.push(log);
     }
-    const added = all.filter((log) => log.identityIsDirty && !log.isTopicIdCheckpointed);
-    for (const log of added) log.isTopicIdCheckpointed = true;
+    const added = all.filter((log) => log.dirty.identity && log.dirty.topicIdEntry);
+    for (const log of added) log.markFlushed('topicIdEntry');
     if (added.length === 0) return;
     const path = `${directory.path}/${TOPIC_ID_FILE}`;
     const linesLeft = this.linesLeft.get(directory);

@@ -8,6 +8,8 @@
  * has the size of the damaged bytes, or if neither log has compacted it. Otherwise the whole compacted part of the log is
  * replaced with one replica's version.
  */
+
+import { assert } from '../../../base/assert.ts';
 import {
   discardCleaned,
   flushCleaned,
@@ -18,18 +20,16 @@ import { SlicePacer } from '../cleaner/slice-pacer.ts';
 import { INDEX_SUFFIX } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import { WINDOW_BYTES } from '../scan/file-window.ts';
-import type { Damage } from '../scan/segment-scan.ts';
+import { type Evidence, type Hole, ONLY_BYTES } from '../scan/hole.ts';
 import { RELATIVE_OFFSET_MAX, type Segment } from '../segments/segment.ts';
 import { addLostSegment } from '../soundness/lost-start.ts';
 import {
   boundsOf,
   checkSegment,
   endOffsetOf,
-  mayBeCompacted,
-  type SegmentVerdict,
+  type SegmentReport,
 } from '../soundness/segment-check.ts';
-import { applyVerdict } from '../soundness/verify-segment.ts';
-import { expectGaps } from '../state/offset-gaps.ts';
+import { applyReport } from '../soundness/verify-segment.ts';
 import { flushOf, type Task } from '../tasks/task.ts';
 import { reloadProducers } from '../truncation/log-truncation.ts';
 import { deleteSegment } from '../writing/log-deletion.ts';
@@ -44,7 +44,7 @@ export class SegmentRepair {
   /** The range that the repair is fetching, or null. Its owner must supply it while it `isWaiting`. */
   fetch: RangeFetch | null = null;
   /** The ranges that the log has again. */
-  repaired: readonly Damage[] = [];
+  repaired: readonly Hole[] = [];
   /** Why a range stays damaged although a replica may have it, or null. */
   obstacle: string | null = null;
   private isReplaced = false;
@@ -63,7 +63,7 @@ export class SegmentRepair {
 
   *run(): Task {
     const { log, segment } = this;
-    log.isBeingCleaned = true;
+    log.beginRewrite();
     try {
       yield* this.close(segment);
       yield* this.writeNew([segment], (copy) => this.replaceRanges(copy));
@@ -73,7 +73,7 @@ export class SegmentRepair {
       yield* this.close(group.at(-1)!);
       yield* this.writeNew(group, (copy) => this.replaceAll(copy, group));
     } finally {
-      log.isBeingCleaned = false;
+      log.endRewrite();
     }
   }
 
@@ -114,39 +114,39 @@ export class SegmentRepair {
       if (!this.isReplaced) store.files.retire(copy.file);
       if (!log.isOffline) {
         store.attempt(logDirectory, `repairing ${log.directory}`, () => {
-          if (this.isReplaced) log.endSwapSync?.();
+          if (this.isReplaced) log.endSwap();
           else discardCleaned(log, copy);
         });
       }
-      log.endSwapSync = null;
+      log.setSwap(null);
     }
   }
 
   private *replaceRanges(copy: Segment): Task {
     const { log, segment } = this;
     const { damage } = segment.soundness;
-    const repaired: Damage[] = [];
+    const repaired: Hole[] = [];
     for (const range of damage) if (yield* this.replaceRange(copy, range)) repaired.push(range);
     if (repaired.length === 0) return;
     yield* this.copyUpTo(copy, segment.sizeBytes);
     const endOffset = endOffsetOf(log, segment);
     const lacksEnd = damage.some((it) => it.endOffset === endOffset && !repaired.includes(it));
-    const verdict = yield* this.check(copy, endOffset, !lacksEnd);
-    if (verdict.damage.length > damage.length - repaired.length) {
+    const report = yield* this.check(copy, endOffset, !lacksEnd);
+    if (report.damage.length > damage.length - repaired.length) {
       // More of the old file has been damaged since its check.
       log.requestCheck(segment, false);
       return;
     }
     yield flushOf(log, copy.file);
-    this.replaceFile(copy, verdict);
+    this.replaceFile(copy, report);
     this.repaired = repaired.map((it) => ({ ...it, endOffset: Math.min(it.endOffset, endOffset) }));
   }
 
   /** Writes the new file up to the end of this range. Returns false, and leaves the range to copy, if no replica has it. */
-  private *replaceRange(copy: Segment, range: Damage): Task<boolean> {
+  private *replaceRange(copy: Segment, range: Hole): Task<boolean> {
     const { log, segment } = this;
     const { startBytes, endBytes, startOffset, endOffset } = range;
-    const allowsGaps = segment.soundness.hasGaps || mayBeCompacted(log, startOffset);
+    const allowsGaps = segment.soundness.hasGaps || log.missing.mayBeCompacted(log, startOffset);
     // One empty segment can stand for many removed ones.
     const bytesMax = segment.sizeBytes === 0 ? log.config.segmentBytes : Infinity;
     const fetch = new RangeFetch(log, startOffset, endOffset, allowsGaps, bytesMax);
@@ -166,7 +166,7 @@ export class SegmentRepair {
       this.copiedBytes = endBytes;
       if (fetch.endOffset < endOffset) {
         addLostSegment(log, fetch.endOffset);
-        segment.soundness.damage = [{ ...range, endOffset: fetch.endOffset }];
+        segment.soundness.setDamage([{ ...range, endOffset: fetch.endOffset }]);
       }
       return true;
     }
@@ -195,14 +195,13 @@ export class SegmentRepair {
       }
       yield* this.write(copy, batches);
     }
-    const verdict = yield* this.check(copy, endOffset, true);
-    if (verdict.damage.length > 0) return;
-    copy.adoptIndexes(verdict.rebuilt);
+    const report = yield* this.check(copy, endOffset, true);
+    if (report.damage.length > 0) return;
+    copy.adoptIndexes(report.rebuilt);
     yield* flushCleaned(log, copy);
-    expectGaps(log, 0, endOffset);
+    log.missing.expect(0, endOffset);
     // The other replica may have records that this log's cleaner had removed. They must go again before their tombstones do.
-    log.cleanedEndOffset = Math.min(log.cleanedEndOffset, copy.baseOffset);
-    log.store.saveMovedBack();
+    log.markUncleanedFrom(copy.baseOffset);
     if (log.isOffline) return;
     const damage = group.flatMap(({ soundness }) => soundness.damage);
     yield* swapIn(
@@ -215,7 +214,7 @@ export class SegmentRepair {
       () => {
         this.isReplaced = true;
         this.repaired = damage;
-        this.onReplaced(copy, group, { ...verdict, indexFaults: [], hasOtherAborts: false });
+        this.onReplaced(copy, group, { ...report, indexFaults: [], hasOtherAborts: false });
       },
     );
   }
@@ -252,21 +251,28 @@ export class SegmentRepair {
     }
   }
 
-  private *check(copy: Segment, endOffset: number, mayEndEarly: boolean): Task<SegmentVerdict> {
-    const isGapExpected = (): boolean => mayEndEarly;
+  private *check(copy: Segment, endOffset: number, mayEndEarly: boolean): Task<SegmentReport> {
+    const evidence: Evidence = {
+      ...ONLY_BYTES,
+      excuseFor: () => (mayEndEarly ? 'compacted' : 'none'),
+    };
     const { log } = this;
-    const bounds = { ...boundsOf(log, copy), endOffset, doubtsEpochs: false, isGapExpected };
-    const verdict = yield* checkSegment(log, copy, bounds);
-    return { ...verdict, indexFaults: [] };
+    const bounds = { ...boundsOf(log, copy), endOffset, doubtsEpochs: false, evidence };
+    const report = yield* checkSegment(log, copy, bounds);
+    return { ...report, indexFaults: [] };
   }
 
   /**
    * Renames the new file over the old one. The offset index is missing meanwhile, so that a startup after a crash rebuilds
    * all indexes from whichever file it finds.
    */
-  private replaceFile(copy: Segment, verdict: SegmentVerdict): void {
+  private replaceFile(copy: Segment, report: SegmentReport): void {
     const { log, segment } = this;
     const { disk, files, coldReads } = log.store;
+    assert(
+      log.segments.all.includes(segment) && segment !== log.segments.active,
+      'a repair replaces a closed segment',
+    );
     const indexPath = segment.pathOf(INDEX_SUFFIX);
     if (disk.exists(indexPath)) disk.remove(indexPath);
     disk.flushDirectorySync(log.directory);
@@ -276,23 +282,24 @@ export class SegmentRepair {
     this.isReplaced = true;
     log.segments.add(copy);
     disk.flushDirectorySync(log.directory);
-    copy.adoptIndexes(verdict.rebuilt);
+    copy.adoptIndexes(report.rebuilt);
     copy.replaceIndexFiles();
     copy.isFlushedWhole = segment.isFlushedWhole;
-    log.tail.forgetBefore(verdict.bounds.endOffset);
+    log.tail.forgetBefore(report.bounds.endOffset);
     coldReads.forget(log);
-    this.onReplaced(copy, [segment], { ...verdict, hasOtherAborts: false });
+    this.onReplaced(copy, [segment], { ...report, hasOtherAborts: false });
   }
 
-  private onReplaced(copy: Segment, old: readonly Segment[], verdict: SegmentVerdict): void {
+  private onReplaced(copy: Segment, old: readonly Segment[], report: SegmentReport): void {
     const { log } = this;
-    applyVerdict(log, copy, verdict, false);
+    applyReport(log, copy, report, false);
     log.store.damagedLogs.add(log);
     // The producer snapshot between two lost segments was built without the records of the first.
-    const next = log.segments.at(log.segments.floorIndex(copy.baseOffset) + 1)!;
+    const next = log.segments.after(copy)!;
     if (next.sizeBytes === 0 && next.soundness.damage.length > 0)
       log.snapshots.remove(next.baseOffset);
-    // A restart forgets the flag, but the damage of a crash lies in the last segments that startup has loaded.
+    // Startup may have skipped the damaged batches and saved a producer snapshot without them. A second restart loads that
+    // snapshot, and no longer knows of `wasReplayedDamaged`. Such damage lies in one of the last two segments.
     const isRecent =
       copy.baseOffset < log.loadedEndOffset &&
       log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
@@ -301,10 +308,10 @@ export class SegmentRepair {
     log.snapshots.removeOutside(-1, copy.baseOffset);
     reloadProducers(log, log.store.wallMs);
     log.producers.onHighWatermark(log.highWatermark);
-    for (const later of log.segments.between(verdict.bounds.endOffset, Infinity)) {
+    for (const later of log.segments.between(report.bounds.endOffset, Infinity)) {
       if (later.soundness.hasTransactions) later.soundness.isChecked = false;
     }
-    log.loadedEndOffset = log.logEndOffset;
+    log.distrustAppended();
   }
 
   /** Returns the offset below which this log has been compacted, by its own cleaner or by a leader's. */
@@ -312,7 +319,7 @@ export class SegmentRepair {
     const { log } = this;
     const last = log.segments.all.findLast(({ soundness }) => soundness.hasGaps);
     const copiedEndOffset = last === undefined ? 0 : endOffsetOf(log, last);
-    return Math.max(log.cleanedEndOffset, log.expectedGaps.at(-1)?.endOffset ?? 0, copiedEndOffset);
+    return Math.max(log.missing.compactedEndOffset(log), copiedEndOffset);
   }
 
   private compactedSegments(): Segment[] {

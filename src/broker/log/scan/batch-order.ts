@@ -5,11 +5,14 @@
  * An offset gap alone is not damage, because compaction leaves gaps. A batch that has moved out of its own range also
  * overlaps a neighbor. Likewise, only a single batch that breaks the order of the epochs is damaged.
  */
+
+import { assert } from '../../../base/assert.ts';
 import {
   baseOffset,
   lastOffset,
   partitionLeaderEpoch,
 } from '../../../protocol/records/record-batch.ts';
+import { type Evidence, ONLY_BYTES } from './hole.ts';
 
 /** What is known about a segment without reading it. */
 export type SegmentBounds = {
@@ -26,13 +29,7 @@ export type SegmentBounds = {
    * another replica can decide.
    */
   readonly doubtsEpochs: boolean;
-  /**
-   * Returns whether the segment may end at `startOffset` although the next one begins at `endOffset`. `hasGaps` means that
-   * there are gaps between its sound batches.
-   */
-  isGapExpected(startOffset: number, endOffset: number, hasGaps: boolean): boolean;
-  /** Returns whether this gap may precede the last batch of a segment without a known end. That batch ends at `nextOffset`. */
-  mayPrecedeLast?(startOffset: number, endOffset: number, nextOffset: number): boolean;
+  readonly evidence: Evidence;
 };
 
 /** The fields of the following header. That batch has not been checked. */
@@ -47,6 +44,12 @@ export type OrderFault = {
 const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 /** No rollback of the metadata undoes this many elections of one partition. */
 const EPOCH_STEP_MAX = 0xffff;
+
+/** Returns the bounds for a scan that looks only for invalid bytes. */
+export function plainBounds(base: number, sizeBytes: number, endOffset: number): SegmentBounds {
+  const noEpochs = { epochAt: () => -1, doubtsEpochs: false };
+  return { baseOffset: base, sizeBytes, endOffset, evidence: ONLY_BYTES, ...noEpochs };
+}
 
 export function nextHeaderAt(buffer: Buffer, at: number): NextHeader {
   return { baseOffset: baseOffset(buffer, at), leaderEpoch: partitionLeaderEpoch(buffer, at) };
@@ -78,6 +81,12 @@ export class BatchOrder {
     return offset >= this.nextOffset && offset < this.endOffset;
   }
 
+  /** Returns whether any history of elections could give the next batch this epoch. */
+  admitsEpoch(leaderEpoch: number): boolean {
+    const known = Math.max(this.leaderEpoch, this.bounds.epochAt(this.nextOffset));
+    return leaderEpoch >= -1 && (known < 0 || leaderEpoch - known <= EPOCH_STEP_MAX);
+  }
+
   /** Returns whether the batch continues the log exactly as expected, so that it needs no `findFault`. */
   isRegular(buffer: Buffer, at: number): boolean {
     const { nextOffset } = this;
@@ -102,9 +111,6 @@ export class BatchOrder {
       const reason = `its offsets ${first} to ${last} overlap the next batch`;
       return { reason, includesNext: next.baseOffset > earliestEnd };
     }
-    if (next === null && this.hasLastBatchMoved(first, last)) {
-      return { reason: `it starts at offset ${first}, not at ${nextOffset}`, includesNext: false };
-    }
     const leaderEpoch = partitionLeaderEpoch(buffer, at);
     if (!this.isEpochWrong(leaderEpoch, first, last, next)) return null;
     return { reason: `its leader epoch is ${leaderEpoch}`, includesNext: false };
@@ -112,6 +118,7 @@ export class BatchOrder {
 
   accept(buffer: Buffer, at: number): void {
     const first = baseOffset(buffer, at);
+    assert(this.admits(first), 'sound batches are in offset order');
     if (first > this.nextOffset && !this.followsDamage) this.hasGaps = true;
     this.followsDamage = false;
     this.nextOffset = lastOffset(buffer, at) + 1;
@@ -120,14 +127,6 @@ export class BatchOrder {
     const cached = this.bounds.epochAt(first);
     this.agreesWithCache = cached < 0 || cached === this.leaderEpoch || this.leaderEpoch < 0;
     if (!this.agreesWithCache) this.hasWrongEpochs = true;
-  }
-
-  /** The last batch of a log has nothing to overlap, so an unexplained gap of one bit before it counts as damage. */
-  private hasLastBatchMoved(first: number, last: number): boolean {
-    const { bounds, nextOffset } = this;
-    if (bounds.endOffset !== Infinity || this.hasGaps || this.followsDamage) return false;
-    const isOneBit = Number.isInteger(Math.log2(first - nextOffset));
-    return isOneBit && bounds.mayPrecedeLast?.(nextOffset, first, last + 1) === false;
   }
 
   private isEpochWrong(
@@ -142,16 +141,13 @@ export class BatchOrder {
     const cachedAfter = bounds.epochAt(Math.max(last + 1, next?.baseOffset ?? 0));
     const after = next?.leaderEpoch ?? (bounds.areEpochsStale ? -1 : cachedAfter);
     if (leaderEpoch < -1) return true;
-    // A leader whose metadata was rolled back writes lower epochs, and drops the higher ones from the cache. A batch that is
-    // out of order must therefore also have sound neighbors, and an epoch that a flipped bit or garbage explains.
-    const isOutOfOrder = leaderEpoch < before || leaderEpoch > after;
-    const areNeighborsRight =
-      cached < 0 ? before === after : this.agreesWithCache && after === cachedAfter;
-    const flipped = leaderEpoch ^ (cached < 0 ? after : cached);
-    const isExplained = (flipped & (flipped - 1)) === 0 || leaderEpoch - after > EPOCH_STEP_MAX;
-    if (isOutOfOrder && areNeighborsRight && isExplained && before <= after && after >= 0)
-      return true;
-    if (!bounds.doubtsEpochs || cached < 0 || leaderEpoch === -1) return false;
-    return this.agreesWithCache && after === cachedAfter && bounds.epochAt(last) === cached;
+    if (leaderEpoch > after && !this.admitsEpoch(leaderEpoch)) return true;
+    // If the neighbors contradict the cache too, the cache is what is wrong.
+    if (cached < 0 || !this.agreesWithCache || after !== cachedAfter) return false;
+    // The epochs 1, 4, 2 are sound if the metadata was rolled back, and the cache then begins an entry at the third batch.
+    // No history explains 1, 4, 1 within one entry, or 3, 1, 3.
+    const isOutOfOrder = leaderEpoch < before || (leaderEpoch > after && after === cached);
+    if (isOutOfOrder && before <= after) return true;
+    return bounds.doubtsEpochs && leaderEpoch !== -1 && bounds.epochAt(last) === cached;
   }
 }

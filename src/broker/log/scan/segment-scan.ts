@@ -1,6 +1,6 @@
 /**
- * Finds the sound batches and the damaged ranges of a `.log` file. After a damaged batch, the scan continues with the
- * next sound one.
+ * Surveys a `.log` file: finds its sound batches and its holes, and has `recovery-table.ts` judge each hole. The scan changes
+ * nothing, and continues after a hole with the next sound batch.
  *
  * A record's value can contain bytes that look like batches. The scan therefore trusts a damaged batch's length whenever
  * it can, and otherwise resumes only where a chain of headers begins.
@@ -14,23 +14,24 @@ import {
   MAGIC_POSITION,
   MAGIC_V2,
   magic,
+  partitionLeaderEpoch,
 } from '../../../protocol/records/record-batch.ts';
+import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { LogFile } from '../file-pool.ts';
 import type { Task } from '../tasks/task.ts';
 import { findHeaderFault, hasValidCrc } from './batch-frame.ts';
-import { BatchOrder, type NextHeader, nextHeaderAt, type SegmentBounds } from './batch-order.ts';
+import {
+  BatchOrder,
+  type NextHeader,
+  nextHeaderAt,
+  type OrderFault,
+  type SegmentBounds,
+} from './batch-order.ts';
+import { countOffsets, hasLostWrite, isZeroed } from './broken-batch.ts';
 import { FileWindow } from './file-window.ts';
-
-/** The bytes of a segment that cannot be trusted, and the offsets that they may have held. Either range can be empty. */
-export type Damage = {
-  readonly startBytes: number;
-  readonly endBytes: number;
-  readonly startOffset: number;
-  /** Exclusive. Infinity if the damage reaches the end of a segment whose end offset is not known. */
-  readonly endOffset: number;
-  /** What is wrong with the first batch, such as "its CRC is wrong". */
-  readonly reason: string;
-};
+import { factsOf, type Hole, type OffsetRange } from './hole.ts';
+import { isLegacyMessage, legacyMessageBytes } from './legacy-message-format.ts';
+import { judge, type Verdict } from './recovery-table.ts';
 
 /** Receives each sound batch, in order. The bytes are valid only during the call. */
 export type BatchVisitor = (buffer: Buffer, at: number, positionBytes: number) => void;
@@ -39,23 +40,14 @@ export type BatchVisitor = (buffer: Buffer, at: number, positionBytes: number) =
 export const UNCONFIRMED_BYTES_MAX: number = 16 * 1024 * 1024;
 /** A chain of headers of this length cannot lie inside a batch of the default `max.message.bytes`. */
 const CHAIN_BYTES = 2 * 1024 * 1024;
-const ZEROS = Buffer.alloc(MAGIC_POSITION + 1);
-
-/** Returns a text such as "offsets 5 to 9 (the batch at byte 300: its CRC is wrong)". */
-export function describeDamage(damage: Damage): string {
-  const { startOffset, endOffset, startBytes, endBytes, reason } = damage;
-  const offsets =
-    endOffset === Infinity
-      ? `the offsets from ${startOffset} on`
-      : `offsets ${startOffset} to ${endOffset - 1}`;
-  if (endBytes === 0 && startOffset < endOffset) return `${offsets} (the file is missing or empty)`;
-  const where = startOffset < endOffset ? offsets : `no offsets, before offset ${endOffset}`;
-  return `${where} (the batch at byte ${startBytes}: ${reason})`;
-}
+/** Bounds the CRCs that the search for a batch's real end computes. */
+const END_CANDIDATES_MAX = 8;
 
 export class SegmentScan {
-  /** The damaged ranges that the scan has passed, in file order. */
-  readonly damage: Damage[] = [];
+  /** The holes that the scan has passed, in file order, without the gaps that readers may skip. */
+  readonly holes: Hole[] = [];
+  /** The gaps with the verdict `assumed`. */
+  readonly assumed: OffsetRange[] = [];
   readonly order: BatchOrder;
   /** The position of the next batch to check. */
   positionBytes = 0;
@@ -63,7 +55,7 @@ export class SegmentScan {
   private readonly window: FileWindow;
   private readonly visit: BatchVisitor;
   /** The start of the damage that no sound batch has followed yet. */
-  private open: Omit<Damage, 'endBytes' | 'endOffset'> | null = null;
+  private open: Omit<Hole, 'endBytes' | 'endOffset' | 'verdict'> | null = null;
 
   /** `buffer` is memory for the reads, which scans may share if they run one after another. */
   constructor(
@@ -91,22 +83,28 @@ export class SegmentScan {
     return true;
   }
 
-  *run(): Task<readonly Damage[]> {
+  *run(): Task<readonly Hole[]> {
     const { window, order, bounds } = this;
     while (this.positionBytes < window.sizeBytes) {
       if (!this.acceptRegular()) yield* this.step();
     }
     const { nextOffset } = order;
     const { endOffset, sizeBytes } = bounds;
-    const lacksEnd = nextOffset < endOffset && endOffset !== Infinity;
-    if (
-      window.sizeBytes < sizeBytes ||
-      (lacksEnd && !bounds.isGapExpected(nextOffset, endOffset, order.hasGaps))
-    ) {
-      this.reject('it is missing', sizeBytes);
-    }
-    this.close(sizeBytes, endOffset);
-    return this.damage;
+    if (window.sizeBytes < sizeBytes) this.reject('it is missing', 'torn', sizeBytes);
+    else if (nextOffset < endOffset && endOffset !== Infinity)
+      this.reject('it is missing', 'none', sizeBytes);
+    this.close(sizeBytes, endOffset === Infinity ? yield* this.findLogEnd() : endOffset);
+    return this.holes;
+  }
+
+  /** Returns the offset at which a hole at the end of the log ends, or Infinity if nothing tells. */
+  private *findLogEnd(): Task<number> {
+    const { open, window } = this;
+    const { cleanEndOffset } = this.bounds.evidence;
+    if (open !== null && open.startOffset < cleanEndOffset) return cleanEndOffset;
+    if (open?.bytes !== 'other') return Infinity;
+    const bytes = yield* this.bytesAt(open.startBytes, window.sizeBytes - open.startBytes);
+    return open.startOffset + countOffsets(bytes);
   }
 
   /** The fast path: accepts the next batch if it is in the window, intact, and exactly what was expected. */
@@ -126,7 +124,15 @@ export class SegmentScan {
     const { window, order, positionBytes } = this;
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
-      this.reject(frameFault, yield* this.findResumption(positionBytes));
+      const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
+      const bytes = yield* this.classify(confirmedEnd >= 0);
+      const resumeBytes =
+        confirmedEnd >= 0 ? confirmedEnd : yield* this.findResumption(positionBytes);
+      this.reject(
+        bytes === 'oldFormat' ? yield* this.nameFormat() : frameFault,
+        bytes,
+        resumeBytes,
+      );
       return;
     }
     if (!order.isRegular(window.buffer, window.at(positionBytes))) {
@@ -137,15 +143,79 @@ export class SegmentScan {
       const nextAt = window.at(endBytes);
       const hasNext = window.has(endBytes, HEADER_SIZE_BYTES) && magic(buffer, nextAt) === MAGIC_V2;
       const next = hasNext ? nextHeaderAt(buffer, nextAt) : null;
-      const fault = order.findFault(buffer, window.at(positionBytes), next);
+      const at = window.at(positionBytes);
+      const fault =
+        order.findFault(buffer, at, next) ??
+        (next === null ? this.doubtLastBatch(buffer, at) : null);
       if (fault !== null) {
         const isNextIntact = fault.includesNext && (yield* this.loadBatch(endBytes)) === null;
         const nextBytes = isNextIntact ? batchSizeBytes(window.buffer, window.at(endBytes)) : 0;
-        this.reject(fault.reason, endBytes + nextBytes);
+        this.reject(fault.reason, yield* this.classify(true), endBytes + nextBytes);
         return;
       }
     }
     this.accept(window.buffer, window.at(positionBytes));
+  }
+
+  /** A batch with a wrong base offset overlaps the next batch or segment. The last one of a log only leaves a gap. */
+  private doubtLastBatch(buffer: Buffer, at: number): OrderFault | null {
+    const { order, bounds } = this;
+    const { evidence } = bounds;
+    const [expected, claimed] = [order.nextOffset, baseOffset(buffer, at)];
+    const endOffset = lastOffset(buffer, at) + 1;
+    if (bounds.endOffset !== Infinity || this.open !== null || claimed === expected) return null;
+    if (endOffset <= evidence.checkpointedOffset) return null;
+    const isRefuted = endOffset - (claimed - expected) === evidence.checkpointedOffset;
+    const gap = { startOffset: expected, endOffset: claimed, bytes: 'none' } as const;
+    const facts = factsOf(gap, evidence, order.hasGaps);
+    if (this.maySkip(gap, judge({ ...facts, end: isRefuted ? 'refuted' : 'claimed' }))) return null;
+    return { reason: `it starts at offset ${claimed}, not at ${expected}`, includesNext: false };
+  }
+
+  private maySkip(gap: OffsetRange, verdict: Verdict): boolean {
+    if (verdict === 'assumed') this.assumed.push(gap);
+    return verdict === 'harmless' || verdict === 'assumed';
+  }
+
+  /** Tells what the rejected batch looks like. `isWhole` means that its CRC has confirmed where it ends. */
+  private *classify(isWhole: boolean): Task<Hole['bytes']> {
+    const { positionBytes } = this;
+    if (this.open !== null) return this.open.bytes;
+    const leftBytes = this.window.sizeBytes - positionBytes;
+    const header = Buffer.from(
+      yield* this.bytesAt(positionBytes, Math.min(leftBytes, HEADER_SIZE_BYTES)),
+    );
+    const oldBytes = legacyMessageBytes(header);
+    if (oldBytes > 0 && isLegacyMessage(yield* this.bytesAt(positionBytes, oldBytes)))
+      return 'oldFormat';
+    if (header.length < HEADER_SIZE_BYTES) return 'torn';
+    const hasHeader = !isWhole && this.isTrustedHeader(header);
+    const batch = hasHeader
+      ? yield* this.bytesAt(positionBytes, batchSizeBytes(header, 0))
+      : header;
+    return batch.length === 0 || hasLostWrite(batch, this.order.nextOffset) ? 'torn' : 'other';
+  }
+
+  private *nameFormat(): Task<string> {
+    const [format] = yield* this.bytesAt(this.positionBytes + MAGIC_POSITION, 1);
+    return `it has a message of format ${format}`;
+  }
+
+  /** Returns no bytes if the file ends before these do, or if they are too many. */
+  private *bytesAt(positionBytes: number, sizeBytes: number): Task<Buffer> {
+    const { window } = this;
+    if (sizeBytes > UNCONFIRMED_BYTES_MAX || !(yield* window.load(positionBytes, sizeBytes)))
+      return EMPTY_BYTES;
+    return window.buffer.subarray(window.at(positionBytes), window.at(positionBytes) + sizeBytes);
+  }
+
+  /** Returns whether the length is believable: the fields on both sides of it are. */
+  private isTrustedHeader(header: Buffer): boolean {
+    const { order } = this;
+    if (header.length === 0 || findHeaderFault(header, 0, Infinity) !== null) return false;
+    return (
+      order.admits(baseOffset(header, 0)) && order.admitsEpoch(partitionLeaderEpoch(header, 0))
+    );
   }
 
   private accept(buffer: Buffer, at: number): void {
@@ -155,14 +225,19 @@ export class SegmentScan {
     this.positionBytes += batchSizeBytes(buffer, at);
   }
 
-  private reject(reason: string, resumeBytes: number): void {
-    this.open ??= { startBytes: this.positionBytes, startOffset: this.order.nextOffset, reason };
+  private reject(reason: string, bytes: Hole['bytes'], resumeBytes: number): void {
+    const startOffset = this.order.nextOffset;
+    this.open ??= { startBytes: this.positionBytes, startOffset, reason, bytes };
     this.order.followsDamage = true;
     this.positionBytes = resumeBytes;
   }
 
   private close(endBytes: number, endOffset: number): void {
-    if (this.open !== null) this.damage.push({ endBytes, endOffset, ...this.open });
+    if (this.open === null) return;
+    const hole = { endBytes, endOffset: Math.max(endOffset, this.open.startOffset), ...this.open };
+    const verdict = judge(factsOf(hole, this.bounds.evidence, this.order.hasGaps));
+    if (hole.bytes !== 'none' || !this.maySkip(hole, verdict))
+      this.holes.push({ verdict, ...hole });
     this.open = null;
   }
 
@@ -203,36 +278,48 @@ export class SegmentScan {
     );
   }
 
+  /** The CRC does not cover the length. Returns the following header, or the end of the file, at which it matches, or -1. */
+  private *findConfirmedEnd(positionBytes: number): Task<number> {
+    const { window } = this;
+    const limitBytes = positionBytes + UNCONFIRMED_BYTES_MAX;
+    const header = yield* this.bytesAt(positionBytes, HEADER_SIZE_BYTES);
+    if (header.length === 0) return -1;
+    const lastEnds = [positionBytes + batchSizeBytes(header, 0), limitBytes, window.sizeBytes];
+    let endBytes = positionBytes + HEADER_SIZE_BYTES - 1;
+    for (let tries = 0; tries < END_CANDIDATES_MAX; tries++) {
+      endBytes = yield* this.findHeader(endBytes + 1, limitBytes);
+      if (yield* this.matchesCrc(positionBytes, endBytes - positionBytes)) return endBytes;
+      if (lastEnds.includes(endBytes)) break;
+    }
+    return -1;
+  }
+
+  /** Returns the position of the next plausible header, or else `limitBytes` or the end of the file. */
+  private *findHeader(fromBytes: number, limitBytes: number): Task<number> {
+    const { window } = this;
+    for (let at = fromBytes; at < limitBytes; at++) {
+      if (!window.has(at, HEADER_SIZE_BYTES) && !(yield* window.load(at, HEADER_SIZE_BYTES)))
+        return window.sizeBytes;
+      if (window.buffer[window.at(at) + MAGIC_POSITION] === MAGIC_V2 && this.isHeader(at))
+        return at;
+    }
+    return limitBytes;
+  }
+
   /** Returns the position of the first batch after the broken one at `positionBytes`, or the end of the file. */
   private *findResumption(positionBytes: number): Task<number> {
-    const { window } = this;
-    if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) return window.sizeBytes;
-    const statedBytes = batchSizeBytes(window.buffer, window.at(positionBytes));
-    const hasHeader = this.isHeader(positionBytes);
-    // The CRC confirms the length, as it is or with one bit flipped back.
-    for (let bit = -1; bit < 32; bit++) {
-      const length = (statedBytes - LOG_OVERHEAD_BYTES) ^ (bit < 0 ? 0 : 1 << bit);
-      const sizeBytes = length + LOG_OVERHEAD_BYTES;
-      if (sizeBytes < HEADER_SIZE_BYTES) continue;
-      if (!(yield* this.isBoundary(positionBytes + sizeBytes))) continue;
-      if (yield* this.matchesCrc(positionBytes, sizeBytes)) return positionBytes + sizeBytes;
-    }
-    if (!hasHeader) return yield* this.search(positionBytes + 1);
-    const endBytes = positionBytes + statedBytes;
+    const header = yield* this.bytesAt(positionBytes, HEADER_SIZE_BYTES);
+    if (!this.isTrustedHeader(header)) return yield* this.search(positionBytes + 1);
+    const endBytes = positionBytes + batchSizeBytes(header, 0);
     return (yield* this.isBoundary(endBytes)) ? endBytes : yield* this.search(endBytes);
   }
 
   private *search(fromBytes: number): Task<number> {
     const { window } = this;
     for (let positionBytes = fromBytes; ; positionBytes++) {
-      const isLoaded =
-        window.has(positionBytes, HEADER_SIZE_BYTES) ||
-        (yield* window.load(positionBytes, HEADER_SIZE_BYTES));
-      if (!isLoaded) return window.sizeBytes;
-      const isCandidate =
-        window.buffer[window.at(positionBytes) + MAGIC_POSITION] === MAGIC_V2 &&
-        this.isHeader(positionBytes);
-      if (!isCandidate || (yield* this.loadBatch(positionBytes)) !== null) continue;
+      positionBytes = yield* this.findHeader(positionBytes, Infinity);
+      if (positionBytes >= window.sizeBytes) return window.sizeBytes;
+      if ((yield* this.loadBatch(positionBytes)) !== null) continue;
       const brokenAtBytes = yield* this.followChain(positionBytes);
       if (brokenAtBytes < 0) return positionBytes;
       positionBytes = brokenAtBytes;
@@ -245,15 +332,21 @@ export class SegmentScan {
     let nextOffset = 0;
     for (let positionBytes = startBytes; positionBytes < startBytes + CHAIN_BYTES; ) {
       if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) {
-        // The end of a record follows an embedded batch: at least one byte, where a torn header has its offset.
+        // A batch inside a record's value is followed by the record's header count, which is one byte.
+        // A real one is followed by nothing, or by a torn header.
         const leftBytes = window.sizeBytes - positionBytes;
         return leftBytes > 0 && leftBytes < LOG_OVERHEAD_BYTES ? positionBytes : -1;
       }
       const { buffer } = window;
       const at = window.at(positionBytes);
-      if (ZEROS.compare(buffer, at, at + ZEROS.length) === 0) return -1;
-      if (!this.isHeader(positionBytes) || baseOffset(buffer, at) < nextOffset)
-        return positionBytes;
+      if (!this.isHeader(positionBytes)) {
+        // Another hole begins here if a write was lost before or after the magic, or if the base offset is right.
+        const isLost = (from: number, end: number): boolean =>
+          isZeroed(buffer.subarray(at + from, at + end));
+        const isTorn = isLost(0, MAGIC_POSITION + 1) || isLost(MAGIC_POSITION, HEADER_SIZE_BYTES);
+        return isTorn || baseOffset(buffer, at) === nextOffset ? -1 : positionBytes;
+      }
+      if (baseOffset(buffer, at) < nextOffset) return positionBytes;
       nextOffset = lastOffset(buffer, at) + 1;
       positionBytes += batchSizeBytes(buffer, at);
     }

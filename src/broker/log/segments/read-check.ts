@@ -53,8 +53,7 @@ export function measureRegular(
   const { soundness } = segment;
   const { segments, epochs } = log;
   const isIrregular = soundness.isIrregular || (soundness.isChecked && soundness.hasGaps);
-  const endOffset =
-    segments.at(segments.floorIndex(segment.baseOffset) + 1)?.baseOffset ?? log.logEndOffset;
+  const endOffset = segments.after(segment)?.baseOffset ?? log.logEndOffset;
   const soundBytes = soundEndBytes(segment, positionBytes) - positionBytes;
   if (positionBytes === 0) nextOffset = segment.baseOffset;
   let at = 0;

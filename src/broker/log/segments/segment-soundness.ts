@@ -1,15 +1,14 @@
 /** What this process knows about the soundness of one segment. Nothing of it is stored: a later startup finds it again. */
-import type { Damage } from '../scan/segment-scan.ts';
+
+import { assert } from '../../../base/assert.ts';
+import type { Hole } from '../scan/hole.ts';
 
 type TrustedRange = { readonly startBytes: number; endBytes: number; readonly untilMs: number };
 
 const TRUSTED_RANGES_MAX = 16;
-const NO_DAMAGE: readonly Damage[] = [];
+const NO_DAMAGE: readonly Hole[] = [];
 
 export class SegmentSoundness {
-  damage: readonly Damage[] = NO_DAMAGE;
-  /** For each damaged range, the first offset of a transaction whose marker it may have held, or Infinity. */
-  undecidedOffsets: readonly number[] | null = null;
   /** Whether this process has built the indexes, or compared them with all batches. */
   isChecked = false;
   /** Whether the last entry of the time index has been compared with the log. */
@@ -30,6 +29,34 @@ export class SegmentSoundness {
   wasReplayedDamaged = false;
   /** The bytes that were written or verified so recently that they are sent without another CRC check. */
   private trusted: TrustedRange[] | null = null;
+
+  private holes: readonly Hole[] = NO_DAMAGE;
+  private undecidedOffsets: readonly number[] | undefined;
+
+  /** The holes at which readers get an error, in file order. */
+  get damage(): readonly Hole[] {
+    return this.holes;
+  }
+
+  /** `undecidedOffsets` has, for each hole, the first offset of a transaction whose marker it may have held, or Infinity. */
+  setDamage(holes: readonly Hole[], undecidedOffsets?: readonly number[]): void {
+    assert(
+      holes.every((it, i) => (holes[i - 1]?.endBytes ?? 0) <= it.startBytes),
+      'holes do not overlap',
+    );
+    assert(holes.at(-1)?.endOffset !== Infinity, 'damage in a loaded log has an end');
+    this.holes = holes;
+    this.undecidedOffsets = undecidedOffsets;
+  }
+
+  /** Returns whether damage may have held the marker of a transaction that has records in [startOffset, endOffset). */
+  mayHideMarker(startOffset: number, endOffset: number): boolean {
+    return this.holes.some(
+      (it, i) =>
+        it.endOffset > Math.max(it.startOffset, startOffset) &&
+        (this.undecidedOffsets?.[i] ?? -1) < endOffset,
+    );
+  }
 
   trust(startBytes: number, endBytes: number, nowMs: number, trustMs: number): void {
     if (trustMs === 0) return;
@@ -60,13 +87,13 @@ export class SegmentSoundness {
 
   truncateTo(sizeBytes: number): void {
     for (const range of this.trusted ?? []) range.endBytes = Math.min(range.endBytes, sizeBytes);
-    this.damage = this.damage.filter(({ startBytes }) => startBytes < sizeBytes);
+    this.holes = this.damage.filter(({ startBytes }) => startBytes < sizeBytes);
     this.firstOpenOffset = -1;
     this.isGapRecorded = false;
   }
 
   /** Returns the damage that may have held this offset. */
-  damageAt(offset: number): Damage | undefined {
+  damageAt(offset: number): Hole | undefined {
     return this.damage.find((it) => it.startOffset <= offset && offset < it.endOffset);
   }
 }

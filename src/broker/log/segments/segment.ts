@@ -25,6 +25,7 @@ import {
 } from '../file-names.ts';
 import { type FilePool, LogFile } from '../file-pool.ts';
 import { type LogConfig, rollAfterMs } from '../log-config.ts';
+import type { OffsetRange } from '../scan/hole.ts';
 import type { IndexEntries } from './index-entries.ts';
 import { OFFSET_ENTRY_BYTES, OffsetIndex } from './offset-index.ts';
 import { SegmentSoundness } from './segment-soundness.ts';
@@ -50,16 +51,16 @@ export class Segment {
   /** Wall-clock time of the last append, or the file's modification time if nothing was appended since startup. */
   modifiedAtMs: number;
   /** Max timestamp of the first batch, from which time-based rolling counts. `NOT_LOADED` until it is read. */
-  firstTimestamp: number;
-  rollJitterMs: number;
+  firstTimestamp: number = NOT_LOADED;
+  rollJitterMs = 0;
   sizeBytes: number;
   writtenBytes: number;
-  bytesSinceLastIndexEntry: number;
+  bytesSinceLastIndexEntry = 0;
   /**
    * Whether an fsync of both the `.log` file and the index files has started or completed. It is false for the active
    * segment, whose flushes cover only the `.log` file.
    */
-  isFlushedWhole: boolean;
+  isFlushedWhole = false;
   /** Whether a background fsync has made the name of the `.log` file durable. */
   isNameFlushed = false;
   /** Whether `prepareRoll` has written index entries of this active segment, and their fsync has not completed. */
@@ -71,12 +72,12 @@ export class Segment {
   private readonly files: FilePool;
   private directory: string;
   /** Suffix of the segment's file names: `.cleaned` or `.swap` while the cleaner works on it, otherwise empty. */
-  private fileSuffix: string;
-  private offsets: OffsetIndex | null;
-  private times: TimeIndex | null;
-  private aborted: TransactionIndex | null;
-  private maxTimestampSoFar: number;
-  private offsetOfMaxTimestampSoFar: number;
+  private fileSuffix: string = '';
+  private offsets: OffsetIndex | null = null;
+  private times: TimeIndex | null = null;
+  private aborted: TransactionIndex | null = null;
+  private maxTimestampSoFar: number = NOT_LOADED;
+  private offsetOfMaxTimestampSoFar: number = NOT_LOADED;
 
   constructor(
     disk: Disk,
@@ -90,21 +91,11 @@ export class Segment {
     this.file = new LogFile(`${directory}/${offsetName(baseOffset)}${LOG_SUFFIX}`);
     this.createdAtMs = wallMs;
     this.modifiedAtMs = wallMs;
-    this.firstTimestamp = NOT_LOADED;
-    this.rollJitterMs = 0;
     this.sizeBytes = sizeBytes;
     this.writtenBytes = sizeBytes;
-    this.bytesSinceLastIndexEntry = 0;
-    this.isFlushedWhole = false;
     this.disk = disk;
     this.files = files;
     this.directory = directory;
-    this.fileSuffix = '';
-    this.offsets = null;
-    this.times = null;
-    this.aborted = null;
-    this.maxTimestampSoFar = NOT_LOADED;
-    this.offsetOfMaxTimestampSoFar = NOT_LOADED;
   }
 
   /** Initializes empty indexes for a segment whose files do not exist yet. */
@@ -424,9 +415,9 @@ export class Segment {
 
   /**
    * Returns whether an index file describes a batch in this range, which begins where the `.log` file ends. Two fields of
-   * an entry must agree on that, so one flipped bit in an index does not make the log look short.
+   * an entry must agree on that, so that damage to an index does not make the log look short.
    */
-  indexesRecordsFrom(startOffset: number, endOffset: number): boolean {
+  indexesRecordsIn({ startOffset, endOffset }: OffsetRange): boolean {
     const read = (suffix: string, entryBytes: number): Buffer | null =>
       wholeEntries(this.disk.readFile(this.pathOf(suffix)), entryBytes);
     const isInRange = (offset: number): boolean => offset >= startOffset && offset < endOffset;

@@ -5,11 +5,7 @@ import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import type { Segment } from './segment.ts';
 
 export class Segments {
-  private readonly list: Segment[];
-
-  constructor() {
-    this.list = [];
-  }
+  private readonly list: Segment[] = [];
 
   get count(): number {
     return this.list.length;
@@ -51,6 +47,10 @@ export class Segments {
 
   at(index: number): Segment | undefined {
     return this.list[index];
+  }
+
+  after(segment: Segment): Segment | undefined {
+    return this.list[this.floorIndex(segment.baseOffset) + 1];
   }
 
   /** Returns the segments from the one that would contain `from` to the last one that starts before `end`. */

@@ -4,6 +4,7 @@
  * offset stays where it was and a repair fetches the records. `replication/repair/lost-starts.ts` decides when to give up.
  */
 import { assert } from '../../../base/assert.ts';
+import { missingFile } from '../scan/hole.ts';
 import { Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
 import { verifySegmentSync } from './verify-segment.ts';
@@ -20,8 +21,9 @@ export function addLostSegment(log: LogState, startOffset: number): void {
   segment.timeIndex.appendIfLarger(Math.max(1, Math.floor(store.wallMs)), startOffset);
   segment.replaceIndexFiles();
   store.files.use(segment.file);
-  const offsets = { startOffset, endOffset: next.baseOffset };
-  segment.soundness.damage = [{ startBytes: 0, endBytes: 0, reason: 'it is missing', ...offsets }];
+  segment.soundness.setDamage([
+    missingFile({ startOffset, endOffset: next.baseOffset }, 'it is missing'),
+  ]);
   segments.add(segment);
   store.damagedLogs.add(log);
 }
@@ -34,7 +36,7 @@ export function earliestOffset(log: LogState): number {
   const { store, segments, logStartOffset } = log;
   if (log.hasPeers || log.config.remoteStorageEnable || segments.count < 2) return logStartOffset;
   let exists = true;
-  store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+  log.attempt('reading', () => {
     exists = store.disk.exists(segments.first.file.path);
   });
   return exists ? logStartOffset : firstStoredOffset(log);
@@ -44,7 +46,7 @@ export function earliestOffset(log: LogState): number {
 export function firstStoredOffset(log: LogState): number {
   const { store, segments } = log;
   let offset = log.localLogStartOffset;
-  store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+  log.attempt('reading', () => {
     for (const segment of log.isOffline ? [] : segments.between(offset, Infinity)) {
       const { soundness, file } = segment;
       const from = Math.max(offset, segment.baseOffset);

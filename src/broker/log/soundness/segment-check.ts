@@ -13,7 +13,8 @@ import type { EpochEntry } from '../checkpoints.ts';
 import { INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
 import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { SegmentBounds } from '../scan/batch-order.ts';
-import { type Damage, SegmentScan } from '../scan/segment-scan.ts';
+import { type Hole, ONLY_BYTES } from '../scan/hole.ts';
+import { SegmentScan } from '../scan/segment-scan.ts';
 import { Segment } from '../segments/segment.ts';
 import {
   ABORTED_ENTRY_BYTES,
@@ -21,7 +22,6 @@ import {
   type TransactionIndex,
 } from '../segments/transaction-index.ts';
 import type { LogState } from '../state/log-state.ts';
-import { covers } from '../state/offset-gaps.ts';
 import { producersAt } from '../state/producer-rebuild.ts';
 import { runBlocking, type Task } from '../tasks/task.ts';
 import { OffsetIndexCheck, TimeIndexCheck } from './index-checks.ts';
@@ -29,9 +29,9 @@ import { TransactionScan } from './transaction-scan.ts';
 
 export type IndexFault = { readonly suffix: string; readonly reason: string };
 
-export type SegmentVerdict = {
+export type SegmentReport = {
   readonly bounds: SegmentBounds;
-  readonly damage: readonly Damage[];
+  readonly damage: readonly Hole[];
   /** The wrong indexes. They are not judged if the segment has damage. */
   readonly indexFaults: readonly IndexFault[];
   /** A segment without files that holds the indexes of the sound batches. */
@@ -51,15 +51,9 @@ export type SegmentVerdict = {
 /** Returns the offset at which the written part of a segment ends. */
 export function endOffsetOf(log: LogState, segment: Segment): number {
   const { segments, writtenEndOffset } = log;
-  const next = segments.at(segments.floorIndex(segment.baseOffset) + 1);
+  const next = segments.after(segment);
   const isWritten = next !== undefined && segment.writtenBytes === segment.sizeBytes;
   return isWritten ? next.baseOffset : Math.max(writtenEndOffset, segment.baseOffset);
-}
-
-/** Returns whether the cleaner of this log, or of a log that it copied, may have removed records from `offset` on. */
-export function mayBeCompacted(log: LogState, offset: number): boolean {
-  if (log.config.cleanupCompact || offset < log.cleanedEndOffset) return true;
-  return log.expectedGaps.some(({ endOffset }) => offset < endOffset);
 }
 
 export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
@@ -70,24 +64,19 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
     endOffset: endOffsetOf(log, segment),
     epochAt: (offset) => log.epochs.epochForOffset(offset),
     doubtsEpochs: log.hasPeers,
-    isGapExpected(gapStartOffset: number, endOffset: number, hasGaps: boolean): boolean {
-      // The known gaps begin at the log start offset.
-      const startOffset = Math.max(gapStartOffset, log.logStartOffset);
-      // A truncation into a gap leaves the log end offset beyond the last batch.
-      if (!isClosed || endOffset <= log.logStartOffset) return true;
-      if (covers(log.gaps, startOffset, endOffset)) return true;
+    evidence: {
+      ...ONLY_BYTES,
+      // If compaction has removed offsets 5 to 9, a truncation to 7 leaves the log end offset beyond the last batch.
+      excuseFor: (range, hasGaps) =>
+        isClosed ? log.missing.excuseFor(log, range, hasGaps) : 'deleted',
       // Until the segment is flushed, its index files may still describe what recovery has removed.
-      if (segment.isFlushedWhole && segment.indexesRecordsFrom(startOffset, endOffset))
-        return false;
-      const known = [{ startOffset: 0, endOffset: log.cleanedEndOffset }, ...log.expectedGaps];
-      // Nothing else tells that a follower on Apache Kafka has copied a topic that was once compacted.
-      return hasGaps || log.config.cleanupCompact || covers(known, startOffset, endOffset);
+      isIndexed: (range) => segment.isFlushedWhole && segment.indexesRecordsIn(range),
     },
   };
 }
 
 /** Checks a segment with blocking reads. Throws on an I/O error. */
-export function checkSegmentSync(log: LogState, segment: Segment): SegmentVerdict {
+export function checkSegmentSync(log: LogState, segment: Segment): SegmentReport {
   return runBlocking(log.store, checkSegment(log, segment));
 }
 
@@ -96,7 +85,7 @@ export function* checkSegment(
   log: LogState,
   segment: Segment,
   bounds: SegmentBounds = boundsOf(log, segment),
-): Task<SegmentVerdict> {
+): Task<SegmentReport> {
   const { store, config } = log;
   const rebuilt = new Segment(store.disk, store.files, log.directory, segment.baseOffset, 0, 0);
   rebuilt.startEmpty();
@@ -110,7 +99,7 @@ export function* checkSegment(
   const undecidedOffsets: number[] = [];
   const epochs: EpochEntry[] = [];
   const noteDamage = (): void => {
-    if (undecidedOffsets.length < scan.damage.length)
+    if (undecidedOffsets.length < scan.holes.length)
       undecidedOffsets.push(transactions.firstOpenOffset);
   };
   const visit = (batch: Buffer, at: number, positionBytes: number): void => {
@@ -130,7 +119,8 @@ export function* checkSegment(
   rebuilt.onBecomeInactive();
   const { hasGaps, hasWrongEpochs } = scan.order;
   const abortFault = stored.findAbortFault(rebuilt.txnIndex);
-  const isExact = isComplete && !hasGaps && !mayBeCompacted(log, segment.baseOffset);
+  // The cleaner keeps the index entry of an aborted transaction whose first records it has removed.
+  const isExact = isComplete && !hasGaps && !log.missing.mayBeCompacted(log, segment.baseOffset);
   return {
     bounds,
     damage,

@@ -1,22 +1,24 @@
 /**
- * Acts on the verdict of a segment: rebuilds what the batches determine (the indexes and the leader epoch cache), and
+ * Applies the check of a segment: rebuilds what the batches determine (the indexes and the leader epoch cache), and
  * records damage, which readers then avoid and `replication/repair/replica-repairs.ts` repairs.
  */
 import type { EpochEntry } from '../checkpoints.ts';
 import { LEADER_EPOCH_FILE } from '../file-names.ts';
+import { missingFile } from '../scan/hole.ts';
+import { describeOldFormat } from '../scan/legacy-message-format.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
 import type { Task } from '../tasks/task.ts';
 import { rollAt, type WritableLog } from '../writing/log-roll.ts';
-import { checkSegment, checkSegmentSync, type SegmentVerdict } from './segment-check.ts';
+import { checkSegment, checkSegmentSync, type SegmentReport } from './segment-check.ts';
 
 /** Checks a segment in slices and acts on the result. The caller must abandon the task if the segment leaves the log. */
 export function* verifySegment(log: WritableLog, segment: Segment): Task {
   for (;;) {
     const wasRemoved = isRemoved(log, segment);
-    const verdict = yield* checkSegment(log, segment);
-    if (!needsIndexes(verdict) || verdict.bounds.sizeBytes === segment.sizeBytes) {
-      applyVerdict(log, segment, verdict, wasRemoved);
+    const report = yield* checkSegment(log, segment);
+    if (!needsIndexes(report) || report.bounds.sizeBytes === segment.sizeBytes) {
+      applyReport(log, segment, report, wasRemoved);
       return;
     }
     // The rebuilt indexes lack the batches that were appended meanwhile, so end the segment and check it again.
@@ -28,7 +30,7 @@ export function* verifySegment(log: WritableLog, segment: Segment): Task {
 /** Like `verifySegment`, for a caller that has seen a sign of damage and cannot wait. Throws on an I/O error. */
 export function verifySegmentSync(log: LogState, segment: Segment): void {
   const wasRemoved = isRemoved(log, segment);
-  applyVerdict(log, segment, checkSegmentSync(log, segment), wasRemoved);
+  applyReport(log, segment, checkSegmentSync(log, segment), wasRemoved);
 }
 
 /** An open file stays readable after its removal, until the next restart. */
@@ -36,34 +38,37 @@ function isRemoved({ store }: LogState, segment: Segment): boolean {
   return segment.writtenBytes > 0 && !store.disk.exists(segment.file.path);
 }
 
-function needsIndexes({ damage, indexFaults, hasOtherAborts }: SegmentVerdict): boolean {
+function needsIndexes({ damage, indexFaults, hasOtherAborts }: SegmentReport): boolean {
   return damage.length > 0 || indexFaults.length > 0 || hasOtherAborts;
 }
 
 /** Throws on an I/O error. */
-export function applyVerdict(
+export function applyReport(
   log: LogState,
   segment: Segment,
-  verdict: SegmentVerdict,
+  report: SegmentReport,
   wasRemoved: boolean,
 ): void {
   const { store } = log;
   const { soundness, baseOffset: offset } = segment;
-  const { bounds, damage } = verdict;
+  const { bounds, damage } = report;
   const isWhole = bounds.sizeBytes === segment.sizeBytes;
-  if (verdict.epochs !== null)
-    soundness.hasOtherEpochs = !correctEpochs(log, verdict.epochs, bounds.endOffset);
-  if (needsIndexes(verdict) && isWhole) rebuildIndexes(log, segment, verdict);
-  soundness.isChecked = isWhole || !needsIndexes(verdict);
-  soundness.hasGaps ||= verdict.hasGaps;
-  soundness.hasTransactions ||= verdict.hasTransactions;
+  if (report.epochs !== null)
+    soundness.hasOtherEpochs = !correctEpochs(log, report.epochs, bounds.endOffset);
+  if (needsIndexes(report) && isWhole) rebuildIndexes(log, segment, report);
+  soundness.isChecked = isWhole || !needsIndexes(report);
+  soundness.hasGaps ||= report.hasGaps;
+  soundness.hasTransactions ||= report.hasTransactions;
   soundness.firstOpenOffset =
-    segment === log.segments.active || !isWhole ? -1 : verdict.firstOpenOffset;
-  soundness.undecidedOffsets = verdict.undecidedOffsets;
-  const removal = { startBytes: 0, endBytes: 0, startOffset: offset, endOffset: offset };
+    segment === log.segments.active || !isWhole ? -1 : report.firstOpenOffset;
+  const removal = missingFile({ startOffset: offset, endOffset: offset }, 'the file was removed');
   const hadDamage = soundness.damage.length > 0;
-  soundness.damage =
-    wasRemoved && damage.length === 0 ? [{ reason: 'the file was removed', ...removal }] : damage;
+  soundness.setDamage(
+    wasRemoved && damage.length === 0 ? [removal] : damage,
+    report.undecidedOffsets,
+  );
+  const oldFormat = describeOldFormat(segment.file.path, damage);
+  if (oldFormat !== null) store.logger.error(`${oldFormat}. Readers get KAFKA_STORAGE_ERROR.`);
   if (hadDamage || soundness.damage.length > 0) {
     soundness.distrust();
     store.coldReads.forget(log);
@@ -72,11 +77,11 @@ export function applyVerdict(
   if (damage.length === 0) soundness.trust(0, bounds.sizeBytes, store.nowMs, store.options.trustMs);
 }
 
-function rebuildIndexes(log: LogState, segment: Segment, verdict: SegmentVerdict): void {
-  segment.adoptIndexes(verdict.rebuilt);
+function rebuildIndexes(log: LogState, segment: Segment, report: SegmentReport): void {
+  segment.adoptIndexes(report.rebuilt);
   // The index files of a damaged segment stay, because they may be the only sign that it has lost its end.
-  if (verdict.damage.length > 0) return;
-  for (const { suffix, reason } of verdict.indexFaults) {
+  if (report.damage.length > 0) return;
+  for (const { suffix, reason } of report.indexFaults) {
     reportRebuilt(log, segment.pathOf(suffix), reason);
   }
   // The next flush writes the indexes of any other segment.

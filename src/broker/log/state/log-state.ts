@@ -1,6 +1,7 @@
 /**
- * The state of one partition's log: its offsets, segments, producer state and leader epochs. The modules that read,
- * write, flush and truncate operate on this class, and `Log` combines them.
+ * The state of one partition's log: its offsets, segments, producer state and leader epochs. The fields are read-only.
+ * The modules that write, flush and truncate call the transitions of this class, which assert the invariants, and `Log`
+ * combines those modules. docs/internals/storage.md draws the offsets.
  *
  * Invariants: `recoveryPoint` <= `writtenEndOffset` <= `logEndOffset`, and `logStartOffset` <= `highWatermark` <=
  * `logEndOffset`. The log start offset may exceed the recovery point after DeleteRecords on unflushed records.
@@ -19,15 +20,28 @@ import { type LogConfig, NEVER } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
-import type { Damage } from '../scan/segment-scan.ts';
+import type { OffsetRange } from '../scan/hole.ts';
 import { measureRegular, type ReadBytes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Segments } from '../segments/segments.ts';
+import type { Task } from '../tasks/task.ts';
 import type { TaskScope } from '../tasks/task-runner.ts';
+import { Cost } from '../tasks/tick-budget.ts';
 import type { LogStore } from './log-store.ts';
+import type { MissingRanges, SegmentDamage } from './missing-ranges.ts';
 
-/** A range of offsets that a log lacks, or may lack. `endOffset` is exclusive. */
-export type OffsetGap = { readonly startOffset: number; readonly endOffset: number };
+/** What still needs an fsync, apart from the records. */
+type Dirty = {
+  /** Files were created or renamed in the partition directory. */
+  directory: boolean;
+  epochs: boolean;
+  /** The creation of the partition directory, or its `partition.metadata`. */
+  identity: boolean;
+  /** The log's line in `topic-id-checkpoint`, which a write needs while `identity` is dirty. */
+  topicIdEntry: boolean;
+  /** The log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
+  truncation: boolean;
+};
 
 /** The initial state of a log, either loaded from disk or empty. */
 export type LogParts = {
@@ -38,8 +52,7 @@ export type LogParts = {
   readonly logStartOffset: number;
   readonly recoveryPoint: number;
   readonly logEndOffset: number;
-  readonly gaps?: readonly OffsetGap[];
-  readonly expectedGaps?: readonly OffsetGap[];
+  readonly missing: MissingRanges;
 };
 
 export class LogState {
@@ -50,68 +63,52 @@ export class LogState {
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
-  readonly tail: LogTail;
+  readonly missing: MissingRanges;
+  readonly tail: LogTail = new LogTail();
   readonly store: LogStore;
   /** Path of the partition directory. It changes when the directory is renamed for a deletion or a move. */
-  directory: string;
-  topicId: Uuid;
-  config: LogConfig;
-  logStartOffset: number;
+  readonly directory: string;
+  readonly topicId: Uuid;
+  readonly config: LogConfig;
+  readonly logStartOffset: number;
   /** The offset in `log-start-offset-checkpoint`, or 0. Retention deletes no segment above it. */
-  checkpointedStartOffset = 0;
-  logEndOffset: number;
-  writtenEndOffset: number;
-  recoveryPoint: number;
+  readonly checkpointedStartOffset: number = 0;
+  readonly logEndOffset: number;
+  readonly writtenEndOffset: number;
+  readonly recoveryPoint: number;
   /** The last stable offset as of the last flush: every transaction below it has its marker on disk. */
-  flushedStableOffset: number;
-  highWatermark: number;
+  readonly flushedStableOffset: number;
+  readonly highWatermark: number;
   /** The offset before which the remote tier has all records, or -1. Local retention deletes nothing beyond it. */
-  uploadedEndOffset: number;
+  readonly uploadedEndOffset: number = -1;
   /** Local retention keeps uploaded records from this offset on, because another cluster may have deleted their objects. */
-  doubtedUploadOffset: number = Infinity;
+  readonly doubtedUploadOffset: number = Infinity;
   /** Bytes appended since startup, including bytes that were later truncated. */
-  appendedBytes: number;
-  /** Wall time of the last flush or load, for `flush.ms`. */
-  lastFlushAtMs: number;
-  isDeleted: boolean;
+  readonly appendedBytes: number = 0;
+  readonly isDeleted: boolean = false;
   /** Whether the partition has another leader, or none. Retention then only follows the leader's log start offset. */
-  isFollower: boolean;
+  readonly isFollower: boolean = false;
   /** Whether the partition has other replicas, which can supply damaged records. */
-  hasPeers = false;
-  /** Whether the last attempt to repair the log has found no good copy. */
-  hasRepairFailed = false;
+  readonly hasPeers: boolean = false;
   /** The offset from which this process has appended all records. */
-  loadedEndOffset: number;
-  /** Whether the log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
-  wasTruncated: boolean;
+  readonly loadedEndOffset: number;
   /** Offset below which the log is compacted, or -1 if it was never cleaned. */
-  cleanedEndOffset: number;
+  readonly cleanedEndOffset: number = -1;
   /** The cleaner removes no tombstone or transaction marker before this time, because a follower is copying the log. */
-  keepsTombstonesUntilMs: number = -Infinity;
-  /** Whether startup has found that segments before the first one are missing. Only a remote tier can explain that. */
-  lacksFirstSegments = false;
+  readonly keepsTombstonesUntilMs: number = -Infinity;
   /** Incremented by every truncation, so that the cleaner can detect that the data it read is stale. */
-  layoutVersion: number;
-  /** Whether the cleaner or a repair is working on this log. Retention and log moves wait until it has finished. */
-  isBeingCleaned: boolean;
-  /**
-   * A function that durably rolls back or completes the cleaner's replacement of segments. A truncation calls it first.
-   * Null unless the cleaner has `.swap` files in the partition directory.
-   */
-  endSwapSync: (() => void) | null;
+  readonly layoutVersion: number = 0;
   /** Whether the log is being copied to another log directory. The cleaner skips such a log. */
-  isMoving: boolean;
-  /** Whether files were created or renamed in the partition directory since its last fsync. */
-  directoryIsDirty: boolean;
-  epochsAreDirty: boolean;
-  /** Whether the creation of the partition directory, or its `partition.metadata` file, still needs an fsync. */
-  identityIsDirty: boolean;
-  /** Whether `topic-id-checkpoint` covers this log, which must be the case for a write while `identityIsDirty`. */
-  isTopicIdCheckpointed: boolean;
-  /** The ranges in which a gap between segments is not a loss (`offset-gaps.ts`). */
-  expectedGaps: readonly OffsetGap[];
-  /** The unresolved gaps that a power loss has left, in offset order. */
-  gaps: readonly OffsetGap[];
+  readonly isMoving: boolean = false;
+  readonly dirty: Readonly<Dirty> = {
+    directory: true,
+    epochs: true,
+    identity: true,
+    topicIdEntry: true,
+    truncation: false,
+  };
+  /** Set while the cleaner or a repair replaces segments. `endSwap` is set while it has `.swap` files in the directory. */
+  private rewrite: { endSwap: (() => void) | null } | null = null;
 
   constructor(
     store: LogStore,
@@ -130,7 +127,7 @@ export class LogState {
     this.epochs = parts.epochs;
     this.producers = parts.producers;
     this.snapshots = parts.snapshots;
-    this.tail = new LogTail();
+    this.missing = parts.missing;
     this.store = store;
     this.directory = directory;
     this.topicId = topicId;
@@ -142,24 +139,8 @@ export class LogState {
     this.recoveryPoint = parts.recoveryPoint;
     this.flushedStableOffset = parts.logStartOffset;
     this.highWatermark = parts.logStartOffset;
-    this.uploadedEndOffset = -1;
-    this.appendedBytes = 0;
-    this.lastFlushAtMs = 0;
-    this.isDeleted = false;
-    this.isFollower = false;
-    this.wasTruncated = false;
-    this.cleanedEndOffset = -1;
-    this.layoutVersion = 0;
-    this.isBeingCleaned = false;
-    this.endSwapSync = null;
-    this.isMoving = false;
-    this.directoryIsDirty = true;
-    this.epochsAreDirty = true;
-    this.identityIsDirty = true;
-    this.isTopicIdCheckpointed = false;
-    this.expectedGaps = parts.expectedGaps ?? [];
-    this.gaps = parts.gaps ?? [];
     if (config.flushMs < NEVER) store.hasTimedFlush = true;
+    this.assertOrdered();
   }
 
   get isMetadataLog(): boolean {
@@ -183,7 +164,7 @@ export class LogState {
 
   /** The first missing offset of a gap that a power loss has left and that is not resolved yet, or -1. */
   get gapStartOffset(): number {
-    return this.gaps[0]?.startOffset ?? -1;
+    return this.missing.lost[0]?.startOffset ?? -1;
   }
 
   get hasRemoteRecords(): boolean {
@@ -209,15 +190,23 @@ export class LogState {
   }
 
   /** The known damage, in offset order. That of deleted records counts only if the tier or the cleaner must copy its segment. */
-  get damage(): { readonly segment: Segment; readonly range: Damage }[] {
+  get damage(): SegmentDamage[] {
     const { remoteStorageEnable, cleanupCompact } = this.config;
-    const from = remoteStorageEnable || cleanupCompact ? 0 : this.logStartOffset;
-    return this.segments.all.flatMap((segment) =>
-      segment.soundness.damage
-        // A range without offsets, such as a removed file, concerns the whole segment.
-        .filter((it) => it.endOffset > from || it.startOffset === it.endOffset)
-        .map((range) => ({ segment, range })),
-    );
+    return this.missing.damageFrom(remoteStorageEnable || cleanupCompact ? 0 : this.logStartOffset);
+  }
+
+  /** Whether the cleaner or a repair is working on this log. Retention and log moves wait until it has finished. */
+  get isBeingRewritten(): boolean {
+    return this.rewrite !== null;
+  }
+
+  get hasSwap(): boolean {
+    return this.rewrite?.endSwap != null;
+  }
+
+  /** Runs a disk operation on the log's files. Returns false if the log directory is offline, or goes offline by it. */
+  attempt(verb: string, action: () => void): boolean {
+    return this.store.attempt(this.logDirectory, `${verb} ${this.directory}`, action);
   }
 
   /**
@@ -266,19 +255,6 @@ export class LogState {
     };
   }
 
-  /** Marks everything from `offset` on as uncompacted and invalidates a cleaning round in progress. */
-  onTruncated(offset: number): void {
-    this.layoutVersion++;
-    this.loadedEndOffset = Math.min(this.loadedEndOffset, offset);
-    this.uploadedEndOffset = -1;
-    if (offset < this.cleanedEndOffset) {
-      this.cleanedEndOffset = offset;
-      this.store.checkpointsAreAhead = true;
-    }
-    // The truncation may remove the marker of a transaction that began anywhere before it.
-    this.flushedStableOffset = 0;
-  }
-
   /** Creates the directory of a new log if it does not exist yet. Must be called before anything is written to it. */
   ensureDirectory(): void {
     const { directory, store, topicId } = this;
@@ -294,11 +270,11 @@ export class LogState {
 
   /** Makes the topic id durable. Must be called before records are written. */
   ensureDurableTopicId(): void {
-    if (!this.identityIsDirty || this.isTopicIdCheckpointed) return;
+    if (!this.dirty.identity || !this.dirty.topicIdEntry) return;
     if (this.topicId === ZERO_UUID || this.isMetadataLog) return;
-    this.store.saveTopicIds(this.logDirectory);
+    this.store.checkpoints.saveTopicIds(this.logDirectory);
     // The checkpoint omits a future log, which is fsynced before it replaces its source.
-    this.isTopicIdCheckpointed = true;
+    this.markFlushed('topicIdEntry');
   }
 
   saveEpochs(): void {
@@ -310,19 +286,227 @@ export class LogState {
       const isDurable = this.hasRemoteRecords;
       this.store.disk.writeFileAtomic(path, formatEpochs(this.epochs.list()), isDurable);
       this.epochs.markSaved();
-      this.epochsAreDirty = true;
-      this.directoryIsDirty = true;
+      this.markDirty('epochs');
+      this.markDirty('directory');
     });
   }
 
+  markDirty(what: keyof Dirty): void {
+    (this.dirty as Dirty)[what] = true;
+  }
+
+  markFlushed(...flushed: (keyof Dirty)[]): void {
+    for (const what of flushed) (this.dirty as Dirty)[what] = false;
+  }
+
+  onAppended(endOffset: number, sizeBytes: number): void {
+    assert(endOffset > this.logEndOffset, 'an append extends the log');
+    this.own.logEndOffset = endOffset;
+    this.own.appendedBytes += sizeBytes;
+  }
+
   onWritten(endOffset: number): void {
-    assert(endOffset <= this.logEndOffset, 'a write ends within the log');
-    this.writtenEndOffset = endOffset;
+    this.own.writtenEndOffset = endOffset;
+    this.assertOrdered();
   }
 
   onFlushed(offset: number, stableOffset: number): void {
-    if (offset > this.recoveryPoint) this.recoveryPoint = offset;
-    this.flushedStableOffset = stableOffset;
+    this.own.recoveryPoint = Math.max(this.recoveryPoint, offset);
+    this.own.flushedStableOffset = stableOffset;
+    this.assertOrdered();
+  }
+
+  /** Ends the work that relies on the records from `offset` on. The files change next, and `endTruncation` must follow. */
+  beginTruncation(offset: number): void {
+    this.endSwap();
+    this.store.coldReads.forget(this);
+    this.markDirty('truncation');
+    this.own.layoutVersion++;
+    this.own.loadedEndOffset = Math.min(this.loadedEndOffset, offset);
+    this.own.uploadedEndOffset = -1;
+    this.store.checkpointsAreAhead ||= offset < this.cleanedEndOffset;
+    this.own.cleanedEndOffset = Math.min(this.cleanedEndOffset, offset);
+    // The truncation may remove the marker of a transaction that began anywhere before it.
+    this.own.flushedStableOffset = 0;
+  }
+
+  /** Sets and checkpoints the log start offset during a truncation, in either direction. */
+  saveStartOffset(offset: number): void {
+    this.own.logStartOffset = offset;
+    this.store.checkpoints.saveLogStart(this);
+  }
+
+  /** Makes `endOffset` the log end offset. A log that was emptied gets `startOffset`, and may also have moved forward. */
+  endTruncation(endOffset: number, startOffset: number | null = null): void {
+    assert(startOffset !== null || endOffset < this.logEndOffset, 'a truncation shortens the log');
+    const fit = (offset: number): number =>
+      startOffset === null ? Math.min(offset, endOffset) : endOffset;
+    // After a crash, a checkpointed start offset of 9 would hide the records that are now appended from offset 5 on.
+    if (endOffset < this.logStartOffset) this.saveStartOffset(endOffset);
+    this.own.logStartOffset = startOffset ?? this.logStartOffset;
+    this.own.logEndOffset = endOffset;
+    this.own.writtenEndOffset = fit(this.writtenEndOffset);
+    this.own.highWatermark = fit(this.highWatermark);
+    this.store.checkpointsAreAhead ||= endOffset < this.recoveryPoint;
+    this.own.recoveryPoint = Math.min(this.recoveryPoint, endOffset);
+    if (!this.isOffline) this.missing.forgetFrom(startOffset === null ? endOffset : 0);
+    this.assertOrdered();
+  }
+
+  /**
+   * Notes a gap inside the active segment. The first one is made durable, because startup takes an unexplained gap before the
+   * last batch for a damaged base offset. Returns false on an I/O error.
+   */
+  recordInnerGap({ startOffset, endOffset }: OffsetRange): boolean {
+    const { soundness } = this.segments.active;
+    soundness.hasGaps = true;
+    if (soundness.isGapRecorded || !this.isVerified) return true;
+    soundness.isGapRecorded = true;
+    return this.attempt('writing to', () => this.missing.expect(startOffset, endOffset));
+  }
+
+  acceptGaps(): void {
+    this.attempt('writing to', () => this.missing.accept());
+  }
+
+  beginRewrite(): void {
+    assert(this.rewrite === null, 'the cleaner and a repair do not rewrite one log together');
+    this.rewrite = { endSwap: null };
+  }
+
+  setSwap(endSwap: (() => void) | null): void {
+    assert(this.rewrite !== null, 'only a rewrite swaps segments');
+    this.rewrite.endSwap = endSwap;
+  }
+
+  /** Durably rolls back or completes the replacement of segments, if there is one. Throws on an I/O error. */
+  endSwap(): void {
+    this.rewrite?.endSwap?.();
+  }
+
+  endRewrite(): void {
+    assert(this.rewrite?.endSwap === null, 'a rewrite ends once, and after its swap');
+    this.rewrite = null;
+  }
+
+  onCleaned(endOffset: number): void {
+    assert(endOffset <= this.logEndOffset, 'only records of the log are compacted');
+    this.own.cleanedEndOffset = endOffset;
+  }
+
+  /** Moves the cleaner's checkpoint back durably, before the log gets records that another replica has not compacted. */
+  markUncleanedFrom(offset: number): void {
+    this.onCleaned(Math.min(this.cleanedEndOffset, offset));
+    this.store.checkpoints.saveMovedBack();
+  }
+
+  /** Treats all records like loaded ones, whose transaction index must be checked before use. */
+  distrustAppended(): void {
+    this.own.loadedEndOffset = this.logEndOffset;
+  }
+
+  onStartCheckpointed(offset: number): void {
+    this.own.checkpointedStartOffset = offset;
+  }
+
+  onUploaded(endOffset: number, doubtedOffset: number): void {
+    this.own.uploadedEndOffset = endOffset;
+    this.own.doubtedUploadOffset = doubtedOffset;
+  }
+
+  holdTombstones(untilMs: number): void {
+    this.own.keepsTombstonesUntilMs = untilMs;
+  }
+
+  setRole({ isFollower, hasPeers }: Pick<LogState, 'isFollower' | 'hasPeers'>): void {
+    this.own.isFollower = isFollower;
+    this.own.hasPeers = hasPeers;
+  }
+
+  setConfig(config: LogConfig): void {
+    this.own.config = config;
+    if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
+    if (!config.remoteStorageEnable) this.own.uploadedEndOffset = -1;
+  }
+
+  setMoving(isMoving: boolean): void {
+    this.own.isMoving = isMoving;
+  }
+
+  /** Takes the log offline permanently, and closes its files. */
+  markDeleted(): void {
+    this.own.isDeleted = true;
+    for (const { file } of this.segments.all) this.store.files.retire(file);
+  }
+
+  /** Sets the high watermark, clamped to the log's offset range, and returns the new value. */
+  updateHighWatermark(offset: number): number {
+    const bounded = Math.max(this.localLogStartOffset, Math.min(offset, this.logEndOffset));
+    this.own.highWatermark = bounded;
+    this.producers.onHighWatermark(bounded);
+    return bounded;
+  }
+
+  moveLogStartOffset(offset: number): void {
+    if (offset <= this.logStartOffset) return;
+    this.own.logStartOffset = offset;
+    if (this.highWatermark < offset) this.own.highWatermark = offset;
+    this.epochs.truncateFromStart(offset);
+    // The file can wait, because loading drops the epochs below the log start offset too.
+    if (this.epochs.isDirty) this.store.epochWrites.add(this.saveEpochsLater()).advance();
+    this.assertOrdered();
+    this.producers.onLogStartOffset(offset, this.snapshots.newestOffset);
+  }
+
+  private *saveEpochsLater(): Task {
+    if (this.isDeleted || !this.epochs.isDirty) return;
+    this.saveEpochs();
+    yield Cost.file + (this.hasRemoteRecords ? 2 * Cost.blockingFsync : 0);
+  }
+
+  /** Assigns a topic id to a log that has none. The caller must know that its records belong to that topic. */
+  setTopicId(topicId: Uuid): void {
+    if (topicId === this.topicId || topicId === ZERO_UUID) return;
+    assert(this.topicId === ZERO_UUID, `${this.directory} has topic id ${this.topicId}`);
+    this.ensureDirectory();
+    this.writeTopicId(topicId, false);
+  }
+
+  /** Replaces a damaged `partition.metadata` durably, because no flush may follow. */
+  restoreTopicId(topicId: Uuid): void {
+    this.writeTopicId(topicId, true);
+  }
+
+  private writeTopicId(topicId: Uuid, isDurable: boolean): void {
+    this.own.topicId = topicId;
+    const path = `${this.directory}/${PARTITION_METADATA_FILE}`;
+    this.store.attempt(this.logDirectory, `writing ${path}`, () => {
+      this.store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), isDurable);
+      this.markDirty('identity');
+      this.markDirty('directory');
+    });
+  }
+
+  /** Updates all paths after the partition directory was renamed. */
+  onDirectoryRenamed(directory: string): void {
+    this.own.directory = directory;
+    this.snapshots.directory = directory;
+    this.missing.directory = directory;
+    for (const segment of this.segments.all) segment.onDirectoryRenamed(directory);
+  }
+
+  /** The only writable view of the fields. */
+  private get own(): { -readonly [Field in keyof LogState]: LogState[Field] } {
+    return this;
+  }
+
+  private assertOrdered(): void {
+    // An I/O error can interrupt a truncation.
+    if (this.isOffline) return;
+    assert(this.recoveryPoint <= this.writtenEndOffset, 'only written records are flushed');
+    assert(this.writtenEndOffset <= this.logEndOffset, 'a write ends within the log');
+    assert(this.logStartOffset <= this.highWatermark, 'the high watermark is not below the log');
+    assert(this.highWatermark <= this.logEndOffset, 'the high watermark is not beyond the log');
   }
 }
 

@@ -40,6 +40,14 @@ export type QueuedFlush = { start(): boolean };
 /** The part of `LogState` that the store calls to create a new log's directory. */
 type UncreatedLog = { ensureDirectory(): void };
 
+/** The files that list all logs of a directory, and that one log may need to be durable at once. Each call blocks on an fsync. */
+export type CheckpointWrites = {
+  saveLogStart(log: object): void;
+  /** Writes the checkpoints that may be ahead, and clears `checkpointsAreAhead`. */
+  saveMovedBack(): void;
+  saveTopicIds(directory: LogDirectory): void;
+};
+
 export type LogStoreOptions = {
   readonly tailBytesMax: number;
   readonly coldReadBytesMax: number;
@@ -92,20 +100,20 @@ export class LogStore {
   readonly prng: Prng;
   readonly options: LogStoreOptions;
   /** Write queues with pending writes, each listed once. */
-  readonly dirty: QueuedWrites[];
+  readonly dirty: QueuedWrites[] = [];
   /** Logs with a requested flush, each listed once. */
-  readonly wantFlush: QueuedFlush[];
+  readonly wantFlush: QueuedFlush[] = [];
   /** New logs whose directories have not been created yet. */
-  readonly uncreatedLogs: Set<UncreatedLog>;
+  readonly uncreatedLogs: Set<UncreatedLog> = new Set();
   /** How many more partition directories this tick may create. */
-  newDirectoriesLeft: number;
-  readonly failedDirectories: LogDirectory[];
+  newDirectoriesLeft: number = NEW_DIRECTORIES_PER_TICK_MAX;
+  readonly failedDirectories: LogDirectory[] = [];
   /**
    * Partitions that exist on disk but cannot be loaded, with their log directory. An empty log must not replace them.
    */
-  readonly unloadable: Map<string, LogDirectory>;
+  readonly unloadable: Map<string, LogDirectory> = new Map();
   /** The files of truncated records that startup has found, until the broker takes them. */
-  readonly foundSetAside: SetAsideFile[];
+  readonly foundSetAside: SetAsideFile[] = [];
   /** The partitions that startup has found incomplete, until the broker takes them. */
   readonly suspectedLosses: SuspectedLoss[] = [];
   /** The segments to check, in order (`repair/requested-checks.ts`). */
@@ -117,54 +125,55 @@ export class LogStore {
   /** Whether startup has found a metadata log that had been used. */
   hasFoundMetadata = false;
   readonly deletions: Deletions;
-  readonly writesInFlight: Map<number, QueuedWrites>;
+  readonly writesInFlight: Map<number, QueuedWrites> = new Map();
   readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;
   /** Monotonic time of the current tick, set by the manager. Deletion delays count from it. */
-  nowMs: number;
+  nowMs = 0;
   /** Wall-clock time of the current tick. */
-  wallMs: number;
+  wallMs = 0;
   /**
    * Bytes that this tick may still read from the logs to check whether an out-of-order batch is a producer's retry
    * (`duplicate-search.ts`).
    */
-  recallBytesLeft: number;
+  recallBytesLeft: number = RECALL_BYTES_PER_TICK;
   /** Reusable read buffer for `duplicate-search.ts`. Allocating one each time would cost more than the read. */
-  recallWindow: Buffer | null;
+  recallWindow: Buffer | null = null;
   /**
    * Whether a log's recovery point or cleaned offset is below its checkpoint, which must then be rewritten before the
    * next write. After a crash, the old checkpoint would count new records as flushed or compacted.
    */
-  checkpointsAreAhead: boolean;
+  checkpointsAreAhead = false;
   /** Whether retention is waiting for a flush before it can delete a segment, and should run again soon. */
-  retentionWaits: boolean;
+  retentionWaits = false;
   /**
    * Periods that the data spent in a test's snapshot before it was restored. Retention and compaction subtract them
    * from the age of records.
    */
-  snapshotPeriods: readonly SnapshotPeriod[];
+  snapshotPeriods: readonly SnapshotPeriod[] = [];
   /** Whether a clean shutdown has begun. Flushes then include the indexes of active segments. */
-  isClosing: boolean;
+  isClosing = false;
   /** Whether any log has a finite `flush.ms`. */
-  hasTimedFlush: boolean;
+  hasTimedFlush = false;
   /** Bytes validated by log recovery since startup. */
-  recoveredBytes: number;
+  recoveredBytes = 0;
   /** Read buffer for log recovery. It exists only while logs are being loaded. */
-  recoveryWindow: Buffer | null;
+  recoveryWindow: Buffer | null = null;
   /**
    * The lower-case names of the removed logs that the checkpoints may still list. A new log of such a name must not inherit
    * their offsets.
    */
   readonly staleNames: Set<string> = new Set();
-  /** Makes this log's start offset durable in `log-start-offset-checkpoint`, synchronously. `LogManager` sets it. */
-  saveLogStart: (log: object) => void;
-  /** Writes and fsyncs the checkpoints that may be ahead, and clears `checkpointsAreAhead`. `LogManager` sets it. */
-  saveMovedBack: () => void;
-  /** Writes and fsyncs `topic-id-checkpoint` in a log directory. `LogManager` sets it. */
-  saveTopicIds: (directory: LogDirectory) => void;
+  readonly checkpoints: CheckpointWrites;
   private readonly creations: BudgetShare = this.budget.newShare();
-  private lastId: number;
+  private lastId = 0;
 
-  constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
+  constructor(
+    disk: Disk,
+    options: LogStoreOptions,
+    logger: BrokerLogger,
+    prng: Prng,
+    checkpoints: CheckpointWrites,
+  ) {
     this.disk = disk;
     this.files = new FilePool(disk, options.openFilesMax);
     const { coldReadBytesMax, isHeld, sendfile, openFilesMax } = options;
@@ -176,32 +185,10 @@ export class LogStore {
     this.logger = logger;
     this.prng = prng;
     this.options = options;
-    this.dirty = [];
-    this.wantFlush = [];
-    this.uncreatedLogs = new Set();
-    this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
-    this.failedDirectories = [];
-    this.unloadable = new Map();
-    this.foundSetAside = [];
-    this.deletions = new Deletions(this.runner);
-    this.writesInFlight = new Map();
+    this.deletions = new Deletions(this.runner, logger);
     const slotCount = Math.max(1, Math.floor(this.files.inFlightMax / options.directories.length));
     this.writeSlots = new Map(options.directories.map((it) => [it, new WriteSlots(slotCount)]));
-    this.nowMs = 0;
-    this.wallMs = 0;
-    this.recallBytesLeft = RECALL_BYTES_PER_TICK;
-    this.recallWindow = null;
-    this.checkpointsAreAhead = false;
-    this.retentionWaits = false;
-    this.snapshotPeriods = [];
-    this.isClosing = false;
-    this.hasTimedFlush = false;
-    this.recoveredBytes = 0;
-    this.recoveryWindow = null;
-    this.saveLogStart = () => {};
-    this.saveMovedBack = () => {};
-    this.saveTopicIds = () => {};
-    this.lastId = 0;
+    this.checkpoints = checkpoints;
   }
 
   beginTick(nowMs: number, wallMs: number): void {

@@ -15,9 +15,12 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import { formatProducerSnapshot, parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
-import { type BatchVisitor, type Damage, SegmentScan } from '../scan/segment-scan.ts';
+import { plainBounds } from '../scan/batch-order.ts';
+import type { Hole } from '../scan/hole.ts';
+import { type BatchVisitor, SegmentScan } from '../scan/segment-scan.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
+import type { TransactionIndex } from '../segments/transaction-index.ts';
 import { runBlocking } from '../tasks/task.ts';
 import type { LogStore } from './log-store.ts';
 
@@ -118,16 +121,9 @@ function replaySoundBatches(
   endOffset: number,
 ): void {
   const append = new ProducerAppend();
-  const next = segments.at(segments.floorIndex(segment.baseOffset) + 1);
-  const bounds = {
-    baseOffset: segment.baseOffset,
-    sizeBytes: segment.writtenBytes,
-    endOffset: next?.baseOffset ?? endOffset,
-    epochAt: () => -1,
-    doubtsEpochs: false,
-    isGapExpected: () => true,
-  };
-  const scanFrom = (startBytes: number, visit: BatchVisitor): readonly Damage[] => {
+  const nextOffset = segments.after(segment)?.baseOffset ?? endOffset;
+  const bounds = plainBounds(segment.baseOffset, segment.writtenBytes, nextOffset);
+  const scanFrom = (startBytes: number, visit: BatchVisitor): readonly Hole[] => {
     const scan = new SegmentScan(segment.file, bounds, visit);
     scan.positionBytes = startBytes;
     return runBlocking(store, scan.run());
@@ -140,7 +136,7 @@ function replaySoundBatches(
   });
   // Only a scan of the whole segment knows at which offset the damage begins.
   if (isSound && damage.length > 0)
-    soundness.damage = startBytes === 0 ? damage : scanFrom(0, () => {});
+    soundness.setDamage(startBytes === 0 ? damage : scanFrom(0, () => {}));
   soundness.wasReplayedDamaged ||= soundness.damage.length > 0;
 }
 
@@ -168,18 +164,34 @@ function replaySegment(
 }
 
 /**
- * Applies one batch to the producer state. Aborted transactions are not indexed again, because the transaction index
- * already has them.
+ * Applies one batch to the producer state. `aborted` is the transaction index, if that is being rebuilt too.
  */
 export function replayBatch(
   append: ProducerAppend,
   producers: ProducerState,
   buffer: Buffer,
   at: number,
+  aborted: TransactionIndex | null = null,
 ): void {
   append.begin(producers, 'replication', 0);
   append.check(buffer, at, baseOffset(buffer, at));
-  append.commit();
-  for (const completed of append.completed) producers.completeTransaction(completed);
+  commitAppend(append, producers, aborted);
   producers.mapEndOffset = lastOffset(buffer, at) + 1;
+}
+
+/** Applies the checked batches to the producer state, and adds the transactions that they abort to `aborted`. */
+export function commitAppend(
+  append: ProducerAppend,
+  producers: ProducerState,
+  aborted: TransactionIndex | null,
+): void {
+  append.commit();
+  for (const completed of append.completed) {
+    if (completed.isAborted)
+      aborted?.append({
+        lastStableOffset: producers.lastStableOffsetAfter(completed),
+        ...completed,
+      });
+    producers.completeTransaction(completed);
+  }
 }

@@ -8,6 +8,7 @@
  * Invariant: a log's files are deleted only after the rename of its directory is durable. Otherwise a crash could
  * restore a partly deleted log.
  */
+import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Disk } from '../disk.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { DIRECTORY, flushOf, rootOf, type Task } from './task.ts';
@@ -25,13 +26,17 @@ const SMALL_BYTES_MAX = 256 * 1024;
 const STEPS_PER_TICK_MAX = 60;
 
 export class Deletions {
+  /** Whether startup has found a partition directory that is a symbolic link. */
+  hasLinks = false;
   private readonly disk: Disk;
+  private readonly logger: BrokerLogger;
   private readonly lane: Lane;
   private waiting: Waiting[] = [];
   private nextDueAtMs: number = Infinity;
   private stepCount = 0;
 
-  constructor(runner: TaskRunner) {
+  constructor(runner: TaskRunner, logger: BrokerLogger) {
+    this.logger = logger;
     this.disk = runner.host.disk;
     this.lane = runner.newLane();
   }
@@ -76,10 +81,21 @@ export class Deletions {
   }
 
   private *removeAll(due: readonly Waiting[]): Task {
-    if (due.some(({ isDirectory }) => isDirectory))
-      yield flushOf(rootOf(due[0]!.directory), DIRECTORY);
-    // The size is unknown and the file may be a segment, so treat it as large.
-    for (const { path, isDirectory } of due) yield* this.remove(path, isDirectory, Infinity);
+    const root = due[0]!.directory;
+    if (due.some(({ isDirectory }) => isDirectory)) yield flushOf(rootOf(root), DIRECTORY);
+    const entries = this.hasLinks
+      ? this.disk.list(root.path, (name) => name.endsWith('-delete'))
+      : [];
+    const links = new Set(
+      entries.filter((it) => it.linksToDirectory).map(({ name }) => `${root.path}/${name}`),
+    );
+    for (const { path, isDirectory } of due) {
+      // As in Apache Kafka, the target stays. It may hold other files, or be a fixture that other directories link to.
+      if (links.has(path))
+        this.logger.warn(`Removing the symbolic link ${path}, but not the files of its target.`);
+      // The size is unknown and the file may be a segment, so treat it as large.
+      yield* this.remove(path, isDirectory && !links.has(path), Infinity);
+    }
   }
 
   private *remove(path: string, isDirectory: boolean, sizeBytes: number): Task {

@@ -18,7 +18,6 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import { leadsToOffset } from '../segments/read-check.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
-import { recordInnerGap } from '../state/offset-gaps.ts';
 import { rebuildProducers, replayBatch } from '../state/producer-rebuild.ts';
 import { deleteSegment } from '../writing/log-deletion.ts';
 import { addSegment, findBatchEndOffset, type WritableLog } from '../writing/log-roll.ts';
@@ -55,13 +54,14 @@ export function truncateLog(
   keep?: KeepSegment,
 ): void {
   let offset = wantedOffset;
-  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
+  log.attempt('truncating', () => {
     if (!log.isDeleted) offset = soundTruncationOffset(log, wantedOffset);
   });
   if (log.isOffline) return;
   if (offset >= log.logEndOffset) {
     log.epochs.truncateFromEnd(offset);
     log.saveEpochs();
+    log.attempt('truncating', () => log.missing.forgetFrom(offset));
     return;
   }
   if (offset < log.segments.first.baseOffset) {
@@ -74,29 +74,23 @@ export function truncateLog(
     );
     return;
   }
-  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
-    log.endSwapSync?.();
+  log.attempt('truncating', () => {
     // Start the queued writes first, so that batch positions can be read from the file.
     log.writes.run();
-    log.store.coldReads.forget(log);
+    log.beginTruncation(offset);
     log.flush.truncateTo(offset);
-    log.onTruncated(offset);
     for (const segment of [...log.segments.all].reverse()) {
       if (segment.baseOffset <= offset || log.segments.count === 1) break;
       deleteDurably(log, segment, keep);
     }
     truncateActive(log, offset);
     log.tail.truncateTo(offset);
-    log.logEndOffset = offset;
-    log.writtenEndOffset = Math.min(log.writtenEndOffset, offset);
-    moveBackRecoveryPoint(log, offset);
-    moveBackLogStart(log, offset);
-    log.highWatermark = Math.min(log.highWatermark, offset);
+    log.endTruncation(offset);
     log.epochs.truncateFromEnd(offset);
     log.saveEpochs();
     reloadProducers(log, wallMs);
     const startOffset = log.isVerified ? findBatchEndOffset(log) : offset;
-    if (startOffset < offset) recordInnerGap(log, { startOffset, endOffset: offset });
+    if (startOffset < offset) log.recordInnerGap({ startOffset, endOffset: offset });
   });
 }
 
@@ -151,11 +145,9 @@ export function truncateFully(
 ): void {
   log.ensureDirectory();
   if (log.isOffline) return;
-  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
-    log.endSwapSync?.();
-    log.store.coldReads.forget(log);
+  log.attempt('truncating', () => {
+    log.beginTruncation(0);
     log.flush.truncateTo(0);
-    log.onTruncated(0);
     deleteAll(log, offset, keep);
     addSegment(log, offset, wallMs);
     log.store.files.use(log.segments.active.file);
@@ -164,12 +156,7 @@ export function truncateFully(
     log.saveEpochs();
     log.snapshots.removeOutside(Number.MAX_SAFE_INTEGER, -1);
     log.producers.reset(offset);
-    moveBackLogStart(log, offset);
-    log.logStartOffset = offset;
-    log.logEndOffset = offset;
-    log.writtenEndOffset = offset;
-    moveBackRecoveryPoint(log, offset);
-    log.highWatermark = offset;
+    log.endTruncation(offset, offset);
   });
 }
 
@@ -183,11 +170,9 @@ export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wall
   assert(logStartOffset < nextOffset, 'a log without remote records restarts with truncateFully');
   log.ensureDirectory();
   if (log.isOffline) return;
-  store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
-    log.endSwapSync?.();
-    store.coldReads.forget(log);
+  log.attempt('truncating', () => {
+    log.beginTruncation(0);
     log.flush.truncateTo(0);
-    log.onTruncated(0);
     log.tail.clear();
     log.epochs.clear();
     log.epochs.prepend(state.epochs);
@@ -198,16 +183,12 @@ export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wall
     const epochs = formatEpochs(log.epochs.list());
     store.disk.writeFileAtomic(`${log.directory}/${LEADER_EPOCH_FILE}`, epochs, true);
     log.epochs.markSaved();
-    log.logStartOffset = logStartOffset;
-    store.saveLogStart(log);
+    log.saveStartOffset(logStartOffset);
     if (log.isOffline) return;
     addSegment(log, nextOffset, wallMs);
     store.files.use(log.segments.active.file);
     snapshots.load(log.producers, nextOffset, wallMs);
-    log.logEndOffset = nextOffset;
-    log.writtenEndOffset = nextOffset;
-    moveBackRecoveryPoint(log, nextOffset);
-    log.highWatermark = nextOffset;
+    log.endTruncation(nextOffset, logStartOffset);
   });
 }
 
@@ -216,24 +197,16 @@ export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wall
  * segment in the log beside the new one, which would create an offset gap.
  */
 function deleteAll(log: WritableLog, offset: number, keep?: KeepSegment): void {
-  const { segments, store } = log;
+  const { segments } = log;
   if (offset < log.logEndOffset) {
     for (const segment of [...segments.all].reverse()) deleteDurably(log, segment, keep);
     return;
   }
   // Once this log start offset is durable, the loader drops any old segment that a crash restores.
-  log.logStartOffset = offset;
-  store.saveLogStart(log);
+  log.saveStartOffset(offset);
   for (const segment of [...segments.all]) {
     deleteSegment(log, segment, log.config.fileDeleteDelayMs);
   }
-}
-
-/** Checkpoints a lower log start offset at once. After a crash, the old one would hide the records appended since. */
-function moveBackLogStart(log: WritableLog, offset: number): void {
-  if (offset >= log.logStartOffset) return;
-  log.logStartOffset = offset;
-  log.store.saveLogStart(log);
 }
 
 /** Deletes a segment and makes the deletion durable before the next change. Callers delete the newest segment first. */
@@ -241,11 +214,4 @@ function deleteDurably(log: WritableLog, segment: Segment, keep?: KeepSegment): 
   keep?.(segment);
   deleteSegment(log, segment, log.config.fileDeleteDelayMs);
   log.store.disk.flushDirectorySync(log.directory);
-}
-
-function moveBackRecoveryPoint(log: WritableLog, offset: number): void {
-  log.wasTruncated = true;
-  if (log.recoveryPoint <= offset) return;
-  log.recoveryPoint = offset;
-  log.store.checkpointsAreAhead = true;
 }

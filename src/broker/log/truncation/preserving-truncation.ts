@@ -16,7 +16,6 @@ import {
   type SetAsideOrigin,
   setAsidePath,
 } from '../set-aside-file.ts';
-import { forgetGapsFrom } from '../state/offset-gaps.ts';
 import { DIRECTORY, flushOf, rootOf, runBlocking, type Task } from '../tasks/task.ts';
 import type { TaskScope } from '../tasks/task-runner.ts';
 import type { WritableLog } from '../writing/log-roll.ts';
@@ -75,7 +74,7 @@ export class PreservingTruncation {
   private *truncate(): Task<TruncationOutcome> {
     const { log, wantedOffset } = this;
     const { segments, store } = log;
-    log.endSwapSync?.();
+    log.endSwap();
     this.startOffset = soundTruncationOffset(log, this.startOffset);
     const cut = segments.at(Math.max(0, segments.floorIndex(this.startOffset)))!;
     this.cut = cut;
@@ -109,7 +108,6 @@ export class PreservingTruncation {
     // Truncating into the remote part would drop the older leader epochs. An empty log bootstraps them again.
     if (isFull) truncateFully(log, Math.min(offset, log.logStartOffset), store.wallMs, keep);
     else truncateLog(log, offset, store.wallMs, keep);
-    forgetGapsFrom(log, isFull ? 0 : offset);
     return 'truncated';
   }
 

@@ -112,19 +112,17 @@ function metadataOf(buffer: Buffer, at: number): BatchMetadata {
 class HeaderReader {
   buffer: Buffer;
   /** Position of the current header in `buffer`. */
-  at: number;
+  at = 0;
   private readonly log: LogState;
   private readonly segment: Segment;
   private readonly endBytes: number;
-  private windowStart: number;
+  private windowStart = 0;
 
   constructor(log: LogState, segment: Segment, endBytes: number) {
     this.buffer = Buffer.alloc(0);
-    this.at = 0;
     this.log = log;
     this.segment = segment;
     this.endBytes = endBytes;
-    this.windowStart = 0;
   }
 
   /** Loads the header at this position. Returns false at the end, or if the bytes are not a valid batch. */

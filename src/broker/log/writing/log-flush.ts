@@ -33,6 +33,8 @@ export class LogFlush {
   private targetStableOffset = 0;
   /** The topic id that the running flush makes durable. */
   private targetTopicId: Uuid | null = null;
+  /** The wall-clock time from which `flush.ms` counts. */
+  private flushedAtMs: number;
   private isListed = false;
   private isRunning = false;
   /** The fsyncs of the running flush that have not started. */
@@ -42,6 +44,7 @@ export class LogFlush {
     this.store = store;
     this.log = log;
     this.writes = writes;
+    this.flushedAtMs = store.wallMs;
   }
 
   /** Requests a flush that advances the recovery point to `offset`. It starts once those records are written. */
@@ -55,6 +58,15 @@ export class LogFlush {
     // Queue the metadata log's fsync first, so that the Raft quorum does not wait behind thousands of partitions.
     if (this.log.isMetadataLog && wantFlush.length >= files.inFlightMax) wantFlush.unshift(this);
     else wantFlush.push(this);
+  }
+
+  requestIfOverdue(wallMs: number): void {
+    const { recoveryPoint, logEndOffset, config } = this.log;
+    if (recoveryPoint < logEndOffset) {
+      if (wallMs - this.flushedAtMs < config.flushMs) return;
+      this.request(logEndOffset);
+    }
+    this.flushedAtMs = wallMs;
   }
 
   get isIdle(): boolean {
@@ -96,7 +108,7 @@ export class LogFlush {
     this.targetOffset = Math.min(log.writtenEndOffset, this.wantedOffset);
     this.noteStableOffset();
     this.targetStableOffset = this.wantedStableOffset;
-    this.store.attempt(log.logDirectory, `flushing ${log.directory}`, () => this.listSteps());
+    log.attempt('flushing', () => this.listSteps());
     this.isRunning = true;
     this.next();
     return true;
@@ -127,16 +139,11 @@ export class LogFlush {
       if (offset < log.recoveryPoint || offset > this.targetOffset) continue;
       this.add(offsetName(offset) + SNAPSHOT_SUFFIX);
     }
-    if (log.epochsAreDirty) {
-      log.epochsAreDirty = false;
-      this.add(LEADER_EPOCH_FILE);
-    }
-    if (log.identityIsDirty) this.add(PARTITION_METADATA_FILE);
-    if (log.directoryIsDirty) {
-      log.directoryIsDirty = false;
-      this.add(DIRECTORY);
-    }
-    if (log.identityIsDirty) {
+    if (log.dirty.epochs) this.add(LEADER_EPOCH_FILE);
+    if (log.dirty.identity) this.add(PARTITION_METADATA_FILE);
+    if (log.dirty.directory) this.add(DIRECTORY);
+    log.markFlushed('epochs', 'directory');
+    if (log.dirty.identity) {
       this.targetTopicId = log.topicId;
       this.steps.push({ owner: rootOf(log.logDirectory), file: DIRECTORY });
     }
@@ -148,7 +155,7 @@ export class LogFlush {
 
   private finish(): void {
     if (this.log.isOffline) return;
-    if (this.targetTopicId === this.log.topicId) this.log.identityIsDirty = false;
+    if (this.targetTopicId === this.log.topicId) this.log.markFlushed('identity');
     this.log.onFlushed(this.targetOffset, this.targetStableOffset);
     if (this.wantedOffset > this.log.recoveryPoint) this.request(this.wantedOffset);
   }

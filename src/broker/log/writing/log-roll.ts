@@ -3,7 +3,6 @@ import type { LogConfig } from '../log-config.ts';
 import { findPositionSync, Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
-import { expectGaps } from '../state/offset-gaps.ts';
 import { DIRECTORY, type FlushTarget, type Task, targetsOf } from '../tasks/task.ts';
 import { Cost } from '../tasks/tick-budget.ts';
 import type { LogFlush } from './log-flush.ts';
@@ -91,7 +90,7 @@ export function rollBlocks(log: WritableLog, newBaseOffset: number): boolean {
 export function* prepareRoll(log: WritableLog, targets: FlushTarget[]): Task<() => boolean> {
   const { logEndOffset, layoutVersion, store } = log;
   const { active } = log.segments;
-  store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
+  log.attempt('rolling', () => {
     active.onBecomeInactive();
     active.hasUnflushedIndexes = true;
     active.persistIndexesSync(false);
@@ -114,7 +113,7 @@ export function rollAt(
   wallMs: number,
   isPrepared = false,
 ): void {
-  const rolled = log.store.attempt(log.logDirectory, `rolling ${log.directory}`, () => {
+  const rolled = log.attempt('rolling', () => {
     const { active } = log.segments;
     active.onBecomeInactive();
     // Recovery will not rebuild the indexes of a segment below the recovery point, so fsync them before rolling.
@@ -128,7 +127,7 @@ export function rollAt(
     }
     // A follower copies the gaps that compaction has left in its leader's log.
     const batchEndOffset = findBatchEndOffset(log);
-    if (newBaseOffset > batchEndOffset) expectGaps(log, batchEndOffset, newBaseOffset);
+    if (newBaseOffset > batchEndOffset) log.missing.expect(batchEndOffset, newBaseOffset);
     log.producers.mapEndOffset = newBaseOffset;
     log.snapshots.take(log.producers);
     addSegment(log, newBaseOffset, wallMs);
@@ -176,7 +175,7 @@ export function addSegment(log: WritableLog, newBaseOffset: number, wallMs: numb
   const segment = new Segment(disk, files, log.directory, newBaseOffset, 0, wallMs);
   segment.startEmpty();
   segment.rollJitterMs = jitterMs(log.config, prng.uint32());
-  log.directoryIsDirty = true;
+  log.markDirty('directory');
   // Create the new segment's file now only if no writes are pending; otherwise its first write creates it. After a
   // crash, an existing new file could hide that pending bytes never reached the previous segment.
   if (log.writes.isIdle) files.use(segment.file);

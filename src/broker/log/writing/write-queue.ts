@@ -122,7 +122,7 @@ export class WriteQueue {
     while (this.inFlight === null && this.operations.length > 0) {
       const needsSlot = this.operations[0]!.kind === 'write' && !this.log.isOffline;
       if (needsSlot && !this.slots.admit(this, hasTurn)) return;
-      if (needsSlot && this.store.checkpointsAreAhead) this.store.saveMovedBack();
+      if (needsSlot && this.store.checkpointsAreAhead) this.store.checkpoints.saveMovedBack();
       if (needsSlot) this.log.ensureDurableTopicId();
       const operation = this.operations.shift()!;
       if (this.log.logDirectory.error !== null) {
@@ -167,7 +167,7 @@ export class WriteQueue {
     for (const run of operation.runs) buffers.push(run.slab.buffer.subarray(run.start, run.end));
     const writeId = this.store.nextId();
     // A segment's first write may create its file, so the partition directory needs another fsync.
-    if (operation.positionBytes === 0) this.log.directoryIsDirty = true;
+    if (operation.positionBytes === 0) this.log.markDirty('directory');
     try {
       if (disk.write(files.use(file), operation.positionBytes, buffers, writeId)) {
         this.finish(operation);

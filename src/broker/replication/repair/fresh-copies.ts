@@ -15,7 +15,6 @@ import {
   fetchRequestFor,
   onFetchResponse,
 } from '../../core/replica/follower.ts';
-import { NEEDS_COPY_FILE } from '../../log/file-names.ts';
 import type { Log } from '../../log/log.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
@@ -34,8 +33,6 @@ export class FreshCopies {
   private readonly copies: Map<FollowedPartition, Log> = new Map();
   /** Where the leader's epoch begins. A new leader's high watermark can lag behind its compacted part, but this cannot. */
   private readonly epochStartOffsets: WeakMap<FollowedPartition, number> = new WeakMap();
-  /** Caches whether each log has `NEEDS_COPY_FILE`. */
-  private readonly marked: WeakMap<Log, boolean> = new WeakMap();
 
   constructor(logs: LogManager, partitions: PartitionTable) {
     this.logs = logs;
@@ -96,11 +93,7 @@ export class FreshCopies {
     // The replica may also have copied what another replica's cleaner has left of its committed records.
     const copiedEndOffset = log.config.cleanupCompact ? log.highWatermark : 0;
     if (endOffset === 0 || endOffset >= Math.max(log.cleanedEndOffset, copiedEndOffset)) return;
-    const { store, logDirectory, directory } = log;
-    this.marked.set(log, true);
-    store.attempt(logDirectory, `writing to ${directory}`, () =>
-      store.disk.writeFileAtomic(`${directory}/${NEEDS_COPY_FILE}`, Buffer.of(), true),
-    );
+    log.attempt('writing to', () => log.missing.setNeedsCopy(true));
   }
 
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
@@ -179,21 +172,12 @@ export class FreshCopies {
   }
 
   private isMarked(log: Log): boolean {
-    if (!this.marked.has(log)) {
-      const { store, logDirectory, directory, logEndOffset } = log;
-      store.attempt(logDirectory, `reading ${directory}`, () => {
-        this.marked.set(
-          log,
-          logEndOffset > 0 && store.disk.exists(`${directory}/${NEEDS_COPY_FILE}`),
-        );
-      });
-    }
-    return this.marked.get(log) === true && !log.config.remoteStorageEnable;
+    return log.missing.needsCopy && !log.config.remoteStorageEnable;
   }
 
   private mayFinish(following: FollowedPartition, copy: Log): boolean {
     const isIdle = (it: Log): boolean =>
-      !it.isBeingCleaned && !it.hasWriteInFlight && it.flush.isIdle;
+      !it.isBeingRewritten && !it.hasWriteInFlight && it.flush.isIdle;
     return this.isComplete(following) && isIdle(copy) && isIdle(following.partition.log!);
   }
 

@@ -19,8 +19,8 @@ import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { DEBUGGING_REPLICA_ID, offsetRequest } from '../../peers/log-requests.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import type { LossReports } from '../loss-reports.ts';
 import type { Partition } from '../partition.ts';
-import type { GapResolver } from './gap-resolver.ts';
 
 /** One step of a survey, which asks the other replicas in turn for their first and their end offset. */
 export type LostStartTag = {
@@ -40,15 +40,15 @@ const LIST_OFFSETS_VERSION_MIN = 8;
 
 export class LostStarts {
   private readonly node: NodeView;
-  private readonly gaps: GapResolver;
+  private readonly losses: LossReports;
   private readonly peers: PeerSender<LostStartTag>;
   private readonly surveyed: WeakSet<Partition> = new WeakSet();
   /** Why each partition's last survey has failed. A reason is logged once, although the survey repeats every second. */
   private readonly obstacles: WeakMap<Partition, string> = new WeakMap();
 
-  constructor(node: NodeView, gaps: GapResolver, peers: PeerSender<LostStartTag>) {
+  constructor(node: NodeView, losses: LossReports, peers: PeerSender<LostStartTag>) {
     this.node = node;
-    this.gaps = gaps;
+    this.losses = losses;
     this.peers = peers;
   }
 
@@ -101,12 +101,27 @@ export class LostStarts {
     );
   }
 
+  /** Moves the log start offset past removed segments, but not past the first offset that another replica stores. */
+  giveUp(partition: Partition, log: Log, peersStartOffset: number): void {
+    if (log.config.remoteStorageEnable) return;
+    const end = Math.min(firstStoredOffset(log), peersStartOffset);
+    if (end <= log.logStartOffset) return;
+    const from = log.logStartOffset;
+    if (end > log.segments.active.baseOffset) log.roll(this.node.wallMs);
+    log.moveLogStartOffset(end);
+    const sentence =
+      `Broker ${this.node.nodeId} has lost offsets ${from} to ${end - 1} of ${log.topic}-${log.partition}: their segment ` +
+      `files in ${log.directory} were removed or emptied, and no other replica has the records. The log now starts at ` +
+      `offset ${end}. To free space, lower retention.ms or retention.bytes instead.`;
+    this.losses.raise(partition, `lost start at ${from}`, 'recordsMissing', sentence);
+  }
+
   private proceed(tag: LostStartTag): void {
     const { node } = this;
     const { partition, leaderEpoch, brokerIds, peerStartOffset } = tag;
     if (brokerIds.length === 0) {
       this.obstacles.delete(partition);
-      this.gaps.acceptLostStart(partition, partition.log!, tag.lowestOffset);
+      this.giveUp(partition, partition.log!, tag.lowestOffset);
       return;
     }
     const address = findPeer(node, brokerIds[0]!);
@@ -134,7 +149,7 @@ export class LostStarts {
 
 /** Drops the removed segments that the remote tier has, as local retention would, so that readers get them from there. */
 function dropUploaded(log: Log): void {
-  log.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
+  log.attempt('deleting from', () => {
     while (firstStoredOffset(log) > log.localLogStartOffset && mayDeleteFirst(log)) {
       deleteSegment(log, log.segments.first, 0);
       log.store.disk.flushDirectorySync(log.directory);

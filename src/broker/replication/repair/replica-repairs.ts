@@ -16,14 +16,13 @@ import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { RangeFetch } from '../../log/repair/range-fetch.ts';
 import { SegmentRepair } from '../../log/repair/segment-repair.ts';
-import { type Damage, describeDamage } from '../../log/scan/segment-scan.ts';
+import { describeDamage, type Hole } from '../../log/scan/hole.ts';
 import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { consumerFetchRequest } from '../../peers/log-requests.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { Partition } from '../partition.ts';
 import type { PartitionTable } from '../partition-table.ts';
-import type { ReplicaManager } from '../replica-manager.ts';
 import type { LostStarts } from './lost-starts.ts';
 
 export type RepairTag = { readonly kind: 'repair'; readonly attempt: Attempt };
@@ -61,10 +60,11 @@ const SLICES_PER_TICK = 4;
 
 export class ReplicaRepairs {
   repairedRangeCount = 0;
+  /** The partitions whose leadership this broker gives up, until `ReplicaManager` takes them. */
+  readonly yielded: Partition[] = [];
   private readonly node: NodeView;
   private readonly logs: LogManager;
   private readonly partitions: PartitionTable;
-  private readonly replicas: ReplicaManager;
   private readonly lifecycle: BrokerLifecycle | null;
   private readonly peers: PeerSender<RepairTag>;
   private readonly lostStarts: LostStarts;
@@ -76,7 +76,6 @@ export class ReplicaRepairs {
     node: NodeView,
     logs: LogManager,
     partitions: PartitionTable,
-    replicas: ReplicaManager,
     lifecycle: BrokerLifecycle | null,
     peers: PeerSender<RepairTag>,
     lostStarts: LostStarts,
@@ -84,7 +83,6 @@ export class ReplicaRepairs {
     this.node = node;
     this.logs = logs;
     this.partitions = partitions;
-    this.replicas = replicas;
     this.lifecycle = lifecycle;
     this.peers = peers;
     this.lostStarts = lostStarts;
@@ -183,13 +181,13 @@ export class ReplicaRepairs {
       }
       this.report(replica, log);
       if (replica.retryAtMs > nowMs) this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
-      else if (this.attempt === null && !log.isBeingCleaned) this.begin(replica, log);
+      else if (this.attempt === null && !log.isBeingRewritten) this.begin(replica, log);
     }
   }
 
   private forget({ partition }: DamagedReplica): void {
     this.damaged.delete(partition);
-    if (partition.log !== null) partition.log.hasRepairFailed = false;
+    if (partition.log !== null) partition.log.missing.hasRepairFailed = false;
     this.node.findings.clear(subjectOf(partition), 'recordsDamaged');
   }
 
@@ -229,7 +227,7 @@ export class ReplicaRepairs {
     replica.nextOffset = 0;
     this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
     if (replica.failureCount < FAILURES_BEFORE_ERRORS) return;
-    log.hasRepairFailed = true;
+    log.missing.hasRepairFailed = true;
     const { partition } = replica;
     const stopsFollower = log.damage.some(({ range: { startOffset, endOffset } }) =>
       partition.leader?.inSyncFollowersAt(startOffset).some((it) => it.logEndOffset < endOffset),
@@ -255,7 +253,7 @@ export class ReplicaRepairs {
     logger.warn(
       `Giving up the leadership of ${topic}-${partitionIndex}, because its followers cannot copy damaged records.`,
     );
-    if (hasDirectories) this.replicas.reportLost(partition);
+    if (hasDirectories) this.yielded.push(partition);
     else this.lifecycle?.requestFencing();
   }
 
@@ -346,7 +344,7 @@ export class ReplicaRepairs {
       .map(({ segment, range }) => `${segment.file.path}, ${describeDamage(range)}`);
     if (damage.length > places.length) places.push(`and ${damage.length - places.length} more`);
     let remedy = 'It is fetching them from another replica.';
-    if (!log.hasPeers || log.hasRepairFailed) {
+    if (!log.hasPeers || log.missing.hasRepairFailed) {
       const why = log.hasPeers ? obstacles.join(', ') : 'the partition has no other replica';
       remedy =
         `Readers get an error at these offsets, because ${why || 'the repair has failed'}. ` +
@@ -365,7 +363,7 @@ export class ReplicaRepairs {
 }
 
 /** Omits the offsets of a removed file that lie below the log start offset. No reader misses them, and no repair fetches them. */
-function readablePart({ logStartOffset }: Log, range: Damage): Damage[] {
+function readablePart({ logStartOffset }: Log, range: Hole): Hole[] {
   const { startBytes, startOffset, endOffset } = range;
   if (startBytes > 0 || startOffset === endOffset) return [range];
   if (endOffset <= logStartOffset) return [];

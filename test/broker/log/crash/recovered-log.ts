@@ -7,8 +7,8 @@ import { crc32c } from '../../../../src/base/crc32c.ts';
 import type { Disk } from '../../../../src/broker/log/disk.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import { readEndTxnMarker } from '../../../../src/broker/log/producers/end-txn-marker.ts';
+import type { OffsetRange } from '../../../../src/broker/log/scan/hole.ts';
 import type { Segment } from '../../../../src/broker/log/segments/segment.ts';
-import type { OffsetGap } from '../../../../src/broker/log/state/log-state.ts';
 import {
   baseOffset,
   batchSizeBytes,
@@ -39,7 +39,7 @@ export type RecoveredLog = {
   readonly endOffset: number;
   readonly batches: readonly FoundBatch[];
   /** The offsets that the log reports as lost. */
-  readonly gaps: readonly OffsetGap[];
+  readonly gaps: readonly OffsetRange[];
   readonly problems: readonly string[];
   /** Equal for logs that clients cannot distinguish. */
   readonly identity: string;
@@ -112,12 +112,12 @@ class Examination {
     const identity = [
       `${log.topicId} [${startOffset}, ${endOffset})`,
       shown.map((batch) => batch.identity).join(' '),
-      `gaps ${JSON.stringify(log.gaps)}`,
+      `gaps ${JSON.stringify(log.missing.lost)}`,
       `producers ${producers.sort().join(' ')}`,
       // Compaction may have removed the first batch of an epoch.
       log.config.cleanupCompact ? '' : `epochs ${epochs.join(' ')}`,
     ].join('\n');
-    return { startOffset, endOffset, batches, gaps: log.gaps, problems, identity };
+    return { startOffset, endOffset, batches, gaps: log.missing.lost, problems, identity };
   }
 
   private wrong(problem: string): void {

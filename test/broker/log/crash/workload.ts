@@ -12,7 +12,6 @@ import type { Log, LogAppendInfo } from '../../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../../src/broker/log/log-config.ts';
 import { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
-import { acceptGaps } from '../../../../src/broker/log/state/offset-gaps.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
   baseOffset,
@@ -405,7 +404,7 @@ export class Run {
   private resolveGap(log: Log): void {
     const offset = log.gapStartOffset;
     if (this.nextValue % 4 === 0) {
-      acceptGaps(log);
+      log.acceptGaps();
     } else {
       this.expectCut(
         this.current.filter((batch) => batch.firstOffset < offset),

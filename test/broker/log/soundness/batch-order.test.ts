@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { BatchOrder } from '../../../../src/broker/log/scan/batch-order.ts';
+import { ONLY_BYTES } from '../../../../src/broker/log/scan/hole.ts';
 import { batchOf } from '../store.ts';
 
 it.each([
@@ -14,7 +15,7 @@ it.each([
     endOffset: Infinity,
     epochAt: () => cached,
     doubtsEpochs: false,
-    isGapExpected: () => false,
+    evidence: ONLY_BYTES,
   });
   order.accept(batchOf(['a'], { baseOffset: 0, partitionLeaderEpoch: epoch }), 0);
   order.accept(batchOf(['b'], { baseOffset: 1, partitionLeaderEpoch: cached }), 0);

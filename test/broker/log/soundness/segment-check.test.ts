@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { FilePool, LogFile } from '../../../../src/broker/log/file-pool.ts';
-import { isOneBitOff } from '../../../../src/broker/log/scan/batch-frame.ts';
+import { hasLostWrite } from '../../../../src/broker/log/scan/broken-batch.ts';
+import { ONLY_BYTES } from '../../../../src/broker/log/scan/hole.ts';
 import { SegmentScan } from '../../../../src/broker/log/scan/segment-scan.ts';
 import { checkSegmentSync } from '../../../../src/broker/log/soundness/segment-check.ts';
 import { runBlocking } from '../../../../src/broker/log/tasks/task.ts';
@@ -33,7 +34,7 @@ function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: n
     endOffset,
     epochAt: () => 4,
     doubtsEpochs: false,
-    isGapExpected: () => false,
+    evidence: { ...ONLY_BYTES, excuseFor: () => 'none' as const },
   };
   const disk = new MemoryDisk();
   disk.writeFileAtomic('/segment', content, false);
@@ -92,9 +93,9 @@ describe('the scan of a segment', () => {
     for (let at = 0; at < marker.length; at++) {
       const flipped = Buffer.from(marker);
       flipped[at]! ^= 0x80;
-      expect(isOneBitOff(flipped, 100), `byte ${at}`).toBe(true);
+      expect(hasLostWrite(flipped, 100), `byte ${at}`).toBe(false);
       const torn = Buffer.from(marker).fill(0, at);
-      if (!torn.equals(marker)) expect(isOneBitOff(torn, 100), `byte ${at}`).toBe(false);
+      if (!torn.equals(marker)) expect(hasLostWrite(torn, 100), `byte ${at}`).toBe(true);
     }
   });
 
@@ -104,7 +105,7 @@ describe('the scan of a segment', () => {
       const batch = batchAt(offset);
       for (let count = 1; count <= batch.length; count++) {
         const torn = Buffer.from(batch).fill(0, 0, count);
-        if (!torn.equals(batch)) expect(isOneBitOff(torn, offset), `${count} bytes`).toBe(false);
+        if (!torn.equals(batch)) expect(hasLostWrite(torn, offset), `${count} bytes`).toBe(true);
       }
     },
   );
@@ -113,8 +114,8 @@ describe('the scan of a segment', () => {
     const builder = new RecordBatchBuilder({});
     builder.append(WALL_MS, null, Buffer.alloc(2000).fill(1, 1000, 1001).fill(255, 1999));
     const batch = stamped(builder.build(), 100);
-    expect(isOneBitOff(Buffer.from(batch).fill(0, 1024, 1536), 100)).toBe(false);
-    expect(isOneBitOff(Buffer.from(batch).fill(4, 1500, 1501), 100)).toBe(true);
+    expect(hasLostWrite(Buffer.from(batch).fill(0, 1024, 1536), 100)).toBe(true);
+    expect(hasLostWrite(Buffer.from(batch).fill(4, 1500, 1501), 100)).toBe(false);
   });
 });
 

@@ -79,7 +79,7 @@ describe('recovery', () => {
       content.fill(0, positionOf(disk, batch) + 30, positionOf(disk, batch + 1));
     disk.writeFileAtomic(`${FIRST}.log`, content, true);
     const { manager, log } = reopen(disk);
-    expect(log.gaps.map(({ startOffset }) => startOffset)).toEqual([2, 6]);
+    expect(log.missing.lost.map(({ startOffset }) => startOffset)).toEqual([2, 6]);
     expect([...readValues(disk, manager, log).keys()]).toEqual([0, 1, 3, 4, 5, 7, 8, 9]);
   });
 
@@ -102,7 +102,40 @@ describe('recovery', () => {
     expect(reopen(disk).log.logEndOffset).toBe(7);
     const damaged = written(5).disk;
     flipBits(damaged, `${FIRST}.log`, positionOf(damaged, 4) + 7, 2);
-    expect(reopen(damaged).log.logEndOffset).toBe(4);
+    expect(rangesOf(reopen(damaged).log)).toEqual([[4, 5]]);
+  });
+
+  it.each([2, 4])(
+    'any changed byte of unflushed batch %i of 5 is damage, unless it looks like a lost write',
+    (batch) => {
+      const prng = new Prng(batch);
+      const sizeBytes = positionOf(written(2).disk, 1);
+      for (let at = 0; at < sizeBytes; at++) {
+        // A low leader epoch of the last batch is plausible, because the cache may be older than the batch.
+        if (batch === 4 && (at === 14 || at === 15)) continue;
+        for (const mask of [3, 24, 128 + prng.below(128)]) {
+          const { disk } = written(5);
+          flipBits(disk, `${FIRST}.log`, positionOf(disk, batch) + at, mask);
+          for (const { log } of [reopen(disk), reopen(disk)])
+            expect([log.logEndOffset, rangesOf(log)], `byte ${at} ^ ${mask}`).toEqual([
+              5,
+              [[batch, batch + 1]],
+            ]);
+        }
+      }
+    },
+  );
+
+  it('recovery keeps a sound batch between two writes that are torn at any byte', () => {
+    for (let at = 0; at < positionOf(written(2).disk, 1) - 1; at++) {
+      const { disk } = written(6);
+      const content = disk.readFile(`${FIRST}.log`)!;
+      for (const batch of [1, 3])
+        content.fill(0, positionOf(disk, batch) + at, positionOf(disk, batch + 1));
+      disk.writeFileAtomic(`${FIRST}.log`, content, true);
+      const { manager, log } = reopen(disk);
+      expect([...readValues(disk, manager, log).keys()], `byte ${at}`).toEqual([0, 2, 4, 5]);
+    }
   });
 
   it('the rebuild of a missing index keeps the batches after a damaged one', () => {

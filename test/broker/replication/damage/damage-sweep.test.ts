@@ -94,8 +94,8 @@ function expectRightLookups(cluster: DamageCluster, prng: Prng): void {
     if (!prng.chance(0.2) || offset >= logEndOffset) continue;
     const found = offsetAt(cluster, timestamp);
     const isLost =
-      cluster.log(cluster.leaderId).gaps.length +
-        cluster.log(cluster.leaderId).expectedGaps.length >
+      cluster.log(cluster.leaderId).missing.lost.length +
+        cluster.log(cluster.leaderId).missing.expected.length >
       0;
     // An only replica gives up a removed first segment, and must report that.
     const firstKept = Math.max(offset, cluster.log(cluster.leaderId).logStartOffset);
@@ -155,14 +155,13 @@ function expectRepaired(cluster: DamageCluster, nodeId: number, role: Role, prng
 }
 
 /** A record may be absent only after an error at its offset, or if the broker reports that it has lost it. */
-function expectRightOrError(cluster: DamageCluster, { file }: Target, prng: Prng): void {
+function expectRightOrError(cluster: DamageCluster, { file, kind }: Target, prng: Prng): void {
   cluster.start().awaitInSync();
   expectRightLookups(cluster, prng);
-  const sim = cluster.node(1).sim;
-  const isReported =
-    sim.linesWith('was truncated at byte').length + sim.linesWith('marking it as stray').length >
-      0 || cluster.findings(1).join().includes('recordsMissing');
+  const isReported = cluster.findings(1).join().includes('recordsMissing');
   if (isReported) expect(file).toMatch(/\.log|partition.metadata/);
+  // A power loss leaves zeros or a short file. Any other bytes are damage, which stays in the log for a repair.
+  if (isReported && file.endsWith('.log')) expect(kind).toMatch(/zero|truncate|remove/);
   // A transaction whose marker is lost stays open, and holds back a read_committed consumer.
   const log = cluster.log(1);
   for (const isCommitted of log.lastStableOffset === log.logEndOffset && !isReported

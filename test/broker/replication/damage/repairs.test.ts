@@ -288,7 +288,7 @@ describe('a repair of a compacted log', () => {
     cluster.awaitInSync();
     const hasValue = (): boolean =>
       Buffer.from(cluster.bytesOf(1), 'base64').includes(cluster.produced.get(0)!.value);
-    cluster.runUntil(() => !hasValue() && !cluster.log(1).isBeingCleaned, 'the first cleaning');
+    cluster.runUntil(() => !hasValue() && !cluster.log(1).isBeingRewritten, 'the first cleaning');
     cluster.flipAt(1, keptOffset);
     cluster.scrub(1);
     cluster.awaitRepairs(1);

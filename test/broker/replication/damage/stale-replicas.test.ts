@@ -218,6 +218,20 @@ describe('a follower whose cleaner has relied on records that an unclean electio
     expect(offsetsBelow(cluster, 1, 4)).toEqual([0, 1, 2, 3]);
   });
 
+  it('reports the loss once if it has to lead before the end of the copy', () => {
+    const cluster = new DamageCluster(1, CLEANING, COMPACTED);
+    cluster.append(-1, 'key');
+    cluster.log(1).missing.setNeedsCopy(true);
+    for (const causes of [['recordsMissing'], []]) {
+      cluster.stopCleanly(1);
+      cluster.restart(1);
+      cluster.awaitInSync();
+      expect([...cluster.node(1).sim.broker.findings.values()].map(({ cause }) => cause)).toEqual(
+        causes,
+      );
+    }
+  });
+
   it('stays online if the new leader has no records', () => {
     const cluster = afterUncleanElection();
     cluster.restart(1);

@@ -1,42 +1,71 @@
 /**
- * Resolves the offset gaps that log recovery has found, once the replica's role is known. A follower truncates to its
- * first gap and copies the rest from the leader. A leader keeps what it has and reports the loss. Until a leader has
- * responded, the log stays as it is, because it may be the best copy: after a power loss of all nodes, the metadata still
- * names a leader that is down.
+ * Acts on the ranges that the local logs lack (`log/state/missing-ranges.ts`), once each replica's role is known.
+ *
+ * | The log has            | A follower                               | A leader                                        |
+ * | ---------------------- | ---------------------------------------- | ----------------------------------------------- |
+ * | damage                 | fetches the range (`replica-repairs.ts`) | does the same                                   |
+ * | removed first segments | does the same                            | gives up what no replica has (`lost-starts.ts`) |
+ * | a lost range           | truncates to it, and copies the rest     | keeps what it has, and reports the loss         |
+ * | a lost end             | copies it                                | reports it                                      |
+ * | the mark `needs-copy`  | copies the whole log (`fresh-copies.ts`) | reports that keys may be missing                |
+ *
+ * A follower truncates nothing until its leader has responded. After a power loss of all nodes, the metadata still names a
+ * leader that is down, and this log may be the best copy.
  */
+import type { BrokerLifecycle } from '../../controller/broker-lifecycle.ts';
 import type { Log } from '../../log/log.ts';
+import type { LogManager } from '../../log/manager/log-manager.ts';
 import { parseProducerSnapshot } from '../../log/producers/producer-snapshot.ts';
-import { firstStoredOffset } from '../../log/soundness/lost-start.ts';
-import { acceptGaps, describeGaps } from '../../log/state/offset-gaps.ts';
+import { describeGaps } from '../../log/state/missing-ranges.ts';
 import { producerSnapshotAt } from '../../log/state/producer-rebuild.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { FollowerTruncations } from '../follower-truncations.ts';
+import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
+import { FollowerTruncations } from '../follower-truncations.ts';
 import type { LossReports } from '../loss-reports.ts';
 import type { Partition } from '../partition.ts';
+import type { PartitionTable } from '../partition-table.ts';
+import { LostStarts, type LostStartTag } from './lost-starts.ts';
+import { type RepairTag, ReplicaRepairs } from './replica-repairs.ts';
 
 /** The last record that a follower truncated to repair a gap. */
 type LastTruncated = { readonly offset: number; readonly leaderEpoch: number };
 
-export class GapResolver {
+export class MissingRecords {
+  readonly truncations: FollowerTruncations;
+  readonly repairs: ReplicaRepairs;
   private readonly node: NodeView;
-  private readonly truncations: FollowerTruncations;
   private readonly losses: LossReports;
-  private readonly repairs: WeakMap<Partition, LastTruncated> = new WeakMap();
+  private readonly lostStarts: LostStarts;
+  private readonly lastTruncated: WeakMap<Partition, LastTruncated> = new WeakMap();
 
-  constructor(node: NodeView, truncations: FollowerTruncations, losses: LossReports) {
+  constructor(
+    node: NodeView,
+    logs: LogManager,
+    partitions: PartitionTable,
+    lifecycle: BrokerLifecycle | null,
+    peers: PeerSender<RepairTag | LostStartTag>,
+    losses: LossReports,
+  ) {
     this.node = node;
-    this.truncations = truncations;
     this.losses = losses;
+    this.truncations = new FollowerTruncations(node, logs.store);
+    this.lostStarts = new LostStarts(node, losses, peers);
+    this.repairs = new ReplicaRepairs(node, logs, partitions, lifecycle, peers, this.lostStarts);
+  }
+
+  onOutcome(tag: RepairTag | LostStartTag, outcome: PeerOutcome<unknown>): void {
+    if (tag.kind === 'repair') this.repairs.onOutcome(tag, outcome);
+    else this.lostStarts.onOutcome(tag, outcome);
   }
 
   /** Truncates a follower's log to its first gap. The leader must have responded, and the follower must not have fetched. */
-  repair(partition: Partition, log: Log): void {
+  truncateToGap(partition: Partition, log: Log): void {
     const { topic, partitionIndex, leaderId } = partition;
     this.node.logger.warn(
-      `${topic}-${partitionIndex} lacks ${describeGaps(log.gaps)}; copying them from broker ${leaderId}.`,
+      `${topic}-${partitionIndex} lacks ${describeGaps(log.missing.lost)}; copying them from broker ${leaderId}.`,
     );
     const offset = log.logEndOffset - 1;
-    this.repairs.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
+    this.lastTruncated.set(partition, { offset, leaderEpoch: log.epochForOffset(offset) });
     // The leader is expected to have the records after the gap. `checkRepair` reports it if they do not return.
     this.truncations.truncateSync(log, log.gapStartOffset, false);
   }
@@ -45,55 +74,52 @@ export class GapResolver {
   onPartitionChanged(partition: Partition, isr: readonly number[]): void {
     const { nodeId } = this.node;
     const { log, leaderId } = partition;
-    if (log === null) this.repairs.delete(partition);
+    if (log === null) this.lastTruncated.delete(partition);
     else if (
       partition.replicaCount === 1 &&
       log.segments.count > 1 &&
       log.segments.first.sizeBytes === 0
     )
-      this.acceptLostStart(partition, log, Infinity);
+      this.lostStarts.giveUp(partition, log, Infinity);
     if (log === null || log.isOffline || leaderId < 0) return;
     if (log.gapStartOffset < 0) {
       if (isr.includes(nodeId)) this.checkRepair(partition, log);
     } else if (leaderId === nodeId) {
       this.accept(partition, log);
     }
+    if (isr.includes(nodeId)) this.losses.onInSync(partition, log);
+    if (leaderId === nodeId && log.missing.needsCopy) this.reportUncopied(partition, log);
   }
 
-  /** Moves the log start offset past removed segments, but not past the first offset that another replica stores. */
-  acceptLostStart(partition: Partition, log: Log, peersStartOffset: number): void {
-    if (log.config.remoteStorageEnable) return;
-    const end = Math.min(firstStoredOffset(log), peersStartOffset);
-    if (end <= log.logStartOffset) return;
-    const from = log.logStartOffset;
-    if (end > log.segments.active.baseOffset) log.roll(this.node.wallMs);
-    log.moveLogStartOffset(end);
+  /** The mark stays while there are other replicas, so that this one copies the log once it follows one of them. */
+  private reportUncopied(partition: Partition, log: Log): void {
     const sentence =
-      `Broker ${this.node.nodeId} has lost offsets ${from} to ${end - 1} of ${log.topic}-${log.partition}: their segment ` +
-      `files in ${log.directory} were removed or emptied, and no other replica has the records. The log now starts at ` +
-      `offset ${end}. To free space, lower retention.ms or retention.bytes instead.`;
-    this.losses.raise(partition, `lost start at ${from}`, 'recordsMissing', sentence);
+      `Broker ${this.node.nodeId} leads ${log.topic}-${log.partition} with a compacted log that an unclean election has ` +
+      'truncated. A key whose newest record was truncated may lack its older value too. Produce such keys again.';
+    this.losses.raise(partition, 'truncated compaction', 'recordsMissing', sentence);
+    if (partition.replicaCount === 1)
+      log.attempt('writing to', () => log.missing.setNeedsCopy(false));
   }
 
   private accept(partition: Partition, log: Log): void {
     const { node } = this;
     const { topic, partitionIndex } = partition;
     const sentence =
-      `Broker ${node.nodeId} leads ${topic}-${partitionIndex} without ${describeGaps(log.gaps)}, ` +
+      `Broker ${node.nodeId} leads ${topic}-${partitionIndex} without ${describeGaps(log.missing.lost)}, ` +
       'which a power loss or disk damage has removed. Consumers skip these offsets. ' +
       (partition.replicaCount > 1
         ? "Look for the records in the other replicas' logs and set-aside files, and produce them again."
         : 'Produce the records again if you need them.');
     this.losses.raise(partition, 'gap', 'recordsMissing', sentence);
     reportTransactionsAcrossGaps(this.node, this.losses, partition);
-    acceptGaps(log);
+    log.acceptGaps();
   }
 
   /** Reports truncated records that have not returned. An ISR member has all of the leader's records of earlier epochs. */
   private checkRepair(partition: Partition, log: Log): void {
-    const last = this.repairs.get(partition);
+    const last = this.lastTruncated.get(partition);
     if (last === undefined) return;
-    this.repairs.delete(partition);
+    this.lastTruncated.delete(partition);
     const { offset, leaderEpoch } = last;
     if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
     if (offset < log.logEndOffset && log.epochForOffset(offset) === leaderEpoch) return;
@@ -129,8 +155,8 @@ function reportTransactionsAcrossGaps(
 /** Returns texts such as "producer 7 at offsets 5 to 9". */
 function describeTransactionsAcrossGaps(log: Log, wallMs: number): string[] {
   const found = new Set<string>();
-  log.store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
-    for (const { endOffset } of log.gaps) {
+  log.attempt('reading', () => {
+    for (const { endOffset } of log.missing.lost) {
       for (const before of parseProducerSnapshot(producerSnapshotAt(log, endOffset, wallMs)) ??
         []) {
         const { producerId, currentTxnFirstOffset: firstOffset, lastDataOffset } = before;

@@ -1,0 +1,222 @@
+/**
+ * Recovers one segment after an unclean shutdown, or when its indexes are unusable (Kafka's LogSegment.recover). Indexes,
+ * leader epochs and producer state are rebuilt from the sound batches. Recovery decides nothing itself: it
+ * applies the verdicts of `scan/recovery-table.ts`.
+ *
+ * Unlike Kafka, it keeps the batches after a hole. If offsets 5 to 9 are lost, the file is cut after offset 4, and the rest
+ * becomes a segment that begins at 10.
+ */
+
+import { assert } from '../../../base/assert.ts';
+import {
+  baseOffset,
+  batchSizeBytes,
+  isTransactional,
+  lastOffset,
+  maxTimestamp,
+  partitionLeaderEpoch,
+} from '../../../protocol/records/record-batch.ts';
+import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
+import { checkedSizeBytes } from '../batch-checks.ts';
+import { CLEANED_SUFFIX } from '../file-names.ts';
+import type { LeaderEpochs } from '../leader-epochs.ts';
+import type { LogConfig } from '../log-config.ts';
+import { ProducerAppend } from '../producers/producer-append.ts';
+import type { ProducerState } from '../producers/producer-state.ts';
+import { nextHeaderAt, type SegmentBounds } from '../scan/batch-order.ts';
+import { WINDOW_BYTES } from '../scan/file-window.ts';
+import type { Evidence, Hole, OffsetRange } from '../scan/hole.ts';
+import { refuseOldFormat } from '../scan/legacy-message-format.ts';
+import { SegmentScan } from '../scan/segment-scan.ts';
+import { Segment } from '../segments/segment.ts';
+import type { LogStore } from '../state/log-store.ts';
+import { replayBatch } from '../state/producer-rebuild.ts';
+import { runBlocking } from '../tasks/task.ts';
+
+export type RecoveryRequest = {
+  readonly config: LogConfig;
+  readonly directory: string;
+  readonly epochs: LeaderEpochs;
+  readonly producers: ProducerState;
+  /** The base offset of the next segment, or Infinity. */
+  readonly endOffset: number;
+  readonly evidence: Evidence;
+  /** Whether `epochs` was loaded from its file, and so is a second witness of the flushed batches' epochs. */
+  readonly hasEpochFile: boolean;
+  /** The headers that a worker thread has validated. */
+  readonly checked?: Buffer | undefined;
+  /** Runs before the file changes, with the holes that are removed. */
+  readonly beforeCut: (removed: readonly Hole[]) => void;
+};
+
+export type RecoveredSegment = {
+  /** The holes that are not damage. The segment now ends at the first one. */
+  readonly removed: readonly Hole[];
+  readonly assumed: readonly OffsetRange[];
+  /** The segments that hold the batches after the cut. They are not recovered yet. */
+  readonly rest: readonly Segment[];
+  readonly nextOffset: number;
+};
+
+export class SegmentRecovery {
+  private readonly store: LogStore;
+  private readonly segment: Segment;
+  private readonly request: RecoveryRequest;
+  private readonly append: ProducerAppend = new ProducerAppend();
+  private readonly scan: SegmentScan;
+  /** One entry for each damaged hole before the first removed one (`SegmentSoundness.setDamage`). */
+  private readonly undecidedOffsets: number[] = [];
+  private previousEpoch = -1;
+
+  constructor(store: LogStore, segment: Segment, request: RecoveryRequest) {
+    this.store = store;
+    this.segment = segment;
+    this.request = request;
+    const bounds: SegmentBounds = {
+      baseOffset: segment.baseOffset,
+      sizeBytes: segment.sizeBytes,
+      endOffset: request.endOffset,
+      epochAt: (offset) => request.epochs.epochForOffset(offset),
+      areEpochsStale: true,
+      doubtsEpochs: false,
+      evidence: request.evidence,
+    };
+    // All segments share one read buffer, because allocating one for each of thousands costs as much as reading them.
+    store.recoveryWindow ??= Buffer.allocUnsafeSlow(WINDOW_BYTES);
+    const visit = (buffer: Buffer, at: number, positionBytes: number): void => {
+      if (this.passDamage()) this.recoverBatch(buffer, at, positionBytes);
+    };
+    this.scan = new SegmentScan(segment.file, bounds, visit, store.recoveryWindow);
+  }
+
+  run(): RecoveredSegment {
+    const { store, segment, scan, undecidedOffsets } = this;
+    segment.resetIndexes();
+    const checked = this.request.checked ?? EMPTY_BYTES;
+    for (let at = 0; at < checked.length; ) {
+      const nextAt = at + checkedSizeBytes(checked, at);
+      const next = nextAt < checked.length ? nextHeaderAt(checked, nextAt) : null;
+      if (!scan.offer(checked, at, next)) break;
+      at = nextAt;
+    }
+    const holes = runBlocking(store, scan.run());
+    refuseOldFormat(segment.file.path, holes);
+    this.passDamage();
+    // Damage without a known end stands for one offset, so that readers get an error there.
+    const kept = holes
+      .slice(0, undecidedOffsets.length)
+      .map((it) => (it.endOffset < Infinity ? it : { ...it, endOffset: it.startOffset + 1 }));
+    const removed = holes.filter((it) => !this.isKept(it));
+    const rest = removed.length === 0 ? [] : this.remove(removed);
+    store.recoveredBytes += segment.sizeBytes;
+    // Append the largest timestamp to the time index, as a clean close of the segment would.
+    segment.onBecomeInactive();
+    segment.bytesSinceLastIndexEntry = 0;
+    const { soundness } = segment;
+    soundness.hasGaps = scan.order.hasGaps;
+    if (kept.length > 0) {
+      soundness.setDamage(kept, undecidedOffsets);
+      soundness.wasReplayedDamaged = true;
+    } else {
+      soundness.trust(0, segment.sizeBytes, store.nowMs, store.options.trustMs);
+    }
+    const nextOffset =
+      removed[0]?.startOffset ?? Math.max(scan.order.nextOffset, kept.at(-1)?.endOffset ?? 0);
+    assert(nextOffset >= segment.baseOffset, 'a segment does not end before it begins');
+    return { removed, assumed: scan.assumed, rest, nextOffset };
+  }
+
+  /** Notes the open transactions at each new damage. Returns false once the scan is past a hole that will be removed. */
+  private passDamage(): boolean {
+    const { undecidedOffsets, scan } = this;
+    while (undecidedOffsets.length < scan.holes.length) {
+      if (!this.isKept(scan.holes[undecidedOffsets.length]!)) return false;
+      const { firstUndecidedOffset } = this.request.producers;
+      undecidedOffsets.push(firstUndecidedOffset < 0 ? Infinity : firstUndecidedOffset);
+    }
+    return true;
+  }
+
+  /** Bytes before the batch at the base offset are left to a repair, because the rest would need the name of this file. */
+  private isKept({ verdict, endOffset }: Hole): boolean {
+    return verdict === 'damaged' || (verdict !== 'end' && endOffset === this.segment.baseOffset);
+  }
+
+  /** Truncates the file at the first hole, after it has copied the parts between the holes to segments of their own. */
+  private remove(holes: readonly Hole[]): Segment[] {
+    const { store, segment } = this;
+    const cut = holes[0]!;
+    this.request.beforeCut(holes);
+    if (cut.bytes === 'none') return [];
+    const rest: Segment[] = [];
+    // The last part is copied first, so that after a crash each file ends where the next one begins.
+    let endBytes = holes.find(({ verdict }) => verdict === 'end')?.startBytes ?? segment.sizeBytes;
+    for (const hole of holes.toReversed()) {
+      if (hole.endBytes < endBytes)
+        rest.unshift(this.copy(hole.endOffset, hole.endBytes, endBytes));
+      endBytes = Math.min(endBytes, hole.startBytes);
+    }
+    const handle = store.files.use(segment.file);
+    store.disk.truncate(handle, cut.startBytes);
+    // Without this fsync, the truncated bytes could reappear after newly appended ones.
+    store.disk.flushSync(handle);
+    segment.sizeBytes = cut.startBytes;
+    segment.writtenBytes = cut.startBytes;
+    return rest;
+  }
+
+  private copy(offset: number, startBytes: number, endBytes: number): Segment {
+    const { disk, files, recoveryWindow, wallMs } = this.store;
+    const { directory } = this.request;
+    const copy = new Segment(disk, files, directory, offset, endBytes - startBytes, wallMs);
+    copy.soundness.hasGaps = this.scan.order.hasGaps;
+    copy.setFileSuffix(CLEANED_SUFFIX);
+    try {
+      for (let at = startBytes; at < endBytes; at += WINDOW_BYTES) {
+        const bytes = recoveryWindow!.subarray(0, Math.min(WINDOW_BYTES, endBytes - at));
+        disk.readSync(files.use(this.segment.file), at, bytes);
+        disk.writeSync(files.use(copy.file), at - startBytes, bytes);
+      }
+      disk.flushSync(files.use(copy.file));
+    } finally {
+      files.close(copy.file);
+    }
+    copy.renameFiles('');
+    disk.flushDirectorySync(directory);
+    return copy;
+  }
+
+  private recoverBatch(buffer: Buffer, at: number, positionBytes: number): void {
+    const { segment, append } = this;
+    const { config, epochs, producers } = this.request;
+    const sizeBytes = batchSizeBytes(buffer, at);
+    const last = lastOffset(buffer, at);
+    segment.indexBatch(config, last, maxTimestamp(buffer, at), positionBytes, sizeBytes);
+    if (isTransactional(buffer, at)) segment.soundness.hasTransactions = true;
+    const leaderEpoch = partitionLeaderEpoch(buffer, at);
+    const isLast = positionBytes + sizeBytes === segment.sizeBytes;
+    if (leaderEpoch >= 0 && !this.isOutvoted(leaderEpoch, last, isLast))
+      epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
+    this.previousEpoch = leaderEpoch;
+    replayBatch(append, producers, buffer, at, segment.txnIndex);
+  }
+
+  /**
+   * Returns whether the cache keeps its epoch against that of a flushed batch. Neither has a checksum, and a leader that had
+   * adopted a wrong epoch would make its followers truncate. A later check of the segment repairs the batch.
+   */
+  private isOutvoted(leaderEpoch: number, offset: number, isLast: boolean): boolean {
+    const { epochs, hasEpochFile, evidence } = this.request;
+    if (!hasEpochFile || offset >= evidence.flushedEndOffset) return false;
+    const cached = epochs.epochForOffset(offset);
+    if (cached < 0 || cached === leaderEpoch) return false;
+    // The cache says 3, 3, 5 and the batches 3, 9, 5: the batch is out of order.
+    const cachedNext = epochs.epochForOffset(offset + 1);
+    if (!isLast) return cached < cachedNext && cachedNext < leaderEpoch;
+    // The cache says 3, 3 and the batches 3, 9. If the cache has a later entry for 9, its start offset is what is damaged.
+    if (leaderEpoch > cached && epochs.list().some((it) => it.leaderEpoch === leaderEpoch))
+      return false;
+    // Damage to the text file can turn 3 into 9, but not into 19.
+    return this.previousEpoch === cached || String(leaderEpoch).length !== String(cached).length;
+  }
+}

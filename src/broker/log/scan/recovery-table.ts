@@ -1,0 +1,132 @@
+/**
+ * Decides what a hole in a log means. `segment-scan.ts` surveys the facts, and its callers apply the verdict: startup, the
+ * scrubber, a suspicious read, an upload, a repair and `odradek verify`.
+ *
+ * Exactly one row matches each combination of facts, so their order does not matter. To add a rule, narrow the row that
+ * covers the case today, and add a row. `recovery-table.test.ts` names any combination with no row or with two.
+ */
+import { assert } from '../../../base/assert.ts';
+
+/** The values of each fact. */
+export const FACTS = {
+  log: ['partition', 'metadata'],
+  /**
+   * What the file has in place of the batches. `none`: no bytes. `torn`: the zeros or the short file that a power loss leaves.
+   * `oldFormat`: an intact message from before Kafka 0.11. `other`: any other bytes.
+   */
+  bytes: ['none', 'torn', 'other', 'oldFormat'],
+  /**
+   * What tells where the missing offsets end. `known`: a later batch or segment, a clean shutdown, or the damaged batch's own
+   * header. `empty`: the same, and no offset is missing. `claimed`: only the base offset of the log's last batch, which no CRC
+   * covers. `refuted`: the same, and a checkpoint lies where that batch would end without the hole.
+   */
+  end: ['known', 'empty', 'claimed', 'refuted', 'unknown'],
+  /** Whether the offsets are beyond the reach of a power loss. On a running broker and after a clean shutdown, all are. */
+  flushed: ['yes', 'partly', 'no'],
+  /**
+   * The strongest reason why the offsets may be absent, in this order. `deleted`: they are below the log start offset, or were
+   * truncated. `lost`: an earlier startup has recorded their loss. `compacted`: the cleaner's checkpoint or the gap file covers
+   * them. `otherGaps`: the segment has gaps elsewhere. `policy`: the topic is compacted, or its config is not known yet.
+   */
+  excuse: ['deleted', 'lost', 'compacted', 'otherGaps', 'policy', 'none'],
+  /** Whether an index file names a batch beyond the end of its `.log` file. */
+  indexed: ['yes', 'no'],
+  /** `foreign` at the first startup after Apache Kafka or an early release of Odradek, which keep no record of their gaps. */
+  writer: ['own', 'foreign'],
+} as const;
+
+export type HoleFacts = { readonly [Fact in keyof typeof FACTS]: (typeof FACTS)[Fact][number] };
+
+/**
+ * - `harmless`: readers skip the offsets.
+ * - `assumed`: the same, but startup warns, and records the gap as expected.
+ * - `lost`: startup removes the bytes, keeps the later batches, and records an offset gap. A follower copies the offsets again,
+ *   and a leader reports them.
+ * - `damaged`: the bytes stay, and readers get an error until another replica has supplied the records.
+ * - `end`: startup truncates the log here. If a checkpoint was beyond, the broker reports a short log.
+ * - `unsupported`: the files stay as they are, and readers get KAFKA_STORAGE_ERROR.
+ *
+ * Only startup removes bytes. A running broker treats `lost` and `end` as `damaged`.
+ */
+export type Verdict = 'harmless' | 'assumed' | 'lost' | 'damaged' | 'end' | 'unsupported';
+
+type Cell<Fact extends keyof HoleFacts> = '*' | HoleFacts[Fact] | readonly HoleFacts[Fact][];
+type Row = readonly [
+  Cell<'log'>,
+  Cell<'bytes'>,
+  Cell<'end'>,
+  Cell<'flushed'>,
+  Cell<'excuse'>,
+  Cell<'indexed'>,
+  Cell<'writer'>,
+  Verdict,
+];
+
+const INVALID = ['torn', 'other'] as const;
+const BOUNDED = ['known', 'empty'] as const;
+const OPEN = ['claimed', 'refuted', 'unknown'] as const;
+const BEGUN = ['yes', 'partly'] as const;
+const UNSAFE = ['partly', 'no'] as const;
+const PROVEN = ['deleted', 'compacted'] as const;
+const STRONG = [...PROVEN, 'lost', 'otherGaps'] as const;
+const WEAK = ['policy', 'none'] as const;
+const LIKELY = ['otherGaps', 'policy'] as const;
+const UNPROVEN = ['otherGaps', ...WEAK] as const;
+
+// biome-ignore format: the columns are aligned.
+export const RECOVERY_TABLE: readonly Row[] = [
+  // log        bytes        end        flushed  excuse       indexed  writer     verdict
+  ['*',         'oldFormat', '*',       '*',     '*',         '*',     '*',       'unsupported'],
+
+  // The bytes of offsets 5 to 9 are invalid. A power loss explains only zeros or a short file, and only if unflushed.
+  ['partition', INVALID,     BOUNDED,   BEGUN,   '*',         '*',     '*',       'damaged'],
+  ['partition', 'other',     'known',   'no',    '*',         '*',     '*',       'damaged'],
+  ['partition', 'torn',      'known',   'no',    '*',         '*',     '*',       'lost'],
+  ['partition', INVALID,     'empty',   'no',    '*',         '*',     '*',       'lost'],
+  // Nothing sound follows them, so no replica could be asked for a range.
+  ['partition', INVALID,     OPEN,      '*',     '*',         '*',     '*',       'end'],
+
+  // A segment ends with offset 4, and the next one begins at 10.
+  ['partition', 'none',      BOUNDED,   '*',     'deleted',   '*',     '*',       'harmless'],
+  ['partition', 'none',      BOUNDED,   'yes',   'lost',      '*',     '*',       'harmless'],
+  ['partition', 'none',      BOUNDED,   UNSAFE,  'lost',      '*',     '*',       'lost'],
+  // The index of the flushed segment names offset 7, so the file has lost its end.
+  ['partition', 'none',      BOUNDED,   BEGUN,   'compacted', 'yes',   '*',       'damaged'],
+  ['partition', 'none',      BOUNDED,   BEGUN,   UNPROVEN,    'yes',   '*',       'damaged'],
+  // An unflushed index can be older than a truncation, and proves nothing.
+  ['partition', 'none',      BOUNDED,   'no',    'compacted', 'yes',   '*',       'harmless'],
+  ['partition', 'none',      BOUNDED,   '*',     'compacted', 'no',    '*',       'harmless'],
+  ['partition', 'none',      BOUNDED,   'no',    UNPROVEN,    'yes',   '*',       'lost'],
+  ['partition', 'none',      BOUNDED,   UNSAFE,  UNPROVEN,    'no',    '*',       'lost'],
+  // Either compaction has removed the flushed offsets, or someone has removed their segment with its indexes.
+  ['partition', 'none',      BOUNDED,   'yes',   LIKELY,      'no',    'own',     'harmless'],
+  ['partition', 'none',      BOUNDED,   'yes',   'none',      'no',    'own',     'damaged'],
+  ['partition', 'none',      BOUNDED,   'yes',   UNPROVEN,    'no',    'foreign', 'assumed'],
+
+  // The last batch of the log follows offset 3, but says that it begins at 28.
+  ['partition', 'none',      OPEN,      '*',     STRONG,      '*',     '*',       'harmless'],
+  ['partition', 'none',      OPEN,      '*',     WEAK,        '*',     'own',     'damaged'],
+  ['partition', 'none',      'refuted', '*',     WEAK,        '*',     'foreign', 'damaged'],
+  ['partition', 'none',      'claimed', '*',     WEAK,        '*',     'foreign', 'assumed'],
+  ['partition', 'none',      'unknown', '*',     WEAK,        '*',     'foreign', 'assumed'],
+
+  // The quorum commits nothing after an unflushed record. `storage/metadata-check.ts` has dealt with damage before.
+  ['metadata',  INVALID,     '*',       '*',     '*',         '*',     '*',       'end'],
+  ['metadata',  'none',      BOUNDED,   UNSAFE,  UNPROVEN,    '*',     '*',       'end'],
+  ['metadata',  'none',      BOUNDED,   UNSAFE,  'lost',      '*',     '*',       'end'],
+  ['metadata',  'none',      BOUNDED,   UNSAFE,  PROVEN,      '*',     '*',       'harmless'],
+  ['metadata',  'none',      BOUNDED,   'yes',   '*',         '*',     '*',       'harmless'],
+  ['metadata',  'none',      OPEN,      '*',     '*',         '*',     '*',       'harmless'],
+];
+
+const COLUMNS = Object.keys(FACTS) as (keyof HoleFacts)[];
+
+export function matches(row: Row, hole: HoleFacts): boolean {
+  return COLUMNS.every((fact, i) => row[i] === '*' || [row[i]].flat().includes(hole[fact]));
+}
+
+export function judge(hole: HoleFacts): Verdict {
+  const row = RECOVERY_TABLE.find((it) => matches(it, hole));
+  assert(row !== undefined, 'the recovery table has a row for every hole');
+  return row[7];
+}

@@ -1,0 +1,226 @@
+/**
+ * Knows which offsets a log lacks, and why. `replication/repair/missing-records.ts` acts on them.
+ *
+ * Suppose that a segment ends with offset 4 and the next one begins at 10. Compaction leaves such a gap, and so does a power
+ * loss just after a roll. The file `offset-gap-checkpoint` tells them apart, whatever the topic's config is now:
+ *
+ * - An `expected` range may contain gaps. It is durable before the cleaner or a follower creates a gap in it.
+ * - A `lost` range is a gap that startup has found. It stays until the replica truncates it away or accepts it.
+ *
+ * Damage is not stored, because a later check finds it again. Its byte positions stay with its segment. The methods that
+ * change a file throw on an I/O error.
+ */
+
+import { assert } from '../../../base/assert.ts';
+import type { BrokerLogger } from '../../../base/logger.ts';
+import { parseLines, writeLines } from '../checkpoints.ts';
+import { type Disk, flushFileSync } from '../disk.ts';
+import { NEEDS_COPY_FILE, OFFSET_GAP_FILE } from '../file-names.ts';
+import type { LogConfig } from '../log-config.ts';
+import type { Hole, OffsetRange } from '../scan/hole.ts';
+import type { HoleFacts } from '../scan/recovery-table.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { Segments } from '../segments/segments.ts';
+
+/** The state of a log that can excuse a gap. */
+export type GapContext = {
+  readonly logStartOffset: number;
+  readonly cleanedEndOffset: number;
+  readonly config: Pick<LogConfig, 'cleanupCompact'>;
+};
+
+export type SegmentDamage = { readonly segment: Segment; readonly range: Hole };
+
+type Gaps = Readonly<Record<'lost' | 'expected', readonly OffsetRange[]>>;
+
+const NO_GAPS: Gaps = { lost: [], expected: [] };
+
+export class MissingRanges {
+  directory: string;
+  /** The lost ranges that no earlier startup had found. */
+  newlyLost: readonly OffsetRange[] = NO_GAPS.lost;
+  /** Whether startup has found that segments before the first one are missing. Only a remote tier can explain that. */
+  lacksFirstSegments = false;
+  /** The offset that a shortened log had reached before the restart, until the replica leads or has caught up. Otherwise 0. */
+  formerEndOffset = 0;
+  /** Whether the last attempt to repair the damage has found no good copy. */
+  hasRepairFailed = false;
+  private readonly disk: Disk;
+  private readonly segments: Segments;
+  private gaps: Gaps = NO_GAPS;
+  private saved: Gaps = NO_GAPS;
+  private isMarked = false;
+
+  constructor(disk: Disk, directory: string, segments: Segments) {
+    this.disk = disk;
+    this.directory = directory;
+    this.segments = segments;
+  }
+
+  get lost(): readonly OffsetRange[] {
+    return this.gaps.lost;
+  }
+
+  get expected(): readonly OffsetRange[] {
+    return this.gaps.expected;
+  }
+
+  /** Whether a truncation may have removed the only value of a key, whose older values the cleaner had removed. */
+  get needsCopy(): boolean {
+    return this.isMarked;
+  }
+
+  /** Returns the known damage from this offset on. A hole without offsets, such as a removed file, always counts. */
+  damageFrom(offset: number): SegmentDamage[] {
+    return this.segments.all.flatMap((segment) =>
+      segment.soundness.damage
+        .filter(
+          (it) =>
+            it.verdict !== 'unsupported' &&
+            (it.endOffset > offset || it.startOffset === it.endOffset),
+        )
+        .map((range) => ({ segment, range })),
+    );
+  }
+
+  /** Returns the strongest reason why this range may be absent, for `scan/recovery-table.ts`. */
+  excuseFor(log: GapContext, range: OffsetRange, hasOtherGaps: boolean): HoleFacts['excuse'] {
+    const [from, end] = [Math.max(range.startOffset, log.logStartOffset), range.endOffset];
+    const isIn = (ranges: readonly OffsetRange[]): boolean =>
+      mergeRanges(ranges).some((it) => it.startOffset <= from && end <= it.endOffset);
+    if (end <= log.logStartOffset) return 'deleted';
+    if (isIn(this.lost)) return 'lost';
+    if (isIn([{ startOffset: 0, endOffset: log.cleanedEndOffset }, ...this.expected]))
+      return 'compacted';
+    if (hasOtherGaps) return 'otherGaps';
+    return log.config.cleanupCompact ? 'policy' : 'none';
+  }
+
+  /** Returns the offset below which this log is known to be compacted, by its own cleaner or by that of a log that it copied. */
+  compactedEndOffset(log: GapContext): number {
+    return Math.max(log.cleanedEndOffset, this.expected.at(-1)?.endOffset ?? 0);
+  }
+
+  mayBeCompacted(log: GapContext, offset: number): boolean {
+    return log.config.cleanupCompact || offset < this.compactedEndOffset(log);
+  }
+
+  load(names: readonly string[], logger: BrokerLogger): void {
+    this.isMarked = names.includes(NEEDS_COPY_FILE);
+    if (!names.includes(OFFSET_GAP_FILE)) return;
+    const gaps = readGaps(this.disk, this.directory);
+    if (gaps === null)
+      logger.warn(`${this.directory}/${OFFSET_GAP_FILE} is malformed; treating it as empty.`);
+    this.gaps = this.saved = gaps ?? NO_GAPS;
+  }
+
+  /** Adds a range that startup has found. `saveLoaded` makes it durable. */
+  note(kind: keyof Gaps, range: OffsetRange): void {
+    this.gaps = { ...this.gaps, [kind]: mergeRanges([...this.gaps[kind], range]) };
+  }
+
+  /** Stores the gaps of the loaded log, because a later startup may not recover these segments. */
+  saveLoaded(startOffset: number, endOffset: number): void {
+    const { segments, saved } = this;
+    if (this.gaps === NO_GAPS) return;
+    // An interrupted truncation may have removed the segment after a gap.
+    const lost = clipRanges(this.lost, startOffset, endOffset).filter((gap) =>
+      segments.all.some(({ baseOffset }) => baseOffset === gap.endOffset),
+    );
+    this.newlyLost = lost.filter(
+      (gap) => !saved.lost.some((it) => it.startOffset === gap.startOffset),
+    );
+    // Another power loss must not leave the log ending in a gap.
+    for (const { file } of lost.length > 0 ? segments.between(lost[0]!.startOffset, Infinity) : [])
+      flushFileSync(this.disk, file.path);
+    this.save(lost, clipRanges(this.expected, 0, endOffset));
+  }
+
+  /** Records that gaps in this range are not a loss. */
+  expect(startOffset: number, endOffset: number): void {
+    this.save(this.lost, [...this.expected, { startOffset, endOffset }]);
+  }
+
+  recordLost(ranges: readonly OffsetRange[]): void {
+    this.save([...this.lost, ...ranges], this.expected);
+  }
+
+  /** Resolves the lost ranges by keeping the records after them. Startup will not report them again. */
+  accept(): void {
+    this.save([], [...this.expected, ...this.lost]);
+  }
+
+  /** Forgets the gaps from `offset` on, after a truncation and before the next append. */
+  forgetFrom(offset: number): void {
+    const lost = this.lost.filter(({ startOffset }) => startOffset < offset);
+    this.save(lost, clipRanges(this.expected, 0, offset));
+  }
+
+  setNeedsCopy(isNeeded: boolean): void {
+    const path = `${this.directory}/${NEEDS_COPY_FILE}`;
+    if (isNeeded) this.disk.writeFileAtomic(path, Buffer.of(), true);
+    else if (this.disk.exists(path)) this.disk.remove(path);
+    this.isMarked = isNeeded;
+  }
+
+  private save(lost: readonly OffsetRange[], expected: readonly OffsetRange[]): void {
+    const gaps = { lost: mergeRanges(lost), expected: mergeRanges(expected) };
+    assert(
+      lost.every((it) => it.startOffset < it.endOffset && it.endOffset < Infinity),
+      'a lost range has offsets',
+    );
+    const lines = linesOf(gaps);
+    if (lines.join() !== linesOf(this.saved).join())
+      writeLines(this.disk, `${this.directory}/${OFFSET_GAP_FILE}`, lines, true);
+    this.gaps = this.saved = gaps;
+  }
+}
+
+/** Returns null if the file is missing or malformed. */
+export function readGaps(disk: Disk, directory: string): Gaps | null {
+  const content = disk.readFile(`${directory}/${OFFSET_GAP_FILE}`);
+  const lines = content === null ? null : parseLines(content);
+  if (lines === null) return null;
+  const gaps: Record<keyof Gaps, OffsetRange[]> = { lost: [], expected: [] };
+  for (const line of lines) {
+    const match = /^(lost|expected) (\d+) (\d+)$/.exec(line);
+    if (match === null) return null;
+    const gap = { startOffset: Number(match[2]), endOffset: Number(match[3]) };
+    gaps[match[1] as keyof Gaps].push(gap);
+  }
+  return gaps;
+}
+
+function linesOf(gaps: Gaps): string[] {
+  return (['lost', 'expected'] as const).flatMap((kind) =>
+    gaps[kind].map(({ startOffset, endOffset }) => `${kind} ${startOffset} ${endOffset}`),
+  );
+}
+
+/** Sorts the ranges, and joins those that overlap or touch. */
+function mergeRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
+  const merged: { startOffset: number; endOffset: number }[] = [];
+  for (const range of [...ranges].sort((a, b) => a.startOffset - b.startOffset)) {
+    const last = merged.at(-1);
+    if (last === undefined || last.endOffset < range.startOffset)
+      merged.push({ startOffset: range.startOffset, endOffset: range.endOffset });
+    else last.endOffset = Math.max(last.endOffset, range.endOffset);
+  }
+  return merged;
+}
+
+/** Returns the parts of the ranges that lie in [from, end). */
+function clipRanges(ranges: readonly OffsetRange[], from: number, end: number): OffsetRange[] {
+  return ranges
+    .map(({ startOffset, endOffset }) => ({
+      startOffset: Math.max(startOffset, from),
+      endOffset: Math.min(endOffset, end),
+    }))
+    .filter(({ startOffset, endOffset }) => startOffset < endOffset);
+}
+
+/** Returns a text such as "offsets 5 to 9 and 15 to 19". */
+export function describeGaps(gaps: readonly OffsetRange[]): string {
+  const ranges = gaps.map(({ startOffset, endOffset }) => `${startOffset} to ${endOffset - 1}`);
+  return `offsets ${ranges.join(' and ')}`;
+}

@@ -1,0 +1,35 @@
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
+import { FileDisk } from '../../../src/broker/runtime/disk/file-disk.ts';
+import { CapturingLogger, WALL_MS } from './store.ts';
+
+it('deleting a partition whose directory is a symbolic link removes only the link, as Apache Kafka does', async () => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'odradek-link-'));
+  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const [path, target] = [join(root, 'data'), join(root, 'elsewhere')];
+  for (const directory of [path, target]) fs.mkdirSync(directory);
+  fs.writeFileSync(join(target, 'notes.txt'), 'not ours');
+  fs.symlinkSync(target, join(path, 't-0'), 'junction');
+  const [disk, logger] = [new FileDisk(() => {}), new CapturingLogger()];
+  const manager = new LogManager(disk, {
+    directories: [{ path, directoryId: ZERO_UUID }],
+    logger,
+    prng: new Prng(1),
+  });
+  manager.loadAll(0, WALL_MS);
+  manager.deleteLog(manager.findLog('t', 0)!);
+  manager.removeDeleted(0);
+  const tick = (): string[] => {
+    manager.onCompletions(disk.takeCompletions());
+    manager.advance(0, WALL_MS);
+    return fs.readdirSync(path);
+  };
+  await expect.poll(tick).toEqual([]);
+  expect(fs.readdirSync(target)).toContain('notes.txt');
+  expect(logger.lines.join()).toContain('symbolic link');
+});
