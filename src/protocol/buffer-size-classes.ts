@@ -3,7 +3,7 @@
  * request, and up to ten for a follower's Fetch response, which has a megabyte for each partition.
  */
 export const BUFFER_SIZE_CLASSES_BYTES: readonly number[] = [
-  ...[64, 128, 256, 512].map((kibibytes) => kibibytes * 1024),
+  ...[8, 16, 32, 64, 128, 256, 512].map((kibibytes) => kibibytes * 1024),
   ...[1, 2, 3, 4, 6, 8, 10].map((mebibytes) => (mebibytes * 1024 + 64) * 1024),
 ];
 

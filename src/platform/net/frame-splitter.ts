@@ -17,8 +17,8 @@ const GATED_ASSEMBLY_BYTES = 2 * 1024 * 1024;
 const PRE_AUTH_ASSEMBLY_BYTES = 4 * 1024;
 /** The buffer for a partly received frame grows to at most this multiple of the bytes received so far. */
 const TRUST_FACTOR = 4;
-/** Smallest frame that is copied into a pooled buffer. A smaller frame gets a new allocation. */
-const LENT_BYTES_MIN = 16 * 1024;
+/** Smallest frame that is copied into a pooled buffer. Node allocates a smaller one from a pool of its own. */
+const LENT_BYTES_MIN = 4 * 1024;
 /**
  * If at least this many bytes of a frame are still missing, the socket reads them directly into the frame's own buffer.
  * Otherwise it reads into the buffer that all connections share.

@@ -67,35 +67,38 @@ describe('FrameSplitter', () => {
     }
   });
 
-  it('FrameSplitter receives a stream of large frames into the same memory', () => {
-    const buffers = new FrameBuffers();
-    const memories = new Set<ArrayBufferLike>();
-    const take = (frame: Buffer): void => {
-      memories.add(frame.buffer);
-      buffers.release(frame);
-    };
-    const splitter = new FrameSplitter(1 << 21, take, buffers);
-    const stream = framed(Buffer.alloc(1_000_000));
-    for (let count = 0; count < 100; count++) {
-      for (let position = 0; position < stream.length; ) {
-        const target = splitter.target();
-        const copied = stream.copy(target, 0, position);
-        splitter.received(copied);
-        position += copied;
+  it.each([16_000, 1_000_000])(
+    'FrameSplitter receives frames of %d bytes into the same memory',
+    (sizeBytes) => {
+      const buffers = new FrameBuffers();
+      const memories = new Set<ArrayBufferLike>();
+      const take = (frame: Buffer): void => {
+        memories.add(frame.buffer);
+        buffers.release(frame);
+      };
+      const splitter = new FrameSplitter(1 << 21, take, buffers);
+      const stream = framed(Buffer.alloc(sizeBytes));
+      for (let count = 0; count < 100; count++) {
+        for (let position = 0; position < stream.length; ) {
+          const target = splitter.target();
+          const copied = stream.copy(target, 0, position);
+          splitter.received(copied);
+          position += copied;
+        }
       }
-    }
-    expect(memories.size).toBe(1);
-  });
+      expect(memories.size).toBe(1);
+    },
+  );
 
   it('FrameSplitter does not pool a buffer that it did not allocate', () => {
     const buffers = new FrameBuffers();
     // A socket's chunk that starts with a frame, because the length prefix came earlier, and also holds later frames.
     const chunk = Buffer.allocUnsafeSlow(64 * 1024);
     buffers.release(chunk.subarray(0, 20_000));
-    expect(buffers.take(1)).toBeUndefined();
+    expect(buffers.take(chunk.length)).toBeUndefined();
     const made = buffers.make(20_000);
     buffers.release(made.subarray(0, 20_000));
-    expect(buffers.take(1)?.buffer).toBe(made.buffer);
+    expect(buffers.take(17_000)?.buffer).toBe(made.buffer);
   });
 
   it.each([-1, 101, 0x7fff_ffff])(
