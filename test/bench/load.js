@@ -1,11 +1,11 @@
-// Runs the load generators that use real client libraries: drivers/load.c with librdkafka, and Java programs.
+// Runs the load generators: drivers/load.c with librdkafka, drivers/prebuilt, and Java programs.
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ENVIRONMENT, javaArguments } from './broker.js';
 
 const driverByName = new Map();
 
-/** Returns the path of the driver `load`, `group`, `mock` or `kfake`, and builds it if necessary. */
+/** Returns the path of the driver `load`, `group`, `mock`, `kfake` or `prebuilt`, and builds it if necessary. */
 export function driverPath(name) {
   if (!driverByName.has(name)) {
     const script = fileURLToPath(new URL('drivers/prepare.sh', import.meta.url));
@@ -55,14 +55,14 @@ export function runClient(command, args, { hasInput = false } = {}) {
   };
 }
 
-/** Starts drivers/load.c with `flags` as its options. `finished` resolves to its figures. */
-export function startLoad(mode, broker, topic, flags) {
+/** Starts drivers/load.c, or another `driver`, with `flags` as its options. `finished` resolves to its figures. */
+export function startLoad(mode, broker, topic, { driver = 'load', ...flags }) {
   const args = [mode, '-b', broker.bootstrap, '-t', topic];
   for (const [flag, value] of Object.entries(flags)) {
     if (value === true) args.push(`-${flag}`);
     else if (value !== false && value !== undefined) args.push(`-${flag}`, String(value));
   }
-  const client = runClient(driverPath('load'), args);
+  const client = runClient(driverPath(driver), args);
   return { ...client, finished: client.finished.then(JSON.parse) };
 }
 

@@ -19,7 +19,7 @@ const ALL = Object.keys(PLAN);
 const BENCHES = ALL.filter((name) => !name.includes(' '));
 const SETS = new Map(Object.entries({ core: CORE, manual: MANUAL }));
 /** These benchmarks have cases that `--case` can select. */
-const WITH_CASES = ['produce', 'replicated', 'stalls'];
+const WITH_CASES = ['capacity', 'produce', 'replicated', 'stalls'];
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
 npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
@@ -62,6 +62,7 @@ const WITHOUT_DATA = [
 const ON_DISK = ['disk'];
 /** These benchmarks compare Odradek with Apache Kafka and with no other broker. */
 const OF_TWO = [
+  'capacity',
   ...['startup', 'produce', 'consume', 'latency', 'restart', 'memory', 'groups', 'compaction'],
   ...['cluster', 'replicated', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];

@@ -2,7 +2,7 @@
 import { PUBLISHED_ROUNDS } from './report.js';
 
 /** `npm run bench -- core`: the benchmarks of a single broker that matter most. */
-export const CORE = ['startup', 'produce', 'consume', 'groups', 'suite', 'latency'];
+export const CORE = ['startup', 'capacity', 'produce', 'groups', 'suite', 'latency'];
 
 /**
  * - `seconds`: the fixed time and the time per round on two slow cores. The actual speed is estimated after the first
@@ -11,8 +11,9 @@ export const CORE = ['startup', 'produce', 'consume', 'groups', 'suite', 'latenc
  */
 export const PLAN = {
   startup: { seconds: [10, 19] },
-  produce: { seconds: [45, 30] },
-  consume: { seconds: [45, 16] },
+  capacity: { seconds: [70, 28] },
+  produce: { seconds: [30, 6] },
+  consume: { seconds: [45, 5] },
   replicated: { seconds: [70, 18] },
   cluster: { seconds: [0, 75] },
   latency: { seconds: [40, 16] },

@@ -1,4 +1,4 @@
-// Measures throughput and CPU time per GB with drivers/load.c. The `target` of a load is a broker or a cluster.
+// Measures throughput and CPU time per GB with a driver. The `target` of a load is a broker or a cluster.
 import { readdirSync } from 'node:fs';
 import { until } from '../support/until.js';
 import { runLoad } from './load.js';

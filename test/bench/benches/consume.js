@@ -1,5 +1,5 @@
 // Measures consume throughput and the broker's CPU time per GB on warm brokers. The catch-up cases read a topic that is
-// mostly on disk from its beginning: with one consumer, and with four groups that each read all of it. --full adds
+// mostly on disk from its beginning, by default with one consumer. --full adds four groups that each read all of it,
 // eight consumers that share the topic, Apache Kafka's perf tool, and a read while one producer writes at full speed.
 import { javaArguments } from '../broker.js';
 import { runClient, runLoad, startLoad } from '../load.js';
@@ -9,22 +9,18 @@ const RECORD_BYTES = 1000;
 const PARTITIONS = 8;
 const TOPIC = 'consumed';
 const WARM_UP_READS = 4;
-const CASES = [
-  ['catch-up', { c: 1 }],
+const CASES = [['catch-up', { c: 1 }]];
+const FULL_CASES = [
+  ...CASES,
   ['catch-up, 4 groups', { c: 1, g: 4 }],
+  ['catch-up, 8 consumers', { c: 8 }],
 ];
-const FULL_CASES = [...CASES, ['catch-up, 8 consumers', { c: 8 }]];
-const USUAL_GOALS = { rate: 1, cpu: 0.9 };
-const GOALS = {
-  'catch-up': { rate: 1.1, cpu: 0.9 },
-};
+/** Throughput has no goal, because the consumers limit it. */
+const CPU_GOAL = { goal: { ratioMax: 0.9 } };
 
 function addTo(report, kind, label, megabytes, seconds, cpu) {
-  const goals = { ...USUAL_GOALS, ...GOALS[label] };
-  const rate = { better: 'higher', goal: { ratioMin: goals.rate } };
-  report.add(kind, `${label}: throughput`, 'MB/s', megabytes / seconds, rate);
-  const goal = { ratioMax: goals.cpu };
-  report.add(kind, `${label}: CPU`, 's/GB', cpu / (megabytes / 1000), { goal });
+  report.add(kind, `${label}: throughput`, 'MB/s', megabytes / seconds, { better: 'higher' });
+  report.add(kind, `${label}: CPU`, 's/GB', cpu / (megabytes / 1000), CPU_GOAL);
 }
 
 async function consumeOnce(broker, records, flags) {

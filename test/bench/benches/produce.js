@@ -1,6 +1,6 @@
-// Measures produce throughput and the broker's CPU time per GB on warm brokers, with librdkafka: small records, eight
-// producers and each codec. --full adds the first gigabyte after startup, a client that makes one call per record,
-// large records, other partition counts, acks=1, and Apache Kafka's perf tool.
+// Measures produce throughput and the broker's CPU time per GB on warm brokers, with librdkafka. --full adds the first
+// gigabyte after startup, and cases in which the client is mostly the bottleneck: other record sizes, eight producers,
+// each codec, one call per record, other partition counts, acks=1, and Apache Kafka's perf tool.
 import { runPerfTool } from '../load.js';
 import {
   addLoad,
@@ -15,16 +15,14 @@ import {
 /** `share` scales the data of a round, so that a round of every case takes one to three seconds. */
 const USUAL = { size: 1000, partitions: 6, acks: 'all', codec: 'none', producers: 1, share: 1 };
 /** Each case lists its differences from `USUAL`. */
-const CASES = [
-  { goals: { rate: 1.5, cpu: 0.7 } },
-  { producers: 8, goals: { rate: 1.2 } },
-  { size: 100, share: 0.3, goals: { rate: 1.3, cpu: 0.7 } },
-  { codec: 'lz4', share: 0.6, goals: { rate: 1.1 } },
-  { codec: 'snappy', share: 0.6, goals: { rate: 1.1, cpu: 0.8 } },
-  { codec: 'zstd', share: 0.4, goals: { rate: 1.1, cpu: 0.9 } },
-  { codec: 'gzip', share: 0.1, goals: { rate: 1.1 } },
-];
+const CASES = [{ goals: { rate: 1.5, cpu: 0.7 } }];
 const FULL_CASES = [
+  { producers: 8 },
+  { size: 100, share: 0.3, goals: { cpu: 0.7 } },
+  { codec: 'lz4', share: 0.6 },
+  { codec: 'snappy', share: 0.6, goals: { cpu: 0.8 } },
+  { codec: 'zstd', share: 0.4, goals: { cpu: 0.9 } },
+  { codec: 'gzip', share: 0.1 },
   { isCallPerRecord: true, share: 0.4 },
   { isCallPerRecord: true, size: 100, share: 0.2 },
   { size: 10_000 },
@@ -90,7 +88,8 @@ async function measureWarm(bench, report, brokers, megabytes) {
     bench.progress(`warming ${kind} up`);
     for (let run = 0; run < WARM_UP_RUNS; run++) await produceUsual(broker, megabytes);
   }
-  for (const change of bench.isFull ? [...CASES, ...FULL_CASES] : CASES) {
+  const isAll = bench.isFull || bench.options.casePattern !== undefined;
+  for (const change of isAll ? [...CASES, ...FULL_CASES] : CASES) {
     const load = loadOf(change, megabytes);
     if (bench.includes(load.label)) await measureProduce(bench, report, brokers, load);
   }

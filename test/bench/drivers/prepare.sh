@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# prepare.sh load|group|mock|kfake: builds that benchmark driver, and prints its path. kfake comes from the Go module
-# proxy, and the others link against Debian's librdkafka.
+# prepare.sh load|group|mock|kfake|prebuilt: builds that benchmark driver, and prints its path. The last two are Go
+# modules, and the others link against Debian's librdkafka.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cache=${CLIENTS_CACHE:-$HOME/.cache/odradek-clients}
 program=$cache/bench/$1
 mkdir -p "$cache/bench"
-if [ "$1" = kfake ]; then
-  go build -C "$here/kfake" -o "$program" . >&2
+if [ -d "$here/$1" ]; then
+  go build -C "$here/$1" -o "$program" . >&2
   echo "$program"
   exit
 fi
