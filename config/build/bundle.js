@@ -111,6 +111,13 @@ const services = await build({
   plugins: [findLazyPackages, takeBuiltins],
   output: { ...output, ...modules, chunkFileNames: 'service-[name]-[hash].js' },
 });
+// The thread that decompresses produced batches loads only this file.
+await build({
+  ...common,
+  input: { 'summary-worker': 'dist/broker/runtime/summaries/summary-worker.js' },
+  plugins: [findLazyPackages, takeBuiltins],
+  output: { ...output, ...modules },
+});
 // `odradek/streams` has bundles of its own, so that it shares no chunk with the broker and neither loads the other.
 const libraries = [];
 for (const [format, ending] of [

@@ -26,6 +26,7 @@ import { newAuthorizer } from './core/metadata/authorizer.ts';
 import { latestMetadataVersion } from './core/metadata/features.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
 import type { MetadataRecord } from './core/metadata/metadata-record.ts';
+import type { BatchSummarizer } from './handlers/records/batch-summarizer.ts';
 import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
 import type { Sendfile } from './log/sendfile.ts';
@@ -92,6 +93,8 @@ export type BrokerOptions = {
   readonly newTier?: NewRemoteTier | null;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
   readonly faultPort?: FaultPort | null;
+  /** Decompresses produced batches in advance. Default: none. */
+  readonly summarizer?: BatchSummarizer | undefined;
   /** The simulator lowers the budget of a tick, so that its small jobs run in slices too. */
   readonly tickBudgetMicros?: number | undefined;
 };

@@ -18,6 +18,7 @@ import { usesTieredStorage } from './core/config/tiered-storage-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { ClientInstances } from './core/telemetry/client-instances.ts';
 import { ClientMetrics } from './core/telemetry/client-metrics.ts';
+import type { BatchSummarizer } from './handlers/records/batch-summarizer.ts';
 import { type BrokerOptions, NodeParts } from './node-parts.ts';
 import { DeleteRecordsPurgatory } from './replication/delete-records-purgatory.ts';
 import { DirectoryAssignment } from './replication/directory-assignment.ts';
@@ -79,11 +80,13 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly clientMetrics: ClientMetrics;
   readonly losses: LossReports = new LossReports(this);
   readonly voterWatch: VoterWatch = new VoterWatch(this, this.quorum);
+  readonly summarizer: BatchSummarizer | null;
 
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     super(options, nowMs, wallMs);
     const { config, prng } = options;
     const { access, answers, channel, counters, logs, peers, tickets } = this;
+    this.summarizer = options.summarizer ?? null;
     this.apis = servedApis;
     this.clientApis =
       config.kafkaRelease === null ? servedApis : servedApis.forRelease(config.kafkaRelease);

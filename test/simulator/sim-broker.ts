@@ -19,6 +19,7 @@ import { type SimConnection, SimNet } from './sim-net.ts';
 import type { SimObjectStore } from './sim-object-store.ts';
 import { SimSaslWorker } from './sim-sasl-worker.ts';
 import { SimSendfile } from './sim-sendfile.ts';
+import { SimSummarizer } from './sim-summarizer.ts';
 
 export type SimBrokerOptions = {
   readonly seed?: number;
@@ -244,6 +245,7 @@ export class SimBroker {
       prng: new Prng(seed),
       peerLoginWorker: new SimSaslWorker(),
       saslWorker: new SimSaslWorker(),
+      summarizer: new SimSummarizer(seed),
       secrets: {
         randomBytes: (sizeBytes: number) => this.prng.bytes(sizeBytes),
         saltPassword: pbkdf2,

@@ -50,6 +50,7 @@ import { TcpTransport } from './net/tcp-transport.ts';
 import type { BoundListener, RunningBroker } from './running-broker.ts';
 import { ThreadSaslWorker } from './sasl-worker.ts';
 import { systemSecrets } from './secrets.ts';
+import { SummaryThread } from './summaries/summary-thread.ts';
 import { TickConditions } from './tick-conditions.ts';
 import { TickLoop } from './tick-loop.ts';
 import { openTier, type Tier, type TierOptions } from './tiering/open-tier.ts';
@@ -102,6 +103,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   private readonly tls: NodeTls;
   private readonly client: TcpClient;
   private readonly saslWorker: ThreadSaslWorker;
+  private readonly summarizer: SummaryThread;
   private readonly dynamicListeners: DynamicListeners;
   protected readonly disk: DeferringDisk | MemoryDisk;
   /** The `FileDisk` that `disk` wraps, or null in memory mode. */
@@ -142,6 +144,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.client = newClient(options.config, options.logger, this.unref);
     const wake = (): void => this.loop?.wake();
     this.saslWorker = new ThreadSaslWorker(wake, options.logger);
+    this.summarizer = new SummaryThread(options.logger);
     const { server, tls, saslWorker, logger } = this;
     const ports = { server, tls, saslWorker, logger, wake };
     this.dynamicListeners = new DynamicListeners(options.config, ports);
@@ -296,6 +299,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       secrets: systemSecrets,
       peerLoginWorker: new ThreadSaslWorker(() => this.loop?.wake(), this.logger),
       saslWorker: this.saslWorker,
+      summarizer: this.summarizer,
       logger: this.logger,
       stopwatch: { micros: () => nowMs() * 1000 },
       findKeyStoreProblem: (config: KafkaConfig, name: string) =>
@@ -521,12 +525,13 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.checkNotStopped();
   }
 
-  /** Closes the recorder, the admin server and the remote tier. */
+  /** Closes the recorder, the admin server, the remote tier and the summary thread. */
   private async closeRecorderAndAdmin(): Promise<void> {
     const { admin } = this;
     this.admin = null;
     this.loopDelay.stop();
     this.tier?.close();
+    this.summarizer.close();
     await Promise.all([this.recorder?.close(), admin?.close()]);
   }
 

@@ -22,6 +22,7 @@ import { CompressionType } from '../compression/compression.ts';
 import { CompressionError } from '../compression/compression-error.ts';
 import { ErrorCode } from '../error-codes.ts';
 import { ProtocolError } from '../protocol-error.ts';
+import type { BatchSummary, SummarySource } from './batch-summary.ts';
 import {
   attributes,
   baseOffset,
@@ -59,7 +60,7 @@ const INT64_LIMIT = 2 ** 63;
 
 /**
  * Validates a batch that has passed `checkRequestBatch`. Returns NONE or the partition's error code, and stores the
- * details in `result`.
+ * details in `result`. `summaries` can save decompressing the batch, and never changes the outcome.
  */
 export function validateBatch(
   buffer: Buffer,
@@ -67,6 +68,7 @@ export function validateBatch(
   options: ValidationOptions,
   wallMs: number,
   result: ValidationResult,
+  summaries: SummarySource | null = null,
 ): ErrorCode {
   result.isRebuilt = false;
   result.decompressedBytes = 0;
@@ -77,12 +79,46 @@ export function validateBatch(
   const errorCode = validateEnvelope(buffer, position, options, result);
   if (errorCode !== ErrorCode.NONE) return errorCode;
   try {
-    return validateRecords(buffer, position, options, wallMs, result);
+    const summary = summaries === null ? null : takeSummary(buffer, position, options, summaries);
+    if (summary === null || !provesValid(summary, options, wallMs)) {
+      return validateRecords(buffer, position, options, wallMs, result);
+    }
+    result.decompressedBytes = summary.decompressedBytes;
+    result.recordCount = recordCount(buffer, position);
+    result.maxTimestamp = summary.maxTimestamp;
+    result.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp;
+    return prepareOutput(buffer, position, null, options, wallMs, result);
   } catch (error) {
     return codeOfThrown(error, result);
   } finally {
     result.cursor.clear();
   }
+}
+
+/** Returns the summary of a compressed batch that the topic stores with the same codec, if one is known. */
+function takeSummary(
+  buffer: Buffer,
+  position: number,
+  options: ValidationOptions,
+  summaries: SummarySource,
+): BatchSummary | null {
+  const codec = compressionType(buffer, position);
+  if (codec === CompressionType.NONE || codec !== (options.compressionType ?? codec)) return null;
+  return summaries.take(buffer.subarray(position, position + batchSizeBytes(buffer, position)));
+}
+
+/** Returns true only if `validateRecords` would find no fault in the summarized records. */
+function provesValid(summary: BatchSummary, options: ValidationOptions, wallMs: number): boolean {
+  const { decompressedBytes, keylessCount, minTimestamp, maxTimestamp } = summary;
+  if (decompressedBytes > options.decompressedBytesMax) return false;
+  if (decompressedBytes > (options.decompressedRecordBytesMax ?? Infinity)) return false;
+  if (options.isCompacted && keylessCount > 0) return false;
+  if (minTimestamp < -INT64_LIMIT || maxTimestamp > INT64_LIMIT) return false;
+  if (options.timestampType === TimestampType.LOG_APPEND_TIME) return true;
+  return (
+    minTimestamp >= wallMs - options.timestampBeforeMaxMs &&
+    maxTimestamp <= wallMs + options.timestampAfterMaxMs
+  );
 }
 
 function codeOfThrown(error: unknown, result: ValidationResult): ErrorCode {
@@ -168,7 +204,19 @@ function validateRecords(
     const errorCode = result.hasTimestampErrors ? INVALID_TIMESTAMP : INVALID_RECORD;
     return fail(errorCode, result.errorMessage, result);
   }
+  const rebuildAs = inOrder && source === target ? null : target;
+  return prepareOutput(buffer, position, rebuildAs, options, wallMs, result);
+}
 
+/** Sets `result.output` for valid records: the batch itself, or a new one with the codec `rebuildAs`. */
+function prepareOutput(
+  buffer: Buffer,
+  position: number,
+  rebuildAs: CompressionType | null,
+  options: ValidationOptions,
+  wallMs: number,
+  result: ValidationResult,
+): ErrorCode {
   if (options.timestampType === TimestampType.LOG_APPEND_TIME) {
     result.maxTimestamp = wallMs;
     result.offsetOfMaxTimestamp = 0;
@@ -177,11 +225,11 @@ function validateRecords(
     result.logAppendTimeMs = NO_TIMESTAMP;
   }
   const sizeBytes = batchSizeBytes(buffer, position);
-  if (inOrder && source === target) {
+  if (rebuildAs === null) {
     stampTimestamp(buffer, position, options.timestampType, result.maxTimestamp);
     result.output = buffer.subarray(position, position + sizeBytes);
   } else {
-    rebuild(buffer, position, target, options, wallMs, result);
+    rebuild(buffer, position, rebuildAs, options, wallMs, result);
     if (result.output.length > options.maxMessageBytes) {
       return fail(
         ErrorCode.MESSAGE_TOO_LARGE,

@@ -87,7 +87,8 @@ function append(
   answer.errorCode = checkAppendable(broker, context, acks, partition);
   if (answer.errorCode !== ErrorCode.NONE) return -1;
   const { validationOptions } = partition;
-  let errorCode = validateBatch(records, 0, validationOptions, broker.wallMs, validation);
+  const { wallMs, summarizer } = broker;
+  let errorCode = validateBatch(records, 0, validationOptions, wallMs, validation, summarizer);
   broker.counters.decompressedBytes += validation.decompressedBytes;
   if (errorCode === ErrorCode.NONE && broker.schemas.isEnabled) {
     errorCode = checkSchemas(broker, partition, records, validation);

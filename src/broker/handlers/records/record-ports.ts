@@ -28,6 +28,7 @@ import type { Replication } from '../../replication/replication.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { RemoteTier } from '../../tiering/remote-tier.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
+import type { BatchSummarizer } from './batch-summarizer.ts';
 
 export interface RecordPorts extends HandlerPorts {
   readonly tickets: TicketOpener<RecordFollowUp>;
@@ -50,6 +51,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly transactions: TransactionHost;
   /** The registered schemas, for topics with schema validation. */
   readonly schemas: RegisteredSchemas;
+  readonly summarizer: BatchSummarizer | null;
   readonly answers: ResponseQueue;
   /** Null except in a test broker. */
   readonly audit: AuditPort | null;

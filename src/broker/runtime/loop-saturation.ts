@@ -1,0 +1,61 @@
+/**
+ * Tells whether the event loop is saturated while it does much work of one kind, so that another thread should help. It
+ * measures the thread's CPU time: a loop that is only busy because it waits for a core gains nothing from more threads.
+ */
+import { availableParallelism } from 'node:os';
+import { ThreadClock } from '../../platform/process/thread-clock.ts';
+import { nowMs } from '../../platform/real-time.ts';
+
+type Gauges = { nowMs(): number; threadCpuMs(): number; coreCount(): number };
+
+const WINDOW_MS = 50;
+/** The share of a core at which help begins. It ends at a lower one, because it relieves the loop. */
+const BEGIN_UTILIZATION = 0.9;
+const END_UTILIZATION = 0.5;
+/** Below 20 MB/s, something else keeps the loop busy, such as a test in the broker's process. */
+const BYTES_PER_MS_MIN = 20_000;
+
+function threadCpuMs(): number {
+  const clock = new ThreadClock();
+  const cpuMs = clock.readMs();
+  clock.close();
+  return cpuMs;
+}
+
+export interface Saturation {
+  /** Counts work, and returns whether another thread should help with it. */
+  note(sizeBytes: number): boolean;
+}
+
+export class LoopSaturation implements Saturation {
+  private readonly gauges: Gauges;
+  private coreCount: number | null = null;
+  private startMs = -Infinity;
+  private cpuAtStartMs = 0;
+  private sizeBytes = 0;
+  /** The result of the last complete window. */
+  private isSaturated = false;
+
+  constructor(gauges: Gauges = { nowMs, threadCpuMs, coreCount: availableParallelism }) {
+    this.gauges = gauges;
+  }
+
+  note(sizeBytes: number): boolean {
+    const { gauges } = this;
+    this.coreCount ??= gauges.coreCount();
+    if (this.coreCount < 2) return false;
+    this.sizeBytes += sizeBytes;
+    const endMs = gauges.nowMs();
+    const windowMs = endMs - this.startMs;
+    if (windowMs < WINDOW_MS) return this.isSaturated;
+    const cpuAtEndMs = gauges.threadCpuMs();
+    const utilization = (cpuAtEndMs - this.cpuAtStartMs) / windowMs;
+    this.isSaturated =
+      utilization >= (this.isSaturated ? END_UTILIZATION : BEGIN_UTILIZATION) &&
+      this.sizeBytes >= BYTES_PER_MS_MIN * windowMs;
+    this.startMs = endMs;
+    this.cpuAtStartMs = cpuAtEndMs;
+    this.sizeBytes = 0;
+    return this.isSaturated;
+  }
+}
