@@ -89,6 +89,45 @@ it.runIf(process.platform !== 'win32')(
 );
 
 it.each([
+  [[], 0],
+  [['--fail-on', 'untested'], 1],
+])('says that nothing was tested, and with %j exits with %i', async (options, code) => {
+  const verdict = 'odradek audit: not tested, because no Kafka client connected';
+  expect(await run(['--chaos', ...options], node(''))).toEqual([
+    code,
+    expect.stringContaining(verdict),
+  ]);
+});
+
+it('fails without running the command if the worker cannot start', async () => {
+  const [code, output] = await run(
+    ['--audit', '--worker', 'exit 3'],
+    node('console.log("ran", 1)'),
+  );
+  expect([code, output]).toEqual([1, expect.stringContaining('the worker failed (exit code 3)')]);
+  expect(output).not.toContain('ran 1');
+});
+
+it('ends the worker after a signal that arrives before the command has started', async () => {
+  const listens = `s = net.createServer().listen(0, '127.0.0.1', () => console.log('port', s.address().port))`;
+  const program = new Program([
+    'run',
+    '--chaos',
+    '--worker',
+    `"${process.execPath}" -e "${listens}"`,
+    '--',
+    ...node(''),
+  ]);
+  await until('the worker to start', 60_000, () => /port .*\n/.test(program.output));
+  expect(await program.stop()).toBe('SIGTERM');
+  expect(await accepts(`127.0.0.1:${/port (\d+)/.exec(program.output)![1]}`)).toBe(false);
+});
+
+it.each([
+  [['--fail-on', 'risk'], '--fail-on requires --audit'],
+  [['--audit', '--fail-on', 'risks'], '"risks" is not one of risk, untested'],
+  [['--audit', '--expect-keys', 'orders'], 'as in orders:bills'],
+  [['--chaos', '--inject', 'killWorker'], 'requires --worker'],
   [['--seed', '1'], '--seed requires --chaos'],
   [['--chaos', '--runs', '0'], '--runs'],
   [['--chaos', '--faults', 'write-1-1'], '--faults requires --seed'],

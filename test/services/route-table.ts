@@ -145,6 +145,8 @@ const TESTING: readonly Row[] = [
   // This seed's empty selection leaves the traffic of the other rows alone.
   ['POST /testing/chaos', 'open', { body: { seed: 1, faults: [] } }],
   ['GET /testing/chaos', 'open'],
+  ['GET /testing/chaos/worker', 'open'],
+  ['POST /testing/chaos/worker', 'open'],
   ['GET /testing/requests', 'open'],
   ['DELETE /testing/requests', 'open'],
   ['GET /testing/audit', 'open'],

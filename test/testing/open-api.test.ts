@@ -221,6 +221,8 @@ describe('a broker', () => {
     );
     await ok('POST chaos', { seed: 1, faults: [] });
     expect((await ok('GET chaos')).items).toEqual([]);
+    await ok('POST chaos/worker');
+    expect(await ok('GET chaos/worker')).toEqual({ kill: 'none' });
     expect(await ok('POST time', { frozen: true })).toEqual(await ok('GET time'));
     const { id } = await ok('POST snapshots');
     expect((await ok('GET snapshots')).items).toMatchObject([{ id }]);

@@ -1,7 +1,9 @@
 /** Audits and disturbs the brokers of one run of the command, which may start and stop while it runs. */
 import { messageOf } from '../../base/error-message.ts';
+import type { Login } from '../../client/caller-authorization.ts';
 import type { AuditFinding, AuditReport } from '../../testing/audit/core/report-types.ts';
 import { fetchAudit, requestTesting } from '../../testing/audit/remote-audit.ts';
+import type { ChaosKind } from '../../testing/chaos/core/chaos-kinds.ts';
 import type { ChaosFault } from '../../testing/chaos/core/fault-text.ts';
 import { printNote } from '../output.ts';
 import { splitFaultId } from './chaos/chaos-options.ts';
@@ -17,14 +19,28 @@ type WatchedBroker = {
   readonly name: string | null;
   /** The URL under which the broker serves `/testing`. */
   readonly adminUrl: string;
+  /** The user as which chaos joins a group, if the broker requires SASL. */
+  readonly login?: Login | undefined;
+};
+
+export type ChaosPlan = {
+  readonly seed: number;
+  readonly kind: ChaosKind;
+  readonly only: readonly string[] | null;
+  /** The topics that the worker writes to. */
+  readonly outputs: readonly string[];
 };
 
 type WatchPlan = {
   readonly accept: readonly string[];
-  readonly chaos: { readonly seed: number; readonly only: readonly string[] | null } | null;
+  readonly chaos: ChaosPlan | null;
 };
 
-type Observed = { readonly audit: AuditReport; readonly faults: readonly ChaosFault[] };
+export type Observed = {
+  readonly hasClient: boolean;
+  readonly audit: AuditReport;
+  readonly faults: readonly ChaosFault[];
+};
 
 export class BrokerWatch {
   private readonly plan: WatchPlan | null;
@@ -51,7 +67,10 @@ export class BrokerWatch {
     if (plan.chaos !== null) {
       const { only, ...chaos } = plan.chaos;
       const faults = only?.map(splitFaultId).flatMap(([at, id]) => (at === ordinal ? [id] : []));
-      await requestTesting(broker.adminUrl, 'chaos', { ...chaos, faults });
+      const { adminUrl, login } = broker;
+      const authorization =
+        login && `Basic ${Buffer.from(`${login.name}:${login.password}`).toString('base64')}`;
+      await requestTesting(adminUrl, 'chaos', { ...chaos, faults }, authorization);
     }
     let result: Promise<Observed | null> | undefined;
     const read = (): Promise<Observed | null> => (result ??= observe(broker, ordinal, plan));
@@ -72,7 +91,11 @@ export class BrokerWatch {
       producedRecords: audits.reduce((sum, it) => sum + it.producedRecords, 0),
       fetchedRecords: audits.reduce((sum, it) => sum + it.fetchedRecords, 0),
     };
-    return { audit, faults: all.flatMap(({ faults }) => faults) };
+    return {
+      audit,
+      hasClient: all.some((it) => it.hasClient),
+      faults: all.flatMap(({ faults }) => faults),
+    };
   }
 }
 
@@ -84,7 +107,13 @@ async function observe(
   try {
     const audit = await fetchAudit(adminUrl, { accept });
     const { items: faults } = (await requestTesting(adminUrl, 'chaos')) as { items: ChaosFault[] };
-    return name === null ? { audit, faults } : withName({ audit, faults }, name, ordinal);
+    const hasRecords = audit.producedRecords + audit.fetchedRecords > 0;
+    // The run's own broker reports its first client to this process.
+    if (name === null) return { audit, faults, hasClient: hasRecords };
+    const hasClient =
+      hasRecords ||
+      ((await requestTesting(adminUrl, 'requests')) as { items: unknown[] }).items.length > 0;
+    return withName({ audit, faults, hasClient }, name, ordinal);
   } catch (error) {
     const what = name === null ? 'the audit' : `the audit of ${name}`;
     printNote(`odradek: cannot read ${what}: ${messageOf((error as Error).cause ?? error)}`);
@@ -92,11 +121,16 @@ async function observe(
   }
 }
 
-function withName({ audit, faults }: Observed, broker: string, ordinal: number): Observed {
+function withName(
+  { audit, faults, hasClient }: Observed,
+  broker: string,
+  ordinal: number,
+): Observed {
   const named = (findings: readonly AuditFinding[]): AuditFinding[] =>
     findings.map((it) => ({ ...it, broker, sentence: `[${broker}] ${it.sentence}` }));
   const { losses, risks, accepted } = audit;
   return {
+    hasClient,
     audit: { ...audit, losses: named(losses), risks: named(risks), accepted: named(accepted) },
     faults: faults.map((it) => {
       return { ...it, broker, id: `${ordinal}:${it.id}`, text: `[${broker}] ${it.text}` };

@@ -5,6 +5,7 @@ import { isatty } from 'node:tty';
 import { loadPackage } from '../../base/load-package.ts';
 import { printNote } from '../output.ts';
 import { isForegroundScript, onPackageManagerExit } from '../start/parent-exit.ts';
+import { exitText } from '../start/spawn-start.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -21,6 +22,14 @@ export const TERMINATION_SIGNALS: readonly ExitStatus[] = [
   'SIGTERM',
   'SIGHUP',
   'SIGKILL',
+];
+/** The signals after which no further work may start. */
+export const INTERRUPTS: readonly NodeJS.Signals[] = [
+  'SIGINT',
+  'SIGQUIT',
+  'SIGBREAK',
+  'SIGTERM',
+  'SIGHUP',
 ];
 /** The exit codes of a shell for a command that it cannot execute or find. */
 const EXIT_CODE_NOT_EXECUTABLE = 126;
@@ -105,7 +114,7 @@ function enforceLimit(limitMs: number, send: (signal: NodeJS.Signals) => void): 
   };
 }
 
-function signalGroup(leaderId: number, signal: NodeJS.Signals): void {
+export function signalGroup(leaderId: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-leaderId, signal);
   } catch (error) {
@@ -135,6 +144,10 @@ function forwardSignals(
   return () => {
     for (const signal of FORWARDED_SIGNALS) process.off(signal, forward);
   };
+}
+
+export function statusText(status: ExitStatus): string {
+  return typeof status === 'number' ? exitText(status, null) : exitText(null, status);
 }
 
 /** Ends this process as the command ended. A shell aborts a loop only if its child died of SIGINT. */

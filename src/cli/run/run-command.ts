@@ -1,11 +1,11 @@
 /** Defines `odradek run` and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { findAcceptanceError } from '../../testing/audit/core/acceptance.ts';
 import {
   addBrokerOptions,
   parsedOptionsOf,
   refuseOptionsAsValues,
 } from '../start/broker-options.ts';
+import { addAuditOptions, takeAuditOptions } from './audit-options.ts';
 import { addChaosOptions, takeChaosOptions } from './chaos/chaos-options.ts';
 import type { Variable } from './run-environment.ts';
 
@@ -23,42 +23,21 @@ export function addRun(program: Command): Command {
       '-e, --env <name[=text]>',
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
-    )
-    .option('--audit', 'report where clients lose records, and exit with 1 after a loss')
-    .option(
-      '--accept <kind[:topic]>',
-      'with --audit: accept a known finding; may be repeated',
-      collectAccepted,
-    )
-    .option(
-      '--json',
-      "with --audit: print the report as JSON, and the command's output on standard error",
     );
-  return refuseOptionsAsValues(addBrokerOptions(addChaosOptions(run), true))
+  return refuseOptionsAsValues(addBrokerOptions(addChaosOptions(addAuditOptions(run)), true))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
       const [chaos, others] = takeChaosOptions(run, parsedOptionsOf(run));
-      const {
-        env: variables = [],
-        audit: isAudited = chaos !== null,
-        accept,
-        json,
-        ...options
-      } = others;
-      if (isAudited !== true && (accept ?? json) !== undefined)
-        run.error(`error: ${accept === undefined ? '--json' : '--accept'} requires --audit`);
-      const audit = isAudited === true ? { accept: accept ?? [], isJson: json === true } : null;
+      const [audit, { env: variables = [], ...options }] = takeAuditOptions(
+        run,
+        others,
+        chaos !== null,
+      );
       const showsLog = run.getOptionValueSource('logLevel') !== 'default';
       const settings = { options, variables, showsLog, audit };
       if (chaos === null) await (await import('./run.ts')).runWithBroker(command, settings);
       else await (await import('./chaos/chaos-run.ts')).runWithChaos(command, settings, chaos);
     });
-}
-
-function collectAccepted(text: string, previous: readonly string[] = []): string[] {
-  const error = findAcceptanceError(text);
-  if (error !== null) throw new InvalidArgumentError(`It is not a finding: ${error}.`);
-  return [...previous, text];
 }
 
 function collectVariable(text: string, previous: readonly Variable[] = []): Variable[] {

@@ -19,7 +19,8 @@ import type { ProduceResponse } from '../../protocol/generated/produce.ts';
 import { BatchCopies } from './batch-copies.ts';
 import type { Audit } from './core/audit.ts';
 import { ProduceWatch } from './produce-watch.ts';
-import { partitionNameOf, type Watch, watchAdministration, watchClient } from './request-watch.ts';
+import { watchAdministration, watchClient } from './request-watch.ts';
+import { partitionNameOf, type Watch } from './watch.ts';
 
 type Connection = {
   isOpen: boolean;
@@ -55,7 +56,7 @@ export class AuditedPort implements FaultPort, AuditPort {
 
   onRequest(taken: TakenRequest): object | null {
     const { node, request, context } = taken;
-    const { ticket, apiKey, requester, clientId } = context;
+    const { ticket, apiKey, apiVersion, requester, clientId } = context;
     const connection = this.connections.get(requester) ?? {
       isOpen: true,
       isBroken: false,
@@ -66,6 +67,7 @@ export class AuditedPort implements FaultPort, AuditPort {
       audit: this.rules(),
       node,
       request,
+      apiVersion,
       client: { clientId: clientId ?? '', connection },
     };
     let watch: Watch | null;
@@ -116,7 +118,11 @@ export class AuditedPort implements FaultPort, AuditPort {
     const connection = this.connections.get(requester);
     if (connection === undefined) return;
     connection.isOpen = false;
-    for (const entry of connection.inFlight) if (entry.state === 'waiting') entry.state = 'broken';
+    for (const entry of connection.inFlight) {
+      if (entry.state !== 'waiting') continue;
+      entry.state = 'broken';
+      if (entry.watch instanceof ProduceWatch && !connection.isBroken) entry.watch.onAbandoned();
+    }
     this.endInOrder(connection);
   }
 

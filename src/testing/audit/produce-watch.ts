@@ -4,11 +4,12 @@ import type { ProduceRequest, ProduceResponse } from '../../protocol/generated/p
 import type { BatchCopies } from './batch-copies.ts';
 import type { PartitionName } from './core/partition-history.ts';
 import type { Append, SentBatch } from './core/sent-batch.ts';
-import { partitionNameOf, type Watch, type Watched } from './request-watch.ts';
+import { partitionNameOf, type Watch, type Watched } from './watch.ts';
 
 export class ProduceWatch implements Watch {
-  private readonly watched: Omit<Watched, 'request'>;
+  private readonly watched: Pick<Watched, 'audit' | 'client' | 'node'>;
   private readonly copies: BatchCopies;
+  private isAbandoned: boolean = false;
   private copyCount: number = 0;
   /** The batches by `batchKey`. Of a partition that is listed twice, the broker too keeps the last. */
   private readonly batches: Map<string, SentBatch> = new Map();
@@ -49,15 +50,27 @@ export class ProduceWatch implements Watch {
     this.sent = this.errorsOf(response);
   }
 
+  /** Notes that the connection has closed while the response was still due. */
+  onAbandoned(): void {
+    this.isAbandoned = true;
+  }
+
   /** Ends the request. `isReceived` is false if the connection failed before the response was through. */
   onEnded(isReceived: boolean): void {
+    const { audit, node } = this.watched;
     for (const [key, batch] of this.batches) {
       // The broker may still append a batch whose connection has closed while it waited.
       if (this.handled === null && batch.append === null) continue;
       const own = this.handled?.get(key);
       const told = isReceived ? this.sent?.get(key) : undefined;
       const errorCode = (batch.acks === 0 ? own : told) ?? null;
-      this.watched.audit.onResult(batch, { errorCode, isAcknowledged: own === ErrorCode.NONE });
+      const isAcknowledged = own === ErrorCode.NONE;
+      const isAbandoned = this.isAbandoned && isAcknowledged && audit.expectsFlushes;
+      audit.onResult(
+        batch,
+        { errorCode, isAcknowledged, isAbandoned, isInjected: told !== own },
+        node.wallMs,
+      );
     }
     this.copies.release(this.copyCount);
   }

@@ -18,8 +18,9 @@ export async function requestTesting(
   adminUrl: string,
   path: string,
   body?: object,
+  authorization?: string,
 ): Promise<unknown> {
-  const headers = { 'content-type': 'application/json' };
+  const headers = { 'content-type': 'application/json', ...(authorization && { authorization }) };
   const response = await fetch(`${adminUrl}/testing/${path}`, {
     signal: AbortSignal.timeout(TIMEOUT_MS),
     ...(body && { method: 'POST', headers, body: JSON.stringify(body) }),

@@ -20,7 +20,21 @@ export class TestAudit {
   }
 
   clear(): void {
-    this.rules = new Audit();
+    const { libraries, expectsFlushes } = this.rules;
+    this.rules = Object.assign(new Audit(), { libraries, expectsFlushes });
+  }
+
+  /** Returns whether a client's write to a topic may be the output of records that a running group has received. */
+  hasInput(clientId: string, topic: string): boolean {
+    return this.rules.outputs.hasInput(clientId, topic);
+  }
+
+  isDisconnected(groupId: string, memberId: string): boolean {
+    return this.rules.commits.members.find(groupId, memberId)?.connection.isOpen === false;
+  }
+
+  expectFlushes(isExpected: boolean): void {
+    this.rules.expectsFlushes = isExpected;
   }
 
   report(wallMs: number, options: AuditOptions = {}): AuditReport {

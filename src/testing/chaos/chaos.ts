@@ -1,7 +1,6 @@
 /** Follows the traffic of clients, and injects the faults that the schedule has for it. */
 import { messageOf } from '../../base/error-message.ts';
 import { isInternalTopic } from '../../base/internal-topics.ts';
-import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { endOfTick, type Move } from '../events/cluster-events.ts';
@@ -12,6 +11,7 @@ import type { TestFaults } from '../faults/faults.ts';
 import { type FetchedPartition, partitionsOf, type SeenRequest } from '../faults/seen-request.ts';
 import type { FaultOptions } from '../faults/types.ts';
 import { AbortRaces } from './abort-races.ts';
+import { isApplication } from './application-clients.ts';
 import { type ChaosFault, type Strike, strikeText } from './core/fault-text.ts';
 import type { ChaosSchedule, Moment } from './core/schedule.ts';
 import { LatestStarts } from './latest-starts.ts';
@@ -25,8 +25,6 @@ const MOMENT_BY_API: ReadonlyMap<number, Moment> = new Map([
   [ApiKey.ShareAcknowledge, 'commit'],
   [ApiKey.EndTxn, 'transaction'],
 ]);
-/** The embedded schema registry and Connect worker are not the application under test. */
-const SERVICE_CLIENT_ID = /^(?:odradek-schema-registry|connect-broker-\d+)/;
 
 /** A fault that is due, with the request that it hits. `partition` is that of a write or read. */
 type Due = {
@@ -250,8 +248,4 @@ export class Chaos implements Trigger {
     const { id, moment, action, clientId } = strike;
     this.injected.set(id, { id, moment, action, clientId, text: strikeText(strike) + remark });
   }
-}
-
-function isApplication({ clientId }: SeenRequest): boolean {
-  return isClientRequest(clientId) && !SERVICE_CLIENT_ID.test(clientId ?? '');
 }

@@ -147,7 +147,7 @@ export class BrokerFaults implements FaultPort {
     };
     if (at === null) {
       plan(rule.isAfter, rule.withholdsRecords ? withhold(seen, rule) : endOf(rule));
-      return rule.isAfter ? request : null;
+      return rule.isAfter ? { ...request, ...rule.replacedFields } : null;
     }
     const around = resourceIdsOf(shapes.request, request, {}, version);
     const isTargeted = (subject: ResourceIds): boolean =>

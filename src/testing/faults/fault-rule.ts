@@ -67,6 +67,8 @@ export class FaultRule {
   readonly times: number;
   /** Whether the fault delivers a Fetch response without the selected records. Only chaos sets this. */
   withholdsRecords = false;
+  /** The fields that the broker sees in place of the request's own. Only chaos sets this. */
+  replacedFields: Fields | null = null;
   /** The number of requests that have matched, which `nth` refers to. */
   private matchCount = 0;
   private readonly selector: ResourceSelector;

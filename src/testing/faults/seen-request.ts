@@ -21,7 +21,7 @@ export type SeenRequest = {
   readonly apiVersion: number;
   readonly clientId: string | null;
   readonly requester: Requester;
-  /** Its byte fields must not be read: the broker reuses their memory. */
+  /** Its byte fields are valid only in `Trigger.beforeRequest`: the broker reuses their memory. */
   readonly request: Fields;
 };
 

@@ -10,6 +10,7 @@ import {
   WHOLE_NUMBER,
 } from '../../http/open-api.ts';
 import { AUDIT_KINDS } from '../audit/core/acceptance.ts';
+import { CHAOS_KINDS } from '../chaos/core/chaos-kinds.ts';
 import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
 
 const INT64: Schema = { type: 'integer', format: 'int64' };
@@ -60,16 +61,24 @@ const FAULT_SCHEMAS: Properties = {
   FaultList: listOf('Fault'),
   Chaos: objectOf(
     { seed: WHOLE_NUMBER },
-    { faults: described(arrayOf(TEXT), 'The ids of the only faults to inject') },
+    {
+      faults: described(arrayOf(TEXT), 'The ids of the only faults to inject'),
+      kind: { type: 'string', enum: CHAOS_KINDS },
+      outputs: described(arrayOf(TEXT), 'For killWorker: the topics that the worker writes to'),
+    },
   ),
-  ChaosFault: objectOf({
-    id: TEXT,
-    moment: TEXT,
-    action: TEXT,
-    clientId: TEXT,
-    text: TEXT,
-    isLastWrite: FLAG,
-  }),
+  ChaosFault: objectOf(
+    {
+      id: TEXT,
+      moment: TEXT,
+      action: TEXT,
+      clientId: TEXT,
+      text: TEXT,
+      isLastWrite: FLAG,
+    },
+    { isIncomplete: described(FLAG, 'The fault did not reach the application') },
+  ),
+  ChaosWorker: objectOf({ kill: { type: 'string', enum: ['none', 'stalled', 'due'] } }),
   ChaosFaultList: listOf('ChaosFault'),
   SentRequest: objectOf(
     {

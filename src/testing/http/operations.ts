@@ -68,6 +68,15 @@ const FAULTS: Operations = {
     summary: 'List the faults that chaos has injected',
     returns: ref('ChaosFaultList'),
   },
+  'GET /testing/chaos/worker': {
+    id: 'getChaosWorker',
+    summary: 'Get whether the worker of odradek run --worker is due to be killed',
+    returns: ref('ChaosWorker'),
+  },
+  'POST /testing/chaos/worker': {
+    id: 'noteWorkerExit',
+    summary: 'Report that the worker has exited, which evicts the members without a connection',
+  },
   'GET /testing/requests': {
     id: 'listRequests',
     summary: 'List recent client requests, oldest first',

@@ -63,11 +63,11 @@ function addRoutes(
   app.get('/testing/report', () => ({ report: reportOf(faults.requests(), target.running()) }));
   addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);
-  addChaosRoutes(app, faults);
   addAuditRoutes(app, target);
   addClusterRoutes(app, target);
   const findAccess = adminCallerAccess(view, adminHost, CLIENT_ID);
   const access = new DataAccess(view.config, findAccess, console);
+  addChaosRoutes(app, faults, findAccess);
   addBrokerRoutes(app, target, access);
   addConnectRoutes(app, target, access);
   const host: DataHost = {

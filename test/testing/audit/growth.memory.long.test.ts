@@ -27,9 +27,26 @@ it('the audit needs no more memory after three times as many clients, groups, ke
       const history = audit.partitions.of({ ...NAME, topicId: `topic ${i}` });
       audit.transactions.onProduce(client, `id ${i}`, 0).add(history, [[0, 1]]);
       audit.reads.onMembership(`group ${i}`, 'joined');
-      audit.reads.onLookup(client, `group ${i}`, history, 0);
-      audit.reads.onFetch(client, history, 0);
-      audit.reads.onFetched(client, history, 5, false);
+      audit.libraries.onApiVersions(client.clientId, 2, '');
+      audit.commits.onAssigned(
+        `group ${i}`,
+        audit.commits.members.of(`group ${i}`, 'member', client),
+        [history],
+        false,
+      );
+      audit.onLookup(client, `group ${i}`, history, 0);
+      audit.onFetch(client, history, 0);
+      audit.onFetched(client, history, 5, false, 0);
+      const commit = {
+        client,
+        groupId: `group ${i}`,
+        memberId: 'member',
+        history,
+        offset: 7,
+        isCompacted: () => false,
+      };
+      audit.onCommitted(commit);
+      audit.commits.onStaged(`id ${i}`, commit);
     }
     collect();
     // The second collection waits until the buffers that the first has found are freed.

@@ -1,5 +1,9 @@
 /** Clients that send exactly the requests that a test of the audit names. */
 import { onTestFinished } from 'vitest';
+import {
+  encodeAssignment,
+  encodeSubscription,
+} from '../../../src/client/group/consumer-protocol.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { RecordBatchOptions } from '../../../src/protocol/records/record-batch-builder.ts';
 import {
@@ -126,6 +130,30 @@ export class RawClient {
       protocols,
       ...timeouts,
     });
+  }
+
+  /** Completes a rebalance as the only member, which is assigned partition 0. */
+  async joinAlone(
+    knownId = '',
+  ): Promise<{ groupId: string; memberId: string; generationId: number }> {
+    const groupId = 'billing';
+    const protocols = [{ name: 'range', metadata: encodeSubscription([TOPIC], null, null) }];
+    const timeouts = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000 };
+    const { memberId, generationId } = await this.tcp.request('JoinGroup', 3, {
+      groupId,
+      memberId: knownId,
+      protocolType: 'consumer',
+      protocols,
+      ...timeouts,
+    });
+    const assignment = encodeAssignment({ partitions: [{ topic: TOPIC, partition: 0 }] });
+    await this.tcp.request('SyncGroup', 1, {
+      groupId,
+      memberId,
+      generationId,
+      assignments: [{ memberId, assignment }],
+    });
+    return { groupId, memberId, generationId };
   }
 
   /** Looks up the group's offset, and fetches from there or from the end of the log. */

@@ -112,6 +112,26 @@ describe('a group without a committed offset', () => {
     expect(found(kafka)).toEqual(['offsetReset 0 [3-4] x2']);
   });
 
+  it.each([
+    ['subscribes again', []],
+    ['unsubscribes and subscribes', []],
+    ['is told to rejoin', ['offsetReset 0 [0-1] x2']],
+  ])('judges the skipped records of a member that %s', async (step, expected) => {
+    const kafka = await startKafka();
+    const client = await RawClient.open(kafka);
+    await client.lookUp();
+    const member = await client.joinAlone();
+    await client.startReading();
+    await write(kafka, 2);
+    const leaves = step.startsWith('unsubscribes');
+    if (leaves) await client.tcp.request('LeaveGroup', 1, member);
+    if (step === 'is told to rejoin')
+      await client.tcp.request('Heartbeat', 1, { ...member, generationId: 0 });
+    await client.joinAlone(leaves ? '' : member.memberId);
+    await client.startReading();
+    expect(found(kafka)).toEqual(expected);
+  });
+
   it('risks the records that arrive during a restart', async () => {
     const { kafka } = await started();
     const next = await RawClient.open(kafka);

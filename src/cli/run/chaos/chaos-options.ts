@@ -1,14 +1,18 @@
 /** The options of `odradek run --chaos`, and the command line that repeats a run. */
 import { type Command, Option, type OptionValues } from 'commander';
-import { isPlanned, SEED_MAX } from '../../../testing/chaos/core/schedule.ts';
+import { CHAOS_KINDS, type ChaosKind, hasFault } from '../../../testing/chaos/core/chaos-kinds.ts';
+import { SEED_MAX } from '../../../testing/chaos/core/schedule.ts';
 import { wholeNumber } from '../../client-command.ts';
 import { shellWord } from '../../shell-word.ts';
+import { wordsAmong } from '../audit-options.ts';
 
 export type ChaosSettings = {
   /** The first seed. */
   readonly seed: number;
   /** The number of seeds to try. Null for a single run, which has no run without faults and no reduction. */
   readonly runCount: number | null;
+  /** Each seed runs once with each of these kinds. */
+  readonly kinds: readonly ChaosKind[];
   /** The only faults to inject, or null for all of the seed. */
   readonly only: readonly string[] | null;
 };
@@ -16,11 +20,16 @@ export type ChaosSettings = {
 const RUNS_MAX = 10_000;
 /** A random seed is below this, so that it is easy to type. */
 const RANDOM_SEED_LIMIT = 100_000;
-const OWN_OPTION = /^--(?:seed|runs|faults)(=|$)/;
+const OWN_OPTION = /^--(?:seed|runs|faults|inject)(=|$)/;
 
 export function addChaosOptions(run: Command): Command {
   return run
     .option('--chaos', 'inject the faults of a rolling restart into the traffic; includes --audit')
+    .option(
+      '--inject <kinds>',
+      `with --chaos: the kinds of faults, each in its own runs: ${CHAOS_KINDS.join(', ')}, or all`,
+      wordsAmong([...CHAOS_KINDS, 'all']),
+    )
     .option(
       '--seed <number>',
       'with --chaos: the seed that selects the faults (default: random)',
@@ -43,15 +52,25 @@ export function takeChaosOptions(
   run: Command,
   all: OptionValues,
 ): [ChaosSettings | null, OptionValues] {
-  const { chaos, seed, runs, faults, ...others } = all;
+  const { chaos, seed, runs, faults, inject, ...others } = all;
   if (chaos !== true) {
-    const name = ['seed', 'runs', 'faults'].find((it) => all[it] !== undefined);
+    const name = ['seed', 'runs', 'faults', 'inject'].find((it) => all[it] !== undefined);
     if (name !== undefined) run.error(`error: --${name} requires --chaos`);
     return [null, others];
   }
   if (faults !== undefined && seed === undefined) run.error('error: --faults requires --seed');
+  const hasWorker = others['worker'] !== undefined;
+  if (inject?.includes('killWorker') && !hasWorker)
+    run.error('error: --inject killWorker requires --worker');
+  const wanted: readonly string[] = inject ?? ['rollingRestart', 'killWorker'];
+  const kinds = CHAOS_KINDS.filter(
+    (it) => (wanted.includes(it) || wanted.includes('all')) && (hasWorker || it !== 'killWorker'),
+  );
+  const single = ['faults', 'record'].find((it) => all[it] !== undefined);
+  if (single !== undefined && kinds.length > 1)
+    run.error(`error: --${single} requires a single kind in --inject`);
   const unknown = (faults as string[] | undefined)?.find(
-    (id) => !isPlanned(seed, splitFaultId(id)[1]),
+    (id) => !hasFault(seed, kinds[0]!, splitFaultId(id)[1]),
   );
   if (unknown !== undefined)
     run.error(`error: seed ${seed} has no fault ${JSON.stringify(unknown)}`);
@@ -66,7 +85,7 @@ export function takeChaosOptions(
     );
   }
   const first = seed ?? Math.floor(Math.random() * RANDOM_SEED_LIMIT);
-  return [{ seed: first, runCount: runs ?? null, only: faults ?? null }, others];
+  return [{ seed: first, kinds, runCount: runs ?? null, only: faults ?? null }, others];
 }
 
 /** Splits `2:write-1-1` into the ordinal of its broker and the id within that broker. The run's own broker is 0. */
@@ -80,11 +99,17 @@ export function repeatingCommand(
   words: readonly string[],
   seed: number,
   only: readonly string[] | null,
+  kind: ChaosKind | null = null,
 ): string {
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const isOwn = (at: number): boolean =>
     OWN_OPTION.test(words[at]!) || OWN_OPTION.exec(words[at - 1] ?? '')?.[1] === '';
-  const own = ['--seed', String(seed), ...(only === null ? [] : ['--faults', only.join(',')])];
+  const own = [
+    ...(kind === null ? [] : ['--inject', kind]),
+    '--seed',
+    String(seed),
+    ...(only === null ? [] : ['--faults', only.join(',')]),
+  ];
   const kept = words.filter((_, at) => at >= end || !isOwn(at));
   kept.splice(kept.indexOf('--chaos') + 1, 0, ...own);
   return ['odradek', ...kept].map(shellWord).join(' ');

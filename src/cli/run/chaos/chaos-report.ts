@@ -1,8 +1,8 @@
 /** Formats the results of `odradek run --chaos`. */
 import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
 import { printableText } from '../../output.ts';
-import { exitText } from '../../start/spawn-start.ts';
-import { auditLines } from '../run-audit.ts';
+import { statusText } from '../foreground-command.ts';
+import { runName } from '../report/verdict.ts';
 import type { Trial } from './trial.ts';
 
 /** The failure that a report explains. */
@@ -16,32 +16,43 @@ export type Failure = Trial & {
   readonly command: string | null;
 };
 
+const COINCIDENCES: Partial<Record<Trial['suspected'], string>> = {
+  doubled: ', and a retry was also stored twice',
+  lost: ', and records were also skipped or not sent again',
+};
+
 /** Returns the line that follows each run. */
 export function trialLine(trial: Trial): string {
   const { seed, faults, audit, outcome } = trial;
   const name =
-    seed === null ? 'without faults' : `seed ${seed}, ${formatCount(faults.length, 'fault')}`;
+    seed === null ? runName(trial) : `${runName(trial)}, ${formatCount(faults.length, 'fault')}`;
   const { length } = audit.risks;
   const risks = outcome === 'passed' && length > 0 ? `, with ${formatCount(length, 'risk')}` : '';
+  const tolerated = outcome === 'passed' ? failureText(trial) : null;
+  const remark = tolerated === null ? '' : `; ${tolerated}, which this fault allows`;
   const caveat = isUntested(trial)
-    ? ', but no fault was injected, so this seed tested nothing'
+    ? `, but no fault ${faults.length === 0 ? 'was injected' : 'reached the application'}, so this seed tested nothing`
     : '';
-  return `odradek chaos: ${name}: ${outcomeText(trial)}${risks}${caveat}`;
+  return `odradek chaos: ${name}: ${outcomeText(trial)}${risks}${caveat}${remark}`;
 }
 
 /** Returns whether a seed passed only because the command's traffic reached none of its faults. */
-function isUntested({ seed, outcome, faults }: Trial): boolean {
-  return seed !== null && outcome === 'passed' && faults.length === 0;
+export function isUntested({ seed, outcome, faults }: Trial): boolean {
+  return seed !== null && outcome === 'passed' && faults.every((it) => it.isIncomplete);
 }
 
-function outcomeText({ outcome, audit, exitStatus, timedOut, durationMs }: Trial): string {
+function outcomeText(trial: Trial): string {
+  const { outcome, suspected, audit } = trial;
   if (outcome === 'passed') return 'passed';
   if (outcome === 'doubled') return 'RECORDS WERE DOUBLED';
   if (outcome === 'lost') return `RECORDS WERE ${audit.losses.length > 0 ? '' : 'PROBABLY '}LOST`;
+  return `${failureText(trial)}${COINCIDENCES[suspected] ?? ''}`;
+}
+
+function failureText({ exitStatus, timedOut, durationMs, problem }: Trial): string | null {
+  if (problem) return problem;
   if (timedOut) return `the command did not end within ${durationText(durationMs)}`;
-  const how =
-    typeof exitStatus === 'number' ? exitText(exitStatus, null) : exitText(null, exitStatus);
-  return `the command failed (${how})`;
+  return exitStatus ? `the command failed (${statusText(exitStatus)})` : null;
 }
 
 export function faultLines({ faults }: Pick<Trial, 'faults'>): string[] {
@@ -49,20 +60,16 @@ export function faultLines({ faults }: Pick<Trial, 'faults'>): string[] {
 }
 
 export function failureLines(failure: Failure): string[] {
-  const { seed, outcome, faults, audit, reducedFrom, repeated, repetitions, command } = failure;
+  const { suspected, faults, reducedFrom, repeated, repetitions, command } = failure;
   if (command === null) {
-    return [
-      ...auditLines(audit),
-      `odradek chaos: ${outcomeText(failure)}, although no fault was injected`,
-    ];
+    return [`odradek chaos: ${outcomeText(failure)}, although no fault was injected`];
   }
   const count = formatCount(faults.length, 'fault');
   const reduction = (reducedFrom ?? 0) > faults.length ? ` (reduced from ${reducedFrom})` : '';
   return [
-    ...auditLines(audit),
-    `odradek chaos: ${outcomeText(failure)} with seed ${seed}, after ${count}${reduction}:`,
+    `odradek chaos: ${outcomeText(failure)} with ${runName(failure)}, after ${count}${reduction}:`,
     ...faultLines(failure),
-    ...(outcome === 'failed'
+    ...(suspected === 'failed'
       ? [
           'The broker has no evidence of a lost or doubled record.',
           "The command's output shows whether this is a bug or an impatient test.",
@@ -75,14 +82,18 @@ export function failureLines(failure: Failure): string[] {
   ];
 }
 
-/** Returns the last line of `--runs`. */
+/** Sums up the seeds of one kind of chaos. */
 export function summaryLine(trials: readonly Trial[]): string {
   const count = (...outcomes: Trial['outcome'][]): number =>
     trials.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const { inject = 'rollingRestart' } = trials[0]!;
+  const kind = inject === 'rollingRestart' ? '' : ` of ${inject}`;
+  const riskyCount = trials.filter(({ audit }) => audit.risks.length > 0).length;
+  const risky = riskyCount === 0 ? '' : `; ${riskyCount} had a risk`;
   const untested = trials.filter(isUntested).length;
   const caveat = untested === 0 ? '' : ` (${untested} without any fault)`;
   return (
-    `odradek chaos: ${formatCount(trials.length, 'seed')}: ${count('passed')} passed${caveat}, ` +
-    `${count('lost', 'doubled')} lost or doubled records, ${count('failed')} only failed the command`
+    `odradek chaos: ${formatCount(trials.length, 'seed')}${kind}: ${count('passed')} passed${caveat}, ` +
+    `${count('lost', 'doubled')} lost or doubled records, ${count('failed')} only failed the command${risky}`
   );
 }

@@ -2,12 +2,25 @@
 import { formatCount } from '../../../broker/core/why/formatting.ts';
 import { reduceFaults } from '../../../testing/chaos/core/reduce.ts';
 import { printNote } from '../../output.ts';
+import type { CommandOutput } from '../foreground-command.ts';
 import { exitLike } from '../foreground-command.ts';
-import type { RunSettings } from '../run.ts';
-import { auditLines, printAuditJson } from '../run-audit.ts';
+import { findingLines } from '../report/audit-text.ts';
+import { beginReport, publishReport } from '../report/publish.ts';
+import { isFailing, type RunFinding, runName } from '../report/verdict.ts';
+import type { RunSettings } from '../run-settings.ts';
 import { type ChaosSettings, repeatingCommand } from './chaos-options.ts';
-import { type Failure, failureLines, faultLines, summaryLine, trialLine } from './chaos-report.ts';
-import { InterruptedError, runTrial, type Trial, type TrialPlan } from './trial.ts';
+import {
+  type Failure,
+  failureLines,
+  faultLines,
+  isUntested,
+  summaryLine,
+  trialLine,
+} from './chaos-report.ts';
+import { DistinctFindings } from './distinct-findings.ts';
+import { InterruptedError, runTrial, type Trial } from './trial.ts';
+
+type Run = Pick<Trial, 'seed' | 'inject'>;
 
 const REPETITIONS = 3;
 const REDUCTION_RUNS_MAX = 20;
@@ -20,48 +33,30 @@ export async function runWithChaos(
   settings: RunSettings,
   chaos: ChaosSettings,
 ): Promise<void> {
+  beginReport(settings.audit!);
+  const session = new ChaosSession(command, settings, chaos);
   try {
-    await runSession(new ChaosSession(command, settings, chaos), settings, chaos);
+    await session.runSeeds();
+    const failure = await session.explainWorst();
+    const fails = await session.publish(failure, null);
+    if (failure === null) exitLike(fails ? 1 : 0);
+    exitLike(failure.exitStatus === 0 || failure.timedOut ? 1 : failure.exitStatus);
   } catch (error) {
     if (!(error instanceof InterruptedError)) throw error;
+    if (session.runs.length > 0) await session.publish(null, error.message);
     printNote([`odradek chaos: ${error.message}`, ...faultLines(error)].join('\n'));
     exitLike(error.signal);
   }
 }
 
-async function runSession(
-  session: ChaosSession,
-  settings: RunSettings,
-  chaos: ChaosSettings,
-): Promise<void> {
-  const runs = await session.runSeeds();
-  // The worst run comes first: a failure, or else the run with the most risks.
-  const worst = runs.toSorted(
-    (a, b) =>
-      severityOf(b) - severityOf(a) ||
-      (a.outcome === 'passed' ? 0 : a.faults.length - b.faults.length),
-  )[0]!;
-  const failure = worst.outcome === 'passed' ? null : await session.explain(worst);
-  const { audit } = failure ?? worst;
-  if (settings.audit!.isJson) {
-    await printAuditJson({ ...audit, chaos: { runs, failure } });
-  } else {
-    const seeded = runs.filter(({ seed }) => seed !== null);
-    const summary = chaos.runCount === null || seeded.length === 0 ? [] : [summaryLine(seeded)];
-    printNote(
-      [...(failure === null ? auditLines(audit) : failureLines(failure)), ...summary].join('\n'),
-    );
-  }
-  if (failure === null) exitLike(0);
-  exitLike(failure.exitStatus === 0 || failure.timedOut ? 1 : failure.exitStatus);
-}
-
-function severityOf({ outcome, audit: { losses, risks } }: Trial): number {
-  if (outcome === 'passed') return risks.length / (risks.length + 1);
-  return { failed: 1, doubled: 2, lost: losses.length > 0 ? 4 : 3 }[outcome];
+function severityOf({ suspected, audit: { losses, risks } }: Trial): number {
+  if (suspected === 'passed') return risks.length / (risks.length + 1);
+  return { failed: 1, doubled: 2, lost: losses.length > 0 ? 4 : 3 }[suspected];
 }
 
 class ChaosSession {
+  readonly runs: Trial[] = [];
+  private readonly findings: DistinctFindings = new DistinctFindings();
   private readonly command: readonly string[];
   private readonly settings: RunSettings;
   private readonly chaos: ChaosSettings;
@@ -75,75 +70,162 @@ class ChaosSession {
   }
 
   /** Runs the command with its output shown. With `--runs`, it stops after the run without faults if that fails. */
-  async runSeeds(): Promise<Trial[]> {
-    const { seed: first, runCount, only } = this.chaos;
+  async runSeeds(): Promise<void> {
+    const { seed: first, runCount, only, kinds } = this.chaos;
     const output = this.settings.audit!.isJson ? 'stderr' : 'inherit';
     const seeds = Array.from({ length: runCount ?? 1 }, (_, at) => first + at);
-    const trials: Trial[] = [];
-    for (const seed of runCount === null ? seeds : [null, ...seeds]) {
-      const trial = await this.run({ seed, only, output });
-      trials.push(trial);
-      const listsFaults = runCount === null && trial.outcome === 'passed';
-      printNote([trialLine(trial), ...(listsFaults ? faultLines(trial) : [])].join('\n'));
-      if (seed === null && trial.outcome !== 'passed') break;
+    const planned: Run[] = seeds.flatMap((seed) => kinds.map((inject) => ({ seed, inject })));
+    if (runCount !== null) planned.unshift({ seed: null, inject: null });
+    for (const run of planned) {
+      const ended = await this.run(run, only, output);
+      // With `--faults`, the user is repeating a reduced failure.
+      const trial = only === null ? ended : withCause(ended);
+      this.runs.push(trial);
+      const added = this.findings.add(trial);
+      const hasPassed = trial.outcome === 'passed';
+      const isFinal = planned.length === 1 && (hasPassed || only !== null);
+      const listsFaults = hasPassed && (runCount === null || added.length > 0 || isUntested(trial));
+      printNote(
+        [
+          trialLine(trial),
+          ...(listsFaults ? faultLines(trial) : []),
+          ...(isFinal ? [] : findingLines(added)),
+        ].join('\n'),
+      );
+      if (run.seed === null && !hasPassed) break;
     }
-    return trials;
   }
 
-  async explain(first: Trial): Promise<Failure> {
-    const { seed } = first;
+  /** Reduces and repeats the worst failure. Returns null if all runs have passed. */
+  async explainWorst(): Promise<Failure | null> {
+    const first = this.worst();
+    if (first.outcome === 'passed') return null;
     const unexplained = { reducedFrom: null, repeated: 0, repetitions: 0, command: null };
-    if (seed === null || first.faults.length === 0) return { ...first, ...unexplained };
+    if (first.faults.length === 0) return { ...first, ...unexplained };
     const isReduced = this.chaos.runCount !== null;
-    const trial = isReduced ? await this.reduce(first) : first;
+    const [trial, isMinimal] = isReduced
+      ? await this.reduce(first)
+      : [first, first.faults.length === 1];
     const only = isReduced ? idsOf(trial) : this.chaos.only;
-    // With `--faults`, the user is repeating a failure already.
     const repetitions = this.chaos.only === null ? REPETITIONS : 0;
-    if (repetitions > 0) printNote(`odradek chaos: repeating seed ${seed} ${repetitions} times`);
-    let repeated = 0;
-    for (let count = 0; count < repetitions; count++) {
-      if (isSameFailure(trial, await this.run({ seed, only, output: 'none' }))) repeated++;
-    }
-    const command = repeatingCommand(process.argv.slice(2), seed, only);
+    if (repetitions > 0)
+      printNote(`odradek chaos: repeating ${runName(first)} ${repetitions} times`);
+    const repeats: Trial[] = [];
+    for (let count = 0; count < repetitions; count++)
+      repeats.push(await this.runHidden(first, only));
+    const explained = isMinimal && isLinked(trial, repeats) ? withCause(trial) : trial;
+    this.runs[this.runs.indexOf(first)] = {
+      ...first,
+      outcome: first.outcome === 'failed' ? explained.outcome : first.outcome,
+    };
     return {
-      ...trial,
+      ...explained,
       reducedFrom: isReduced ? first.faults.length : null,
-      repeated,
+      repeated: repeats.filter((it) => isSameFailure(trial, it)).length,
       repetitions,
-      command,
+      command: this.commandOf(first, only),
     };
   }
 
-  /** Returns the failed run with the fewest faults that the reduction finds. */
-  private async reduce(first: Trial): Promise<Trial> {
-    const { seed, faults } = first;
-    if (faults.length > 1)
-      printNote(
-        `odradek chaos: reducing the ${formatCount(faults.length, 'fault')} of seed ${seed}`,
-      );
+  /** Publishes the findings of all runs so far. Returns whether the job fails. */
+  publish(failure: Failure | null, interruption: string | null): Promise<boolean> {
+    const { runs, chaos } = this;
+    const audit = this.settings.audit!;
+    const report = { ...(failure ?? this.worst()).audit, ...this.findings.report() };
+    const verdict = { ...report, untested: findUntested(runs), chaos: { runs, failure } };
+    const explanation = failure === null ? [] : failureLines(failure);
+    const risk = report.risks.find((it) => isFailing(it, audit.failOn)) as
+      | (RunFinding & Run)
+      | undefined;
+    const advice =
+      failure === null && risk?.seed != null
+        ? [`To repeat it: ${this.commandOf(risk, chaos.only)}`]
+        : [];
+    const byKind = chaos.kinds.map((kind) => runs.filter(({ inject }) => inject === kind));
+    const summaries =
+      chaos.runCount === null ? [] : byKind.filter((it) => it.length > 0).map(summaryLine);
+    return publishReport(
+      verdict,
+      explanation.join('\n') || interruption,
+      [...explanation, ...advice, ...summaries],
+      audit,
+    );
+  }
+
+  /** Returns a failure with few faults, or else the run with the most risks. */
+  private worst(): Trial {
+    return this.runs.toSorted(
+      (a, b) =>
+        severityOf(b) - severityOf(a) ||
+        (a.outcome === 'passed' ? 0 : a.faults.length - b.faults.length),
+    )[0]!;
+  }
+
+  private commandOf({ seed, inject }: Run, only: readonly string[] | null): string {
+    const isDefault = inject === 'rollingRestart' && this.settings.audit!.worker === null;
+    return repeatingCommand(process.argv.slice(2), seed!, only, isDefault ? null : inject);
+  }
+
+  /** Returns the failed run with the fewest faults that the reduction finds, and whether it needs all of them. */
+  private async reduce(first: Trial): Promise<[Trial, boolean]> {
+    const { length } = first.faults;
+    if (length > 1)
+      printNote(`odradek chaos: reducing the ${formatCount(length, 'fault')} of ${runName(first)}`);
     const reduction = reduceFaults(idsOf(first));
     let best = first;
     let step = reduction.next();
     for (let count = 0; count < REDUCTION_RUNS_MAX && !step.done; count++) {
-      const trial = await this.run({ seed, only: step.value, output: 'none' });
+      const trial = await this.runHidden(first, step.value);
       const hasFailed = trial.faults.length > 0 && isSameFailure(first, trial);
       if (hasFailed) best = trial;
       step = reduction.next(hasFailed ? idsOf(trial) : null);
     }
-    return best;
+    return [best, step.done === true];
   }
 
-  private async run(plan: Pick<TrialPlan, 'seed' | 'only' | 'output'>): Promise<Trial> {
-    const { limitMs } = this;
-    const isFirst = limitMs === undefined;
-    const trial = await runTrial(this.command, this.settings, { ...plan, limitMs, isFirst });
+  private async runHidden(run: Run, only: readonly string[] | null): Promise<Trial> {
+    const trial = await this.run(run, only, 'none');
+    for (const line of findingLines(this.findings.add(trial))) printNote(line);
+    return trial;
+  }
+
+  private async run(
+    { seed, inject: kind }: Run,
+    only: readonly string[] | null,
+    output: CommandOutput,
+  ): Promise<Trial> {
+    const { limitMs, settings } = this;
+    const outputs = settings.audit!.relations.flatMap((it) => it.outputs);
+    const chaos = seed === null || kind === null ? null : { seed, kind, only, outputs };
+    const trial = await runTrial(this.command, settings, {
+      chaos,
+      output,
+      limitMs,
+      isFirst: limitMs === undefined,
+    });
     this.limitMs ??= trial.durationMs * LIMIT_FACTOR + LIMIT_MARGIN_MS;
     return trial;
   }
 }
 
+function findUntested(runs: readonly Trial[]): string | null {
+  if (runs.every(({ untested }) => untested !== null)) return runs[0]!.untested;
+  const hasFault = runs.some(({ faults }) => faults.some((it) => !it.isIncomplete));
+  return hasFault ? null : 'no fault was injected';
+}
+
+/** A risk is the cause of a reduced failure if the failure happens again, and never without that risk. */
+function isLinked({ suspected }: Trial, repeats: readonly Trial[]): boolean {
+  const failures = repeats.filter(({ outcome }) => outcome !== 'passed');
+  return failures.length > 0 && failures.every((it) => it.suspected === suspected);
+}
+
+function withCause(trial: Trial): Trial {
+  return { ...trial, outcome: trial.suspected };
+}
+
 /**
- * A loss must stay a loss. Any other failure counts as the same, so that the reduction removes a duplicate that the
+ * A proved loss must stay a loss. Any other failure counts as the same, so that the reduction removes a risk that the
  * command tolerates.
  */
 function isSameFailure(first: Trial, next: Trial): boolean {

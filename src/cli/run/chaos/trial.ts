@@ -1,50 +1,38 @@
 /** One run of the command under chaos, with a broker of its own. */
 import { UserError } from '../../../base/user-error.ts';
-import type { AuditFinding, AuditReport } from '../../../testing/audit/core/report-types.ts';
+import type {
+  AuditFinding,
+  AuditKind,
+  AuditReport,
+} from '../../../testing/audit/core/report-types.ts';
+import type { ChaosKind } from '../../../testing/chaos/core/chaos-kinds.ts';
 import type { ChaosFault } from '../../../testing/chaos/core/fault-text.ts';
 import { printNote } from '../../output.ts';
-import { BrokerWatch } from '../broker-watch.ts';
-import {
-  type CommandOutput,
-  EXIT_CODE_NOT_FOUND,
-  type ExitStatus,
-  runInForeground,
-} from '../foreground-command.ts';
-import type { RunSettings } from '../run.ts';
-import { brokerVariables, unusedBrokerNote } from '../run-environment.ts';
+import { type CommandRun, type RunPlan, runCommand } from '../command-run.ts';
+import { EXIT_CODE_NOT_FOUND } from '../foreground-command.ts';
+import { runName } from '../report/verdict.ts';
+import { unusedBrokerNote } from '../run-environment.ts';
+import type { RunSettings } from '../run-settings.ts';
 import { TemporaryBroker } from '../temporary-broker.ts';
 
 /** With `lost` and `doubled`, the broker has seen what happened to the records. With `failed`, only the command knows. */
 export type Outcome = 'passed' | 'lost' | 'doubled' | 'failed';
 
-export type TrialPlan = {
-  /** Null for the run without faults. */
+export type Trial = Pick<CommandRun, 'exitStatus' | 'durationMs' | 'problem' | 'untested'> & {
+  /** The seed and the kind of chaos, or null for the run without faults. */
   readonly seed: number | null;
-  readonly only: readonly string[] | null;
-  readonly output: CommandOutput;
-  readonly limitMs?: number | undefined;
-  /** Whether to print the broker's startup warnings, which are the same in every run. */
-  readonly isFirst: boolean;
-};
-
-export type Trial = {
-  readonly seed: number | null;
+  readonly inject: ChaosKind | null;
   readonly outcome: Outcome;
-  readonly exitStatus: ExitStatus;
+  /** What the audit's risks suggest. It becomes the outcome once a reduction has linked them to the failure. */
+  readonly suspected: Outcome;
   /** Whether the command was ended at its time limit. */
   readonly timedOut: boolean;
-  readonly durationMs: number;
   readonly faults: readonly ChaosFault[];
   readonly audit: AuditReport;
 };
 
-const INTERRUPTS: readonly NodeJS.Signals[] = [
-  'SIGINT',
-  'SIGQUIT',
-  'SIGBREAK',
-  'SIGTERM',
-  'SIGHUP',
-];
+/** The risks that any process leaves behind when it is killed. */
+const RISKS_OF_A_KILL: readonly AuditKind[] = ['notResent', 'storedTwice', 'transactionAbandoned'];
 
 /** A signal arrived while the command ran. No further run may start, even if the command has handled the signal. */
 export class InterruptedError extends Error {
@@ -60,9 +48,11 @@ export class InterruptedError extends Error {
 
 export async function runTrial(
   command: readonly string[],
-  { options, variables, showsLog, audit: auditSettings, source }: RunSettings,
-  { seed, only, output, limitMs, isFirst }: TrialPlan,
+  settings: RunSettings,
+  plan: RunPlan,
 ): Promise<Trial> {
+  const { options, showsLog, source } = settings;
+  const { chaos, output, isFirst } = plan;
   // A repetition must not overwrite the recording of the failure.
   const unrecorded = output === 'none' && { record: undefined, recordMegabytes: undefined };
   const broker = new TemporaryBroker(
@@ -71,39 +61,55 @@ export async function runTrial(
   );
   const announcement = await broker.ready();
   try {
-    const { warnings, consoleUrl, adminUrl } = announcement;
+    const { warnings, consoleUrl } = announcement;
     if (isFirst && !showsLog) for (const warning of warnings) printNote(`odradek: ${warning}`);
     if (consoleUrl !== null && output !== 'none') printNote(`odradek: console on ${consoleUrl}`);
-    const chaos = seed === null ? null : { seed, only };
-    const watch = new BrokerWatch({ accept: auditSettings!.accept, chaos });
-    await watch.add({ name: null, adminUrl: adminUrl! });
-    const others = await source?.(watch, { isFirst, isQuiet: output === 'none' });
-    const env = {
-      ...process.env,
-      ...others?.env,
-      ...brokerVariables(announcement, variables, process.env),
-    };
-    const startMs = performance.now();
-    const signals: NodeJS.Signals[] = [];
-    const onSignal = (signal: NodeJS.Signals): number => signals.push(signal);
-    const exitStatus = await runInForeground(command, env, { output, limitMs, onSignal });
-    const durationMs = Math.ceil(performance.now() - startMs);
-    await others?.stop();
-    const observed = broker.isRunning ? await watch.finish() : null;
-    const run = seed === null ? 'the run without faults' : `the run of seed ${seed}`;
-    if (observed === null)
-      throw new UserError(`the broker failed in ${run}\n${broker.log}`.trimEnd());
-    const { audit, faults } = observed;
-    const interrupt = signals.find((it) => INTERRUPTS.includes(it));
-    if (interrupt !== undefined) throw new InterruptedError(run, interrupt, faults);
-    if (isFirst && !source && !broker.hasServedClient && exitStatus !== EXIT_CODE_NOT_FOUND)
+    const run = await runCommand(command, settings, [broker, announcement], plan);
+    const name =
+      chaos === null
+        ? 'the run without faults'
+        : `the run of ${runName({ seed: chaos.seed, inject: chaos.kind })}`;
+    if (run.observed === null)
+      throw new UserError(`the broker failed in ${name}\n${broker.log}`.trimEnd());
+    if (run.interrupt !== undefined)
+      throw new InterruptedError(name, run.interrupt, run.observed.faults);
+    if (isFirst && !source && !broker.hasServedClient && run.exitStatus !== EXIT_CODE_NOT_FOUND)
       printNote(unusedBrokerNote(announcement));
-    const timedOut = durationMs >= (limitMs ?? Infinity);
-    const outcome = outcomeOf(exitStatus !== 0 || timedOut, audit, faults);
-    return { seed, outcome, exitStatus, timedOut, durationMs, faults, audit };
+    return trialOf(run, plan);
   } finally {
     await broker.stop();
   }
+}
+
+export function trialOf(
+  { observed, interrupt: _interrupt, ...run }: CommandRun,
+  { chaos, limitMs = Infinity }: RunPlan,
+): Trial {
+  const { faults, audit: whole } = observed!;
+  const injected = faults.length > 0 ? chaos?.kind : undefined;
+  const timedOut = run.durationMs >= limitMs;
+  const isImposed = ({ kind }: AuditFinding): boolean =>
+    (injected === 'killWorker' && RISKS_OF_A_KILL.includes(kind)) ||
+    (timedOut && kind === 'notFlushed');
+  const audit = { ...whole, risks: whole.risks.filter((it) => !isImposed(it)) };
+  // A correct program may stop after a failed write, and its test may not wait for slow or withheld ones.
+  const mayStop = injected === 'failWrite';
+  const mayTestFail =
+    mayStop || injected === 'slowAck' || (injected === 'killWorker' && chaos!.outputs.length > 0);
+  const hasFailed =
+    ((run.exitStatus !== 0 || timedOut) && !mayTestFail) || (run.problem !== null && !mayStop);
+  const suspected = outcomeOf(hasFailed, audit, faults);
+  const outcome = hasFailed && audit.losses.length === 0 ? 'failed' : suspected;
+  return {
+    seed: chaos?.seed ?? null,
+    inject: chaos?.kind ?? null,
+    outcome,
+    suspected,
+    ...run,
+    timedOut,
+    faults,
+    audit,
+  };
 }
 
 /** A risk counts only if the command has failed: a duplicate is no fault of an at-least-once application. */

@@ -6,12 +6,20 @@ export const AUDIT_KINDS: readonly AuditKind[] = [
   'sequenceReused',
   'offsetReset',
   'refusedWithoutAck',
+  'outputMissing',
   'notResent',
   'storedTwice',
   'restartSkipped',
   'keySplit',
   'transactionAbandoned',
   'abortedRead',
+  'commitSkipped',
+  'commitAhead',
+  'commitBehind',
+  'commitBackwards',
+  'commitNotOwned',
+  'sendErrorIgnored',
+  'notFlushed',
 ];
 
 const PATTERN = /^(\w+)(?::(?=.)([\w.-]*)(\*?))?$/;

@@ -10,11 +10,19 @@ import {
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import { AUDIT_KINDS, isAccepted } from './acceptance.ts';
+import { ClientLibraries } from './client-libraries.ts';
+import { type Commit, CommitRules } from './commit-rules.ts';
 import { findingOf } from './finding-kinds.ts';
 import { FindingLog } from './finding-log.ts';
 import { KeyRule } from './key-rule.ts';
 import { rangeOf } from './offset-ranges.ts';
-import { PartitionHistories, type PartitionName } from './partition-history.ts';
+import { OutputRules } from './output-rules.ts';
+import {
+  type AuditClient,
+  PartitionHistories,
+  type PartitionHistory,
+  type PartitionName,
+} from './partition-history.ts';
 import { ProduceRules } from './produce-rules.ts';
 import { ReadRules } from './read-rules.ts';
 import type { AuditReport } from './report-types.ts';
@@ -25,7 +33,12 @@ export class Audit {
   partitions: PartitionHistories;
   reads: ReadRules;
   transactions: TransactionRules;
-  fetchedRecords: number = 0;
+  commits: CommitRules;
+  libraries: ClientLibraries = new ClientLibraries();
+  /** Whether acknowledgements are slow, but within every request timeout, so that a producer must wait for them. */
+  expectsFlushes: boolean = false;
+  outputs: OutputRules;
+  private fetchedRecords: number = 0;
   private producedRecords: number = 0;
   private keys: KeyRule;
   private readonly log: FindingLog = new FindingLog();
@@ -36,16 +49,20 @@ export class Audit {
     this.reads = new ReadRules(this.log);
     this.transactions = new TransactionRules(this.log, this.reads);
     this.keys = new KeyRule(this.log);
+    this.commits = new CommitRules(this.log);
+    this.outputs = new OutputRules(this.log, this.commits);
   }
 
   /** Forgets what the logs contain and where groups are, because a snapshot or a power cut has taken both back. */
   onRewind(): void {
-    for (const evidence of [...this.reads.pending(), ...this.keys.pending()])
-      this.log.add(evidence);
+    for (const rules of [this.reads, this.keys, this.commits, this.outputs])
+      for (const evidence of rules.pending()) this.log.add(evidence);
     this.partitions = new PartitionHistories(this.log);
     this.reads = new ReadRules(this.log);
     this.transactions = new TransactionRules(this.log, this.reads);
     this.keys = new KeyRule(this.log);
+    this.commits = new CommitRules(this.log);
+    this.outputs = new OutputRules(this.log, this.commits);
   }
 
   /** Handles an append that the audit does not judge, such as one of the test helpers. Groups must still read it. */
@@ -56,7 +73,8 @@ export class Audit {
     if (history.endOffset < 0 || firstOffset < history.endOffset)
       this.produces.onOverwritten(name, firstOffset);
     history.onAppend(firstOffset, lastOffset + 1);
-    if (!isTransactional(bytes, 0)) history.addRecords(rangeOf(firstOffset, lastOffset + 1));
+    if (isTransactional(bytes, 0)) history.hasTransactions = true;
+    else history.addRecords(rangeOf(firstOffset, lastOffset + 1));
   }
 
   onAppend(batch: SentBatch, append: Append, partitionCount: number): void {
@@ -71,11 +89,54 @@ export class Audit {
     this.keys.onStored(batch, history, firstOffset, partitionCount);
   }
 
-  onResult(batch: SentBatch, result: ProduceResult): void {
+  onResult(batch: SentBatch, result: ProduceResult, wallMs: number = 0): void {
     const { bytes, name } = batch;
     if (hasWholeBatch(bytes, 0, bytes.length))
       this.producedRecords += Math.max(0, recordCount(bytes, 0));
     this.produces.onResult(batch, result, this.partitions.of(name).endOffset);
+    this.outputs.onResult(batch, result, wallMs);
+  }
+
+  onLookup(client: AuditClient, groupId: string, history: PartitionHistory, offset: number): void {
+    this.reads.onLookup(client, groupId, history, offset);
+    this.commits.onLookup(client, groupId, history, offset);
+  }
+
+  /** `end` is undefined for a lookup by time. */
+  onListed(
+    client: AuditClient,
+    history: PartitionHistory,
+    end: 'earliest' | 'latest' | undefined,
+    offset: number,
+  ): void {
+    if (end !== undefined) this.reads.onListed(client, history, end, offset);
+    for (const progress of this.commits.ownedBy(client, history)) progress.onListed(offset);
+  }
+
+  onFetch(client: AuditClient, history: PartitionHistory, offset: number): void {
+    this.reads.onFetch(client, history, offset);
+    for (const progress of this.commits.ownedBy(client, history)) progress.onFetch(offset);
+  }
+
+  onFetched(
+    client: AuditClient,
+    history: PartitionHistory,
+    endOffset: number,
+    isCommittedOnly: boolean,
+    wallMs: number,
+  ): void {
+    const count = this.reads.onFetched(client, history, endOffset, isCommittedOnly);
+    if (count === 0) return;
+    this.fetchedRecords += count;
+    for (const progress of this.commits.ownedBy(client, history)) {
+      progress.onDelivered(endOffset - count, endOffset, wallMs);
+      this.outputs.onDelivered(progress, endOffset - count);
+    }
+  }
+
+  onCommitted(commit: Commit): void {
+    this.reads.onCommitted(commit.client, commit.groupId, commit.history, commit.offset);
+    this.commits.onCommitted(commit);
   }
 
   /** Returns the findings so far, losses first. It changes nothing. The entries of `accept` must be valid. */
@@ -85,12 +146,14 @@ export class Audit {
       ...produces.pending(),
       ...reads.pending(),
       ...keys.pending(),
+      ...this.commits.pending(),
+      ...this.outputs.pending(),
       ...transactions.pending(wallMs),
     ];
     const log = this.log.including(pending);
     const all = log
       .list()
-      .map(findingOf)
+      .map((it) => findingOf(it, this.libraries.of(it.clientId)))
       .sort((a, b) => AUDIT_KINDS.indexOf(a.kind) - AUDIT_KINDS.indexOf(b.kind));
     const open = all.filter((it) => !isAccepted(it, accept));
     return {

@@ -1,10 +1,12 @@
-/** The severity, the sentence and the fix of each kind of finding. */
+/** The severity and the sentence of each kind of finding. */
 import {
   formatCount,
   formatList,
   formatName,
   formatPartition,
 } from '../../../broker/core/why/formatting.ts';
+import type { ClientLibrary } from './client-libraries.ts';
+import { fixOf } from './fixes.ts';
 import type { Ranges } from './offset-ranges.ts';
 import type { AuditFinding, AuditKind } from './report-types.ts';
 
@@ -19,11 +21,9 @@ type Words = {
   readonly [name in 'client' | 'group' | 'place' | 'records' | 'offsets' | 'detail']: string;
 };
 
-type Kind = Pick<AuditFinding, 'severity' | 'fix'> & {
+type Kind = Pick<AuditFinding, 'severity'> & {
   readonly sentence: (words: Words) => string;
 };
-
-const RESET_TO_EARLIEST = 'Set auto.offset.reset=earliest (kafkajs: fromBeginning: true)';
 
 const KINDS: { readonly [kind in AuditKind]: Kind } = {
   sequenceReused: {
@@ -31,69 +31,97 @@ const KINDS: { readonly [kind in AuditKind]: Kind } = {
     sentence: ({ client, place, records, offsets }) =>
       `${client} reused a sequence number on ${place}, so the broker acknowledged ${records} as a duplicate ` +
       `of ${offsets}, and stored nothing`,
-    fix: 'With kafkajs, await each send before the next one. For another client, report the bug to its maintainers.',
   },
   offsetReset: {
     severity: 'loss',
     sentence: ({ client, group, place, records, offsets, detail }) =>
       `${client} reset the offset of group ${group} on ${place} ${detail}, ` +
       `and skipped ${records} that the group never read (${offsets})`,
-    fix: `${RESET_TO_EARLIEST}, and keep records for longer than the group can lag.`,
   },
   refusedWithoutAck: {
     severity: 'loss',
     sentence: ({ client, place, records, detail }) =>
       `${client} sent ${records} to ${place} with acks=0, and was not told that the write failed (${detail})`,
-    fix: 'Set acks=all, so that the producer sees the error and can retry.',
+  },
+  outputMissing: {
+    severity: 'loss',
+    sentence: ({ group, place, records, offsets, detail }) =>
+      `group ${group} committed ${records} of ${place} (${offsets}) ${detail}`,
   },
   notResent: {
     severity: 'risk',
     sentence: ({ client, place, records, detail }) =>
       `${client} did not send ${records} for ${place} again after a retriable error (${detail})`,
-    fix:
-      'Enable retries, and check the result of every send. ' +
-      'With kafkajs, send to one partition per call: a send that spans several brokers can resolve without its retry.',
   },
   storedTwice: {
     severity: 'risk',
     sentence: ({ client, place, records, offsets, detail }) =>
       `${client} retried a write that had succeeded, so ${place} has a second copy of ${records} at ${offsets} (${detail})`,
-    fix:
-      'Set enable.idempotence=true and leave retries to the client (kafkajs: idempotent: true, and await each send), ' +
-      'or make consumers tolerate duplicates.',
   },
   restartSkipped: {
     severity: 'risk',
     sentence: ({ client, group, place, records, offsets }) =>
       `${client} took over ${place} for group ${group}, found no committed offset, ` +
       `and skipped ${records} after the previous member's position (${offsets})`,
-    fix: `${RESET_TO_EARLIEST}, or commit the position as soon as a partition is assigned.`,
   },
   keySplit: {
     severity: 'risk',
     sentence: ({ client, place, records, offsets, detail }) =>
       `${client} wrote ${records} to ${place} (${offsets}) whose key is in another partition too: ${detail}`,
-    fix:
-      "Give all producers of the topic one partitioner. Java's is partitioner=murmur2_random in librdkafka, " +
-      'and Partitioners.DefaultPartitioner in kafkajs.',
   },
   transactionAbandoned: {
     severity: 'risk',
     sentence: ({ client, place, records, offsets, detail }) =>
       `${client} neither committed nor aborted a transaction with ${records} in ${place} (${offsets}): ${detail}`,
-    fix: 'Commit or abort on every path, also at shutdown. An open transaction blocks read_committed consumers.',
   },
   abortedRead: {
     severity: 'risk',
     sentence: ({ client, group, place, records, offsets }) =>
       `${client} in group ${group} received ${records} of an aborted transaction from ${place} (${offsets})`,
-    fix: 'Set isolation.level=read_committed.',
+  },
+  commitSkipped: {
+    severity: 'risk',
+    sentence: ({ group, place, records, offsets }) =>
+      `group ${group} resumed ${place} from a commit that was too high, so no member received ${records} (${offsets})`,
+  },
+  commitAhead: {
+    severity: 'risk',
+    sentence: ({ client, group, place, offsets, detail }) =>
+      `${client} in group ${group} committed past ${offsets} of ${place}, which it had not received: ${detail}`,
+  },
+  commitBehind: {
+    severity: 'risk',
+    sentence: ({ group, place, offsets }) =>
+      `the commits of group ${group} stay one record behind, so its next member receives ${offsets} of ${place} again`,
+  },
+  commitBackwards: {
+    severity: 'risk',
+    sentence: ({ client, group, place, detail }) =>
+      `${client} in group ${group} committed offsets of ${place} out of order, without a seek: ${detail}`,
+  },
+  commitNotOwned: {
+    severity: 'risk',
+    sentence: ({ client, group, place, offsets, detail }) =>
+      `${client} committed ${offsets} of ${place} while group ${group} had assigned that partition to another member, ${detail}`,
+  },
+  sendErrorIgnored: {
+    severity: 'risk',
+    sentence: ({ client, place, records, detail }) =>
+      `${client} failed to write ${records} to ${place} ${detail}, and neither a retry nor a dead letter was stored`,
+  },
+  notFlushed: {
+    severity: 'risk',
+    sentence: ({ client, place, records }) =>
+      `${client} disconnected without waiting for the acknowledgement of ${records} for ${place}`,
   },
 };
 
-export function findingOf({ detail, ...evidence }: Evidence): AuditFinding {
+export function findingOf(
+  { detail, ...evidence }: Evidence,
+  library: ClientLibrary | null,
+): AuditFinding {
   const { kind, clientId, group, topic, partition, recordCount } = evidence;
-  const { severity, sentence, fix } = KINDS[kind];
+  const { severity, sentence } = KINDS[kind];
   const words = {
     client: clientText(clientId),
     group: formatName(group ?? ''),
@@ -113,7 +141,7 @@ export function findingOf({ detail, ...evidence }: Evidence): AuditFinding {
     offsets,
     recordCount,
     sentence: sentence(words),
-    fix,
+    fix: fixOf(kind, library),
   };
 }
 

@@ -35,6 +35,9 @@ export class PartitionHistory {
   startOffset: number = 0;
   /** The offset after the last batch that a client has appended, or -1 if there is none yet. */
   endOffset: number = -1;
+  /** The highest high watermark that a response has shown. */
+  highWatermark: number = -1;
+  hasTransactions: boolean = false;
   private aborted: Ranges = [];
   /** The offsets of records that are not transactional, or are committed. */
   private records: Ranges = [];
@@ -46,6 +49,23 @@ export class PartitionHistory {
 
   constructor(name: PartitionName) {
     this.name = name;
+  }
+
+  /** The end of the log, including a transaction marker that may follow the last batch. Infinity if it is unknown. */
+  get logEndOffset(): number {
+    const end = Math.max(this.highWatermark, this.endOffset + (this.hasTransactions ? 1 : 0));
+    return end < 0 ? Infinity : end;
+  }
+
+  /** Returns those of `offsets` at which the audit has seen a record that a consumer must read. */
+  knownRecordsAmong(offsets: Ranges): Ranges {
+    return intersection(offsets, this.records);
+  }
+
+  /** Returns whether the offsets are known to hold nothing but markers and uncommitted records. */
+  hasOnlyMarkers(start: number, end: number): boolean {
+    const isKnown = start >= Math.max(this.watchedFrom, this.recordsFrom);
+    return isKnown && this.knownRecordsAmong(rangeOf(start, end)).length === 0;
   }
 
   onAppend(startOffset: number, endOffset: number): void {

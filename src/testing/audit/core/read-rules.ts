@@ -85,6 +85,8 @@ export class ReadRules {
   private readonly readings: WeakMap<PartitionHistory, Reading> = new WeakMap();
   private readonly readers: RecentItems<Reader> = new RecentItems(READERS_MAX);
   private readonly memberships: RecentItems<Membership> = new RecentItems(READERS_MAX);
+  /** The step at which the consumer on a connection last changed or ended its subscription. */
+  private readonly resubscriptions: WeakMap<AuditConnection, number> = new WeakMap();
   /** Orders changes of membership and of position. */
   private step: number = 0;
 
@@ -97,6 +99,10 @@ export class ReadRules {
     // A group that was forgotten may have been left or deleted, so a new entry assumes both.
     const known = this.memberships.find(groupId) ?? { joined: step, left: step, deleted: step };
     this.memberships.put(groupId, { ...known, [change]: step });
+  }
+
+  onResubscribed({ connection }: AuditClient): void {
+    this.resubscriptions.set(connection, ++this.step);
   }
 
   onCommitted(
@@ -248,6 +254,7 @@ export class ReadRules {
     )
       return;
     if (membership.joined < origin.step || membership.deleted > origin.step) return;
+    if ((this.resubscriptions.get(lookup.connection) ?? NONE) > origin.step) return;
     // An application that restarts may want only new records. One that merely rebalances has not chosen to skip any.
     const isSameMember = origin.connection === lookup.connection && membership.left < origin.step;
     const kind = isSameMember ? 'offsetReset' : 'restartSkipped';

@@ -6,13 +6,21 @@ export type AuditKind =
   | 'sequenceReused'
   | 'offsetReset'
   | 'refusedWithoutAck'
+  | 'outputMissing'
   /** Risks. */
   | 'notResent'
   | 'storedTwice'
   | 'restartSkipped'
   | 'keySplit'
   | 'transactionAbandoned'
-  | 'abortedRead';
+  | 'abortedRead'
+  | 'commitSkipped'
+  | 'commitAhead'
+  | 'commitBehind'
+  | 'commitBackwards'
+  | 'commitNotOwned'
+  | 'sendErrorIgnored'
+  | 'notFlushed';
 
 /** What one client did to one partition. Repetitions add to the same finding. */
 export type AuditFinding = {

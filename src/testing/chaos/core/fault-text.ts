@@ -1,5 +1,6 @@
 /** Describes the faults that chaos has injected, in plain sentences. */
 import { unreachable } from '../../../base/assert.ts';
+import type { ApplicationKind } from './chaos-kinds.ts';
 import type { PlannedFault } from './schedule.ts';
 
 /** A fault that has hit a request. */
@@ -14,10 +15,13 @@ export type Strike = PlannedFault & {
 };
 
 /** A fault as the testing API and `odradek run` report it. */
-export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'action' | 'clientId'> & {
+export type ChaosFault = Pick<Strike, 'id' | 'moment' | 'clientId'> & {
+  readonly action: Strike['action'] | ApplicationKind;
   readonly text: string;
   /** Whether the fault has hit a write, and the client has not written to that topic since. */
   readonly isLastWrite: boolean;
+  /** True if the fault has begun, but has not reached the application. */
+  readonly isIncomplete?: boolean;
 };
 
 export function strikeText(strike: Strike): string {
@@ -59,7 +63,7 @@ function requestText({ moment, position, clientId, resource, target }: Strike): 
     : `the ${nth} commit of group ${resource}`;
 }
 
-function ordinal(count: number): string {
+export function ordinal(count: number): string {
   const isTeen = Math.floor(count / 10) % 10 === 1;
   return `${count}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][count % 10]) ?? 'th'}`;
 }

@@ -1,0 +1,55 @@
+/** The result of `odradek run --audit` or `--chaos`, and what in it fails the job. */
+import type { AuditFinding, AuditReport } from '../../../testing/audit/core/report-types.ts';
+import type { ChaosKind } from '../../../testing/chaos/core/chaos-kinds.ts';
+
+/** Under chaos, a finding names the first run that had it. Its seed is null for the run without faults. */
+export type RunFinding = AuditFinding & {
+  readonly broker?: string;
+  readonly seed?: number | null;
+  readonly inject?: ChaosKind | null;
+};
+
+export type Verdict = AuditReport & {
+  /** Why nothing was tested, or null. */
+  readonly untested: string | null;
+};
+
+/** One entry of a report for a CI system. */
+export type Check = { readonly title: string; readonly text: string; readonly fails: boolean };
+
+export function isFailing({ kind, severity }: AuditFinding, failOn: readonly string[]): boolean {
+  return severity === 'loss' || failOn.includes('risk') || failOn.includes(kind);
+}
+
+export function runName({ seed, inject }: Pick<RunFinding, 'seed' | 'inject'>): string {
+  if (seed === null) return 'without faults';
+  return (inject ?? 'rollingRestart') === 'rollingRestart'
+    ? `seed ${seed}`
+    : `seed ${seed} of ${inject}`;
+}
+
+export function findingText(finding: RunFinding): string {
+  return finding.seed === undefined
+    ? finding.sentence
+    : `${finding.sentence} [${runName(finding)}]`;
+}
+
+/** `failure` describes a run that has failed for another reason than a finding. */
+export function checksOf(
+  { losses, risks, gaps, untested }: Verdict,
+  failure: string | null,
+  failOn: readonly string[],
+): Check[] {
+  return [
+    ...[...losses, ...risks].map((it) => ({
+      title: `${it.severity} ${it.kind} in ${it.topic}-${it.partition}`,
+      text: `${findingText(it)}\nfix: ${it.fix}`,
+      fails: isFailing(it, failOn),
+    })),
+    ...(failure === null ? [] : [{ title: 'failed run', text: failure, fails: true }]),
+    ...(untested === null
+      ? []
+      : [{ title: 'not tested', text: untested, fails: failOn.includes('untested') }]),
+    ...gaps.map((text) => ({ title: 'incomplete', text, fails: false })),
+  ];
+}

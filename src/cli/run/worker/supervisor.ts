@@ -1,0 +1,99 @@
+/** Runs the command of `--worker`, kills it when chaos says so, and restarts it after a fault, as an orchestrator would. */
+import { messageOf } from '../../../base/error-message.ts';
+import { sleep } from '../../../platform/timers.ts';
+import { requestTesting } from '../../../testing/audit/remote-audit.ts';
+import type { KillState } from '../../../testing/chaos/application/kill-worker.ts';
+import type { WorkerProcess } from './worker-process.ts';
+
+const POLL_INTERVAL_MS = 100;
+const RESTARTS_MAX = 10;
+/** How long the command waits for the worker's first request, and then for its first fetch. Its topic may not exist yet. */
+const CONNECT_MS_MAX = 30_000;
+const FIRST_FETCH_MS_MAX = 5000;
+
+export class Supervisor {
+  /** Why the worker has ended permanently, unless it has succeeded. */
+  problem: string | null = null;
+  /** When the worker was last started, or kept from working. */
+  disturbedAtMs: number = performance.now();
+  private readonly adminUrl: string;
+  private readonly start: () => WorkerProcess;
+  private readonly stopping: AbortController = new AbortController();
+  private readonly supervised: Promise<void>;
+  private worker: WorkerProcess;
+  private readonly killAtExit = (): void => void this.worker.kill();
+
+  constructor(adminUrl: string, start: () => WorkerProcess, mayKill: boolean) {
+    this.adminUrl = adminUrl;
+    this.start = start;
+    this.worker = start();
+    process.on('exit', this.killAtExit);
+    this.supervised = this.supervise(mayKill).catch((error: unknown) => {
+      this.problem = `cannot supervise the worker: ${messageOf(error)}`;
+    });
+  }
+
+  /** Whether the worker runs, or is about to be restarted. */
+  get isRunning(): boolean {
+    return this.problem === null && this.worker.exit?.isFailure !== false;
+  }
+
+  /** Waits until the worker fetches, so that one which starts at the end of the log misses none of the command's records. */
+  async ready(signal: AbortSignal): Promise<void> {
+    for (const [path, limitMs] of [
+      ['requests', CONNECT_MS_MAX],
+      ['requests?api=Fetch', FIRST_FETCH_MS_MAX],
+    ] as const) {
+      const endMs = performance.now() + limitMs;
+      while (
+        this.isRunning &&
+        !signal.aborted &&
+        performance.now() < endMs &&
+        !(await this.hasItems(path))
+      )
+        await sleep(POLL_INTERVAL_MS, signal);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.stopping.abort();
+    await this.supervised;
+    await this.worker.stop();
+    process.off('exit', this.killAtExit);
+  }
+
+  private async supervise(mayKill: boolean): Promise<void> {
+    const { signal } = this.stopping;
+    let restartCount = 0;
+    while (!signal.aborted) {
+      await sleep(POLL_INTERVAL_MS, signal);
+      const kill = mayKill ? await this.killState() : 'none';
+      if (kill !== 'none') this.disturbedAtMs = performance.now();
+      const { exit } = this.worker;
+      if (exit?.isFailure === true) {
+        if (++restartCount > RESTARTS_MAX || !(await this.hasItems('chaos'))) {
+          this.problem = `the worker failed (${exit.text})`;
+          return;
+        }
+      } else if (kill !== 'due') continue;
+      await this.restart();
+    }
+  }
+
+  private async restart(): Promise<void> {
+    await this.worker.kill();
+    // The broker must see the worker's connections close. Otherwise its members stay until their sessions expire.
+    await sleep(POLL_INTERVAL_MS);
+    await requestTesting(this.adminUrl, 'chaos/worker', {});
+    this.worker = this.start();
+    this.disturbedAtMs = performance.now();
+  }
+
+  private async killState(): Promise<KillState> {
+    return ((await requestTesting(this.adminUrl, 'chaos/worker')) as { kill: KillState }).kill;
+  }
+
+  private async hasItems(path: string): Promise<boolean> {
+    return ((await requestTesting(this.adminUrl, path)) as { items: unknown[] }).items.length > 0;
+  }
+}

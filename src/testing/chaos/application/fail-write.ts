@@ -1,0 +1,62 @@
+/** Refuses a write of a consuming application with an error that no client library retries. */
+import { formatCount } from '../../../broker/core/why/formatting.ts';
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
+import { recordDigests } from '../../../protocol/records/record-digests.ts';
+import { partitionNameOf } from '../../audit/watch.ts';
+import type { SeenRequest } from '../../faults/seen-request.ts';
+import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
+import { ordinal } from '../core/fault-text.ts';
+import { ApplicationChaos } from './application-chaos.ts';
+
+/** How often each variant refuses the record. Six times outlast a usual retry loop, and still let an endless one finish. */
+const REFUSAL_COUNTS = [1, 1, 6] as const;
+/** No other write fails for this long, because it may be the dead letter. */
+const RECOVERY_MS = 5000;
+const ERROR = 'INVALID_RECORD';
+
+type Refusal = { readonly plan: ApplicationPlan; readonly digest: number; count: number };
+
+export class FailWrite extends ApplicationChaos {
+  protected readonly kind: ApplicationKind = 'failWrite';
+  protected readonly apiKeys: readonly number[] = [ApiKey.Produce];
+  private readonly byTopic: Map<string, Refusal> = new Map();
+  private refusedAtMs: number = -Infinity;
+
+  protected onRequest(seen: SeenRequest): void {
+    const { acks, topicData } = seen.request as ProduceRequest;
+    if (acks === 0) return;
+    for (const data of topicData) {
+      for (const { index: partition, records } of data.partitionData) {
+        const { topic } = partitionNameOf(seen.node, data, partition);
+        const refusal = records && this.findRefusal(seen, topic, records);
+        if (refusal === null) continue;
+        this.hitNow(seen, { topic, partition, error: ERROR, when: 'before' });
+        this.refusedAtMs = seen.node.nowMs;
+        const retryCount = refusal.count++;
+        const retries =
+          retryCount === 0 ? '' : `, and so did ${formatCount(retryCount, 'retry', 'retries')}`;
+        const write = `${ordinal(refusal.plan.position)} write of client ${seen.clientId} to ${topic}`;
+        this.note(refusal.plan, seen, {
+          moment: 'write',
+          text: `The ${write} failed with ${ERROR}${retries}.`,
+        });
+        return;
+      }
+    }
+  }
+
+  private findRefusal(seen: SeenRequest, topic: string, records: Buffer): Refusal | null {
+    const known = this.byTopic.get(topic);
+    if (known !== undefined) {
+      const isActive = known.count < REFUSAL_COUNTS[known.plan.variant];
+      return isActive && recordDigests(records).includes(known.digest) ? known : null;
+    }
+    if (seen.node.nowMs - this.refusedAtMs < RECOVERY_MS) return null;
+    const plan = this.faults.audit.hasInput(seen.clientId ?? '', topic) ? this.next(topic) : null;
+    if (plan === null) return null;
+    const refusal = { plan, digest: recordDigests(records)[0] ?? 0, count: 0 };
+    this.byTopic.set(topic, refusal);
+    return refusal;
+  }
+}

@@ -1,0 +1,157 @@
+/** Joins a group with a real member, which takes partitions, neither reads nor commits, and leaves again. */
+import { messageOf } from '../../../base/error-message.ts';
+import { formatList } from '../../../broker/core/why/formatting.ts';
+import type { Client } from '../../../client/client.ts';
+import { ConsumerGroupMember } from '../../../client/group/consumer-group-member.ts';
+import { GroupMember } from '../../../client/group/group-member.ts';
+import type { Member } from '../../../client/group/member.ts';
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { nowMs } from '../../../platform/real-time.ts';
+import { sleep } from '../../../platform/timers.ts';
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import { findMemberships, type Membership } from '../../events/event-targets.ts';
+import { FaultRule } from '../../faults/fault-rule.ts';
+import {
+  type FetchedPartition,
+  partitionsOf,
+  type SeenRequest,
+} from '../../faults/seen-request.ts';
+import { isApplication, SECOND_MEMBER_CLIENT_IDS } from '../application-clients.ts';
+import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
+import type { ChaosContext } from './application-chaos.ts';
+import { GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
+
+/** How long each variant keeps its partitions. The longest outlasts the default `auto.commit.interval.ms`. */
+const STAYS_MS = [3000, 1500, 6000] as const;
+const POLL_INTERVAL_MS = 100;
+const LEAVE_TIMEOUT_MS = 5000;
+/** The assignors that accept a subscription without user data. That of Kafka Streams, for one, does not. */
+const PLAIN_ASSIGNOR = /^(?:range|roundrobin|RoundRobinAssigner|(?:cooperative-)?sticky)$/;
+
+export class SecondMember extends GroupChaos {
+  protected readonly kind: ApplicationKind = 'secondMember';
+  protected readonly apiKeys: readonly number[] = [ApiKey.JoinGroup, ApiKey.OffsetCommit];
+  private readonly connect: (clientId: string) => Promise<Client>;
+  private readonly clients: Set<Client> = new Set();
+
+  constructor(context: ChaosContext, connect: (clientId: string) => Promise<Client>) {
+    super(context);
+    this.connect = connect;
+  }
+
+  override stop(): void {
+    super.stop();
+    for (const client of this.clients) void client.close();
+  }
+
+  override beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
+    if (fetched.length > 0 && isApplication(seen)) this.count(seen, fetched);
+  }
+
+  protected onRequest(seen: SeenRequest): void {
+    if (seen.api.key === ApiKey.JoinGroup) this.noteJoin(seen);
+    else this.count(seen, []);
+  }
+
+  /** The stream of a group consists of its deliveries and its commits. */
+  private count(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
+    for (const membership of findMemberships(this.faults.events.brokers, {}, { seen, fetched })) {
+      const { groupId, protocol } = membership.group;
+      const canJoin =
+        protocol === 'consumer' || PLAIN_ASSIGNOR.test(this.assignors.find(groupId) ?? '');
+      const plan = canJoin ? this.next(groupId) : null;
+      if (plan !== null) void this.visit(plan, seen, membership);
+    }
+  }
+
+  /** Never rejects: the fault's text says what went wrong. */
+  private async visit(
+    plan: ApplicationPlan,
+    seen: SeenRequest,
+    membership: Membership,
+  ): Promise<void> {
+    const { groupId } = membership.group;
+    const moment = seen.api.key === ApiKey.Fetch ? 'read' : 'commit';
+    const noteMiss = (reason: string): void => {
+      const text = `A second member got no partition of group ${groupId}: ${reason}.`;
+      this.note(plan, seen, { moment, text, isIncomplete: true });
+    };
+    noteMiss('the command ended first');
+    const endSlowness = this.slowDown(membership);
+    let client: Client | undefined;
+    let member: Member | undefined;
+    let taken: string[] = [];
+    try {
+      client = await this.connect(clientIdFor(seen, membership));
+      this.clients.add(client);
+      member = this.newMember(client, membership);
+      taken = await this.stay(member, SLOWED_MS_MAX, true);
+      endSlowness();
+      if (taken.length === 0)
+        throw new Error('the assignor gave it none, as a sticky one does with a single partition');
+      const stayMs = STAYS_MS[plan.variant];
+      this.note(plan, seen, {
+        moment,
+        text: `A second member of group ${groupId} took ${formatList(taken)} for ${stayMs} ms.`,
+      });
+      await this.stay(member, stayMs, false);
+    } catch (error) {
+      if (taken.length === 0) noteMiss(messageOf(error));
+    }
+    endSlowness();
+    // If the member cannot leave, its session expires.
+    await Promise.allSettled([member?.close(LEAVE_TIMEOUT_MS)]);
+    await client?.close();
+  }
+
+  /** Takes part in rebalances for a time, which begins with the first one. Returns the member's partitions. */
+  private async stay(
+    member: Member,
+    durationMs: number,
+    endsWhenAssigned: boolean,
+  ): Promise<string[]> {
+    let owned: string[] = [];
+    let endMs = Infinity;
+    while (!this.isStopped && nowMs() < endMs) {
+      if (member instanceof ConsumerGroupMember && !member.mustRejoin) await member.heartbeat();
+      if (member.mustRejoin) owned = (await member.join()).map(topicPartitionKey);
+      if (endsWhenAssigned && owned.length > 0) break;
+      endMs = Math.min(endMs, nowMs() + durationMs);
+      await sleep(POLL_INTERVAL_MS);
+    }
+    return owned;
+  }
+
+  private newMember(client: Client, { group: { groupId, protocol }, member }: Membership): Member {
+    const topics = member.subscribedTopics;
+    if (protocol === 'consumer') return new ConsumerGroupMember(client, groupId, topics);
+    const name = this.assignors.find(groupId)!;
+    const assign = (): never => {
+      throw new Error("the application's member left the group first");
+    };
+    const assignor = { name, assign, isCooperative: name.startsWith('cooperative') };
+    return new GroupMember(client, groupId, topics, {
+      assignor,
+      heartbeatIntervalMs: POLL_INTERVAL_MS,
+    });
+  }
+
+  private slowDown({ group, member: { clientId } }: Membership): () => void {
+    const delayMs = SLOWED_RESPONSE_MS;
+    const removals = [
+      this.insert(new FaultRule({ api: 'OffsetCommit', group: group.groupId, delayMs })),
+      this.insert(new FaultRule({ api: 'Fetch', clientId, hasRecords: true, delayMs })),
+    ];
+    return () => {
+      for (const remove of removals) remove();
+    };
+  }
+}
+
+/** Aims at the partition that the application is working on, because only that one can have stale state. */
+function clientIdFor(seen: SeenRequest, { member }: Membership): string {
+  const [busy] = partitionsOf(seen);
+  const owned = member.assignment.find(({ topic }) => topic === busy?.topic)?.partitions ?? [];
+  const isLast = owned.length > 1 && busy!.partition >= owned.length / 2;
+  return SECOND_MEMBER_CLIENT_IDS[isLast ? 1 : 0]!;
+}
