@@ -25,6 +25,27 @@ inputs:
   kafka-version:
     description: The Kafka release whose APIs the broker offers, in quotes, such as "3.6"
     default: ""
+  run:
+    description: A shell command to run with a temporary broker, in place of starting one for the following steps
+    default: ""
+  testcontainers:
+    description: With run, true to serve the command's Kafka Testcontainers without Docker
+    default: "false"
+  audit:
+    description: With run, true to report lost records as annotations and in the job summary
+    default: "false"
+  chaos:
+    description: With run, the number of seeds with which to inject faults; includes audit
+    default: ""
+  inject:
+    description: With chaos, the kinds of faults, or all
+    default: ""
+  fail-on:
+    description: With audit, what fails the step besides a loss, such as risk,untested
+    default: ""
+  options:
+    description: With run, further options of odradek run, one per line, such as --junit=kafka.xml
+    default: ""
 outputs:
   bootstrap-servers:
     description: host:port of the broker, also in the variable KAFKA_BOOTSTRAP_SERVERS
@@ -56,3 +77,10 @@ runs:
         INPUT_CONNECT: ${{ inputs.connect }}
         INPUT_STRICT: ${{ inputs.strict }}
         INPUT_KAFKA_VERSION: ${{ inputs.kafka-version }}
+        INPUT_RUN: ${{ inputs.run }}
+        INPUT_TESTCONTAINERS: ${{ inputs.testcontainers }}
+        INPUT_AUDIT: ${{ inputs.audit }}
+        INPUT_CHAOS: ${{ inputs.chaos }}
+        INPUT_INJECT: ${{ inputs.inject }}
+        INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_OPTIONS: ${{ inputs.options }}

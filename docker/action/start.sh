@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The step of action.yml: builds Odradek if necessary, starts it, and publishes its addresses as step outputs.
+# With the input `run`, it runs that command with a temporary broker instead.
 set -euo pipefail
 root=$GITHUB_ACTION_PATH/../..
 # A job may have several brokers.
@@ -23,23 +24,50 @@ add_service() {
   esac
 }
 
-options=(--json --port "$ODRADEK_PORT" --data-dir "$directory/data")
-while IFS= read -r line; do
-  line=${line%$'\r'}
-  if [ -n "${line// /}" ]; then options+=(--override "$line"); fi
-done <<<"$ODRADEK_CONFIG"
+# Adds the option of an input that is true or false.
+add_flag() {
+  case $2 in
+    '' | false) ;;
+    true) options+=("--$1") ;;
+    *) refuse "$1" 'true or false' "$2" ;;
+  esac
+}
+
+# Adds each line of an input as one argument, after a prefix.
+add_lines() {
+  while IFS= read -r line; do
+    line=${line%$'\r'}
+    if [ -n "${line// /}" ]; then options+=("$1$line"); fi
+  done <<<"$2"
+}
+
+options=()
+add_flag testcontainers "${INPUT_TESTCONTAINERS:-}"
+add_flag audit "${INPUT_AUDIT:-}"
+case ${INPUT_CHAOS:-} in
+  '' | false) if [ "${INPUT_AUDIT:-}" = true ]; then options+=(--github); fi ;;
+  *[!0-9]*) refuse chaos 'a number of seeds' "$INPUT_CHAOS" ;;
+  *) options+=(--chaos --runs "$INPUT_CHAOS" --github) ;;
+esac
+add_lines --inject= "${INPUT_INJECT:-}"
+add_lines --fail-on= "${INPUT_FAIL_ON:-}"
+add_lines '' "${INPUT_OPTIONS:-}"
+if [ -z "${INPUT_RUN:-}" ] && [ ${#options[@]} -gt 0 ]; then refuse run "a command for ${options[0]}" ''; fi
+
+options+=(--port "$ODRADEK_PORT")
+add_lines --override= "$ODRADEK_CONFIG"
 add_service schema-registry --schema-registry "${INPUT_SCHEMA_REGISTRY:-}"
 add_service rest --rest "${INPUT_REST:-}"
 add_service connect --connect-port "${INPUT_CONNECT:-}"
-case ${INPUT_STRICT:-} in
-  '' | false) ;;
-  true) options+=(--strict) ;;
-  *) refuse strict 'true or false' "$INPUT_STRICT" ;;
-esac
+add_flag strict "${INPUT_STRICT:-}"
 if [ -n "${INPUT_TOPICS:-}" ]; then options+=(--topics "$INPUT_TOPICS"); fi
 if [ -n "${INPUT_KAFKA_VERSION:-}" ]; then options+=(--kafka-version "$INPUT_KAFKA_VERSION"); fi
 
 node "$root/config/build/set-up.js"
+if [ -n "${INPUT_RUN:-}" ]; then
+  exec node "$root/bin/odradek.js" run "${options[@]}" -- bash -eo pipefail -c "$INPUT_RUN"
+fi
+options+=(--json --data-dir "$directory/data")
 nohup node "$root/bin/odradek.js" start "${options[@]}" </dev/null >"$addresses" 2>"$log" &
 pid=$!
 until grep -qs '}$' "$addresses"; do

@@ -1,4 +1,5 @@
 // Tests the step of the GitHub Action, with the environment variables that a runner sets.
+import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +9,10 @@ import { checkClient, expectEqual } from './container.js';
 
 const directory = fileURLToPath(new URL('../../docker/action/', import.meta.url));
 
-export const actionCases = [{ name: 'the GitHub Action', run: runStep }];
+export const actionCases = [
+  { name: 'the GitHub Action', run: runStep },
+  { name: 'the GitHub Action with an audit', run: runAuditedStep },
+];
 
 const WITH_SERVICES = {
   INPUT_TOPICS: 'topics.json',
@@ -31,6 +35,30 @@ async function runStep() {
     }
   } finally {
     for (const pid of pids) process.kill(pid, 'SIGKILL');
+    rmSync(temporary, { recursive: true, force: true });
+  }
+}
+
+async function runAuditedStep() {
+  const temporary = mkdtempSync(join(tmpdir(), 'odradek-action-'));
+  const summary = join(temporary, 'summary');
+  const env = {
+    GITHUB_ACTION_PATH: directory,
+    GITHUB_STEP_SUMMARY: summary,
+    RUNNER_TEMP: temporary,
+    ODRADEK_PORT: '0',
+    ODRADEK_CONFIG: '',
+    INPUT_RUN: 'echo "$KAFKA_BROKERS" > address',
+    INPUT_AUDIT: 'true',
+    INPUT_FAIL_ON: 'risk,untested',
+    INPUT_OPTIONS: '--junit=the report.xml\r\n',
+  };
+  try {
+    await run(join(directory, 'start.sh'), [], { cwd: temporary, env, exitCode: 1 });
+    assert.match(readFileSync(join(temporary, 'address'), 'utf8'), /^127\.0\.0\.1:\d+/);
+    assert.match(readFileSync(summary, 'utf8'), /not tested/);
+    assert.match(readFileSync(join(temporary, 'the report.xml'), 'utf8'), /failures="1"/);
+  } finally {
     rmSync(temporary, { recursive: true, force: true });
   }
 }
