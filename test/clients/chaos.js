@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { run } from '../support/run.js';
+import { mistakeSuites } from './mistakes.js';
 import { runCase } from './quorum.js';
 import { launcher } from './target.js';
 
@@ -81,6 +82,7 @@ export function chaosSuites({ python, go }) {
       'without-acks': 'lost',
       'ignored-revocation': 'failed',
     }),
+    ...mistakeSuites({ python }),
   ];
 }
 

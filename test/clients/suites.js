@@ -589,7 +589,7 @@ const SHORT = [
   ...['java', 'confluent-python', 'kafkajs', 'platformatic', 'franz-go', 'sarama-newest', 'kcat'],
   ...['group-java-consumer', 'group-confluent-classic', 'franz-go-share', 'eos-franz-go'],
   ...['security', 'kill', 'own-client', 'checkers', 'golden', 'quorum-two-of-ours'],
-  ...['in-tests-kafkajs', 'schema-registry', 'rest', 'chaos'],
+  ...['in-tests-kafkajs', 'schema-registry', 'rest', 'chaos', 'mistakes'],
 ];
 
 export const suites = takeTurns(
