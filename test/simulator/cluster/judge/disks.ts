@@ -108,6 +108,11 @@ export class Disks {
     return stored;
   }
 
+  nodesWithoutPartitions(): number[] {
+    const copies = [...this.byName.values()].flatMap((it) => it.copies);
+    return [...this.logDirectories.keys()].filter((id) => copies.every((it) => it.nodeId !== id));
+  }
+
   hasLogDirectoryOf({ nodeId, directory }: Copy): boolean {
     return this.logDirectories.get(nodeId)!.some((it) => directory.startsWith(it));
   }

@@ -49,7 +49,9 @@ export class Findings {
 
   /** Must run before `onLost`. A fault may destroy the evidence of an earlier loss before a broker has acted on it. */
   onFault(before: Disks, after: Disks, wipedId: number | null): void {
-    if (wipedId !== null) this.replacements.push({ nodeId: wipedId, disks: after });
+    // "A broker that had no partition before a power failure cannot tell its directory from an emptied one."
+    for (const nodeId of wipedId === null ? after.nodesWithoutPartitions() : [wipedId])
+      this.replacements.push({ nodeId, disks: after });
     this.losses = this.losses.filter(({ ledger: { name }, told: { offset }, witnessIds }) =>
       witnessIds.every(
         (id) =>
