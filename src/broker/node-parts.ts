@@ -201,9 +201,8 @@ export class NodeParts implements NodeView {
     this.storage = node.storage;
     this.logs = node.logs;
     this.cleanBrokerEpoch = node.cleanBrokerEpoch;
-    const wasShutDown = node.cleanBrokerEpoch >= 0;
     // A killed broker leaves no clean shutdown marker, so one that appears was restored from a backup.
-    const intactEpochs = wasShutDown ? [] : (options.intactEpochs ?? []);
+    const intactEpochs = node.cleanBrokerEpoch >= 0 ? [] : (options.intactEpochs ?? []);
     this.intactReplicas = new IntactReplicas(config.nodeId, intactEpochs);
     this.metadata = new MetadataLoader(this.intactReplicas);
     this.budget = node.logs.store.budget;
@@ -218,7 +217,7 @@ export class NodeParts implements NodeView {
     const ports = quorumPorts(this, peers, answers);
     const { metadataLog, quorumOptions } = node;
     this.isNewToCluster = metadataLog.logEndOffset === 0;
-    const hasRun = wasShutDown || intactEpochs.length > 0;
+    const hasRun = node.cleanBrokerEpoch >= 0 || intactEpochs.length > 0;
     this.hasStartedBlank =
       !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
