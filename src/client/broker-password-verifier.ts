@@ -27,12 +27,14 @@ export class BrokerPasswordVerifier {
   /** The key for hashing credentials, so that the cache holds no password and is useless to another process. */
   private readonly secret: Buffer;
   private readonly cachedByDigest: RecentItems<CachedCheck>;
+  private readonly now: () => number;
   private activeCheckCount: number;
   /** The queued password checks. Each function starts one check, and is called when a running check ends. */
   private readonly waiting: (() => void)[];
 
   /** `options` describe how an authenticated client connects to the brokers. */
-  constructor(options: ClientOptions) {
+  constructor(options: ClientOptions, now: () => number = nowMs) {
+    this.now = now;
     this.options = options;
     this.secret = randomBytes(32);
     this.cachedByDigest = new RecentItems(CACHE_ENTRIES_MAX);
@@ -45,9 +47,9 @@ export class BrokerPasswordVerifier {
     if (name === '' || password === '' || `${name}${password}`.includes('\0')) return false;
     const digest = hmac('sha256', this.secret, Buffer.from(`${name}\0${password}`)).toString('hex');
     const kept = this.cachedByDigest.find(digest);
-    if (kept !== undefined && kept.endMs > nowMs()) return kept.isRight;
+    if (kept !== undefined && kept.endMs > this.now()) return kept.isRight;
     const isRight = this.checkWithLimit(name, password);
-    this.cachedByDigest.put(digest, { isRight, endMs: nowMs() + CACHE_TTL_MS });
+    this.cachedByDigest.put(digest, { isRight, endMs: this.now() + CACHE_TTL_MS });
     // A failed authentication is not cached, because the user may be created before the next attempt.
     const forget = (): void => this.cachedByDigest.delete(digest);
     void isRight.then((it) => it || forget(), forget);

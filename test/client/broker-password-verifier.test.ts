@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { BrokerPasswordVerifier } from '../../src/client/broker-password-verifier.ts';
 import { startBroker } from '../../src/index.ts';
 
@@ -27,6 +27,27 @@ it('checks the password, even for a server that authenticates with a token itsel
     await broker.stop();
     rmSync(directory, { recursive: true });
   }
+});
+
+it('accepts a new password at once, and the old one for at most a minute', async () => {
+  let broker = await startBroker({ port: 0, users: { alice: 'old' } });
+  onTestFinished(() => broker.stop());
+  let nowMs = 0;
+  const options = {
+    bootstrapServers: broker.bootstrapServers,
+    properties: new Map([['security.protocol', 'SASL_PLAINTEXT']]),
+  };
+  const passwords = new BrokerPasswordVerifier(options, () => nowMs);
+  const checkBoth = () => Promise.all(['old', 'new'].map((it) => passwords.check('alice', it)));
+  expect(await checkBoth()).toEqual([true, false]);
+  expect(await passwords.check('bob', 'old')).toBe(false);
+  await broker.stop();
+  broker = await startBroker({ port: 0, users: { alice: 'new' } });
+  options.bootstrapServers = broker.bootstrapServers;
+  nowMs = 59_999;
+  expect(await checkBoth()).toEqual([true, true]);
+  nowMs = 60_000;
+  expect(await checkBoth()).toEqual([false, true]);
 });
 
 it('limits concurrent password checks, and completes all of them', async () => {

@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import * as api from '../../src/streams/index.ts';
-import { byTier, IS_FULL_TIER } from '../support/tier.ts';
+import { byTier } from '../support/tier.ts';
 import { buildCase, inputTopic } from './cases/build-case.js';
 import { findDifference, readCases, readStores, runCase, toInput } from './cases/run-case.js';
 
@@ -80,20 +80,18 @@ describe('the cases of Kafka Streams', () => {
     expect(await failuresOf(cases, (it) => runCase(api, it))).toEqual([]);
   });
 
-  if (IS_FULL_TIER) {
-    it('have the same results with a crash after every event', async () => {
-      // A restart schedules wall-clock punctuations again, and looks for unmatched join records sooner.
-      const selected = cases.filter(
-        (it) =>
-          !has(
-            it,
-            (step) => step.clock === 'wall' || (step.beforeMs !== undefined && step.op !== 'join'),
-          ),
-      );
-      expect(selected.length).toBeGreaterThan(500);
-      expect(await failuresOf(selected, (it) => runCase(api, it, { crashes: true }))).toEqual([]);
-    });
-  }
+  it('have the same results with a crash after every event', async () => {
+    // A restart schedules wall-clock punctuations again, and looks for unmatched join records sooner.
+    const selected = cases.filter(
+      (it) =>
+        !has(
+          it,
+          (step) => step.clock === 'wall' || (step.beforeMs !== undefined && step.op !== 'join'),
+        ),
+    );
+    expect(selected.length).toBeGreaterThan(500);
+    expect(await failuresOf(selected, (it) => runCase(api, it, { crashes: true }))).toEqual([]);
+  });
 
   it('have the same results with an async step after every source', async () => {
     const decorate = (stream) =>

@@ -27,6 +27,21 @@ describe('the memory for responses', () => {
     expect(pressures).toEqual([none, high, high, high, exhausted]);
   });
 
+  it('a buffer that several responses share is held, and counts once, until the last one is sent', () => {
+    const memory = new ResponseMemory(8 * SIZE_BYTES);
+    const records = Buffer.allocUnsafeSlow(SIZE_BYTES);
+    const responses = [10, 20, 30].map((end) => ({
+      receiver: { writtenBytes: 0, isController: false, evict() {} },
+      chunks: [records.subarray(0, end)],
+    }));
+    for (const { receiver, chunks } of responses) memory.hold(receiver, chunks);
+    for (const { receiver, chunks } of responses) {
+      expect([memory.holds(records.buffer), memory.usedBytes]).toEqual([true, SIZE_BYTES]);
+      memory.release(receiver, chunks);
+    }
+    expect([memory.holds(records.buffer), memory.usedBytes]).toEqual([false, 0]);
+  });
+
   it('a response above the limit is contended only when another follows', () => {
     const memory = new ResponseMemory(4 * SIZE_BYTES);
     respond(memory, false, 10 * SIZE_BYTES);

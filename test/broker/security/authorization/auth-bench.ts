@@ -29,6 +29,7 @@ export type Json = { readonly [name: string]: Json } & readonly Json[] & number;
 /** A broker whose clients are `User:alice`, on a broker's listener and on a controller's. */
 export class Bench {
   readonly sim: SimBroker;
+  private grantedCount = 0;
   private admin!: SimConnection;
   private client!: SimConnection;
   private controllerClient!: SimConnection;
@@ -58,7 +59,8 @@ export class Bench {
   grant(rights: readonly string[]): void {
     const { authorizer } = this.sim.broker.access;
     const [before, after] = [newMetadataImage(), newMetadataImage()];
-    for (let i = 0; i < 10; i++) before.acls.set(`acl${i}`, {} as never);
+    for (let i = 0; i < this.grantedCount; i++) before.acls.set(`acl${i}`, {} as never);
+    this.grantedCount = rights.length;
     authorizer!.onMetadataDelta(after, metadataDeltaBetween(before, after));
     rights.forEach((right, i) => {
       const [operation, resourceType, resourceName] = right.split(' ');

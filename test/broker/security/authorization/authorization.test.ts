@@ -30,6 +30,33 @@ const WITHOUT_LINE: ReadonlySet<number> = new Set([
   ApiKey.DescribeDelegationToken,
 ]);
 
+const OPERATIONS = Object.keys(AclOperation).filter((it) => !/^(UNKNOWN|ANY|ALL)$/.test(it));
+/** The operations that imply another in Apache Kafka's StandardAuthorizer. */
+const IMPLIED_BY: Readonly<Record<string, readonly string[]>> = {
+  DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
+  DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],
+};
+
+/** Kafka accepts any one of these rights: for an idempotent producer since KIP-679, and for markers since KIP-1037. */
+function isAlternative({ apiKey, needs }: AuthRow, right: string): boolean {
+  if (apiKey === ApiKey.WriteTxnMarkers) return /^(ALTER|CLUSTER_ACTION) CLUSTER/.test(right);
+  const isIdempotent =
+    apiKey === ApiKey.InitProducerId && !needs.join().includes('TRANSACTIONAL_ID');
+  return isIdempotent && right.startsWith('ALL TOPIC');
+}
+
+/** Returns the rights that must not replace this one: other operations on its resource, and all on similar resources. */
+function weakerRights(right: string): string[] {
+  const [operation, type, name] = right.split(' ') as [string, string, string];
+  const sufficient = [operation, ...(IMPLIED_BY[operation] ?? [])];
+  return [
+    ...OPERATIONS.filter((it) => !sufficient.includes(it)).map((it) => `${it} ${type} ${name}`),
+    ...['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'].map(
+      (it) => `ALL ${it} ${it === type ? `${name}2` : name}`,
+    ),
+  ];
+}
+
 describe('each API', () => {
   it.each(
     LINES.map((line): [string, AuthRow] => [
@@ -42,8 +69,11 @@ describe('each API', () => {
     bench.grant([]);
     expect(denials(bench.ask(line))).toEqual([line.denied]);
     for (const missing of line.needs) {
-      bench.grant(line.needs.filter((right) => right !== missing));
+      const others = line.needs.filter((right) => right !== missing);
+      bench.grant(others);
       expect(denials(bench.ask(line)), `without ${missing}`).not.toEqual([]);
+      bench.grant([...others, ...weakerRights(missing).filter((it) => !isAlternative(line, it))]);
+      expect(denials(bench.ask(line)), `with weaker rights than ${missing}`).not.toEqual([]);
     }
     bench.grant(line.needs);
     const response = bench.ask(line);
