@@ -36,6 +36,16 @@ const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 /** The service did not respond. A later request may succeed. */
 export class ServiceUnreachableError extends UserError {}
 
+/** The service rejected the credentials, or its response is not JSON, like the error page of a proxy. */
+export class UnusableResponseError extends UserError {
+  readonly httpStatus: number;
+
+  constructor(message: string, httpStatus: number) {
+    super(message);
+    this.httpStatus = httpStatus;
+  }
+}
+
 export class ServiceClient {
   readonly origin: string;
   private readonly service: Service;
@@ -71,15 +81,16 @@ export class ServiceClient {
     );
     const { status } = answer;
     if (status === 401) {
-      throw new UserError(
+      throw new UnusableResponseError(
         authorization === null
           ? `the ${name} at ${origin} requires authentication: ${loginHint}`
           : `the ${name} at ${origin} rejected the user name or password`,
+        status,
       );
     }
     const text = answer.body.toString();
     const isEmpty = text === '' && (status === 202 || status === 204);
-    return { status, text, json: isEmpty ? null : parseResponse(name, origin, text) };
+    return { status, text, json: isEmpty ? null : parseResponse(name, origin, status, text) };
   }
 }
 
@@ -121,11 +132,14 @@ export function authorizationOf({ name, password }: Credentials): string | null 
   return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
 }
 
-function parseResponse(service: string, origin: string, text: string): unknown {
+function parseResponse(service: string, origin: string, status: number, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new UserError(`${origin} is not a ${service}: it returned ${text.slice(0, 100)}`);
+    throw new UnusableResponseError(
+      `${origin} is not a ${service}: it returned ${text.slice(0, 100)}`,
+      status,
+    );
   }
 }
 

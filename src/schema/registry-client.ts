@@ -5,11 +5,18 @@ import {
   ServiceClient,
   type ServiceClientOptions,
   ServiceUnreachableError,
+  UnusableResponseError,
 } from '../http/service-client.ts';
 import { nowMs } from '../platform/real-time.ts';
 import type { StoredSchema } from './core/registered-schema.ts';
 import type { SchemaId } from './core/schema-id.ts';
-import { contextOf, contextPrefix, DEFAULT_CONTEXT } from './core/subject-name.ts';
+import {
+  ALL_CONTEXTS,
+  contextOf,
+  contextPrefix,
+  DEFAULT_CONTEXT,
+  parseSubject,
+} from './core/subject-name.ts';
 import {
   type FoundSchema,
   isNotFound,
@@ -26,19 +33,23 @@ export type RegistryClientOptions = ServiceClientOptions & {
 
 const SERVICE = { name: 'schema registry', mediaType: 'application/vnd.schemaregistry.v1+json' };
 
-/** The timeout of each request that searches the contexts, and the time without searches after one has failed. */
-const CONTEXT_SEARCH = { timeoutMs: 2000, pauseMs: 60_000 };
+/** The timeout of `GET /contexts`, and the time for which that route is avoided after it has failed. */
+const CONTEXTS_ROUTE = { timeoutMs: 2000, pauseMs: 60_000 };
 
 /** Returns whether a failed request may succeed if it is repeated. */
 export function isTemporaryFailure(error: unknown): boolean {
   if (!(error instanceof RegistryResponseError)) return error instanceof ServiceUnreachableError;
-  return error.status >= 500 || error.status === 408 || error.status === 429;
+  return isTemporaryStatus(error.status);
+}
+
+function isTemporaryStatus(status: number): boolean {
+  return status >= 500 || status === 408 || status === 429;
 }
 
 export class RegistryClient implements SchemaSource {
   private readonly instances: readonly ServiceClient[];
   private readonly options: RegistryClientOptions;
-  private searchesContextsAtMs: number = -Infinity;
+  private listsContextsAtMs: number = -Infinity;
 
   /**
    * Creates a client without connecting to the registry.
@@ -85,33 +96,47 @@ export class RegistryClient implements SchemaSource {
     return this.requestById(`/schemas/ids/${id}/versions`, query, subject);
   }
 
-  /** A schema can be used without this search, so a failure is only a warning. */
+  /** A failed search rejects like any other request, because an unchecked id may mean another context's schema. */
   async subjectsInContexts(id: number, subject?: string): Promise<string[]> {
     if (subject === undefined || subject.startsWith(':.') || this.url.includes('/contexts/'))
       return [];
-    if (nowMs() < this.searchesContextsAtMs) return [];
-    const { timeoutMs, pauseMs } = CONTEXT_SEARCH;
     try {
-      return await new RegistryClient({ ...this.options, timeoutMs }).searchContexts(id, subject);
+      const candidates = await this.qualifiedNamesOf(subject);
+      if (candidates.length < 2) return [];
+      const found: string[] = [];
+      for (const qualified of candidates) {
+        const uses = await this.usesOf(id, qualified, true).catch(emptyIfRefused);
+        if (uses.some((it) => it.subject === qualified)) found.push(qualified);
+      }
+      return found;
     } catch (error) {
-      if (!(error instanceof UserError)) throw error;
-      const warning = `cannot check whether schema ids are ambiguous between contexts: ${error.message}`;
-      if (nowMs() >= this.searchesContextsAtMs) process.emitWarning(warning, 'OdradekWarning');
-      this.searchesContextsAtMs = nowMs() + pauseMs;
-      return [];
+      // The error keeps its class, from which callers decide whether to retry.
+      if (error instanceof UserError)
+        error.message = `cannot check whether schema id ${id} is ambiguous between contexts: ${error.message}`;
+      throw error;
     }
   }
 
-  private async searchContexts(id: number, subject: string): Promise<string[]> {
-    const contexts = await this.request<string[]>('GET', '/contexts').catch(emptyIfRefused);
-    if (!Array.isArray(contexts) || contexts.length < 2) return [];
-    const found: string[] = [];
-    for (const context of contexts) {
-      const qualified = contextPrefix(context) + subject;
-      const uses = await this.usesOf(id, qualified, true).catch(emptyIfRefused);
-      if (uses.some((it) => it.subject === qualified)) found.push(qualified);
+  /** Returns the subject's name in each context that may have it. Some registries and proxies fail on `/contexts`. */
+  private async qualifiedNamesOf(subject: string): Promise<string[]> {
+    if (nowMs() >= this.listsContextsAtMs) {
+      const { timeoutMs, pauseMs } = CONTEXTS_ROUTE;
+      try {
+        const contexts = await new RegistryClient({ ...this.options, timeoutMs }).list('/contexts');
+        return contexts.map((it) => contextPrefix(it) + subject);
+      } catch (error) {
+        if (!(error instanceof UserError)) throw error;
+        this.listsContextsAtMs = nowMs() + pauseMs;
+      }
     }
-    return found;
+    const query = new URLSearchParams({ subjectPrefix: ALL_CONTEXTS + subject, deleted: 'true' });
+    const names = await this.list(`/subjects?${query}`);
+    return names.filter((it) => parseSubject(it).subject === subject);
+  }
+
+  private async list(path: string): Promise<string[]> {
+    const names = await this.request('GET', path).catch(emptyIfRefused);
+    return Array.isArray(names) ? names : [];
   }
 
   versionOf(
@@ -165,11 +190,9 @@ export class RegistryClient implements SchemaSource {
 
 /** A registry may lack contexts, or hide them from the caller. */
 function emptyIfRefused(error: unknown): never[] {
-  if (
-    error instanceof RegistryResponseError &&
-    (error.status === 501 || !isTemporaryFailure(error))
-  )
-    return [];
+  const isRefusal = (status: number): boolean => status === 501 || !isTemporaryStatus(status);
+  if (error instanceof RegistryResponseError && isRefusal(error.status)) return [];
+  if (error instanceof UnusableResponseError && isRefusal(error.httpStatus)) return [];
   throw error;
 }
 

@@ -9,7 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
-import { AmbiguousIdError } from './core/ambiguous-id.ts';
+import { AmbiguousIdError, type Candidate, findAmbiguity } from './core/ambiguous-id.ts';
 import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
 import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts';
 import { type SchemaId, schemaKey } from './core/schema-id.ts';
@@ -141,15 +141,16 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
   async checkAmbiguity(id: number, subject: string): Promise<void> {
     const subjects = (await this.source.subjectsInContexts?.(id, subject)) ?? [];
     if (subjects.length < 2) return;
-    const contents = new Set<string>();
+    const candidates: Candidate[] = [];
     for (const it of subjects) {
       const stored = await this.source.schemaOf(id, it);
       const { references } = await this.resolve(id, { ...stored, subject: it });
-      contents.add(JSON.stringify([stored.schema, references]));
+      candidates.push({ subject: it, schema: stored.schema, references });
     }
-    if (contents.size === 1) return;
-    const error = new AmbiguousIdError(id, subjects);
-    if (this.warn === null || !subjects.includes(subject)) throw error;
+    const ambiguity = findAmbiguity(id, subject, candidates);
+    if (ambiguity === null) return;
+    const error = new AmbiguousIdError(ambiguity);
+    if (this.warn === null || !ambiguity.hasDefault) throw error;
     this.warn(`${error.message}. Until then, the default context is used`);
   }
 

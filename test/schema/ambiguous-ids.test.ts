@@ -15,7 +15,9 @@ import { externalRegistry } from '../../src/console/schemas/external-registry.ts
 import { RecordSchemas } from '../../src/console/schemas/record-schemas.ts';
 import { decodeEmbedded } from '../../src/rest/embedded-format.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
+import { AmbiguousIdError } from '../../src/schema/core/ambiguous-id.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
+import { isTemporaryFailure } from '../../src/schema/registry-client.ts';
 import { schemaRegistry } from '../../src/streams/index.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
@@ -88,28 +90,54 @@ it.each(Object.keys(READERS))(
   },
 );
 
-it.each(['{}', '<html>', null])(
-  'schemas load with one warning if GET /contexts fails (body: %s)',
-  async (body) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    let count = 0;
-    const server = createServer((request, response) => {
-      if (request.url !== '/contexts')
-        return void response.end(JSON.stringify({ schema: '"int"' }));
-      count++;
-      if (body !== null) response.writeHead(500).end(body);
+describe('behind a proxy that fails on some routes', () => {
+  /** A null `body` is never sent. */
+  async function startProxy(paths: RegExp, status: number, body: string | null) {
+    const failure = { isOn: true, count: 0 };
+    const server = createServer(async (request, response) => {
+      if (failure.isOn && paths.test(request.url!)) {
+        failure.count++;
+        if (body !== null) response.writeHead(status).end(body);
+        return;
+      }
+      const answer = await fetch(url + request.url);
+      response.writeHead(answer.status).end(await answer.text());
     }).listen(0, '127.0.0.1');
-    onTestFinished(() => {
-      warn.mockRestore();
-      server.close().closeAllConnections();
-    });
+    onTestFinished(() => server.close().closeAllConnections());
     await once(server, 'listening');
-    const serde = externalRegistry(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    for (const id of [1, 2]) expect(await serde.byId(id, 't-value')).toMatchObject({ id });
-    expect(count).toBe(1);
-    expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('contexts')]);
-  },
-);
+    const { port } = server.address() as AddressInfo;
+    return { failure, serde: externalRegistry(`http://127.0.0.1:${port}`) };
+  }
+
+  it.each(['{}', '<html>', null])(
+    'ids are checked although GET /contexts fails (body: %s)',
+    async (body) => {
+      const { failure, serde } = await startProxy(/^\/contexts/, 500, body);
+      expect(await serde.byId(1, 'equal-value')).toMatchObject({ id: 1 });
+      await expect(serde.byId(1, 'named-value')).rejects.toThrow(AmbiguousIdError);
+      await expect(serde.byId(1, 'mixed-value')).rejects.toThrow(AmbiguousIdError);
+      expect(failure.count).toBe(1);
+    },
+  );
+
+  it.each([/^\/(contexts|subjects)/, /\/versions/])(
+    'a lookup fails with %s, and the next one checks again',
+    async (paths) => {
+      const { failure, serde } = await startProxy(paths, 503, '{}');
+      await expect(serde.writerOf(1, 'named-value')).rejects.toSatisfy(isTemporaryFailure);
+      failure.isOn = false;
+      await expect(serde.writerOf(1, 'named-value')).rejects.toThrow(AmbiguousIdError);
+    },
+  );
+
+  it.each([401, 403, 404, 501])(
+    'schemas load if the proxy refuses the search with HTTP %i',
+    async (status) => {
+      const { serde } = await startProxy(/^\/(contexts|subjects)/, status, '<html>');
+      expect(await serde.byId(1, 'equal-value')).toMatchObject({ id: 1 });
+    },
+  );
+});
 
 it('a copy fails for an ambiguous id', async () => {
   const registry = registryOf({ registry: url });

@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { AmbiguousIdError, ambiguityText } from '../../schema/core/ambiguous-id.ts';
+import { AmbiguousIdError, type Candidate, findAmbiguity } from '../../schema/core/ambiguous-id.ts';
 import type { DataCodec } from '../../schema/core/data/codec.ts';
 import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
@@ -160,15 +160,13 @@ export class RecordSchemas implements SchemaReader {
     if (version === undefined) return null;
     const name = `${SCHEMA_TYPE_NAMES[version.schemaType]}, schema ${version.id}`;
     const found = { name, subject: version.subject, codec: codecOf(view, version) };
-    if (versions.length === 1 || new Set(versions.map((it) => contentOf(view, it))).size === 1)
-      return found;
-    const problem = ambiguityText(
-      version.id,
-      versions.map((it) => it.subject),
-    );
-    return version.subject === subject
-      ? { ...found, name: `${name} of the default context (${problem})` }
-      : { name, subject: null, codec: problem };
+    if (versions.length === 1) return found;
+    const candidates = versions.map((it) => candidateOf(view, it));
+    const ambiguity = findAmbiguity(version.id, subject, candidates);
+    if (ambiguity === null) return found;
+    return ambiguity.hasDefault
+      ? { ...found, name: `${name} of the default context (${ambiguity.text})` }
+      : { name, subject: null, codec: ambiguity.text };
   }
 
   private async findElsewhere(schemaId: SchemaId, subject: string): Promise<OpenSchema | null> {
@@ -216,13 +214,10 @@ function findVersions(view: RegistryView, schemaId: SchemaId, subject: string): 
   return inDefault ? [inDefault] : prefixes.flatMap((it) => findById(view, schemaId, it) ?? []);
 }
 
-/** Returns a text that is equal for versions that decode alike. */
-function contentOf(view: RegistryView, version: SchemaVersion): string {
+function candidateOf(view: RegistryView, version: SchemaVersion): Candidate {
   const codec = codecOf(view, version);
-  return JSON.stringify([
-    version.schema,
-    typeof codec === 'string' ? codec : referencedSchemas(view, version),
-  ]);
+  const references = typeof codec === 'string' ? codec : referencedSchemas(view, version);
+  return { subject: version.subject, schema: version.schema, references };
 }
 
 /** @throws RegistryError If a referenced schema is missing. */
