@@ -1,7 +1,7 @@
 // The stages of `.ci/run`. It needs Node, Python, Go, a JDK with Maven, openssl, micromamba and Debian's apt, and with `--all`
 // also Cargo and a C++ compiler. Everything else comes from package registries.
 //
-//   .ci/run                  the checks, `npm test`, and the short form of every suite
+//   .ci/run                  the checks, `npm test`, and the short form of most suites
 //   .ci/run --all            every test and every suite in full
 //   .ci/run --stage NAME     one stage; the option can be repeated
 //   .ci/run --list           list the stages
@@ -24,10 +24,9 @@ const failureLines = [];
 /** The background installation of each suite, by stage name. */
 const installations = new Map();
 let release;
-let networkTurn = Promise.resolve();
 
-const suites = SUITES.map((entry) => (entry.runsInTurn ? inTurn(suite(entry)) : suite(entry)));
-const firstWithRelease = SUITES.findIndex(({ needsRelease }) => needsRelease);
+const suites = SUITES.flatMap(stagesOf);
+const firstWithRelease = suites.findIndex(({ needsRelease }) => needsRelease);
 /** Two stages run at a time, and the longest start first. The vitest stage uses every core by itself. */
 const STAGES = [
   { name: 'check', run: check },
@@ -35,7 +34,7 @@ const STAGES = [
   ...suites.slice(0, firstWithRelease),
   { name: 'release', run: buildReleaseOnce },
   ...suites.slice(firstWithRelease),
-  { name: 'site', run: buildSite },
+  { name: 'site', run: buildSite, isLong: true },
 ];
 
 async function check(totals) {
@@ -58,30 +57,35 @@ function buildSite(totals) {
   return show('site', totals, process.execPath, ['config/site/main.js']);
 }
 
-/** Defines the stage that runs a suite of suites.js. */
-function suite({ name, main, needsRelease, isExclusiveInFull, isLong }) {
-  const runStage = async (totals) => {
-    const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
-    await installations.get(name);
-    await show(name, totals, process.execPath, [main, ...tier, ...given]);
-  };
-  return { name, main, run: runStage, isLong, isExclusive: isExclusiveInFull && options.all };
+/** Defines the stages that run a suite of suites.js. */
+function stagesOf({ parts = [undefined], ...suite }) {
+  const { main, needsRelease, runsInTurn, isExclusiveInFull, isLong } = suite;
+  return parts.map((part, index) => {
+    const name = index === 0 ? suite.name : `${suite.name}-${part}`;
+    const command = [main, ...tier, ...(part === undefined ? [] : ['--part', part])];
+    const runStage = async (totals) => {
+      const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
+      await installations.get(name);
+      await show(name, totals, process.execPath, [...command, ...given]);
+    };
+    const lock = runsInTurn ? 'network' : suite.name;
+    return {
+      name,
+      command,
+      lock,
+      run: runStage,
+      needsRelease,
+      isLong,
+      isExclusive: isExclusiveInFull && options.all,
+    };
+  });
 }
 
-/** Makes a stage wait for the earlier stages that also run in turn. */
-function inTurn(stage) {
-  const runStage = (totals) => {
-    const done = networkTurn.then(() => stage.run(totals));
-    networkTurn = done.catch(() => {});
-    return done;
-  };
-  return { ...stage, run: runStage };
-}
-
-/** Builds the release files for this machine and for Windows, which all stages share. */
+/** Builds the release files that all stages share: for this machine, and for Windows if that suite runs. */
 function buildReleaseOnce() {
+  const others = stages.some(({ name }) => name === 'windows') ? ['windows-x64'] : [];
   release ??= import('../config/release/platforms.js').then(({ hostPlatform }) =>
-    releaseDirectory(undefined, '--platform', `${hostPlatform().name},windows-x64`),
+    releaseDirectory(undefined, '--platform', [hostPlatform().name, ...others].join()),
   );
   return release;
 }
@@ -90,8 +94,8 @@ function buildReleaseOnce() {
 async function setUp(stages) {
   await show('build', null, process.execPath, ['config/build/set-up.js']);
   let previous = Promise.resolve();
-  for (const { name, main } of stages.filter((stage) => stage.main !== undefined)) {
-    const install = () => show(name, null, 'nice', [process.execPath, main, ...tier, '--prepare']);
+  for (const { name, command } of stages.filter((stage) => stage.command !== undefined)) {
+    const install = () => show(name, null, 'nice', [process.execPath, ...command, '--prepare']);
     // The suite repeats an installation that failed, and then reports the error itself.
     previous = previous.then(install).catch(() => {});
     installations.set(name, previous);
@@ -119,7 +123,7 @@ function show(stage, totals, command, args) {
 function printSummary(results) {
   for (const line of failureLines.slice(0, REPEATED_LINES_MAX)) console.log(line);
   const row = (name, seconds, rest) =>
-    console.log(`${name.padEnd(8)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
+    console.log(`${name.padEnd(16)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
   for (const { name, seconds, passed, failed } of results)
     row(name, seconds, `passed: ${passed}, failed: ${failed}`);
   row('total', process.uptime(), 'with the build, and two stages at a time');

@@ -7,6 +7,8 @@
  * @property {string} summary One line for `--list`.
  * @property {boolean} [runsOnSources] The program needs no build.
  * @property {boolean} [needsRelease] The suite takes `--release DIR`. CI builds one release for all such suites.
+ * @property {string[]} [parts] CI runs the suite as one stage for each `--part`, one after the other. The first stage has the
+ *   suite's name, and the others are called `NAME-PART`.
  * @property {boolean} [runsInTurn] CI runs only one such suite at a time: Docker adds and removes network interfaces, and
  *   Chromium then aborts its requests.
  * @property {boolean} [isExclusiveInFull] With `--all`, the suite uses every core, and its timeouts would expire beside
@@ -24,6 +26,7 @@ export const SUITES = [
     name: 'connect',
     main: 'test/connect/suite/main.js',
     summary: 'connectors against real servers',
+    parts: ['others', 'capture', 'faults'],
   },
   {
     name: 'clients',
@@ -65,6 +68,7 @@ export const SUITES = [
     name: 'windows',
     main: 'test/windows/main.js',
     summary: 'the package and the executable under Wine',
+    isLong: true,
     needsRelease: true,
   },
   {
@@ -108,8 +112,7 @@ export const ON_DEMAND = [
   {
     name: 'mutate',
     main: 'test/mutation/main.ts',
-    summary: 'mutation tests of the broker',
-    runsOnSources: true,
+    summary: 'mutation tests',
   },
   {
     name: 'recorded-codec',

@@ -39,7 +39,7 @@ jobs:
       - run: npm test
       # The files that start many processes depend most on the platform.
       - if: contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
-        run: npm test -- .long.test
+        run: npm test -- .long.test test/cli test/start test/platform test/broker/runtime
 
   # The stages of .ci/run, each on a machine of its own: the short form for a change, and `--all` every night or on request.
   stage:
@@ -54,6 +54,8 @@ jobs:
             check,
             test,
             connect,
+            connect-capture,
+            connect-faults,
             clients,
             sdk,
             image,

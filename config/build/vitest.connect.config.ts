@@ -1,10 +1,15 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { isBuildCurrent } from './build-state.js';
+import { compiledModules } from './compiled-modules.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The config of `npm run suite -- connect`, which tests connectors against real servers. */
 const config: ViteUserConfig = defineConfig({
+  plugins: isBuildCurrent() ? [compiledModules(root)] : [],
   test: {
-    root: fileURLToPath(new URL('../..', import.meta.url)),
+    root,
     include: ['test/connect/suite/*.suite.ts'],
     // The timeouts only catch hangs. A hook may have to install a server first.
     testTimeout: 300_000,

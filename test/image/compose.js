@@ -29,10 +29,12 @@ export const composeCases = [
   },
   {
     name: "like Apache Kafka's examples: three combined nodes",
+    isLong: true,
     run: () => playExample(combined(KAFKAS), KAFKAS, `${LIST_VERSIONS} >/dev/null`),
   },
   {
     name: "like Apache Kafka's examples: three controllers, three brokers",
+    isLong: true,
     run: () => playExample(isolated(CONTROLLERS, KAFKAS), KAFKAS, null),
   },
 ];

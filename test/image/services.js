@@ -32,6 +32,7 @@ export const serviceCases = [
   },
   {
     name: 'in place of cp-schema-registry and cp-kafka-rest: start scripts',
+    isLong: true,
     run: () =>
       checkServices(
         fromFile('schema-registry-start', REGISTRY_SETTINGS),

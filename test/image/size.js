@@ -9,7 +9,7 @@ const DISK_BYTES = 150e6;
 /** The largest size that rounds to the 55 MB that the manual states. */
 const DOWNLOAD_BYTES = 55.5e6;
 
-export const sizeCases = [{ name: 'size', run: checkSize }];
+export const sizeCases = [{ name: 'size', run: checkSize, isLong: true }];
 
 async function checkSize() {
   const disk = Number(await run('docker', ['inspect', '--format', '{{.Size}}', image]));

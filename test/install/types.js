@@ -57,7 +57,17 @@ const compilerCases = compilers.flatMap(({ name, path, isQuick }) =>
     const options = optionsOf(name, setting);
     if (options === null) return [];
     const runCase = () => compile(path, setting, options);
-    return [{ table: 'Types', row: name, column: setting, isQuick, run: runCase }];
+    // TypeScript 7 is several times faster, and covers the other settings.
+    const isQuickSetting = name === 'TypeScript 7' || setting === 'node';
+    return [
+      {
+        table: 'Types',
+        row: name,
+        column: setting,
+        isQuick: isQuick && isQuickSetting,
+        run: runCase,
+      },
+    ];
   }),
 );
 

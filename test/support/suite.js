@@ -21,6 +21,7 @@ import { parseArgs } from 'node:util';
  * @property {boolean} [countsTests] The case is no test itself, even if `--case` leaves it none to run.
  * @property {boolean} [isLong] The case runs only with `--all`, or when it is selected by name.
  * @property {boolean} [isExclusive] No other case runs at the same time.
+ * @property {string} [lock] Cases with the same lock run one after the other. Later cases overtake those that wait.
  *
  * @typedef {object} Suite
  * @property {Case[]} cases
@@ -108,17 +109,25 @@ export function addTotalsLine(totals, line) {
 }
 
 async function runCases(cases, jobs, results) {
-  const running = new Set();
-  for (const each of cases) {
-    while (running.size > (each.isExclusive ? 0 : jobs - 1)) await Promise.race(running);
-    const done = runCase(each).then((result) => {
+  const waiting = [...cases];
+  const running = new Map();
+  const isFree = ({ lock }) =>
+    lock === undefined || ![...running.keys()].some((it) => it.lock === lock);
+  while (waiting.length > 0) {
+    const next = waiting.find(isFree);
+    if (next === undefined || running.size > (next.isExclusive ? 0 : jobs - 1)) {
+      await Promise.race(running.values());
+      continue;
+    }
+    waiting.splice(waiting.indexOf(next), 1);
+    const done = runCase(next).then((result) => {
       results.push(result);
-      running.delete(done);
+      running.delete(next);
     });
-    running.add(done);
-    if (each.isExclusive) await done;
+    running.set(next, done);
+    if (next.isExclusive) await done;
   }
-  await Promise.all(running);
+  await Promise.all(running.values());
 }
 
 /** @returns {Promise<Result>} */

@@ -89,6 +89,18 @@ it('a suite runs as many cases at once as it has jobs, and an exclusive case alo
   expect(starts).toEqual(['a 1', 'b 2', 'c 2', 'X 1', 'd 1']);
 });
 
+it('cases with the same lock run one after the other, and do not hold up later cases', () => {
+  const suite = `{ jobs: 3, cases: [...'ABc'].map((name) => ({
+    name,
+    lock: name === 'c' ? undefined : 'upper',
+    async run() {
+      console.log(name);
+      await new Promise(setImmediate);
+    },
+  })) }`;
+  expect(runSuite(suite).lines.slice(0, 4)).toEqual(['A', 'c', 'ok A', 'B']);
+});
+
 it('the GitHub workflow has a job for each stage of .ci/run', () => {
   const workflow = new URL('../../.github/workflows/ci.yml', import.meta.url);
   const { stage } = parse(readFileSync(workflow, 'utf8')).jobs.stage.strategy.matrix;

@@ -422,7 +422,9 @@ public final class JavaClient {
     }
 
     static void readTopics(String isolation) throws Exception {
-        try (var consumer = consumer(Map.of("isolation.level", isolation)); Admin admin = admin()) {
+        // The fetch at the end of each partition delays the first one of the next partition.
+        Map<String, Object> configs = Map.of("isolation.level", isolation, "fetch.max.wait.ms", 10);
+        try (var consumer = consumer(configs); Admin admin = admin()) {
             var topics = new ArrayList<>(admin.listTopics().names().get());
             topics.sort(null);
             for (var described : admin.describeTopics(topics).allTopicNames().get().values()) {

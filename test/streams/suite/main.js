@@ -46,6 +46,7 @@ const scenarios = [
   },
   {
     name: 'a streams group on Apache Kafka',
+    isLong: true,
     brokers: 1,
     check: checkExactlyOnce,
     faults: ['kill instance', 'freeze instance'],
