@@ -2,8 +2,10 @@
 import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
-import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node';
+import { defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
+import { BaseSequencer, type InlineConfig, parseCLI, type TestSpecification } from 'vitest/node';
+import { CpuReporter } from '../../test/support/cpu-reporter.ts';
+import { FULL_TIER_FILES } from '../../test/support/short-tier.ts';
 import { IS_FULL_TIER } from '../../test/support/tier.ts';
 import { isBuildCurrent } from './build-state.js';
 import { compiledModules } from './compiled-modules.ts';
@@ -16,11 +18,24 @@ const SLOWEST =
 
 const runsLongFiles = IS_FULL_TIER || process.argv.some((word) => word.includes('.long'));
 
+/** Files and folders that are named on the command line run whole. */
+const isShortened =
+  !IS_FULL_TIER &&
+  parseCLI(['vitest', ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length === 0;
+
+// The tests bring their own certificates, and each child process would spend up to 60 ms on loading the machine's.
+if (isShortened) delete process.env['NODE_EXTRA_CA_CERTS'];
+
 /** The suites in these folders have their own runners. */
 const SUITES = ['clients', 'install'];
 
 /** Names that start with a dot are editors' lock files. */
-const EXCLUDED = ['**/.*', `test/{${SUITES}}/**`, ...(runsLongFiles ? [] : ['**/*.long.*'])];
+const EXCLUDED = [
+  '**/.*',
+  `test/{${SUITES}}/**`,
+  ...(runsLongFiles ? [] : ['**/*.long.*']),
+  ...(isShortened ? FULL_TIER_FILES.map((name) => `test/${name}.test.{js,ts}`) : []),
+];
 
 /** These files replace or reload modules, which works only for modules that vitest has transformed. */
 const MOCKING = 'test/**/*.mocking{,.long}.test.{js,ts}';
@@ -32,12 +47,23 @@ export const ALONE: string[] = [MOCKING, MEASURING];
 /** Runs before each file in a shared process. */
 export const SHARED_SETUP: string = 'test/support/shared-process.ts';
 
+const SETUP = ['test/support/cpu-time.ts', ...(isShortened ? ['test/support/table-rows.ts'] : [])];
+
+/** The compiler's and the collector's threads otherwise take a third of the CPU time. */
+const SHORT_RUN_FLAGS = ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'];
+
 /** Coverage, `--changed` and watch mode need vitest's module graph of the sources. An outdated build is never tested. */
 const needsSources =
   process.argv.some((word) => /^(--coverage|--changed|--watch$|-w$)/.test(word)) ||
   !process.argv.includes('run') ||
   !isBuildCurrent();
 const plugins = needsSources ? [] : [compiledModules(root)];
+
+/** A plugin adds the reporter, because `--reporter` replaces those of the config. */
+const cpuTimes: Plugin = {
+  name: 'cpu-times',
+  configureVitest: ({ vitest }) => void vitest.config.reporters.unshift(new CpuReporter()),
+};
 
 class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -54,6 +80,7 @@ class Sequencer extends BaseSequencer {
 
 export const COMMON: InlineConfig = {
   root,
+  setupFiles: SETUP,
   // The timeouts only catch hangs. The longest test takes half a minute on an idle machine.
   testTimeout: 600_000,
   hookTimeout: 600_000,
@@ -66,21 +93,23 @@ export const COMMON: InlineConfig = {
 const config: ViteUserConfig = defineConfig({
   test: {
     ...COMMON,
-    // There are more workers than CPUs, because many tests wait for timers and child processes.
-    maxWorkers: availableParallelism() + 2,
+    // There are more workers than CPUs, because many tests wait for timers and child processes. But each one
+    // loads and optimizes the broker again.
+    maxWorkers: availableParallelism() + 1,
     projects: [
       { test: { ...COMMON, name: 'mocking', include: [MOCKING], exclude: EXCLUDED } },
       { plugins, test: { ...COMMON, name: 'memory', include: [MEASURING], exclude: EXCLUDED } },
       // These files share a process per worker, because most of them run faster than a new process loads the broker.
       {
-        plugins,
+        plugins: [...plugins, cpuTimes],
         test: {
           ...COMMON,
           name: 'shared',
           include: ['test/**/*.test.{js,ts}'],
           exclude: [...ALONE, ...EXCLUDED],
-          setupFiles: SHARED_SETUP,
+          setupFiles: [...SETUP, SHARED_SETUP],
           isolate: false,
+          execArgv: isShortened ? SHORT_RUN_FLAGS : [],
         },
       },
     ],

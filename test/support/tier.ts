@@ -1,6 +1,6 @@
 /**
  * The two test tiers. `npm test` runs the short one. `npm run test:all` sets `TEST_TIER=all`, which adds the full seed
- * ranges, the tests inside `if (IS_FULL_TIER)`, and the `*.long.test.ts` files.
+ * ranges, the tests inside `if (IS_FULL_TIER)`, the `*.long.test.ts` files, and what short-tier.ts omits.
  */
 
 // The config imports this module, so the run ends before any test. With `SEEDS=10k`, a simulation would run no seeds and pass.

@@ -34,6 +34,8 @@ async function setUp(respond: RequestListener, npmrc = '') {
   await once(server, 'listening');
   const home = mkdtempSync(join(root, 'home-'));
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  // Without a package.json, npm would look for the project, and its .npmrc, in the folders above.
+  writeFileSync(join(home, 'package.json'), '{}');
   writeFileSync(join(home, '.npmrc'), npmrc.replaceAll('HOST', host));
   writeFileSync(join(home, 'user'), `registry=http://${host}/\nnoproxy=127.0.0.1\nfetch-retries=0`);
   const environment = { ...isolatedEnvironment(home), TOKEN: 'secret' };

@@ -22,6 +22,7 @@ const identity = {
   key: readFileSync(join(keystores, 'key-plain.pem')),
 };
 const home = mkdtempSync(join(tmpdir(), 'odradek-'));
+writeFileSync(join(home, 'package.json'), '{}');
 const servers: Server[] = [];
 const sockets: Socket[] = [];
 let seen: string[] = [];
