@@ -11,16 +11,21 @@ const SOURCE = /^(?!console[\\/]page[\\/])(?:.*[\\/])?[^.\\/][^\\/]*\.ts$/;
 /**
  * Writes a module and a source map to dist/ for each module of src/.
  * @param {string} root
+ * @param {(name: string) => string | undefined} [textOf] Returns a text that replaces a file's, for mutation tests.
  */
-export function compileSources(root) {
+export function compileSources(root, textOf) {
   for (const name of readdirSync(join(root, 'src'), { recursive: true })) {
     if (!SOURCE.test(name)) continue;
     const source = join(root, 'src', name);
     const target = join(root, 'dist', name.replace(/ts$/, 'js'));
-    const { code, map } = transform(source, {
-      sourcemap: true,
-      typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: true },
-    });
+    const { code, map } = transform(
+      source,
+      {
+        sourcemap: true,
+        typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: true },
+      },
+      textOf?.(name),
+    );
     const sources = [relative(dirname(target), source).replaceAll('\\', '/')];
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, `${code}//# sourceMappingURL=${basename(target)}.map\n`);
@@ -36,9 +41,8 @@ export function declarationsOf(path) {
   return transform(path, { typescript: { declaration: {} } }).declaration;
 }
 
-/** @type {(path: string, options: import('rolldown/utils').TransformOptions) => import('rolldown/utils').TransformResult} */
-function transform(path, options) {
-  const text = readFileSync(path, 'utf8');
+/** @type {(path: string, options: import('rolldown/utils').TransformOptions, text?: string) => import('rolldown/utils').TransformResult} */
+function transform(path, options, text = readFileSync(path, 'utf8')) {
   const result = transformSync(path, text, { tsconfig: false, target: 'es2023', ...options });
   if (result.errors.length > 0) throw new Error(`${path}: ${result.errors[0].message}`);
   return result;

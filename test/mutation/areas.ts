@@ -1,13 +1,16 @@
 /** The code that is mutated, and the tests that judge it. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../support/run.js';
+import { FULL_TIER_FILES, shortName } from '../support/short-tier.ts';
 
 export type Area = {
   readonly name: string;
-  /** Matches paths below src/broker. */
+  /** The folder below src. Default: broker. */
+  readonly folder?: string;
+  /** Matches paths below that folder. */
   readonly sources: RegExp;
-  /** Matches the test files that are the most likely to notice a mutant, and therefore run early. */
+  /** Matches the area's test files. For the broker they only run first, and its other tests follow. */
   readonly tests: RegExp;
 };
 
@@ -45,27 +48,66 @@ export const AREAS: readonly Area[] = [
       /^(security\/authorization\/|core\/metadata\/(acl|authorizer)|(core\/controller|handlers)\/security\/(acls|delegation|security-apis)|server\/(envelope|dispatch))/,
     tests: /authoriz|acl|token|forward/,
   },
+  {
+    name: 'storage',
+    sources: /^(storage\/(?!quorum-state)|runtime\/memory\/)/,
+    tests: /storage|memory|damage/,
+  },
+  { name: 'tiering', sources: /^(core\/)?tiering\//, tests: /tiering/ },
+  { name: 'client', folder: 'client', sources: /^(?!admin\/)/, tests: /^test\/client\// },
+  { name: 'streams', folder: 'streams', sources: /^(core|runtime)\//, tests: /^test\/streams\// },
+  // The code that talks to a database needs the servers of the suite `connect`.
+  {
+    name: 'capture',
+    folder: 'connect/connectors/debezium',
+    sources:
+      /offsets|gtid-set|binlog-position|pgoutput|stream-(events|batches)|snapshot-records|signals\/(chunk|progress)\./,
+    tests: /^test\/connect\/connectors\/databases\//,
+  },
+  {
+    name: 'connect',
+    folder: 'connect',
+    sources: /^(core|worker)\//,
+    tests: /^test\/connect\/(core|worker|start)\//,
+  },
+  {
+    name: 'registry',
+    folder: '.',
+    sources: /^(schema-registry\/(?!start)|schema\/core\/registry\/)/,
+    tests: /^test\/schema-registry\//,
+  },
+  {
+    name: 'http',
+    folder: '.',
+    sources: /^(http\/(?!storage)|rest\/|services\/)/,
+    tests: /^test\/(http|rest|services)\//,
+  },
+  { name: 'audit', folder: 'testing/audit', sources: /./, tests: /^test\/testing\/audit\// },
 ];
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts'))
+    .filter((path) => /\.[jt]s$/.test(path))
     .sort();
 }
 
-export function sourcesOf(area: Area): string[] {
-  return filesBelow('src/broker')
-    .filter((path) => area.sources.test(path))
-    .map((path) => `src/broker/${path}`);
+export function sourcesOf({ folder = 'broker', sources }: Area): string[] {
+  return filesBelow(join('src', folder))
+    .filter((path) => sources.test(path))
+    .map((path) => join('src', folder, path));
 }
 
-/** These files are in the long tier, test other areas, mock modules, or plant bugs of their own. */
-const OTHER_TESTS = /\.(long|mocking)\.|\/(admin|recorder|runtime)\/|mutations\.test/;
+const BROKER_TESTS = /^test\/(simulator|broker(?!\/(admin|recorder|runtime(?!\/memory))\/))\//;
+/** These files are in the long tier, need a process of their own, or plant bugs of their own. */
+const OTHER_TESTS = /\.(long|mocking|memory)\.|mutations\.test|node_modules/;
 
-/** Returns the broker's test files of the short tier, except those that need vitest to transform them. */
-export function testFiles(): string[] {
-  return ['test/broker', 'test/simulator']
-    .flatMap((folder) => filesBelow(folder).map((path) => `${folder}/${path}`))
-    .filter((path) => path.endsWith('.test.ts') && !OTHER_TESTS.test(path))
-    .filter((path) => !readFileSync(join(root, path), 'utf8').includes('await using '));
+/** Returns the areas' test files of the short tier. `isWhole` adds those of `FULL_TIER_FILES`. */
+export function testFiles(areas: readonly Area[], isWhole: boolean): string[] {
+  return filesBelow('test')
+    .map((path) => `test/${path}`)
+    .filter((path) => /\.test\.[jt]s$/.test(path) && !OTHER_TESTS.test(path))
+    .filter((path) => isWhole || !FULL_TIER_FILES.includes(shortName(path)))
+    .filter((path) =>
+      areas.some(({ folder, tests }) => (folder === undefined ? BROKER_TESTS : tests).test(path)),
+    );
 }

@@ -1,10 +1,11 @@
 /**
- * Mutation testing: changes the broker's code in one place at a time, and reports the changes that no test notices.
+ * Mutation testing: changes the code in one place at a time, and reports the changes that no test notices.
  *
  *   --seed TEXT      selects the sample (default: 1)
  *   --count N        the size of the sample, divided equally among the areas (default: 70)
  *   --area PATTERN   only the areas of areas.ts whose names match
  *   --tests PATTERN  only the test files whose paths match
+ *   --whole          also the files and table rows that test/support/short-tier.ts omits
  *   --seconds N      the CPU time after which a mutant has survived (default: 60)
  *   --report FILE    where the verdicts go, one JSON object a line
  *   --again FILE     runs the survivors of that report instead of a sample
@@ -14,7 +15,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../support/run.js';
 import { AREAS, testFiles } from './areas.ts';
-import { drawMutants, instrument, type Mutant } from './mutants.ts';
+import { buildInstrumented } from './instrumented-build.ts';
+import { drawMutants, type Mutant } from './mutants.ts';
+import { installTools } from './stryker.js';
 import { TestProcess } from './test-process.ts';
 import type { TestRun } from './worker.ts';
 
@@ -30,6 +33,7 @@ const { values: options } = parseArgs({
     tests: { type: 'string', default: '' },
     seconds: { type: 'string', default: '60' },
     report: { type: 'string', default: join(root, 'node_modules/.cache/mutants.jsonl') },
+    whole: { type: 'boolean', default: false },
     again: { type: 'string' },
   },
 });
@@ -60,11 +64,16 @@ async function selectMutants(): Promise<Mutant[]> {
 
 /** Runs every test without a mutant, to learn its cost and which mutants can affect it. */
 async function measureTests(): Promise<Map<string, TestRun[]>> {
-  const files = testFiles().filter((path) => new RegExp(options.tests).test(path));
+  const files = testFiles(sampledAreas, isWhole).filter((path) =>
+    new RegExp(options.tests).test(path),
+  );
   if (files.length === 0) throw new Error(`no test file matches --tests ${options.tests}`);
   const byFile = new Map<string, TestRun[]>();
   for (const file of files) {
-    const { passed, failure } = await worker.run({ kind: 'run', file, mutant: -1 }, 300_000);
+    const { passed, failure } = await worker.run(
+      { kind: 'run', file, mutant: -1, isWhole },
+      300_000,
+    );
     if (failure !== undefined) {
       console.log(`${file} fails without a mutant: ${oneLine(failure)}`);
       process.exitCode = 1;
@@ -100,7 +109,8 @@ async function runBatch(
   { file, tests, cpuMs }: Batch,
   mutant: number,
 ): Promise<string | undefined> {
-  return (await worker.run({ kind: 'run', file, tests, mutant }, 10_000 + 5 * cpuMs)).failure;
+  return (await worker.run({ kind: 'run', file, tests, mutant, isWhole }, 6000 + 3 * cpuMs))
+    .failure;
 }
 
 async function judge(mutant: Mutant, id: number): Promise<Verdict> {
@@ -132,12 +142,15 @@ function oneLine(text: string): string {
 }
 
 const limitMs = positive('seconds') * 1000;
+const isWhole = options.whole;
+await installTools();
 const mutants = await selectMutants();
-const worker = new TestProcess(instrument(mutants));
+const sampledAreas = AREAS.filter(({ name }) => mutants.some(({ area }) => area === name));
+const worker = new TestProcess(buildInstrumented(mutants));
 const affectingLoad = (await worker.restart()).passed.flatMap(({ affectedBy }) => affectedBy);
 const measured = await measureTests();
 writeFileSync(options.report, '');
-let killed = 0;
+const killed: Mutant[] = [];
 for (const [id, mutant] of mutants.entries()) {
   const startMs = worker.cpuMs;
   const verdict = await judge(mutant, id);
@@ -145,11 +158,17 @@ for (const [id, mutant] of mutants.entries()) {
   const cpuMs = worker.cpuMs - startMs;
   appendFileSync(options.report, `${JSON.stringify({ ...verdict, cpuMs, mutant })}\n`);
   if (verdict.isKilled) {
-    killed++;
+    killed.push(mutant);
   } else {
     console.log(`${mutant.path}:${mutant.line} survived: ${verdict.reason}`);
     console.log(`  - ${oneLine(mutant.original)}\n  + ${oneLine(mutant.replacement)}`);
   }
 }
 worker.stop();
-console.log(`${killed} of ${mutants.length} mutants were killed. The report is ${options.report}`);
+for (const { name } of sampledAreas) {
+  const countIn = (some: Mutant[]): number => some.filter(({ area }) => area === name).length;
+  console.log(`${name}: ${countIn(killed)} of ${countIn(mutants)}`);
+}
+console.log(
+  `${killed.length} of ${mutants.length} mutants were killed. The report is ${options.report}`,
+);

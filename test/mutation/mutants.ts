@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Prng } from '../../src/base/prng.ts';
 import { root } from '../support/run.js';
 import { type Area, sourcesOf } from './areas.ts';
 import { strykerMutants } from './stryker.js';
@@ -72,22 +73,32 @@ function canSwitch(original: string, after: string): boolean {
   return !/^(case |default:)/.test(original) && !(original.includes('?.') && /^\s*\./.test(after));
 }
 
-/** Returns `count` of the area's mutants, each with the same probability. */
+/**
+ * Returns `count` of the area's mutants. It draws a file by its number of statements, and then one of its mutants, because
+ * listing the mutants of every file takes longer than judging a sample.
+ */
 export async function drawMutants(area: Area, count: number, seed: string): Promise<Mutant[]> {
-  const all: Mutant[] = [];
-  for (const path of sourcesOf(area)) all.push(...(await mutantsOf(area.name, path)));
-  console.log(`${area.name}: ${count} of ${all.length} mutants`);
-  return all
-    .map((mutant) => ({ mutant, rank: hash('sha1', seed + JSON.stringify(mutant)) }))
-    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
-    .slice(0, count)
-    .map(({ mutant }) => mutant);
+  const prng = new Prng(hash('sha1', seed + area.name, 'buffer').readUInt32BE());
+  let lots = sourcesOf(area).flatMap((path) =>
+    (read(path).match(/^ +(?!readonly|\*)\S.*[(=].*/gm) ?? []).map(() => path),
+  );
+  const undrawn = new Map<string, Mutant[]>();
+  const sample: Mutant[] = [];
+  while (sample.length < count && lots.length > 0) {
+    const path = lots[prng.below(lots.length)]!;
+    const mutants = undrawn.get(path) ?? (await mutantsOf(area.name, path));
+    undrawn.set(path, mutants);
+    if (mutants.length === 0) lots = lots.filter((it) => it !== path);
+    else sample.push(...mutants.splice(prng.below(mutants.length), 1));
+  }
+  return sample;
 }
 
 /** Matches code that may have a side effect, which must not run twice. */
-const EFFECT = /\+\+|--|[^=!<>]=[^=>]|\bawait\b|(?<!\b(has|get|includes|is[A-Z]\w*))(?<=[\w>.])\(/;
+const EFFECT =
+  /\+\+|--|[^=!<>]=[^=>]|\b(await|yield)\b|(?<!\b(has|get|includes|is[A-Z]\w*))(?<=[\w>.])\(/;
 
-/** Returns the code before and after the original. `$mutants` is the `Switches` of worker.ts. */
+/** Returns the code before and after the original. `$mutants` is the export of switches.js. */
 function switchAround({ original, replacement }: Mutant, id: number): [string, string] {
   const isOff = `!$mutants.reach(${id})`;
   if (replacement === '{}' || replacement === ';') return [`{ if (${isOff}) `, '}'];

@@ -8,3 +8,6 @@ export function strykerMutants(
 ): Promise<
   { mutatorName: string; replacement: string; location: { start: Position; end: Position } }[]
 >;
+
+export const TOOLS_URL: string;
+export function installTools(): Promise<void>;

@@ -8,12 +8,26 @@ const PACKAGE = '@stryker-mutator/instrumenter';
 /** Version 10 requires Node 22. */
 const VERSION = '9.6.1';
 const PREFIX = join(root, 'node_modules/.cache/stryker');
+/** The helpers that the tests need after hooks.js has transformed them. */
+const RUNTIME = '@oxc-project/runtime@0.163.0';
+
+export const TOOLS_URL = `${pathToFileURL(PREFIX)}/`;
+
+export async function installTools() {
+  if (existsSync(join(PREFIX, 'node_modules/@oxc-project/runtime'))) return;
+  await run('npm', [
+    'install',
+    '--prefix',
+    PREFIX,
+    '--ignore-scripts',
+    `${PACKAGE}@${VERSION}`,
+    RUNTIME,
+  ]);
+}
 
 /** @type {typeof import('./stryker.js').strykerMutants} */
 export async function strykerMutants(name, content, mutators) {
   const entry = join(PREFIX, 'node_modules', PACKAGE, 'dist/src/index.js');
-  if (!existsSync(entry))
-    await run('npm', ['install', '--prefix', PREFIX, '--ignore-scripts', `${PACKAGE}@${VERSION}`]);
   const { Instrumenter } = await import(pathToFileURL(entry).href);
   const silent = { debug() {}, info() {}, warn() {}, isDebugEnabled: () => false };
   // Stryker reports an ignored mutant without the cost of placing it in the code.

@@ -2,21 +2,23 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { root } from '../support/run.js';
+import type { InstrumentedBuild } from './instrumented-build.ts';
 import type { Job, Outcome } from './worker.ts';
 
 /** A job that uses almost no CPU for this long waits for something that does not happen. */
 const IDLE_MS = 20_000;
 const IDLE_CPU_MS = 400;
+const WATCH_MS = 250;
 const LOAD_CPU_MS = 60_000;
 
 export class TestProcess {
-  readonly #texts: Record<string, string>;
+  readonly #build: InstrumentedBuild;
   #child: ChildProcess | undefined;
   /** The CPU time of all jobs so far. */
   cpuMs = 0;
 
-  constructor(texts: Record<string, string>) {
-    this.#texts = texts;
+  constructor(build: InstrumentedBuild) {
+    this.#build = build;
   }
 
   /** Starts a new process, in which `mutant` is active while the modules load. */
@@ -24,6 +26,7 @@ export class TestProcess {
     this.stop();
     this.#child = fork(new URL('./worker.ts', import.meta.url), {
       cwd: root,
+      env: { ...process.env, TEST_MODULES: 'compiled' },
       execArgv: [
         '--import',
         new URL('../support/typescript.js', import.meta.url).href,
@@ -33,7 +36,7 @@ export class TestProcess {
     });
     const started = await this.#outcome(this.#child, LOAD_CPU_MS);
     if (started.failure !== undefined) throw new Error(`worker.ts: ${started.failure}`);
-    return this.run({ kind: 'load', texts: this.#texts, mutant }, LOAD_CPU_MS);
+    return this.run({ kind: 'load', build: this.#build, mutant }, LOAD_CPU_MS);
   }
 
   /** The limit is in CPU time, so that a busy machine does not turn a slow test into a hang. */
@@ -52,7 +55,8 @@ export class TestProcess {
   #outcome(child: ChildProcess, limitMs: number): Promise<Outcome> {
     const startMs = cpuMsOf(child);
     let usedMs = 0;
-    let progress = { usedMs, atMs: performance.now() };
+    // The watchdog counts its own calls, so that a run can be suspended.
+    let progress = { usedMs, idleMs: 0 };
     return new Promise((resolve) => {
       const finish = (outcome: Outcome): void => {
         clearInterval(watchdog);
@@ -66,10 +70,11 @@ export class TestProcess {
       };
       const watchdog = setInterval(() => {
         usedMs = cpuMsOf(child) - startMs;
-        if (usedMs > progress.usedMs + IDLE_CPU_MS) progress = { usedMs, atMs: performance.now() };
+        if (usedMs > progress.usedMs + IDLE_CPU_MS) progress = { usedMs, idleMs: 0 };
+        else progress.idleMs += WATCH_MS;
         if (usedMs > limitMs) fail('hangs in a loop');
-        else if (performance.now() > progress.atMs + IDLE_MS) fail('hangs while it waits');
-      }, 250);
+        else if (progress.idleMs > IDLE_MS) fail('hangs while it waits');
+      }, WATCH_MS);
       child.on('exit', (code, signal) => fail(`the process exited with ${signal ?? code}`));
       child.on('message', (outcome: Outcome) => {
         if (child.exitCode === null) usedMs = cpuMsOf(child) - startMs;

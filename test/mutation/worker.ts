@@ -1,50 +1,25 @@
 /**
- * The process that runs tests, on vitest's runner. It loads the broker once and stays warm, because a start of vitest
+ * The process that runs tests, on vitest's runner. It loads the sources once and stays warm, because a start of vitest
  * costs more than the tests that most mutants need.
  */
 import { register } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startTests, type Task, type Test, type VitestRunner } from '@vitest/runner';
+import { it, startTests, type Task, type Test, type VitestRunner } from '@vitest/runner';
 import { root } from '../support/run.js';
+import { shortenTables } from '../support/short-tier.ts';
+import type { InstrumentedBuild } from './instrumented-build.ts';
+import { switches } from './switches.js';
 
 export type Job =
-  | { kind: 'load'; texts: Record<string, string>; mutant: number }
+  | { kind: 'load'; build: InstrumentedBuild; mutant: number }
   /** `tests` has indexes into the file's tests. Without it, all of them run. */
-  | { kind: 'run'; file: string; tests?: number[]; mutant: number };
+  | { kind: 'run'; file: string; tests?: number[]; mutant: number; isWhole: boolean };
 
 /** `affectedBy` has the mutants that would have changed a value or skipped a statement. */
 export type TestRun = { index: number; cpuMs: number; affectedBy: number[] };
 export type Outcome = { passed: TestRun[]; failure?: string };
 
-/** What instrumented code calls. */
-class Switches {
-  active = -1;
-  readonly #affecting = new Set<number>();
-
-  reach(id: number): boolean {
-    if (this.active === -1) this.#affecting.add(id);
-    return this.active === id;
-  }
-
-  compare(id: number, value: unknown, mutated: () => unknown): unknown {
-    if (this.active !== -1 || this.#affecting.has(id)) return value;
-    try {
-      if (!Object.is(value, mutated())) this.#affecting.add(id);
-    } catch {
-      this.#affecting.add(id);
-    }
-    return value;
-  }
-
-  takeAffecting(): number[] {
-    const ids = [...this.#affecting];
-    this.#affecting.clear();
-    return ids;
-  }
-}
-
-const switches = new Switches();
 // The parent enforces the time limits, in CPU time.
 const config = {
   root,
@@ -55,10 +30,10 @@ const config = {
   hookTimeout: 0,
   retry: 0,
   tags: [],
-  expect: { poll: { timeout: 60_000 } },
+  expect: { poll: { timeout: 15_000 } },
+  fakeTimers: {},
 };
 Object.assign(globalThis, {
-  $mutants: switches,
   __vitest_worker__: { config, metaEnv: process.env },
 });
 
@@ -72,16 +47,15 @@ function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-async function load(texts: Record<string, string>): Promise<Outcome> {
-  const data = Object.fromEntries(Object.entries(texts).map(([path, text]) => [urlOf(path), text]));
-  register('./hooks.js', import.meta.url, { data });
-  for (const url of [...Object.keys(data), 'vitest']) await import(url);
+async function load({ directory, sources }: InstrumentedBuild): Promise<Outcome> {
+  register('./hooks.js', import.meta.url, { data: pathToFileURL(directory).href });
+  for (const url of [...sources.map(urlOf), 'vitest']) await import(url);
   return { passed: [{ index: 0, cpuMs: 0, affectedBy: switches.takeAffecting() }] };
 }
 
 let runs = 0;
 
-async function run(file: string, selected: number[] | undefined): Promise<Outcome> {
+async function run({ file, tests: selected, isWhole }: Job & { kind: 'run' }): Promise<Outcome> {
   const passed: TestRun[] = [];
   /** The mutants that affect the file's top level or a `beforeAll`, and so possibly each later test. */
   const shared: number[] = [];
@@ -89,7 +63,10 @@ async function run(file: string, selected: number[] | undefined): Promise<Outcom
   let startMs = 0;
   const runner: VitestRunner = {
     config: config as unknown as VitestRunner['config'],
-    importFile: () => import(`${urlOf(file)}?${runs++}`),
+    importFile() {
+      const restore = isWhole ? null : shortenTables(it, file);
+      return import(`${urlOf(file)}?${runs++}`).finally(restore);
+    },
     onCollected(files) {
       tests = files.flatMap(testsOf);
       if (selected === undefined) return;
@@ -118,6 +95,6 @@ async function run(file: string, selected: number[] | undefined): Promise<Outcom
 process.on('disconnect', () => process.exit());
 process.on('message', async (job: Job) => {
   switches.active = job.mutant;
-  process.send?.(await (job.kind === 'load' ? load(job.texts) : run(job.file, job.tests)));
+  process.send?.(await (job.kind === 'load' ? load(job.build) : run(job)));
 });
 process.send?.({ passed: [] });
