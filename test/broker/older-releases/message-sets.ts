@@ -1,6 +1,7 @@
 /** Builds and reads message sets of the formats 0 and 1. */
 import {
   CODEC_MASK,
+  type LegacyMessage,
   MessageSetBuilder,
   readMessages,
   unwrap,
@@ -34,7 +35,7 @@ export function wrapped(set: Buffer, magic: number, codec: number): Buffer {
 }
 
 /** Returns the messages of a fetched set as a consumer sees them: unwrapped, and with absolute offsets. */
-export function consumed(set: Buffer) {
+export function consumed(set: Buffer): LegacyMessage[] {
   return [...readMessages(set)].flatMap((outer) => {
     if ((outer.attributes & CODEC_MASK) === 0) return outer;
     const inner = [...readMessages(unwrap(outer, 2 ** 30))];
