@@ -54,6 +54,7 @@ export function becomeLeader(
     beginQuorumEpochAtMs: nowMs,
     parkedFetches: [],
     voterChange: null,
+    movedVoters: new Map(),
     isResignRequested: false,
     volatileVoters: withVoter(currentVoters(raft), localVoter(raft)),
   };

@@ -128,6 +128,8 @@ export type Leader = {
   beginQuorumEpochAtMs: number;
   parkedFetches: ParkedFetch[];
   voterChange: VoterChange | null;
+  /** The latest unconfirmed update of each voter that has moved, by node id, with the ApiVersions request that checks it. */
+  readonly movedVoters: Map<number, { readonly voter: Voter; readonly correlationId: number }>;
   isResignRequested: boolean;
   /** With `kraft.version` 0: the voters as they reported themselves in UpdateRaftVoter, kept for the upgrade to 1. */
   volatileVoters: readonly Voter[];

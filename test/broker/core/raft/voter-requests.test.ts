@@ -72,17 +72,29 @@ describe('UpdateRaftVoter', () => {
     const q = quorum();
     const { leader, follower } = q;
     const { endOffset } = leader.log;
-    for (let i = 0; i < 2; i++) {
-      expect(ask(q, leader, update(q))).toMatchObject({ errorCode: 0, leaderId: leader.nodeId });
+    const listeners = [{ ...follower.options.listeners[0]!, port: 9094 }];
+    for (const errorCode of [ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NONE]) {
+      expect(ask(q, leader, update(q, { listeners }))).toMatchObject({
+        errorCode,
+        leaderId: leader.nodeId,
+      });
       expect(leader.log.endOffset).toBe(endOffset + 1);
     }
-    expect(findVoter(currentVoters(leader.raft!), follower.nodeId)!.endpoints).toEqual(MOVED);
+    expect(findVoter(currentVoters(leader.raft!), follower.nodeId)!.endpoints).toEqual(listeners);
+  });
+
+  it('does not store an endpoint that the leader cannot reach', () => {
+    const q = quorum();
+    const { endOffset } = q.leader.log;
+    ask(q, q.leader, update(q));
+    expect(q.leader.log.endOffset).toBe(endOffset);
   });
 
   it('is refused until the previous voter set is committed', () => {
     const q = quorum();
     q.simulation.partition([q.leader.nodeId]);
-    expect(ask(q, q.leader, update(q))).toMatchObject({ errorCode: ErrorCode.NONE });
+    const first = update(q, { listeners: [...q.follower.options.listeners, ...OTHER_LISTENER] });
+    expect(ask(q, q.leader, first)).toMatchObject({ errorCode: ErrorCode.NONE });
     const second = update(q, { listeners: q.follower.options.listeners });
     expect(ask(q, q.leader, second)).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT });
   });

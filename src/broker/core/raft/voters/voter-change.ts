@@ -153,7 +153,7 @@ function checkNoChange(raft: Raft, nowMs: number, out: RaftEffect[]): Refusal | 
   return null;
 }
 
-/** Continues an AddRaftVoter with the new voter's ApiVersions response, which is null if the request failed. */
+/** Continues adding or moving a voter with its ApiVersions response, which is null if the request failed. */
 export function onNewVoterApiVersions(
   raft: Raft,
   correlationId: number,
@@ -162,6 +162,8 @@ export function onNewVoterApiVersions(
   out: RaftEffect[],
 ): boolean {
   const { role } = raft;
+  if (role.kind === 'leader' && response?.errorCode === ErrorCode.NONE)
+    onMovedVoterReached(raft, role, correlationId, nowMs, out);
   const change = role.kind === 'leader' ? role.voterChange : null;
   if (role.kind !== 'leader' || change === null || change.correlationId !== correlationId) {
     return response !== null;
@@ -329,12 +331,63 @@ function updateVoter(
     const notNow = checkNoChange(raft, nowMs, out);
     if (notNow !== null) return notNow.errorCode;
     const known = findVoter(voters, voterId);
+    if (known !== undefined && hasMoved(raft, known, voter)) {
+      probeMovedVoter(raft, role, voter, nowMs, out);
+      noteContact(raft, role, key, nowMs);
+      return ErrorCode.REQUEST_TIMED_OUT;
+    }
     if (known === undefined || !isSameVoter(known, voter)) {
       appendVoters(raft, withVoter(voters, voter), out);
     }
   }
   noteContact(raft, role, key, nowMs);
   return ErrorCode.NONE;
+}
+
+function hasMoved(raft: Raft, known: Voter, { voterId, endpoints }: Voter): boolean {
+  const from = destinationAt(raft, voterId, known.endpoints);
+  const to = destinationAt(raft, voterId, endpoints);
+  return voterId !== raft.options.nodeId && (from?.host !== to?.host || from?.port !== to?.port);
+}
+
+/**
+ * Checks a voter's new address before it is stored, because unreachable voters cannot elect a leader (KAFKA-20661). The
+ * voter cannot fetch while its request waits, so it gets a retriable error and learns the outcome from the log.
+ */
+function probeMovedVoter(
+  raft: Raft,
+  leader: Leader,
+  voter: Voter,
+  nowMs: number,
+  out: RaftEffect[],
+): void {
+  const { voterId, endpoints } = voter;
+  // A request to the former address may never end.
+  if (raft.peers.get(voterId)?.request?.kind !== 'ApiVersions') raft.peers.delete(voterId);
+  const destination = destinationAt(raft, voterId, endpoints)!;
+  const correlationId = trySend(raft, destination, { kind: 'ApiVersions' }, nowMs, out);
+  if (correlationId !== -1) leader.movedVoters.set(voterId, { voter, correlationId });
+}
+
+function onMovedVoterReached(
+  raft: Raft,
+  leader: Leader,
+  correlationId: number,
+  nowMs: number,
+  out: RaftEffect[],
+): void {
+  const voter = [...leader.movedVoters.values()].find(
+    (it) => it.correlationId === correlationId,
+  )?.voter;
+  if (voter === undefined) return;
+  leader.movedVoters.delete(voter.voterId);
+  const voters = currentVoters(raft);
+  const isStillVoter = isVoterIn(voters, {
+    id: voter.voterId,
+    directoryId: voter.voterDirectoryId,
+  });
+  if (isStillVoter && checkNoChange(raft, nowMs, out) === null)
+    appendVoters(raft, withVoter(voters, voter), out);
 }
 
 export function onVotersCommitted(raft: Raft, leader: Leader, out: RaftEffect[]): void {
