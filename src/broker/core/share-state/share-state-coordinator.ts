@@ -214,6 +214,9 @@ function recordFor(
   switch (command.kind) {
     case 'initialize': {
       const { stateEpoch, startOffset } = command;
+      // A repeated request must not discard what was acknowledged since the first one.
+      if (state?.stateEpoch === stateEpoch && state.snapshot.startOffset === startOffset)
+        return null;
       const value = {
         snapshotEpoch: state === undefined ? 0 : state.snapshot.snapshotEpoch + 1,
         stateEpoch,

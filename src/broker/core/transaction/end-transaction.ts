@@ -88,11 +88,12 @@ function nextProducerIdFor(
  *
  *                    abort: retry   current   commit: retry   current
  *     Empty                 fenced  aborts            fenced  invalid
- *     CompleteAbort         done    aborts            invalid invalid
+ *     CompleteAbort         done    aborts            fenced  invalid
  *     CompleteCommit        invalid aborts            done    invalid
  *
  * A current abort bumps the epoch even if no partition was added, because a write may be in flight to a partition whose
- * addition failed or got no response.
+ * addition failed or got no response. A client's retry repeats its result, so a commit that meets a completed abort one
+ * epoch later follows an abort by the coordinator, as after a timeout (KAFKA-20785).
  */
 function decideWithBump(metadata: TransactionMetadata, command: EndTransactionCommand): Verdict {
   const { status, producerEpoch } = metadata;
@@ -120,9 +121,8 @@ function decideWithBump(metadata: TransactionMetadata, command: EndTransactionCo
     case TransactionStatus.COMPLETE_ABORT:
       if (isRetryAfterBump || isRetryAfterRotation) {
         const wasCommit = status === TransactionStatus.COMPLETE_COMMIT;
-        return wasCommit === command.isCommit
-          ? { status: 'done' }
-          : { errorCode: ErrorCode.INVALID_TXN_STATE };
+        if (wasCommit === command.isCommit) return { status: 'done' };
+        return { errorCode: wasCommit ? ErrorCode.INVALID_TXN_STATE : ErrorCode.PRODUCER_FENCED };
       }
       break;
     default:

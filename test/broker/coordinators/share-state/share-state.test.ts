@@ -91,6 +91,17 @@ describe('the state of a share group', () => {
     expect(it.ask('delete')).toMatchObject(DONE);
   });
 
+  it('a repeated initialization keeps acknowledgements, and one with a new epoch discards them', () => {
+    const it = new Coordinator();
+    const start = { stateEpoch: 1, startOffset: 10 };
+    it.ask('initialize', start);
+    it.ask('write', { ...start, stateBatches: [BATCH] });
+    it.ask('initialize', start);
+    expect(it.ask('read')['stateBatches']).toEqual([BATCH]);
+    it.ask('initialize', { ...start, stateEpoch: 2 });
+    expect(it.ask('read')['stateBatches']).toEqual([]);
+  });
+
   it('rejects writes with a stale leader epoch or state epoch', () => {
     const it = new Coordinator();
     it.ask('initialize', { stateEpoch: 2, startOffset: 0 });

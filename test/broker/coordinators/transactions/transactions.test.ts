@@ -213,7 +213,7 @@ describe('transactions', () => {
     sim.runFor(16_000);
     expect(stateOf(sim, connection)).toBe('CompleteAbort');
     expect(lastStableOffset(sim, connection)).toBe(2);
-    expect(endTransaction(sim, connection, producer, true)).toBe(ErrorCode.INVALID_TXN_STATE);
+    expect(endTransaction(sim, connection, producer, true)).toBe(ErrorCode.PRODUCER_FENCED);
   });
 
   it('transactions that hang can be aborted by an administrator with WriteTxnMarkers', () => {

@@ -2,6 +2,7 @@
  * The group coordinator's part of AlterShareGroupOffsets and DeleteShareGroupOffsets. The offsets themselves are stored
  * by the share coordinator, so the caller passes the resulting changes on to it.
  */
+
 import { type Uuid, ZERO_UUID } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
@@ -14,6 +15,7 @@ import type {
 } from '../../../../protocol/generated/delete-share-group-offsets.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
+import { emptyTargetRecord } from '../modern/modern-epochs.ts';
 import { groupNotFound, type Refusal, refusal } from '../modern/refusal.ts';
 import type {
   ShareAlterOffsetsCommand,
@@ -22,8 +24,9 @@ import type {
   ShareInitReply,
   SharePartitionInit,
 } from './share-command.ts';
+import { bumpShareEpoch } from './share-epochs.ts';
 import { startDeleting, startInitializing } from './share-states.ts';
-import { openShareWorkingState } from './share-working-state.ts';
+import { emitShare, openShareWorkingState } from './share-working-state.ts';
 
 const UNKNOWN_PARTITION = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -64,7 +67,12 @@ export function alterShareOffsets(d: Decision, command: ShareAlterOffsetsCommand
     });
     return { topicName, topicId, partitions: results };
   });
-  if (topics.size > 0) startInitializing(work, topics);
+  if (topics.size > 0) {
+    // The new epoch becomes the state epoch, which fences writes that are based on the former offsets (KAFKA-20910).
+    bumpShareEpoch(work, work.group.metadataHash);
+    emitShare(work, emptyTargetRecord('share', groupId, work.group.groupEpoch));
+    startInitializing(work, topics);
+  }
   const response = { ...shareOffsetsError(ErrorCode.NONE, null), responses };
   const { groupEpoch: stateEpoch } = work.group;
   const reply: ShareInitReply<AlterShareGroupOffsetsResponse> = {
