@@ -3,12 +3,16 @@
  * are kept (`isExplainableError`). Repeats are counted in one entry and old entries are evicted, so a retrying client uses
  * bounded memory.
  */
+
 import { RecentItems } from '../../base/collections/recent-items.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ProduceResponse } from '../../protocol/generated/produce.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { Requester } from '../connections/request-context.ts';
 import { isExplainableError } from '../core/why/error-code-reasons.ts';
 import { errorsIn, isSuccessFor, type LocatedError } from './response-errors.ts';
+import { describeTimestampRefusal } from './timestamp-refusal.ts';
 
 export type RecentClientError = LocatedError & {
   readonly apiKey: number;
@@ -65,10 +69,22 @@ export class RecentClientErrors {
   }
 
   /** Records the errors of a response. Fetch is skipped, because `LastFetches` keeps each connection's latest fetch. */
-  noteErrors(slot: ReplySlot, requester: Requester, response: object, nowMs: number): void {
+  noteErrors(
+    slot: ReplySlot,
+    requester: Requester,
+    response: object,
+    nowMs: number,
+    wallMs: number,
+  ): void {
     if (slot.apiKey === ApiKey.Fetch || slot.inner !== null || requester.isController) return;
     for (const error of errorsIn(slot.apiKey, response)) {
-      if (isExplainableError(error.errorCode)) this.noteError(slot, requester, error, nowMs);
+      if (!isExplainableError(error.errorCode)) continue;
+      const isOfTime =
+        error.errorCode === ErrorCode.INVALID_TIMESTAMP && slot.apiKey === ApiKey.Produce;
+      const message = isOfTime
+        ? describeTimestampRefusal(response as ProduceResponse, error, wallMs)
+        : error.message;
+      this.noteError(slot, requester, { ...error, message }, nowMs);
     }
   }
 

@@ -58,10 +58,7 @@ const EXPLAINER_BY_ERROR: ReadonlyMap<ErrorCode, ErrorExplainer> = new Map([
   [ErrorCode.UNKNOWN_TOPIC_ID, MISSING],
   [ErrorCode.KAFKA_STORAGE_ERROR, OFFLINE],
   [ErrorCode.INVALID_RECORD, because('its records failed validation')],
-  [
-    ErrorCode.INVALID_TIMESTAMP,
-    because('its record timestamps are too old or too far in the future'),
-  ],
+  [ErrorCode.INVALID_TIMESTAMP, because('a record timestamp is invalid')],
   [ErrorCode.CORRUPT_MESSAGE, because('its records do not match their checksum')],
   [ErrorCode.INVALID_TOPIC_EXCEPTION, because('the topic name is invalid')],
   [
