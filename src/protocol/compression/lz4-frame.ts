@@ -12,6 +12,7 @@ import { outputOfCodec, type Scratch } from './scratch.ts';
 import { xxHash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
+const CONTENT_CHECKSUM_FLAG = 0x04;
 const UNCOMPRESSED_FLAG = 0x80000000;
 
 type FrameHeader = {
@@ -100,4 +101,23 @@ function decodeBlocks(
     }
     position = nextBlock;
   }
+}
+
+/** Returns why Java's decoder cannot read a frame that `decompressLz4Frame` has accepted, or null. */
+export function findLz4Defect(input: Buffer): string | null {
+  const { blocksStart, blockSizeBytesMax, independentBlocks, blockChecksums } = readHeader(input);
+  if (!independentBlocks) return 'its LZ4 blocks are linked';
+  let position = blocksStart;
+  for (
+    let field = input.readUInt32LE(position);
+    field !== 0;
+    field = input.readUInt32LE(position)
+  ) {
+    const sizeBytes = field & 0x7fffffff;
+    if (sizeBytes === 0 || sizeBytes > blockSizeBytesMax)
+      return `an LZ4 block has ${sizeBytes} bytes`;
+    position += sizeBytes + (blockChecksums ? 8 : 4);
+  }
+  const lacksChecksum = (input[4]! & CONTENT_CHECKSUM_FLAG) !== 0 && position + 8 > input.length;
+  return lacksChecksum ? 'its LZ4 content checksum is missing' : null;
 }

@@ -80,6 +80,19 @@ export function decompressSnappy(
   );
 }
 
+/** Returns why Java's decoder cannot read input that `decompressSnappy` has accepted, or null. */
+export function findSnappyDefect(input: Buffer): string | null {
+  if (!isXerialHeader(input, 0)) return null;
+  for (let position = XERIAL_HEADER_BYTES; position < input.length; ) {
+    const sizeBytes = input.readInt32BE(position);
+    if (sizeBytes === 0) return 'a snappy block has 0 bytes';
+    position += isXerialHeader(input, position)
+      ? XERIAL_HEADER_BYTES
+      : SIZE_FIELD_BYTES + sizeBytes;
+  }
+  return null;
+}
+
 /** Compresses with xerial framing, which every consumer supports. */
 export function compressSnappy(input: Buffer): Buffer {
   return outputOfCodec(SnappyMemory, null, (memory) => {

@@ -9,6 +9,8 @@ const FRAME_BYTES_MIN = 8;
 const BLOCK_SIZE_BYTES_MAX = 128 * 1024;
 const BLOCK_HEADER_BYTES = 3;
 const CHECKSUM_BYTES = 4;
+/** The largest window that a streaming decoder accepts by default (ZSTD_WINDOWLOG_LIMIT_DEFAULT). */
+const WINDOW_BYTES_MAX = 2 ** 27;
 
 export type ZstdSizes = {
   /** Whether the input is a single frame that is not skippable, as clients write it. */
@@ -39,10 +41,31 @@ export function measureZstd(input: Buffer): ZstdSizes {
   return { isOneFrame, boundBytes, slidingWindowBytes: isSliding ? windowBytes(input) : Infinity };
 }
 
-function measureFrame(input: Buffer, start: number): { end: number; boundBytes: number } {
+/** Returns why Java's streaming decoder cannot read frames that `measureZstd` has accepted, or null. */
+export function findZstdDefect(input: Buffer): string | null {
+  for (let start = 0; start < input.length; ) {
+    const { end, blockBytesMax } = measureFrame(input, start);
+    const window =
+      input.readUInt32LE(start) === FRAME_MAGIC ? windowBytes(input.subarray(start)) : Infinity;
+    if (window > WINDOW_BYTES_MAX && window < Infinity) return 'its zstd window exceeds 128 MiB';
+    if (blockBytesMax > Math.min(window, BLOCK_SIZE_BYTES_MAX))
+      return `a zstd block has ${blockBytesMax} bytes`;
+    start = end;
+  }
+  return null;
+}
+
+function measureFrame(
+  input: Buffer,
+  start: number,
+): { end: number; boundBytes: number; blockBytesMax: number } {
   const magic = input.length - start < FRAME_BYTES_MIN ? 0 : input.readUInt32LE(start);
   if ((magic & ~0xf) === SKIPPABLE_MAGIC) {
-    return { end: start + FRAME_BYTES_MIN + input.readUInt32LE(start + 4), boundBytes: 0 };
+    return {
+      end: start + FRAME_BYTES_MIN + input.readUInt32LE(start + 4),
+      boundBytes: 0,
+      blockBytesMax: 0,
+    };
   }
   if (magic !== FRAME_MAGIC) throw malformed(`not a frame at byte ${start}`);
   const descriptor = input[start + 4] as number;
@@ -52,6 +75,7 @@ function measureFrame(input: Buffer, start: number): { end: number; boundBytes: 
   const checksumBytes = (descriptor & 0x04) !== 0 ? CHECKSUM_BYTES : 0;
   let position = start + 5 + windowDescriptorBytes + dictionaryIdBytes + contentSizeBytes;
   let boundBytes = 0;
+  let blockBytesMax = 0;
   for (;;) {
     if (position + BLOCK_HEADER_BYTES > input.length)
       throw malformed('a block header is truncated');
@@ -61,7 +85,8 @@ function measureFrame(input: Buffer, start: number): { end: number; boundBytes: 
     position += BLOCK_HEADER_BYTES + (type === 1 ? 1 : size);
     if (position > input.length || type === 3) throw malformed('a block is truncated');
     boundBytes += type === 2 ? BLOCK_SIZE_BYTES_MAX : size;
-    if ((header & 1) !== 0) return { end: position + checksumBytes, boundBytes };
+    blockBytesMax = Math.max(blockBytesMax, size);
+    if ((header & 1) !== 0) return { end: position + checksumBytes, boundBytes, blockBytesMax };
   }
 }
 

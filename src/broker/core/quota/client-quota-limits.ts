@@ -56,7 +56,7 @@ export function clientQuotaLimits(
   for (const { entity, values } of quotas) {
     const value = values.get(kind);
     if (value === undefined) continue;
-    // As in Apache Kafka, the controller accepts NaN as a quota value. NaN means no limit.
+    // As Apache Kafka did before 4.4, the controller accepts NaN as a quota value. NaN means no limit.
     const limit = Number.isNaN(value) ? Infinity : value;
     const user = entity.find(({ entityType }) => entityType === 'user')?.entityName;
     const clientId = entity.find(({ entityType }) => entityType === 'client-id')?.entityName;

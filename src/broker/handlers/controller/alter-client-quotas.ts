@@ -15,7 +15,14 @@ export function handleAlterClientQuotas(
   context: RequestContext,
   request: AlterClientQuotasRequest,
 ): void {
-  const { ticket } = context;
+  const { ticket, clientId } = context;
+  const op = request.entries
+    .flatMap(({ ops }) => ops)
+    .find((it) => !it.remove && Number.isNaN(it.value));
+  if (op !== undefined) {
+    const fields = { quota: op.key, client: clientId };
+    broker.logger.warn('a quota of NaN means no limit; Apache Kafka would refuse it', fields);
+  }
   broker.controller.submit({ kind: 'alterClientQuotas', ticket, request });
 }
 

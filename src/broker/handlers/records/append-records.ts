@@ -15,6 +15,7 @@ import { checkSchemas } from './check-schemas.ts';
 import type { ProducedData } from './legacy/legacy-produce.ts';
 import { awaitsResolution, isOutsideTransaction } from './produce-transactions.ts';
 import type { RecordPorts } from './record-ports.ts';
+import { repairFrames } from './repair-frames.ts';
 import { warnIfSequenceReused } from './reused-sequence.ts';
 
 /** The only client id that may produce to internal topics. Kafka's own admin client uses it. */
@@ -93,6 +94,7 @@ function append(
   if (errorCode === ErrorCode.NONE && broker.schemas.isEnabled) {
     errorCode = checkSchemas(broker, partition, records, validation);
   }
+  errorCode ||= repairFrames(broker, context, validationOptions, validation);
   if (errorCode !== ErrorCode.NONE) {
     answer.errorCode = errorCode;
     answer.errorMessage = validation.errorMessage;
