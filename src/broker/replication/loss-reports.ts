@@ -27,7 +27,7 @@ export class LossReports {
   /** Whether startup has found an incomplete log of one of this broker's replicas. */
   hasSuspected = false;
   private readonly node: NodeView;
-  private reports: Report[] = [];
+  private readonly reports: Map<string, Report> = new Map();
   private checkAtMs = 0;
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
@@ -43,7 +43,12 @@ export class LossReports {
     const { topic, partitionIndex } = partition;
     const subject = `${kind} in ${topic}-${partitionIndex}`;
     this.node.findings.raise(subject, { cause, sentence, topic }, 'error');
-    this.reports.push({ cause, subject, partition, untilMs: this.node.nowMs + REPORT_MS });
+    this.reports.set(`${cause} ${subject}`, {
+      cause,
+      subject,
+      partition,
+      untilMs: this.node.nowMs + REPORT_MS,
+    });
   }
 
   reportShortLog(partition: Partition, sentence: string): void {
@@ -145,7 +150,12 @@ export class LossReports {
       'cluster has lost its metadata: see "Stray directories" in docs/operating/durability.md.';
     const [subject, cause] = ['stray logs', 'recordsSetAside'] as const;
     findings.raise(subject, { cause, sentence }, 'error');
-    this.reports.push({ cause, subject, partition: null, untilMs: nowMs + REPORT_MS });
+    this.reports.set(`${cause} ${subject}`, {
+      cause,
+      subject,
+      partition: null,
+      untilMs: nowMs + REPORT_MS,
+    });
   }
 
   /** Raises the reports that no longer wait, and clears the outdated ones. */
@@ -155,13 +165,13 @@ export class LossReports {
         if (!partition.awaitsTier) this.reportShortLog(partition, sentence);
     }
     const { nowMs, findings } = this.node;
-    if (this.reports.length === 0 || nowMs < this.checkAtMs) return;
+    if (this.reports.size === 0 || nowMs < this.checkAtMs) return;
     this.checkAtMs = nowMs + CHECK_INTERVAL_MS;
-    this.reports = this.reports.filter(({ cause, subject, partition, untilMs }) => {
-      const lasts = nowMs < untilMs && partition?.log !== null;
-      if (!lasts) findings.clear(subject, cause);
-      return lasts;
-    });
+    for (const [key, { cause, subject, partition, untilMs }] of this.reports) {
+      if (nowMs < untilMs && partition?.log !== null) continue;
+      findings.clear(subject, cause);
+      this.reports.delete(key);
+    }
   }
 }
 

@@ -6,6 +6,7 @@
  * Corrupt data marks a log as uncleanable until the broker restarts. An I/O error takes the log directory offline.
  */
 
+import { AssertionError } from '../../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { offsetLines, type TopicPartitionOffset, writeLines } from '../checkpoints.ts';
 import { isDiskError } from '../disk.ts';
@@ -228,7 +229,7 @@ export class LogCleaner {
           `${stats.bytesBefore} bytes before, ${stats.bytesAfter} bytes now.`,
       );
     } catch (error) {
-      if (isDiskError(error) || cleaning.isSwapping) throw error;
+      if (isDiskError(error) || error instanceof AssertionError || cleaning.isSwapping) throw error;
       this.uncleanable.add(log);
       logger.error(
         `${log.directory} cannot be cleaned and keeps growing until the broker is restarted: ${(error as Error).message}`,

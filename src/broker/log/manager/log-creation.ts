@@ -3,15 +3,14 @@
  * written there. The first write creates the segment file, because most of thousands of partitions stay empty and each
  * file slows topic creation, startup and shutdown.
  */
-import type { Uuid } from '../../../base/uuid.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { Log } from '../log.ts';
-import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
 import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
+import type { LogIdentity } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { MissingRanges } from '../state/missing-ranges.ts';
 
@@ -19,12 +18,9 @@ export function makeEmptyLog(
   store: LogStore,
   logDirectory: LogDirectory,
   directory: string,
-  topic: string,
-  partition: number,
-  topicId: Uuid,
-  config: LogConfig,
+  identity: LogIdentity,
   startOffset: number,
-  wallMs: number,
+  wallMs: number = store.wallMs,
 ): Log {
   const { disk } = store;
   const segments = new Segments();
@@ -33,7 +29,7 @@ export function makeEmptyLog(
   segments.add(segment);
   const producers = new ProducerState(store.options.producerIdExpirationMs);
   if (startOffset > 0) producers.reset(startOffset);
-  const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, {
+  const log = new Log(store, logDirectory, directory, identity, {
     segments,
     epochs: new LeaderEpochs([]),
     producers,

@@ -25,6 +25,7 @@ import {
 import { findSuspectedLosses } from '../recovery/suspected-losses.ts';
 import { TopicIdCheckpoint } from '../recovery/topic-id-checkpoint.ts';
 import { SoundnessTasks } from '../repair/soundness-tasks.ts';
+import type { LogIdentity } from '../state/log-state.ts';
 import { LogStore, type SuspectedLoss } from '../state/log-store.ts';
 import { CaseVariants } from './case-variants.ts';
 import { Checkpointer } from './checkpointer.ts';
@@ -186,15 +187,14 @@ export class LogManager {
     directoryPath: string | null = null,
   ): Log {
     const log = this.findLog(topic, partition);
-    if (log === undefined) {
-      return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
-    }
+    const identity = { topic, partition, topicId, config };
+    if (log === undefined) return this.createLog(identity, wallMs, directoryPath);
     restoreDamagedTopicId(log, topicId);
     const strayWarning = whyStray(log, topicId);
     if (strayWarning !== null) {
       this.store.logger.warn(strayWarning);
       this.removeLog(log, 'stray');
-      return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
+      return this.createLog(identity, wallMs, directoryPath);
     }
     log.setTopicId(topicId);
     log.updateConfig(config);
@@ -203,31 +203,15 @@ export class LogManager {
     return log;
   }
 
-  private createLog(
-    topic: string,
-    partition: number,
-    topicId: Uuid,
-    config: LogConfig,
-    wallMs: number,
-    directoryPath: string | null,
-  ): Log {
+  private createLog(identity: LogIdentity, wallMs: number, directoryPath: string | null): Log {
+    const { topic, partition } = identity;
     const name = `${topic}-${partition}`;
     const path = directoryPath ?? this.moves.takePreferred(name);
     const logDirectory = this.chooseDirectory(path);
     setUnloadableAside(this.store, topic, partition);
     if (this.mustReplaceCheckpoints(name)) this.replaceCheckpoints();
     const directory = `${logDirectory.path}/${name}`;
-    const log = makeEmptyLog(
-      this.store,
-      logDirectory,
-      directory,
-      topic,
-      partition,
-      topicId,
-      config,
-      0,
-      wallMs,
-    );
+    const log = makeEmptyLog(this.store, logDirectory, directory, identity, 0, wallMs);
     // Create the metadata log's directory immediately, because the Raft quorum stores its own files there.
     if (log.isMetadataLog || this.store.mayMakeDirectory) log.ensureDirectory();
     this.logsByName.set(name, log);
@@ -309,9 +293,7 @@ export class LogManager {
   writeQueued(): void {
     const { store } = this;
     store.startWrites();
-    if (this.moves.moves.size > 0) {
-      this.moves.run();
-    }
+    if (this.moves.moves.size > 0) this.moves.run();
     this.soundness.checks.advance();
     this.startFlushes();
     store.coldReads.startQueued((log, error) => {

@@ -14,8 +14,6 @@ import { assert } from '../../../base/assert.ts';
 import { takeAll } from '../../../base/collections/take-all.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { baseOffset } from '../../../protocol/records/record-batch.ts';
-import { formatPartitionMetadata } from '../checkpoints.ts';
-import { PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -101,27 +99,15 @@ export class LogMoves {
     if (this.find(log)?.future.logDirectory === destination) return;
     this.cancel(log);
     if (log.logDirectory === destination || destination.error !== null) return;
-    const { topic, partition, topicId, config, logStartOffset } = log;
+    const { topic, partition, topicId, logStartOffset } = log;
     const { store } = this;
     log.ensureDirectory();
-    const future = makeEmptyLog(
-      store,
-      destination,
-      markedPath(store, destination, topic, partition, 'future'),
-      topic,
-      partition,
-      topicId,
-      config,
-      logStartOffset,
-      store.wallMs,
-    );
+    const directory = markedPath(store, destination, topic, partition, 'future');
+    const future = makeEmptyLog(store, destination, directory, log, logStartOffset);
     future.ensureDirectory();
     // Make the topic id durable, so that a future log left alone by a crash can be identified.
-    const path = `${future.directory}/${PARTITION_METADATA_FILE}`;
-    const isMade = store.attempt(destination, `writing ${path}`, () => {
-      store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), true);
-    });
-    if (isMade) this.begin(log, future);
+    future.restoreTopicId(topicId);
+    if (!future.isOffline) this.begin(log, future);
   }
 
   /** Cancels the log's move, if any, and deletes its future log. */
@@ -335,6 +321,7 @@ export class LogMoves {
     // A copy would not know that the log's offset gap is unresolved.
     if (log.gapStartOffset >= 0) return 'waits';
     this.align(move);
+    if (log.isOffline || future.isOffline) return 'more';
     if (future.logEndOffset < log.writtenEndOffset) return this.copy(move);
     future.updateHighWatermark(log.highWatermark);
     if (future.logEndOffset < log.logEndOffset || future.hasWriteInFlight) return 'waits';
@@ -363,6 +350,7 @@ export class LogMoves {
       move.layoutVersion = log.layoutVersion;
       move.flushOffset = -1;
       this.restart(move);
+      if (log.isOffline) return;
     }
     if (future.logEndOffset > log.logEndOffset) {
       future.truncateTo(log.logEndOffset, this.store.wallMs);

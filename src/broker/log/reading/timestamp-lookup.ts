@@ -6,7 +6,7 @@
  * Reads are synchronous. If timestamps increase with offsets, they cover one index interval and one batch. Otherwise
  * they may cover much of a segment, so the scan uses small windows and decodes only batches that reach the timestamp.
  *
- * An I/O error takes the directory offline, and the lookup returns null. Hole that may hide the result throws
+ * An I/O error takes the directory offline, and the lookup returns null. Damage that may hide the result throws
  * a ProtocolError (CORRUPT_MESSAGE) and leaves the directory online. An index entry is compared with its batch before the
  * lookup relies on it. At any sign of damage, the segment is verified and the lookup starts again.
  */

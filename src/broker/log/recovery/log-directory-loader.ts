@@ -229,8 +229,8 @@ function newLog(
   { cleanedOffsets, highWatermarks, logStartOffsets, recoveryPoints }: Checkpoints,
   isClean: boolean,
 ): Log {
-  const topicId = readTopicId(store, directory);
-  const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, parts);
+  const identity = { topic, partition, topicId: readTopicId(store, directory), config };
+  const log = new Log(store, logDirectory, directory, identity, parts);
   if (log.recoveryPoint < (recoveryPoints.get(key) ?? 0)) store.checkpointsAreAhead = true;
   const cleanedEndOffset = cleanedOffsets.get(key) ?? -1;
   if (cleanedEndOffset <= log.logEndOffset) log.onCleaned(cleanedEndOffset);

@@ -6,10 +6,13 @@
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import {
   baseOffset,
+  batchSizeBytes,
   HEADER_SIZE_BYTES,
   lastOffset,
+  lastOffsetDelta,
   MAGIC_V2,
   magic,
+  recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import type { CheckedBatches } from '../batch-checks.ts';
 import { parsePartitionMetadata } from '../checkpoints.ts';
@@ -29,8 +32,10 @@ import { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
-import { type Evidence, factsOf, type Hole, type OffsetRange } from '../scan/hole.ts';
+import { plainBounds } from '../scan/batch-order.ts';
+import { type Evidence, factsOf, type Hole } from '../scan/hole.ts';
 import { type HoleFacts, judge } from '../scan/recovery-table.ts';
+import { SegmentScan } from '../scan/segment-scan.ts';
 import { OFFSET_ENTRY_BYTES } from '../segments/offset-index.ts';
 import { Segment } from '../segments/segment.ts';
 import { Segments } from '../segments/segments.ts';
@@ -40,6 +45,7 @@ import type { LogParts } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { describeGaps, MissingRanges } from '../state/missing-ranges.ts';
 import { producersAt, rebuildProducers } from '../state/producer-rebuild.ts';
+import { runBlocking } from '../tasks/task.ts';
 import { jitterMs } from '../writing/log-roll.ts';
 import { epochsOfFile, findOldEpochs } from './epoch-loader.ts';
 import { removeLeftovers } from './leftovers.ts';
@@ -98,6 +104,7 @@ class LogLoader {
   /** The offset below which records are deleted, or replaced by a snapshot of the metadata. */
   private deletedEndOffset: number;
   private hasEpochFile = false;
+  private wasCompacted = false;
   private epochs: LeaderEpochs;
   private snapshots: ProducerSnapshots;
   private recoveryPoint: number;
@@ -219,6 +226,7 @@ class LogLoader {
       if (base < 0 || byName.has(offsetName(base) + LOG_SUFFIX)) continue;
       if (/\.(index|timeindex|txnindex)$/.test(file.name)) disk.remove(`${directory}/${file.name}`);
     }
+    const unread: Segment[] = [];
     for (let i = 0; i < logs.length; i++) {
       const file = logs[i]!;
       const base = offsetOfName(file.name);
@@ -241,29 +249,44 @@ class LogLoader {
       if (!isSane || (isActive && !this.leadsToBatch(segment)))
         this.rebuildIndexes(segment, endOffset);
       else if (isActive) this.checkEnd(segment);
-      else if (this.request.writer === 'foreign') this.adoptGap(segment, endOffset);
+      else unread.push(segment);
     }
+    if (this.request.writer === 'foreign') for (const segment of unread) this.adoptGap(segment);
   }
 
   /** Judges the gap after a segment that is not read, while the checkpoints still show that another program wrote it. */
-  private adoptGap(segment: Segment, endOffset: number): void {
+  private adoptGap(segment: Segment): void {
+    const endOffset = this.segments.after(segment)!.baseOffset;
+    // The time index usually names the last batch, which shows without a read that there is no gap.
+    if (
+      endOffset <= this.request.cleanedEndOffset ||
+      segment.offsetOfMaxTimestamp === endOffset - 1
+    )
+      return;
     const { nextOffset: startOffset, isWhole } = readSegmentEnd(segment);
     const gap = { startOffset, endOffset, bytes: 'none' } as const;
+    const evidence = this.evidenceFor(segment, Infinity);
     // The first check of the segment finds any other verdict again.
-    if (
-      isWhole &&
-      startOffset < endOffset &&
-      judge(factsOf(gap, this.evidenceFor(segment, Infinity), false)) === 'assumed'
-    )
-      this.assume(gap);
+    if (isWhole && startOffset < endOffset && judge(factsOf(gap, evidence, false)) === 'assumed')
+      this.missing.note('expected', gap);
     if (segment.areIndexesPersisted) segment.dropIndexes();
   }
 
-  private assume(gap: OffsetRange): void {
-    this.missing.note('expected', gap);
-    this.warn(
-      `${describeGaps([gap])} are absent; assuming that compaction on another replica has removed them`,
-    );
+  /** Returns whether this segment or a neighbor has a gap or a thinned batch, which no removed file explains. */
+  private showsCompaction(segment: Segment): boolean {
+    const at = this.segments.all.indexOf(segment);
+    for (const it of this.segments.all.slice(Math.max(0, at - 1), at + 2)) {
+      if (this.wasCompacted) break;
+      const bounds = plainBounds(it.baseOffset, it.sizeBytes, Infinity);
+      const scan: SegmentScan = new SegmentScan(it.file, bounds, (batch, i, positionBytes) => {
+        // A gap before the last batch may be the one in question.
+        const hasGaps =
+          scan.order.hasGaps && positionBytes + batchSizeBytes(batch, i) < it.sizeBytes;
+        this.wasCompacted ||= hasGaps || recordCount(batch, i) <= lastOffsetDelta(batch, i);
+      });
+      runBlocking(this.store, scan.run());
+    }
+    return this.wasCompacted;
   }
 
   /** Finds the log end offset after a clean shutdown. If anything contradicts the last headers, it reads the whole segment. */
@@ -366,7 +389,7 @@ class LogLoader {
     const result = new SegmentRecovery(this.store, segment, request).run();
     const { removed, rest } = result;
     for (const part of rest) this.segments.add(part);
-    for (const gap of result.assumed) this.assume(gap);
+    for (const gap of result.assumed) this.missing.note('expected', gap);
     for (const { startOffset, verdict, ...hole } of kind === 'partition' ? removed : []) {
       const gap = { startOffset, endOffset: verdict === 'end' ? endOffset : hole.endOffset };
       if (startOffset < gap.endOffset && gap.endOffset < Infinity) this.missing.note('lost', gap);
@@ -397,9 +420,17 @@ class LogLoader {
       writer,
       flushedEndOffset,
       cleanEndOffset: isClean ? recoveryPoint : 0,
-      checkpointedOffset: Math.max(recoveryPoint, highWatermark),
-      excuseFor: (range, hasGaps) =>
-        missing.excuseFor(context, range, hasGaps || hasRecordedGap || segment.soundness.hasGaps),
+      checkpointedOffsets: [recoveryPoint, highWatermark],
+      excuseFor: (range, hasGaps) => {
+        const excuse = missing.excuseFor(
+          context,
+          range,
+          hasGaps || hasRecordedGap || segment.soundness.hasGaps,
+        );
+        const looksFurther =
+          excuse === 'policy' && writer === 'foreign' && range.endOffset < Infinity;
+        return looksFurther && this.showsCompaction(segment) ? 'otherGaps' : excuse;
+      },
       isIndexed: (range) => segment.indexesRecordsIn(range),
     };
   }

@@ -1,6 +1,6 @@
 /**
  * Recovers one segment after an unclean shutdown, or when its indexes are unusable (Kafka's LogSegment.recover). Indexes,
- * leader epochs and producer state are rebuilt from the sound batches. Recovery decides nothing itself: it
+ * leader epochs and producer state are rebuilt from the sound batches. For the holes, it
  * applies the verdicts of `scan/recovery-table.ts`.
  *
  * Unlike Kafka, it keeps the batches after a hole. If offsets 5 to 9 are lost, the file is cut after offset 4, and the rest

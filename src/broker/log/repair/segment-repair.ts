@@ -204,19 +204,12 @@ export class SegmentRepair {
     log.markUncleanedFrom(copy.baseOffset);
     if (log.isOffline) return;
     const damage = group.flatMap(({ soundness }) => soundness.damage);
-    yield* swapIn(
-      log,
-      copy,
-      group,
-      endOffset,
-      new SlicePacer(),
-      () => false,
-      () => {
-        this.isReplaced = true;
-        this.repaired = damage;
-        this.onReplaced(copy, group, { ...report, indexFaults: [], hasOtherAborts: false });
-      },
-    );
+    const onSwapped = (): void => {
+      this.isReplaced = true;
+      this.repaired = damage;
+      this.onReplaced(copy, group, { ...report, indexFaults: [], hasOtherAborts: false });
+    };
+    yield* swapIn(log, copy, group, endOffset, new SlicePacer(), () => false, onSwapped);
   }
 
   /** Returns the next batches of the range: none at its end, and null if no replica can supply them. */

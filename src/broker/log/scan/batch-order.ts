@@ -42,7 +42,7 @@ export type OrderFault = {
 };
 
 const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
-/** No rollback of the metadata undoes this many elections of one partition. */
+/** No partition has this many elections between two batches, and no rollback of the metadata undoes as many. */
 const EPOCH_STEP_MAX = 0xffff;
 
 /** Returns the bounds for a scan that looks only for invalid bytes. */
@@ -83,8 +83,9 @@ export class BatchOrder {
 
   /** Returns whether any history of elections could give the next batch this epoch. */
   admitsEpoch(leaderEpoch: number): boolean {
-    const known = Math.max(this.leaderEpoch, this.bounds.epochAt(this.nextOffset));
-    return leaderEpoch >= -1 && (known < 0 || leaderEpoch - known <= EPOCH_STEP_MAX);
+    const cached = this.bounds.epochAt(this.nextOffset);
+    const step = leaderEpoch - Math.max(this.leaderEpoch, cached);
+    return leaderEpoch >= -1 && (cached < 0 || step <= EPOCH_STEP_MAX);
   }
 
   /** Returns whether the batch continues the log exactly as expected, so that it needs no `findFault`. */
@@ -140,7 +141,11 @@ export class BatchOrder {
     if (leaderEpoch === cached) return false;
     const cachedAfter = bounds.epochAt(Math.max(last + 1, next?.baseOffset ?? 0));
     const after = next?.leaderEpoch ?? (bounds.areEpochsStale ? -1 : cachedAfter);
-    if (leaderEpoch < -1) return true;
+    if (
+      leaderEpoch < -1 ||
+      (after === before && after >= 0 && leaderEpoch - after > EPOCH_STEP_MAX)
+    )
+      return true;
     if (leaderEpoch > after && !this.admitsEpoch(leaderEpoch)) return true;
     // If the neighbors contradict the cache too, the cache is what is wrong.
     if (cached < 0 || !this.agreesWithCache || after !== cachedAfter) return false;

@@ -21,8 +21,8 @@ export type Evidence = Pick<HoleFacts, 'log' | 'writer'> & {
   readonly flushedEndOffset: number;
   /** The log end offset that a clean shutdown has recorded, or 0. */
   readonly cleanEndOffset: number;
-  /** The higher one of the checkpointed recovery point and high watermark. */
-  readonly checkpointedOffset: number;
+  /** The checkpointed recovery point and high watermark. */
+  readonly checkpointedOffsets: readonly number[];
   /** `hasGaps` means that there are gaps between the segment's sound batches. */
   excuseFor(range: OffsetRange, hasGaps: boolean): HoleFacts['excuse'];
   isIndexed(range: OffsetRange): boolean;
@@ -34,7 +34,7 @@ export const ONLY_BYTES: Evidence = {
   writer: 'own',
   flushedEndOffset: Infinity,
   cleanEndOffset: 0,
-  checkpointedOffset: 0,
+  checkpointedOffsets: [],
   excuseFor: () => 'compacted',
   isIndexed: () => false,
 };

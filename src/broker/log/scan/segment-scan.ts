@@ -15,6 +15,7 @@ import {
   MAGIC_V2,
   magic,
   partitionLeaderEpoch,
+  recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { LogFile } from '../file-pool.ts';
@@ -31,7 +32,7 @@ import { countOffsets, hasLostWrite, isZeroed } from './broken-batch.ts';
 import { FileWindow } from './file-window.ts';
 import { factsOf, type Hole, type OffsetRange } from './hole.ts';
 import { isLegacyMessage, legacyMessageBytes } from './legacy-message-format.ts';
-import { judge, type Verdict } from './recovery-table.ts';
+import { type HoleFacts, judge, type Verdict } from './recovery-table.ts';
 
 /** Receives each sound batch, in order. The bytes are valid only during the call. */
 export type BatchVisitor = (buffer: Buffer, at: number, positionBytes: number) => void;
@@ -125,14 +126,11 @@ export class SegmentScan {
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
       const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
-      const bytes = yield* this.classify(confirmedEnd >= 0);
       const resumeBytes =
         confirmedEnd >= 0 ? confirmedEnd : yield* this.findResumption(positionBytes);
-      this.reject(
-        bytes === 'oldFormat' ? yield* this.nameFormat() : frameFault,
-        bytes,
-        resumeBytes,
-      );
+      const bytes = yield* this.classify(confirmedEnd >= 0);
+      const reason = bytes === 'oldFormat' ? yield* this.nameFormat() : frameFault;
+      this.reject(reason, bytes, resumeBytes);
       return;
     }
     if (!order.isRegular(window.buffer, window.at(positionBytes))) {
@@ -164,11 +162,12 @@ export class SegmentScan {
     const [expected, claimed] = [order.nextOffset, baseOffset(buffer, at)];
     const endOffset = lastOffset(buffer, at) + 1;
     if (bounds.endOffset !== Infinity || this.open !== null || claimed === expected) return null;
-    if (endOffset <= evidence.checkpointedOffset) return null;
-    const isRefuted = endOffset - (claimed - expected) === evidence.checkpointedOffset;
+    let end: HoleFacts['end'] = 'claimed';
+    if (evidence.checkpointedOffsets.includes(endOffset)) end = 'confirmed';
+    else if (evidence.checkpointedOffsets.includes(endOffset - claimed + expected)) end = 'refuted';
     const gap = { startOffset: expected, endOffset: claimed, bytes: 'none' } as const;
     const facts = factsOf(gap, evidence, order.hasGaps);
-    if (this.maySkip(gap, judge({ ...facts, end: isRefuted ? 'refuted' : 'claimed' }))) return null;
+    if (this.maySkip(gap, judge({ ...facts, end }))) return null;
     return { reason: `it starts at offset ${claimed}, not at ${expected}`, includesNext: false };
   }
 
@@ -177,7 +176,7 @@ export class SegmentScan {
     return verdict === 'harmless' || verdict === 'assumed';
   }
 
-  /** Tells what the rejected batch looks like. `isWhole` means that its CRC has confirmed where it ends. */
+  /** Tells what the rejected batch looks like. `isWhole` means that something other than its length shows where it ends. */
   private *classify(isWhole: boolean): Task<Hole['bytes']> {
     const { positionBytes } = this;
     if (this.open !== null) return this.open.bytes;
@@ -278,20 +277,33 @@ export class SegmentScan {
     );
   }
 
-  /** The CRC does not cover the length. Returns the following header, or the end of the file, at which it matches, or -1. */
+  /**
+   * Returns where a batch ends whose length may be wrong, or -1: at the header up to which its CRC matches, or at the batch
+   * that continues its offsets. Without this, a raised length would hide all later batches.
+   */
   private *findConfirmedEnd(positionBytes: number): Task<number> {
     const { window } = this;
     const limitBytes = positionBytes + UNCONFIRMED_BYTES_MAX;
     const header = yield* this.bytesAt(positionBytes, HEADER_SIZE_BYTES);
     if (header.length === 0) return -1;
     const lastEnds = [positionBytes + batchSizeBytes(header, 0), limitBytes, window.sizeBytes];
+    const nextOffsets = [lastOffset(header, 0) + 1, this.order.nextOffset + recordCount(header, 0)];
+    const hasHeader = this.isTrustedHeader(header);
+    let successorBytes = -1;
     let endBytes = positionBytes + HEADER_SIZE_BYTES - 1;
     for (let tries = 0; tries < END_CANDIDATES_MAX; tries++) {
       endBytes = yield* this.findHeader(endBytes + 1, limitBytes);
       if (yield* this.matchesCrc(positionBytes, endBytes - positionBytes)) return endBytes;
+      if (endBytes === lastEnds[0]) return -1;
       if (lastEnds.includes(endBytes)) break;
+      const isIntact =
+        hasHeader && successorBytes < 0 && (yield* this.loadBatch(endBytes)) === null;
+      const offset = isIntact ? baseOffset(window.buffer, window.at(endBytes)) : -1;
+      if (offset > this.order.nextOffset && nextOffsets.includes(offset)) successorBytes = endBytes;
     }
-    return -1;
+    return successorBytes >= 0 && (yield* this.followChain(successorBytes)) < 0
+      ? successorBytes
+      : -1;
   }
 
   /** Returns the position of the next plausible header, or else `limitBytes` or the end of the file. */

@@ -68,7 +68,8 @@ export function applyReport(
     report.undecidedOffsets,
   );
   const oldFormat = describeOldFormat(segment.file.path, damage);
-  if (oldFormat !== null) store.logger.error(`${oldFormat}. Readers get KAFKA_STORAGE_ERROR.`);
+  if (oldFormat !== null && !hadDamage)
+    store.logger.error(`${oldFormat}. Readers get KAFKA_STORAGE_ERROR.`);
   if (hadDamage || soundness.damage.length > 0) {
     soundness.distrust();
     store.coldReads.forget(log);

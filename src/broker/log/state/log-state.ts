@@ -43,6 +43,8 @@ type Dirty = {
   truncation: boolean;
 };
 
+export type LogIdentity = Pick<LogState, 'topic' | 'partition' | 'topicId' | 'config'>;
+
 /** The initial state of a log, either loaded from disk or empty. */
 export type LogParts = {
   readonly segments: Segments;
@@ -114,10 +116,7 @@ export class LogState {
     store: LogStore,
     logDirectory: LogDirectory,
     directory: string,
-    topic: string,
-    partition: number,
-    topicId: Uuid,
-    config: LogConfig,
+    { topic, partition, topicId, config }: LogIdentity,
     parts: LogParts,
   ) {
     this.topic = topic;

@@ -114,7 +114,7 @@ export class FreshCopies {
     this.discard(following);
     const { store } = this.logs;
     const log = following.partition.log!;
-    const { logDirectory, topic, partition, topicId, config } = log;
+    const { logDirectory, topic, partition } = log;
     if (!this.hasSpace(log)) {
       return (
         `the compacted log must be copied again, which needs ${log.sizeBytes} bytes of free space: free some, or ` +
@@ -127,11 +127,7 @@ export class FreshCopies {
     );
     const path = markedPath(store, logDirectory, topic, partition, 'delete');
     const startOffset = Math.max(log.logStartOffset, leaderStartOffset);
-    const identity = [topic, partition, topicId] as const;
-    this.copies.set(
-      following,
-      makeEmptyLog(store, logDirectory, path, ...identity, config, startOffset, store.wallMs),
-    );
+    this.copies.set(following, makeEmptyLog(store, logDirectory, path, log, startOffset));
     return null;
   }
 

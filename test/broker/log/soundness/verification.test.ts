@@ -2,10 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import { formatLines, formatWithChecksum } from '../../../../src/broker/log/checkpoints.ts';
 import type { Log } from '../../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
+import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
   setBaseOffset,
   setPartitionLeaderEpoch,
@@ -125,6 +127,75 @@ describe('recovery', () => {
       }
     },
   );
+
+  it.each<[string, number[][], number[]]>([
+    [
+      'the length and a record of one batch',
+      [
+        [2, 9],
+        [2, 70],
+      ],
+      [2, 3],
+    ],
+    [
+      'the last two batches',
+      [
+        [4, 70],
+        [5, 70],
+      ],
+      [4, 6],
+    ],
+  ])('recovery removes nothing after damage to %s', (_what, places, range) => {
+    const { disk } = written(6);
+    for (const at of places.map(([batch, byte]) => positionOf(disk, batch!) + byte!))
+      flipBits(disk, `${FIRST}.log`, at, 1);
+    const { log } = reopen(disk);
+    expect([log.logEndOffset, rangesOf(log)]).toEqual([6, [range]]);
+  });
+
+  it('recovery keeps a marker with two changed bytes, although it ends with zeros', () => {
+    const { disk, manager, log } = written(1);
+    log.appendAsLeader(buildEndTxnMarkerBatch(true, 0, 7, 0, WALL_MS), 0, WALL_MS, 'coordinator');
+    settle(disk, manager);
+    for (const at of [30, 40]) flipBits(disk, `${FIRST}.log`, positionOf(disk, 1) + at, 1);
+    expect(rangesOf(reopen(disk).log)).toEqual([[1, 2]]);
+  });
+
+  it.each([formatWithChecksum, formatLines])(
+    'a checkpoint beyond a moved last batch does not confirm it (%#)',
+    (format) => {
+      const { disk } = written(5);
+      disk.writeFileAtomic('/data/replication-offset-checkpoint', format(['topic 0 40']), true);
+      flipBits(disk, `${FIRST}.log`, positionOf(disk, 4) + 7, 24);
+      expect(rangesOf(reopen(disk).log)).toEqual([[4, 5]]);
+    },
+  );
+
+  it('a checkpoint refutes a moved last batch in a segment with other gaps', () => {
+    const { disk, manager, log } = written(1);
+    for (const baseOffset of [2, 3, 4])
+      log.appendAsFollower(batchOf(['v'], { baseOffset, partitionLeaderEpoch: 0 }), WALL_MS);
+    manager.closeCleanly();
+    flipBits(disk, `${FIRST}.log`, positionOf(disk, 3) + 7, 24);
+    expect(rangesOf(reopen(disk).log)).toEqual([[4, 5]]);
+  });
+
+  it("a removed segment in Apache Kafka's directory is damage, unless its neighbors are compacted", () => {
+    const { disk, manager, log } = written(30);
+    manager.closeCleanly();
+    const { baseOffset } = log.segments.at(1)!;
+    for (const suffix of ['.log', '.index', '.timeindex'])
+      disk.remove(log.segments.at(1)!.pathOf(suffix));
+    disk.writeFileAtomic(
+      '/data/recovery-point-offset-checkpoint',
+      formatLines(['topic 0 30']),
+      true,
+    );
+    const opened = reopen(disk);
+    expect(() => readValues(disk, opened.manager, opened.log)).toThrow(
+      `read at ${baseOffset}: failed`,
+    );
+  });
 
   it('recovery keeps a sound batch between two writes that are torn at any byte', () => {
     for (let at = 0; at < positionOf(written(2).disk, 1) - 1; at++) {
