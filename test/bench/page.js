@@ -24,19 +24,24 @@ const TIMES = {
 };
 
 /** Each title maps to a benchmark and a load, which has a row for its throughput and one for its CPU time. */
-const LOADS = {
+const PREBUILT_LOADS = {
+  Produce: ['capacity', 'produce'],
+  'Produce, 16 KB batches, 1 connection': ['capacity', 'produce, 16 KB batches, 1 connection'],
+  'Produce, one record per request': ['capacity', 'produce, one record per request'],
+  'Produce, lz4': ['capacity', 'produce, lz4'],
+  'Produce, snappy': ['capacity', 'produce, snappy'],
+  'Produce, zstd': ['capacity', 'produce, zstd'],
+  'Produce, gzip': ['capacity', 'produce, gzip'],
+  'Consume, 1 connection': ['capacity', 'consume, 1 connection'],
+  'Consume, 4 connections': ['capacity', 'consume, 4 connections'],
+};
+
+const CLIENT_LOADS = {
   Produce: ['produce', '1 KB'],
-  'Produce, 100 B records': ['produce', '100 B'],
-  'Produce, 8 producers': ['produce', '1 KB, 8 producers'],
-  'Produce, lz4': ['produce', '1 KB, lz4'],
-  'Produce, snappy': ['produce', '1 KB, snappy'],
-  'Produce, zstd': ['produce', '1 KB, zstd'],
-  'Produce, gzip': ['produce', '1 KB, gzip'],
   'Produce, TLS': ['tls', 'produce'],
   'Produce, to a disk': ['disk', 'produce'],
   'Produce, 3 replicas': ['replicated', '1 KB'],
   Consume: ['consume', 'catch-up'],
-  'Consume, 4 groups': ['consume', 'catch-up, 4 groups'],
   'Consume, TLS': ['tls', 'catch-up'],
   'Consume, cold from a disk': ['disk', 'cold catch-up'],
   'Consume, share group of 4': ['share', 'share group'],
@@ -57,14 +62,15 @@ const LIBRARIES = {
 const HEADLINE = {
   'starts in': TIMES['Startup, until the first response'],
   'idles in': TIMES['Idle memory'],
-  'accepts 1 KB records at': ['produce', '1 KB: throughput'],
 };
 
 const OLDEST_NODE = 'oldest-node';
 
 /** The benchmarks that the page shows. `npm run bench -- manual` measures them in one run. */
 export const MANUAL = [
-  ...new Set([TIMES, LOADS, LIBRARIES].flatMap(Object.values).map(([name]) => name)),
+  ...new Set(
+    [TIMES, PREBUILT_LOADS, CLIENT_LOADS, LIBRARIES].flatMap(Object.values).map(([name]) => name),
+  ),
   OLDEST_NODE,
 ];
 
@@ -115,8 +121,8 @@ function comparisons(reports, titles, needsCause) {
   });
 }
 
-function loads(reports) {
-  return Object.entries(LOADS).flatMap(([title, [name, load]]) => {
+function loads(reports, titles) {
+  return Object.entries(titles).flatMap(([title, [name, load]]) => {
     const [rate, cpu] = ['throughput', 'CPU'].map((it) => findRow(reports, name, `${load}: ${it}`));
     if (rate === undefined || cpu === undefined) return [];
     const figures = [rate.ours, rate.theirs, rate.ratio, cpu.ratio].map(formatNumber);
@@ -153,7 +159,8 @@ export function sectionsOf(reports) {
       ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio'],
       comparisons(reports, TIMES, isBehind),
     ),
-    loads: table(['Load', ...rates], loads(reports)),
+    loads: table(['Load', ...rates], loads(reports, PREBUILT_LOADS)),
+    clients: table(['Load', ...rates], loads(reports, CLIENT_LOADS)),
     libraries: table(
       ['Measurement', 'Odradek', 'The other', 'Ratio'],
       comparisons(reports, LIBRARIES, fallsShort),
@@ -185,6 +192,13 @@ export function headline(reports) {
     const [ours, theirs] = figuresOf(row);
     return `${phrase} ${ours} (Apache Kafka: ${theirs})`;
   });
+  const ratios = [PREBUILT_LOADS, CLIENT_LOADS]
+    .flatMap(Object.values)
+    .flatMap(([name, load]) => findRow(reports, name, `${load}: throughput`)?.ratio ?? []);
+  if (ratios.length > 0) {
+    const range = [Math.min(...ratios), Math.max(...ratios)].map(formatNumber).join(' to ');
+    phrases.push(`has ${range} times Apache Kafka's throughput, depending on the load`);
+  }
   if (phrases.length === 0) return '';
   return `In the benchmarks, Odradek ${new Intl.ListFormat('en').format(phrases)}.\n`;
 }

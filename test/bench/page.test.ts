@@ -16,6 +16,7 @@ type Report = {
 type Reporting = { Report: new (name: string, title: string, kinds: string[]) => Report };
 type Page = {
   sectionsOf(reports: object[]): { times: string; loads: string };
+  headline(reports: object[]): string;
   findGaps(reports: object[]): string[];
 };
 type ResultsPage = { missedGoals(reports: object[]): Listing };
@@ -23,7 +24,7 @@ type Listing = { text: string; missing: string[] };
 
 // The benchmarks are plain JavaScript, so that they run on any Node without a build.
 const { Report } = (await import(`${import.meta.dirname}/report.js`)) as Reporting;
-const { findGaps, sectionsOf } = (await import(`${import.meta.dirname}/page.js`)) as Page;
+const { findGaps, headline, sectionsOf } = (await import(`${import.meta.dirname}/page.js`)) as Page;
 const { missedGoals } = (await import(`${import.meta.dirname}/results-page.js`)) as ResultsPage;
 
 /** Returns the report as `publish` reads it, from JSON. */
@@ -48,11 +49,11 @@ it('shows one median for each broker, and no causes where Odradek is ahead', () 
 });
 
 it('gives the cause beside each load that is behind or misses its goal', () => {
-  const produce = new Report('produce', 'one broker', ['odradek', 'kafka']);
+  const produce = new Report('capacity', 'one broker', ['odradek', 'kafka']);
   for (const [load, rate, ratioMin] of [
-    ['1 KB', 19_995, undefined],
-    ['100 B', 10_000, undefined],
-    ['1 KB, gzip', 21_000, 1.1],
+    ['produce', 19_995, undefined],
+    ['produce, lz4', 10_000, undefined],
+    ['produce, zstd', 21_000, 1.1],
   ] as const) {
     const more = { better: 'higher', ...(ratioMin === undefined ? {} : { goal: { ratioMin } }) };
     produce.add('odradek', `${load}: throughput`, 'MB/s', rate, more);
@@ -62,9 +63,24 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
   }
   expect(sectionsOf([kept(produce)]).loads.match(/^\| Produce.*/gm)).toEqual([
     '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
-    expect.stringMatching(/^\| Produce, 100 B records .* 0.50 \| The producer is the bottleneck/),
-    expect.stringMatching(/^\| Produce, gzip .* 1.05 \| 0.50 \| The producer's one compressing/),
+    expect.stringMatching(/^\| Produce, lz4 .* 0.50 \| Both cores are nearly full/),
+    expect.stringMatching(/^\| Produce, zstd .* 1.05 \| 0.50 \| Both brokers fill/),
   ]);
+});
+
+it('gives the range of all throughput ratios in the README', () => {
+  const reports = [
+    ['capacity', 'produce, zstd', 5],
+    ['produce', '1 KB', 15],
+    ['tls', 'catch-up', 20],
+  ] as const;
+  const published = reports.map(([name, load, rate]) => {
+    const report = new Report(name, 'title', ['odradek', 'kafka']);
+    report.add('odradek', `${load}: throughput`, 'MB/s', rate);
+    report.add('kafka', `${load}: throughput`, 'MB/s', 10);
+    return kept(report);
+  });
+  expect(headline(published)).toContain("has 0.50 to 2.00 times Apache Kafka's throughput");
 });
 
 it('reports absent benchmarks, figures of several commits, and rows without a cause', () => {

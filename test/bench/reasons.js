@@ -37,15 +37,33 @@ const REASONS = [
       'Log recovery reads the most recent data and verifies its checksums before the broker serves it. That takes both cores and most of the time.',
   },
   {
-    bench: 'produce',
-    row: /^100 B.*throughput$/,
+    bench: 'capacity',
+    row: /^produce: /,
     reason:
-      'The producer is the bottleneck: with small records, it needs more CPU time than the broker.',
+      "Receiving and CRC-32C stay on the event loop, so the second core is partly idle. CRC-32C takes a fifth of the broker's CPU time.",
   },
   {
-    bench: 'produce',
-    row: /(gzip|zstd|snappy|lz4): throughput$/,
-    reason: "The producer's one compressing thread limits both brokers.",
+    bench: 'capacity',
+    row: /16 KB/,
+    reason:
+      'The system calls that write a batch and send its response take 44 % of the event loop, and CRC-32C 7 %.',
+  },
+  {
+    bench: 'capacity',
+    row: /lz4|snappy/,
+    reason:
+      'Both cores are nearly full. The decoder is WebAssembly, and the second thread adds a fifth to a third to the CPU time.',
+  },
+  {
+    bench: 'capacity',
+    row: /zstd/,
+    reason: 'Both brokers fill both cores, and both decompress with libzstd.',
+  },
+  {
+    bench: 'capacity',
+    row: /^consume/,
+    reason:
+      'Both brokers use `sendfile`. One core sends, and the other receives for the load generator.',
   },
   {
     bench: 'produce',
@@ -60,27 +78,8 @@ const REASONS = [
   },
   {
     bench: 'produce',
-    row: /lz4/,
-    reason: 'Both decompress each batch to validate it.',
-  },
-  {
-    bench: 'produce',
-    row: /call per record/,
-    reason:
-      "One call and one copy per record raise the client's CPU time by two thirds, and new memory pages cost more than reused ones. " +
-      'Both costs are the same with either broker.',
-  },
-  {
-    bench: 'produce',
     row: /^1 KB: /,
     reason: ONE_THREAD,
-  },
-  {
-    bench: 'produce',
-    row: /8 producers/,
-    reason:
-      "The kernel takes two thirds of the broker's time. Writing in the thread pool only moves that work, because the " +
-      'producers leave no core idle.',
   },
   {
     bench: 'consume',
@@ -202,19 +201,6 @@ const REASONS = [
       'One thread fetches the records, decodes them, checks each value against the inferred column types and writes it to a temporary ' +
       'file, and the query starts only after that. The check takes about a third of that thread, decoding a quarter, and writing a ' +
       'quarter. DuckDB then parses the JSON once for each field of the query.',
-  },
-  {
-    bench: 'embedded',
-    row: /^JUnit/,
-    reason:
-      "About 1.2 s pass after the set-up, while a cold JVM loads Kafka's clients and they join a group. That alone is nearly the goal. " +
-      'With `@EmbeddedKafka`, the broker has already loaded many of those classes during the set-up.',
-  },
-  {
-    bench: 'embedded',
-    row: /^Spring/,
-    reason:
-      "Spring Boot's own startup takes over 3 s, which is more than the goal allows even for a broker that starts in no time.",
   },
   {
     bench: 'stalls',

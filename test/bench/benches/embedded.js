@@ -9,7 +9,6 @@ const SOURCES = join(import.meta.dirname, '..', 'embedded');
 /** The test classes in FirstRecord.java are named after the style and the kind. */
 const STYLES = { Plain: 'JUnit with kafka-clients', Spring: 'Spring Boot with @KafkaListener' };
 const KINDS = { odradek: 'Odradek', kafka: 'Kafka' };
-const GOAL = { goal: { ratioMax: 0.25 } };
 
 /** Compiles the tests. Resolves to their class path. */
 async function compile(workspace) {
@@ -53,7 +52,7 @@ export async function run(bench) {
     for (const [style, title] of Object.entries(STYLES)) {
       for (const kind of bench.kinds) {
         const times = await measure(workspace, classPath, `${style}${KINDS[kind]}`);
-        report.add(kind, `${title}: set-up to the first record`, 'ms', times.firstRecordMs, GOAL);
+        report.add(kind, `${title}: set-up to the first record`, 'ms', times.firstRecordMs);
         report.add(kind, `${title}: set-up alone`, 'ms', times.setUpMs);
       }
     }

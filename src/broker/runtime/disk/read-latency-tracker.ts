@@ -3,7 +3,7 @@
  *
  * Reading a megabyte from the page cache takes 0.1 to 0.2 ms. The thread pool adds two context switches and an event,
  * and the bytes have left the CPU cache by the time they are sent. That costs a fifth of the CPU time of a catch-up
- * read (`npm run bench -- consume`, pool and loop in alternation: 0.72 and 0.56 s per GB with one consumer, 0.68 and
+ * read (`npm run bench -- consume --full`, pool and loop in alternation: 0.72 and 0.56 s per GB with one consumer, 0.68 and
  * 0.54 with eight, 0.68 and 0.58 with four groups). A read from the disk, however, blocks the loop for milliseconds.
  * Node has no RWF_NOWAIT to tell the two cases apart in advance, so the moving average of recent reads decides. A
  * single slow read may only have been preempted.
