@@ -2,7 +2,7 @@
 import { messageOf } from '../../base/error-message.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import type { AuditFinding, AuditReport } from '../../testing/audit/core/report-types.ts';
-import { fetchAudit, requestTesting } from '../../testing/audit/remote-audit.ts';
+import { fetchAudit, listsApplication, requestTesting } from '../../testing/audit/remote-audit.ts';
 import type { ChaosKind } from '../../testing/chaos/core/chaos-kinds.ts';
 import type { ChaosFault } from '../../testing/chaos/core/fault-text.ts';
 import { printNote } from '../output.ts';
@@ -107,12 +107,9 @@ async function observe(
   try {
     const audit = await fetchAudit(adminUrl, { accept });
     const { items: faults } = (await requestTesting(adminUrl, 'chaos')) as { items: ChaosFault[] };
-    const hasRecords = audit.producedRecords + audit.fetchedRecords > 0;
     // The run's own broker reports its first client to this process.
-    if (name === null) return { audit, faults, hasClient: hasRecords };
-    const hasClient =
-      hasRecords ||
-      ((await requestTesting(adminUrl, 'requests')) as { items: unknown[] }).items.length > 0;
+    if (name === null) return { audit, faults, hasClient: false };
+    const hasClient = await listsApplication(adminUrl, 'requests');
     return withName({ audit, faults, hasClient }, name, ordinal);
   } catch (error) {
     const what = name === null ? 'the audit' : `the audit of ${name}`;

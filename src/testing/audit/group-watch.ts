@@ -141,7 +141,15 @@ export function watchCommit(watched: Watched): Watch {
       for (const { partitionIndex, committedOffset: offset } of topic.partitions) {
         const history = historyOf(watched, topic, partitionIndex);
         const isCompacted = (): boolean => hasCompaction(watched, history.name.topic);
-        const commit = { client, groupId, memberId, history, offset, isCompacted };
+        const commit = {
+          client,
+          groupId,
+          memberId,
+          history,
+          offset,
+          isCompacted,
+          wallMs: watched.node.wallMs,
+        };
         if (!stored.has(history)) audit.commits.onRefused(commit);
         else if (transactionalId === undefined) audit.onCommitted(commit);
         else audit.commits.onStaged(transactionalId, commit);

@@ -66,11 +66,7 @@ export class ProduceWatch implements Watch {
       const errorCode = (batch.acks === 0 ? own : told) ?? null;
       const isAcknowledged = own === ErrorCode.NONE;
       const isAbandoned = this.isAbandoned && isAcknowledged && audit.expectsFlushes;
-      audit.onResult(
-        batch,
-        { errorCode, isAcknowledged, isAbandoned, isInjected: told !== own },
-        node.wallMs,
-      );
+      audit.onResult(batch, { errorCode, isAcknowledged, isAbandoned }, node.wallMs);
     }
     this.copies.release(this.copyCount);
   }

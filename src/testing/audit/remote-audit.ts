@@ -1,4 +1,5 @@
 /** Reads the audit of a broker in another process, through its admin server. */
+import { isApplication } from '../chaos/application-clients.ts';
 import { acceptedOf } from './audit-options.ts';
 import type { AuditFinding, AuditOptions, AuditReport } from './core/report-types.ts';
 
@@ -39,4 +40,12 @@ export async function sharedAudit(
   const own = (findings: readonly AuditFinding[]): AuditFinding[] =>
     findings.filter(({ topic }) => topic.includes(ending));
   return { losses: own(losses), risks: own(risks), accepted: own(accepted), ...rest };
+}
+
+/** Returns whether a list under `/testing`, of requests or of faults, has an item of the application under test. */
+export async function listsApplication(adminUrl: string, path: string): Promise<boolean> {
+  const { items } = (await requestTesting(adminUrl, path)) as {
+    items: { clientId: string | null }[];
+  };
+  return items.some(isApplication);
 }

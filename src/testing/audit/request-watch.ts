@@ -98,13 +98,7 @@ function watchFetch(watched: Watched): Watch {
         if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) audit.reads.onOutOfRange(client, history);
         if (errorCode !== ErrorCode.NONE) continue;
         history.highWatermark = Math.max(history.highWatermark, highWatermark);
-        audit.onFetched(
-          client,
-          history,
-          endOffsetOf(records),
-          isolationLevel === 1,
-          watched.node.wallMs,
-        );
+        audit.onFetched(client, history, endOffsetOf(records), isolationLevel === 1);
       }
     }
   };

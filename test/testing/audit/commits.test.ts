@@ -5,15 +5,16 @@ import { Audit } from '../../../src/testing/audit/core/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT as client, NAME, send } from './core-events.ts';
 
+/** `text` is `KEY[=VALUE[=TIMESTAMP]]`. Every commit happens at time 100. */
 function output(audit: Audit, topic: string, text: string, errorCode: number | null) {
-  const [key, value = 'bill'] = text.split('=');
+  const [key, value = 'bill', createdAt = '50'] = text.split('=');
   const append = errorCode ? null : { firstOffset: 0, lastOffset: 0, isDuplicate: false };
   const name = { topic, topicId: topic, partition: 0 };
   const batch = {
     client,
     name,
     acks: -1,
-    bytes: batchOf([{ key: key!, value }]),
+    bytes: batchOf([{ key: key!, value }], {}, +createdAt),
     transaction: null,
     append,
   };
@@ -21,7 +22,6 @@ function output(audit: Audit, topic: string, text: string, errorCode: number | n
     errorCode,
     isAcknowledged: !errorCode,
     isAbandoned: errorCode === null,
-    isInjected: true,
   });
 }
 
@@ -37,6 +37,7 @@ function play(script: string): string[] {
       memberId,
       history,
       offset: +offset,
+      wallMs: 100,
       isCompacted: () => isCompacted,
     };
   };
@@ -58,7 +59,7 @@ function play(script: string): string[] {
     list: (offset) => audit.onListed(client, history, 'latest', +offset),
     fetch: (from, to = '-1') => {
       audit.onFetch(client, history, +from);
-      audit.onFetched(client, history, +to, true, 0);
+      audit.onFetched(client, history, +to, true);
     },
     commit: (...offsets) => offsets.map((it) => audit.onCommitted(commitOf(it))),
     refused: (offset) => audit.commits.onRefused(commitOf(offset)),
@@ -172,6 +173,7 @@ describe('the audit is silent about', () => {
     ['the late retry of a commit', `${ALL}, refused 3, commit 4 3`],
     ['a commit during a revocation', `${ALL}, revoke, commit 5, join b`],
     ['a relay that stops after a failed write', `${ALL}, fail c, commit 2`],
+    ['a record that was created after the last commit', `${ALL}, commit 10, fail a=bill=200`],
     ['a late retry', `${ALL}, fail a, commit 10, send bills a`],
     ['a retry with a new value', `${ALL}, fail a=1, send bills a=2, commit 10`],
     ['a dead letter', `${ALL}, fail a, send unbilled x=y, commit 10`],

@@ -36,13 +36,14 @@ it('the audit needs no more memory after three times as many clients, groups, ke
       );
       audit.onLookup(client, `group ${i}`, history, 0);
       audit.onFetch(client, history, 0);
-      audit.onFetched(client, history, 5, false, 0);
+      audit.onFetched(client, history, 5, false);
       const commit = {
         client,
         groupId: `group ${i}`,
         memberId: 'member',
         history,
         offset: 7,
+        wallMs: 0,
         isCompacted: () => false,
       };
       audit.onCommitted(commit);

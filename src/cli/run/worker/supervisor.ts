@@ -1,7 +1,7 @@
 /** Runs the command of `--worker`, kills it when chaos says so, and restarts it after a fault, as an orchestrator would. */
 import { messageOf } from '../../../base/error-message.ts';
 import { sleep } from '../../../platform/timers.ts';
-import { requestTesting } from '../../../testing/audit/remote-audit.ts';
+import { listsApplication, requestTesting } from '../../../testing/audit/remote-audit.ts';
 import type { KillState } from '../../../testing/chaos/application/kill-worker.ts';
 import type { WorkerProcess } from './worker-process.ts';
 
@@ -49,7 +49,7 @@ export class Supervisor {
         this.isRunning &&
         !signal.aborted &&
         performance.now() < endMs &&
-        !(await this.hasItems(path))
+        !(await listsApplication(this.adminUrl, path))
       )
         await sleep(POLL_INTERVAL_MS, signal);
     }
@@ -71,7 +71,7 @@ export class Supervisor {
       if (kill !== 'none') this.disturbedAtMs = performance.now();
       const { exit } = this.worker;
       if (exit?.isFailure === true) {
-        if (++restartCount > RESTARTS_MAX || !(await this.hasItems('chaos'))) {
+        if (++restartCount > RESTARTS_MAX || !(await listsApplication(this.adminUrl, 'chaos'))) {
           this.problem = `the worker failed (${exit.text})`;
           return;
         }
@@ -91,9 +91,5 @@ export class Supervisor {
 
   private async killState(): Promise<KillState> {
     return ((await requestTesting(this.adminUrl, 'chaos/worker')) as { kill: KillState }).kill;
-  }
-
-  private async hasItems(path: string): Promise<boolean> {
-    return ((await requestTesting(this.adminUrl, path)) as { items: unknown[] }).items.length > 0;
   }
 }

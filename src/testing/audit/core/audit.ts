@@ -123,13 +123,12 @@ export class Audit {
     history: PartitionHistory,
     endOffset: number,
     isCommittedOnly: boolean,
-    wallMs: number,
   ): void {
     const count = this.reads.onFetched(client, history, endOffset, isCommittedOnly);
     if (count === 0) return;
     this.fetchedRecords += count;
     for (const progress of this.commits.ownedBy(client, history)) {
-      progress.onDelivered(endOffset - count, endOffset, wallMs);
+      progress.onDelivered(endOffset - count, endOffset);
       this.outputs.onDelivered(progress, endOffset - count);
     }
   }

@@ -25,6 +25,7 @@ export type Commit = {
   readonly memberId: string;
   readonly history: PartitionHistory;
   readonly offset: number;
+  readonly wallMs: number;
   readonly isCompacted: () => boolean;
 };
 
@@ -179,7 +180,8 @@ function isVacant({ member, lastCommit }: Ownership, { connection }: AuditClient
   return member.connection !== connection && (lastCommit < 0 || !member.isPresent);
 }
 
-function apply(progress: GroupProgress, { client, offset, isCompacted }: Commit): void {
+function apply(progress: GroupProgress, { client, offset, isCompacted, wallMs }: Commit): void {
+  if (offset > progress.committed) progress.advancedAtMs = wallMs;
   // The admin client of kafkajs resets offsets as a member that fetches nothing.
   if (offset < 0 || !progress.owner.member.hasReceivedRecords) progress.onReset(offset);
   else progress.onCommit(offset, client.connection, isCompacted);

@@ -50,9 +50,10 @@ export class GroupProgress {
   committed: number = NONE;
   /** The highest position that an owner has fetched from or up to. */
   reached: number = NONE;
-  /** The offset after the latest delivery, and its time. */
+  /** The offset after the latest delivery. */
   deliveredEnd: number = NONE;
-  deliveredAtMs: number = -Infinity;
+  /** When an owner's commit last raised the offset. */
+  advancedAtMs: number = -Infinity;
   /** The offset of the first delivery. */
   private start: number = NONE;
   /** The offsets that earlier owners have committed and no member has received, and those that a position has passed. */
@@ -112,13 +113,12 @@ export class GroupProgress {
     }
   }
 
-  onDelivered(start: number, end: number, wallMs: number): void {
+  onDelivered(start: number, end: number): void {
     assert(start < end, 'a delivery has a record');
     if (this.start === NONE) this.start = start;
     this.owner.member.hasReceivedRecords = true;
     this.reached = Math.max(this.reached, end);
     this.deliveredEnd = end;
-    this.deliveredAtMs = wallMs;
     if (this.unread.length + this.skipped.length === 0) return;
     this.unread = boundedSubset(difference(this.unread, rangeOf(start, end)));
     this.skipped = boundedSubset(difference(this.skipped, rangeOf(start, end)));

@@ -8,6 +8,7 @@
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { formatName, formatPartition } from '../../../broker/core/why/formatting.ts';
 import { errorName, isRetriable } from '../../../protocol/error-codes.ts';
+import { baseTimestamp } from '../../../protocol/records/record-batch.ts';
 import { type FieldDigests, fieldDigests } from '../../../protocol/records/record-digests.ts';
 import type { CommitRules } from './commit-rules.ts';
 import type { Evidence } from './finding-kinds.ts';
@@ -22,6 +23,8 @@ const COMPARED_RECORDS_MAX = 100;
 const INPUTS_MAX = 1000;
 /** How long an asynchronous write, or its dead letter, may follow the commit of its input. */
 const ASYNCHRONOUS_MS = 5000;
+/** The client and the broker round their clocks differently. */
+const CLOCK_SLACK_MS = 2;
 const DEAD_LETTER_NAME = /dlq|dlt|dead|retry|error|fail|reject|poison|park/i;
 
 /** The writes of one client id to one topic. `step` orders its beginning among the first reads of topics. */
@@ -94,13 +97,15 @@ export class OutputRules {
     return this.open.flatMap(evidenceOf);
   }
 
-  private add(batch: SentBatch, { errorCode, isInjected }: ProduceResult, atMs: number): void {
+  private add(batch: SentBatch, { errorCode }: ProduceResult, atMs: number): void {
     const { client, name, transaction, bytes } = batch;
     const inputs = this.inputsOf(client.clientId, name.topic, errorCode === null);
-    // A test may provoke an error beside a consumer that has nothing to do with it.
+    const all = fieldDigests(bytes);
+    if (all.length === 0) return;
+    // A record that was created while a group had nothing to process is not that group's output.
+    const createdAtMs = Math.max(baseTimestamp(bytes, 0), atMs - ASYNCHRONOUS_MS);
     const isBusy = ({ progress, end }: Input): boolean =>
-      !progress.hasCommitted(end) ||
-      (isInjected === true && atMs - progress.deliveredAtMs < ASYNCHRONOUS_MS);
+      !progress.hasCommitted(end) || createdAtMs <= progress.advancedAtMs + CLOCK_SLACK_MS;
     if (errorCode !== null && !inputs.some(isBusy)) return;
     if (inputs.length > INPUTS_MAX) {
       this.log.gaps.add(
@@ -108,8 +113,6 @@ export class OutputRules {
       );
       return;
     }
-    const all = fieldDigests(bytes);
-    if (all.length === 0) return;
     const records = all.slice(0, COMPARED_RECORDS_MAX);
     if (errorCode !== null)
       this.open = this.open.filter(

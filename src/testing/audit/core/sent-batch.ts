@@ -26,8 +26,6 @@ export type ProduceResult = {
   readonly errorCode: number | null;
   /** Whether the broker has acknowledged the batch, even if the client has not received that. */
   readonly isAcknowledged: boolean;
-  /** Whether the error comes from a fault, and not from the broker. */
-  readonly isInjected?: boolean;
   /** Whether the client has closed its connection instead of waiting for a slow acknowledgement. */
   readonly isAbandoned?: boolean;
 };
