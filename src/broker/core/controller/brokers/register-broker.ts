@@ -80,7 +80,8 @@ function registrationError(
   if (before !== undefined && before.incarnationId !== incarnationId) {
     const isAlive = soft.heartbeats.hasSession(brokerId, before.brokerEpoch, nowMs);
     const hasItsDirectory = logDirs.some((dir) => before.logDirs.includes(dir));
-    if (isAlive && !hasItsDirectory) {
+    // Registrations have no directories before metadata version 3.7, but no other broker can join a standalone node.
+    if (isAlive && !hasItsDirectory && !context.config.isStandalone) {
       const message = 'Another broker is registered with that broker id.';
       return apiError(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message);
     }
