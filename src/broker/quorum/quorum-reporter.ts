@@ -31,6 +31,8 @@ export type ReportingNode = Pick<NodeView, 'logger' | 'findings' | 'image'>;
 /** An ordinary election or catch-up ends within this time, and is not reported. */
 const QUIET_MS = 3000;
 const REPEAT_MS = 20_000;
+/** Voters that are started together join within this time. */
+const LATE_START_MS = 20_000;
 const RECOVERY = 'See "Recovering from one surviving node" in docs/operating/backup.md.';
 
 export class QuorumReporter {
@@ -41,6 +43,8 @@ export class QuorumReporter {
   private readonly tail: MetadataLogTail;
   /** The time at which this node, with an empty disk, learned that the cluster exists. */
   private catchingUpSinceMs = Infinity;
+  /** The time at which this node, as the leader, first missed a voter that has never joined. */
+  private absentSinceMs = Infinity;
   private nextMalformedWarningMs = 0;
 
   constructor(node: ReportingNode, raft: Raft, tail: MetadataLogTail, nowMs: number) {
@@ -62,7 +66,7 @@ export class QuorumReporter {
     }
     if (!raft.options.canBecomeVoter) return;
     this.report('own vote', 'notVoter', this.describeOwnVote(nowMs));
-    this.report('bootstrap', 'voterMissing', this.describeAbsentVoters());
+    this.report('bootstrap', 'voterMissing', this.describeAbsentVoters(nowMs));
     this.report('history', 'voterMissing', this.describeForeignVoters(nowMs));
   }
 
@@ -155,7 +159,7 @@ export class QuorumReporter {
   }
 
   /** Every controller registers when it first joins, so a voter without a registration has never been part of this history. */
-  private describeAbsentVoters(): string | null {
+  private describeAbsentVoters(nowMs: number): string | null {
     const { raft } = this;
     const { controllers } = this.node.image;
     if (raft.role.kind !== 'leader' || !controllers.has(raft.options.nodeId)) return null;
@@ -166,6 +170,9 @@ export class QuorumReporter {
       )
       .map((it) => `voter ${voterText(raft, it.voterId, it.endpoints)}`);
     if (absent.length === 0) return null;
+    this.absentSinceMs = Math.min(this.absentSinceMs, nowMs);
+    if (nowMs - this.absentSinceMs < LATE_START_MS)
+      return `The new cluster is waiting for ${absent.join(' and ')} to join.`;
     return (
       `This cluster was founded without ${absent.join(' and ')}. Start every voter. If the cluster is not meant ` +
       `to be new, its data is only on the missing nodes. ${RECOVERY}`

@@ -185,6 +185,9 @@ describe('two voters with empty disks', () => {
     const cluster = new SimCluster();
     cluster.kill(3);
     const { nodeId } = cluster.start().findController()!;
+    expect(causesOf(cluster, nodeId)).toEqual(['voterMissing']);
+    expect(warningsOf(cluster, nodeId, 'Recovering')).toEqual([]);
+    cluster.runFor(21_000);
     expect(warningsOf(cluster, nodeId, 'founded without voter 3@node3:9093')).toHaveLength(1);
     expect(causesOf(cluster, nodeId)).toEqual(['voterMissing']);
     cluster.restart(3);
