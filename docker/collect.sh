@@ -5,9 +5,9 @@ set -eu
 image=$1
 here=$(dirname "$0")
 
-TOOLS='awk basename bash cat chmod chown cp cut dash date dirname du env expr false find flock grep head hostname id
-  ln ls mkdir mktemp mv printenv printf pwd readlink realpath rm rmdir sed seq sleep sort stat tail tee test timeout touch
-  tr true uname uniq wc xargs'
+TOOLS='awk basename bash cat chmod chown cp cut dash date dirname du echo egrep env expr false fgrep find flock grep head
+  hostname id ln ls mkdir mktemp mv printenv printf pwd readlink realpath rm rmdir sed seq sleep sort stat tail tee
+  test timeout touch tr true uname uniq wc xargs'
 KAFKA_TOOLS='acls broker-api-versions client-metrics cluster configs console-consumer console-producer console-share-consumer
   consumer-groups consumer-perf-test delegation-tokens delete-records dump-log features get-offsets groups
   leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions share-consumer-perf-test share-groups
@@ -24,7 +24,7 @@ copy() {
 }
 copy_program() {
   copy "$1"
-  for library in $(ldd "$1" | grep -o '/[^ ]*'); do [ -e "$image$library" ] || copy "$library"; done
+  for library in $(ldd "$1" 2>/dev/null | grep -o '/[^ ]*'); do [ -e "$image$library" ] || copy "$library"; done
 }
 for tool in $TOOLS; do copy_program "/usr/bin/$tool"; done
 copy_program /usr/local/bin/node

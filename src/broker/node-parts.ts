@@ -180,6 +180,8 @@ export class NodeParts implements NodeView {
     const { config, disk, transport, prng, logger } = options;
     this.logger = logger;
     this.findings = new NodeFindings(logger);
+    const sentence = config.nullableString('odradek.advice.volume');
+    if (sentence !== null) this.findings.raise('', { cause: 'volumeUnused', sentence });
     this.config = config;
     this.nowMs = nowMs;
     this.dueAtMs = nowMs;

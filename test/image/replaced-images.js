@@ -105,6 +105,8 @@ async function checkTools() {
     await container.logged(/Successfully started Redpanda/);
     const shell = (line) => container.exec('bash', '-c', line);
     await shell("rpk cluster health | grep -E 'Healthy:.+true'");
+    expectEqual('xargs', await shell("printf 'a\\nb\\n' | xargs"), 'a b\n');
+    await shell("ps aux | egrep '[r]edpanda start'");
     await shell("netstat -ltn | grep '0.0.0.0:29092 '");
     await shell(
       'wait-for-port --timeout=1 29092 && dub wait localhost 29092 1 && cub zk-ready localhost:29092 1',

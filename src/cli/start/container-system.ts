@@ -39,6 +39,6 @@ export function commandOutput(command: string): string {
 }
 
 /** Prints a warning as plain text, because users copy lines from it. */
-export function printWarning(message: string): void {
-  printNote(`odradek: warning: ${message}`);
+export function printWarning(message: string, kind: string = 'warning'): void {
+  printNote(`odradek: ${kind}: ${message}`);
 }

@@ -7,8 +7,7 @@ import { health } from '../../broker/admin/health.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
-import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
-import { containerOptions } from '../../start/container/container-options.ts';
+import { containerOptions, embeddedServices } from '../../start/container/container-options.ts';
 import {
   type ContainerRole,
   containerRole,
@@ -28,10 +27,6 @@ import { commandOutput, containerFiles, printWarning } from './container-system.
 import type { ServiceStarter } from './service-group.ts';
 import { type StartOptions, start } from './start.ts';
 
-/** The variable with which Confluent's single-node image configures a REST proxy next to the broker. */
-const REST_LISTENERS = 'KAFKA_REST_LISTENERS';
-/** The listener variable of Confluent's schema registry image. In a broker container it starts an embedded registry. */
-const REGISTRY_LISTENERS = 'SCHEMA_REGISTRY_LISTENERS';
 const MOUNTED_BROKER_CONFIG = '/mnt/shared/config/server.properties';
 
 export type ContainerArguments = {
@@ -88,15 +83,14 @@ export async function runContainer(
     return;
   }
   const level = given.get(ROOT_LOG_LEVEL) ?? environment[ROOT_LOG_LEVEL];
-  const listenersIn = (name: string): HostAndPort[] =>
-    parseHttpListeners(name, variables[name] ?? '');
+  const { registries, restProxies } = embeddedServices(variables);
   const topics = listedTopics(variables, printWarning);
   await start({
     ...startOptions,
     services: [
       ...(options.services ?? []),
-      ...(await registriesOn(listenersIn(REGISTRY_LISTENERS), variables)),
-      ...(await proxiesOn(listenersIn(REST_LISTENERS), variables)),
+      ...(await registriesOn(registries, variables)),
+      ...(await proxiesOn(restProxies, variables)),
     ],
     logLevel: rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel,
     onReady: async (broker, { nodeId, isBroker, staticProperties }) => {

@@ -511,6 +511,8 @@ export const configRows: readonly ConfigRow[] = [
   ["client-metrics","match","LIST","","","MEDIUM","","acts telemetry"],
   ["client-metrics","metrics","LIST","","","MEDIUM","","acts telemetry"],
   ["odradek","odradek.admin.listener","STRING","null","","LOW","","acts"],
+  ["odradek","odradek.advice.replication","STRING","null","","LOW","","acts"],
+  ["odradek","odradek.advice.volume","STRING","null","","LOW","","acts"],
   ["odradek","odradek.broker.disconnect.timeout.ms","INT","1500","[1000,...]","LOW","","acts"],
   ["odradek","odradek.buffer.bytes","LONG","201326592","[33554432,...]","MEDIUM","","acts"],
   ["odradek","odradek.client.metrics","BOOLEAN","false","","LOW","clusterWide","acts"],

@@ -16,8 +16,8 @@ export type ContainerFiles = {
   readText(path: string): string;
 };
 
-/** Receives a message about a setting that does not have the effect that it has in the original image. */
-export type Warn = (message: string) => void;
+/** Receives a message about a setting that has another effect than in the original image. A note needs no action. */
+export type Warn = (message: string, kind?: 'note') => void;
 
 /** Parses Linux's `/proc/self/mountinfo`, whose fourth field is the source directory and fifth the mount point. */
 export function parseMounts(mountInfo: string): Mount[] {

@@ -8,7 +8,9 @@ import { parseProperties, parsePropertyValue } from '../../base/text/properties.
 import { STANDARD_AUTHORIZER } from '../../broker/core/metadata/authorizer.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
 import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
+import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../services/client-listener.ts';
+import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
 import { addBitnamiUsers, BITNAMI_USER_VARIABLE } from './bitnami-users.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 import { completeListeners, entriesOf, hostOf } from './container-listeners.ts';
@@ -120,6 +122,21 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
 }
 
 /**
+ * Returns the listeners of the services beside the broker. Confluent's single-node image has the variable for the REST
+ * proxy, and its schema registry image has the other.
+ */
+export function embeddedServices(variables: Environment): {
+  readonly registries: readonly HostAndPort[];
+  readonly restProxies: readonly HostAndPort[];
+} {
+  const read = (name: string): HostAndPort[] => parseHttpListeners(name, variables[name] ?? '');
+  return {
+    registries: read('SCHEMA_REGISTRY_LISTENERS'),
+    restProxies: read('KAFKA_REST_LISTENERS'),
+  };
+}
+
+/**
  * Returns the mounted `server.properties`. If there is none, returns all other mounted properties files except those of
  * Log4j.
  */
@@ -198,7 +215,7 @@ function completeNode(
   } else if (properties.has('controller.quorum.voters') && !properties.has(CLUSTER_ID)) {
     properties.set(CLUSTER_ID, DEFAULT_CLUSTER_ID);
   }
-  if (configFile === undefined) warnOfUnusedVolumes(directories, files, warn);
+  if (configFile === undefined) warnOfUnusedVolumes(properties, directories, files, warn);
 }
 
 /** A node that formats itself without `controller.quorum.voters` records itself as the only voter in its log. */

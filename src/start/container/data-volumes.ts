@@ -51,8 +51,12 @@ export function findDataDir(files: ContainerFiles): string {
   return usable.find((it) => readStoredIds([it], files) !== null) ?? usable[0] ?? DATA_DIR;
 }
 
-/** Warns about each data volume that holds none of the broker's directories, and about other data on one that does. */
+/**
+ * Warns about each data volume that holds none of the broker's directories, and about other data on one that does. If
+ * the data is on none of the user's volumes, it adds the config with which the broker keeps reporting that.
+ */
 export function warnOfUnusedVolumes(
+  properties: Map<string, string>,
   logDirs: readonly string[],
   files: ContainerFiles,
   warn: Warn,
@@ -60,12 +64,21 @@ export function warnOfUnusedVolumes(
   const volumes = mountedVolumes(files);
   const holds = (volume: string, logDir: string): boolean =>
     isBelow(logDir, volume) && (volumes.includes(DATA_DIR) || !isBelow(logDir, DATA_DIR));
+  const isKept = files.mounts.some(
+    ({ path, isAnonymous }) => !isAnonymous && logDirs.some((logDir) => holds(path, logDir)),
+  );
   const inUse = logDirs.join(', ');
   for (const volume of volumes) {
     const dataDir = DATA_DIR_BY_VOLUME.get(volume)!;
     if (!logDirs.some((logDir) => holds(volume, logDir))) {
       const advice = adviceFor(dataDir, files);
-      warn(`the volume at ${volume} is not used: the data is in ${inUse}. ${advice}`);
+      const message = `the volume at ${volume} is not used: the data is in ${inUse}. ${advice}`;
+      warn(message);
+      if (!isKept)
+        properties.set(
+          'odradek.advice.volume',
+          `removing the container loses all topics, because ${message}`,
+        );
       continue;
     }
     for (const other of findSuffixedDirs(dataDir, files)) {

@@ -48,14 +48,17 @@ export function joinSeeds(properties: Map<string, string>, node: RedpandaNode, w
     if (hasOthers) explainAddresses(node, seedList, warn);
     return;
   }
-  if (!hasOthers && isLoopback(rpc.host)) return;
+  // Only nodes in the same network namespace can join a lone seed on loopback.
+  const isLocalSeed = !hasOthers && isLoopback(rpc.host);
+  if (isLocalSeed && rpc.port !== node.rpcPort) return;
   properties.set('odradek.cluster.id', DEFAULT_CLUSTER_ID);
   if (forPeers !== undefined)
     properties.set('inter.broker.listener.name', forPeers.split('://')[0]!);
   append(properties, 'listener.security.protocol.map', 'CONTROLLER:PLAINTEXT');
   const ownAddress = hostAndPortText(rpc.host, rpc.port);
   if (!hasOthers || position >= 0) {
-    append(properties, 'listeners', `CONTROLLER://0.0.0.0:${node.rpcPort}`);
+    const bound = isLocalSeed ? ownAddress : `0.0.0.0:${node.rpcPort}`;
+    append(properties, 'listeners', `CONTROLLER://${bound}`);
     append(properties, 'advertised.listeners', `CONTROLLER://${ownAddress}`);
   }
   for (const [key, value] of [...NO_REBALANCE_DELAY, ...shortHeartbeatConfigs(properties)]) {

@@ -17,7 +17,7 @@ import { readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
 import { isNonConfigVariable } from './non-config-variables.ts';
 import { joinSeeds, type RedpandaNode } from './redpanda-cluster.ts';
 
-const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';
+export const REDPANDA_CONFIG_FILE = '/etc/redpanda/redpanda.yaml';
 /** The file with the cluster properties that Redpanda reads at its first startup. */
 const CLUSTER_FILE = '/etc/redpanda/.bootstrap.yaml';
 const DATA_DIR = '/var/lib/redpanda/data';
@@ -53,18 +53,25 @@ const ALWAYS_ON =
 const NODE_SETTING =
   /^(?:data_directory|node_id|seed_servers|admin|rpc_server|kafka_api(?:_tls)?|advertised_\w+)$/;
 
-/** Returns the options for the arguments of `rpk redpanda start`. */
+/**
+ * Returns the options for the arguments of `rpk redpanda start`. `onSecurity` is first called with each setting that
+ * asks for TLS or authentication on any port, for a caller that refuses all of them.
+ */
 export function redpandaOptions(
   words: readonly string[],
   files: ContainerFiles,
   hostName: string,
   warn: Warn,
+  onSecurity: (setting: string) => void = () => {},
 ): RedpandaOptions {
   const given = parseFlags(words);
   const flags = new Map(given);
-  const config = readYaml(flags.get('config') ?? CONFIG_FILE, files);
+  const config = readYaml(flags.get('config') ?? REDPANDA_CONFIG_FILE, files);
   const cluster = readYaml(CLUSTER_FILE, files);
   const node = tableOf(config['redpanda']);
+  const sets = given.filter(([name]) => name === 'set').map(([, text]) => text.split(/=(.*)/s));
+  for (const name of securitySettings([config, cluster, Object.fromEntries(sets)]))
+    onSecurity(name);
   refuseUnsupported(node, cluster);
   const listeners = addressesOf('kafka-addr', flags, node['kafka_api'], 9092);
   const isAdvertised =
@@ -92,7 +99,7 @@ export function redpandaOptions(
   const logDirs = [properties.get('log.dirs')!];
   const stored = readStoredIds(logDirs, files);
   joinSeeds(properties, { ...clusterSettings(node, flags), hostName, stored }, warn);
-  warnOfUnusedVolumes(logDirs, files, warn);
+  warnOfUnusedVolumes(properties, logDirs, files, warn);
   return { options: { overrides: properties }, ...otherServers(config, flags) };
 }
 
@@ -110,7 +117,9 @@ export function warnOfKafkaVariables(environment: Environment, warn: Warn): void
 }
 
 function warnOfIgnoredProperties(given: Table, warn: Warn): void {
-  const ignored = Object.keys(given).filter(
+  // The Testcontainers modules write an empty list of super users.
+  const names = Object.keys(given).filter((it) => String(given[it]) !== '');
+  const ignored = names.filter(
     (it) => !CONFIG_BY_PROPERTY.has(it) && !ALWAYS_ON.test(it) && !NODE_SETTING.test(it),
   );
   if (ignored.length === 0) return;
@@ -196,6 +205,15 @@ function readYaml(path: string, files: ContainerFiles): Table {
   } catch (error) {
     throw new UserError(`${path}: ${(error as Error).message}`);
   }
+}
+
+/** Returns the keys, at any depth, that enable TLS, authentication or authorization. */
+function securitySettings(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) => {
+    const isEnabled = /true|sasl|basic|mtls/.test(JSON.stringify(inner));
+    return /sasl|auth|tls/.test(key) && isEnabled ? [key] : securitySettings(inner);
+  });
 }
 
 /** Throws for Redpanda's security settings. Ignoring them would admit clients that Redpanda refuses. */

@@ -53,12 +53,17 @@ export function completeQuorum(
         `connect them: Odradek does not use ZooKeeper. For a single broker, set ${ONE_REPLICA}. Otherwise ${lines}`,
     );
   }
+  const alone = 'ZooKeeper is not used, so this broker is a cluster of its own';
+  const advice = `If other brokers share ${properties.get('zookeeper.connect')}, ${lines}`;
+  properties.set('odradek.advice.replication', `${alone}. ${advice}`);
+  // These are the usual settings of a single broker. If there are others, they print the advice.
+  if (properties.has(OFFSETS_REPLICAS) && replicas === 1 && id === 1) {
+    warn(alone, 'note');
+    return;
+  }
   const groups =
     replicas > 1 ? `Its consumer groups do not work until you set ${ONE_REPLICA}. ` : '';
-  warn(
-    `ZooKeeper is not used, so this broker is a cluster of its own. ${groups}` +
-      `If other brokers share ${properties.get('zookeeper.connect')}, ${lines}`,
-  );
+  warn(`${alone}. ${groups}${advice}`);
 }
 
 function linesToAdd(

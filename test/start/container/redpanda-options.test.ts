@@ -172,6 +172,16 @@ describe('several Redpanda nodes', () => {
     expect(config.nodeId).toBe(ids[1]);
   });
 
+  it('a lone seed on loopback accepts the nodes of its network namespace', () => {
+    const rpc = (port: number) =>
+      `--rpc-addr 127.0.0.1:${port} --advertise-rpc-addr 127.0.0.1:${port}`;
+    const seed = read(rpc(23145)).config;
+    const other = read(`${rpc(23146)} --seeds 127.0.0.1:23145`).config;
+    expect(seed.controllerListeners).toMatchObject(other.quorumBootstrapServers);
+    expect(seed.text('odradek.cluster.id')).toBe(other.text('odradek.cluster.id'));
+    expect(seed.isAlone).toBe(true);
+  });
+
   it('a node that is its own only seed starts alone', () => {
     expect(
       read('--node-id 1 --advertise-kafka-addr a:9092 --seeds a:33145').config.isStandalone,

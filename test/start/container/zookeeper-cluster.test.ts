@@ -109,6 +109,13 @@ describe('brokers whose settings do not prove that there are others', () => {
     expect(config.unknownKeys).toEqual([]);
   });
 
+  it('the usual single broker prints one line without advice', () => {
+    const { warnings } = translate(
+      broker(1, 'kafka', { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1' }),
+    );
+    expect(warnings).toBe('ZooKeeper is not used, so this broker is a cluster of its own');
+  });
+
   it('every broker prints the same line, which makes one cluster of them', () => {
     const all = [1, 2, 3].map((id) => broker(id, `kafka${id}`));
     const [line, ...others] = all.map((it) => printedLines(translate(it).warnings));

@@ -217,7 +217,8 @@ function decideReplicas(
   if (placement.kind === 'placed') return placement.replicas;
   const { errorCode, errorMessage } = placement.error;
   const message = `Unable to replicate the partition ${factor} time(s): ${errorMessage}`;
-  return apiError(errorCode, message);
+  const advice = factor > 1 ? config.nullableString('odradek.advice.replication') : null;
+  return apiError(errorCode, advice === null ? message : `${message} ${advice}`);
 }
 
 function assignedReplicas(
