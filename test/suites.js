@@ -57,6 +57,11 @@ export const SUITES = [
     main: 'test/streams/suite/main.js',
     summary: 'Streams applications while processes are killed',
   },
+  {
+    name: 'testcontainers',
+    main: 'test/testcontainers/main.js',
+    summary: 'the Testcontainers modules without Docker',
+  },
   { name: 'deploy', main: 'test/deploy/main.js', summary: 'the files in config/deploy' },
   {
     name: 'console',

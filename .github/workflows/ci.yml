@@ -61,6 +61,7 @@ jobs:
             image,
             install,
             streams,
+            testcontainers,
             deploy,
             console,
             windows,

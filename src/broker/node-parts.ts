@@ -179,9 +179,7 @@ export class NodeParts implements NodeView {
   constructor(options: BrokerOptions, nowMs: number, wallMs: number) {
     const { config, disk, transport, prng, logger } = options;
     this.logger = logger;
-    this.findings = new NodeFindings(logger);
-    const sentence = config.nullableString('odradek.advice.volume');
-    if (sentence !== null) this.findings.raise('', { cause: 'volumeUnused', sentence });
+    this.findings = initialFindings(options);
     this.config = config;
     this.nowMs = nowMs;
     this.dueAtMs = nowMs;
@@ -316,4 +314,12 @@ function frameMemory({ answers, connections }: NodeParts): FrameMemory {
     releaseFrame: (frame) => connections.release(frame),
     sendfile: connections.sendfile,
   };
+}
+
+/** The container image detects an unused volume before the broker exists, and passes the finding as a config. */
+function initialFindings({ config, logger }: BrokerOptions): NodeFindings {
+  const findings = new NodeFindings(logger);
+  const sentence = config.nullableString('odradek.advice.volume');
+  if (sentence !== null) findings.raise('', { cause: 'volumeUnused', sentence });
+  return findings;
 }

@@ -56,6 +56,7 @@ const WITHOUT_DATA = [
   'snapshots',
   'suite',
   'embedded',
+  'testcontainers',
   'growth',
   'guard',
 ];

@@ -49,6 +49,7 @@ export const PLAN = {
   'connect-mysql': { seconds: [15, 55] },
   stalls: { seconds: [0, 90] },
   'groups-large': { seconds: [0, 12] },
+  testcontainers: { seconds: [30, 15] },
   embedded: { seconds: [60, 30] },
 };
 

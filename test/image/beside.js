@@ -7,18 +7,18 @@ import { fileURLToPath } from 'node:url';
 import { PREVIOUS_KAFKA } from '../support/kafka-releases.js';
 import { run } from '../support/run.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
+import { BASE_IMAGE } from './daemon.js';
 
 const jars = fileURLToPath(new URL('../clients/java/kafka.sh', import.meta.url));
-const BASE_IMAGE = 'node:24-bookworm-slim';
 const APACHE = ['apache-1', 'apache-2'];
 const START_TIMEOUT_S = 240;
 const SERVER = ['--bootstrap-server', 'beside:9093'];
 
 export const besideCases = [{ name: 'compose.yaml: beside Apache Kafka', run: playBeside }];
 
-async function playBeside() {
-  // compose.yaml names the image of this release.
-  const env = { KAFKA_VERSION: PREVIOUS_KAFKA };
+/** Returns the directories to mount in the base image, and the script that then starts Apache Kafka from its variables. */
+export async function apacheStandIn(version) {
+  const env = { KAFKA_VERSION: version };
   const classPath = (await run('bash', [jars, 'jars'], { env })).trim();
   const java = realpathSync((await run('which', ['java'])).trim());
   const command = `${java} -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${classPath}'`;
@@ -28,6 +28,13 @@ async function playBeside() {
     realpathSync(join(dirname(java), '..', 'conf', 'security', 'java.security')),
   );
   const directories = ['/usr', dirname(settings), dirname(classPath)];
+  const script = `mkdir /tmp/final && ${command} ${setUp} && exec ${command} kafka.Kafka /tmp/final/server.properties`;
+  return { directories, script };
+}
+
+async function playBeside() {
+  // compose.yaml names the image of this release.
+  const { directories, script } = await apacheStandIn(PREVIOUS_KAFKA);
   const file = readOurs();
   for (const name of [...APACHE, 'beside']) {
     // Two JVMs start slowly on a small machine.
@@ -38,11 +45,7 @@ async function playBeside() {
     Object.assign(file.services[name], {
       image: BASE_IMAGE,
       volumes: directories.map((directory) => `${directory}:${directory}:ro`),
-      command: [
-        'bash',
-        '-c',
-        `mkdir /tmp/final && ${command} ${setUp} && exec ${command} kafka.Kafka /tmp/final/server.properties`,
-      ],
+      command: ['bash', '-c', script],
     });
   }
   await withServices(file, [...APACHE, 'beside'], async (compose) => {

@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { findProgram, installDebianPackages, run } from '../support/run.js';
 import { until } from '../support/until.js';
 
+export const BASE_IMAGE = 'node:24-bookworm-slim';
 const START_TIMEOUT_MS = 30_000;
 const LINK = 'docker0';
 const CONTROL_GROUPS = '/sys/fs/cgroup';
@@ -69,6 +70,11 @@ export async function startDaemon() {
     throw new Error(`${error.message}\n${said}`);
   }
   return { stop };
+}
+
+export async function buildBaseImage() {
+  const found = await run('docker', ['images', '--quiet', BASE_IMAGE]);
+  if (found.trim() === '') await run(join(import.meta.dirname, 'base-image.sh'), [BASE_IMAGE]);
 }
 
 function hasLink() {

@@ -3,7 +3,6 @@
 //
 //   --release DIR   take the npm package from the output of `npm run release`. Default: pack it
 //   --time          only measure the time to the first response
-import { join } from 'node:path';
 import { npmPackage } from '../support/release.js';
 import { root, run } from '../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
@@ -13,15 +12,13 @@ import { besideCases } from './beside.js';
 import { composeCases } from './compose.js';
 import { image } from './container.js';
 import { contractCases } from './contracts.js';
-import { installDocker, startDaemon } from './daemon.js';
+import { buildBaseImage, installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
 import { noticeCases } from './notices.js';
 import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
 import { sizeCases } from './size.js';
-
-const BASE_IMAGE = 'node:24-bookworm-slim';
 
 const options = parseOptions({
   release: { type: 'string' },
@@ -46,8 +43,7 @@ let daemon;
 
 async function buildImage() {
   daemon = await startDaemon();
-  const found = await run('docker', ['images', '--quiet', BASE_IMAGE]);
-  if (found.trim() === '') await run(join(import.meta.dirname, 'base-image.sh'), [BASE_IMAGE]);
+  await buildBaseImage();
   const args = ['--package', await npmPackage(options.release), '--tag', image];
   await run('npm', ['run', 'image', '--', ...args], {
     cwd: root,

@@ -3,12 +3,13 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { run } from '../support/run.js';
+import { root, run } from '../support/run.js';
 import { until } from '../support/until.js';
 import { checkClient, image } from './container.js';
+import { BASE_IMAGE } from './daemon.js';
 
 const programs = fileURLToPath(new URL('./modules/', import.meta.url));
 const cache = process.env['IMAGE_CACHE'] ?? join(homedir(), '.cache', 'odradek-image');
@@ -16,7 +17,7 @@ const cache = process.env['IMAGE_CACHE'] ?? join(homedir(), '.cache', 'odradek-i
 const TAG = '8.0.0';
 const CLIENT_TIMEOUT_MS = 60_000;
 
-const ENVIRONMENT = {
+export const ENVIRONMENT = {
   // Ryuk, which removes leftover containers, would need to pull its own image.
   TESTCONTAINERS_RYUK_DISABLED: 'true',
   // Ports are published on loopback, regardless of the host that a module detects.
@@ -25,12 +26,43 @@ const ENVIRONMENT = {
   TESTCONTAINERS_CONNECTION_MODE: 'docker_host',
 };
 
-export const moduleCases = [
-  { name: 'modules of Testcontainers: Java', run: playJava },
-  { name: 'modules of Testcontainers: Go', run: playGo },
-  { name: 'modules of Testcontainers: Node.js', run: playNode },
-  { name: 'modules of Testcontainers: Python', run: playPython },
+/**
+ * Each function installs a language's program and returns its command. The program takes the images for Confluent's,
+ * Redpanda's and Apache's containers as arguments.
+ */
+export const MODULE_PROGRAMS = {
+  Java: javaProgram,
+  Go: goProgram,
+  'Node.js': () => nodeProgram(join(programs, 'node', 'main.mjs')),
+  Python: pythonProgram,
+};
+export const UNDER_ODRADEK = [
+  process.execPath,
+  join(root, 'bin', 'odradek.js'),
+  'run',
+  '--testcontainers',
+  '--',
 ];
+
+export const moduleCases = [
+  ...Object.entries(MODULE_PROGRAMS).map(([language, install]) => ({
+    name: `modules of Testcontainers: ${language}`,
+    run: async () => {
+      const tagged = `${image}:${TAG}`;
+      await run('docker', ['tag', image, tagged]);
+      await play([...(await install()), tagged, tagged, tagged], ENVIRONMENT);
+    },
+  })),
+  { name: 'run --testcontainers beside real containers', run: playBesideDocker },
+];
+
+/** Our image stands in for Confluent's when a Kafka container goes to the daemon. */
+async function playBesideDocker() {
+  const confluent = `confluentinc/cp-kafka:${TAG}`;
+  await run('docker', ['tag', image, confluent]);
+  const program = await nodeProgram(join(programs, 'node', 'beside-docker.mjs'));
+  await play([...UNDER_ODRADEK, ...program, confluent, BASE_IMAGE], ENVIRONMENT);
+}
 
 /** Runs `install` unless its result is already cached, and returns the cache directory. */
 async function keep(name, install) {
@@ -44,7 +76,7 @@ async function keep(name, install) {
   return directory;
 }
 
-async function playJava() {
+async function javaProgram() {
   const source = join(programs, 'java');
   const libraries = await keep('java', (directory) =>
     run('mvn', [
@@ -55,17 +87,18 @@ async function playJava() {
       `-DoutputDirectory=${directory}`,
     ]),
   );
-  await play('java', '-Xmx256m', '-cp', join(libraries, '*'), join(source, 'Modules.java'));
+  const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+  return ['java', ...flags, '-cp', join(libraries, '*'), join(source, 'Modules.java')];
 }
 
-async function playGo() {
+async function goProgram() {
   const program = join(cache, 'go-modules');
   mkdirSync(cache, { recursive: true });
   await run('go', ['build', '-C', join(programs, 'go'), '-o', program, '.']);
-  await play(program);
+  return [program];
 }
 
-async function playNode() {
+export async function nodeProgram(source) {
   const packages = ['@testcontainers/kafka@12.2.0', '@testcontainers/redpanda@12.1.0'];
   // These packages need a newer Node than some machines have.
   const node = `node-linux-${process.arch}`;
@@ -75,12 +108,12 @@ async function playNode() {
     return run('npm', ['install', ...options, `${node}@24`, ...packages]);
   });
   // The program is copied next to the packages that it imports.
-  const program = join(directory, 'main.mjs');
-  await run('cp', [join(programs, 'node', 'main.mjs'), program]);
-  await play(join(directory, 'node_modules', node, 'bin', 'node'), program);
+  const program = join(directory, basename(source));
+  await run('cp', [source, program]);
+  return [join(directory, 'node_modules', node, 'bin', 'node'), program];
 }
 
-async function playPython() {
+async function pythonProgram() {
   const directory = await keep('python', async (prefix) => {
     await run('python3', ['-m', 'venv', prefix]);
     // testcontainers needs `packaging`, but does not declare it.
@@ -91,13 +124,13 @@ async function playPython() {
       'packaging',
     ]);
   });
-  await play(join(directory, 'bin', 'python'), join(programs, 'python', 'main.py'));
+  return [join(directory, 'bin', 'python'), join(programs, 'python', 'main.py')];
 }
 
-async function play(command, ...args) {
-  await run('docker', ['tag', image, `${image}:${TAG}`]);
-  const child = spawn(command, [...args, `${image}:${TAG}`], {
-    env: { ...process.env, ...ENVIRONMENT },
+/** Runs a program, checks each broker that it announces, and returns its output. */
+export async function play([command, ...args], env) {
+  const child = spawn(command, args, {
+    env: { ...process.env, ...env },
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   let said = '';
@@ -117,6 +150,7 @@ async function play(command, ...args) {
     }
     const code = await ended;
     if (code !== 0 || count === 0) throw new Error(`exit code ${code}\n${said.slice(-3000)}`);
+    return said;
   } finally {
     child.kill();
   }

@@ -24,17 +24,7 @@ export function replaceRemovedOptions(
   table: OptionTable,
   words: readonly string[],
 ): readonly string[] {
-  const replaced: string[] = [];
-  let zookeeper: string | undefined;
-  for (let at = 0; at < words.length; at++) {
-    const [, name = '', attached] = /^--([^=]+)(?:=(.*))?$/s.exec(words[at]!) ?? [];
-    const newName = NEW_NAMES.get(name) ?? '';
-    if (ZOOKEEPER_OPTIONS.includes(name) && 'bootstrap-server' in table) {
-      zookeeper = (attached ?? words[++at] ?? '').replace(/^zookeeper\.connect=/, '');
-    } else if (newName in table && !(name in table)) {
-      replaced.push(words[at]!.replace(name, newName));
-    } else replaced.push(words[at]!);
-  }
+  const { replaced, zookeeper } = renameRemovedOptions(table, words);
   const hasBroker = replaced.some((it) => /^--bootstrap-server(?:=|$)/.test(it));
   if (zookeeper === undefined || hasBroker) return replaced;
   const server = findBootstrapServers(process.env) ?? findLocalServer(zookeeper);
@@ -47,6 +37,25 @@ export function replaceRemovedOptions(
   }
   printNote(`Odradek does not use ZooKeeper: connecting to the broker at ${server} instead`);
   return ['--bootstrap-server', server, ...replaced];
+}
+
+/** Returns the arguments with today's names, and separately the address of ZooKeeper if they had one. */
+export function renameRemovedOptions(
+  table: OptionTable,
+  words: readonly string[],
+): { readonly replaced: readonly string[]; readonly zookeeper: string | undefined } {
+  const replaced: string[] = [];
+  let zookeeper: string | undefined;
+  for (let at = 0; at < words.length; at++) {
+    const [, name = '', attached] = /^--([^=]+)(?:=(.*))?$/s.exec(words[at]!) ?? [];
+    const newName = NEW_NAMES.get(name) ?? '';
+    if (ZOOKEEPER_OPTIONS.includes(name) && 'bootstrap-server' in table) {
+      zookeeper = (attached ?? words[++at] ?? '').replace(/^zookeeper\.connect=/, '');
+    } else if (newName in table && !(name in table)) {
+      replaced.push(words[at]!.replace(name, newName));
+    } else replaced.push(words[at]!);
+  }
+  return { replaced, zookeeper };
 }
 
 /** Returns the container's broker, unless it was configured for another ZooKeeper, and so is of another cluster. */

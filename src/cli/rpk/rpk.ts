@@ -27,11 +27,20 @@ const OPTIONS: { readonly [option: string]: string } = {
   '--delete': '--delete-config',
 };
 
+const CLUSTER_INFO = /^cluster (?:info|metadata|status)$/;
+
+/** Returns whether two words, such as `topic list`, are a supported command for a running broker. */
+export function isRpkCommand(command: string): boolean {
+  return (
+    Object.hasOwn(COMMANDS, command) || command === 'cluster health' || CLUSTER_INFO.test(command)
+  );
+}
+
 export async function runRpk(
   words: Words,
   runOwn: (words: Words) => Promise<unknown>,
 ): Promise<void> {
-  const { brokers, admin, ignored, others } = takeAddresses(words);
+  const { brokers, admin, ignored, others } = takeAddresses(words, process.env);
   for (const name of ignored) printNote(ignoredOptionWarning(name));
   const [group = '', action = '', ...rest] = others;
   const command = `${group} ${action}`;
@@ -48,7 +57,7 @@ export async function runRpk(
     const isOwn = local !== undefined && /^(?:localhost|127\.)/.test(admin ?? '');
     return printHealth(brokers === undefined && !isOwn ? admin : undefined, bootstrapServer, waits);
   }
-  if (group === 'cluster' && ['info', 'metadata', 'status'].includes(action)) {
+  if (CLUSTER_INFO.test(command)) {
     return (await import('./cluster.ts')).printCluster(bootstrapServer);
   }
   const connection = bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer];
@@ -118,8 +127,7 @@ type Addresses = {
 };
 
 /** Extracts the addresses of the Kafka API and the admin API from rpk's options and environment variables. */
-function takeAddresses(words: Words): Addresses {
-  const { env } = process;
+export function takeAddresses(words: Words, env: NodeJS.ProcessEnv): Addresses {
   let brokers = env['RPK_BROKERS'] ?? env['REDPANDA_BROKERS'];
   let admin = env['RPK_ADMIN_HOSTS'] ?? env['REDPANDA_API_ADMIN_ADDRS'];
   const ignored: string[] = [];

@@ -8,6 +8,7 @@ import {
 import { addAuditOptions, takeAuditOptions } from './audit-options.ts';
 import { addChaosOptions, takeChaosOptions } from './chaos/chaos-options.ts';
 import type { Variable } from './run-environment.ts';
+import { containerSource, testcontainersOption } from './testcontainers-option.ts';
 
 const HELP = `
 The command gets the address in KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, BOOTSTRAP_SERVERS,
@@ -23,18 +24,20 @@ export function addRun(program: Command): Command {
       '-e, --env <name[=text]>',
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
-    );
+    )
+    .addOption(testcontainersOption());
   return refuseOptionsAsValues(addBrokerOptions(addChaosOptions(addAuditOptions(run)), true))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
       const [chaos, others] = takeChaosOptions(run, parsedOptionsOf(run));
-      const [audit, { env: variables = [], ...options }] = takeAuditOptions(
+      const [audit, { env: variables = [], testcontainers, ...options }] = takeAuditOptions(
         run,
         others,
         chaos !== null,
       );
       const showsLog = run.getOptionValueSource('logLevel') !== 'default';
-      const settings = { options, variables, showsLog, audit };
+      const source = testcontainers ? await containerSource(run, options) : undefined;
+      const settings = { options, variables, showsLog, audit, source };
       if (chaos === null) await (await import('./run.ts')).runWithBroker(command, settings);
       else await (await import('./chaos/chaos-run.ts')).runWithChaos(command, settings, chaos);
     });

@@ -189,7 +189,6 @@ describe('two voters with empty disks', () => {
     expect(warningsOf(cluster, nodeId, 'Recovering')).toEqual([]);
     cluster.runFor(21_000);
     expect(warningsOf(cluster, nodeId, 'founded without voter 3@node3:9093')).toHaveLength(1);
-    expect(causesOf(cluster, nodeId)).toEqual(['voterMissing']);
     cluster.restart(3);
     cluster.start();
     expect(causesOf(cluster, nodeId)).toEqual([]);

@@ -29,16 +29,15 @@ func show(name string, container testcontainers.Container, address string, err e
 
 func main() {
 	ctx := context.Background()
-	image := os.Args[1]
 
-	broker, err := kafka.Run(ctx, image)
+	broker, err := kafka.Run(ctx, os.Args[1])
 	brokers := []string{""}
 	if err == nil {
 		brokers, err = broker.Brokers(ctx)
 	}
 	show("kafka", broker, brokers[0], err)
 
-	panda, err := redpanda.Run(ctx, image)
+	panda, err := redpanda.Run(ctx, os.Args[2])
 	address := ""
 	if err == nil {
 		address, err = panda.KafkaSeedBroker(ctx)

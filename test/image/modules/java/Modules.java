@@ -9,13 +9,14 @@ import java.util.function.Function;
 /** Starts a container with each module, prints its address, and continues when a line arrives on stdin. */
 public class Modules {
     public static void main(String[] arguments) throws Exception {
-        var image = DockerImageName.parse(arguments[0]);
-        show("KafkaContainer", new KafkaContainer(image.asCompatibleSubstituteFor("apache/kafka")), KafkaContainer::getBootstrapServers);
-        var confluent = image.asCompatibleSubstituteFor("confluentinc/cp-kafka");
+        var redpanda = DockerImageName.parse(arguments[1]);
+        var apache = DockerImageName.parse(arguments[2]);
+        show("KafkaContainer", new KafkaContainer(apache.asCompatibleSubstituteFor("apache/kafka")), KafkaContainer::getBootstrapServers);
+        var confluent = DockerImageName.parse(arguments[0]).asCompatibleSubstituteFor("confluentinc/cp-kafka");
         show("ConfluentKafkaContainer", new ConfluentKafkaContainer(confluent), ConfluentKafkaContainer::getBootstrapServers);
         show("the old KafkaContainer", new org.testcontainers.containers.KafkaContainer(confluent),
             org.testcontainers.containers.KafkaContainer::getBootstrapServers);
-        show("RedpandaContainer", new RedpandaContainer(image.asCompatibleSubstituteFor("redpandadata/redpanda")),
+        show("RedpandaContainer", new RedpandaContainer(redpanda.asCompatibleSubstituteFor("redpandadata/redpanda")),
             RedpandaContainer::getBootstrapServers);
     }
 

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { KafkaContainer } from '@testcontainers/kafka';
 import { RedpandaContainer } from '@testcontainers/redpanda';
 
-const image = process.argv[2];
+const [image, redpandaImage] = process.argv.slice(2);
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
 async function show(name, container, addressOf) {
@@ -18,7 +18,7 @@ await show(
   new KafkaContainer(image).withExposedPorts(9093),
   (started) => `${started.getHost()}:${started.getMappedPort(9093)}`,
 );
-await show('RedpandaContainer', new RedpandaContainer(image), (started) =>
+await show('RedpandaContainer', new RedpandaContainer(redpandaImage), (started) =>
   started.getBootstrapServers(),
 );
 process.exit();

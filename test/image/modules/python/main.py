@@ -3,7 +3,7 @@ import sys
 
 from testcontainers.kafka import KafkaContainer, RedpandaContainer
 
-IMAGE = sys.argv[1]
+IMAGE, REDPANDA_IMAGE = sys.argv[1:3]
 
 
 def show(name, container):
@@ -14,4 +14,4 @@ def show(name, container):
 
 show("KafkaContainer", KafkaContainer(IMAGE))
 show("KafkaContainer with KRaft", KafkaContainer(IMAGE).with_kraft())
-show("RedpandaContainer", RedpandaContainer(IMAGE))
+show("RedpandaContainer", RedpandaContainer(REDPANDA_IMAGE))

@@ -1,0 +1,92 @@
+/** The files that were copied into a container or written by its scripts. They exist only in memory. */
+import { basename, dirname, join } from 'node:path/posix';
+import type * as Tar from 'tar';
+import { loadPackage } from '../../../base/load-package.ts';
+import { decodeText } from '../../../base/text/decode-text.ts';
+import { UserError } from '../../../base/user-error.ts';
+import type { ContainerFiles, Mount } from '../../../start/container/container-files.ts';
+import { DockerError, NeedsDockerError } from '../errors.ts';
+
+export const FILES_BYTES_MAX: number = 256 * 2 ** 20;
+const BLOCK_BYTES = 512;
+
+export class MemoryFiles implements ContainerFiles {
+  readonly mounts: readonly Mount[] = [];
+  private readonly chunksByPath: Map<string, Buffer[]> = new Map();
+  private sizeBytes: number = 0;
+
+  get paths(): string[] {
+    return [...this.chunksByPath.keys()];
+  }
+
+  has(path: string): boolean {
+    return this.chunksByPath.has(path);
+  }
+
+  isWritable(): boolean {
+    return true;
+  }
+
+  list(directory: string): string[] {
+    return this.paths.filter((it) => dirname(it) === directory).map((it) => basename(it));
+  }
+
+  read(path: string): Buffer {
+    const chunks = this.chunksByPath.get(path);
+    if (chunks !== undefined) return Buffer.concat(chunks);
+    throw new UserError(
+      `${path}: No such file: with Odradek, a container has only the files that were copied into it`,
+    );
+  }
+
+  readText(path: string): string {
+    return decodeText(this.read(path));
+  }
+
+  write(path: string, content: Buffer): void {
+    for (const { length } of this.chunksByPath.get(path)?.splice(0) ?? []) this.sizeBytes -= length;
+    this.append(path, content);
+  }
+
+  append(path: string, content: Buffer): void {
+    if (this.sizeBytes + content.length > FILES_BYTES_MAX)
+      throw new NeedsDockerError(`its files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`);
+    this.sizeBytes += content.length;
+    if (!this.has(path)) this.chunksByPath.set(path, []);
+    this.chunksByPath.get(path)!.push(content);
+  }
+
+  /** Adds the regular files of a tar archive, which may be compressed. */
+  extract(directory: string, archive: Buffer): Promise<void> {
+    const { Parser } = loadPackage('tar') as typeof Tar;
+    return new Promise((resolve, reject) => {
+      const parser = new Parser({ strict: true });
+      parser.on('entry', (entry: Tar.ReadEntry) => {
+        const path = join('/', directory, entry.path);
+        if (!entry.type.endsWith('File')) entry.resume();
+        else if (this.sizeBytes + entry.size > FILES_BYTES_MAX)
+          parser.abort(new Error(`the files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`));
+        else {
+          this.write(path, Buffer.alloc(0));
+          entry.on('data', (chunk) => this.append(path, chunk));
+        }
+      });
+      parser.on('error', ({ message }: Error) =>
+        reject(new DockerError(400, `cannot extract the archive: ${message}`)),
+      );
+      parser.on('end', resolve).end(archive);
+    });
+  }
+
+  /** Returns a tar archive with one file. */
+  pack(path: string): Buffer {
+    const { Header } = loadPackage('tar') as typeof Tar;
+    const content = this.read(path);
+    const size = content.length;
+    // The header and the two blocks that end an archive surround the content.
+    const archive = Buffer.alloc((Math.ceil(size / BLOCK_BYTES) + 3) * BLOCK_BYTES);
+    new Header({ path: basename(path), type: 'File', mode: 0o644, size }).encode(archive);
+    content.copy(archive, BLOCK_BYTES);
+    return archive;
+  }
+}

@@ -1,0 +1,147 @@
+/** Finds the user's Docker daemon, and sends requests to it. */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { connect, type Socket } from 'node:net';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
+import { messageOf } from '../../base/error-message.ts';
+import { parseProperties } from '../../base/text/properties.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
+import { isLoopback } from '../../services/client-listener.ts';
+import { DockerError } from './errors.ts';
+import { splitReference } from './images.ts';
+
+const DEFAULT_SOCKET = '/var/run/docker.sock';
+/** A daemon that systemd or Docker Desktop starts on demand needs a few seconds. */
+const PING_TIMEOUT_MS = 10_000;
+
+type Address = { readonly path: string } | { readonly host: string; readonly port: number };
+
+export class Daemon {
+  private readonly address: Address;
+
+  constructor(address: Address) {
+    this.address = address;
+  }
+
+  /** The socket that a container such as Ryuk mounts. A daemon in a virtual machine has it at the default path there. */
+  get mountableSocket(): string {
+    const { address } = this;
+    const isNative = process.platform === 'linux' && 'path' in address;
+    return isNative && !address.path.includes('/.docker/') ? address.path : DEFAULT_SOCKET;
+  }
+
+  connect(): Socket {
+    return connect({ ...this.address, allowHalfOpen: true });
+  }
+
+  /** Returns the body of the response. Throws the daemon's error as a `DockerError`. */
+  send(method: string, path: string, body?: Buffer, signal?: AbortSignal): Promise<string> {
+    const headers = { 'content-type': method === 'PUT' ? 'application/x-tar' : 'application/json' };
+    const createConnection = (): Socket => connect(this.address);
+    return new Promise((resolve, reject) => {
+      const fail = (error: Error): void =>
+        reject(new DockerError(502, `cannot reach the Docker daemon: ${error.message}`));
+      request({ method, path, headers, signal, createConnection }, (response) => {
+        readText(response).then((text) => {
+          if (response.statusCode! < 400) resolve(text);
+          else reject(new DockerError(response.statusCode!, parseObject(text).message ?? text));
+        }, fail);
+      })
+        .on('error', fail)
+        .end(body);
+    });
+  }
+
+  /** Creates a container of a Kafka image. The library has not pulled the image, because it was told that it exists. */
+  async createWithPull(path: string, image: string, body: Buffer): Promise<{ Id: string }> {
+    try {
+      return JSON.parse(await this.send('POST', path, body));
+    } catch (error) {
+      if (!(error instanceof DockerError) || error.status !== 404) throw error;
+    }
+    const { repository, tag } = splitReference(image);
+    const query = new URLSearchParams({ fromImage: repository, tag: image.split('@')[1] ?? tag });
+    const failure = await this.send('POST', `/images/create?${query}`).then(
+      (progress) => parseObject(progress.trim().split('\n').at(-1)!).error,
+      messageOf,
+    );
+    if (failure === undefined) return JSON.parse(await this.send('POST', path, body));
+    throw new DockerError(500, `cannot pull the image: ${failure}. Run: docker pull ${image}`);
+  }
+}
+
+/** Returns the daemon, or a clause that says why there is none to use. */
+export async function findDaemon(env: NodeJS.ProcessEnv): Promise<Daemon | string> {
+  const urls = daemonUrls(env, homedir());
+  for (const url of urls) {
+    const address = localAddress(url, env);
+    if (address === null) return `the Docker daemon at ${url} is remote or uses TLS`;
+    const daemon = new Daemon(address);
+    const ping = daemon.send('GET', '/_ping', undefined, AbortSignal.timeout(PING_TIMEOUT_MS));
+    if ((await ping.catch(() => null)) === null) continue;
+    // A library has one host name for all containers, and the brokers listen on loopback.
+    if (publishesOnLoopback(env)) return daemon;
+    return `the Docker daemon at ${url} publishes ports on another host (if not, set TESTCONTAINERS_HOST_OVERRIDE=localhost)`;
+  }
+  return `no Docker daemon responds at ${urls[0]}`;
+}
+
+/** Returns the addresses to try, in order. `DOCKER_HOST` excludes all others. */
+export function daemonUrls(env: NodeJS.ProcessEnv, home: string): string[] {
+  if (env['DOCKER_HOST']) return [env['DOCKER_HOST']];
+  const properties = join(home, '.testcontainers.properties');
+  const sockets = [
+    DEFAULT_SOCKET,
+    ...(env['XDG_RUNTIME_DIR'] ? [join(env['XDG_RUNTIME_DIR'], 'docker.sock')] : []),
+    join(home, '.docker/run/docker.sock'),
+    join(home, '.docker/desktop/docker.sock'),
+  ];
+  return [
+    existsSync(properties) && parseProperties(readUserText(properties)).get('docker.host')?.trim(),
+    contextUrl(env['DOCKER_CONFIG'] || join(home, '.docker'), env['DOCKER_CONTEXT']),
+    ...sockets.map((path) => `unix://${path}`),
+  ].flatMap((url) => url || []);
+}
+
+function contextUrl(directory: string, chosen: string | undefined): string | undefined {
+  const read = (...names: string[]): DockerJson => {
+    const path = join(directory, ...names);
+    return existsSync(path) ? parseObject(readFileSync(path, 'utf8')) : {};
+  };
+  const name = chosen || read('config.json').currentContext;
+  if (name === undefined) return undefined;
+  const id = createHash('sha256').update(name).digest('hex');
+  return read('contexts', 'meta', id, 'meta.json').Endpoints?.docker?.Host;
+}
+
+function localAddress(url: string, env: NodeJS.ProcessEnv): Address | null {
+  if (url.startsWith('unix://')) return { path: url.slice('unix://'.length) };
+  const [, host = '', port] = /^(?:tcp|http):\/\/\[?(.*?)\]?:(\d+)\/?$/.exec(url) ?? [];
+  return isLoopback(host) && !env['DOCKER_TLS_VERIFY'] ? { host, port: Number(port) } : null;
+}
+
+/** A container without Docker's bridge uses the daemon of its host. */
+function publishesOnLoopback(env: NodeJS.ProcessEnv): boolean {
+  const host = env['TESTCONTAINERS_HOST_OVERRIDE'];
+  if (host) return isLoopback(host);
+  return !existsSync('/.dockerenv') || existsSync('/sys/class/net/docker0');
+}
+
+/** The fields that this module reads from the daemon's responses and from Docker's config files. */
+type DockerJson = {
+  readonly message?: string;
+  readonly error?: string;
+  readonly currentContext?: string;
+  readonly Endpoints?: { readonly docker?: { readonly Host?: string } };
+};
+
+function parseObject(text: string): DockerJson {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,15 @@
+/** The two ways in which a request of a Testcontainers library fails. */
+import { UserError } from '../../base/user-error.ts';
+
+/** An error response of Docker's API. */
+export class DockerError extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** A container or a command needs what only a real container has. The message completes "because …". */
+export class NeedsDockerError extends UserError {}

@@ -1,0 +1,64 @@
+/** What an interpreted command can reach: its container, its variables and its streams. Nothing here is the host's. */
+import { resolve } from 'node:path/posix';
+import type { MemoryFiles } from '../container/memory-files.ts';
+import { NeedsDockerError } from '../errors.ts';
+
+export type Output = (data: Buffer | string) => void;
+
+export type Machine = {
+  readonly hostName: string;
+  readonly files: MemoryFiles;
+  /** Returns the container's ports on which a server listens. */
+  openPorts(): readonly number[];
+  isOwnHost(host: string): boolean;
+  /** Returns the address on the host at which tools reach the broker, or null while it does not run. */
+  toolAddress(): string | null;
+  /** Returns whether a port of the container, or a published one, leads to the broker. */
+  isKafkaPort(port: number): boolean;
+};
+
+/** What only the container's main process can do. */
+export type Startup = {
+  /** Runs the broker until the container stops. `words` are the flags of `rpk redpanda start`, or null for Kafka. */
+  runBroker(variables: ReadonlyMap<string, string>, words: readonly string[] | null): Promise<void>;
+  format(clusterId: string): void;
+  /** Sleeps, but only until the next file is copied in, because that is what start scripts poll for. */
+  idle(durationMs: number): Promise<void>;
+};
+
+export type Process = {
+  readonly machine: Machine;
+  readonly startup: Startup | null;
+  readonly signal: AbortSignal;
+  readonly directory: string;
+  /** The exported variables. */
+  readonly environment: ReadonlyMap<string, string>;
+  readonly input: Buffer;
+  readonly out: Output;
+  readonly err: Output;
+  /** The number of scripts that enclose this command. */
+  readonly depth: number;
+};
+
+/** Returns the exit code. A `UserError` stands for exit code 1, and a `NeedsDockerError` ends the whole script. */
+export type Program = (args: readonly string[], process: Process) => number | Promise<number>;
+
+export function unsupported(what: string): NeedsDockerError {
+  return new NeedsDockerError(`it uses \`${what.slice(0, 80)}\`, which Odradek does not imitate`);
+}
+
+/** Reads a file of the container. The libraries look for listening ports in `/proc/net/tcp*`. */
+export function readFile(path: string, { machine, directory, input }: Process): Buffer {
+  if (path === '/dev/null') return Buffer.alloc(0);
+  if (path === '/dev/stdin' || path === '-') return input;
+  if (!/^\/proc\/net\/tcp(?:\*|\{,6\})?$/.test(path))
+    return machine.files.read(resolve(directory, path));
+  const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
+  const rows = machine.openPorts().map((it, at) => `${at}: 00000000:${hex(it)} 00000000:0000 0A\n`);
+  return Buffer.from(rows.join(''));
+}
+
+export function isListening(host: string, port: string, { machine }: Process): boolean {
+  if (!machine.isOwnHost(host)) throw new NeedsDockerError(`it connects to the host ${host}`);
+  return machine.openPorts().includes(Number(port));
+}

@@ -1,0 +1,46 @@
+/** Applies a command's redirections, to and from the container's files. */
+import { resolve } from 'node:path/posix';
+import type { Redirection } from 'unbash';
+import { UserError } from '../../../base/user-error.ts';
+import { isListening, type Output, type Process, readFile, unsupported } from './process.ts';
+import { expandText, type Scope } from './words.ts';
+
+export async function redirect(
+  process: Process,
+  redirection: Redirection,
+  scope: Scope,
+): Promise<Process> {
+  const { operator, descriptor } = redirection;
+  if (redirection.type === 'HereDoc') {
+    const { parts, text: value } = redirection.body;
+    const text = await expandText({ parts, value }, scope);
+    return {
+      ...process,
+      input: Buffer.from(operator === '<<' ? text : text.replace(/^\t+/gm, '')),
+    };
+  }
+  const target = await expandText(redirection.target ?? { value: '' }, scope);
+  if (operator === '<<<') return { ...process, input: Buffer.from(`${target}\n`) };
+  const [, host, port = ''] = /^\/dev\/tcp\/(.+)\/(\d+)$/.exec(target) ?? [];
+  if (host !== undefined) {
+    if (isListening(host, port, process)) return process;
+    throw new UserError(`${target}: Connection refused`);
+  }
+  if (operator === '<') return { ...process, input: readFile(target, process) };
+  const number = descriptor === undefined ? 1 : 'value' in descriptor && descriptor.value;
+  const isKnown = operator === '>&' ? /^[12]$/.test(target) : !operator.startsWith('<');
+  if (!isKnown || (number !== 1 && number !== 2)) throw unsupported(operator + target);
+  const path = operator !== '>&' ? target : target === '1' ? '/dev/stdout' : '/dev/stderr';
+  const output = open(path, operator.endsWith('>>'), process);
+  if (operator.startsWith('&')) return { ...process, out: output, err: output };
+  return number === 1 ? { ...process, out: output } : { ...process, err: output };
+}
+
+function open(name: string, appends: boolean, { machine, directory, out, err }: Process): Output {
+  if (name === '/dev/null') return () => {};
+  if (name === '/dev/stdout') return out;
+  if (name === '/dev/stderr') return err;
+  const path = resolve(directory, name);
+  if (!appends) machine.files.write(path, Buffer.alloc(0));
+  return (data) => machine.files.append(path, Buffer.from(data));
+}

@@ -1,0 +1,102 @@
+/** Tests what reaches the daemon, with a server that records it. The image suite has a case with a real daemon. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { accepts, buildProgram } from '../program-process.ts';
+import { DockerRun, IMAGE } from './docker-client.ts';
+
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 });
+
+const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const daemonPath = join(directory, 'daemon.sock');
+let seen: { route: string; body: string }[] = [];
+let hasImage = true;
+let run: DockerRun;
+
+const daemon = createServer(async (request, response) => {
+  const route = `${request.method} ${request.url!.replace(/^\/v1.44|\?.*/g, '')}`;
+  seen.push({ route, body: await text(request) });
+  hasImage ||= route === 'POST /images/create';
+  response.statusCode = hasImage ? 200 : 404;
+  response.end(route === 'GET /containers/json' ? '[{"Id":"real"}]' : '{"Id":"real"}');
+}).on('upgrade', async (_request, socket, head) => {
+  socket.write('HTTP/1.1 101 UPGRADED\r\n\r\n');
+  let input = head.toString();
+  socket.on('data', (chunk) => (input += chunk)).on('end', () => socket.end(input.toUpperCase()));
+});
+const routes = (): string[] => seen.map(({ route }) => route);
+
+beforeAll(async () => {
+  buildProgram();
+  await once(daemon.listen(daemonPath), 'listening');
+  run = await DockerRun.start(daemonPath);
+});
+beforeEach(() => {
+  seen = [];
+});
+afterAll(async () => {
+  await run.end();
+  daemon.close();
+  rmSync(directory, { recursive: true });
+});
+
+it('another image goes to the daemon unchanged, and Kafka does not', async () => {
+  await run.json('POST /containers/create', { Image: 'postgres:16' });
+  await run.json('POST /containers/real/start');
+  const { id } = await run.kafka();
+  expect(seen).toEqual([
+    { route: 'POST /containers/create', body: '{"Image":"postgres:16"}' },
+    { route: 'POST /containers/real/start', body: '' },
+  ]);
+  expect(await run.json('GET /containers/json')).toMatchObject([{ Id: id }, { Id: 'real' }]);
+  expect(run.variables).not.toHaveProperty('TESTCONTAINERS_RYUK_DISABLED');
+});
+
+it('an upgraded connection carries output after its input has ended', async () => {
+  const socket = connect({ path: run.socketPath, allowHalfOpen: true });
+  socket.end(
+    'POST /exec/real/start HTTP/1.1\r\nHost: d\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\ninput',
+  );
+  expect(await text(socket)).toBe('HTTP/1.1 101 UPGRADED\r\n\r\nINPUT');
+});
+
+it('Kafka on a network goes to the daemon, which pulls the image first', async () => {
+  hasImage = false;
+  const spec = { Image: IMAGE, HostConfig: { NetworkMode: 'shop' } };
+  expect(await run.json('POST /containers/create', spec)).toEqual({ Id: 'real' });
+  expect(routes().slice(1)).toEqual(['POST /images/create', 'POST /containers/create']);
+  await run.printed(
+    `${IMAGE} runs in Docker, because other containers may reach it over a network`,
+  );
+});
+
+it('a container that asks for TLS in its start script moves to the daemon with its port and files', async () => {
+  const { id, port } = await run.waiting();
+  await run.copy(id, 'start.sh', 'KAFKA_LISTENERS=SSL://:9092 /etc/kafka/docker/run');
+  await run.json(`GET /containers/${id}/json`);
+  expect(seen).toMatchObject([
+    { route: 'POST /containers/create', body: expect.stringContaining(`"HostPort":"${port}"`) },
+    { route: 'PUT /containers/real/archive', body: expect.stringContaining('SSL://:9092') },
+    { route: 'POST /containers/real/start' },
+    { route: 'GET /containers/real/json' },
+  ]);
+  expect(await accepts(`127.0.0.1:${port}`)).toBe(false);
+});
+
+it('a container that joins a network after its creation moves to the daemon', async () => {
+  const { Id } = await run.json('POST /containers/create', { Image: IMAGE });
+  await run.json('POST /networks/shop/connect', { Container: Id });
+  expect(routes()).toEqual(['POST /containers/create', 'POST /networks/shop/connect']);
+  expect(seen[1]!.body).toBe('{"Container":"real"}');
+});
+
+it('a daemon that has stopped gives an error at once', async () => {
+  await once(daemon.close(), 'close');
+  await expect(run.json('GET /info')).rejects.toThrow(/502.*cannot reach the Docker daemon/);
+  await once(daemon.listen(daemonPath), 'listening');
+});

@@ -1,0 +1,210 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { accepts, buildProgram, killAll } from '../program-process.ts';
+import { DockerRun, IMAGE } from './docker-client.ts';
+
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 });
+
+const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+const noDaemon = join(directory, 'none.sock');
+const hostFile = join(directory, 'host.properties');
+const SERVER = '--bootstrap-server localhost:9092';
+let run: DockerRun;
+let shared: string;
+
+beforeAll(async () => {
+  buildProgram();
+  writeFileSync(hostFile, 'client.id=host\n');
+  run = await DockerRun.start(noDaemon);
+  shared = (await run.kafka()).id;
+});
+afterAll(async () => {
+  await run.end();
+  await killAll();
+  rmSync(directory, { recursive: true });
+});
+
+describe('a replaced container', () => {
+  it('each container is an empty broker with its own variables', async () => {
+    for (const count of [2, 3]) {
+      const admin = (await run.kafka(`KAFKA_NUM_PARTITIONS=${count}`)).client.admin();
+      expect(await admin.listTopics()).toEqual([]);
+      await admin.createTopics({ topics: [{ topic: 'a' }] });
+      expect(await admin.fetchTopicOffsets('a')).toHaveLength(count);
+      await admin.disconnect();
+    }
+    expect(run.program.output.match(/^odradek: .*replaced.*/gm)).toEqual([
+      `odradek: ${IMAGE} is replaced by Odradek, as Kafka 3.5`,
+    ]);
+  });
+
+  it('a stopped container refuses clients, and starts again with its port and records', async () => {
+    // A restart must not wait for the previous session to expire.
+    const { id, port, client } = await run.kafka('KAFKA_BROKER_SESSION_TIMEOUT_MS=600000');
+    const producer = client.producer();
+    const send = () => producer.send({ topic: 'a', messages: [{ value: 'x' }] });
+    await producer.connect();
+    await send();
+    await run.json(`POST /containers/${id}/stop`);
+    expect(await accepts(`127.0.0.1:${port}`)).toBe(false);
+    await run.json(`POST /containers/${id}/start`);
+    expect(await send()).toMatchObject([{ baseOffset: '1' }]);
+    await run.json(`POST /containers/${id}/restart`);
+    expect(await send()).toMatchObject([{ baseOffset: '2' }]);
+    await producer.disconnect();
+    const { text } = await run.call(`GET /containers/${id}/logs?stdout=1`);
+    expect(text.match(/Kafka Server started/g)).toHaveLength(3);
+  });
+
+  it('a paused container responds only after it is unpaused', async () => {
+    const { id, client } = await run.kafka();
+    const admins = [client.admin(), client.admin()];
+    await admins[0]!.connect();
+    await run.json(`POST /containers/${id}/pause`);
+    const responded = vi.fn();
+    const listings = admins.map((it) => it.listTopics().then(responded));
+    // Another broker of the same process starts and responds in the meantime.
+    const other = (await run.kafka()).client.admin();
+    await other.listTopics();
+    expect(responded).not.toHaveBeenCalled();
+    await run.json(`POST /containers/${id}/unpause`);
+    await Promise.all(listings);
+    await Promise.all([...admins, other].map((it) => it.disconnect()));
+  });
+
+  it('containers are listed by label until they are removed', async () => {
+    const { id } = await run.waiting({ Labels: { suite: 'one' } });
+    const route = 'GET /containers/json?filters={"label":["suite=one"]}';
+    expect(await run.json(route)).toMatchObject([{ Id: id }]);
+    expect((await run.call(`DELETE /containers/${id}`)).status).toBe(409);
+    await run.json(`DELETE /containers/${id}?force=1`);
+    expect(await run.json(route)).toEqual([]);
+  });
+
+  it('a malformed archive or body is rejected', async () => {
+    const junk = Buffer.alloc(2048, 'x');
+    expect((await run.call(`PUT /containers/${shared}/archive?path=/`, junk)).status).toBe(400);
+    expect((await run.call('POST /containers/create', junk)).text).toContain('invalid JSON');
+  });
+});
+
+describe('exec', () => {
+  it("Kafka's tools and rpk reach the container's broker and files", async () => {
+    await run.copy(shared, 'cut.json', '{"partitions":[{"topic":"t","partition":0,"offset":1}]}');
+    const script = `set -e
+      printf 'a\\nb\\n' | /opt/kafka/bin/kafka-console-producer.sh --broker-list $HOSTNAME:9092 --topic t
+      kafka-delete-records ${SERVER} --offset-json-file cut.json > /dev/null
+      rpk topic consume t -n 1 -f '%o %v'`;
+    expect(await run.exec(shared, script)).toEqual({ code: 0, output: '1 b' });
+  });
+
+  it.each([
+    `A="x  y"; echo $A "$A" '$A' a$A"" \${B:-z} "" \\$A`,
+    'for t in a "b c"; do echo "$t"; done | grep -c "b c\\|a"',
+    'false && echo a || echo b; ! true; echo $?',
+    'set -e; if false; then echo a; elif true; then echo b; fi; false && true; false; echo c',
+    '(exit 3); echo $?; A=$(false) || echo failed; exit 4; echo late',
+    'A=1; sh -c \'echo "[$A]"\'; export A; B=2 sh -c \'echo $A$B "$@"\' name x',
+    'echo one > f; echo two >> f; cat f | wc -l; [ -s f ] && grep -vx one < f',
+    'A=v; cat <<EOF\n$A\nEOF\ncat <<"EOF"\n$A\nEOF',
+    "echo 'a b' | cut -d' ' -f2; echo ' a  b' | awk '{print $2}'; printf '%s-' 1 2",
+    'set -o pipefail; false | true; echo $?; until [ "$A" = xx ]; do A=x$A; done; echo $A',
+    'while true; do ( true && (false || true) ) && exit 0 || sleep 0.1; done',
+  ])('a script gives the same result as in bash: %s', async (script) => {
+    const env = { PATH: process.env['PATH'] };
+    const bash = spawnSync('bash', ['--norc', '-c', script], {
+      cwd: directory,
+      env,
+      encoding: 'utf8',
+    });
+    expect(await run.exec(shared, script)).toEqual({ code: bash.status, output: bash.stdout });
+  });
+
+  it.each([
+    ['cat FILE', 1, 'No such file'],
+    [`kafka-topics ${SERVER} --list --command-config FILE`, 1, 'No such file'],
+    [`kafka-delete-records ${SERVER} --offset-json-file=FILE`, 1, 'No such file'],
+    ['kafka-console-producer --producer-property ssl.keystore.location=FILE', 127, 'ssl.keystore'],
+    ['echo config.providers=f > c; kafka-topics --list --command-config c', 127, 'config.prov'],
+    ['kafka-storage info --config FILE', 127, 'does not imitate'],
+    ['rpk topic produce t --file FILE', 127, 'rpk --file'],
+    ['rpk topic produce t -f FILE', 1, 'is not supported'],
+    ['kafka-topics --list --bootstrap-server other.invalid:9092', 127, 'the host other.invalid'],
+    ['rm FILE || true', 127, '`rm`'],
+    ['echo "sh /loop" > /loop; sh /loop', 127, 'nests more than'],
+  ])('exec reaches nothing outside the container: %s', async (script, code, reason) => {
+    const result = await run.exec(shared, script.replace('FILE', hostFile));
+    expect(result).toEqual({ code, output: expect.stringContaining(reason) });
+  });
+
+  it('a file that is written or copied in does not appear on the host', async () => {
+    const path = join(directory, 'written');
+    await run.copy(shared, `../..${path}`, 'a');
+    expect((await run.exec(shared, `echo b >> ${path}; cat ${path}`)).output).toBe('ab\n');
+    expect(existsSync(path)).toBe(false);
+  });
+});
+
+describe('what needs Docker', () => {
+  const map = 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SASL_PLAINTEXT';
+  it.each([
+    [{ Image: 'postgres:16' }, 'it is not a Kafka or Redpanda image that Odradek replaces'],
+    [{ Env: ['KAFKA_LISTENERS=A://:9092', map] }, 'its listener A uses SASL_PLAINTEXT'],
+    [{ Env: ['KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1'] }, 'it is one node of a cluster'],
+    [{ Env: ['KAFKA_CONFIG_PROVIDERS=file'] }, 'it sets config.providers'],
+    [{ HostConfig: { Binds: ['data:/data'] } }, 'it mounts a volume or a file of the host'],
+  ])('creating %j fails with the image and the reason', async (spec, reason) => {
+    const { Image } = { Image: IMAGE, ...spec };
+    const line = `${Image} needs Docker, because ${reason}, but no Docker daemon responds at unix://${noDaemon}`;
+    await expect(run.waiting(spec)).rejects.toThrow(line);
+    await run.printed(line);
+  });
+
+  const registry = 'schema_registry: {schema_registry_api: [{authentication_method: http_basic}]}';
+  it.each([
+    ['KAFKA_LISTENERS=SSL://:9092 /etc/kafka/docker/run', 'its listener SSL uses SSL'],
+    ['rpk redpanda start --set redpanda.enable_sasl=true', 'redpanda.enable_sasl'],
+    [`echo '${registry}' > /etc/redpanda/redpanda.yaml; rpk redpanda start`, 'authentication'],
+    ['echo a=b >> /etc/kafka/kafka.properties; /etc/kafka/docker/run', 'kafka.properties'],
+    ['KAFKA_NUM_PARTITIONS=many /etc/kafka/docker/run', 'num.partitions'],
+    ['keytool -list; /etc/kafka/docker/run', '`keytool`'],
+  ])('a start script with %s fails, and nothing is served', async (script, reason) => {
+    const { id, port } = await run.waiting();
+    await expect(run.copy(id, 'start.sh', script)).rejects.toThrow(reason);
+    expect(await accepts(`127.0.0.1:${port}`)).toBe(false);
+  });
+});
+
+describe('the run', () => {
+  it('the socket is private and ends with the command, which is told of no other broker', async () => {
+    const own = await DockerRun.start(noDaemon);
+    expect(statSync(dirname(own.socketPath)).mode & 0o777).toBe(0o700);
+    expect(own.variables).not.toHaveProperty('KAFKA_BOOTSTRAP_SERVERS');
+    expect(await own.end()).toContain('the command requested no container');
+    expect(existsSync(dirname(own.socketPath))).toBe(false);
+  });
+
+  it('a finding names its container, also after that was restarted and removed', async () => {
+    const own = await DockerRun.start(noDaemon, '--audit');
+    await own.kafka();
+    const { id, client } = await own.kafka('KAFKA_MESSAGE_MAX_BYTES=100');
+    const producer = client.producer();
+    await producer.connect();
+    await producer.send({ topic: 'a', acks: 0, messages: [{ value: 'x'.repeat(200) }] });
+    await producer.send({ topic: 'a', messages: [{ value: 'x' }] });
+    await producer.disconnect();
+    await own.json(`POST /containers/${id}/restart`);
+    await own.json(`DELETE /containers/${id}?force=1`);
+    expect(await own.end()).toMatch(/^LOSS .*\[confluentinc\/cp-kafka:7.5.0 #2\]/m);
+    expect(await own.program.ended).toBe(1);
+  });
+
+  it('an option that would not reach the containers is refused', async () => {
+    await expect(DockerRun.start(noDaemon, '--topic', 'a')).rejects.toThrow(
+      '--topic does not apply',
+    );
+  });
+});
