@@ -60,3 +60,9 @@ export const goCases = {
     assert.match(await runFailing(workspace, 'TestFailsKilled'), /signal: killed/);
   },
 };
+
+export const longGoCases = {
+  async "go vet accepts the benchmarks' load generator"(workspace) {
+    await workspace.run('go', ['vet'], { cwd: join(root, 'test/bench/drivers/prebuilt') });
+  },
+};

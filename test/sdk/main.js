@@ -4,7 +4,7 @@
 import { releaseDirectory } from '../support/release.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { executableCases } from './executable.js';
-import { goCases } from './go.js';
+import { goCases, longGoCases } from './go.js';
 import { javaCases, longJavaCases } from './java.js';
 import { noticeCases } from './notices.js';
 import { pythonCases } from './python.js';
@@ -21,7 +21,7 @@ const CASES = {
   notices: noticeCases,
 };
 /** The cases that run only with `--all`. */
-const LONG_CASES = { java: longJavaCases, spring: longSpringCases };
+const LONG_CASES = { go: longGoCases, java: longJavaCases, spring: longSpringCases };
 
 const options = parseOptions({ release: { type: 'string' } });
 let workspace;
