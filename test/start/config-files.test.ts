@@ -123,7 +123,7 @@ describe('the error for a mistake in a properties file names the file, line and 
   it('a config error names only the file if a required key is missing', () => {
     const configFile = write('process.roles=broker', 'node.id=1');
     expect(messageOf(() => readNodeConfig({ configFile }))).toMatch(
-      /^\S+server.properties: Missing required configuration "controller.listener.names"/,
+      /^.+server.properties: Missing required configuration "controller.listener.names"/,
     );
   });
 

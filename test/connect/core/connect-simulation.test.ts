@@ -15,7 +15,7 @@ function countsOf(seed: number): ConnectSimulation['counts'] {
 }
 
 it('runs every task exactly once while workers are killed, frozen and added', () => {
-  const counts = runSeeds(seedsOf(20, 60), countsOf);
+  const counts = runSeeds(seedsOf(60, 60), countsOf);
   if (IS_SEED_GIVEN) return;
   for (const name of ['starts', 'fencings', 'expulsions', 'staleWrites'] as const) {
     expect(counts.filter((count) => count[name] > 0).length, name).toBeGreaterThan(0);
