@@ -17,6 +17,7 @@ import type { TierSettings } from '../core/tiering/tier-settings.ts';
 import type { Log } from '../log/log.ts';
 import {
   findUploadSource,
+  isBeingChecked,
   isUnchanged,
   planUpload,
   type Upload,
@@ -223,10 +224,6 @@ export class JobScheduler {
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = parseTopicConfig(overrides, config);
     return !remoteStorageEnable && remoteLogDeleteOnDisable;
   }
-}
-
-function isBeingChecked({ log, local }: UploadSource): boolean {
-  return log.store.wantedChecks.has(local);
 }
 
 /** Tells the log how far local retention may delete. Nothing counts as uploaded while a purge may still delete it. */

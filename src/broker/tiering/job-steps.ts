@@ -30,6 +30,8 @@ import type { TierHost } from './remote-tier.ts';
 
 export type JobStep =
   | ObjectRequest
+  /** Checks the local segment again, because the store has read the file later than the first check did. */
+  | { readonly kind: 'verify' }
   | { readonly kind: 'publish'; readonly events: readonly SegmentEvent[] };
 
 /** A local segment whose records are committed, decided and fsynced. */
@@ -89,6 +91,10 @@ export function isUnchanged({ log, local, layoutVersion }: UploadSource): boolea
   return isInLog && isSound && !log.isOffline && log.layoutVersion === layoutVersion;
 }
 
+export function isBeingChecked({ log, local }: UploadSource): boolean {
+  return log.store.wantedChecks.has(local);
+}
+
 /** Reads the segment's indexes. Throws on an I/O error. */
 export function planUpload(
   { node, prng }: TierHost,
@@ -127,6 +133,7 @@ export function planUpload(
   const steps: JobStep[] = [
     { kind: 'publish', events: [segment] },
     put('log', { path: local.file.path, sizeBytes }),
+    ...(log.isVerified ? [{ kind: 'verify' } as const] : []),
     put('indexes', objects.indexes),
     put('rsm-manifest', objects.manifest),
     changeState([segment], SegmentState.COPY_FINISHED),

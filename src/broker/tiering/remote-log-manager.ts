@@ -233,7 +233,7 @@ export class RemoteLogManager implements RemoteTier {
       if (remote === undefined) host.follower.resume(following, null);
       else this.bootstraps.start(following, remote);
     }
-    this.isDue ||= this.scheduler.hasEndedChecks;
+    this.isDue ||= this.scheduler.hasEndedChecks || this.jobs.hasEndedChecks;
     const woken = this.cache.takeWoken();
     for (const { partition } of woken)
       if (partition !== null) host.waiting.wakeConsumers(partition);

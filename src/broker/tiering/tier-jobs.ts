@@ -14,7 +14,13 @@ import { takeAll } from '../../base/collections/take-all.ts';
 import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
 import type { PeerOutcome } from '../peers/peers.ts';
 import type { ClaimContext, ClaimKeeper } from './claim-keeper.ts';
-import { isUnchanged, type JobStep, planDeletion, type Upload } from './job-steps.ts';
+import {
+  isBeingChecked,
+  isUnchanged,
+  type JobStep,
+  planDeletion,
+  type Upload,
+} from './job-steps.ts';
 import { PUBLISH_TIMEOUT_MS, publish, publishErrorOf } from './metadata-writer.ts';
 import type { ObjectCompletion } from './object-store.ts';
 import type { RemoteLog } from './remote-log.ts';
@@ -80,6 +86,12 @@ export class TierJobs {
     this.start('deletion', remote, null, planDeletion(segments, this.context.keyScheme));
   }
 
+  get hasEndedChecks(): boolean {
+    for (const { steps, upload } of this.running.upload.values())
+      if (steps[0]?.kind === 'verify' && !isBeingChecked(upload!.source)) return true;
+    return false;
+  }
+
   takeEnded(): readonly EndedJob[] {
     return takeAll(this.ended);
   }
@@ -142,6 +154,9 @@ export class TierJobs {
         this.endStep(job);
       } else if (job.requestId === null && this.mustAbandon(job)) {
         this.abandon(job);
+      } else if (step.kind === 'verify') {
+        if (isBeingChecked(job.upload!.source)) return;
+        this.verify(job);
       } else if (job.dueAtMs > nowMs) {
         return;
       } else if (job.requestId !== null) {
@@ -161,7 +176,18 @@ export class TierJobs {
     this.ended.push(job);
   }
 
-  private send(job: Job, step: JobStep): void {
+  /** Requests the check, or ends the step after it. `mustAbandon` has then seen any damage. */
+  private verify(job: Job): void {
+    if (job.wasSent) {
+      this.endStep(job);
+      return;
+    }
+    const { log, local } = job.upload!.source;
+    log.requestCheck(local, false);
+    job.wasSent = true;
+  }
+
+  private send(job: Job, step: Exclude<JobStep, { kind: 'verify' }>): void {
     const { host, store, metadata } = this.context;
     job.wasSent = true;
     if (step.kind !== 'publish') {

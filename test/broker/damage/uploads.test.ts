@@ -46,6 +46,22 @@ it('the only replica neither uploads nor deletes a damaged segment', () => {
   expect(bench.log.localLogStartOffset).toBe(0);
 });
 
+it('a segment that is damaged during its upload does not count as uploaded', () => {
+  const bench = new TieredBench();
+  const { sim, store } = bench;
+  store.holds = ({ kind }) => kind === 'put';
+  bench.append('first', 'second');
+  bench.roll();
+  bench.append('last');
+  sim.runUntil(() => store.keysWith('.log').length > 0, 'the start of the upload');
+  flipBits(sim.disk, `${SEGMENT}.log`, sim.disk.readFile(`${SEGMENT}.log`)!.indexOf('second'), 1);
+  store.holds = () => false;
+  sim.runFor(3000);
+  expect(bench.log.localLogStartOffset).toBe(0);
+  expect(store.keysWith('')).toEqual([]);
+  expect(bench.findings('recordsDamaged')).toHaveLength(1);
+});
+
 it('a wrong index is rebuilt before its upload', () => {
   const bench = new TieredBench({
     'index.interval.bytes': '1',
