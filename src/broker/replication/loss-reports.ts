@@ -23,6 +23,9 @@ type Report = {
   readonly untilMs: number;
 };
 
+/** The last offset that a replica knew to be committed, and the leader epoch when it restarted without that record. */
+type Committed = { readonly offset: number; readonly leaderEpoch: number };
+
 export class LossReports {
   /** Whether startup has found an incomplete log of one of this broker's replicas. */
   hasSuspected = false;
@@ -31,6 +34,7 @@ export class LossReports {
   private checkAtMs = 0;
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
+  private readonly lastCommitted: WeakMap<Partition, Committed> = new WeakMap();
   /** The reports of short logs that wait, because the remote tier may continue the log and report that instead. */
   private readonly shortLeaders: Map<Partition, string> = new Map();
 
@@ -57,9 +61,11 @@ export class LossReports {
   }
 
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
-  suspect(partition: Partition, { topicId, formerEndOffset }: SuspectedLoss): void {
+  suspect(partition: Partition, { topicId, formerEndOffset, highWatermark }: SuspectedLoss): void {
     if (topicId !== ZERO_UUID && topicId !== partition.topicId) return;
     this.hasSuspected ||= partition.hasReplicaHere;
+    const { leaderEpoch } = partition;
+    this.lastCommitted.set(partition, { offset: highWatermark - 1, leaderEpoch });
     const missing = partition.log?.missing;
     if (missing !== undefined)
       missing.formerEndOffset = Math.max(missing.formerEndOffset, formerEndOffset);
@@ -98,7 +104,7 @@ export class LossReports {
     return this.recreated.has(partition);
   }
 
-  /** Reports a log that has lost its end, if the replica leads with it. A follower in the ISR has copied the records. */
+  /** Reports a log that has lost its end, if the replica leads with it, or has caught up without getting it back. */
   onInSync(partition: Partition, log: Log): void {
     const { leaderId, topic, partitionIndex } = partition;
     const { nodeId } = this.node;
@@ -109,6 +115,7 @@ export class LossReports {
         '"Replaced log directories" in docs/operating/durability.md.';
       this.shortLeaders.set(partition, sentence);
     }
+    this.checkReturned(partition, log);
     const { formerEndOffset } = log.missing;
     log.missing.formerEndOffset = 0;
     if (leaderId !== nodeId || log.logEndOffset >= formerEndOffset) return;
@@ -117,6 +124,26 @@ export class LossReports {
       `reached ${formerEndOffset} before the restart. A power loss or a missing file has removed records, and their offsets ` +
       `are assigned again. Look for a stray directory in ${log.logDirectory.path}, or produce the records again.`;
     this.shortLeaders.set(partition, sentence);
+  }
+
+  /**
+   * Suppose that a power loss leaves the leader with offsets 0 to 6 and no later checkpoint, and this follower with 0 to 4 and a
+   * high watermark of 10. Only the follower can tell that 7 to 9 are lost: offset 9 does not return, or has a new leader epoch.
+   */
+  private checkReturned(partition: Partition, log: Log): void {
+    const last = this.lastCommitted.get(partition);
+    const { nodeId } = this.node;
+    this.lastCommitted.delete(partition);
+    if (last === undefined || partition.leaderId === nodeId) return;
+    const { offset, leaderEpoch } = last;
+    if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
+    if (offset < log.logEndOffset && log.epochForOffset(offset) <= leaderEpoch) return;
+    this.reportShortLog(
+      partition,
+      `Broker ${nodeId} had committed records of ${log.topic}-${log.partition} up to offset ${offset} before the restart, ` +
+        'and its leader lacks the last of them too. A power loss or a missing file has removed them, and their offsets are ' +
+        'assigned again. Produce the records again if you need them.',
+    );
   }
 
   /** Reports a second log of the partition that has become stray, if it may hold records that the current one lacks. */

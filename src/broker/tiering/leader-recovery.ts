@@ -102,6 +102,8 @@ export class LeaderRecovery {
         'it can read the last remote segment. If that is lost, restart with odradek.tier.verify=false';
       if (isOverdue || unavailable.error !== null) this.reportWait(remote, wait, condition);
     }
+    // A short log is reported before it serves a request.
+    this.host.losses.advance();
   }
 
   nextDeadlineMs(nowMs: number): number {

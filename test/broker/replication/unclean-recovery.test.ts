@@ -314,6 +314,30 @@ describe('while a stopped broker stays away', () => {
   });
 });
 
+it.each([
+  [2, [expect.stringMatching(/Broker 3 had committed records of t-0 up to offset 2 /)]],
+  [3, []],
+])(
+  "a follower's checkpoint reveals whether a leader with %i records has lost any",
+  (count, findings) => {
+    const cluster = clusterWithRecords(
+      [1, 3],
+      {},
+      { 'replica.high.watermark.checkpoint.interval.ms': '100' },
+    );
+    cluster.runFor(1000);
+    killAll(cluster, 'power');
+    keepRecords(cluster, 1, count);
+    cluster.node(1).sim.disk.remove('/data/replication-offset-checkpoint');
+    keepRecords(cluster, 3, 1);
+    start(cluster, 1, 2, 3);
+    produce(cluster, 1, 'new', 1);
+    cluster.runFor(2000);
+    expect(cluster.node(3).sim.broker.logs.findLog('t', 0)!.highWatermark).toBe(count + 1);
+    expect([1, 3].flatMap((id) => findingsOf(cluster, id, 'recordsMissing'))).toEqual(findings);
+  },
+);
+
 describe('a replica whose log directory is gone', () => {
   function withoutTheVolume(properties = {}) {
     const cluster = clusterWithRecords([1], {}, properties);

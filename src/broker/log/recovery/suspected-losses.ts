@@ -17,7 +17,9 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
     const topicId = logs.get(name)?.topicId ?? ZERO_UUID;
     const dashAt = name.lastIndexOf('-');
     const [topic, partition] = [name.slice(0, dashAt), Number(name.slice(dashAt + 1))];
-    losses.push({ topic, partition, topicId, formerEndOffset, description });
+    const marks = loaded.map(({ checkpoints }) => checkpoints.highWatermarks.get(name) ?? 0);
+    const highWatermark = Math.max(...marks);
+    losses.push({ topic, partition, topicId, formerEndOffset, highWatermark, description });
   };
   for (const { logs: ownLogs, futures, checkpoints, isClean } of loaded) {
     const own = new Map(ownLogs.map((log) => [nameOf(log), log]));

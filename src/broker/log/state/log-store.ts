@@ -75,6 +75,7 @@ export type SuspectedLoss = {
   readonly topicId: Uuid;
   /** The offset that the log had reached, or 0 if its end is intact. */
   readonly formerEndOffset: number;
+  readonly highWatermark: number;
   readonly description: string;
 };
 
