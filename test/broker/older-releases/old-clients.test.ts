@@ -1,12 +1,15 @@
 /** What old clients get beyond the comparison with Apache Kafka: limits, progress, clusters and diagnostics. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { decodeGroupRecord } from '../../../src/broker/core/group/group-record-codec.ts';
 import { Client } from '../../../src/client/client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { startBroker } from '../../../src/index.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { decodeBatches } from '../../../src/protocol/records/decode-batch.ts';
 import { endOffsetOf } from '../../../src/testing/audit/end-offset.ts';
 import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
@@ -214,4 +217,27 @@ it('DescribeConfigs 0 marks the defaults', () => {
   ];
   const { configs } = sim.requestOnce('DescribeConfigs', 0, { resources }).results[0]!;
   expect(configs.map((it) => it.isDefault)).toEqual([false, true]);
+});
+
+it.each([
+  ['3.9', 3],
+  ['4.0', 3],
+  ['4.1', 4],
+])('Kafka %s stores offsets in version %i, with the topic id', (release, version) => {
+  const sim = new SimBroker({
+    properties: { 'odradek.kafka.version': release, 'offsets.topic.num.partitions': '1' },
+  });
+  const { topicId } = sim.requestOnce('CreateTopics', 7, creation()).topics[0]!;
+  sim.requestOnce('FindCoordinator', 0, { key: 'g' });
+  sim.requestOnce('OffsetCommit', 2, {
+    groupId: 'g',
+    topics: [{ name: 't', partitions: [{ committedOffset: 7 }] }],
+  });
+  const topics = [{ topic: '__consumer_offsets', partitions: [{ partitionMaxBytes: MIB }] }];
+  const { records } = sim.requestOnce('Fetch', 4, { topics }).responses[0]!.partitions[0]!;
+  const { key, value } = decodeBatches(records as Buffer)
+    .at(-1)!
+    .records.at(-1)!;
+  expect(value!.readInt16BE(0)).toBe(version);
+  expect(decodeGroupRecord(key!, value)).toMatchObject({ value: { offset: 7, topicId } });
 });

@@ -258,6 +258,7 @@ function groupConfig(config: KafkaConfig): GroupConfig {
     writeTimeoutMs: config.int('offsets.commit.timeout.ms'),
     evictOnDisconnect: config.boolean('odradek.group.evict.on.disconnect'),
     isStrict: config.isStrict,
+    writesUntaggedOffsets: /^(3\.|4\.0$)/.test(config.kafkaRelease?.name ?? ''),
     consumer: consumerGroupConfig(config),
     share: {
       maxSize: config.int('group.share.max.size'),

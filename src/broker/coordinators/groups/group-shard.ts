@@ -144,7 +144,7 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   }
 
   encode(record: GroupRecord): EncodedRecord {
-    return encodeGroupRecord(record);
+    return encodeGroupRecord(record, this.soft.config.writesUntaggedOffsets);
   }
 
   producerOf(record: GroupRecord): ShardProducer | null {

@@ -48,9 +48,17 @@ const OFFSET_COMMIT_VERSION_MAX = 4;
  * those bytes and keeps the expiry, which a tagged field in version 4 would hide from it.
  */
 const OFFSET_COMMIT_VERSION_WITH_EXPIRY = 1;
+/**
+ * The version that Kafka wrote before 4.1, and the last one that lag monitors of that time, such as Burrow 1.2, can parse.
+ * The topic id follows its last field too.
+ */
+const OFFSET_COMMIT_VERSION_UNTAGGED = 3;
 const UUID_BYTES = 16;
 
-export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
+export function encodeGroupRecord(
+  record: GroupRecord,
+  writesUntaggedOffsets: boolean = false,
+): EncodedRecord {
   assert(
     record.kind !== 'transactionEnded',
     'a transaction marker must be written as a control record',
@@ -74,7 +82,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   key.int16(KEY_TYPE_OFFSET_COMMIT);
   const { groupId, topic, partition } = record;
   writeOffsetCommitKey(key, { group: groupId, topic, partition }, 0);
-  const value = record.value === null ? null : encodeOffset(record.value);
+  const value = record.value === null ? null : encodeOffset(record.value, writesUntaggedOffsets);
   return { key: key.toBuffer(), value };
 }
 
@@ -102,9 +110,9 @@ function encodeMetadata(metadata: GroupMetadata): Buffer {
   return w.toBuffer();
 }
 
-function encodeOffset(offset: CommittedOffset): Buffer {
-  const version =
-    offset.expireTimestampMs === null ? OFFSET_COMMIT_VERSION : OFFSET_COMMIT_VERSION_WITH_EXPIRY;
+function encodeOffset(offset: CommittedOffset, isUntagged: boolean): Buffer {
+  const usual = isUntagged ? OFFSET_COMMIT_VERSION_UNTAGGED : OFFSET_COMMIT_VERSION;
+  const version = offset.expireTimestampMs === null ? usual : OFFSET_COMMIT_VERSION_WITH_EXPIRY;
   const w = new WireWriter(256);
   w.int16(version);
   const value = {
@@ -116,7 +124,7 @@ function encodeOffset(offset: CommittedOffset): Buffer {
     topicId: offset.topicId,
   };
   writeOffsetCommitValue(w, value, version);
-  if (version === OFFSET_COMMIT_VERSION_WITH_EXPIRY && offset.topicId !== ZERO_UUID)
+  if (version <= OFFSET_COMMIT_VERSION_UNTAGGED && offset.topicId !== ZERO_UUID)
     w.uuid(offset.topicId);
   return w.toBuffer();
 }
@@ -163,7 +171,7 @@ function decodeOffset(bytes: Buffer): CommittedOffset {
     throw new ProtocolError(`unknown offset commit record version ${version}`);
   }
   const value = readOffsetCommitValue(r, version);
-  const hasTrailingId = version === OFFSET_COMMIT_VERSION_WITH_EXPIRY && r.remaining === UUID_BYTES;
+  const hasTrailingId = version <= OFFSET_COMMIT_VERSION_UNTAGGED && r.remaining === UUID_BYTES;
   return {
     offset: value.offset,
     leaderEpoch: value.leaderEpoch,

@@ -40,6 +40,8 @@ export type GroupConfig = {
   readonly evictOnDisconnect: boolean;
   /** `odradek.strict`: heartbeat intervals are never shortened, and the assignment interval always applies. */
   readonly isStrict: boolean;
+  /** True if `odradek.kafka.version` names a release whose offset records have no tagged fields. */
+  readonly writesUntaggedOffsets?: boolean;
   readonly consumer: ConsumerGroupConfig;
   readonly share: ShareGroupConfig;
   readonly streams: StreamsGroupConfig;
