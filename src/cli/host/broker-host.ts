@@ -11,14 +11,9 @@ import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts'
 import type { TestTarget } from '../../testing/http/test-target.ts';
 import { newTestingProcess } from '../../testing/http/testing-process.ts';
 import type { Announcement } from '../start/announce.ts';
-import { startupWarnings, toUserError } from '../start/node-config.ts';
+import { readStartConfig, startupWarnings, toUserError } from '../start/node-config.ts';
 import { ServiceGroup } from '../start/service-group.ts';
-import {
-  completeAnnouncement,
-  completeStart,
-  readStartConfig,
-  type StartOptions,
-} from '../start/start.ts';
+import { completeAnnouncement, completeStart, type StartOptions } from '../start/start.ts';
 
 export type HostedOptions = StartOptions & {
   /** The size of a cluster. Default: a single broker. */

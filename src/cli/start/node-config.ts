@@ -13,6 +13,7 @@ import { DirectoryInUseError } from '../../platform/files/directory-lock.ts';
 import { canonicalHostName } from '../../platform/net/canonical-host-name.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
+import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import { type NodeOptions, nodeProperties } from '../../start/node-properties.ts';
 
 /** Reads and validates the config. `hostName` is the host to advertise for a listener on all interfaces. */
@@ -22,6 +23,21 @@ export function readNodeConfig(
 ): KafkaConfig {
   try {
     return new KafkaConfig(nodeProperties(options), hostName);
+  } catch (error) {
+    throw toUserError(error, options);
+  }
+}
+
+/** Reads the config of `start`. `--testing` requires an admin server, so one is added on a free port if none is configured. */
+export function readStartConfig(
+  options: NodeOptions & { readonly testing?: boolean | undefined },
+): KafkaConfig {
+  try {
+    const properties = nodeProperties(options);
+    const key = 'odradek.admin.listener';
+    const needsAdmin = options.testing === true && !properties.has(key);
+    if (needsAdmin) properties.set(key, `${DEFAULT_HOST}:0`);
+    return new KafkaConfig(properties, canonicalHostName());
   } catch (error) {
     throw toUserError(error, options);
   }

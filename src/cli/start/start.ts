@@ -25,7 +25,7 @@ import {
   printAnnouncement,
 } from './announce.ts';
 import type { InitialTopics } from './initial-topics.ts';
-import { readNodeConfig, startupWarnings, toUserError } from './node-config.ts';
+import { readStartConfig, startupWarnings, toUserError } from './node-config.ts';
 import type { Ownership } from './parent-exit.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
 import { followCluster, stopOnSignals, stopWithOwner } from './shutdown.ts';
@@ -167,13 +167,6 @@ export async function checkServicePorts(config: KafkaConfig, options: StartOptio
   for (const [name, port] of Object.entries(options.servicePorts ?? {})) {
     if (port !== undefined) await checkPortFree(name, host, port);
   }
-}
-
-/** Reads the config. `--testing` requires an admin server, so one is added on a free port if none is configured. */
-export function readStartConfig(options: StartOptions): KafkaConfig {
-  const config = readNodeConfig(options);
-  const needsAdmin = options.testing === true && config.adminListener === null;
-  return needsAdmin ? readNodeConfig({ ...options, adminPort: 0 }) : config;
 }
 
 async function newBroker(
