@@ -8,9 +8,9 @@
 //		bills := kafka.AwaitRecords("bills", 1)
 //	}
 //
-// The broker is a child process that keeps its data in memory. It ends with the test, even if the test process is
-// killed. The package runs the executable that the environment variable ODRADEK_EXECUTABLE names, or else "odradek"
-// on the PATH.
+// The broker keeps its data in memory, in a child process that later tests reuse. It ends with the test, even if the
+// test process is killed. The package runs the executable that the environment variable ODRADEK_EXECUTABLE names, or
+// else "odradek" on the PATH.
 //
 // The methods of [Kafka], and of the values that it returns, report an error with [testing.TB.Fatalf]. They must
 // therefore be called from the goroutine that runs the test.
@@ -37,7 +37,7 @@ type Kafka struct {
 // failed, the recent client requests are logged first.
 func Start(t testing.TB, options ...Option) *Kafka {
 	t.Helper()
-	server, err := newServer(options, t.Log)
+	server, err := newServer(options, t.Name(), t.Log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +77,7 @@ func (s *Server) Report() string {
 	if err := s.call(http.MethodGet, "report", nil, nil, &response); err != nil {
 		response.Report = "The report is not available: " + err.Error()
 	}
-	if log := s.log.String(); log != "" {
+	if log := s.backend.log(); log != "" {
 		return response.Report + "\nThe broker's log ends with:\n" + log
 	}
 	return response.Report

@@ -16,9 +16,10 @@ type Option func(*settings)
 type settings struct {
 	args []string
 	// ports is the argument that selects the client ports.
-	ports   string
-	topics  []Topic
-	timeout time.Duration
+	ports         string
+	topics        []Topic
+	timeout       time.Duration
+	hasOwnProcess bool
 }
 
 // WithTopics creates topics and their initial records before the test begins.
@@ -66,7 +67,16 @@ func WithSchemaRegistry() Option {
 
 // WithConnect also starts Kafka Connect, at [Server.ConnectURL]. [Kafka.Connector] creates its connectors.
 func WithConnect() Option {
-	return withArgs("--connect-port=0")
+	return func(s *settings) {
+		s.args = append(s.args, "--connect-port=0")
+		s.hasOwnProcess = true
+	}
+}
+
+// WithOwnProcess gives the broker a process of its own. By default, brokers share a process, in which they start much
+// faster.
+func WithOwnProcess() Option {
+	return func(s *settings) { s.hasOwnProcess = true }
 }
 
 // WithConfig sets a broker config, such as "num.partitions".

@@ -1,11 +1,8 @@
 package odradektest
 
 import (
-	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log"
 	"net/http"
 	"os"
@@ -37,25 +34,34 @@ type Server struct {
 	// ConnectURL is the base URL of Connect's REST API. It is empty without [WithConnect].
 	ConnectURL string
 
-	// warnings are the broker's warnings about its config.
-	warnings []string
-	timeout  time.Duration
-	client   *http.Client
-	command  *exec.Cmd
-	// stdin is the broker's lifeline: the broker shuts down when this pipe closes, however this process ends.
-	stdin io.Closer
-	log   tail
-	// exited is closed when the broker's process has ended.
-	exited chan struct{}
+	timeout time.Duration
+	client  *http.Client
+	backend backend
+}
+
+// backend is a broker in a host, or in a process of its own.
+type backend interface {
+	// log returns the last warnings and errors of the broker.
+	log() string
+	stop() error
+}
+
+// addresses is the line of JSON that announces a broker.
+type addresses struct {
+	BootstrapServers, AdminURL, SchemaRegistryURL, ConnectURL string
+	// Warnings are the broker's warnings about its config.
+	Warnings []string
+	// ID identifies a broker in its host.
+	ID int
 }
 
 // NewServer starts a broker that belongs to no test, for example in TestMain. Tests use it through [Server.For]. It
 // runs until [Server.Close] is called or this process ends. Warnings about its config go to the standard logger.
 func NewServer(options ...Option) (*Server, error) {
-	return newServer(options, log.Print)
+	return newServer(options, "", log.Print)
 }
 
-func newServer(options []Option, warn func(...any)) (*Server, error) {
+func newServer(options []Option, owner string, warn func(...any)) (*Server, error) {
 	given := settings{ports: "--port=0", timeout: DefaultTimeout}
 	for _, apply := range options {
 		apply(&given)
@@ -64,18 +70,30 @@ func newServer(options []Option, warn func(...any)) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"start", "--testing", "--memory", given.ports, "--json", "--with-stdin", "--log-level=warn"}
+	args := append([]string{given.ports}, given.args...)
+	var found addresses
+	var running backend
+	if !given.hasOwnProcess {
+		running = startHosted(executable, owner, args, &found)
+	}
+	// A process of its own starts what a host has refused, or reports why it cannot.
+	if running == nil {
+		if running, err = startProcess(executable, args, &found); err != nil {
+			return nil, fmt.Errorf("odradektest: cannot start %s: %w", executable, err)
+		}
+	}
 	server := &Server{
-		timeout: given.timeout,
+		BootstrapServers:  found.BootstrapServers,
+		Addrs:             strings.Split(found.BootstrapServers, ","),
+		AdminURL:          found.AdminURL,
+		SchemaRegistryURL: found.SchemaRegistryURL,
+		ConnectURL:        found.ConnectURL,
+		timeout:           given.timeout,
 		// A transport of its own ignores proxy variables, and any mock of http.DefaultTransport.
 		client:  &http.Client{Transport: &http.Transport{}, Timeout: responseTimeout},
-		command: exec.Command(executable, append(args, given.args...)...),
-		exited:  make(chan struct{}),
+		backend: running,
 	}
-	if err := server.launch(); err != nil {
-		return nil, fmt.Errorf("odradektest: cannot start %s: %w", executable, err)
-	}
-	for _, warning := range server.warnings {
+	for _, warning := range found.Warnings {
 		warn("odradektest: " + warning)
 	}
 	for _, topic := range given.topics {
@@ -86,18 +104,10 @@ func newServer(options []Option, warn func(...any)) (*Server, error) {
 	return server, nil
 }
 
-// Close shuts the broker down and waits until its process has ended. Further calls do nothing.
+// Close shuts the broker down and waits until its ports are free. Further calls do nothing.
 func (s *Server) Close() error {
 	s.client.CloseIdleConnections()
-	// The pipe is already closed if the broker has exited.
-	_ = s.stdin.Close()
-	select {
-	case <-s.exited:
-		return nil
-	case <-time.After(stopTimeout):
-		s.kill()
-		return fmt.Errorf("odradektest: the broker did not shut down within %v, and was killed", stopTimeout)
-	}
+	return s.backend.stop()
 }
 
 func findExecutable() (string, error) {
@@ -117,76 +127,11 @@ func findExecutable() (string, error) {
 	return path, nil
 }
 
-// launch starts the process and waits for the line with its addresses. After an error, no process is running.
-func (s *Server) launch() error {
-	// An application's own KAFKA_* and CONNECT_* variables would configure the broker and its worker.
-	s.command.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
+// childEnvironment omits an application's own KAFKA_* and CONNECT_* variables, which would configure the broker.
+func childEnvironment() []string {
+	return slices.DeleteFunc(os.Environ(), func(entry string) bool {
 		return strings.HasPrefix(entry, "KAFKA_") || strings.HasPrefix(entry, "CONNECT_")
 	})
-	s.command.Stderr = &s.log
-	s.command.WaitDelay = time.Second
-	stdout, err := s.command.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	if s.stdin, err = s.command.StdinPipe(); err != nil {
-		return err
-	}
-	if err := s.command.Start(); err != nil {
-		return err
-	}
-	lines := make(chan []byte, 1)
-	go func() {
-		// A failed startup ends the output without a line, and the exit status describes that better than EOF.
-		line, _ := bufio.NewReader(stdout).ReadBytes('\n')
-		lines <- line
-		// A connector may write to standard output, and would stall when the pipe is full.
-		_, _ = io.Copy(io.Discard, stdout)
-		_ = s.command.Wait()
-		close(s.exited)
-	}()
-	select {
-	case line := <-lines:
-		err = s.readAddresses(line)
-	case <-time.After(startTimeout):
-		err = fmt.Errorf("it did not serve within %v", startTimeout)
-	}
-	if err != nil {
-		s.kill()
-		return fmt.Errorf("%w\n%s", err, s.log.String())
-	}
-	return nil
-}
-
-func (s *Server) readAddresses(line []byte) error {
-	if len(line) == 0 {
-		<-s.exited
-		return errors.New(s.command.ProcessState.String())
-	}
-	var addresses struct {
-		BootstrapServers, AdminURL, SchemaRegistryURL, ConnectURL string
-		Warnings                                                  []string
-	}
-	if err := json.Unmarshal(line, &addresses); err != nil {
-		return fmt.Errorf("it printed %q instead of its addresses", line)
-	}
-	s.BootstrapServers = addresses.BootstrapServers
-	s.Addrs = strings.Split(addresses.BootstrapServers, ",")
-	s.AdminURL = addresses.AdminURL
-	s.SchemaRegistryURL = addresses.SchemaRegistryURL
-	s.ConnectURL = addresses.ConnectURL
-	s.warnings = addresses.Warnings
-	return nil
-}
-
-func (s *Server) kill() {
-	// Closing the pipe also reaches a broker behind a wrapper script. Both calls fail only if the broker has exited.
-	_ = s.stdin.Close()
-	_ = s.command.Process.Kill()
-	select {
-	case <-s.exited:
-	case <-time.After(stopTimeout):
-	}
 }
 
 // tail is an io.Writer that keeps the last logBytesMax bytes.

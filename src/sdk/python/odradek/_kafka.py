@@ -13,6 +13,7 @@ from ._controls import Broker, Clock, Snapshot
 from ._errors import OdradekError, OdradekWarning
 from ._faults import Faults, Request, parse_request
 from ._groups import Group
+from ._host import HostedBroker, start_broker
 from ._process import BrokerProcess
 from ._records import Config, Headers, Record, StoredRecord, Topic, parse_record, record_body, topic_body
 
@@ -31,6 +32,7 @@ def start(
     schema_registry: bool = False,
     connect: bool | Mapping[str, Config] = False,
     snapshot: str | os.PathLike[str] | None = None,
+    own_process: bool = False,
     timeout: float = 10,
 ) -> Kafka:
     """Starts an in-memory broker on free ports. It runs until `Kafka.stop` is called or this process ends.
@@ -47,6 +49,8 @@ def start(
     :param schema_registry: Whether to start the schema registry.
     :param connect: Whether to start Kafka Connect, or the configs of the connectors to create in it, by name.
     :param snapshot: A directory that `Snapshot.save` has written.
+    :param own_process: Whether the broker gets a process of its own, as it does with `connect`. The default is a
+        process that the brokers of all tests share, in which they start much faster.
     :param timeout: The default timeout of all waits in seconds, at most 60.
     :raises OdradekError: If a config, a topic or a connector is invalid.
     """
@@ -78,7 +82,7 @@ def start(
     if snapshot is not None:
         options.append(f"--from={os.fspath(snapshot)}")
     with ExitStack() as on_failure:
-        process = BrokerProcess(options)
+        process = start_broker(options, own_process=own_process or connect is not False)
         kafka = on_failure.enter_context(Kafka(process, timeout))
         for warning in process.addresses.get("warnings", ()):
             warnings.warn(warning, OdradekWarning, stacklevel=2)
@@ -102,7 +106,7 @@ class Kafka:
     Each ``timeout`` is in seconds. A method raises `WaitError` on timeout, and `OdradekError` on any other failure.
     """
 
-    def __init__(self, process: BrokerProcess, timeout: float) -> None:
+    def __init__(self, process: HostedBroker | BrokerProcess, timeout: float) -> None:
         addresses = process.addresses
         self._process = process
         self._api = Api(addresses["adminUrl"] + "/testing", timeout, process.log)

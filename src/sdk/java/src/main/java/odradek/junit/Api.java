@@ -17,7 +17,7 @@ import java.time.Duration;
  * The client of the broker's HTTP testing API and of Connect's REST API. It uses {@code HttpURLConnection}, because
  * creating an {@code HttpClient} initializes TLS, which would slow down the startup of every test JVM.
  */
-record Api(BrokerProcess process, String baseUrl, Duration timeout) {
+record Api(RunningBroker process, String baseUrl, Duration timeout) {
     /** The broker ends every wait within 60 s. This limit only detects a broker that hangs. */
     private static final int RESPONSE_MS_MAX = 120_000;
 

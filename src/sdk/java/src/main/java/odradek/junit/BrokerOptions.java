@@ -24,6 +24,7 @@ public final class BrokerOptions {
     private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
     private int count = 1;
     private int[] ports = {};
+    private boolean hasOwnProcess;
     /** Null until {@link #onLog} is called. */
     private Consumer<String> logListener;
 
@@ -58,6 +59,9 @@ public final class BrokerOptions {
         }
         if (annotation.connect()) {
             options.connect();
+        }
+        if (annotation.ownProcess()) {
+            options.ownProcess();
         }
         return annotation.schemaRegistry() ? options.schemaRegistry() : options;
     }
@@ -107,6 +111,12 @@ public final class BrokerOptions {
     /** Starts Kafka Connect. {@link TestBroker#connector} creates connectors in it. */
     public BrokerOptions connect() {
         arguments.add("--connect-port=0");
+        return ownProcess();
+    }
+
+    /** Gives the broker a process of its own. By default, brokers share a process, in which they start much faster. */
+    public BrokerOptions ownProcess() {
+        hasOwnProcess = true;
         return this;
     }
 
@@ -142,7 +152,8 @@ public final class BrokerOptions {
         config.forEach((key, value) -> all.add("--override=" + key + "=" + value));
         all.addAll(layoutArguments());
         topics.stream().map(Topic::argument).filter(Objects::nonNull).forEach(all::add);
-        BrokerProcess process = new BrokerProcess(all, Objects.requireNonNullElse(logListener, line -> { }));
+        Consumer<String> listener = Objects.requireNonNullElse(logListener, line -> { });
+        RunningBroker process = hasOwnProcess ? BrokerProcess.broker(all, listener) : HostedBroker.start(all, listener);
         if (logListener == null) {
             Json.list(process.addresses(), "warnings", String.class).forEach(TestBroker::warn);
         }

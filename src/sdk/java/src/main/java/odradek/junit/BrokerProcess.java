@@ -3,37 +3,31 @@ package odradek.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs {@code odradek start} as a child process that cannot outlive the JVM: the operating system closes the broker's
+ * Runs a broker or a host as a child process that cannot outlive the JVM: the operating system closes the child's
  * standard input when the JVM ends, even after SIGKILL. There is no shutdown hook, because it would race with the hook
  * in which Spring closes its Kafka clients.
  */
-final class BrokerProcess {
+final class BrokerProcess implements RunningBroker {
     private static final int STARTUP_SECONDS_MAX = 120;
-    private static final int LOG_LINES_MAX = 50;
     private static final List<String> START =
         List.of("start", "--testing", "--memory", "--json", "--with-stdin", "--log-level=warn");
 
     private final Process child;
-    private final Deque<String> log = new ArrayDeque<>();
-    private final Consumer<String> logListener;
+    private final LogTail log;
     private final JsonElement addresses;
 
-    BrokerProcess(List<String> options, Consumer<String> logListener) {
-        this.logListener = logListener;
+    private BrokerProcess(List<String> subcommand, List<String> options, Consumer<String> logListener) {
         List<String> command = new ArrayList<>(BundledRuntime.command());
-        command.addAll(START);
+        command.addAll(subcommand);
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command);
         // These variables are meant for the application under test, but would also configure the broker.
@@ -43,34 +37,44 @@ final class BrokerProcess {
         } catch (IOException error) {
             throw new OdradekException(error.getMessage(), error);
         }
-        Thread logReader = new Thread(this::readLog, "odradek-log");
-        logReader.setDaemon(true);
-        logReader.start();
+        log = new LogTail(child.errorReader(UTF_8), logListener);
         try {
-            addresses = readAddresses(logReader);
+            addresses = readAddresses();
         } catch (RuntimeException error) {
             stop();
             throw error;
         }
-        Thread outputReader = new Thread(this::discardOutput, "odradek-output");
-        outputReader.setDaemon(true);
-        outputReader.start();
     }
 
-    /** Returns the line that {@code odradek start --json} has printed. */
-    JsonElement addresses() {
+    static BrokerProcess broker(List<String> options, Consumer<String> logListener) {
+        BrokerProcess broker = new BrokerProcess(START, options, logListener);
+        Thread outputReader = new Thread(broker::discardOutput, "odradek-output");
+        outputReader.setDaemon(true);
+        outputReader.start();
+        return broker;
+    }
+
+    static BrokerProcess host() {
+        return new BrokerProcess(List.of("host", "--with-stdin"), List.of(), line -> { });
+    }
+
+    @Override
+    public JsonElement addresses() {
         return addresses;
     }
 
-    /** Returns the last warnings and errors that the broker has logged. */
-    String log() {
-        synchronized (log) {
-            return String.join("\n", log);
-        }
+    @Override
+    public String log() {
+        return log.text();
+    }
+
+    boolean isRunning() {
+        return child.isAlive();
     }
 
     /** Kills the broker. All data is in memory, so a graceful shutdown would only take longer. */
-    void stop() {
+    @Override
+    public void stop() {
         child.destroyForcibly().onExit().join();
     }
 
@@ -83,7 +87,7 @@ final class BrokerProcess {
         }
     }
 
-    private JsonElement readAddresses(Thread logReader) {
+    private JsonElement readAddresses() {
         var timer = CompletableFuture.runAsync(
             child::destroyForcibly, CompletableFuture.delayedExecutor(STARTUP_SECONDS_MAX, TimeUnit.SECONDS));
         try {
@@ -93,7 +97,7 @@ final class BrokerProcess {
             if (line != null) {
                 return parser.fromJson(line);
             }
-            logReader.join();
+            log.awaitEnd();
             throw new OdradekException("the broker did not start (exit status " + child.waitFor() + "): " + log());
         } catch (IOException error) {
             throw new OdradekException("the broker did not start: " + log(), error);
@@ -102,22 +106,6 @@ final class BrokerProcess {
             throw new OdradekException("interrupted while the broker was starting", error);
         } finally {
             timer.cancel(false);
-        }
-    }
-
-    private void readLog() {
-        try (BufferedReader reader = child.errorReader(UTF_8)) {
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                logListener.accept(line);
-                synchronized (log) {
-                    log.addLast(line);
-                    if (log.size() > LOG_LINES_MAX) {
-                        log.removeFirst();
-                    }
-                }
-            }
-        } catch (IOException closed) {
-            // `stop` has closed the stream.
         }
     }
 }

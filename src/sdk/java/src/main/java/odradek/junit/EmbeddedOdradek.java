@@ -67,6 +67,9 @@ public @interface EmbeddedOdradek {
     /** Starts Kafka Connect. {@link TestBroker#connector} creates connectors in it. */
     boolean connect() default false;
 
+    /** Gives the broker a process of its own. By default, brokers share a process, in which they start much faster. */
+    boolean ownProcess() default false;
+
     /** A directory that {@link Snapshot#save} has written, to start from. */
     String snapshot() default "";
 

@@ -1,0 +1,166 @@
+"""Starts brokers in ``odradek host``, a child process that has its code loaded already."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import shutil
+import socket
+import sys
+import threading
+from collections.abc import Sequence
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from . import _json
+from ._errors import OdradekError
+from ._process import STARTUP_SECONDS_MAX, BrokerProcess, Child, child_command, child_environment, last_lines
+
+_LOG_BYTES_MAX = 64 * 1024
+# Windows cannot delete the working directory of a running process, so a host must not linger in a test's own directory.
+_LASTING_DIRECTORY = Path.cwd() if sys.platform == "win32" else None
+
+
+def start_broker(options: Sequence[str], *, own_process: bool) -> HostedBroker | BrokerProcess:
+    """Starts a broker in the host if that works. Otherwise a process of its own starts it, or reports why it cannot."""
+    if not own_process:
+        # A plug-in that forbids Python's sockets, such as pytest-socket, raises a RuntimeError.
+        with suppress(OSError, RuntimeError):
+            return HostedBroker(_Host.acquire(), options)
+    return BrokerProcess(options)
+
+
+def _context() -> object:
+    """Returns everything that a new process would take from this one."""
+    command = child_command()
+    program = Path(shutil.which(command[-1]) or command[-1]).stat()
+    environment = child_environment()
+    environment.pop("PYTEST_CURRENT_TEST", None)
+    return command, program.st_ino, program.st_mtime_ns, environment, Path.cwd(), Path().stat().st_ino
+
+
+class _Host:
+    """New brokers start in the current host. Any other host ends with its last broker."""
+
+    _lock = threading.RLock()
+    _current: _Host | None = None
+
+    def __init__(self, context: object) -> None:
+        self._context = context
+        self._owner = os.getpid()
+        self._brokers = 0
+        self._child: Child | None = None
+        # An older executable has no such command.
+        with suppress(OdradekError):
+            self._child = Child(["host"])
+
+    @classmethod
+    def acquire(cls) -> _Host:
+        context = _context()
+        with cls._lock:
+            host = cls._current
+            if host is None or host._context != context or (host._child and not host._child.is_running()):
+                cls.retire()
+                host = cls._current = cls(context)
+            host._brokers += 1
+            if _LASTING_DIRECTORY not in (None, Path.cwd()):
+                cls.retire()
+            return host
+
+    @classmethod
+    def retire(cls) -> None:
+        with cls._lock:
+            host, cls._current = cls._current, None
+            if host is not None:
+                host._stop_if_unused()
+
+    @classmethod
+    def after_fork(cls) -> None:
+        cls._lock = threading.RLock()
+        if cls._current is not None and cls._current._child is not None:
+            cls._current._child.disown()
+        cls._current = None
+
+    def is_inherited(self) -> bool:
+        return self._owner != os.getpid()
+
+    def release(self) -> None:
+        with self._lock:
+            self._brokers -= 1
+            self._stop_if_unused()
+
+    def log(self) -> str:
+        return self._child.log() if self._child else ""
+
+    def send(self, method: str, path: str, body: bytes = b"") -> socket.socket:
+        """Sends a request with HTTP/1.0, whose response has no chunks and ends with the connection."""
+        if self._child is None:
+            raise ConnectionError("the host did not start")
+        url = urlsplit(self._child.addresses["hostUrl"])
+        with ExitStack() as on_failure:
+            connection = on_failure.enter_context(socket.socket())
+            connection.settimeout(STARTUP_SECONDS_MAX)
+            connection.connect((url.hostname, url.port))
+            head = f"{method} {url.path}/{path} HTTP/1.0\r\nContent-Length: {len(body)}\r\n\r\n"
+            connection.sendall(head.encode() + body)
+            on_failure.pop_all()
+        return connection
+
+    def _stop_if_unused(self) -> None:
+        if self._brokers == 0 and self is not self._current and self._child is not None:
+            self._child.stop()
+
+
+class HostedBroker:
+    """A broker in a host. It ends when the connection that created it closes."""
+
+    def __init__(self, host: _Host, options: Sequence[str]) -> None:
+        self._host = host
+        self._log = b""
+        self._stopping = threading.Lock()
+        with ExitStack() as cleanup:
+            cleanup.callback(host.release)
+            body = _json.dumps({"args": list(options)}).encode()
+            self._connection = cleanup.enter_context(host.send("POST", "brokers", body))
+            self.addresses = self._read_addresses()
+            self._connection.settimeout(None)
+            self._reader = threading.Thread(target=self._read_log, name="odradek-log", daemon=True)
+            self._reader.start()
+            self._cleanup = cleanup.pop_all()
+
+    def log(self) -> str:
+        """Returns the last warnings and errors of the broker, and what the host has printed if it has failed."""
+        return f"{last_lines(self._log)}\n{self._host.log()}".strip()
+
+    def stop(self) -> None:
+        if self._host.is_inherited() or not self._stopping.acquire(blocking=False):
+            return
+        with self._cleanup:
+            # The host responds when the ports are free. If it has ended, they are free too.
+            path = f"brokers/{self.addresses['id']}"
+            with suppress(OSError, RuntimeError), self._host.send("DELETE", path) as connection:
+                connection.recv(4096)
+            with suppress(OSError):
+                self._connection.shutdown(socket.SHUT_RDWR)
+            self._reader.join()
+
+    def _read_addresses(self) -> Any:
+        received = b""
+        while more := self._connection.recv(65536):
+            received += more
+            line, is_whole, self._log = received.partition(b"\r\n\r\n")[2].partition(b"\n")
+            if is_whole and received.startswith(b"HTTP/1.1 201 "):
+                return _json.loads(line)
+        raise ConnectionError("the host did not start the broker")
+
+    def _read_log(self) -> None:
+        with suppress(OSError):
+            while more := self._connection.recv(65536):
+                self._log = (self._log + more)[-_LOG_BYTES_MAX:]
+
+
+atexit.register(_Host.retire)
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_Host.after_fork)
