@@ -93,6 +93,7 @@ const scripts = await build({
     jest: 'dist/testing/jest/index.js',
     'jest-environment': 'dist/testing/jest/environment.js',
     'jest-setup': 'dist/testing/jest/setup.js',
+    'hosted-setup': 'dist/testing/hosted/setup.js',
   },
   plugins: [
     findLazyPackages,
@@ -131,6 +132,14 @@ for (const [format, ending] of [
     output: { ...output, ...format, chunkFileNames: `streams-[name]-[hash].${ending}` },
   });
   libraries.push(streams);
+  // Every test file loads `odradek/hosted`, so it is one small file that takes single functions from larger modules.
+  await build({
+    ...common,
+    input: { hosted: 'dist/testing/hosted/index.js' },
+    treeshake: { moduleSideEffects: false },
+    plugins: [takeBuiltins, smallEntries],
+    output: { ...output, ...format, codeSplitting: false },
+  });
 }
 // Jest cannot load the ES module of `odradek/connect`, so a plug-in's unit tests get a CommonJS copy.
 await build({

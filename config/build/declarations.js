@@ -17,13 +17,14 @@ for (const entry of ['index', 'testing/index', 'testing/vitest/index', 'testing/
   write(`${entry}.d.mts`, `export * from './${basename(entry)}.js';\n`);
 }
 
-for (const entry of ['streams/index', 'connect/index']) {
+for (const entry of ['streams/index', 'connect/index', 'testing/hosted/index']) {
   copy(entry);
   write(`${entry}.d.mts`, "export * from './index.js';\n");
 }
 
 /** The Jest entry points are CommonJS only. */
 for (const entry of ['index', 'environment', 'setup']) copy(`testing/jest/${entry}`);
+copy('testing/hosted/setup');
 
 function copy(name) {
   if (copied.has(name)) return;

@@ -41,6 +41,7 @@ const runners = [
     exitCode: 1,
     prints: REPORTS,
   },
+  { name: 'vitest, hosted brokers', example: 'vitest-hosted', args: vitest('forks') },
   { name: 'jest', example: 'jest', args: jest('.') },
   { name: 'jest, one broker for all', example: 'jest-shared', args: jest('.') },
   {
@@ -56,6 +57,7 @@ const runners = [
     exitCode: 1,
     prints: REPORTS,
   },
+  { name: 'jest, hosted brokers', example: 'jest-hosted', args: jest('.') },
   { name: 'ts-jest', example: 'ts-jest', args: jest('.') },
 ];
 

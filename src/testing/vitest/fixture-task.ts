@@ -37,3 +37,11 @@ export function watchAttempt(task: FixtureTask): () => boolean {
     return result?.state === 'fail' && (result.errors?.length ?? 1) > errorCount;
   };
 }
+
+/** Rejects the form `test.extend('kafka', …)`, in which Vitest passes no `use` function. */
+export function checkUse(use: unknown, fixture: string): void {
+  if (typeof use === 'function') return;
+  throw new TypeError(
+    `this fixture must be passed in an object: test.extend({ kafka: ${fixture}() })`,
+  );
+}

@@ -16,7 +16,7 @@ import {
   type WithRegistry,
 } from '../test-broker.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
-import { type FixtureTask, watchAttempt } from './fixture-task.ts';
+import { checkUse, type FixtureTask, watchAttempt } from './fixture-task.ts';
 import { PROVIDED_KEY } from './provided-key.ts';
 import { recordingPath, removeRecording } from './test-recording.ts';
 
@@ -72,7 +72,7 @@ export function ownBroker<Values extends TopicValues = TopicValues>(
 ): Fixture<TestBroker<Values>> {
   // Vitest parses the destructuring pattern to find the fixture's dependencies.
   return async ({ task }, use) => {
-    checkUse(use);
+    checkUse(use, 'ownBroker');
     const record = options.record === undefined ? null : recordingOf(options.record, task);
     const hasFailed = watchAttempt(task ?? {});
     const kafka = await startTestBroker(record === null ? options : { ...options, record });
@@ -107,7 +107,7 @@ export function ownTopics<Values extends TopicValues = TopicValues>(
   options: OwnTopicsOptions<Values> = {},
 ): Fixture<SharedKafka> {
   return async ({ task }, use) => {
-    checkUse(use);
+    checkUse(use, 'ownTopics');
     const hasFailed = watchAttempt(task ?? {});
     const { report, close, ...kafka } = await openShared(sharedAddress(), options);
     try {
@@ -125,14 +125,6 @@ function sharedAddress(): SharedAddress {
   if (address !== undefined) return address;
   throw new Error(
     "there is no shared broker: add globalSetup: 'odradek/vitest/setup' to the Vitest config",
-  );
-}
-
-/** Rejects the form `test.extend('kafka', …)`, in which Vitest passes no `use` function. */
-function checkUse(use: unknown): void {
-  if (typeof use === 'function') return;
-  throw new TypeError(
-    'this fixture must be passed in an object: test.extend({ kafka: ownBroker() })',
   );
 }
 

@@ -1,4 +1,5 @@
 import { type Broker, type Cluster, ConfigError, startBroker, startCluster } from 'odradek';
+import { startHostedBroker } from 'odradek/hosted';
 import { startTestBroker, startTestCluster, type TestBroker } from 'odradek/testing';
 import { ownBroker, ownTopics } from 'odradek/vitest';
 import { sharedBroker } from 'odradek/vitest/setup';
@@ -12,6 +13,12 @@ export async function use(): Promise<string> {
   const stopped: Promise<void> = broker[Symbol.asyncDispose]();
   await stopped;
   return new ConfigError('key', 'value', bootstrapServers, 'valid').key;
+}
+
+export async function useHosted(): Promise<number | undefined> {
+  const records = [{ value: { total: 3 } }];
+  const kafka = await startHostedBroker({ topics: { orders: { records } } });
+  return (await kafka.records('orders'))[0]?.value.total;
 }
 
 export async function useTesting(): Promise<number> {

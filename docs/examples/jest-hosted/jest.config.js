@@ -1,0 +1,4 @@
+module.exports = {
+  globalSetup: 'odradek/hosted/setup',
+  testEnvironment: 'odradek/jest/environment',
+};

@@ -1,0 +1,111 @@
+/** Implements `produce`, `records` and `group` of a hosted broker, with the JSON records of the HTTP API. */
+import { types } from 'node:util';
+import { isObject } from '../../base/json/is-object.ts';
+import type { GroupMember, GroupOffset, TestGroup } from '../groups/group-types.ts';
+import type { NewRecord, ReadOptions, TestRecord } from '../topics/record-types.ts';
+import { checkIsRecord, timestampOf } from '../topics/records.ts';
+import { checkName } from '../topics/topic-access.ts';
+import type { TestTopic, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import type { BrokerApi } from './broker-api.ts';
+
+type JsonRecord = TestRecord & Record<'keyBase64' | 'valueBase64', string | null>;
+type GroupReply = { readonly members: GroupMember[]; readonly offsets: GroupOffset[] };
+
+export async function createTopic(api: BrokerApi, name: string, topic: TestTopic): Promise<void> {
+  if (!isObject(topic as unknown))
+    throw new TypeError(`topic ${name} must be an object, such as {}`);
+  const records = Array.isArray(topic.records) ? topic.records.map(toJson) : topic.records;
+  await api.call('POST topics', {}, { ...topic, name, records });
+}
+
+export function hostedTopics<Values extends TopicValues>(api: BrokerApi): TopicAccess<Values> {
+  return {
+    produce: async (topic, records, options) => {
+      const list = [records].flat() as NewRecord[];
+      await api.wait(`POST records/${segment('topic', topic)}`, options, list.map(toJson));
+    },
+    records: async <Value>(topic: string, { decode, ...query }: ReadOptions<Value> = {}) => {
+      const route = `GET records/${segment('topic', topic)}`;
+      const found = await api.wait<{ items: JsonRecord[]; warning?: string }>(route, query);
+      if (found.warning !== undefined) process.emitWarning(found.warning, 'OdradekWarning');
+      const records: TestRecord[] = [];
+      for (const item of found.items) records.push(await fromJson(item, decode));
+      return records as TestRecord<Value>[];
+    },
+    group: (groupId) => hostedGroup(api, `groups/${segment('group', groupId)}`),
+  };
+}
+
+function hostedGroup(api: BrokerApi, path: string): TestGroup {
+  const get = (query?: object): Promise<GroupReply> => api.wait(`GET ${path}`, query);
+  return {
+    ready: async (options) => (await get({ ...options, ready: true })).members,
+    caughtUp: async (options) => void (await get({ ...options, caughtUp: true })),
+    offsets: async (options) => (await get(options)).offsets,
+    reset: ({ timeoutMs, to, ...rest } = {}) =>
+      api.wait(`POST ${path}/reset`, { timeoutMs }, { ...rest, to: to?.valueOf() }),
+  };
+}
+
+function segment(what: string, name: string): string {
+  checkName(what, name);
+  return encodeURIComponent(name);
+}
+
+function toJson(record: NewRecord): object {
+  checkIsRecord(record);
+  const { key, value, headers, timestamp, ...rest } = record;
+  const json = {
+    ...rest,
+    ...(types.isUint8Array(key) ? { keyBase64: base64Of(key) } : { key }),
+    ...(types.isUint8Array(value) ? { valueBase64: base64Of(value) } : { value }),
+    headers: mapHeaders(headers, (it) => (types.isUint8Array(it) ? { base64: base64Of(it) } : it)),
+    timestamp: (timestamp ?? null) === null ? undefined : timestampOf(record, 0),
+  };
+  JSON.stringify(json, refuseLoss);
+  return json;
+}
+
+/** A replacer that throws for what JSON would silently turn into `null` or `{}`. */
+function refuseLoss(name: string, value: unknown): unknown {
+  const { isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView } = types;
+  const isLost =
+    typeof value === 'number'
+      ? !Number.isFinite(value)
+      : [isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView].some((is) => is(value));
+  if (!isLost) return typeof value === 'bigint' ? null : value;
+  const what = typeof value === 'number' ? value : (value as object).constructor.name;
+  throw new TypeError(
+    `a hosted broker receives records as JSON, which has no ${what} (in ${name})`,
+  );
+}
+
+async function fromJson(item: JsonRecord, decode: ReadOptions['decode']): Promise<TestRecord> {
+  const { topic, partition, offset, timestamp, keyBase64, valueBase64 } = item;
+  // A JSON value can have a field `base64` too, but that cannot hold the value's own bytes.
+  const part = (data: unknown, base64: string | null): unknown =>
+    isObject(data) && data['base64'] === base64 ? bytesOf(base64) : data;
+  const isCustom = decode !== undefined && valueBase64 !== null;
+  const value = isCustom ? await decode(bytesOf(valueBase64)) : part(item.value, valueBase64);
+  const key = part(item.key, keyBase64);
+  const headers = mapHeaders(item.headers, (it) => (isObject(it) ? bytesOf(it['base64']) : it));
+  return { topic, partition, offset, timestamp, key, value, headers } as TestRecord;
+}
+
+/** Converts each header value. Invalid headers are returned unchanged, for the validation that follows. */
+function mapHeaders(headers: unknown, convert: (value: unknown) => unknown): unknown {
+  if (!isObject(headers) || types.isMap(headers)) return headers;
+  const entries = Object.entries(headers).map(([name, value]) => {
+    if (value === undefined) throw new TypeError(`the header ${name} of a record is undefined`);
+    return [name, Array.isArray(value) ? value.map(convert) : convert(value)];
+  });
+  return Object.fromEntries(entries);
+}
+
+function base64Of({ buffer, byteOffset, byteLength }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, byteLength).toString('base64');
+}
+
+function bytesOf(base64: unknown): Buffer {
+  return Buffer.from(base64 as string, 'base64');
+}

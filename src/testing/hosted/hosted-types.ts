@@ -1,0 +1,97 @@
+/** The public types of `odradek/hosted`. */
+import type { ConfigOptions } from '../../start/node-properties.ts';
+import type { AuditOptions, AuditReport } from '../audit/core/report-types.ts';
+import type { FaultOptions, HitOptions, RequestFilter, SentRequest } from '../faults/types.ts';
+import type { TestTime } from '../time/time-types.ts';
+import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import type { WaitOptions } from '../wait.ts';
+
+/** The options of a hosted broker. */
+export type HostedBrokerOptions<Values extends TopicValues = TopicValues> = {
+  /** Topics to create, and their initial records. Default: none. */
+  readonly topics?: TestTopics<Values>;
+  /** Starts a cluster of this many brokers. Default: a single broker. */
+  readonly brokers?: number;
+  /** Broker configs, such as `{ 'num.partitions': 3 }`. Default: none. */
+  readonly config?: ConfigOptions;
+  /** Uses Apache Kafka's behaviour and defaults where Odradek is faster or more lenient. Default: false. */
+  readonly strict?: boolean;
+  /** Offers only the APIs and features of this Apache Kafka release, such as `'3.6'`. Default: the newest. */
+  readonly kafkaVersion?: string;
+  /** Starts the built-in schema registry. Default: false. */
+  readonly schemaRegistry?: boolean;
+  /** The directory of a saved snapshot to start from. Default: an empty broker. */
+  readonly from?: string;
+  /** The default timeout in ms of every method that waits, at most 60000. Default: 4000. */
+  readonly timeoutMs?: number;
+};
+
+/** A fault of a hosted broker. */
+export type HostedFault = {
+  /** Resolves to the number of requests that the fault has hit so far. */
+  hits(): Promise<number>;
+  /** Waits until the fault has been hit `count` times (default: 1). */
+  hit(options?: HitOptions): Promise<void>;
+  /** Removes the fault. */
+  remove(): Promise<void>;
+};
+
+/** One broker of a hosted cluster. Its methods require the option `brokers`. */
+export type HostedNode = {
+  readonly nodeId: number;
+  readonly bootstrapServers: string;
+  /** Stops the broker immediately. */
+  kill(): Promise<void>;
+  /** Performs a controlled shutdown. */
+  stop(): Promise<void>;
+  /** Starts the broker again, and waits until it serves if a majority of the controllers is running. */
+  restart(): Promise<void>;
+};
+
+/**
+ * A broker or cluster in a host. Its methods work like those of `TestBroker` and `TestCluster`, but all are
+ * asynchronous. They reject with a `WaitError` on timeout, and with an `Error` if the broker refuses the call.
+ */
+export type HostedBroker<Values extends TopicValues = TopicValues> = TopicAccess<Values> & {
+  /** The value for a client's `bootstrap.servers`. */
+  readonly bootstrapServers: string;
+  /** The URL of the admin server, which serves the testing HTTP API and metrics. */
+  readonly adminUrl: string;
+  /** The URL of the built-in schema registry. It is empty without the option `schemaRegistry`. */
+  readonly schemaRegistryUrl: string;
+  /** The brokers, in the order of their node ids. */
+  readonly brokers: readonly HostedNode[];
+  /** Fault injection. */
+  readonly faults: { add(fault: FaultOptions): Promise<HostedFault>; clear(): Promise<void> };
+  /** The virtual clock. */
+  readonly time: Pick<TestTime, 'advance' | 'set'> & {
+    now(): Promise<Date>;
+    freeze(): Promise<void>;
+    resume(): Promise<void>;
+  };
+  /** Resolves to the matching client requests among the last 1,000, oldest first. */
+  requests(filter?: RequestFilter): Promise<SentRequest[]>;
+  /** Resolves to where clients have lost records so far, or risk losing them. */
+  audit(options?: AuditOptions): Promise<AuditReport>;
+  /** Starts a new audit, which knows nothing of earlier requests. */
+  clearAudit(): Promise<void>;
+  /** Simulates a power loss and a restart of a single broker, which loses its unflushed data. */
+  cutPower(): Promise<void>;
+  /** Splits the network of a cluster, as in `partition([1], [2, 3])`. */
+  partition(...sides: readonly (readonly number[])[]): Promise<void>;
+  /** Ends the network partition. */
+  heal(): Promise<void>;
+  /** Makes a broker of a cluster the leader of a partition, and waits until it leads. */
+  moveLeader(
+    topic: string,
+    partition: number,
+    nodeId: number,
+    options?: WaitOptions,
+  ): Promise<void>;
+  /** Resolves to the recent client requests, the pending ones, and the broker's warnings. It never rejects. */
+  report(): Promise<string>;
+  /** Ends the broker and discards its data. A second call does nothing. */
+  stop(): Promise<void>;
+  /** Calls `stop`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+};

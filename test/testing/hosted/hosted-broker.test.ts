@@ -1,0 +1,122 @@
+/** Tests `odradek/hosted` against a host in this process. The suite `install` runs its setup in Vitest and Jest. */
+import { Kafka, logLevel } from 'kafkajs';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { BrokerHost } from '../../../src/cli/host/broker-host.ts';
+import { serveHost } from '../../../src/cli/host/host-server.ts';
+import {
+  type HostedBrokerOptions,
+  startHostedBroker,
+  vitestBroker,
+  WaitError,
+} from '../../../src/testing/hosted/index.ts';
+import { startTestBroker } from '../../../src/testing/test-broker.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
+
+let server: Awaited<ReturnType<typeof serveHost>>;
+
+beforeAll(async () => {
+  server = await serveHost(new BrokerHost());
+  process.env['ODRADEK_HOSTS'] = server.url;
+});
+afterAll(async () => {
+  delete process.env['ODRADEK_HOSTS'];
+  await server.close();
+});
+
+async function start(options: HostedBrokerOptions = {}) {
+  const kafka = await startHostedBroker({ timeoutMs: 60_000, ...options });
+  onTestFinished(kafka.stop);
+  return kafka;
+}
+
+it('a hosted broker stores and returns the same records as one in the process', async () => {
+  const binary = Buffer.from([0, 255, 1]);
+  const values = ['', 'é\n"', '{"a": 1.0}', '12', null, binary, [], { base64: 'AP8B' }];
+  const records = [...values, { id: 2n ** 63n, at: new Date(0), small: 1e-7 }].map((value, at) => ({
+    value,
+    key: [binary.subarray(1), 'key', null][at % 3],
+    headers: { text: 'a', twice: [binary, null] },
+    timestamp: new Date(Date.now() + at),
+  }));
+  const topics = { orders: { records } };
+  const local = await startTestBroker({ topics, timeoutMs: 60_000 });
+  onTestFinished(local.stop);
+  const hosted = await start({ topics });
+  for (const kafka of [local, hosted]) await kafka.produce('orders', records[0]!);
+  for (const options of [{ count: 10 }, { decode: async (bytes: Uint8Array) => [...bytes] }]) {
+    expect(await hosted.records('orders', options)).toEqual(await local.records('orders', options));
+  }
+  for (const value of [new Map([[1, 2]]), { total: Number.NaN }, new Int32Array(1)]) {
+    await expect(hosted.produce('orders', { value })).rejects.toThrow(TypeError);
+  }
+  await expect(hosted.records('orders', { cuont: 1 } as object)).rejects.toThrow('cuont');
+  await expect(hosted.records('orders', { count: 11, timeoutMs: 1 })).rejects.toThrow(WaitError);
+});
+
+it("a hosted broker's faults, requests, groups, audit and clock follow a real client", async () => {
+  const kafka = await start({ topics: { orders: { partitions: 2 } } });
+  const brokers = [kafka.bootstrapServers];
+  const client = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+  const consumer = client.consumer({ groupId: 'bill/ing', maxWaitTimeInMs: 50 });
+  onTestFinished(() => consumer.disconnect());
+  const fault = await kafka.faults.add({ api: 'JoinGroup', delayMs: 1, times: 1 });
+  await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
+  await consumer.run({ eachMessage: async () => {} });
+  await fault.hit();
+  expect(await fault.hits()).toBe(1);
+  const group = kafka.group('bill/ing');
+  expect(await group.ready()).toMatchObject([{ assignment: { orders: [0, 1] } }]);
+  await kafka.produce('orders', { value: 'a', partition: 0 });
+  await group.caughtUp();
+  await consumer.disconnect();
+  expect(await kafka.requests({ api: 'LeaveGroup' })).toHaveLength(1);
+  expect((await kafka.audit({ accept: [] })).losses).toEqual([]);
+  await group.reset({ to: new Date(0) });
+  expect(await group.offsets()).toContainEqual({
+    topic: 'orders',
+    partition: 0,
+    offset: 0,
+    end: 1,
+  });
+  await kafka.time.freeze();
+  await kafka.time.set(new Date('2100-01-01'));
+  await kafka.time.advance('1d');
+  expect(await kafka.time.now()).toEqual(new Date('2100-01-02'));
+  await expect(kafka.faults.add({ api: 'Fecth' as never, delayMs: 1 })).rejects.toThrow('Fetch');
+  await kafka.stop();
+  await expect(kafka.records('orders')).rejects.toThrow('the broker has stopped');
+});
+
+it('the Vitest fixture prints why its hosted broker has failed', async () => {
+  const print = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => print.mockRestore());
+  await vitestBroker()({ task: { result: { state: 'fail' } } }, async (kafka) => {
+    await kafka.faults.add({ disk: 'failing' });
+    await expect(kafka.produce('orders', { value: 'a' })).rejects.toThrow();
+  });
+  expect(print.mock.calls.join()).toMatch(/does not respond.*the broker is shutting down/s);
+});
+
+it('startHostedBroker names an invalid option, and a missing setup', async () => {
+  await expect(start({ tls: true } as object)).rejects.toThrow('has no option tls');
+  await expect(start({ config: { 'num.partitions': 0 } })).rejects.toThrow('num.partitions');
+  await expect(start({ topics: { 'a:3': {} } })).rejects.toThrow('a:3');
+  vi.stubEnv('ODRADEK_HOSTS', '');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(start()).rejects.toThrow("add globalSetup: 'odradek/hosted/setup'");
+});
+
+if (IS_FULL_TIER) {
+  it('a hosted cluster keeps records with a schema while a broker is down', async () => {
+    const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] };
+    const value = { id: 2n ** 60n + 1n };
+    const topics = { orders: { valueSchema: { schema }, records: [{ value }] } };
+    const kafka = await start({ brokers: 3, schemaRegistry: true, topics });
+    await kafka.moveLeader('orders', 0, 2);
+    await kafka.brokers[1]!.stop();
+    expect(await kafka.records('orders', { count: 1 })).toMatchObject([{ value }]);
+    await kafka.brokers[1]!.restart();
+    await expect(kafka.partition([1], [9])).rejects.toThrow('9');
+    await kafka.heal();
+  });
+}
