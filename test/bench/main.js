@@ -55,6 +55,7 @@ const WITHOUT_DATA = [
   'tests',
   'snapshots',
   'suite',
+  'hosts',
   'embedded',
   'testcontainers',
   'growth',

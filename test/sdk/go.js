@@ -23,7 +23,7 @@ async function runFailing(workspace, name) {
 
 export const goCases = {
   async 'gofmt and go vet accept the package'(workspace) {
-    const folders = ['src/sdk/go', 'docs/examples/go', 'test/sdk/go', 'test/bench/drivers'];
+    const folders = ['src/sdk/go', 'docs/examples/go', 'test/sdk/go', 'test/bench'];
     assert.equal(await workspace.run('gofmt', ['-d', ...folders], { cwd: root }), '');
     await workspace.run('go', ['vet'], { cwd: join(root, 'src/sdk/go') });
   },

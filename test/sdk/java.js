@@ -81,6 +81,7 @@ export const javaCases = {
     const cwd = workspace.copy('src/sdk/java');
     for (const folder of [...FOLDERS, QUARKUS, 'test/sdk/spring'])
       cpSync(join(root, folder, 'src'), join(cwd, 'src'), { recursive: true });
+    cpSync(join(root, 'test/bench/hosts/Brokers.java'), join(cwd, 'src/test/java/Brokers.java'));
     await maven(workspace, ['checkstyle:check'], { cwd });
   },
 };

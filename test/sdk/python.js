@@ -9,7 +9,7 @@ import { checkRun, samplesOf, untilStopped } from './workspace.js';
 const SOURCES = join(root, 'src/sdk/python');
 const FOLDERS = ['docs/examples/python', 'test/sdk/python'];
 /** Folders whose Python code is linted here, and run by other suites. */
-const LINTED_ONLY = ['test/connect/suite'];
+const LINTED_ONLY = ['test/connect/suite', 'test/bench/hosts'];
 let environment;
 
 /** Installs the wheel and the tools into a virtual environment once. Resolves to a function that runs its commands. */

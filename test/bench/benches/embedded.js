@@ -4,6 +4,7 @@ import { copyFileSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { Workspace } from '../../sdk/workspace.js';
 import { releaseDirectory } from '../../support/release.js';
+import { temporaryDirectory } from '../../support/run.js';
 
 const SOURCES = join(import.meta.dirname, '..', 'embedded');
 /** The test classes in FirstRecord.java are named after the style and the kind. */
@@ -12,7 +13,7 @@ const KINDS = { odradek: 'Odradek', kafka: 'Kafka' };
 
 /** Compiles the tests. Resolves to their class path. */
 async function compile(workspace) {
-  const cwd = workspace.newDirectory('project');
+  const cwd = temporaryDirectory('project');
   for (const name of ['pom.xml', 'logback-test.xml'])
     copyFileSync(join(SOURCES, name), join(cwd, name));
   await workspace.run('mvn', ['-B', '-q', 'dependency:build-classpath', '-Dmdep.outputFile=jars'], {

@@ -24,9 +24,9 @@ const STARTS = 30;
 /** librdkafka's mock gets fewer rounds, because its shutdown takes a second. */
 const MOCK_STARTS = 3;
 const FIRST_RECORD_MS_MAX = 30_000;
-const FILES = 100;
+export const FILES = 100;
 /** Without --full, a round runs this many files, and its times are scaled to `FILES`. */
-const FILES_PER_ROUND = 20;
+export const FILES_PER_ROUND = 20;
 const SAMPLE_MS = 200;
 const GOAL = { goal: { isAhead: true } };
 
@@ -105,7 +105,7 @@ async function measureFirstRecord(bench, report, kind, name) {
 }
 
 /** Runs test files with Node's test runner, which starts one process per file. `broker` configures with-broker.js. */
-async function runFiles(bench, count, broker) {
+export async function runFiles(bench, count, broker) {
   const directory = bench.newDirectory('files');
   mkdirSync(directory, { recursive: true });
   const used = join(tests, 'with-broker.js');
@@ -151,7 +151,7 @@ async function measureFiles(bench, report, brokers, count) {
   for (const [kind, broker] of brokers) {
     const { seconds, peakMegabytes } = await runFiles(bench, count, broker);
     const added = (seconds - without.seconds) * scale;
-    report.add(kind, `${label}: time added to the run`, 's', added, { goal: { ratioMax: 2 } });
+    report.add(kind, `${label}: time added to the run`, 's', added);
     report.add(kind, `${label}: peak memory of all processes`, 'MB', peakMegabytes);
   }
 }

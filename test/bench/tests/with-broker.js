@@ -8,7 +8,7 @@ const { LIBRARY, PROGRAM } = process.env;
 
 async function openBroker() {
   if (LIBRARY !== undefined) {
-    const { startTestBroker } = await import(LIBRARY);
+    const { startHostedBroker, startTestBroker = startHostedBroker } = await import(LIBRARY);
     return await startTestBroker({ topics: { orders: { partitions: 3 } } });
   }
   const child = spawn(PROGRAM, ['serve'], { stdio: ['ignore', 'pipe', 'inherit'] });
