@@ -7,6 +7,8 @@ const bin = (name, ...path) => join(here, 'node_modules', name, ...path);
 const ODRADEK = bin('odradek', 'bin', 'odradek.js');
 const jest = (directory) => [bin('jest', 'bin', 'jest.js'), '--rootDir', directory];
 const vitest = (pool) => [bin('vitest', 'vitest.mjs'), 'run', '--pool', pool];
+/** The first test waits while its host loads code, which takes seconds on a busy machine. */
+const LONG_TIMEOUT = '--testTimeout=60000';
 
 /** The expected report lines: one from a per-test broker, and one from the shared broker. */
 const REPORTS = [
@@ -41,7 +43,11 @@ const runners = [
     exitCode: 1,
     prints: REPORTS,
   },
-  { name: 'vitest, hosted brokers', example: 'vitest-hosted', args: vitest('forks') },
+  {
+    name: 'vitest, hosted brokers',
+    example: 'vitest-hosted',
+    args: [...vitest('forks'), LONG_TIMEOUT],
+  },
   { name: 'jest', example: 'jest', args: jest('.') },
   { name: 'jest, one broker for all', example: 'jest-shared', args: jest('.') },
   {
@@ -57,7 +63,7 @@ const runners = [
     exitCode: 1,
     prints: REPORTS,
   },
-  { name: 'jest, hosted brokers', example: 'jest-hosted', args: jest('.') },
+  { name: 'jest, hosted brokers', example: 'jest-hosted', args: [...jest('.'), LONG_TIMEOUT] },
   { name: 'ts-jest', example: 'ts-jest', args: jest('.') },
 ];
 
