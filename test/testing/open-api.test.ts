@@ -188,6 +188,7 @@ describe('a broker', () => {
     expect((await ok('GET positions?group=billing'))['members']).toMatchObject([
       { withoutPosition: [] },
     ]);
+    await ok('POST positions?group=billing');
     await ok(`POST records/orders?${WAIT}`, { value: 'a' });
     expect(await ok(`GET groups/billing?caughtUp=true&${WAIT}`)).toMatchObject({
       offsets: [{ offset: 1 }],
