@@ -1,8 +1,6 @@
 /** Starts one broker in this process from a program's options. `startBroker` and the test library both use it. */
 
-import { hasSameEntries } from '../base/collections/maps.ts';
 import { logVersion } from '../base/version.ts';
-import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import type { BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import type { RunningBroker } from '../broker/runtime/running-broker.ts';
 import { announceBrokerStopped } from '../platform/process/code-cache-channels.ts';
@@ -24,6 +22,7 @@ import {
   warnOfUnusedDataDir,
   withPortInUseHint,
 } from './option-validation.ts';
+import { parseConfig } from './parse-config.ts';
 
 /** The option types of `startBroker`. */
 export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {
@@ -76,7 +75,7 @@ export async function launchBroker<Running extends RunningBroker>(
     security,
     overrides,
   });
-  const config = configOf(properties);
+  const config = parseConfig(properties);
   warnOfConfigs(config);
   warnOfUnusedDataDir(options);
   const logger = new LazyPinoLogger({ level: options.logLevel ?? 'silent', fd: 2, pretty: false });
@@ -124,20 +123,6 @@ export async function launchBroker<Running extends RunningBroker>(
       return open.running;
     },
   };
-}
-
-/** Caches the last parsed config, because consecutive tests usually start brokers with the same options. */
-let latest: {
-  readonly properties: ReadonlyMap<string, string>;
-  readonly config: KafkaConfig;
-} | null = null;
-
-function configOf(properties: ReadonlyMap<string, string>): KafkaConfig {
-  if (latest !== null && hasSameEntries(latest.properties, properties)) return latest.config;
-  const config = new KafkaConfig(properties);
-  // The console finds a broker's services by the identity of its config (`local-services.ts`), so it cannot share one.
-  if (!config.boolean('odradek.console')) latest = { properties, config };
-  return config;
 }
 
 /** Generates a certificate. The module is loaded lazily, because Node's crypto adds some milliseconds to startup. */

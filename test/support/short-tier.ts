@@ -117,6 +117,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'testing/fault-events',
   'testing/group-ready',
   'testing/group-ready-assumptions',
+  'testing/hosted/hosted-broker',
   'testing/http-api',
   'testing/kafka-version',
   'testing/open-api',

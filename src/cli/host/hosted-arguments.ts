@@ -1,5 +1,5 @@
 /** Converts the arguments of `odradek start` to the options of a hosted broker. */
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { addBrokerOptions, refuseOptionsAsValues } from '../start/broker-options.ts';
 import { planStart } from '../start/start-command.ts';
@@ -8,8 +8,20 @@ import type { HostedOptions } from './broker-host.ts';
 /** The options that write files or run a user's code. Only the end of a process reliably ends what they start. */
 const OWN_PROCESS_OPTION = /^--(?:connect|record|data-dir$|tier$|tls$)/;
 
+/** The last parsed arguments. Consecutive tests usually send the same ones. The files that they name are read again. */
+let latest: { readonly text: string; readonly given: OptionValues } | null = null;
+
 /** @throws {UserError} If an argument is invalid, or requires a process of its own. */
 export async function parseHostedArguments(args: readonly string[]): Promise<HostedOptions> {
+  const text = JSON.stringify(args);
+  if (latest?.text !== text) latest = { text, given: parse(args) };
+  const { given } = latest;
+  const adminPort = given['console'] === true ? 0 : undefined;
+  const { options, brokers, snapshot } = await planStart({ adminPort, ...given, memory: true });
+  return { ...options, brokers, clusterFrom: snapshot?.cluster };
+}
+
+function parse(args: readonly string[]): OptionValues {
   const command = refuseOptionsAsValues(addBrokerOptions(new Command(), true))
     .helpOption(false)
     .exitOverride()
@@ -27,8 +39,5 @@ export async function parseHostedArguments(args: readonly string[]): Promise<Hos
       `${option.long} requires a process of its own: use odradek start --testing`,
     );
   }
-  const given = command.opts();
-  const adminPort = given['console'] === true ? 0 : undefined;
-  const { options, brokers, snapshot } = await planStart({ adminPort, ...given, memory: true });
-  return { ...options, brokers, clusterFrom: snapshot?.cluster };
+  return command.opts();
 }

@@ -15,6 +15,7 @@ import { findBrokerDefinition } from '../../protocol/config/config-definitions.t
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import { type NodeOptions, nodeProperties } from '../../start/node-properties.ts';
+import { parseConfig } from '../../start/parse-config.ts';
 
 /** Reads and validates the config. `hostName` is the host to advertise for a listener on all interfaces. */
 export function readNodeConfig(
@@ -37,7 +38,7 @@ export function readStartConfig(
     const key = 'odradek.admin.listener';
     const needsAdmin = options.testing === true && !properties.has(key);
     if (needsAdmin) properties.set(key, `${DEFAULT_HOST}:0`);
-    return new KafkaConfig(properties, canonicalHostName());
+    return parseConfig(properties, canonicalHostName());
   } catch (error) {
     throw toUserError(error, options);
   }
