@@ -345,9 +345,11 @@ export class SegmentScan {
     for (let positionBytes = startBytes; positionBytes < startBytes + CHAIN_BYTES; ) {
       if (!(yield* window.load(positionBytes, HEADER_SIZE_BYTES))) {
         // A batch inside a record's value is followed by the record's header count, which is one byte.
-        // A real one is followed by nothing, or by a torn header.
-        const leftBytes = window.sizeBytes - positionBytes;
-        return leftBytes > 0 && leftBytes < LOG_OVERHEAD_BYTES ? positionBytes : -1;
+        // A real one is followed by nothing, or by a torn header, whose base offset begins with two zeros.
+        if (positionBytes >= window.sizeBytes) return -1;
+        const left = yield* this.bytesAt(positionBytes, window.sizeBytes - positionBytes);
+        const isTorn = left.length >= LOG_OVERHEAD_BYTES || (left[0] === 0 && left[1] === 0);
+        return isTorn ? -1 : positionBytes;
       }
       const { buffer } = window;
       const at = window.at(positionBytes);

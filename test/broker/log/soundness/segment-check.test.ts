@@ -72,6 +72,13 @@ describe('the scan of a segment', () => {
     expect(scan(content, 108)).toEqual({ sound: [104, 106], damaged: [[100, 104]] });
   });
 
+  it('the batches between a zeroed header and a torn one stay sound', () => {
+    for (let leftBytes = 2; leftBytes < batchBytes; leftBytes++) {
+      const content = Buffer.from(whole.subarray(0, 3 * batchBytes + leftBytes));
+      expect(scan(content.fill(0, 0, batchBytes), 108).sound, `${leftBytes}`).toEqual([102, 104]);
+    }
+  });
+
   it('the gaps of compaction are not damage, but an overlap is damage of both batches', () => {
     const content = Buffer.concat([103, 110, 120, 130].map(batchAt));
     expect(scan(content, 132).damaged).toEqual([]);
