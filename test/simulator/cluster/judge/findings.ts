@@ -24,6 +24,7 @@ const JUDGED_CAUSES = ['recordsDamaged', 'recordsMissing', 'recordsSetAside'];
 export class Findings {
   /** The topics that lose records without a fault, through unclean elections. */
   private readonly uncleanTopics: readonly string[];
+  private readonly findLedger: (name: string) => Ledger | undefined;
   /** A finding about set-aside files returns after each restart. */
   private readonly knownSentences: Set<string> = new Set();
   /** The replicas with a damaged file, such as `2 orders-0`. */
@@ -35,7 +36,8 @@ export class Findings {
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
 
-  constructor(uncleanTopics: readonly string[]) {
+  constructor(uncleanTopics: readonly string[], findLedger: (name: string) => Ledger | undefined) {
+    this.findLedger = findLedger;
     this.uncleanTopics = uncleanTopics;
   }
 
@@ -107,8 +109,14 @@ export class Findings {
     this.losses = [];
   }
 
-  private isFounded(nodeId: number, name: string, { cause, topic }: Finding): boolean {
-    if (cause === 'recordsDamaged') return this.damaged.has(`${nodeId} ${name}`);
+  private isFounded(nodeId: number, name: string, { cause, topic, sentence }: Finding): boolean {
+    const isDamaged = this.damaged.has(`${nodeId} ${name}`);
+    if (cause === 'recordsDamaged') return isDamaged;
+    // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
+    const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
+    const ledger = this.findLedger(name);
+    if (isDamaged && lastOffset !== undefined && ledger !== undefined)
+      return [...ledger.promised()].every(([it]) => it > Number(lastOffset));
     if (this.shortened.has(name) || this.uncleanTopics.includes(topic ?? '')) return true;
     // A node without its former files, and without a peer's, cannot know that they had no further records.
     return this.replacements.some(

@@ -56,7 +56,10 @@ export class Judge {
     this.deliveries = new Deliveries(context);
     this.metadata = new Metadata(context);
     const unclean = topics.filter((it) => it.allowsUncleanElection === true);
-    this.findings = new Findings(unclean.map(({ name }) => name));
+    this.findings = new Findings(
+      unclean.map(({ name }) => name),
+      (name) => this.liveLedgers().find((it) => it.name === name),
+    );
   }
 
   ledger(topic: string, topicId: string, index: number): Ledger {
