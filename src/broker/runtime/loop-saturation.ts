@@ -1,6 +1,7 @@
 /**
  * Tells whether the event loop is saturated while it does much work of one kind, so that another thread should help. It
  * measures the thread's CPU time: a loop that is only busy because it waits for a core gains nothing from more threads.
+ * Where `ThreadClock` has only the CPU time of the process, help begins earlier and ends later.
  */
 import { availableParallelism } from 'node:os';
 import { ThreadClock } from '../../platform/process/thread-clock.ts';

@@ -7,6 +7,7 @@
  * The rest of a large frame is read directly into its assembly buffer. Everything else is read into a buffer that all
  * connections share.
  */
+import { ApiKey } from '../../protocol/api-keys.ts';
 import type { FrameBuffers } from './frame-buffers.ts';
 
 const LENGTH_BYTES = 4;
@@ -17,8 +18,10 @@ const GATED_ASSEMBLY_BYTES = 2 * 1024 * 1024;
 const PRE_AUTH_ASSEMBLY_BYTES = 4 * 1024;
 /** The buffer for a partly received frame grows to at most this multiple of the bytes received so far. */
 const TRUST_FACTOR = 4;
-/** Smallest frame that is copied into a pooled buffer. Node allocates a smaller one from a pool of its own. */
-const LENT_BYTES_MIN = 4 * 1024;
+/** Smallest frame that is copied into a pooled buffer. A smaller frame gets a new allocation. */
+const LENT_BYTES_MIN = 16 * 1024;
+/** The same for Produce requests, which return their buffers. Below this size, Node allocates from a pool of its own. */
+const LENT_PRODUCE_BYTES_MIN = 4 * 1024;
 /**
  * If at least this many bytes of a frame are still missing, the socket reads them directly into the frame's own buffer.
  * Otherwise it reads into the buffer that all connections share.
@@ -294,7 +297,10 @@ export class FrameSplitter {
 
   private copyOf(frame: Buffer): Buffer {
     const { buffers } = this;
-    if (buffers === null || frame.length < LENT_BYTES_MIN) return Buffer.from(frame);
+    const isLent =
+      frame.length >= LENT_BYTES_MIN ||
+      (frame.length >= LENT_PRODUCE_BYTES_MIN && frame.readInt16BE(0) === ApiKey.Produce);
+    if (buffers === null || !isLent) return Buffer.from(frame);
     const lent = buffers.take(frame.length) ?? buffers.make(frame.length);
     frame.copy(lent);
     return lent.subarray(0, frame.length);

@@ -90,6 +90,14 @@ describe('FrameSplitter', () => {
     },
   );
 
+  it('FrameSplitter lends no small buffer to a Fetch request, which never returns it', () => {
+    const buffers = new FrameBuffers();
+    buffers.release(buffers.make(5000));
+    const splitter = new FrameSplitter(1 << 21, () => {}, buffers);
+    splitter.received(framed(Buffer.alloc(5000, '0001', 'hex')).copy(splitter.target()));
+    expect(buffers.take(5000)).toBeDefined();
+  });
+
   it('FrameSplitter does not pool a buffer that it did not allocate', () => {
     const buffers = new FrameBuffers();
     // A socket's chunk that starts with a frame, because the length prefix came earlier, and also holds later frames.

@@ -33,6 +33,7 @@ export function offerBatches(
   frame: Buffer,
 ): void {
   if (connection === undefined || connection.session?.isAuthenticated === false) return;
+  if (connection.isClosing || connection.isHeld || connection.throttledUntilMs > 0) return;
   for (const { partitionData } of readIfProduce(frame)?.topicData ?? []) {
     for (const { records } of partitionData) {
       if (records !== null && isCompressedBatch(records)) summarizer.offer(records);

@@ -10,6 +10,8 @@ import { SharedSlots, SLOT_COUNT, type SlotMemory } from './shared-slots.ts';
 
 /** A batch is dropped after this time, because a request that fails before validation never takes its batches. */
 const KEPT_MS = 500;
+/** A full ring drops its oldest batch earlier, if this share of the batches has been taken ahead of it. */
+const OVERTAKING_SHARE = 0.75;
 
 type Offer = {
   readonly slot: number;
@@ -25,6 +27,7 @@ export class SummaryQueue {
   private readonly offers: RingQueue<Offer> = new RingQueue();
   /** The position after the newest copy. */
   private end = 0;
+  private takenCount = 0;
 
   constructor(memory: SlotMemory) {
     this.slots = new SharedSlots(memory);
@@ -33,7 +36,7 @@ export class SummaryQueue {
 
   /** Queues a copy of the batch, unless the ring is full. */
   offer(batch: Buffer, nowMs: number): void {
-    this.dropFinished(nowMs);
+    this.dropFinished(batch.length, nowMs);
     const start = this.findRoom(batch.length);
     if (start < 0) return;
     const slot = this.slots.queue(batch, start);
@@ -49,17 +52,22 @@ export class SummaryQueue {
       const offer = offers.at(i)!;
       if (offer.isTaken || offer.crc !== wanted) continue;
       offer.isTaken = true;
+      this.takenCount++;
       const summary = slots.collect(offer.slot, waitMs);
       return summary !== null && slots.batchOf(offer.slot).equals(batch) ? summary : null;
     }
     return null;
   }
 
-  private dropFinished(nowMs: number): void {
+  private dropFinished(neededBytes: number, nowMs: number): void {
     const { offers, slots } = this;
     while (offers.size > 0) {
       const { isTaken, atMs, slot } = offers.peek()!;
-      if ((!isTaken && nowMs - atMs < KEPT_MS) || !slots.withdraw(slot)) return;
+      const isOvertaken =
+        this.takenCount >= OVERTAKING_SHARE * offers.size && this.findRoom(neededBytes) < 0;
+      const isFinished = isTaken || isOvertaken || nowMs - atMs >= KEPT_MS;
+      if (!isFinished || !slots.withdraw(slot)) return;
+      if (isTaken) this.takenCount--;
       offers.shift();
     }
   }

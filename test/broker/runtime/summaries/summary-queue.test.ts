@@ -50,6 +50,16 @@ it('frees the memory of batches that are never taken', () => {
   expect(slots.batchOf(slots.claim(0)).equals(batchOf(2))).toBe(true);
 });
 
+it('does not let a batch that is never taken keep a full ring from moving on', () => {
+  const { queue, slots, finish } = open(8 * 64);
+  queue.offer(batchOf(0), 0);
+  for (let id = 1; id <= 20; id++) {
+    queue.offer(batchOf(id), 0);
+    finish(slots.claim(0));
+    expect(queue.take(batchOf(id), 0)).toEqual(summaryOf(batchOf(id)));
+  }
+});
+
 it('does not reuse the slot of a thread that is stuck, nor wait for it', () => {
   const { queue, slots } = open(2 * SLOT_COUNT * 64);
   queue.offer(batchOf(0), 0);
