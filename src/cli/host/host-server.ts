@@ -19,6 +19,7 @@ const ROUTE = /^\/([\da-f]{32})\/brokers(?:\/(\d+))?$/;
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 /** The most log text that waits for a creator that is not reading. Further lines are dropped. */
 const UNSENT_LOG_BYTES_MAX = 1024 * 1024;
+const DROPPED_LINE = '{"level":"warn","msg":"the host drops log lines until this log is read"}';
 
 /** Listens on a free port of the loopback address. Closing the server also closes the host. */
 export async function serveHost(host: BrokerHost): Promise<Pick<LazyServer, 'url' | 'close'>> {
@@ -67,8 +68,12 @@ class HostRoutes {
     const disconnected = new Promise((resolve) => response.once('close', resolve));
     const options = await parseHostedArguments(argumentsOf(await readBody(request)));
     let startupLog = '';
-    const onLog = (line: string): void => {
-      if (startupLog.length + response.writableLength > UNSENT_LOG_BYTES_MAX) return;
+    let wasFull = false;
+    const onLog = (logged: string): void => {
+      const isFull = startupLog.length + response.writableLength > UNSENT_LOG_BYTES_MAX;
+      if (isFull && wasFull) return;
+      wasFull = isFull;
+      const line = isFull ? DROPPED_LINE : logged;
       if (!response.headersSent) startupLog += `${line}\n`;
       else if (!response.writableEnded) response.write(`${line}\n`);
     };

@@ -3,6 +3,7 @@
  * the first request of `fetch` or `node:http` takes longer than a broker's startup. Tests also mock both of these.
  */
 import { connect, type Socket } from 'node:net';
+import { types } from 'node:util';
 import { parseExactly, stringifyExactly } from '../../base/json/exact-json.ts';
 import { WaitError } from '../wait.ts';
 
@@ -56,15 +57,30 @@ export async function requestBroker<Addresses>(
 }
 
 function send(method: string, url: string, body: unknown, fail: (error: Error) => void): Socket {
-  const { hostname, host, port, pathname, search } = new URL(url);
+  const { hostname, host, port, origin } = new URL(url);
+  // `pathname` would resolve a group that is named `..`.
+  const target = url.slice(origin.length);
+  JSON.stringify(body, refuseLoss);
   const content = body === undefined ? '' : stringifyExactly(body as object);
   const type = body === undefined ? '' : 'content-type: application/json\r\n';
   const headers = `host: ${host}\r\n${type}content-length: ${Buffer.byteLength(content)}`;
   const socket = connect(Number(port), hostname).setEncoding('utf8');
   socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy(new Error('the request timed out')));
   socket.on('error', (cause) => fail(new UnreachableError(cause.message)));
-  socket.write(`${method} ${pathname}${search} HTTP/1.0\r\n${headers}${HEAD_END}${content}`);
+  socket.write(`${method} ${target} HTTP/1.0\r\n${headers}${HEAD_END}${content}`);
   return socket;
+}
+
+/** A replacer that throws for what JSON would silently omit, or turn into `null` or `{}`. */
+function refuseLoss(name: string, value: unknown): unknown {
+  const { isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView } = types;
+  const isLost =
+    ['function', 'symbol'].includes(typeof value) ||
+    (typeof value === 'number' && !Number.isFinite(value)) ||
+    [isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView].some((is) => is(value));
+  if (!isLost) return typeof value === 'bigint' ? null : value;
+  const what = typeof value === 'number' ? value : (value as object).constructor.name;
+  throw new TypeError(`a hosted broker receives JSON, which has no ${what} (in ${name})`);
 }
 
 export class UnreachableError extends Error {

@@ -3,10 +3,11 @@ import { resolve } from 'node:path';
 import { isObject } from '../../base/json/is-object.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { SentRequest } from '../faults/types.ts';
+import { WAIT_MS_MAX } from '../http/waits.ts';
 import type { TestTopic, TopicValues } from '../topics/topic-types.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import { BrokerApi } from './broker-api.ts';
-import { exchange, requestBroker } from './exchange.ts';
+import { type Creation, exchange, requestBroker, UnreachableError } from './exchange.ts';
 import { createTopic, hostedTopics } from './hosted-topics.ts';
 import type { HostedBroker, HostedBrokerOptions, HostedNode } from './hosted-types.ts';
 import { HOSTS_VARIABLE } from './hosts-variable.ts';
@@ -46,8 +47,8 @@ export async function startHostedBroker<Values extends TopicValues = TopicValues
   checkOptions('startHostedBroker', options, OPTION_TYPES);
   const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS } = options;
   checkTimeout(timeoutMs);
-  const hostUrl = chooseHost();
-  const { addresses, log, close } = await requestBroker<Addresses>(hostUrl, argumentsOf(options));
+  if (timeoutMs > WAIT_MS_MAX) throw new RangeError(`timeoutMs must be at most ${WAIT_MS_MAX}`);
+  const { hostUrl, addresses, log, close } = await createInAnyHost(argumentsOf(options));
   for (const warning of addresses.warnings) process.emitWarning(warning, 'OdradekWarning');
   const api = new BrokerApi(addresses.adminUrl, timeoutMs, log);
   let stopping: Promise<void> | undefined;
@@ -98,8 +99,10 @@ export async function startHostedBroker<Values extends TopicValues = TopicValues
   };
 }
 
-/** Spreads the workers of a test runner evenly over the hosts. */
-function chooseHost(): string {
+/** Spreads the workers of a test runner evenly over the hosts, and skips a host that has ended. */
+async function createInAnyHost(
+  args: readonly string[],
+): Promise<Creation<Addresses> & { readonly hostUrl: string }> {
   const { [HOSTS_VARIABLE]: list, VITEST_POOL_ID, JEST_WORKER_ID } = process.env;
   if (!list) {
     throw new Error(
@@ -107,7 +110,15 @@ function chooseHost(): string {
     );
   }
   const urls = list.split(',');
-  return urls[(Number(VITEST_POOL_ID ?? JEST_WORKER_ID) || process.pid) % urls.length]!;
+  const worker = Number(VITEST_POOL_ID ?? JEST_WORKER_ID) || process.pid;
+  for (let attempt = 1; ; attempt++) {
+    const hostUrl = urls[(worker + attempt) % urls.length]!;
+    try {
+      return { hostUrl, ...(await requestBroker<Addresses>(hostUrl, args)) };
+    } catch (error) {
+      if (!(error instanceof UnreachableError) || attempt === urls.length) throw error;
+    }
+  }
 }
 
 function argumentsOf(options: HostedBrokerOptions): string[] {

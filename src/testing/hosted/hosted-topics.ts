@@ -1,5 +1,6 @@
 /** Implements `produce`, `records` and `group` of a hosted broker, with the JSON records of the HTTP API. */
 import { types } from 'node:util';
+import { stringifyExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import type { GroupMember, GroupOffset, TestGroup } from '../groups/group-types.ts';
 import type { NewRecord, ReadOptions, TestRecord } from '../topics/record-types.ts';
@@ -55,29 +56,24 @@ function segment(what: string, name: string): string {
 function toJson(record: NewRecord): object {
   checkIsRecord(record);
   const { key, value, headers, timestamp, ...rest } = record;
-  const json = {
+  return {
     ...rest,
-    ...(types.isUint8Array(key) ? { keyBase64: base64Of(key) } : { key }),
-    ...(types.isUint8Array(value) ? { valueBase64: base64Of(value) } : { value }),
+    ...partOf('key', key),
+    ...partOf('value', value),
     headers: mapHeaders(headers, (it) => (types.isUint8Array(it) ? { base64: base64Of(it) } : it)),
     timestamp: (timestamp ?? null) === null ? undefined : timestampOf(record, 0),
   };
-  JSON.stringify(json, refuseLoss);
-  return json;
 }
 
-/** A replacer that throws for what JSON would silently turn into `null` or `{}`. */
-function refuseLoss(name: string, value: unknown): unknown {
-  const { isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView } = types;
-  const isLost =
-    typeof value === 'number'
-      ? !Number.isFinite(value)
-      : [isMap, isSet, isPromise, isAnyArrayBuffer, isArrayBufferView].some((is) => is(value));
-  if (!isLost) return typeof value === 'bigint' ? null : value;
-  const what = typeof value === 'number' ? value : (value as object).constructor.name;
-  throw new TypeError(
-    `a hosted broker receives records as JSON, which has no ${what} (in ${name})`,
-  );
+/** Refuses an object such as a `Date`, whose JSON the broker could not tell from plain text or a tombstone. */
+function partOf(part: 'key' | 'value', data: unknown): object {
+  if (types.isUint8Array(data)) return { [`${part}Base64`]: base64Of(data) };
+  if (isObject(data) && !/^[[{]/.test(stringifyExactly(data))) {
+    throw new TypeError(
+      `the ${part} of a record is an object whose JSON is no object or array: pass it as text or bytes`,
+    );
+  }
+  return { [part]: data };
 }
 
 async function fromJson(item: JsonRecord, decode: ReadOptions['decode']): Promise<TestRecord> {

@@ -39,7 +39,9 @@ function startHost(onEnd: () => void): Promise<string> {
   return new Promise((resolve, reject) => {
     child.on('error', reject).on('close', (code, signal) => {
       onEnd();
-      reject(new Error(`odradek host did not start: it ended with ${signal ?? `code ${code}`}`));
+      const message = `odradek host has ended with ${signal ?? `code ${code}`}`;
+      if (code !== 0) process.emitWarning(message, 'OdradekWarning');
+      reject(new Error(message));
     });
     createInterface({ input: child.stdout }).on('line', (line) => {
       // A module that NODE_OPTIONS preloads may print first.

@@ -46,7 +46,14 @@ it('a hosted broker stores and returns the same records as one in the process', 
   for (const options of [{ count: 10 }, { decode: async (bytes: Uint8Array) => [...bytes] }]) {
     expect(await hosted.records('orders', options)).toEqual(await local.records('orders', options));
   }
-  for (const value of [new Map([[1, 2]]), { total: Number.NaN }, new Int32Array(1)]) {
+  for (const value of [
+    new Map([[1, 2]]),
+    { total: Number.NaN },
+    new Int32Array(1),
+    new Date(0),
+    new Date(Number.NaN),
+    () => {},
+  ]) {
     await expect(hosted.produce('orders', { value })).rejects.toThrow(TypeError);
   }
   await expect(hosted.records('orders', { cuont: 1 } as object)).rejects.toThrow('cuont');
@@ -101,9 +108,20 @@ it('startHostedBroker names an invalid option, and a missing setup', async () =>
   await expect(start({ tls: true } as object)).rejects.toThrow('has no option tls');
   await expect(start({ config: { 'num.partitions': 0 } })).rejects.toThrow('num.partitions');
   await expect(start({ topics: { 'a:3': {} } })).rejects.toThrow('a:3');
+  await expect(start({ timeoutMs: 60_001 })).rejects.toThrow('at most 60000');
   vi.stubEnv('ODRADEK_HOSTS', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(start()).rejects.toThrow("add globalSetup: 'odradek/hosted/setup'");
+});
+
+it('startHostedBroker skips a host that has ended', async () => {
+  const ended = await serveHost(new BrokerHost());
+  await ended.close();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const hosts of [`${ended.url},${server.url}`, `${server.url},${ended.url}`]) {
+    vi.stubEnv('ODRADEK_HOSTS', hosts);
+    expect(await (await start()).group('..').offsets()).toEqual([]);
+  }
 });
 
 if (IS_FULL_TIER) {

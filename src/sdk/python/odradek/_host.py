@@ -91,6 +91,16 @@ class _Host:
             self._brokers -= 1
             self._stop_if_unused()
 
+    def receive(self, connection: socket.socket) -> bytes:
+        """Reads a part of a response. A host that hangs gets no further brokers."""
+        try:
+            return connection.recv(65536)
+        except OSError:
+            with self._lock:
+                if self is self._current:
+                    self.retire()
+            raise
+
     def log(self) -> str:
         return self._child.log() if self._child else ""
 
@@ -141,14 +151,14 @@ class HostedBroker:
             # The host responds when the ports are free. If it has ended, they are free too.
             path = f"brokers/{self.addresses['id']}"
             with suppress(OSError, RuntimeError), self._host.send("DELETE", path) as connection:
-                connection.recv(4096)
+                self._host.receive(connection)
             with suppress(OSError):
                 self._connection.shutdown(socket.SHUT_RDWR)
             self._reader.join()
 
     def _read_addresses(self) -> Any:
         received = b""
-        while more := self._connection.recv(65536):
+        while more := self._host.receive(self._connection):
             received += more
             line, is_whole, self._log = received.partition(b"\r\n\r\n")[2].partition(b"\n")
             if is_whole and received.startswith(b"HTTP/1.1 201 "):

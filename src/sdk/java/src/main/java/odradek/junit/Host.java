@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,15 @@ final class Host {
         synchronized (CURRENT) {
             creators.remove(creator);
             stopIfUnused();
+        }
+    }
+
+    /** Takes no further brokers if {@code error} shows that the host hangs. */
+    void onError(IOException error) {
+        if (error instanceof SocketTimeoutException) {
+            synchronized (CURRENT) {
+                CURRENT.remove(this);
+            }
         }
     }
 

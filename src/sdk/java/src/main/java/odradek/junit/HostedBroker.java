@@ -32,6 +32,7 @@ final class HostedBroker implements RunningBroker {
             broker.create(options, logListener);
             return broker;
         } catch (IOException error) {
+            broker.host.onError(error);
             broker.stop();
             return BrokerProcess.broker(options, logListener);
         }
@@ -54,11 +55,14 @@ final class HostedBroker implements RunningBroker {
         }
         isStopped = true;
         try (Socket creation = connection) {
-            if (creation != null && addresses != null) {
+            if (creation != null && log != null) {
                 remove();
+                log.awaitEnd();
             }
-        } catch (IOException ignored) {
-            // The host has ended, so the ports are free.
+        } catch (IOException error) {
+            host.onError(error);
+        } catch (InterruptedException error) {
+            Thread.currentThread().interrupt();
         } finally {
             host.release(creator);
         }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 /** Reads a log on a thread of its own, and keeps its last lines. */
 final class LogTail {
     private static final int LINES_MAX = 50;
+    private static final int END_MS_MAX = 5000;
 
     private final Deque<String> lines = new ArrayDeque<>();
     private final Thread thread;
@@ -23,8 +24,11 @@ final class LogTail {
         return String.join("\n", lines);
     }
 
+    /** Waits until the listener has the last line of a log that has ended, unless the listener blocks. */
     void awaitEnd() throws InterruptedException {
-        thread.join();
+        if (Thread.currentThread() != thread) {
+            thread.join(END_MS_MAX);
+        }
     }
 
     /** The reader stays open if the listener throws, because a hosted broker would end with it. */
