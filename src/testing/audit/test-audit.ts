@@ -33,6 +33,10 @@ export class TestAudit {
     return this.rules.commits.members.find(groupId, memberId)?.connection.isOpen === false;
   }
 
+  disconnectedTransactionalIds(): string[] {
+    return this.rules.transactions.disconnectedIds();
+  }
+
   expectFlushes(isExpected: boolean): void {
     this.rules.expectsFlushes = isExpected;
   }

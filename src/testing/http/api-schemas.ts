@@ -78,6 +78,9 @@ const FAULT_SCHEMAS: Properties = {
     },
     { isIncomplete: described(FLAG, 'The fault did not reach the application') },
   ),
+  WorkerExit: objectOf({
+    transactionalIds: described(arrayOf(TEXT), 'The open transactions without a connection'),
+  }),
   ChaosWorker: objectOf({ kill: { type: 'string', enum: ['none', 'stalled', 'due'] } }),
   ChaosFaultList: listOf('ChaosFault'),
   SentRequest: objectOf(

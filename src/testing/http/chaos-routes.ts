@@ -46,10 +46,10 @@ export function addChaosRoutes(
   app.get('/testing/chaos/worker', () => ({
     kill: chaos instanceof KillWorker ? chaos.state : 'none',
   }));
-  app.post('/testing/chaos/worker', async (_request, reply) => {
+  app.post('/testing/chaos/worker', async () => {
     if (chaos instanceof KillWorker) chaos.onWorkerExit();
     await evictDisconnected(faults);
-    return reply.code(204).send();
+    return { transactionalIds: faults.audit.disconnectedTransactionalIds() };
   });
 }
 

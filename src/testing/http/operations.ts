@@ -76,6 +76,7 @@ const FAULTS: Operations = {
   'POST /testing/chaos/worker': {
     id: 'noteWorkerExit',
     summary: 'Report that the worker has exited, which evicts the members without a connection',
+    returns: ref('WorkerExit'),
   },
   'GET /testing/requests': {
     id: 'listRequests',

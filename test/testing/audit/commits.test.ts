@@ -25,7 +25,7 @@ function output(audit: Audit, topic: string, text: string, errorCode: number | n
   });
 }
 
-/** Plays the steps of one group on one partition, such as `write 10, join a, fetch 0 10, commit 10`. */
+/** Plays the steps of one group on one partition, such as `write 10, join a, fetch 0 10, send bills b, commit 10`. */
 function play(script: string): string[] {
   const audit = new Audit();
   const history = audit.partitions.of(NAME);
@@ -81,6 +81,7 @@ function play(script: string): string[] {
 }
 
 const HALF = 'write 10, join a, fetch 0 5';
+const THREE = 'write 3, join a, fetch 0 3';
 const ALL = 'write 10, join a, fetch 0 10';
 
 describe('the audit reports', () => {
@@ -134,15 +135,24 @@ describe('the audit reports', () => {
       `${ALL}, fail a, send bills b, commit 10`,
       ['sendErrorIgnored'],
     ],
-    ['a write that fails after its commit', `${ALL}, commit 10, fail a`, ['sendErrorIgnored']],
+    [
+      'a write that fails after its commit',
+      `${THREE}, send bills a b, commit 3, fail c`,
+      ['sendErrorIgnored'],
+    ],
     [
       'a failed write beside a second output',
-      `${ALL}, send mails a b, fail c, send mails c, commit 10`,
+      `${THREE}, fail a, send parking a b c, send bills b c, commit 3`,
       ['sendErrorIgnored'],
     ],
     [
       'a failed write before a fetch of the rest',
       `${ALL}, fail a, send bills b, commit 2, fetch 2 10, commit 10`,
+      ['sendErrorIgnored'],
+    ],
+    [
+      'a failed write whose key repeats',
+      `${THREE}, fail a=1, send bills a=2 a=3, commit 3`,
       ['sendErrorIgnored'],
     ],
     ['a producer that does not wait', 'abandon a', ['notFlushed']],
@@ -172,13 +182,21 @@ describe('the audit is silent about', () => {
     ],
     ['the late retry of a commit', `${ALL}, refused 3, commit 4 3`],
     ['a commit during a revocation', `${ALL}, revoke, commit 5, join b`],
-    ['a relay that stops after a failed write', `${ALL}, fail c, commit 2`],
-    ['a record that was created after the last commit', `${ALL}, commit 10, fail a=bill=200`],
+    ['a relay that stops after a failed write', `${ALL}, fail c, send bills d, commit 2`],
+    [
+      'a record that was created after the last commit',
+      `${THREE}, send bills a b, commit 3, fail c=bill=200`,
+    ],
+    ['a retry with a new key', `${THREE}, fail a, send bills x y z, commit 3`],
+    ['a test that gives up beside a consumer', `${ALL}, fail a, commit 10`],
     ['a late retry', `${ALL}, fail a, commit 10, send bills a`],
     ['a retry with a new value', `${ALL}, fail a=1, send bills a=2, commit 10`],
-    ['a dead letter', `${ALL}, fail a, send unbilled x=y, commit 10`],
+    ['a dead letter', `${ALL}, fail a, send unbilled x=y, send bills b, commit 10`],
     ['a redelivery after a failed write', `${ALL}, fail a, join b, fetch 0 10, commit 10`],
-    ['a producer that is upstream of the group', `send bills a, ${ALL}, fail b, commit 10`],
+    [
+      'a producer that is upstream of the group',
+      `send bills a, ${ALL}, fail b, send bills c, commit 10`,
+    ],
     ['a relay that exits before its commit', `${ALL}, abandon a`],
   ])('%s', (_, script) => expect(play(script)).toEqual([]));
 });

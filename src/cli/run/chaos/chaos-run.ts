@@ -1,4 +1,5 @@
 /** `odradek run --chaos`: runs the command with each seed, and then reduces and repeats the worst failure. */
+import { messageOf } from '../../../base/error-message.ts';
 import { formatCount } from '../../../broker/core/why/formatting.ts';
 import { reduceFaults } from '../../../testing/chaos/core/reduce.ts';
 import { printNote } from '../../output.ts';
@@ -42,8 +43,9 @@ export async function runWithChaos(
     if (failure === null) exitLike(fails ? 1 : 0);
     exitLike(failure.exitStatus === 0 || failure.timedOut ? 1 : failure.exitStatus);
   } catch (error) {
+    if (session.runs.length > 0 && !session.isPublished)
+      await session.publish(null, messageOf(error));
     if (!(error instanceof InterruptedError)) throw error;
-    if (session.runs.length > 0) await session.publish(null, error.message);
     printNote([`odradek chaos: ${error.message}`, ...faultLines(error)].join('\n'));
     exitLike(error.signal);
   }
@@ -55,6 +57,7 @@ function severityOf({ suspected, audit: { losses, risks } }: Trial): number {
 }
 
 class ChaosSession {
+  isPublished: boolean = false;
   readonly runs: Trial[] = [];
   private readonly findings: DistinctFindings = new DistinctFindings();
   private readonly command: readonly string[];
@@ -129,10 +132,19 @@ class ChaosSession {
 
   /** Publishes the findings of all runs so far. Returns whether the job fails. */
   publish(failure: Failure | null, interruption: string | null): Promise<boolean> {
+    this.isPublished = true;
     const { runs, chaos } = this;
     const audit = this.settings.audit!;
     const report = { ...(failure ?? this.worst()).audit, ...this.findings.report() };
-    const verdict = { ...report, untested: findUntested(runs), chaos: { runs, failure } };
+    const byKind = chaos.kinds.map((kind) => runs.filter(({ inject }) => inject === kind));
+    const idle = chaos.kinds.filter(
+      (_, at) => chaos.kinds.length > 1 && byKind[at]!.every(isUntested),
+    );
+    const gaps = [
+      ...report.gaps,
+      ...idle.map((kind) => `no fault of the kind ${kind} reached the application`),
+    ];
+    const verdict = { ...report, gaps, untested: findUntested(runs), chaos: { runs, failure } };
     const explanation = failure === null ? [] : failureLines(failure);
     const risk = report.risks.find((it) => isFailing(it, audit.failOn)) as
       | (RunFinding & Run)
@@ -141,7 +153,6 @@ class ChaosSession {
       failure === null && risk?.seed != null
         ? [`To repeat it: ${this.commandOf(risk, chaos.only)}`]
         : [];
-    const byKind = chaos.kinds.map((kind) => runs.filter(({ inject }) => inject === kind));
     const summaries =
       chaos.runCount === null ? [] : byKind.filter((it) => it.length > 0).map(summaryLine);
     return publishReport(

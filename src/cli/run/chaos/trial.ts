@@ -88,12 +88,18 @@ export function trialOf(
   const { faults, audit: whole } = observed!;
   const injected = faults.length > 0 ? chaos?.kind : undefined;
   const timedOut = run.durationMs >= limitMs;
-  const isImposed = ({ kind }: AuditFinding): boolean =>
+  // A test's own timeout may cut off a producer that has been waiting for one slow acknowledgement after another.
+  const wasCutOff = (clientId: string): boolean =>
+    timedOut ||
+    (run.exitStatus !== 0 && !faults.some((it) => it.isLastWrite && it.clientId === clientId));
+  const isImposed = ({ kind, clientId }: AuditFinding): boolean =>
     (injected === 'killWorker' && RISKS_OF_A_KILL.includes(kind)) ||
-    (timedOut && kind === 'notFlushed');
+    (kind === 'notFlushed' && wasCutOff(clientId));
   const audit = { ...whole, risks: whole.risks.filter((it) => !isImposed(it)) };
   // A correct program may stop after a failed write, and its test may not wait for slow or withheld ones.
   const mayStop = injected === 'failWrite';
+  if (mayStop && run.problem !== null)
+    audit.gaps = [...audit.gaps, `after a failed write, ${run.problem}`];
   const mayTestFail =
     mayStop || injected === 'slowAck' || (injected === 'killWorker' && chaos!.outputs.length > 0);
   const hasFailed =

@@ -30,10 +30,15 @@ export class RelationCheck {
   private readonly missing: Map<string, Missing> = new Map();
   /** The committed offsets, by partition, of each group that reads the input. */
   private readonly groups: Map<string, ReadonlyMap<number, number>> = new Map();
+  private readonly workerGroups: ReadonlySet<string>;
+  /** The output in which an open transaction hides later records, or null. */
+  private blockedOutput: string | null = null;
   private nullCount: number = 0;
   private hasDeletedOutput: boolean = false;
 
-  constructor(client: Client, relation: Relation) {
+  /** `workerGroups` existed before the command started. If one of them reads the input, other groups do not count. */
+  constructor(client: Client, relation: Relation, workerGroups: ReadonlySet<string>) {
+    this.workerGroups = workerGroups;
     this.client = client;
     this.relation = relation;
   }
@@ -47,6 +52,9 @@ export class RelationCheck {
   async update(): Promise<void> {
     const { input, outputs, field } = this.relation;
     await this.readCommits();
+    const others = [...this.groups.keys()].filter((it) => !this.workerGroups.has(it));
+    if (others.length < this.groups.size) for (const it of others) this.groups.delete(it);
+    this.blockedOutput = null;
     for (const topic of outputs) {
       await this.read(topic, ({ [field]: bytes }) => {
         if (bytes === null) return;
@@ -63,6 +71,8 @@ export class RelationCheck {
     const { length } = this.missingRecords(false);
     const { input, outputs } = this.relation;
     if (length === 0) return null;
+    if (this.blockedOutput !== null)
+      return `an open transaction hides the end of ${this.blockedOutput}`;
     return `${formatCount(length, 'record')} of ${input} got neither a commit nor an output in ${outputs.join(' or ')}`;
   }
 
@@ -111,7 +121,9 @@ export class RelationCheck {
     if (this.missingCount === 0) return [];
     const groups = [...this.groups.values()];
     const isCommitted = ({ partition, offset }: Missing): boolean =>
-      groups.length > 0 && groups.every((it) => (it.get(partition) ?? -1) > offset);
+      this.blockedOutput === null &&
+      groups.length > 0 &&
+      groups.every((it) => (it.get(partition) ?? -1) > offset);
     return [...this.missing.values()].filter((it) => isCommitted(it) === areCommitted);
   }
 
@@ -151,6 +163,7 @@ export class RelationCheck {
     if (topic === undefined) return;
     const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex);
     const starts = await fetchOffsets(client, topic, partitions, EARLIEST_TIMESTAMP, false);
+    const highWatermarks = await fetchOffsets(client, topic, partitions, LATEST_TIMESTAMP, false);
     for (const [partition, end] of await fetchOffsets(
       client,
       topic,
@@ -158,6 +171,8 @@ export class RelationCheck {
       LATEST_TIMESTAMP,
       true,
     )) {
+      if (end < highWatermarks.get(partition)! && name !== relation.input)
+        this.blockedOutput = name;
       const place = { topic: name, partition };
       const known = this.positions.get(topicPartitionKey(place)) ?? 0;
       const nextOffset = Math.max(known, starts.get(partition)!);

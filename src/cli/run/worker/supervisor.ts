@@ -1,5 +1,6 @@
 /** Runs the command of `--worker`, kills it when chaos says so, and restarts it after a fault, as an orchestrator would. */
 import { messageOf } from '../../../base/error-message.ts';
+import type { Admin } from '../../../client/admin/admin.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { listsApplication, requestTesting } from '../../../testing/audit/remote-audit.ts';
 import type { KillState } from '../../../testing/chaos/application/kill-worker.ts';
@@ -17,14 +18,16 @@ export class Supervisor {
   /** When the worker was last started, or kept from working. */
   disturbedAtMs: number = performance.now();
   private readonly adminUrl: string;
+  private readonly admin: Admin;
   private readonly start: () => WorkerProcess;
   private readonly stopping: AbortController = new AbortController();
   private readonly supervised: Promise<void>;
   private worker: WorkerProcess;
   private readonly killAtExit = (): void => void this.worker.kill();
 
-  constructor(adminUrl: string, start: () => WorkerProcess, mayKill: boolean) {
+  constructor(adminUrl: string, admin: Admin, start: () => WorkerProcess, mayKill: boolean) {
     this.adminUrl = adminUrl;
+    this.admin = admin;
     this.start = start;
     this.worker = start();
     process.on('exit', this.killAtExit);
@@ -84,7 +87,11 @@ export class Supervisor {
     await this.worker.kill();
     // The broker must see the worker's connections close. Otherwise its members stay until their sessions expire.
     await sleep(POLL_INTERVAL_MS);
-    await requestTesting(this.adminUrl, 'chaos/worker', {});
+    const left = (await requestTesting(this.adminUrl, 'chaos/worker', {})) as {
+      transactionalIds: string[];
+    };
+    // A successor with another transactional id would stay invisible to `read_committed` until `transaction.timeout.ms`.
+    for (const id of left.transactionalIds) await this.admin.transactions.fence(id);
     this.worker = this.start();
     this.disturbedAtMs = performance.now();
   }

@@ -1,4 +1,5 @@
 /** Surrounds one run of the command with the worker, and with the check of the declared relations. */
+import { Admin } from '../../../client/admin/admin.ts';
 import { Client } from '../../../client/client.ts';
 import { sleep } from '../../../platform/timers.ts';
 import type { AuditFinding } from '../../../testing/audit/core/report-types.ts';
@@ -43,7 +44,9 @@ export async function withWorker(
     ...clientOptions(plan.connection, process.env),
     clientId: CLIENT_ID,
   });
-  const checks = plan.relations.map((it) => new RelationCheck(client, it));
+  const admin = new Admin(client);
+  const workerGroups = new Set<string>();
+  const checks = plan.relations.map((it) => new RelationCheck(client, it, workerGroups));
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = (name: NodeJS.Signals): void => {
@@ -54,10 +57,17 @@ export async function withWorker(
   const supervisor =
     worker === null
       ? null
-      : new Supervisor(plan.adminUrl, () => new WorkerProcess(worker, env, output), plan.mayKill);
+      : new Supervisor(
+          plan.adminUrl,
+          admin,
+          () => new WorkerProcess(worker, env, output),
+          plan.mayKill,
+        );
   try {
     try {
       await supervisor?.ready(signal);
+      for (const { groupId } of await admin.groups.list({}))
+        if (worker !== null) workerGroups.add(groupId);
       if (!signal.aborted && supervisor?.problem == null) await runCommand();
       if (supervisor !== null) await drain(supervisor, checks, signal);
     } finally {

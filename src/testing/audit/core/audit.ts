@@ -159,7 +159,7 @@ export class Audit {
       losses: open.filter(({ severity }) => severity === 'loss'),
       risks: open.filter(({ severity }) => severity === 'risk'),
       accepted: all.filter((it) => isAccepted(it, accept)),
-      gaps: [...log.gaps],
+      gaps: [...new Set([...log.gaps, ...this.outputs.gaps()])],
       producedRecords,
       fetchedRecords,
     };

@@ -153,6 +153,13 @@ export class GroupProgress {
     return this.committed > this.start && this.history.hasOnlyMarkers(this.committed, end);
   }
 
+  /** The number of records from the first delivery up to the committed offset. */
+  get committedCount(): number {
+    return this.start === NONE
+      ? 0
+      : sizeOf(this.history.knownRecordsAmong(rangeOf(this.start, this.committed)));
+  }
+
   /** Returns the number of independent signs that the group commits a record's own offset. */
   get behindSignCount(): number {
     const firstStep = this.firstCommit - this.start;

@@ -6,14 +6,21 @@
  * groups had received from upstream topics, and the write counts as given up only when all of them are committed.
  */
 import { RecentItems } from '../../../base/collections/recent-items.ts';
-import { formatName, formatPartition } from '../../../broker/core/why/formatting.ts';
-import { errorName, isRetriable } from '../../../protocol/error-codes.ts';
-import { baseTimestamp } from '../../../protocol/records/record-batch.ts';
+import { isRetriable } from '../../../protocol/error-codes.ts';
+import { baseTimestamp, recordCount } from '../../../protocol/records/record-batch.ts';
 import { type FieldDigests, fieldDigests } from '../../../protocol/records/record-digests.ts';
 import type { CommitRules } from './commit-rules.ts';
 import type { Evidence } from './finding-kinds.ts';
 import type { FindingLog } from './finding-log.ts';
-import type { GroupProgress, Ownership } from './group-progress.ts';
+import type { GroupProgress } from './group-progress.ts';
+import {
+  evidenceOf,
+  fateOf,
+  type Input,
+  isCommitted,
+  type OpenWrite,
+  type Output,
+} from './open-write.ts';
 import { PARTITIONS_MAX } from './partition-history.ts';
 import type { ProduceResult, SentBatch } from './sent-batch.ts';
 
@@ -25,30 +32,7 @@ const INPUTS_MAX = 1000;
 const ASYNCHRONOUS_MS = 5000;
 /** The client and the broker round their clocks differently. */
 const CLOCK_SLACK_MS = 2;
-const DEAD_LETTER_NAME = /dlq|dlt|dead|retry|error|fail|reject|poison|park/i;
-
-/** The writes of one client id to one topic. `step` orders its beginning among the first reads of topics. */
-type Output = { readonly step: number; batchCount: number };
-
-/** What a group had received and committed when a write failed. */
-type Input = {
-  readonly owner: Ownership;
-  readonly progress: GroupProgress;
-  readonly end: number;
-  readonly committed: number;
-};
-
-type OpenWrite = Pick<SentBatch, 'client' | 'name' | 'transaction'> & {
-  /** Null if the client has closed its connection before the acknowledgement. */
-  readonly errorCode: number | null;
-  readonly atMs: number;
-  readonly recordCount: number;
-  readonly records: readonly FieldDigests[];
-  readonly inputs: readonly Input[];
-  /** Whether another write to the topic has been stored since, and whether an input has been delivered again. */
-  isFollowed: boolean;
-  isRedelivered: boolean;
-};
+const OTHER_OUTPUTS_MAX = 100;
 
 export class OutputRules {
   private readonly log: FindingLog;
@@ -72,11 +56,8 @@ export class OutputRules {
     this.open = this.open.filter((write) => {
       const input = write.inputs.find((it) => it.progress === progress && start < it.end);
       if (input === undefined) return true;
-      write.isRedelivered = true;
       // A consumer that has gone on may only be fetching what it had not processed yet.
-      const hasGoneOn =
-        write.isFollowed && start > input.committed && progress.owner === input.owner;
-      return hasGoneOn && write.records.some(({ key }) => key !== null);
+      return write.isFollowed && start > input.committed && progress.owner === input.owner;
     });
   }
 
@@ -86,7 +67,7 @@ export class OutputRules {
     const output = this.outputOf(client.clientId, name.topic);
     const isRefused = append === null && !!errorCode && !isRetriable(errorCode);
     if (acks !== 0 && (isAbandoned || isRefused)) this.add(batch, result, wallMs);
-    else if (append !== null && !this.withdrawReplaced(batch, output, wallMs)) output.batchCount++;
+    else if (append !== null) this.onStored(batch, output, wallMs);
   }
 
   hasInput(clientId: string, topic: string): boolean {
@@ -94,7 +75,35 @@ export class OutputRules {
   }
 
   pending(): Evidence[] {
-    return this.open.flatMap(evidenceOf);
+    return this.judge('dropped').map(evidenceOf);
+  }
+
+  gaps(): string[] {
+    return this.judge('unknown').map(
+      ({ name }) => `the audit cannot tell whether a failed write to ${name.topic} was given up`,
+    );
+  }
+
+  private judge(fate: 'dropped' | 'unknown'): OpenWrite[] {
+    const due = this.open.filter((it) => it.transaction?.isCommitted !== false && isCommitted(it));
+    return due.filter((write) => {
+      if (write.errorCode === null) return fate === 'dropped';
+      const droppedCount = due.reduce(
+        (sum, it) => sum + (it.output === write.output ? it.recordCount : 0),
+        0,
+      );
+      return fateOf(write, this.committedInputCount(write), droppedCount) === fate;
+    });
+  }
+
+  /** Counts in all partitions of the input topics, because some may have had their first record after the write. */
+  private committedInputCount({ inputs }: OpenWrite): number {
+    const keyOf = ({ groupId, history }: GroupProgress): string =>
+      `${history.name.topic} ${groupId}`;
+    const keys = new Set(inputs.map(({ progress }) => keyOf(progress)));
+    let count = 0;
+    for (const it of this.commits.progresses()) if (keys.has(keyOf(it))) count += it.committedCount;
+    return count;
   }
 
   private add(batch: SentBatch, { errorCode }: ProduceResult, atMs: number): void {
@@ -113,11 +122,16 @@ export class OutputRules {
       );
       return;
     }
-    const records = all.slice(0, COMPARED_RECORDS_MAX);
-    if (errorCode !== null)
-      this.open = this.open.filter(
-        (it) => it.name.topic !== name.topic || !isRetry(it, indexOf(records)),
-      );
+    const output = this.outputOf(client.clientId, name.topic);
+    if (errorCode !== null) {
+      output.refusedCount += all.length;
+      this.withdrawRetried(name.topic, all);
+    }
+    const isFromFeeder = inputs.some(({ owner, progress }) => {
+      const hasWritten =
+        this.outputs.find(`${progress.history.name.topic} ${client.clientId}`) !== undefined;
+      return hasWritten && owner.member.clientId !== client.clientId;
+    });
     this.open.push({
       client,
       name,
@@ -125,10 +139,13 @@ export class OutputRules {
       errorCode,
       atMs,
       recordCount: all.length,
-      records,
+      waiting: all.slice(0, COMPARED_RECORDS_MAX),
+      output,
       inputs,
+      isFromFeeder,
+      others: new Set(),
       isFollowed: false,
-      isRedelivered: false,
+      mayBeRebuilt: all.some(({ key }) => key === null),
     });
     if (this.open.length <= OPEN_WRITES_MAX) return;
     this.open.shift();
@@ -138,9 +155,14 @@ export class OutputRules {
   /** A topic is upstream if a group had read it before the client first wrote to the output topic. */
   private inputsOf(clientId: string, outputTopic: string, isExiting: boolean): Input[] {
     const output = this.outputOf(clientId, outputTopic);
-    const upstream = [...this.commits.progresses()].filter((it) => {
+    const all = [...this.commits.progresses()];
+    const readers = all.filter(
+      (it) => it.history.name.topic === outputTopic && it.owner.member.clientId !== clientId,
+    );
+    const downstream = new Set(isExiting ? [] : readers.map(({ groupId }) => groupId));
+    const upstream = all.filter((it) => {
       const { topic } = it.history.name;
-      if (it.deliveredEnd < 0 || topic === outputTopic) return false;
+      if (it.deliveredEnd < 0 || topic === outputTopic || downstream.has(it.groupId)) return false;
       // The connections of a process that exits close in any order.
       const isRunning = it.owner.member.isPresent || isExiting;
       return isRunning && (this.firstReadSteps.find(topic) ?? Infinity) < output.step;
@@ -156,86 +178,41 @@ export class OutputRules {
     });
   }
 
-  /** Withdraws the writes whose retry or dead letter this batch is. Returns whether there were any. */
-  private withdrawReplaced(batch: SentBatch, output: Output, wallMs: number): boolean {
-    const { length } = this.open;
-    if (length === 0) return false;
-    let index: RecordIndex | undefined;
-    this.open = this.open.filter((write) => {
-      if (write.name.topic !== batch.name.topic)
-        return !this.isDeadLetter(write, batch, output, wallMs);
-      write.isFollowed = true;
-      index ??= indexOf(fieldDigests(batch.bytes));
-      return !isRetry(write, index);
-    });
-    return this.open.length < length;
+  private onStored(
+    { client, name: { topic }, bytes, append }: SentBatch,
+    output: Output,
+    wallMs: number,
+  ): void {
+    if (!append!.isDuplicate) output.storedCount += recordCount(bytes, 0);
+    if (this.open.length === 0) return;
+    for (const write of this.open) {
+      if (write.name.topic === topic) write.isFollowed = true;
+      else if (isCommitted(write) && wallMs - write.atMs > ASYNCHRONOUS_MS) continue;
+      else if (write.inputs.some(({ progress }) => progress.history.name.topic === topic)) {
+        // The application may have put the record back into its input.
+        if (client.connection === write.client.connection && !write.isFollowed) write.waiting = [];
+      } else if (write.others.size < OTHER_OUTPUTS_MAX) write.others.add(output);
+    }
+    const mayBeRetry = this.open.some(({ name }) => name.topic === topic);
+    this.withdrawRetried(topic, mayBeRetry ? fieldDigests(bytes) : []);
   }
 
-  /** A dead letter may wrap its record in any way, so every write counts that is not part of the usual traffic. */
-  private isDeadLetter(
-    write: OpenWrite,
-    { client, name }: SentBatch,
-    { batchCount }: Output,
-    wallMs: number,
-  ): boolean {
-    if (write.errorCode === null) return false;
-    if (isCommitted(write) && wallMs - write.atMs > ASYNCHRONOUS_MS) return false;
-    if (DEAD_LETTER_NAME.test(name.topic)) return true;
-    const isInput = write.inputs.some(({ progress }) => progress.history.name.topic === name.topic);
-    if (isInput) return client.connection === write.client.connection;
-    const usualCount = this.outputOf(write.client.clientId, write.name.topic).batchCount;
-    return batchCount < Math.max(2, usualCount / 2);
+  private withdrawRetried(topic: string, records: readonly FieldDigests[]): void {
+    const valuesByKey = new Map<number | null, Set<number | null>>();
+    for (const { key, value } of records)
+      valuesByKey.set(key, (valuesByKey.get(key) ?? new Set()).add(value));
+    for (const write of this.open.filter(({ name }) => name.topic === topic)) {
+      write.mayBeRebuilt ||= write.waiting.some(({ key }) => valuesByKey.has(key));
+      write.waiting = write.waiting.filter(({ key, value }) => !valuesByKey.get(key)?.has(value));
+    }
+    this.open = this.open.filter(({ waiting }) => waiting.length > 0);
   }
 
   private outputOf(clientId: string, topic: string): Output {
     const key = `${topic} ${clientId}`;
     const known = this.outputs.find(key);
-    const output = known ?? { step: ++this.step, batchCount: 0 };
+    const output = known ?? { topic, step: ++this.step, storedCount: 0, refusedCount: 0 };
     if (known === undefined) this.outputs.put(key, output);
     return output;
   }
-}
-
-/** The value digests of a batch, by key digest. */
-type RecordIndex = ReadonlyMap<number | null, ReadonlySet<number | null>>;
-
-function indexOf(records: readonly FieldDigests[]): RecordIndex {
-  const index = new Map<number | null, Set<number | null>>();
-  for (const { key, value } of records) index.set(key, (index.get(key) ?? new Set()).add(value));
-  return index;
-}
-
-/** A rebuilt record may have another value. Before the next commit, and after a redelivery, the key is enough. */
-function isRetry({ records, inputs, isRedelivered }: OpenWrite, index: RecordIndex): boolean {
-  const isBeforeCommit =
-    inputs.length > 0 && inputs.every((it) => it.progress.committed === it.committed);
-  return records.some(({ key, value }) => {
-    const values = index.get(key);
-    return (
-      values !== undefined &&
-      (values.has(value) || ((isBeforeCommit || isRedelivered) && key !== null))
-    );
-  });
-}
-
-function isCommitted({ inputs }: OpenWrite): boolean {
-  return inputs.every(({ progress, end }) => progress.hasCommitted(end));
-}
-
-function evidenceOf(write: OpenWrite): Evidence[] {
-  const { client, name, transaction, errorCode, recordCount, inputs } = write;
-  if (transaction?.isCommitted === false || !isCommitted(write)) return [];
-  const common = {
-    clientId: client.clientId,
-    topic: name.topic,
-    partition: name.partition,
-    offsets: [],
-    recordCount,
-  };
-  if (errorCode === null) return [{ kind: 'notFlushed', group: null, detail: '', ...common }];
-  const { progress } = inputs.find(({ end, committed }) => committed < end) ?? inputs[0]!;
-  const { groupId, committed, history } = progress;
-  const place = formatPartition(history.name.topic, history.name.partition);
-  const detail = `(${errorName(errorCode)}), but group ${formatName(groupId)} committed offset ${committed} of ${place}`;
-  return [{ kind: 'sendErrorIgnored', group: groupId, detail, ...common }];
 }

@@ -101,6 +101,13 @@ export class TransactionRules {
     open.offsets.clear();
   }
 
+  /** Returns the transactional ids whose producer has disconnected during a transaction. */
+  disconnectedIds(): string[] {
+    return [...this.producers.values()]
+      .filter(({ open, connections }) => open !== null && !connections.some(({ isOpen }) => isOpen))
+      .map(({ transactionalId }) => transactionalId);
+  }
+
   *pending(wallMs: number): Generator<Evidence> {
     for (const producer of this.producers.values()) {
       if (producer.open?.isEnding !== false) continue;

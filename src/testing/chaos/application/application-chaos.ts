@@ -30,7 +30,7 @@ export abstract class ApplicationChaos implements Trigger {
   protected isStopped: boolean = false;
   private readonly context: ChaosContext;
   private readonly streams: Map<string, Stream> = new Map();
-  private readonly injected: Map<string, ChaosFault> = new Map();
+  protected readonly injected: Map<string, ChaosFault> = new Map();
   private readonly removals: Set<() => void> = new Set();
 
   constructor(context: ChaosContext) {

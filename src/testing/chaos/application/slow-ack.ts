@@ -14,7 +14,12 @@ const DELAYS_MS = [1000, 300, 2000] as const;
 const SLOWEST_ROUND_TRIPS = 3;
 const DELAY_MS_MIN = 10;
 
-type Slowness = { readonly longestMs: number; roundTripCount: number; roundTripEndMs: number };
+type Slowness = {
+  readonly id: string;
+  readonly longestMs: number;
+  roundTripCount: number;
+  roundTripEndMs: number;
+};
 
 export class SlowAck extends ApplicationChaos {
   protected readonly kind: ApplicationKind = 'slowAck';
@@ -38,7 +43,12 @@ export class SlowAck extends ApplicationChaos {
     const plan = this.next(key);
     if (plan !== null) {
       const longestMs = DELAYS_MS[plan.variant];
-      this.byStream.set(key, { longestMs, roundTripCount: 0, roundTripEndMs: -Infinity });
+      this.byStream.set(key, {
+        id: plan.id,
+        longestMs,
+        roundTripCount: 0,
+        roundTripEndMs: -Infinity,
+      });
       const write = `${ordinal(plan.position)} write of client ${seen.clientId} to ${topic}`;
       this.note(plan, seen, {
         moment: 'write',
@@ -54,6 +64,8 @@ export class SlowAck extends ApplicationChaos {
       slowness.longestMs * Math.min(1, SLOWEST_ROUND_TRIPS / slowness.roundTripCount),
     );
     if (isNewRoundTrip) slowness.roundTripEndMs = nowMs + delayMs;
+    const { id, roundTripCount } = slowness;
+    this.injected.set(id, { ...this.injected.get(id)!, isLastWrite: roundTripCount === 1 });
     if (delayMs >= DELAY_MS_MIN) this.hitNow(seen, { delayMs });
   }
 }

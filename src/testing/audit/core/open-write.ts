@@ -1,0 +1,83 @@
+/** A write that was refused or not awaited, and the signs of whether the application has made up for it. */
+import { formatName, formatPartition } from '../../../broker/core/why/formatting.ts';
+import { errorName } from '../../../protocol/error-codes.ts';
+import type { FieldDigests } from '../../../protocol/records/record-digests.ts';
+import type { Evidence } from './finding-kinds.ts';
+import type { GroupProgress, Ownership } from './group-progress.ts';
+import type { SentBatch } from './sent-batch.ts';
+
+const DEAD_LETTER_NAME =
+  /dlq|dlt|dead.?letter|(?:^|[._-])(?:retry|errors?|rejected|poison)(?:$|[._-])/i;
+
+/** The records that one client id has sent to one topic. `step` orders its beginning among the first reads of topics. */
+export type Output = {
+  readonly topic: string;
+  readonly step: number;
+  storedCount: number;
+  refusedCount: number;
+};
+
+/** What a group had received and committed when a write failed. */
+export type Input = {
+  readonly owner: Ownership;
+  readonly progress: GroupProgress;
+  readonly end: number;
+  readonly committed: number;
+};
+
+export type OpenWrite = Pick<SentBatch, 'client' | 'name' | 'transaction'> & {
+  /** Null if the client has closed its connection before the acknowledgement. */
+  readonly errorCode: number | null;
+  readonly atMs: number;
+  readonly recordCount: number;
+  readonly output: Output;
+  readonly inputs: readonly Input[];
+  /** Whether the client has also written the input, and is not its consumer, as is typical of a test. */
+  readonly isFromFeeder: boolean;
+  /** The other topics that were written to soon afterwards, each of which may hold a dead letter. */
+  readonly others: Set<Output>;
+  /** The records that have not been sent again unchanged. */
+  waiting: readonly FieldDigests[];
+  /** Whether a later write to the topic was stored, and whether one may have been a rebuilt copy. */
+  isFollowed: boolean;
+  mayBeRebuilt: boolean;
+};
+
+export function isCommitted({ inputs }: OpenWrite): boolean {
+  return inputs.every(({ progress, end }) => progress.hasCommitted(end));
+}
+
+/**
+ * Judges a refused write whose input is committed. An application may rebuild a record for its retry, so content alone
+ * proves nothing. Most write a fixed number of records for each of their `inputCount` inputs, and then the counts decide.
+ */
+export function fateOf(
+  write: OpenWrite,
+  inputCount: number,
+  droppedCount: number,
+): 'replaced' | 'dropped' | 'unknown' {
+  const { output, others, isFromFeeder, isFollowed, mayBeRebuilt } = write;
+  if ([...others].some((it) => holdsDeadLetters(it, output))) return 'replaced';
+  if (isFollowed && output.storedCount % inputCount === 0) return 'replaced';
+  const isShort = (output.storedCount + droppedCount) % inputCount === 0;
+  if (isShort && (inputCount > 1 || !isFromFeeder)) return 'dropped';
+  return isFollowed && !mayBeRebuilt && !isFromFeeder ? 'dropped' : 'unknown';
+}
+
+/** A dead letter may wrap its record in any way, so every topic counts that is not part of the usual traffic. */
+function holdsDeadLetters({ topic, storedCount }: Output, failed: Output): boolean {
+  return (
+    DEAD_LETTER_NAME.test(topic) || storedCount <= failed.refusedCount + failed.storedCount / 2
+  );
+}
+
+export function evidenceOf({ client, name, errorCode, recordCount, inputs }: OpenWrite): Evidence {
+  const { topic, partition } = name;
+  const common = { clientId: client.clientId, topic, partition, offsets: [], recordCount };
+  if (errorCode === null) return { kind: 'notFlushed', group: null, detail: '', ...common };
+  const { progress } = inputs.find(({ end, committed }) => committed < end) ?? inputs[0]!;
+  const { groupId, committed, history } = progress;
+  const place = formatPartition(history.name.topic, history.name.partition);
+  const detail = `(${errorName(errorCode)}), but group ${formatName(groupId)} committed offset ${committed} of ${place}`;
+  return { kind: 'sendErrorIgnored', group: groupId, detail, ...common };
+}
