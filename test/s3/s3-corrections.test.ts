@@ -49,6 +49,7 @@ function backendOf(endpoint: string, partBytes = 4): S3Backend {
 
 function startOn(endpoint: string, more: Record<string, string> = {}) {
   return startBroker({
+    port: 0,
     config: {
       'odradek.tier': 's3://tier',
       'rsm.config.storage.s3.endpoint.url': endpoint,

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ListenerConfig } from '../../src/broker/core/config/listener-config.ts';
 import { parseJaasConfig } from '../../src/protocol/sasl/jaas.ts';
@@ -26,9 +27,11 @@ function propertiesWith(
   overrides: Record<string, string> = {},
 ): Map<string, string> {
   writeFileSync(path, file);
+  // A space ends an option of KAFKA_OPTS.
+  const location = path.includes(' ') ? pathToFileURL(path) : path;
   return nodeProperties({
     overrides: new Map(Object.entries({ ...LISTENERS, ...MAP, ...overrides })),
-    environment: { KAFKA_OPTS: `-Xmx1g -Djava.security.auth.login.config=${path} -Dx=y` },
+    environment: { KAFKA_OPTS: `-Xmx1g -Djava.security.auth.login.config=${location} -Dx=y` },
   });
 }
 
@@ -93,7 +96,7 @@ describe('the JAAS file of KAFKA_OPTS', () => {
     const message = /^java\.security\.auth\.login\.config \(in KAFKA_OPTS\): (?!.*secret)/;
     expect(() => propertiesWith(secret)).toThrow(message);
     rmSync(path);
-    const environment = { KAFKA_OPTS: `-Djava.security.auth.login.config=${path}` };
+    const environment = { KAFKA_OPTS: `-Djava.security.auth.login.config=${pathToFileURL(path)}` };
     const overrides = new Map(Object.entries({ ...LISTENERS, ...MAP }));
     expect(() => nodeProperties({ overrides, environment })).toThrow(/cannot read/);
   });

@@ -154,8 +154,8 @@ const topicLines: readonly AuthRow[] = [
     [`CREATE ${CLUSTER}`, 'DESCRIBE_CONFIGS TOPIC invoices'],
     { topics: [newTopic], timeoutMs, validateOnly: true },
   ),
-  authRow(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, [`DELETE TOPIC ${TOPIC}`], {
-    topics: [{ name: TOPIC, topicId: ZERO }],
+  authRow(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, ['DELETE TOPIC no-topic'], {
+    topics: [{ name: 'no-topic', topicId: ZERO }],
     topicNames: [],
     timeoutMs,
   }),

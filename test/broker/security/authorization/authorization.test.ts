@@ -65,6 +65,11 @@ describe('each API', () => {
     ]),
   )('requires exactly the listed permissions: %s', (_name, line) => {
     const bench = new Bench();
+    // As in Kafka, DESCRIBE is enough to learn that a topic does not exist.
+    if (line.apiKey === ApiKey.DeleteTopics) {
+      const topics = [{ name: 'no-topic', numPartitions: 1, replicationFactor: 1 }];
+      bench.asAdmin(ApiKey.CreateTopics, 7, { topics, timeoutMs: 1000 });
+    }
     if (line.before !== undefined) bench.asSuperUser(line.before);
     bench.grant([]);
     expect(denials(bench.ask(line))).toEqual([line.denied]);
