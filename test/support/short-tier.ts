@@ -57,6 +57,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'broker/admin/admin-server',
   'broker/admin/cluster-health',
   'broker/admin/metrics',
+  'broker/older-releases/old-clients',
   'broker/recorder/format-compatibility',
   'broker/recorder/recorded-broker',
   'broker/recorder/size-limit',

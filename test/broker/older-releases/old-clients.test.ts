@@ -241,3 +241,22 @@ it.each([
   expect(value!.readInt16BE(0)).toBe(version);
   expect(decodeGroupRecord(key!, value)).toMatchObject({ value: { offset: 7, topicId } });
 });
+
+it('a backlog in the first partition does not starve the others of an old fetch', () => {
+  const { sim, produce } = brokerWithTopic({});
+  produce(messageSet(1, [{ value: Buffer.alloc(4 * MIB) }], 3), ONE, ONE);
+  const topics = [
+    {
+      topic: 't',
+      partitions: [0, 1, 2].map((partition) => ({ partition, partitionMaxBytes: MIB })),
+    },
+  ];
+  const served = new Set<number>();
+  for (let i = 0; i < 5; i++) {
+    const { partitions } = sim.requestOnce('Fetch', 2, { topics }).responses[0]!;
+    expect(partitions.map((it) => it.partitionIndex)).toEqual([0, 1, 2]);
+    for (const it of partitions)
+      if ((it.records as Buffer).length > 0) served.add(it.partitionIndex);
+  }
+  expect(served).toEqual(new Set([0, 1, 2]));
+});

@@ -2,7 +2,9 @@
  * Fetch (KIP-227 sessions, KIP-320 epochs, KIP-516 topic ids). The handler resolves the partitions once and reads them.
  * It responds if there are enough bytes, an error or a timeout, and parks the request otherwise.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
@@ -11,6 +13,7 @@ import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
 import { readPlan, updateFollowerFetchState } from './fetch-read.ts';
 import { failedFetch, rejectFetch, respondToFetch } from './fetch-response.ts';
 import { isIsolationLevel } from './isolation-level.ts';
+import { readInRotation } from './legacy/legacy-fetch.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 export function handleFetch(
@@ -44,7 +47,10 @@ export function resumeFetch(broker: RecordPorts, fetch: ParkedFetch): void {
 function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
   const { plan, ticket } = fetch;
   const allowance = allowanceOf(broker, fetch);
-  const result = readPlan(broker, plan, allowance);
+  const result =
+    plan.apiVersion < FIRST_FETCH_WITH_BATCHES
+      ? readInRotation(plan, ticket, readPlan.bind(null, broker, plan, allowance))
+      : readPlan(broker, plan, allowance);
   if (result.pendingReadIds.length > 0 && plan.replicaId < 0) {
     broker.logs.store.coldReads.onConsumerRequest();
     updatePressure(broker);

@@ -21,7 +21,13 @@ export function repairFrames(
   const reason = findFrameDefect(result.output);
   if (reason === null) return ErrorCode.NONE;
   const fields = { partition: options.topicPartition, client: clientId, reason };
-  broker.refusals.warn(broker.nowMs, 'recompressed a batch that Apache Kafka would refuse', fields);
+  broker.refusals.warn(
+    broker.nowMs,
+    'recompressing a batch that Apache Kafka would refuse',
+    fields,
+  );
+  // The tick's budget counts the second decompression and the compression.
+  broker.counters.decompressedBytes += 2 * result.decompressedBytes;
   result.output = recompress(result.output, options.decompressedBytesMax);
   if (result.output.length <= GROWTH_MAX * options.maxMessageBytes) return ErrorCode.NONE;
   return fail(ErrorCode.MESSAGE_TOO_LARGE, 'the batch is too large after recompression', result);

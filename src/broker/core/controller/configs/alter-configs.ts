@@ -101,7 +101,11 @@ function alterOne(
   }
   if (resource.isReplacement) {
     const named = new Set(resource.changes.map(({ name }) => name));
-    for (const name of existing.keys()) if (!named.has(name)) changed.push({ name, value: null });
+    for (const name of stored.keys()) {
+      // `existing` omits a topic config whose stored value is invalid.
+      const isKnown = existing.has(name) || config.definitions('topic').has(name);
+      if (isKnown && !named.has(name)) changed.push({ name, value: null });
+    }
   }
   const values = new Map(existing);
   for (const { name, value } of changed) {

@@ -1,4 +1,7 @@
-/** Fetch 0 to 3. Each partition's batches are converted as they are read, so all size limits count converted bytes. */
+/**
+ * Fetch 0 to 3. Each partition's batches are converted as they are read. As in Kafka 3, a partition's first message may
+ * outgrow a size limit that its batch has met.
+ */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { FetchResponsePartitionData } from '../../../../protocol/generated/fetch.ts';
 import { downConvert } from '../../../../protocol/records/legacy/down-convert.ts';
@@ -22,6 +25,25 @@ const FIRST_VERSION_WITH_FORMAT_1 = 2;
 /** The size before compression of the messages that one response converts. It bounds the time and the memory. */
 const WORK_BYTES_MAX = 4 * 1024 * 1024;
 
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+/**
+ * Runs `read` from a partition that varies with the ticket, and returns its results in request order. Old clients do not
+ * rotate their partitions (KIP-74), so a backlog in the first ones would use up every response. The irrational factor
+ * reaches all partitions, whatever the step between a client's tickets is.
+ */
+export function readInRotation(plan: FetchPlan, ticket: number, read: () => PlanRead): PlanRead {
+  const first = Math.floor(((ticket * GOLDEN_RATIO) % 1) * plan.items.length);
+  plan.items = rotated(plan.items, first);
+  const result = read();
+  plan.items = rotated(plan.items, -first);
+  return { ...result, partitions: rotated(result.partitions, -first) };
+}
+
+function rotated<T>(items: readonly T[], first: number): T[] {
+  return [...items.slice(first), ...items.slice(0, first)];
+}
+
 /** Returns a function like `readItem` that returns message sets. It serves one attempt to read a plan. */
 export function withDownConversion(readItem: ReadItem): ReadItem {
   let workBytesLeft = WORK_BYTES_MAX;
@@ -43,8 +65,8 @@ export function withDownConversion(readItem: ReadItem): ReadItem {
         const { set, endOffset, workBytes } = downConvert(Buffer.concat(data.records as Buffer[]), {
           magic: plan.apiVersion < FIRST_VERSION_WITH_FORMAT_1 ? 0 : 1,
           fetchOffset,
-          sizeBytesMax: Math.min(item.partitionMaxBytes, bytesLeft),
-          workBytesMax: Math.min(workBytesLeft, grantedBytes),
+          sizeBytesMax: Math.min(item.partitionMaxBytes, bytesLeft, grantedBytes),
+          workBytesMax: workBytesLeft,
         });
         workBytesLeft -= workBytes;
         broker.counters.decompressedBytes += workBytes;

@@ -2,12 +2,14 @@
  * Produce 0 to 2. Message sets become record batches as soon as the request is decoded, so the handler, fault injection
  * and the audit see one format.
  */
+
 import { AclOperation } from '../../../../protocol/acl.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   ProduceRequest,
   ProduceRequestPartitionProduceData,
 } from '../../../../protocol/generated/produce.ts';
+import { ConversionError } from '../../../../protocol/records/legacy/message.ts';
 import { upConvert } from '../../../../protocol/records/legacy/up-convert.ts';
 import { MAGIC_POSITION, MAGIC_V2 } from '../../../../protocol/records/record-batch.ts';
 import type { RequestContext, Requester } from '../../../connections/request-context.ts';
@@ -58,8 +60,12 @@ function convert(
 ): Buffer | ErrorCode {
   if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const { maxMessageBytes, decompressedBytesMax } = partition.validationOptions;
-  if (set.length > SHRINK_FACTOR_MAX * maxMessageBytes) return ErrorCode.MESSAGE_TOO_LARGE;
   try {
+    if (set.length > SHRINK_FACTOR_MAX * maxMessageBytes)
+      throw new ConversionError(
+        ErrorCode.MESSAGE_TOO_LARGE,
+        'the messages exceed max.message.bytes',
+      );
     return upConvert(set, Math.min(decompressedBytesMax, budgetBytes), broker.counters);
   } catch (error) {
     return reportConversionFailure(broker, requester, partition, error);
