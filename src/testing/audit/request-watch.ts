@@ -1,9 +1,13 @@
 /** Translates requests other than Produce, and their responses, into the events of the audit's rules. */
+import { ALL_RECORDS } from '../../client/admin/offsets.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ApiVersionsRequest } from '../../protocol/generated/api-versions.ts';
 import type { DeleteGroupsRequest } from '../../protocol/generated/delete-groups.ts';
-import type { DeleteRecordsResponse } from '../../protocol/generated/delete-records.ts';
+import type {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+} from '../../protocol/generated/delete-records.ts';
 import type { EndTxnRequest, EndTxnResponse } from '../../protocol/generated/end-txn.ts';
 import type { FetchRequest, FetchResponse } from '../../protocol/generated/fetch.ts';
 import type {
@@ -146,11 +150,20 @@ function watchOffsetFetch(watched: Watched): Watch {
 }
 
 function watchDeleteRecords(watched: Watched): Watch {
+  const purged = new Set(
+    (watched.request as DeleteRecordsRequest).topics.flatMap((topic) =>
+      topic.partitions
+        .filter(({ offset }) => offset === ALL_RECORDS)
+        .map((it) => historyOf(watched, topic, it.partitionIndex)),
+    ),
+  );
   const onHandled = (response: DeleteRecordsResponse | null): void => {
     for (const topic of response?.topics ?? []) {
       for (const { partitionIndex, lowWatermark } of topic.partitions) {
         const history = historyOf(watched, topic, partitionIndex);
         history.startOffset = Math.max(history.startOffset, lowWatermark);
+        if (purged.has(history))
+          history.purgedBefore = Math.max(history.purgedBefore, lowWatermark);
       }
     }
   };

@@ -44,6 +44,15 @@ describe('an offset that is out of range', () => {
     expect(found(kafka)).toEqual(['offsetReset 0 [2-4] x3']);
   });
 
+  it('loses only the later records after a fixture has emptied the partition', async () => {
+    const { kafka, client } = await overtaken();
+    await client.deleteBefore(-1);
+    await write(kafka, 2);
+    await client.startReading();
+    await client.fetch(await client.list('latest'));
+    expect(found(kafka)).toEqual(['offsetReset 0 [10-11] x2']);
+  });
+
   it('is no loss if an operator moves the group on', async () => {
     const { kafka, client } = await overtaken();
     await client.startReading();

@@ -37,6 +37,8 @@ export class PartitionHistory {
   endOffset: number = -1;
   /** The highest high watermark that a response has shown. */
   highWatermark: number = -1;
+  /** The end of the log when a client last deleted all its records, as a fixture does between tests. */
+  purgedBefore: number = 0;
   hasTransactions: boolean = false;
   private aborted: Ranges = [];
   /** The offsets of records that are not transactional, or are committed. */

@@ -276,7 +276,8 @@ export class ReadRules {
   }
 
   private skip(reader: Reader, skip: Skip): void {
-    const unread = reader.history.recordsAmong(difference(skip.offsets, reader.read), this.log);
+    const wanted = intersection(skip.offsets, rangeOf(reader.history.purgedBefore, Infinity));
+    const unread = reader.history.recordsAmong(difference(wanted, reader.read), this.log);
     if (unread.length === 0) return;
     const known = reader.skips.find(({ kind }) => kind === skip.kind);
     if (known === undefined) reader.skips.push({ ...skip, offsets: boundedSubset(unread) });
