@@ -117,8 +117,9 @@ export function warnOfKafkaVariables(environment: Environment, warn: Warn): void
 }
 
 function warnOfIgnoredProperties(given: Table, warn: Warn): void {
-  // The Testcontainers modules write an empty list of super users.
-  const names = Object.keys(given).filter((it) => String(given[it]) !== '');
+  // The Testcontainers modules write these defaults.
+  const defaults = ['superusers=', 'kafka_enable_authorization=false'];
+  const names = Object.keys(given).filter((it) => !defaults.includes(`${it}=${given[it]}`));
   const ignored = names.filter(
     (it) => !CONFIG_BY_PROPERTY.has(it) && !ALWAYS_ON.test(it) && !NODE_SETTING.test(it),
   );
