@@ -48,7 +48,11 @@ const CLIENT_LOADS = {
 };
 
 const LIBRARIES = {
-  'Time that a broker in each of 100 test files adds, against kfake': [
+  'Time that a hosted broker in each of 100 test files adds, against kfake': [
+    'hosts',
+    '100 test files with a broker each: time added to the run',
+  ],
+  "The same with a broker in each file's process": [
     'suite',
     '100 test files with a broker each: time added to the run',
   ],

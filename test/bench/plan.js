@@ -21,7 +21,7 @@ export const PLAN = {
   memory: { seconds: [0, 150], megabytes: 1000 },
   groups: { seconds: [95, 16] },
   suite: { seconds: [10, 34] },
-  hosts: { seconds: [20, 28] },
+  hosts: { seconds: [20, 18] },
   tests: { seconds: [0, 80] },
   'profile consume': { seconds: [30, 0], megabytes: 1000 },
   'profile latency': { seconds: [20, 0] },

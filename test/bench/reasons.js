@@ -161,6 +161,20 @@ const REASONS = [
       'that write a record to its file and send it: see `npm run bench -- profile latency`.',
   },
   {
+    bench: 'hosts',
+    row: /share of a new process/,
+    reason:
+      'A hosted broker still formats its storage, elects a controller and registers, in code that V8 optimizes only after hundreds of ' +
+      'brokers. No function takes over 2 % of the time. A new JVM also interprets the code that sends the requests.',
+  },
+  {
+    bench: 'hosts',
+    row: /test files/,
+    reason:
+      'The host has to start, and runs its first brokers in code that V8 has not optimized yet. The difference is within the spread ' +
+      'of the rounds.',
+  },
+  {
     bench: 'suite',
     row: /start and stop/,
     reason:
