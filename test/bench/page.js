@@ -10,6 +10,10 @@ const NO_REASON = 'No cause has been established.';
 /** Each title maps to a benchmark and the label of its row. */
 const TIMES = {
   'Startup, until the first response': ['startup', 'exec to ApiVersions, new directory'],
+  'Testcontainers, from `start()` to the first record': [
+    'testcontainers',
+    'start() to the first record, first container',
+  ],
   'Idle memory': ['startup', 'resident memory, idle'],
   'End-to-end latency at 1,000 records/s, p50': ['latency', 'alone: p50'],
   'End-to-end latency at 1,000 records/s, p99': ['latency', 'alone: p99'],
