@@ -91,6 +91,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'cli/sql',
   'cli/start-process',
   'cli/streams-groups',
+  'cli/testcontainers/without-daemon',
   'cli/transactions',
   'cli/verify-copy',
   'cli/verify-repair',

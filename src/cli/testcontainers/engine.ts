@@ -90,6 +90,11 @@ export class Engine {
 
   /** Recreates a container in the daemon, with its files and its host ports. Later requests for it are forwarded. */
   async handOver(container: Container, reason: string): Promise<string> {
+    if (container.hasServed) {
+      const text = `${container.image.name} needs Docker, because ${reason}, but its broker has started and cannot move`;
+      this.settings.note(text);
+      throw new DockerError(501, `odradek: ${text}`);
+    }
     const daemon = this.daemonFor(container.image, reason);
     const { isRunning, id } = container;
     const moving = this.remove(container).then(() => recreate(daemon, container, isRunning));

@@ -95,6 +95,13 @@ it('a container that joins a network after its creation moves to the daemon', as
   expect(seen[1]!.body).toBe('{"Container":"real"}');
 });
 
+it('a container whose broker has started fails instead of moving without its records', async () => {
+  const { id } = await run.waiting();
+  await run.copy(id, 'start.sh', '/etc/kafka/docker/run & cub kafka-ready 1 60; keytool');
+  expect(await run.json(`POST /containers/${id}/wait`)).toEqual({ StatusCode: 1 });
+  expect(routes()).toEqual([]);
+});
+
 it('a daemon that has stopped gives an error at once', async () => {
   await once(daemon.close(), 'close');
   await expect(run.json('GET /info')).rejects.toThrow(/502.*cannot reach the Docker daemon/);

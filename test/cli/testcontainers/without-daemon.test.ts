@@ -84,6 +84,12 @@ describe('a replaced container', () => {
     expect(await run.json(route)).toEqual([]);
   });
 
+  it('a copied file does not end a long sleep', async () => {
+    const { id } = await run.waiting({ Cmd: ['sleep', 'infinity'] });
+    await run.copy(id, 'a', 'kept');
+    expect((await run.exec(id, 'cat /a')).output).toBe('kept');
+  });
+
   it('a malformed archive or body is rejected', async () => {
     const junk = Buffer.alloc(2048, 'x');
     expect((await run.call(`PUT /containers/${shared}/archive?path=/`, junk)).status).toBe(400);
@@ -112,6 +118,9 @@ describe('exec', () => {
     'A=v; cat <<EOF\n$A\nEOF\ncat <<"EOF"\n$A\nEOF',
     "echo 'a b' | cut -d' ' -f2; echo ' a  b' | awk '{print $2}'; printf '%s-' 1 2",
     'set -o pipefail; false | true; echo $?; until [ "$A" = xx ]; do A=x$A; done; echo $A',
+    'touch b.x a.x .c.x; for f in *.x none*; do echo $f; done; mkdir d; [ -e d ]',
+    'for i in 1 2 3; do [ $i = 1 ] && continue; echo $i; break; done; echo a | { cat; cat; }',
+    'cat <<EOF\n\\$A \\\\ \\"\nEOF\nfalse; true & echo $?',
     'while true; do ( true && (false || true) ) && exit 0 || sleep 0.1; done',
   ])('a script gives the same result as in bash: %s', async (script) => {
     const env = { PATH: process.env['PATH'] };
@@ -133,6 +142,10 @@ describe('exec', () => {
     ['rpk topic produce t --file FILE', 127, 'rpk --file'],
     ['rpk topic produce t -f FILE', 1, 'is not supported'],
     ['kafka-topics --list --bootstrap-server other.invalid:9092', 127, 'the host other.invalid'],
+    ['sleep infinity | head -1', 127, '`head`'],
+    ['IFS=,', 127, 'IFS'],
+    ['set -u; echo $NONE', 127, '$NONE is not set'],
+    ['[ -x /usr/bin/kafka-topics ]', 127, 'test -x'],
     ['rm FILE || true', 127, '`rm`'],
     ['echo "sh /loop" > /loop; sh /loop', 127, 'nests more than'],
   ])('exec reaches nothing outside the container: %s', async (script, code, reason) => {

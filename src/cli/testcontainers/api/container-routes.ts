@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { basename, join } from 'node:path/posix';
+import { waitAtMost } from '../../../platform/timers.ts';
 import { type Container, EXIT_CODE_KILLED, type ExecSpec } from '../container/container.ts';
 import type { LogEntry } from '../container/container-log.ts';
 import { healthCommandOf } from '../container/container-spec.ts';
@@ -10,6 +11,8 @@ import { type Call, frame, isSet, jsonOf, type Reply, STREAM_TYPE } from './call
 import { describeContainer } from './descriptions.ts';
 
 const EXIT_CODE_TERMINATED = 143;
+/** Docker's default. */
+const HEALTH_TIMEOUT_MS = 30_000;
 
 type Route = (container: Container, call: Call) => Reply | Promise<Reply>;
 
@@ -49,8 +52,10 @@ export const CONTAINER_ROUTES: ReadonlyMap<string, Route> = new Map(
 async function inspect(container: Container): Promise<Reply> {
   const Cmd = healthCommandOf(container.spec);
   const discard = (): void => {};
-  if (Cmd !== null && container.status === 'running' && !container.isHealthy)
-    container.isHealthy = (await container.exec({ Cmd }, discard, discard)) === 0;
+  if (Cmd !== null && container.status === 'running' && !container.isHealthy) {
+    const check = container.exec({ Cmd }, discard, discard);
+    if (await waitAtMost(check, HEALTH_TIMEOUT_MS)) container.isHealthy = (await check) === 0;
+  }
   return [200, describeContainer(container)];
 }
 

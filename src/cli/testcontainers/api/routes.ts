@@ -146,10 +146,6 @@ async function joinNetwork(name: string, { engine, url, body }: Call): Promise<R
     own.networks.set(networkOf(engine, name).Name, request.EndpointConfig?.Aliases ?? []);
     return [200];
   }
-  if (own?.hasServed === true) {
-    const advice = 'name the network when the container is created';
-    throw new DockerError(501, `odradek: a started broker cannot join a network: ${advice}`);
-  }
   const id = await (own ? engine.handOver(own, ON_NETWORK) : engine.findRealId(reference));
   const forwarded = JSON.stringify({ ...request, Container: id ?? reference });
   await engine.daemon.send('POST', url, Buffer.from(forwarded));

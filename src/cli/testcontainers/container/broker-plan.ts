@@ -53,7 +53,8 @@ const DROPPED_PREFIXES: readonly string[] = [
   'ssl.',
 ];
 /** Files that a real broker would load, and that the translation of the image's settings does not read. */
-const UNREAD_FILE = /^(?!\/mnt\/shared\/config\/).*(?:\/(?:server|kafka)\.properties|\.jar)$/;
+const UNREAD_FILE =
+  /^(?!\/mnt\/shared\/config\/).*(?:\/(?:server|kafka)\.properties|\.jar|initdb\.d\/.+)$/;
 
 export function planKafka(
   variables: ReadonlyMap<string, string>,

@@ -27,6 +27,8 @@ export const EXIT_CODE_KILLED = 137;
 const EXIT_CODE_NOT_FOUND = 127;
 /** How long a request waits for a start script that neither sleeps nor starts the broker. */
 const SETTLE_TIMEOUT_MS = 10_000;
+/** A longer sleep is no poll for a file. */
+const POLL_MS_MAX = 500;
 
 export type ContainerSettings = BrokerSettings & {
   readonly onServing: () => void;
@@ -63,6 +65,8 @@ export class Container implements Machine, Startup {
   /** The broker, from when the main process has started it until the container stops. */
   private serving: ContainerBroker | null = null;
   private clusterId: string | null = null;
+  /** Whether the start script is in a sleep that no file ends. */
+  private isAsleep: boolean = false;
   private failure: unknown = null;
   /** Aborted when the container stops, which ends all of its processes. */
   private life: AbortController = new AbortController();
@@ -107,7 +111,8 @@ export class Container implements Machine, Startup {
   async upload(directory: string, archive: Buffer): Promise<void> {
     await this.files.extract(directory, archive);
     if (!this.hasServed) this.uploads.push({ directory, archive });
-    if (this.isRunning && this.serving === null) await this.settleAfter(() => this.alarm.abort());
+    if (this.isRunning && this.serving === null && !this.isAsleep)
+      await this.settleAfter(() => this.alarm.abort());
   }
 
   /** Closes the ports and ends all processes. Returns false if the container was not running. */
@@ -180,10 +185,12 @@ export class Container implements Machine, Startup {
     this.clusterId ??= clusterId;
   }
 
-  idle(durationMs: number): Promise<void> {
+  async idle(durationMs: number): Promise<void> {
     if (this.alarm.signal.aborted) this.alarm = new AbortController();
     this.events.emit('settled');
-    return sleep(durationMs, this.alarm.signal);
+    this.isAsleep = durationMs > POLL_MS_MAX;
+    await sleep(durationMs, (this.isAsleep ? this.life : this.alarm).signal);
+    this.isAsleep = false;
   }
 
   async runBroker(
@@ -253,7 +260,7 @@ export class Container implements Machine, Startup {
   private newProcess({ Env, WorkingDir }: ExecSpec, out: Output, err: Output): Process {
     const own = [`HOSTNAME=${this.hostName}`, ...this.image.variables, ...(this.spec.Env ?? [])];
     return {
-      ...{ out, err, input: Buffer.alloc(0) },
+      ...{ out, err, input: () => Buffer.alloc(0) },
       machine: this,
       startup: null,
       signal: this.life.signal,

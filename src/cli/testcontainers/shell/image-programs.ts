@@ -19,8 +19,12 @@ export const IMAGE_SCRIPTS: ReadonlyMap<string, string> = new Map([
   [`${CONFLUENT}/bash-config`, ''],
   [`${CONFLUENT}/configure`, ''],
   [`${CONFLUENT}/ensure`, ''],
-  [`${CONFLUENT}/launch`, KAFKA_ENTRY_POINT],
-  [`${CONFLUENT}/run`, `${CONFLUENT}/configure && ${CONFLUENT}/ensure && ${CONFLUENT}/launch`],
+  [`${CONFLUENT}/launch`, `${KAFKA_ENTRY_POINT} "$@"`],
+  [
+    `${CONFLUENT}/run`,
+    `. ${CONFLUENT}/bash-config; ${CONFLUENT}/configure && ${CONFLUENT}/ensure && ${CONFLUENT}/launch "$@"`,
+  ],
+  // Redpanda's image splits its arguments at spaces.
   [REDPANDA_ENTRY_POINT, 'rpk $@'],
 ]);
 
@@ -44,7 +48,7 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map(
 );
 
 export function findImageProgram(path: string): Program | undefined {
-  if (path === KAFKA_ENTRY_POINT) return (_args, process) => runBroker(null, process);
+  if (path === KAFKA_ENTRY_POINT) return runKafka;
   const name = basename(path, '.sh');
   const tool: Program = (args, process) => runKafkaTool(name, args, process);
   return PROGRAMS.get(name) ?? (KAFKA_TOOL_NAMES.includes(name) ? tool : undefined);
@@ -53,6 +57,11 @@ export function findImageProgram(path: string): Program | undefined {
 function startupOf({ startup }: Process): Startup {
   if (startup !== null) return startup;
   throw new NeedsDockerError('it formats or starts a broker outside of the start script');
+}
+
+function runKafka(args: readonly string[], process: Process): Promise<number> {
+  matchArgs(KAFKA_ENTRY_POINT, /^$/, args);
+  return runBroker(null, process);
 }
 
 async function runBroker(words: readonly string[] | null, process: Process): Promise<number> {

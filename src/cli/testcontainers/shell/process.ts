@@ -22,7 +22,7 @@ export type Startup = {
   /** Runs the broker until the container stops. `words` are the flags of `rpk redpanda start`, or null for Kafka. */
   runBroker(variables: ReadonlyMap<string, string>, words: readonly string[] | null): Promise<void>;
   format(clusterId: string): void;
-  /** Sleeps, but only until the next file is copied in, because that is what start scripts poll for. */
+  /** Sleeps. A short sleep ends when a file is copied in, because that is what start scripts poll for. */
   idle(durationMs: number): Promise<void>;
 };
 
@@ -33,7 +33,8 @@ export type Process = {
   readonly directory: string;
   /** The exported variables. */
   readonly environment: ReadonlyMap<string, string>;
-  readonly input: Buffer;
+  /** Reads what is left of the standard input. */
+  readonly input: () => Buffer;
   readonly out: Output;
   readonly err: Output;
   /** The number of scripts that enclose this command. */
@@ -43,6 +44,11 @@ export type Process = {
 /** Returns the exit code. A `UserError` stands for exit code 1, and a `NeedsDockerError` ends the whole script. */
 export type Program = (args: readonly string[], process: Process) => number | Promise<number>;
 
+export function inputOf(data: Buffer | string): Process['input'] {
+  const unread = [Buffer.from(data)];
+  return () => unread.pop() ?? Buffer.alloc(0);
+}
+
 export function unsupported(what: string): NeedsDockerError {
   return new NeedsDockerError(`it uses \`${what.slice(0, 80)}\`, which Odradek does not imitate`);
 }
@@ -50,7 +56,7 @@ export function unsupported(what: string): NeedsDockerError {
 /** Reads a file of the container. The libraries look for listening ports in `/proc/net/tcp*`. */
 export function readFile(path: string, { machine, directory, input }: Process): Buffer {
   if (path === '/dev/null') return Buffer.alloc(0);
-  if (path === '/dev/stdin' || path === '-') return input;
+  if (path === '/dev/stdin' || path === '-') return input();
   if (!/^\/proc\/net\/tcp(?:\*|\{,6\})?$/.test(path))
     return machine.files.read(resolve(directory, path));
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');

@@ -2,7 +2,14 @@
 import { resolve } from 'node:path/posix';
 import type { Redirection } from 'unbash';
 import { UserError } from '../../../base/user-error.ts';
-import { isListening, type Output, type Process, readFile, unsupported } from './process.ts';
+import {
+  inputOf,
+  isListening,
+  type Output,
+  type Process,
+  readFile,
+  unsupported,
+} from './process.ts';
 import { expandText, type Scope } from './words.ts';
 
 export async function redirect(
@@ -12,21 +19,23 @@ export async function redirect(
 ): Promise<Process> {
   const { operator, descriptor } = redirection;
   if (redirection.type === 'HereDoc') {
-    const { parts, text: value } = redirection.body;
+    const { parts, text: raw } = redirection.body;
+    const value = redirection.delimiter?.quoted ? raw : raw.replace(/\\(?:\n|([$`\\]))/g, '$1');
     const text = await expandText({ parts, value }, scope);
     return {
       ...process,
-      input: Buffer.from(operator === '<<' ? text : text.replace(/^\t+/gm, '')),
+      input: inputOf(operator === '<<' ? text : text.replace(/^\t+/gm, '')),
     };
   }
   const target = await expandText(redirection.target ?? { value: '' }, scope);
-  if (operator === '<<<') return { ...process, input: Buffer.from(`${target}\n`) };
+  if (operator === '<<<') return { ...process, input: inputOf(`${target}\n`) };
   const [, host, port = ''] = /^\/dev\/tcp\/(.+)\/(\d+)$/.exec(target) ?? [];
   if (host !== undefined) {
-    if (isListening(host, port, process)) return process;
+    if (isListening(host, port, process))
+      return operator === '<' ? process : { ...process, out: refuseData };
     throw new UserError(`${target}: Connection refused`);
   }
-  if (operator === '<') return { ...process, input: readFile(target, process) };
+  if (operator === '<') return { ...process, input: inputOf(readFile(target, process)) };
   const number = descriptor === undefined ? 1 : 'value' in descriptor && descriptor.value;
   const isKnown = operator === '>&' ? /^[12]$/.test(target) : !operator.startsWith('<');
   if (!isKnown || (number !== 1 && number !== 2)) throw unsupported(operator + target);
@@ -34,6 +43,11 @@ export async function redirect(
   const output = open(path, operator.endsWith('>>'), process);
   if (operator.startsWith('&')) return { ...process, out: output, err: output };
   return number === 1 ? { ...process, out: output } : { ...process, err: output };
+}
+
+/** A probe may write a line break to a port. Nothing is sent. */
+function refuseData(data: Buffer | string): void {
+  if (data.toString().trim() !== '') throw unsupported('> /dev/tcp');
 }
 
 function open(name: string, appends: boolean, { machine, directory, out, err }: Process): Output {

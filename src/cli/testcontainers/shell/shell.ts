@@ -10,12 +10,14 @@ import { yieldToEventLoop } from '../../../platform/timers.ts';
 import { FILES_BYTES_MAX } from '../container/memory-files.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
-import { type Process, readFile, unsupported } from './process.ts';
+import { inputOf, type Process, readFile, unsupported } from './process.ts';
 import { redirect } from './redirects.ts';
 import { UTILITIES } from './utilities.ts';
 import { expandFields, expandText, type Scope } from './words.ts';
 
 const DEPTH_MAX = 32;
+/** The variables that a real shell or image would set. */
+const IMAGE_VARIABLE = /^(?:\W|RANDOM|SECONDS|HOME|PWD|PATH|USER)$/;
 
 type Node = Bash.PipelineNode | Bash.AndOr | Bash.CompoundList;
 /** The state of one shell. A subshell gets a copy. */
@@ -29,6 +31,9 @@ type State = {
   status: number;
   exitsOnError: boolean;
   failsPipes: boolean;
+  refusesUnset: boolean;
+  /** Set from `break` or `continue` until the loop's body has ended. */
+  jump: 'break' | 'continue' | null;
   hasExited: boolean;
 };
 /** `isTested` is true in a condition, where `set -e` does not apply. */
@@ -79,6 +84,8 @@ function runShell(words: readonly string[], process: Process): Promise<number> {
       status: 0,
       exitsOnError: flags.includes('e'),
       failsPipes: false,
+      refusesUnset: flags.includes('u'),
+      jump: null,
       hasExited: false,
     };
     runScript(parse(text), { ...process, shell, isTested: false }).then(succeed, fail);
@@ -96,8 +103,11 @@ async function runScript(script: Bash.ParsedScript, context: Context): Promise<n
 async function runList(statements: readonly Bash.Statement[], context: Context): Promise<number> {
   const { shell } = context;
   for (const { command, background } of statements) {
-    if (background === true) shell.jobs.push(run(command, subshell(context)).catch(shell.fail));
-    else await run(command, context);
+    if (shell.hasExited || shell.jump !== null) break;
+    if (background === true) {
+      shell.jobs.push(run(command, subshell(context)).catch(shell.fail));
+      shell.status = 0;
+    } else await run(command, context);
   }
   return shell.status;
 }
@@ -111,7 +121,7 @@ function subshell(context: Context): Context {
 async function run(node: Node, context: Context): Promise<number> {
   const { shell, signal, isTested } = context;
   signal.throwIfAborted();
-  if (shell.hasExited) return shell.status;
+  if (shell.hasExited || shell.jump !== null) return shell.status;
   const status = await reportingErrors(context, () => runNode(node, context));
   if (!shell.hasExited) shell.status = status;
   const isPlain = node.type === 'Pipeline' && node.prefixes.length === 0;
@@ -165,10 +175,17 @@ async function runIf(node: Bash.If, context: Context): Promise<number> {
   return node.else === undefined ? 0 : run(node.else, context);
 }
 
+function endsLoop(shell: State): boolean {
+  const { jump } = shell;
+  shell.jump = null;
+  return jump === 'break';
+}
+
 async function runWhile({ kind, clause, body }: Bash.While, context: Context): Promise<number> {
   let status = 0;
   while (!context.shell.hasExited && (await holds(clause, context)) === (kind === 'while')) {
     status = await run(body, context);
+    if (endsLoop(context.shell)) break;
     // The brokers share this event loop.
     await yieldToEventLoop();
   }
@@ -181,6 +198,7 @@ async function runFor({ name, wordlist, body }: Bash.For, context: Context): Pro
   for (const value of wordlist === undefined ? scope.args : await expandAll(wordlist, scope)) {
     assign(context.shell, name.value, value);
     status = await run(body, context);
+    if (endsLoop(context.shell)) break;
   }
   return status;
 }
@@ -188,12 +206,18 @@ async function runFor({ name, wordlist, body }: Bash.For, context: Context): Pro
 /** Runs the commands one after another, each with the whole output of the one before. */
 async function runPipeline(node: Bash.Pipeline, outer: Context): Promise<number> {
   if (node.operators.includes('|&')) throw unsupported('|&');
+  // An earlier command may never end, so a missing program must be reported first.
+  for (const command of node.commands.slice(1)) {
+    const name = command.type === 'Command' ? (command.name?.text ?? '') : '';
+    const isKnown = UTILITIES.has(name) || findImageProgram(name) !== undefined;
+    if (!isKnown && /^(?!(?:ba)?sh$)[\w-]+$/.test(name)) throw unsupported(name);
+  }
   const isNegated = node.prefixes.some(({ type }) => type === 'Negation');
   let context = { ...outer, isTested: outer.isTested || isNegated };
   let failure = 0;
   for (const command of node.commands.slice(0, -1)) {
     const { output, status } = await capture(context, (inner) => run(command, inner));
-    context = { ...context, input: output };
+    context = { ...context, input: inputOf(output) };
     if (outer.shell.failsPipes) failure = status || failure;
   }
   const status = (await run(node.commands.at(-1)!, subshell(context))) || failure;
@@ -221,11 +245,14 @@ function scopeOf(context: Context, onStatus: (status: number) => void = () => {}
   const args = shell.args.slice(1);
   return {
     args,
+    process: context,
+    refusesUnset: shell.refusesUnset,
     lookUp: (name) => {
       if (name === '@' || name === '*') return args.join(' ');
       if (name === '?') return String(shell.status);
-      if (/^(?:\W|RANDOM)$/.test(name)) throw unsupported(`$${name}`);
-      return shell.args[Number(name)] ?? shell.exported.get(name) ?? shell.locals.get(name);
+      const value = shell.args[Number(name)] ?? shell.exported.get(name) ?? shell.locals.get(name);
+      if (value === undefined && IMAGE_VARIABLE.test(name)) throw unsupported(`$${name}`);
+      return value;
     },
     substitute: async (script) => {
       const { output, status } = await capture(context, (inner) => runScript(script, inner));
@@ -245,7 +272,8 @@ async function expandAll(words: readonly Bash.CommandArgument[], scope: Scope): 
 }
 
 function assignedValue(node: Bash.Assignment, scope: Scope): Promise<string> {
-  if (node.value.type !== 'Word' || node.append || node.index) throw unsupported(node.text);
+  if (node.value.type !== 'Word' || node.append || node.index || node.name === 'IFS')
+    throw unsupported(node.text);
   return expandText(node.value, scope);
 }
 
@@ -293,7 +321,10 @@ async function runBuiltin(words: readonly string[], context: Context): Promise<n
     for (const key of args) for (const map of [shell.exported, shell.locals]) map.delete(key);
   } else if (name === 'set' && args.every((it) => /^(?:-[euxo]+|pipefail)$/.test(it))) {
     shell.exitsOnError ||= args.some((it) => /^-.*e/.test(it));
+    shell.refusesUnset ||= args.some((it) => /^-.*u/.test(it));
     shell.failsPipes ||= args.includes('pipefail');
+  } else if ((name === 'break' || name === 'continue') && args.length === 0) {
+    shell.jump = name;
   } else if (name === 'wait') {
     await Promise.all(shell.jobs);
   } else return runProgram(words, context);

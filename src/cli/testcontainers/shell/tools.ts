@@ -109,7 +109,7 @@ async function runOdradek(words: Words, files: readonly Buffer[], inner: Process
     const args = [...process.execArgv, process.argv[1]!, ...words];
     const { signal, input, out, err } = inner;
     const child = spawn(process.execPath, args, { cwd, env, signal, killSignal: 'SIGKILL' });
-    child.stdin.on('error', () => {}).end(input);
+    child.stdin.on('error', () => {}).end(/produce/.test(words.slice(0, 3).join()) ? input() : '');
     const copies = [copy(child.stdout, out), copy(child.stderr, err)];
     await Promise.all([once(child, 'close'), ...copies]).finally(() => child.kill('SIGKILL'));
     return child.exitCode ?? 1;

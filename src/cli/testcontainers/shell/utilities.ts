@@ -10,9 +10,13 @@ export const UTILITIES: ReadonlyMap<string, Program> = new Map(
     ':': () => 0,
     true: () => 0,
     false: () => 1,
-    // The container's files have neither permissions nor directories.
+    // The container's files have no permissions.
     chmod: () => 0,
-    mkdir: () => 0,
+    mkdir: (args, { machine, directory }) => {
+      for (const path of args)
+        machine.files.write(`${resolve(directory, path)}/.`, Buffer.alloc(0));
+      return 0;
+    },
     '[': (args, process) => test(args.slice(0, -1), process),
     test,
     echo,
@@ -39,17 +43,17 @@ export const UTILITIES: ReadonlyMap<string, Program> = new Map(
     awk: (args, process) => {
       const [field] = matchArgs('awk', /^\{ ?print \$([1-9]) ?\}$/, args);
       const pick = (line: string): string => line.trim().split(/\s+/)[Number(field) - 1] ?? '';
-      return print(linesOf(process.input).map(pick), process);
+      return print(linesOf(process.input()).map(pick), process);
     },
     cut: (args, process) => {
       const [mark = '', field] = matchArgs('cut', /^-d ?(.) -f ?([1-9])$/, args);
       const pick = (line: string): string =>
         line.includes(mark) ? (line.split(mark)[Number(field) - 1] ?? '') : line;
-      return print(linesOf(process.input).map(pick), process);
+      return print(linesOf(process.input()).map(pick), process);
     },
     wc: (args, process) => {
       matchArgs('wc', /^-l$/, args);
-      return print([String(process.input.toString().split('\n').length - 1)], process);
+      return print([String(process.input().toString().split('\n').length - 1)], process);
     },
   }),
 );
@@ -102,7 +106,13 @@ function test(args: Args, process: Process): number {
     return Number((first === third) === (second === '!='));
   if (args.length !== 2 || !/^-[efnsxz]$/.test(first)) throw unsupported(`test ${args.join(' ')}`);
   if (first === '-n' || first === '-z') return Number((second === '') === (first === '-n'));
-  const exists = process.machine.files.has(resolve(process.directory, second));
+  const path = resolve(process.directory, second);
+  const { files } = process.machine;
+  if (first === '-e' && files.paths.some((it) => it.startsWith(`${path}/`))) return 0;
+  const exists = files.has(path);
+  // The real image may have this file.
+  if (!exists && /\/bin\/|^\/opt\/|^\/etc\/\w+\/docker\//.test(path))
+    throw unsupported(`test ${first} ${path}`);
   return Number(!exists || (first === '-s' && readFile(second, process).length === 0));
 }
 

@@ -1,10 +1,15 @@
-/** Expands the words of a shell command: quotes, variables and `$(…)`. A glob stays as it is, as if nothing matched. */
+/** Expands the words of a shell command: quotes, variables, `$(…)`, and globs over the container's files. */
+import { relative, resolve } from 'node:path/posix';
 import type { ParsedScript, Word, WordPart } from 'unbash';
-import { unsupported } from './process.ts';
+import { NeedsDockerError } from '../errors.ts';
+import { type Process, unsupported } from './process.ts';
 
 export type Scope = {
   /** `$1` and the following parameters. */
   readonly args: readonly string[];
+  readonly process: Process;
+  /** Whether `set -u` is in effect. */
+  readonly refusesUnset: boolean;
   lookUp(name: string): string | undefined;
   /** Runs a script and returns its output. */
   substitute(script: ParsedScript): Promise<string>;
@@ -23,7 +28,27 @@ export async function expandFields(word: Word, scope: Scope): Promise<readonly s
       if (piece !== '' || !isSplit) fields.push((fields.pop() ?? '') + piece);
     }
   }
-  return fields.filter((it) => it !== null);
+  const hasGlob = word.parts.some(({ type }) => type === 'Glob');
+  return fields
+    .filter((it) => it !== null)
+    .flatMap((it) => (hasGlob ? glob(it, scope.process) : it));
+}
+
+/** Returns the files that match, or else the pattern itself. */
+function glob(pattern: string, { machine, directory }: Process): string[] {
+  const source = resolve(directory, pattern)
+    .replace(/[.+$(){}|\\]/g, '\\$&')
+    .replaceAll('[!', '[^')
+    .replace(/[*?]/g, (mark) => `(?!(?<=/)\\.)[^/]${mark === '*' ? '*' : ''}`);
+  const found = machine.files.paths.filter((path) => new RegExp(`^${source}$`).test(path)).sort();
+  if (found.length === 0) return [pattern];
+  return pattern.startsWith('/') ? found : found.map((path) => relative(directory, path));
+}
+
+function variable(name: string, scope: Scope): string {
+  const value = scope.lookUp(name);
+  if (value === undefined && scope.refusesUnset) throw new NeedsDockerError(`$${name} is not set`);
+  return value ?? '';
 }
 
 /** Returns the text of a word that is not split, such as the value of an assignment. */
@@ -40,17 +65,16 @@ export async function expandText(
 async function expandPart(part: WordPart, scope: Scope): Promise<string> {
   if ('value' in part) return part.value;
   if (part.type === 'DoubleQuoted') return expandText({ parts: part.parts, value: '' }, scope);
-  if (part.type === 'SimpleExpansion') return scope.lookUp(part.text.slice(1)) ?? '';
+  if (part.type === 'SimpleExpansion') return variable(part.text.slice(1), scope);
   if (part.type === 'CommandExpansion' && part.script !== undefined)
     return (await scope.substitute(part.script)).replace(/\n+$/, '');
   // Older libraries read `/proc/net/tcp{,6}`.
   if (part.text === '{,6}') return part.text;
   if (part.type === 'ParameterExpansion' && (part.prefix ?? part.index) === undefined) {
     const { operation, parameter } = part;
-    const value = scope.lookUp(parameter);
-    if (operation === undefined) return value ?? '';
+    if (operation === undefined) return variable(parameter, scope);
     if (operation.type === 'Default' && operation.operator === ':-')
-      return value || expandText(operation.operand, scope);
+      return scope.lookUp(parameter) || expandText(operation.operand, scope);
   }
   throw unsupported(part.text);
 }
