@@ -50,11 +50,10 @@ import { ReadLatencyTracker } from './read-latency-tracker.ts';
 const SLOW_WRITE_MS = 5;
 /** A smaller write takes little more of the event loop than its round trip through the thread pool. */
 const OFFLOADED_BYTES_MIN = 256 * 1024;
-/**
- * A write is offloaded only while fewer requests than this are in flight. It then waits for none of the pool's four threads,
- * and leaves one for the fsync of the metadata log.
- */
-const BUSY_THREADS_MAX = 3;
+/** An fsync can queue behind this many writes. The limit covers the large writes of one tick. */
+const OFFLOADED_WRITES_MAX = 8;
+/** With more fsyncs, reads and removals in flight, a write could wait long for one of the pool's four threads. */
+const OTHER_REQUESTS_MAX = 2;
 /** IOV_MAX on Linux. */
 const BUFFERS_PER_WRITE_MAX = 1024;
 const OPEN_FILES_MIN = 16;
@@ -92,6 +91,8 @@ export class FileDisk implements Disk {
   private readonly budget: DescriptorBudget;
   /** Number of asynchronous requests in flight. */
   private pendingIoCount: number;
+  /** How many of those are writes that relieve the event loop. */
+  private offloadedCount = 0;
   private readonly saturation: Saturation;
   private onQuiet: (() => void) | null;
 
@@ -174,7 +175,8 @@ export class FileDisk implements Disk {
       return false;
     }
     if (this.shouldOffload(buffers)) {
-      this.requestWrite(file, positionBytes, buffers, writeId);
+      this.offloadedCount++;
+      this.requestWrite(file, positionBytes, buffers, writeId, () => this.offloadedCount--);
       return false;
     }
     const startMs = this.nowMs();
@@ -466,7 +468,8 @@ export class FileDisk implements Disk {
     return (
       sizeBytes >= OFFLOADED_BYTES_MIN &&
       this.saturation.note(sizeBytes) &&
-      this.pendingIoCount < BUSY_THREADS_MAX
+      this.offloadedCount < OFFLOADED_WRITES_MAX &&
+      this.pendingIoCount - this.offloadedCount <= OTHER_REQUESTS_MAX
     );
   }
 
@@ -489,7 +492,7 @@ export class FileDisk implements Disk {
     positionBytes: number,
     buffers: readonly Uint8Array[],
     writeId: number,
-    onDone?: () => void,
+    onDone: () => void,
   ): void {
     this.pendingIoCount++;
     const more = (left: readonly Uint8Array[], at: number): void => {
@@ -500,7 +503,7 @@ export class FileDisk implements Disk {
           more(rest, at + written);
           return;
         }
-        onDone?.();
+        onDone();
         this.complete({ kind: 'written', writeId, error });
       });
     };

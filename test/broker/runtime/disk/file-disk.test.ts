@@ -213,11 +213,11 @@ describe('FileDisk with a saturated event loop', () => {
     expect(hasAll()).toBe(true);
   });
 
-  it("leaves one of the pool's four threads free", async () => {
+  it('keeps at most eight such writes in the thread pool', async () => {
     const { disk, writesAtOnce, hasAll } = open();
-    expect(new Array(4).fill(LARGE_BYTES).map(writesAtOnce).indexOf(true)).toBe(3);
+    expect(new Array(9).fill(LARGE_BYTES).map(writesAtOnce).indexOf(true)).toBe(8);
     const completions: DiskCompletion[] = [];
-    await vi.waitUntil(() => completions.push(...disk.takeCompletions()) === 3, 20_000);
+    await vi.waitUntil(() => completions.push(...disk.takeCompletions()) === 8, 20_000);
     expect(hasAll()).toBe(true);
     expect(writesAtOnce(LARGE_BYTES)).toBe(false);
   });
