@@ -35,7 +35,8 @@ export function* groupSegments(
     timeIndexBytes += ownTimeIndexBytes;
     const fits =
       group !== undefined &&
-      logBytes <= config.segmentBytes &&
+      // Recompressed batches can grow, and positions have 31 bits (KAFKA-20036).
+      logBytes <= Math.min(config.segmentBytes, 2 ** 30) &&
       indexBytes <= config.segmentIndexBytes &&
       timeIndexBytes <= config.segmentIndexBytes &&
       (segment.sizeBytes === 0 || lastOffset - group[0]!.baseOffset <= RELATIVE_OFFSET_MAX);

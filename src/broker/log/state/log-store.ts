@@ -213,7 +213,8 @@ export class LogStore {
   /** Starts requested flushes up to the in-flight limit. A flush that must wait for a write stays in `wantFlush`. */
   startFlushes(): void {
     const { wantFlush, runner } = this;
-    for (let left = wantFlush.length; left > 0 && runner.mayFlush; left--) {
+    for (let left = wantFlush.length; left > 0; left--) {
+      if (runner.flushCounts.log >= this.files.inFlightMax) return;
       const flush = wantFlush.shift()!;
       if (!flush.start()) wantFlush.push(flush);
     }

@@ -30,13 +30,14 @@ export type TaskScope = {
   readonly isStale?: () => boolean;
 };
 
-/** Node's thread pool has four threads. With more, an fsync of the metadata log or for a producer would queue behind them. */
-const FLUSHES_PER_LANE_MAX = 4;
+/** Node's thread pool has four threads, so one lane leaves a thread for the metadata log and for producers. */
+const FLUSHES_PER_LANE_MAX = 3;
 
 export class TaskRunner {
   readonly host: TaskHost;
   private readonly inFlight: Map<number, (completion: DiskCompletion) => void> = new Map();
-  private flushCount = 0;
+  /** The fsyncs in flight. Each kind has its own limit, so that no acknowledgement waits for the cleaner or for retention. */
+  readonly flushCounts: Record<'log' | 'task', number> = { log: 0, task: 0 };
 
   constructor(host: TaskHost) {
     this.host = host;
@@ -46,9 +47,10 @@ export class TaskRunner {
     return this.inFlight.size;
   }
 
-  /** Whether the file descriptors allow another fsync. */
-  get mayFlush(): boolean {
-    return this.flushCount < this.host.files.inFlightMax;
+  /** Returns whether a lane with this many fsyncs in flight may start another. No lane takes the last one. */
+  mayFlush(ownCount: number): boolean {
+    const ownMax = Math.min(FLUSHES_PER_LANE_MAX, this.host.files.inFlightMax);
+    return ownCount < ownMax && this.flushCounts.task <= ownMax;
   }
 
   /** Lanes that come and go must be given a share, because the budget keeps each share that it creates. */
@@ -75,11 +77,15 @@ export class TaskRunner {
   }
 
   /** Starts an fsync in the thread pool. Returns false, and never calls `onDone`, if the target is gone or offline. */
-  startFlush({ owner, file: name }: FlushTarget, onDone: () => void): boolean {
+  startFlush(
+    kind: 'log' | 'task',
+    { owner, file: name }: FlushTarget,
+    onDone: () => void,
+  ): boolean {
     const { host } = this;
     const { disk, files } = host;
     const doing = `flushing ${owner.directory}`;
-    const countBefore = this.flushCount;
+    const countBefore = this.flushCounts[kind];
     if (owner.isDeleted) return false;
     host.attempt(owner.logDirectory, doing, () => {
       const file = typeof name === 'string' ? new LogFile(`${owner.directory}/${name}`) : name;
@@ -89,14 +95,14 @@ export class TaskRunner {
       if (name === DIRECTORY) disk.requestFlushDirectory(owner.directory, id);
       else if (files.isGone(file)) return;
       else disk.requestFlush(files.use(file), id);
-      this.flushCount++;
+      this.flushCounts[kind]++;
       this.track(id, file, ({ error }) => {
-        this.flushCount--;
+        this.flushCounts[kind]--;
         if (error !== null && !owner.isDeleted) host.fail(owner.logDirectory, doing, error);
         onDone();
       });
     });
-    return this.flushCount > countBefore;
+    return this.flushCounts[kind] > countBefore;
   }
 }
 
@@ -125,8 +131,7 @@ export class Lane {
   /** Whether `advance` has work. Otherwise the lane is empty, or waits for something that causes a tick. */
   get isDue(): boolean {
     if (this.isEmpty) return false;
-    if (this.unflushed.length > 0)
-      return this.pendingCount < FLUSHES_PER_LANE_MAX && this.runner.mayFlush;
+    if (this.unflushed.length > 0) return this.runner.mayFlush(this.pendingCount);
     return this.pendingCount === 0 && (this.condition === null || this.isStale || this.condition());
   }
 
@@ -144,7 +149,7 @@ export class Lane {
     while (this.isDue && !this.share.isSpent) {
       const target = this.unflushed.pop();
       if (target !== undefined) {
-        if (this.runner.startFlush(target, () => this.pendingCount--)) this.pendingCount++;
+        if (this.runner.startFlush('task', target, () => this.pendingCount--)) this.pendingCount++;
       } else if (this.isStale) this.endFirst();
       else if (this.resume() === 'slice') return;
     }

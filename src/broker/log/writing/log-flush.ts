@@ -116,7 +116,7 @@ export class LogFlush {
 
   private next(): void {
     for (let step = this.steps.shift(); step !== undefined; step = this.steps.shift()) {
-      if (this.store.runner.startFlush(step, () => this.next())) return;
+      if (this.store.runner.startFlush('log', step, () => this.next())) return;
     }
     this.isRunning = false;
     this.finish();
