@@ -84,6 +84,15 @@ describe('a replaced container', () => {
     expect(await run.json(route)).toEqual([]);
   });
 
+  it('a broker for ZooKeeper takes new advertised listeners from kafka-configs', async () => {
+    const { id, port, client } = await run.kafka('KAFKA_ZOOKEEPER_CONNECT=localhost:2181');
+    const change = `--add-config 'advertised.listeners=[PLAINTEXT://localhost:${port}]'`;
+    await run.exec(id, `kafka-configs ${SERVER} --alter --broker 1 ${change}`);
+    const admin = client.admin();
+    expect((await admin.describeCluster()).brokers).toMatchObject([{ host: 'localhost', port }]);
+    await admin.disconnect();
+  });
+
   it('a copied file does not end a long sleep', async () => {
     const { id } = await run.waiting({ Cmd: ['sleep', 'infinity'] });
     await run.copy(id, 'a', 'kept');

@@ -43,7 +43,7 @@ export class Container implements Machine, Startup {
   readonly createdAt: Date = new Date();
   readonly files: MemoryFiles = new MemoryFiles();
   readonly log: ContainerLog = new ContainerLog();
-  /** Emits `exit`, and `settled` when the main process has done all that it can do for now. */
+  /** Emits `exit`, `advertise`, and `settled` when the main process has done all that it can do for now. */
   readonly events: EventEmitter = new EventEmitter().setMaxListeners(0);
   /** The archives that were copied in before the broker started. A hand-over repeats them. */
   readonly uploads: { readonly directory: string; readonly archive: Buffer }[] = [];
@@ -64,6 +64,7 @@ export class Container implements Machine, Startup {
   private broker: ContainerBroker | null = null;
   /** The broker, from when the main process has started it until the container stops. */
   private serving: ContainerBroker | null = null;
+  private advertised: string | null = null;
   private clusterId: string | null = null;
   /** Whether the start script is in a sleep that no file ends. */
   private isAsleep: boolean = false;
@@ -181,6 +182,11 @@ export class Container implements Machine, Startup {
     return inner.some((it) => it === port || this.ports.hostPorts.get(it) === port);
   }
 
+  advertise(listeners: string): Promise<void> {
+    this.advertised = listeners;
+    return this.settleAfter(() => this.events.emit('advertise'));
+  }
+
   format(clusterId: string): void {
     this.clusterId ??= clusterId;
   }
@@ -201,6 +207,7 @@ export class Container implements Machine, Startup {
     const { warn, onServing } = this.settings;
     const variables = new Map(given);
     if (this.clusterId !== null) variables.set('CLUSTER_ID', this.clusterId);
+    if (this.advertised !== null) variables.set('KAFKA_ADVERTISED_LISTENERS', this.advertised);
     const launch = async (): Promise<ContainerBroker> => {
       signal.throwIfAborted();
       const plan = words ? planRedpanda(words, this, warn) : planKafka(variables, this, warn);
@@ -217,7 +224,8 @@ export class Container implements Machine, Startup {
     onServing();
     for (const line of broker.plan.readyLines) this.log.write(1, `${line}\n`);
     this.events.emit('settled');
-    const ending = await Promise.race([broker.ended, once(signal, 'abort')]);
+    const ending = await Promise.race([broker.ended, once(this.events, 'advertise', { signal })]);
+    if (Array.isArray(ending)) return this.runBroker(given, words);
     if (!(ending instanceof Error)) return;
     warn(`the broker has failed: ${ending.message}`);
     this.stop(1);

@@ -15,6 +15,8 @@ export type Machine = {
   toolAddress(): string | null;
   /** Returns whether a port of the container, or a published one, leads to the broker. */
   isKafkaPort(port: number): boolean;
+  /** Restarts the running broker from its data, with other advertised listeners. */
+  advertise(listeners: string): Promise<void>;
 };
 
 /** What only the container's main process can do. */

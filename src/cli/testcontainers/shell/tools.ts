@@ -23,6 +23,7 @@ type Words = readonly string[];
 
 /** The client properties that can name a file, or a server other than the broker. */
 const OUTSIDE_PROPERTY = /^(?:ssl\.|sasl\.|config\.providers|bootstrap\.controllers)|\.url$/;
+const NEW_LISTENERS = /^--add-config=advertised\.listeners=\[([^\]]+)\]$/;
 /** The options of `rpk` that are passed on. None of them names a file or a server. */
 const RPK_OPTION = new RegExp(
   '^(?:-[Hcefgknoprwz]|-[npr]?\\d+|--(?:acks|compression|delete|exit-when-healthy|format|group|header|' +
@@ -50,6 +51,12 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
     const isProperty = /prop/.test(option) && text !== undefined;
     return `--${option}=${isProperty ? `${key}=${ownProperty(key.trim(), text, process)}` : value}`;
   });
+  // Java's module before 1.18 sets the published port in this way, which only a broker with ZooKeeper allows.
+  const [listeners] = options.flatMap((it) => NEW_LISTENERS.exec(it)?.[1] ?? []);
+  if (listeners !== undefined && process.environment.has('KAFKA_ZOOKEEPER_CONNECT')) {
+    await process.machine.advertise(listeners);
+    return 0;
+  }
   return runOdradek([name, ...rest, ...options], files, process);
 }
 
