@@ -86,6 +86,9 @@ class ChaosSession {
       this.runs.push(trial);
       const added = this.findings.add(trial);
       const hasPassed = trial.outcome === 'passed';
+      // A fault excuses a failed command only if the command passes without it.
+      if (hasPassed && trial.exitStatus !== 0 && planned.every(({ seed }) => seed !== null))
+        planned.push({ seed: null, inject: null });
       const isFinal = planned.length === 1 && (hasPassed || only !== null);
       const listsFaults = hasPassed && (runCount === null || added.length > 0 || isUntested(trial));
       printNote(
