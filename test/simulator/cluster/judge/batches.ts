@@ -62,7 +62,11 @@ export function readAround(bytes: Buffer, damagedEnd: number): Batch[] {
     all.push(...batches);
     at += endPosition;
   }
-  return all;
+  // No CRC covers the base offset. Of batches at 4, 900 and 6, the second is damaged.
+  return all.filter(({ lastOffset }, i) => {
+    const [before, after] = [all[i - 1]?.lastOffset ?? -1, all[i + 1]?.baseOffset ?? Infinity];
+    return damagedEnd === 0 || lastOffset < after || after <= before;
+  });
 }
 
 /** Returns whether the bytes from `position` on are the beginning of a batch, with which a fetch response may end. */
