@@ -110,11 +110,18 @@ export class TopicAdmin {
     return this.client.getTopics(names);
   }
 
-  /** Like `describe`, with the eligible leader replicas (KIP-966). Follows the cursor through all pages. */
+  /** Like `describe`, with the eligible leader replicas (KIP-966), which are null before Kafka 3.8. Reads all pages. */
   async describeInDetail(
     names: readonly string[],
     responsePartitionLimit: number = PARTITIONS_PER_RESPONSE,
   ): Promise<TopicDetails[]> {
+    if (!(await this.client.connectionToAny()).supportsApi(describeTopicPartitions)) {
+      const unknown = { eligibleLeaderReplicas: null, lastKnownElr: null };
+      return (await (names.length === 0 ? this.list() : this.describe(names))).map((topic) => ({
+        ...topic,
+        partitions: topic.partitions.map((partition) => ({ ...partition, ...unknown })),
+      }));
+    }
     const topics: TopicDetails[] = [];
     for await (const topic of this.followCursor(names, responsePartitionLimit)) topics.push(topic);
     return topics;

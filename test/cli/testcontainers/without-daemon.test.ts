@@ -112,6 +112,7 @@ describe('exec', () => {
     const script = `set -e
       printf 'a\\nb\\n' | /opt/kafka/bin/kafka-console-producer.sh --broker-list $HOSTNAME:9092 --topic t
       kafka-delete-records ${SERVER} --offset-json-file cut.json > /dev/null
+      kafka-topics ${SERVER} --describe --topic t | grep -q 'Leader: 1'
       rpk topic consume t -n 1 -f '%o %v'`;
     expect(await run.exec(shared, script)).toEqual({ code: 0, output: '1 b' });
   });
