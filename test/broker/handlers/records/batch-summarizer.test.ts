@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import { crc32c } from '../../../../src/base/crc32c.ts';
 import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import * as header from '../../../../src/protocol/records/record-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimSummarizer } from '../../../simulator/sim-summarizer.ts';
 import {
@@ -39,6 +41,23 @@ it('appends pipelined batches in order and rejects the invalid ones, whichever h
   );
   expect(valuesOf(fetch(sim, connection, 't', 0, 1))).toEqual(keys.filter(Boolean));
   expect((sim.broker!.summarizer as SimSummarizer).hitCount).toBeGreaterThan(10);
+});
+
+it.each([
+  ['an empty LZ4 block', CompressionType.LZ4, -4, '0000008000000000'],
+  ['an empty snappy block', CompressionType.SNAPPY, undefined, '00000000'],
+])('recompresses a summarized batch with %s', (_, compressionType, end, tail) => {
+  const { sim, connection } = start();
+  const ordinary = batchOf([{ key: 'k', value: 'v' }], { compressionType });
+  const batch = Buffer.concat([ordinary.subarray(0, end), Buffer.from(tail, 'hex')]);
+  header.setBatchSizeBytes(batch, 0, batch.length);
+  header.setCrc(batch, 0, crc32c(batch, header.CRC_START, batch.length));
+  for (let offset = 1; offset <= 20; offset++) {
+    produce(sim, connection, 't', 0, batch);
+    const stored = fetch(sim, connection, 't', 0, offset).records as Buffer;
+    expect(stored.subarray(header.CRC_START)).toEqual(ordinary.subarray(header.CRC_START));
+  }
+  expect((sim.broker!.summarizer as SimSummarizer).hitCount).toBeGreaterThan(0);
 });
 
 it('closes only the connection that sends a truncated Produce request', () => {
