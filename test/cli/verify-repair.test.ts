@@ -188,3 +188,15 @@ it.each([
   sim.revive();
   expect(readCommitted(sim, sim.connect(), 't', 0)).toEqual(['one', 'two', 'plain']);
 });
+
+it('verify fails after a crash if damage has destroyed the checkpointed end of a log', async () => {
+  const sim = withSegments();
+  sim.runFor(6000);
+  const content = sim.disk.readFile(segment(8))!;
+  sim.disk.writeFileAtomic(segment(8), content.fill(0x55, batchPositions(content)[3]), true);
+  saveDisk(sim.disk);
+  expect(await verify()).toEqual({
+    exitCode: 1,
+    output: expect.stringContaining('ends at offset 11 instead of 12'),
+  });
+});

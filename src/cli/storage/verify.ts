@@ -120,8 +120,9 @@ export function verifyDirectory(path: string): VerificationResult {
     if (error !== null) problems.push({ path: failed, problem: `startup would fail: ${error}` });
   }
   // After a crash, a checkpointed offset may be ahead of a log that has lost only unflushed records.
-  for (const { topic, partition, formerEndOffset, description } of isClean ? losses : []) {
-    if (formerEndOffset > (manager.findLog(topic, partition)?.logEndOffset ?? 0))
+  for (const { topic, partition, formerEndOffset, description } of losses) {
+    const log = manager.findLog(topic, partition);
+    if ((isClean || log?.missing.hadDamagedEnd) && formerEndOffset > (log?.logEndOffset ?? 0))
       problems.push({ path: join(directory, `${topic}-${partition}`), problem: description });
   }
   const logs: LogSummary[] = [];

@@ -142,11 +142,7 @@ class LogLoader {
     findOldEpochs(this.epochs, segments, localStartOffset, logEndOffset);
     this.epochs.truncateFromStart(logStartOffset);
     this.snapshots.removeStray(segments.all.map((segment) => segment.baseOffset));
-    const producers = this.producersAtEnd(
-      recovered?.producers ?? null,
-      localStartOffset,
-      logEndOffset,
-    );
+    const producers = this.producersAtEnd(recovered?.producers, localStartOffset, logEndOffset);
     const { snapshots, epochs } = this;
     segments.active.loadIndexes();
     segments.active.rollJitterMs = jitterMs(request.config, store.prng.uint32());
@@ -337,11 +333,8 @@ class LogLoader {
   }
 
   private rebuildIndexes(segment: Segment, endOffset: number): void {
-    if (segment.sizeBytes > 0) {
-      this.warn(
-        `the indexes of segment ${segment.baseOffset} are missing or corrupt; rebuilding them`,
-      );
-    }
+    const indexes = `the indexes of segment ${segment.baseOffset}`;
+    if (segment.sizeBytes > 0) this.warn(`${indexes} are missing or corrupt; rebuilding them`);
     this.recoverFlushed(segment, endOffset);
   }
 
@@ -391,6 +384,7 @@ class LogLoader {
     for (const part of rest) this.segments.add(part);
     for (const gap of result.assumed) this.missing.note('expected', gap);
     for (const { startOffset, verdict, ...hole } of kind === 'partition' ? removed : []) {
+      this.missing.hadDamagedEnd ||= verdict === 'end' && hole.bytes === 'other';
       const gap = { startOffset, endOffset: verdict === 'end' ? endOffset : hole.endOffset };
       if (startOffset < gap.endOffset && gap.endOffset < Infinity) this.missing.note('lost', gap);
     }
@@ -483,12 +477,12 @@ class LogLoader {
    * producer than a snapshot and so deduplicates retries that were in flight at the crash.
    */
   private producersAtEnd(
-    recovered: ProducerState | null,
+    recovered: ProducerState | undefined,
     logStartOffset: number,
     logEndOffset: number,
   ): ProducerState {
     const { store, segments, snapshots, request } = this;
-    if (recovered !== null && recovered.mapEndOffset === logEndOffset) {
+    if (recovered?.mapEndOffset === logEndOffset) {
       snapshots.removeOutside(logStartOffset, logEndOffset);
       recovered.onLogStartOffset(logStartOffset, snapshots.newestOffset);
       recovered.removeExpired(request.wallMs);

@@ -78,6 +78,8 @@ export class SegmentScan {
   offer(buffer: Buffer, at: number, next: NextHeader | null): boolean {
     const { order } = this;
     if (!order.isRegular(buffer, at)) {
+      const isFirstGap = !order.hasGaps && baseOffset(buffer, at) > order.nextOffset;
+      if (isFirstGap && this.bounds.endOffset === Infinity) return false;
       if (next === null || order.findFault(buffer, at, next) !== null) return false;
     }
     this.accept(buffer, at);
@@ -103,8 +105,14 @@ export class SegmentScan {
     const { open, window } = this;
     const { cleanEndOffset } = this.bounds.evidence;
     if (open !== null && open.startOffset < cleanEndOffset) return cleanEndOffset;
-    if (open?.bytes !== 'other') return Infinity;
-    const bytes = yield* this.bytesAt(open.startBytes, window.sizeBytes - open.startBytes);
+    return yield* this.offsetAt(window.sizeBytes);
+  }
+
+  /** Returns the offset at this position if there is no gap before it, or Infinity if the open hole does not tell. */
+  private *offsetAt(positionBytes: number): Task<number> {
+    const { open } = this;
+    if (open?.bytes !== 'other') return open === null ? this.order.nextOffset : Infinity;
+    const bytes = yield* this.bytesAt(open.startBytes, positionBytes - open.startBytes);
     return open.startOffset + countOffsets(bytes);
   }
 
@@ -122,7 +130,8 @@ export class SegmentScan {
   }
 
   private *step(): Task {
-    const { window, order, positionBytes } = this;
+    const { window, order, positionBytes, bounds } = this;
+    const expected = bounds.endOffset < Infinity ? Infinity : yield* this.offsetAt(positionBytes);
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
       const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
@@ -142,9 +151,7 @@ export class SegmentScan {
       const hasNext = window.has(endBytes, HEADER_SIZE_BYTES) && magic(buffer, nextAt) === MAGIC_V2;
       const next = hasNext ? nextHeaderAt(buffer, nextAt) : null;
       const at = window.at(positionBytes);
-      const fault =
-        order.findFault(buffer, at, next) ??
-        (next === null ? this.doubtLastBatch(buffer, at) : null);
+      const fault = order.findFault(buffer, at, next) ?? this.doubtGap(at, expected, next);
       if (fault !== null) {
         const isNextIntact = fault.includesNext && (yield* this.loadBatch(endBytes)) === null;
         const nextBytes = isNextIntact ? batchSizeBytes(window.buffer, window.at(endBytes)) : 0;
@@ -155,13 +162,18 @@ export class SegmentScan {
     this.accept(window.buffer, window.at(positionBytes));
   }
 
-  /** A batch with a wrong base offset overlaps the next batch or segment. The last one of a log only leaves a gap. */
-  private doubtLastBatch(buffer: Buffer, at: number): OrderFault | null {
-    const { order, bounds } = this;
+  /** A batch with a wrong base offset overlaps the next batch or segment. The last ones of a log only leave gaps. */
+  private doubtGap(at: number, expected: number, next: NextHeader | null): OrderFault | null {
+    const { order, bounds, window } = this;
     const { evidence } = bounds;
-    const [expected, claimed] = [order.nextOffset, baseOffset(buffer, at)];
-    const endOffset = lastOffset(buffer, at) + 1;
-    if (bounds.endOffset !== Infinity || this.open !== null || claimed === expected) return null;
+    const claimed = baseOffset(window.buffer, at);
+    const endOffset = lastOffset(window.buffer, at) + 1;
+    if (claimed <= expected || (next !== null && order.hasGaps)) return null;
+    // Offsets 7, 40, 77 can be a compacted log, but hardly one whose checkpoint is 10.
+    const skipsCheckpoint = evidence.checkpointedOffsets.some(
+      (it) => expected < it && it < claimed,
+    );
+    if (next !== null && (next.baseOffset === endOffset || !skipsCheckpoint)) return null;
     let end: HoleFacts['end'] = 'claimed';
     if (evidence.checkpointedOffsets.includes(endOffset)) end = 'confirmed';
     else if (evidence.checkpointedOffsets.includes(endOffset - claimed + expected)) end = 'refuted';

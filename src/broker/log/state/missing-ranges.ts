@@ -43,6 +43,8 @@ export class MissingRanges {
   lacksFirstSegments = false;
   /** The offset that a shortened log had reached before the restart, until the replica leads or has caught up. Otherwise 0. */
   formerEndOffset = 0;
+  /** Whether startup has removed bytes from the end of the log that a power loss does not explain. */
+  hadDamagedEnd = false;
   /** Whether the last attempt to repair the damage has found no good copy. */
   hasRepairFailed = false;
   private readonly disk: Disk;

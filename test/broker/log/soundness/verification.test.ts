@@ -171,6 +171,19 @@ describe('recovery', () => {
     },
   );
 
+  it.each([7, 70])(
+    'damage to byte %i of the batch before it does not excuse a moved last batch',
+    (at) => {
+      const { disk, manager } = written(10);
+      manager.closeCleanly();
+      disk.remove('/data/.kafka_cleanshutdown');
+      flipBits(disk, `${FIRST}.log`, positionOf(disk, 8) + at, 32);
+      flipBits(disk, `${FIRST}.log`, positionOf(disk, 9) + 7, 68);
+      const { log } = reopen(disk);
+      expect([log.logEndOffset, rangesOf(log)]).toEqual([10, [[8, 10]]]);
+    },
+  );
+
   it('a checkpoint refutes a moved last batch in a segment with other gaps', () => {
     const { disk, manager, log } = written(1);
     for (const baseOffset of [2, 3, 4])
