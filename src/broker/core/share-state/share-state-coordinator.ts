@@ -214,9 +214,8 @@ function recordFor(
   switch (command.kind) {
     case 'initialize': {
       const { stateEpoch, startOffset } = command;
-      // A repeated request must not discard what was acknowledged since the first one.
-      if (state?.stateEpoch === stateEpoch && state.snapshot.startOffset === startOffset)
-        return null;
+      // An unchanged epoch and offset do not prove a retry: older group coordinators reset offsets without a new epoch.
+      // Applying a retry only delivers records again, whereas ignoring a reset would skip them.
       const value = {
         snapshotEpoch: state === undefined ? 0 : state.snapshot.snapshotEpoch + 1,
         stateEpoch,

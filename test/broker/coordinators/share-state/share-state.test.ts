@@ -91,14 +91,13 @@ describe('the state of a share group', () => {
     expect(it.ask('delete')).toMatchObject(DONE);
   });
 
-  it('a repeated initialization keeps acknowledgements, and one with a new epoch discards them', () => {
+  it('a reset to the current start offset discards acknowledgements, even without a new epoch', () => {
     const it = new Coordinator();
     const start = { stateEpoch: 1, startOffset: 10 };
     it.ask('initialize', start);
     it.ask('write', { ...start, stateBatches: [BATCH] });
-    it.ask('initialize', start);
     expect(it.ask('read')['stateBatches']).toEqual([BATCH]);
-    it.ask('initialize', { ...start, stateEpoch: 2 });
+    it.ask('initialize', start);
     expect(it.ask('read')['stateBatches']).toEqual([]);
   });
 
