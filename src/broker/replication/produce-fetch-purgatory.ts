@@ -74,7 +74,11 @@ export class ProduceFetchPurgatory {
     this.scheduleDeadline(parked.ticket, deadlineMs);
   }
 
-  parkFetch(fetch: ParkedFetch, readIds: readonly number[]): void {
+  parkFetch(
+    fetch: ParkedFetch,
+    readIds: readonly number[],
+    wakeAtMs: number = fetch.deadlineMs,
+  ): void {
     const { ticket, plan } = fetch;
     this.fetches.set(ticket, fetch);
     for (const readId of readIds) {
@@ -85,7 +89,7 @@ export class ProduceFetchPurgatory {
     // A disk read always completes and provides the response, so the fetch needs no deadline and no other wake-up.
     if (readIds.length > 0) return;
     for (const { partition } of plan.items) ticketsOf(partition, plan)?.add(ticket);
-    this.scheduleDeadline(ticket, fetch.deadlineMs);
+    this.scheduleDeadline(ticket, wakeAtMs);
   }
 
   /** Makes a parked fetch wait for memory instead of new records, of which it has enough. */

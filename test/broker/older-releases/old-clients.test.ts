@@ -9,6 +9,8 @@ import { Client } from '../../../src/client/client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { startBroker } from '../../../src/index.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { FetchResponse } from '../../../src/protocol/generated/fetch.ts';
+import { buildEndTxnMarkerBatch } from '../../../src/protocol/records/control-record.ts';
 import { decodeBatches } from '../../../src/protocol/records/decode-batch.ts';
 import { endOffsetOf } from '../../../src/testing/audit/end-offset.ts';
 import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
@@ -259,4 +261,39 @@ it('a backlog in the first partition does not starve the others of an old fetch'
       if ((it.records as Buffer).length > 0) served.add(it.partitionIndex);
   }
   expect(served).toEqual(new Set([0, 1, 2]));
+});
+
+it('an old fetch crosses a long run of markers in several ticks, even after its deadline', () => {
+  const { sim, produce } = brokerWithTopic({});
+  const { partitions, counters, wallMs } = sim.broker;
+  const markers = Buffer.concat(Array(50_000).fill(buildEndTxnMarkerBatch(true, 0, 7, 0, wallMs)));
+  partitions.find('t', 0)!.log!.appendAsLeader(markers, 0, wallMs, 'coordinator', 0);
+  produce(ONE);
+  const connection = sim.connect();
+  connection.send('Fetch', 2, fetching(0, MIB / 8));
+  const charged = [counters.decompressedBytes];
+  sim.runUntil(() => {
+    charged.push(counters.decompressedBytes);
+    return connection.replies.length > 0;
+  });
+  expect(charged.at(-1)! - charged[0]!).toBeGreaterThan(3 * MIB);
+  expect(Math.max(...charged.slice(1).map((it, i) => it - charged[i]!))).toBeLessThan(1.2 * MIB);
+  const { responses } = connection.replies[0]!.body as FetchResponse;
+  expect(consumed(responses[0]!.partitions[0]!.records as Buffer)).toMatchObject([
+    { offset: 50_000 },
+  ]);
+});
+
+it('AlterConfigs without the option removes a value that only the older release accepts', () => {
+  const { sim } = brokerWithTopic({ 'odradek.kafka.version': '3.9' }, { 'segment.bytes': '100' });
+  const segmentBytes = () => sim.broker.partitions.find('t', 0)!.config.segmentBytes;
+  expect(segmentBytes()).toBe(100);
+  sim.restart('clean', {});
+  const resources = [{ resourceType: 2, resourceName: 't', configs: [] }];
+  expect(sim.requestOnce('AlterConfigs', 2, { resources }).responses).toMatchObject([
+    { errorCode: ErrorCode.NONE },
+  ]);
+  sim.restart('clean', { 'odradek.kafka.version': '3.9' });
+  sim.requestOnce('Metadata', 1, { topics: null });
+  expect(segmentBytes()).toBe(1024 * MIB);
 });

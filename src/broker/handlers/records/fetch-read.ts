@@ -68,6 +68,7 @@ export function readPlan(
     failedCount: 0,
     mustRespond: false,
     waitsForTier: false,
+    isUnfinished: false,
     isAtEnd: plan.replicaId < 0,
     isReplicaCurrent: isReplicaCurrent(broker, plan),
     allowance,

@@ -50,6 +50,8 @@ export type PlanRead = {
   mustRespond: boolean;
   /** Whether a partition's records are in the remote tier, and not in memory yet. */
   waitsForTier: boolean;
+  /** Whether an old fetch has paused in a long run of transaction markers. The result must not be sent. */
+  isUnfinished: boolean;
   /**
    * Whether the fetcher is a consumer that has received everything up to the log end offset of every partition. It is
    * always false for a follower.

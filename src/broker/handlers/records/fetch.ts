@@ -55,6 +55,10 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     broker.logs.store.coldReads.onConsumerRequest();
     updatePressure(broker);
   }
+  if (result.isUnfinished) {
+    broker.waiting.parkFetch(fetch, result.pendingReadIds, broker.nowMs + 1);
+    return;
+  }
   const isStarved = allowance?.isStarved === true && result.sizeBytes === 0;
   if (isStarved) broker.connections.onStarved();
   if (result.waitsForTier && result.sizeBytes === 0 && !result.mustRespond && !broker.isStopping) {

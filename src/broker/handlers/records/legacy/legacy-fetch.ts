@@ -24,6 +24,8 @@ type ReadItem = (
 const FIRST_VERSION_WITH_FORMAT_1 = 2;
 /** The size before compression of the messages that one response converts. It bounds the time and the memory. */
 const WORK_BYTES_MAX = 4 * 1024 * 1024;
+/** The size of the batches without messages that one attempt skips before it lets other requests run. */
+const SKIPPED_BYTES_MAX = 1024 * 1024;
 
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
@@ -47,14 +49,16 @@ function rotated<T>(items: readonly T[], first: number): T[] {
 /** Returns a function like `readItem` that returns message sets. It serves one attempt to read a plan. */
 export function withDownConversion(readItem: ReadItem): ReadItem {
   let workBytesLeft = WORK_BYTES_MAX;
+  let skippedBytes = 0;
   return (broker, plan, asked, bytesLeft, result) => {
-    for (let item = asked; ; ) {
+    for (let item = asked; !result.isUnfinished; ) {
       const { sizeBytes } = result;
       const data = readItem(broker, plan, item, Math.min(bytesLeft, workBytesLeft), result);
       if (data === null || data.records === NO_RECORDS) return data;
       const { partition, fetchOffset } = item;
+      const readBytes = result.sizeBytes - sizeBytes;
       // While memory is scarce, the messages may not outgrow the batches that the allowance has granted.
-      const grantedBytes = result.allowance === null ? Infinity : result.sizeBytes - sizeBytes;
+      const grantedBytes = result.allowance === null ? Infinity : readBytes;
       result.sizeBytes = sizeBytes;
       try {
         if (!partition!.config.messageDownconversionEnable)
@@ -75,6 +79,9 @@ export function withDownConversion(readItem: ReadItem): ReadItem {
         if (set.length > 0 || endOffset === null || endOffset <= fetchOffset)
           return { ...data, records: set };
         item = skipTo(plan, item, endOffset);
+        skippedBytes += readBytes;
+        broker.counters.decompressedBytes += readBytes;
+        result.isUnfinished = skippedBytes >= SKIPPED_BYTES_MAX;
       } catch (error) {
         return failedPartition(
           data.partitionIndex,
@@ -82,6 +89,7 @@ export function withDownConversion(readItem: ReadItem): ReadItem {
         );
       }
     }
+    return null;
   };
 }
 
