@@ -19,6 +19,7 @@ import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { ClientInstances } from './core/telemetry/client-instances.ts';
 import { ClientMetrics } from './core/telemetry/client-metrics.ts';
 import type { BatchSummarizer } from './handlers/records/batch-summarizer.ts';
+import { RefusedBatches } from './handlers/records/refused-batches.ts';
 import { type BrokerOptions, NodeParts } from './node-parts.ts';
 import { DeleteRecordsPurgatory } from './replication/delete-records-purgatory.ts';
 import { DirectoryAssignment } from './replication/directory-assignment.ts';
@@ -66,6 +67,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly lastFetches: LastFetches;
   readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
+  readonly refusedBatches: RefusedBatches = new RefusedBatches();
   /** Null unless the broker has tiered storage. */
   readonly tier: RemoteTier | null;
   readonly groups: GroupHost;

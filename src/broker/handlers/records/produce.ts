@@ -6,6 +6,7 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   ProduceRequest,
+  ProduceRequestPartitionProduceData,
   ProduceRequestTopicProduceData,
   ProduceResponse,
   ProduceResponsePartitionProduceResponse,
@@ -193,12 +194,15 @@ function produce(
       if (partition === null) {
         hasFailed = true;
         broker.counters.refusedPartitions++;
+        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs);
         continue;
       }
       partition.traffic.producedPartitions++;
       const { records } = data;
       const isGood =
-        isOneBatch(context, data, answer) && !refuse(context, partition, refused, answer);
+        isOneBatch(context, data, answer) &&
+        !refuse(context, partition, refused, answer) &&
+        !holdBack(broker, topic, data, partition, answer);
       const requiredOffset = isGood
         ? appendRecords(broker, context, request.acks, partition, records!, verifications, answer)
         : -1;
@@ -206,6 +210,7 @@ function produce(
         hasFailed = true;
         broker.counters.refusedPartitions++;
         partition.traffic.refusedPartitions++;
+        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs);
         addLeaderHint(broker, context, partition, answer, response);
         continue;
       }
@@ -288,6 +293,21 @@ function refuse(
   const errorCode = refused.get(verificationKey(partition.topic, partition.partitionIndex));
   if (errorCode === undefined) return false;
   Object.assign(answer, produceError(errorCode, context.apiVersion));
+  return true;
+}
+
+/** Refuses a batch that would overtake a refused one, with an error that every client retries. */
+function holdBack(
+  { refusedBatches, nowMs }: RecordPorts,
+  topic: ProduceRequestTopicProduceData,
+  data: ProduceRequestPartitionProduceData,
+  { log }: Partition,
+  answer: ProduceResponsePartitionProduceResponse,
+): boolean {
+  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, log, nowMs);
+  if (errorCode === ErrorCode.NONE) return false;
+  answer.errorCode = errorCode;
+  answer.errorMessage = 'An earlier batch of this producer must be retried first';
   return true;
 }
 

@@ -29,6 +29,7 @@ import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { RemoteTier } from '../../tiering/remote-tier.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 import type { BatchSummarizer } from './batch-summarizer.ts';
+import type { RefusedBatches } from './refused-batches.ts';
 
 export interface RecordPorts extends HandlerPorts {
   readonly tickets: TicketOpener<RecordFollowUp>;
@@ -46,6 +47,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
   readonly redeliveries: Redeliveries;
+  readonly refusedBatches: RefusedBatches;
   readonly produceWatch: ProduceCounters;
   /** The transaction coordinator. Produce uses it to verify that a partition belongs to a producer's transaction. */
   readonly transactions: TransactionHost;
