@@ -83,6 +83,7 @@ export function decompress(
   maxOutputBytes: number,
   scratch: Scratch | null = null,
 ): Buffer {
+  if (scratch !== null) scratch.blockDefect = null;
   switch (type) {
     case CompressionType.NONE:
       if (input.length > maxOutputBytes) throw tooLarge(maxOutputBytes);

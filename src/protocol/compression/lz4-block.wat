@@ -2,6 +2,8 @@
 ;; lz4-block-code.ts holds what `npx -p wabt wat2wasm lz4-block.wat` makes of it, and this file's hash.
 (module
   (memory (export "memory") 4)
+  ;; Set by `decode`: 1 if fewer than 5 literals follow the block's last match, or that match starts in the last 12 bytes of the room.
+  (global $hasLateMatch (export "hasLateMatch") (mut i32) (i32.const 0))
 
   ;; The block is [$in, $inEnd); its output begins at $out and may reach $outEnd, and its matches back to $base. Answers where
   ;; the output ends, or: -1 the block ends inside a sequence, -2 a match goes back too far, -3 there is no room.
@@ -9,7 +11,7 @@
   (func (export "decode")
     (param $in i32) (param $inEnd i32) (param $base i32) (param $out i32) (param $outEnd i32)
     (result i32)
-    (local $token i32) (local $length i32) (local $from i32) (local $end i32) (local $more i32)
+    (local $token i32) (local $length i32) (local $from i32) (local $end i32) (local $more i32) (local $match i32)
     (loop $sequence
       (if (i32.ge_u (local.get $in) (local.get $inEnd)) (then (return (i32.const -1))))
       (local.set $token (i32.load8_u (local.get $in)))
@@ -41,9 +43,18 @@
         (local.set $from (i32.add (local.get $from) (i32.const 16)))
         (br_if $copy (i32.lt_u (local.get $out) (local.get $end))))
       (local.set $out (local.get $end))
-      (if (i32.eq (local.get $in) (local.get $inEnd)) (then (return (local.get $out))))
+      (if (i32.eq (local.get $in) (local.get $inEnd))
+        (then
+          (global.set $hasLateMatch
+            (i32.and
+              (i32.ne (local.get $match) (i32.const 0))
+              (i32.or
+                (i32.lt_u (local.get $length) (i32.const 5))
+                (i32.lt_u (i32.sub (local.get $outEnd) (local.get $match)) (i32.const 12)))))
+          (return (local.get $out))))
 
       ;; match
+      (local.set $match (local.get $out))
       (if (i32.lt_u (i32.sub (local.get $inEnd) (local.get $in)) (i32.const 2))
         (then (return (i32.const -1))))
       (local.set $more (i32.load16_u (local.get $in)))

@@ -60,7 +60,7 @@ export function decompressLz4Frame(
 ): Buffer {
   const header = readHeader(input);
   return outputOfCodec(Lz4Memory, scratch, (memory) =>
-    memory.view(0, decodeBlocks(input, header, maxOutputBytes, memory)),
+    memory.view(0, decodeBlocks(input, header, maxOutputBytes, memory, scratch)),
   );
 }
 
@@ -70,6 +70,7 @@ function decodeBlocks(
   header: FrameHeader,
   maxOutputBytes: number,
   memory: Lz4Memory,
+  scratch: Scratch | null,
 ): number {
   const { blockSizeBytesMax, independentBlocks } = header;
   let position = header.blocksStart;
@@ -95,6 +96,8 @@ function decodeBlocks(
     } else {
       const base = independentBlocks ? out : 0;
       out = memory.decode(input, position, blockEnd, base, out, blockSizeBytesMax);
+      if (scratch !== null && memory.hasLateMatch)
+        scratch.blockDefect = 'an LZ4 block has a match too close to its end';
     }
     if (out > maxOutputBytes) {
       throw new CompressionError('tooLarge', `lz4: more than ${maxOutputBytes} bytes`);

@@ -7,6 +7,7 @@ import { CompressionError } from './compression-error.ts';
 import { LZ4_BLOCK_CODE } from './lz4-block-code.ts';
 
 type Functions = {
+  readonly hasLateMatch: { readonly value: number };
   decode(input: number, inputEnd: number, base: number, output: number, outputEnd: number): number;
 };
 
@@ -19,6 +20,11 @@ const faults: Readonly<Record<number, string>> = {
 export class Lz4Memory extends CodecMemory<Functions> {
   constructor() {
     super('lz4', LZ4_BLOCK_CODE);
+  }
+
+  /** Whether the block that was decoded last has a match closer to its end than Java's decoder allows. */
+  get hasLateMatch(): boolean {
+    return this.exports.hasLateMatch.value !== 0;
   }
 
   /** Appends an uncompressed block and returns the new end of the output. */

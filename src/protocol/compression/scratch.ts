@@ -12,6 +12,8 @@ const SIZE_BYTES_MIN = 64 * 1024;
 const CODEC_MEMORY_BYTES_MAX = 8 * 1024 * 1024;
 
 export class Scratch {
+  /** Why Java's decoder cannot read the last input, if only decoding its blocks reveals that. */
+  blockDefect: string | null = null;
   private kept: Buffer | null;
   /** The WebAssembly memories of the codecs that have been used, by their class. */
   readonly codecMemories: Map<new () => CodecMemory, CodecMemory>;

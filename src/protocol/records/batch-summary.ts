@@ -30,7 +30,7 @@ export function summarizeBatch(batch: Buffer, cursor: RecordCursor): BatchSummar
   if (timestampType(batch, 0) !== TimestampType.CREATE_TIME) return null;
   try {
     cursor.reset(batch, 0, SCRATCH_BYTES_MAX);
-    return summarizeRecords(cursor);
+    return cursor.scratch?.blockDefect ? null : summarizeRecords(cursor);
   } catch (error) {
     if (error instanceof CompressionError || error instanceof ProtocolError) return null;
     throw error;

@@ -28,14 +28,25 @@ export function findFrameDefect(batch: Buffer): string | null {
   }
 }
 
-/** Returns a valid batch with its records compressed again: by the same codec, or by gzip if the platform lacks that. */
-export function recompress(batch: Buffer, decompressedBytesMax: number): Buffer {
+/**
+ * Returns a valid batch with its records compressed again: by the same codec, or by gzip if the platform lacks that or
+ * the batch would exceed `sizeBytesMax`. Returns null if it does so with gzip too.
+ */
+export function recompress(
+  batch: Buffer,
+  decompressedBytesMax: number,
+  sizeBytesMax: number,
+): Buffer | null {
   const source = compressionType(batch, 0) as CompressionType;
-  const target = canCompress(source) ? source : CompressionType.GZIP;
   const records = decompress(source, batch.subarray(HEADER_SIZE_BYTES), decompressedBytesMax);
-  const output = Buffer.concat([batch.subarray(0, HEADER_SIZE_BYTES), compress(target, records)]);
-  setAttributes(output, 0, attributes(batch, 0) - source + target);
-  setBatchSizeBytes(output, 0, output.length);
-  setCrc(output, 0, crc32c(output, CRC_START, output.length));
-  return output;
+  for (const target of [source, CompressionType.GZIP]) {
+    if (!canCompress(target)) continue;
+    const output = Buffer.concat([batch.subarray(0, HEADER_SIZE_BYTES), compress(target, records)]);
+    if (output.length > sizeBytesMax) continue;
+    setAttributes(output, 0, attributes(batch, 0) - source + target);
+    setBatchSizeBytes(output, 0, output.length);
+    setCrc(output, 0, crc32c(output, CRC_START, output.length));
+    return output;
+  }
+  return null;
 }

@@ -123,7 +123,7 @@ export class RecordCursor {
   skimmedMaxTimestamp: number;
   skimmedIndexOfMax: number;
 
-  private readonly scratch: Scratch | null;
+  readonly scratch: Scratch | null;
   private start: number;
   private position: number;
   private end: number;

@@ -71,6 +71,7 @@ export function validateBatch(
   summaries: SummarySource | null = null,
 ): ErrorCode {
   result.isRebuilt = false;
+  result.blockDefect = null;
   result.decompressedBytes = 0;
   result.errorMessage = null;
   result.reason = null;
@@ -205,6 +206,8 @@ function validateRecords(
     return fail(errorCode, result.errorMessage, result);
   }
   const rebuildAs = inOrder && source === target ? null : target;
+  if (isCompressed && rebuildAs === null)
+    result.blockDefect = result.cursor.scratch?.blockDefect ?? null;
   return prepareOutput(buffer, position, rebuildAs, options, wallMs, result);
 }
 

@@ -56,6 +56,8 @@ export class ValidationResult {
   /** The wall time when the topic's timestamp type is LogAppendTime, else -1. */
   logAppendTimeMs: number;
   isRebuilt: boolean;
+  /** The `Scratch.blockDefect` of `output`. */
+  blockDefect: string | null;
   /**
    * The decompressed size of the batch's records; 0 if the batch is uncompressed or was rejected before decompression.
    * If decompression fails, the value is the size limit, `decompressedBytesMax`.
@@ -81,6 +83,7 @@ export class ValidationResult {
     this.offsetOfMaxTimestamp = -1;
     this.logAppendTimeMs = NO_TIMESTAMP;
     this.isRebuilt = false;
+    this.blockDefect = null;
     this.decompressedBytes = 0;
     this.recordErrors = [];
     this.hasTimestampErrors = false;

@@ -1,13 +1,24 @@
 /** Input that Apache Kafka 4.4 refuses. Java's decoders fail on each of these frames, or return a part of it. */
+
+import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { CompressionType, compress } from '../../../src/protocol/compression/compression.ts';
+import {
+  CompressionType,
+  compress,
+  decompress,
+} from '../../../src/protocol/compression/compression.ts';
+import { Scratch } from '../../../src/protocol/compression/scratch.ts';
 import { xxHash32 } from '../../../src/protocol/compression/xxhash32.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { summarizeBatch } from '../../../src/protocol/records/batch-summary.ts';
 import { findFrameDefect } from '../../../src/protocol/records/recompress.ts';
 import * as header from '../../../src/protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
+import { RecordCursor } from '../../../src/protocol/records/record-cursor.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
 
 const { SNAPPY, LZ4, ZSTD } = CompressionType;
 const ZERO = Buffer.alloc(4);
@@ -33,6 +44,27 @@ function lz4(flags: number, ...blocks: Buffer[]): Buffer {
 }
 
 const RECORDS = batchOf(1).subarray(header.HEADER_SIZE_BYTES);
+
+/** Encodes `bytes` as one LZ4 block: `head` literals, a match at `distance`, and `tail` literals. */
+function lz4Match(bytes: Buffer, head: number, distance: number, tail: number): Buffer {
+  const more = (n: number) =>
+    n < 15 ? [] : [...Array(Math.floor((n - 15) / 255)).fill(255), (n - 15) % 255];
+  const match = bytes.length - head - tail - 4;
+  const block = join(
+    [0xf0 | Math.min(match, 15), ...more(head)],
+    bytes.subarray(0, head),
+    [distance, distance >> 8, ...more(match), tail << 4],
+    bytes.subarray(bytes.length - tail),
+  );
+  return join(lz4(0x60).subarray(0, -4), int32(block.length), block, ZERO);
+}
+
+function withFrame(codec: CompressionType, frame: Buffer): Buffer {
+  const batch = join(batchOf(1, codec).subarray(0, header.HEADER_SIZE_BYTES), frame);
+  header.setBatchSizeBytes(batch, 0, batch.length);
+  header.setCrc(batch, 0, crc32c(batch, header.CRC_START, batch.length));
+  return batch;
+}
 
 /** The trailing skippable frame selects the same decoder on every Node version. */
 function zstd(windowLog: number): Buffer {
@@ -65,16 +97,15 @@ it.each([
   ['linked LZ4 blocks', LZ4, lz4(0x40, RECORDS)],
   ['an empty LZ4 block', LZ4, lz4(0x60, join(), RECORDS)],
   ['a missing LZ4 checksum', LZ4, lz4(0x64, RECORDS)],
+  ['four final LZ4 literals', LZ4, lz4Match(RECORDS, 20, 1, 4)],
+  ['no final LZ4 literal', LZ4, lz4Match(RECORDS, 20, 1, 0)],
   ['an empty snappy block', SNAPPY, join(compress(SNAPPY, RECORDS), ZERO)],
   ['a zstd window of 256 MiB', ZSTD, zstd(28)],
   ['a zstd block beyond its window', ZSTD, zstd(10)],
 ])('a batch with %s is stored with ordinary frames, and causes a warning', (_, codec, frame) => {
   const { sim, produce } = brokerWithTopic();
   const ordinary = batchOf(1, codec);
-  const batch = join(ordinary.subarray(0, header.HEADER_SIZE_BYTES), frame);
-  header.setBatchSizeBytes(batch, 0, batch.length);
-  header.setCrc(batch, 0, crc32c(batch, header.CRC_START, batch.length));
-  expect(produce(batch)).toBe(ErrorCode.NONE);
+  expect(produce(withFrame(codec, frame))).toBe(ErrorCode.NONE);
   const topics = [{ topic: 't', partitions: [{ partitionMaxBytes: 1e6 }] }];
   expect(sim.requestOnce('Fetch', 11, { topics }).responses[0]!.partitions[0]!.records).toEqual(
     ordinary,
@@ -86,7 +117,61 @@ it.each([SNAPPY, LZ4, ZSTD])('codec %i compresses many blocks without a defect',
   expect(findFrameDefect(batchOf(1, codec, 5_000_000))).toBeNull();
 });
 
-it('a quota of NaN is accepted with a warning', () => {
+it('an LZ4 block with a late match gets no summary, which would bypass its repair', () => {
+  const cursor = new RecordCursor(new Scratch());
+  const full = batchOf(1, 0, 65_525).subarray(header.HEADER_SIZE_BYTES);
+  expect(full).toHaveLength(65_536);
+  const frames = [
+    lz4Match(RECORDS, 20, 1, 4),
+    lz4Match(RECORDS, 20, 1, 5),
+    lz4Match(full, 65_525, 1, 5),
+    lz4Match(full, 65_524, 1, 5),
+  ];
+  expect(frames.map((it) => summarizeBatch(withFrame(LZ4, it), cursor) === null)).toEqual([
+    true,
+    false,
+    true,
+    false,
+  ]);
+});
+
+it.each([
+  ['with gzip', 'base64', CompressionType.GZIP, 'recompressing'],
+  ['unchanged', 'latin1', LZ4, 'Java consumers cannot read'],
+] as const)(
+  'a batch that would outgrow segment.bytes is stored %s',
+  (_, encoding, codec, warning) => {
+    const noise = createHash('shake256', { outputLength: 2000 }).digest().toString(encoding);
+    const builder = new RecordBatchBuilder({});
+    builder.append(1, null, join(Buffer.from(noise, 'latin1'), Buffer.alloc(1000)));
+    const records = builder.build().subarray(header.HEADER_SIZE_BYTES);
+    const batch = withFrame(LZ4, lz4Match(records, records.length - 1000, 1, 0));
+    const { sim, produce } = brokerWithTopic({
+      'odradek.kafka.version': '3.9',
+      'log.segment.bytes': `${batch.length}`,
+    });
+    expect(produce(batch)).toBe(ErrorCode.NONE);
+    const topics = [{ topic: 't', partitions: [{ partitionMaxBytes: 1e6 }] }];
+    const stored = sim.requestOnce('Fetch', 11, { topics }).responses[0]!.partitions[0]!
+      .records as Buffer;
+    expect(header.compressionType(stored, 0)).toBe(codec);
+    expect(decompress(codec, stored.subarray(header.HEADER_SIZE_BYTES), 1e6)).toEqual(records);
+    expect(sim.linesWith(warning)).toHaveLength(1);
+  },
+);
+
+it('a voter is unregistered with a warning', () => {
+  const cluster = new SimCluster().start();
+  const { nodeId, sim } = cluster.findController()!;
+  const controllerId = (nodeId % 3) + 1;
+  cluster.runUntil(() => sim.broker.image.controllers.has(controllerId), 'the registration');
+  expect(requestNode(cluster, nodeId, 'UnregisterController', 0, { controllerId }).errorCode).toBe(
+    ErrorCode.NONE,
+  );
+  expect(sim.linesWith('unregistering a voter')).toHaveLength(1);
+});
+
+it('a quota of NaN is accepted with a rate-limited warning', () => {
   const sim = new SimBroker();
   const entries = [
     {
@@ -97,7 +182,10 @@ it('a quota of NaN is accepted with a warning', () => {
   expect(sim.requestOnce('AlterClientQuotas', 1, { entries }).entries).toMatchObject([
     { errorCode: ErrorCode.NONE },
   ]);
-  expect(sim.linesWith('Apache Kafka would refuse')).toHaveLength(1);
+  for (let i = 0; i < 20; i++) sim.requestOnce('AlterClientQuotas', 1, { entries });
+  expect(
+    sim.linesWith('Apache Kafka would refuse').filter((it) => it.level === 'warn'),
+  ).toHaveLength(10);
 });
 
 it.each([

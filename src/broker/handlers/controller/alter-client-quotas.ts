@@ -21,7 +21,11 @@ export function handleAlterClientQuotas(
     .find((it) => !it.remove && Number.isNaN(it.value));
   if (op !== undefined) {
     const fields = { quota: op.key, client: clientId };
-    broker.logger.warn('a quota of NaN means no limit; Apache Kafka would refuse it', fields);
+    broker.refusals.warn(
+      broker.nowMs,
+      'a quota of NaN means no limit; Apache Kafka would refuse it',
+      fields,
+    );
   }
   broker.controller.submit({ kind: 'alterClientQuotas', ticket, request });
 }

@@ -1,5 +1,6 @@
 /** The dependencies of the controller handlers: this node's controller and its quorum. */
 
+import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { ControllerHost } from '../../controller/controller-host.ts';
 import type { FindKeyStoreProblem } from '../../core/config/tls-change.ts';
@@ -13,4 +14,5 @@ export interface ControllerPorts extends HandlerPorts {
   readonly controller: ControllerHost;
   readonly quorum: QuorumHost;
   readonly quotas: QuotaHost;
+  readonly refusals: RateLimitedWarnings;
 }

@@ -22,5 +22,12 @@ export function handleUnregisterController(
   request: UnregisterControllerRequest,
 ): void {
   const { ticket } = context;
+  const { controllerId } = request;
+  // Kafka refuses this after 4.4.0 (KAFKA-20865). It is safe here, because UpdateFeatures checks the current voters.
+  if (controllerId !== broker.nodeId && broker.quorum.voterIds.includes(controllerId)) {
+    const message =
+      'unregistering a voter blocks feature upgrades until it registers again or leaves the quorum';
+    broker.refusals.warn(broker.nowMs, message, { controllerId });
+  }
   broker.controller.submit({ kind: 'unregisterController', ticket, request });
 }

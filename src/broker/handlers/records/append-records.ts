@@ -94,7 +94,7 @@ function append(
   if (errorCode === ErrorCode.NONE && broker.schemas.isEnabled) {
     errorCode = checkSchemas(broker, partition, records, validation);
   }
-  errorCode ||= repairFrames(broker, context, validationOptions, validation);
+  if (errorCode === ErrorCode.NONE) repairFrames(broker, context, validationOptions, validation);
   if (errorCode !== ErrorCode.NONE) {
     answer.errorCode = errorCode;
     answer.errorMessage = validation.errorMessage;

@@ -1,9 +1,7 @@
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { findFrameDefect, recompress } from '../../../protocol/records/recompress.ts';
-import {
-  fail,
-  type ValidationOptions,
-  type ValidationResult,
+import type {
+  ValidationOptions,
+  ValidationResult,
 } from '../../../protocol/records/validation-result.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { RecordPorts } from './record-ports.ts';
@@ -17,18 +15,18 @@ export function repairFrames(
   { clientId }: RequestContext,
   options: ValidationOptions,
   result: ValidationResult,
-): ErrorCode {
-  const reason = findFrameDefect(result.output);
-  if (reason === null) return ErrorCode.NONE;
-  const fields = { partition: options.topicPartition, client: clientId, reason };
-  broker.refusals.warn(
-    broker.nowMs,
-    'recompressing a batch that Apache Kafka would refuse',
-    fields,
-  );
+): void {
+  const reason = result.blockDefect ?? findFrameDefect(result.output);
+  if (reason === null) return;
   // The tick's budget counts the second decompression and the compression.
   broker.counters.decompressedBytes += 2 * result.decompressedBytes;
-  result.output = recompress(result.output, options.decompressedBytesMax);
-  if (result.output.length <= GROWTH_MAX * options.maxMessageBytes) return ErrorCode.NONE;
-  return fail(ErrorCode.MESSAGE_TOO_LARGE, 'the batch is too large after recompression', result);
+  const sizeBytesMax = Math.min(GROWTH_MAX * options.maxMessageBytes, options.segmentBytes);
+  const repaired = recompress(result.output, options.decompressedBytesMax, sizeBytesMax);
+  const message =
+    repaired === null
+      ? 'accepting a batch that Java consumers cannot read; raise max.message.bytes and segment.bytes to have such batches recompressed'
+      : 'recompressing a batch that Apache Kafka would refuse';
+  const fields = { partition: options.topicPartition, client: clientId, reason };
+  broker.refusals.warn(broker.nowMs, message, fields);
+  result.output = repaired ?? result.output;
 }

@@ -145,10 +145,12 @@ describe('UpdateFeatures', () => {
     update(controller, { 'metadata.version': 33 });
     expect(update(controller, { 'share.version': 2 }).errorMessage).toContain('Controller 3');
     controller.voterIds = [1, 3];
-    expect(unregister()).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
-    controller.voterIds = [1];
     expect(unregister()).toMatchObject({ errorCode: ErrorCode.NONE });
     expect(controller.kinds()).toEqual(['UnregisterControllerRecord']);
+    expect(update(controller, { 'share.version': 2 }).errorMessage).toContain(
+      'controller 3 has not registered',
+    );
+    controller.voterIds = [1];
     expect(update(controller, { 'share.version': 2 }).errorCode).toBe(ErrorCode.NONE);
     expect(unregister()).toMatchObject({ errorCode: ErrorCode.CONTROLLER_ID_NOT_REGISTERED });
   });

@@ -211,7 +211,7 @@ export function decideRegisterController(
 
 /** Removes the registration of a controller that has left, so that its features no longer hold back an upgrade. */
 export function decideUnregisterController(
-  { image, config, voterIds }: ControllerContext,
+  { image, config }: ControllerContext,
   controllerId: number,
   records: MetadataRecord[],
 ): ApiError {
@@ -226,11 +226,6 @@ export function decideUnregisterController(
   if (!image.controllers.has(controllerId)) {
     const message = `Controller ID ${controllerId} is not currently registered.`;
     return apiError(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, message);
-  }
-  // The registration of a voter holds back the feature levels that it does not support (KAFKA-20865).
-  if (voterIds.includes(controllerId)) {
-    const message = `Controller ID ${controllerId} is a voter. Remove it from the quorum first.`;
-    return apiError(ErrorCode.INVALID_REQUEST, message);
   }
   records.push({ kind: 'UnregisterControllerRecord', controllerId });
   return NO_ERROR;
