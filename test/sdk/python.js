@@ -8,8 +8,9 @@ import { checkRun, samplesOf, untilStopped } from './workspace.js';
 
 const SOURCES = join(root, 'src/sdk/python');
 const FOLDERS = ['docs/examples/python', 'test/sdk/python'];
-/** Folders whose Python code is linted here, and run by other suites. */
+/** Python code that is linted here, and run by other suites. */
 const LINTED_ONLY = ['test/connect/suite', 'test/bench/hosts'];
+const LINTED_FILES = ['test/clients/python/relay.py'];
 let environment;
 
 /** Installs the wheel and the tools into a virtual environment once. Resolves to a function that runs its commands. */
@@ -39,12 +40,13 @@ export const pythonCases = {
   async 'ruff and mypy --strict'(workspace) {
     const run = await python(workspace);
     const config = join(SOURCES, 'pyproject.toml');
-    for (const cwd of [
-      SOURCES,
-      ...[...FOLDERS, ...LINTED_ONLY].map((folder) => join(root, folder)),
+    for (const [cwd, ...files] of [
+      [SOURCES],
+      ...[...FOLDERS, ...LINTED_ONLY].map((folder) => [join(root, folder)]),
+      [root, ...LINTED_FILES],
     ]) {
-      await run('ruff', ['check', '--no-cache', '--config', config], { cwd });
-      await run('ruff', ['format', '--no-cache', '--config', config, '--diff'], { cwd });
+      await run('ruff', ['check', '--no-cache', '--config', config, ...files], { cwd });
+      await run('ruff', ['format', '--no-cache', '--config', config, '--diff', ...files], { cwd });
     }
     const cache = temporaryDirectory('mypy');
     await run('mypy', ['--cache-dir', cache, 'odradek', join(root, FOLDERS[0], 'billing.py')], {

@@ -3,6 +3,7 @@
 The first argument names its mistake, or is `none`. Further arguments are consumer settings, as NAME=VALUE.
 It ends when it has handled the last of the ten records in both partitions.
 """
+
 import contextlib
 import os
 import sys
