@@ -26,8 +26,7 @@ function output(audit: Audit, topic: string, text: string, errorCode: number | n
 }
 
 /** Plays the steps of one group on one partition, such as `write 10, join a, fetch 0 10, send bills b, commit 10`. */
-function play(script: string): string[] {
-  const audit = new Audit();
+function play(script: string, audit = new Audit()): string[] {
   const history = audit.partitions.of(NAME);
   let [memberId, end, isCompacted] = ['', 0, false];
   const commitOf = (offset: string) => {
@@ -214,3 +213,15 @@ it.each([
     expect(audit.report(0).losses[0]!.fix).toContain(fix);
   },
 );
+
+it.each([
+  ['goes on', 'fail b, commit 2, send bills c, commit 3', 1],
+  ['commits once more', 'fail b, commit 2', 1],
+  ['commits no more', 'fail b, send bills c', 0],
+  ['commits only what it has written', 'send bills b, fail c, commit 2', 0],
+  ['writes a dead letter', 'fail b, send dlq b, commit 2', 0],
+])('gaps of a relay that %s after a failed write, and stops early', (_, script, count) => {
+  const audit = new Audit();
+  expect(play(`${ALL}, send bills a, commit 1, ${script}`, audit)).toEqual([]);
+  expect(audit.report(0).gaps).toHaveLength(count);
+});

@@ -108,8 +108,8 @@ export class RelationCheck {
   gaps(): string[] {
     const { input, field } = this.relation;
     const option = `--expect-${field}s`;
-    if (this.hasDeletedOutput)
-      return [`${option} skipped ${input}, because output records were deleted`];
+    if (this.hasDeletedOutput && this.missing.size > 0)
+      return [`${option} skipped ${input}, because output records were deleted or compacted`];
     if (this.nullCount > 0)
       return [
         `${option} skipped ${formatCount(this.nullCount, 'record')} of ${input} without a ${field}`,
@@ -186,6 +186,7 @@ export class RelationCheck {
             `--expect-${relation.field}s compares at most ${numberText(DISTINCT_MAX)} ${relation.field}s`,
           );
       }
+      this.hasDeletedOutput ||= reader.takeGap(place) && name !== relation.input;
       this.positions.set(topicPartitionKey(place), reader.position(place)!);
     }
   }

@@ -47,6 +47,19 @@ export function isCommitted({ inputs }: OpenWrite): boolean {
   return inputs.every(({ progress, end }) => progress.hasCommitted(end));
 }
 
+/** Returns whether a group has committed more since a write was refused, but not all that it had fetched. */
+export function isPartlyCommitted(write: OpenWrite): boolean {
+  const { errorCode, transaction, inputs } = write;
+  if (errorCode === null || transaction?.isCommitted === false || isCommitted(write)) return false;
+  return inputs.some(({ progress, committed }) => progress.committed > committed);
+}
+
+/** Returns whether neither outputs nor dead letters account for `inputCount` committed records. */
+export function mayBeDropped({ output, others }: OpenWrite, inputCount: number): boolean {
+  if (inputCount === 0 || [...others].some((it) => holdsDeadLetters(it, output))) return false;
+  return output.storedCount === 0 || output.storedCount % inputCount !== 0;
+}
+
 /**
  * Judges a refused write whose input is committed. An application may rebuild a record for its retry, so content alone
  * proves nothing. Most write a fixed number of records for each of their `inputCount` inputs, and then the counts decide.

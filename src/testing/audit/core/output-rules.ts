@@ -18,6 +18,8 @@ import {
   fateOf,
   type Input,
   isCommitted,
+  isPartlyCommitted,
+  mayBeDropped,
   type OpenWrite,
   type Output,
 } from './open-write.ts';
@@ -79,7 +81,10 @@ export class OutputRules {
   }
 
   gaps(): string[] {
-    return this.judge('unknown').map(
+    const partial = this.open.filter(
+      (it) => isPartlyCommitted(it) && mayBeDropped(it, this.committedInputCount(it)),
+    );
+    return [...this.judge('unknown'), ...partial].map(
       ({ name }) => `the audit cannot tell whether a failed write to ${name.topic} was given up`,
     );
   }
