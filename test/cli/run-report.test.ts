@@ -64,3 +64,19 @@ it('a client id stays text in XML, in annotations and in the job summary', () =>
     '::error title=Odradek%3A a%2Cb%3A%3Ac::<b>"&\\x00%25%0A%0A::error::x',
   ]);
 });
+
+it.each([
+  ['passes', 0, false, 1, 1],
+  ['fails without having waited for any slow write', 1, true, 1, 1],
+  ['fails after it has waited for slow writes', 1, false, 1, 0],
+  ['reaches its time limit', 1, true, 100, 0],
+])(
+  'notFlushed under slowAck, if the command %s',
+  (_, exitStatus, isLastWrite, durationMs, count) => {
+    const audit = { losses: [], risks: [{ kind: 'notFlushed', clientId: 'shop' }] };
+    const observed = { faults: [{ clientId: 'shop', isLastWrite }], audit };
+    const plan = { chaos: { kind: 'slowAck' }, limitMs: 100 };
+    const run = { observed, exitStatus, durationMs, problem: null };
+    expect(trialOf(run as never, plan as never).audit.risks).toHaveLength(count);
+  },
+);

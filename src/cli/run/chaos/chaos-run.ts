@@ -34,7 +34,7 @@ export async function runWithChaos(
   settings: RunSettings,
   chaos: ChaosSettings,
 ): Promise<void> {
-  beginReport(settings.audit!);
+  beginReport(settings.audit!, chaos.kinds);
   const session = new ChaosSession(command, settings, chaos);
   try {
     await session.runSeeds();

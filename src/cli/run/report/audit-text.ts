@@ -28,7 +28,9 @@ export function verdictLine(verdict: Verdict): string {
       ? counts
       : [...(hasFindings ? counts : []), `not tested, because ${untested}`];
   const traffic = `${formatCount(producedRecords, 'record')} sent, ${numberText(fetchedRecords)} fetched`;
-  return `odradek audit: ${parts.join(', ')} (${traffic})`;
+  const runCount = verdict.chaos?.runs.length ?? 1;
+  const scope = runCount > 1 ? ` in one of ${numberText(runCount)} runs` : '';
+  return `odradek audit: ${parts.join(', ')} (${traffic}${scope})`;
 }
 
 /** Lists the findings by kind, each kind with its fixes. */

@@ -3,14 +3,18 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { messageOf } from '../../../base/error-message.ts';
 import { UserError } from '../../../base/user-error.ts';
-import { printJson, printNote } from '../../output.ts';
+import type { ChaosKind } from '../../../testing/chaos/core/chaos-kinds.ts';
+import { printableText, printJson, printNote } from '../../output.ts';
 import type { AuditSettings } from '../audit-options.ts';
 import { auditLines, verdictLine } from './audit-text.ts';
 import { gitHubAnnotations, gitHubSummary, junitXml } from './ci-formats.ts';
+import { acceptWarnings, failOnWarnings } from './option-warnings.ts';
 import { checksOf, type Verdict } from './verdict.ts';
 
 /** Fails early if the JUnit file cannot be written, and keeps an earlier report from standing for a run that breaks off. */
-export function beginReport({ junitFile }: AuditSettings): void {
+export function beginReport(settings: AuditSettings, injected: readonly ChaosKind[] = []): void {
+  const { junitFile } = settings;
+  warn(failOnWarnings(settings, injected));
   const check = { title: 'failed run', text: 'odradek run did not finish', fails: true };
   if (junitFile !== null) write(junitFile, junitXml([check], check.text), 'w');
 }
@@ -28,6 +32,7 @@ export async function publishReport(
   const { failOn, isJson, junitFile, isGitHub } = settings;
   const checks = checksOf(verdict, failure, failOn);
   const fails = checks.some((it) => it.fails);
+  warn(acceptWarnings(settings, verdict));
   if (isJson) printJson(verdict);
   else printNote([...auditLines(verdict), ...lastLines].join('\n'));
   if (fails && failure === null && verdict.losses.length === 0)
@@ -41,6 +46,10 @@ export async function publishReport(
   for (const stream of [process.stdout, process.stderr])
     await new Promise((resolve) => stream.write('', resolve));
   return fails;
+}
+
+function warn(warnings: readonly string[]): void {
+  for (const warning of warnings) printNote(`odradek: ${printableText(warning)}`);
 }
 
 function write(file: string, text: string, flag: 'w' | 'a'): void {

@@ -12,6 +12,8 @@ export type RunFinding = AuditFinding & {
 export type Verdict = AuditReport & {
   /** Why nothing was tested, or null. */
   readonly untested: string | null;
+  /** Under chaos, the findings are those of all runs, and the record counts are those of the worst one. */
+  readonly chaos?: { readonly runs: readonly unknown[] };
 };
 
 /** One entry of a report for a CI system. */

@@ -1,0 +1,57 @@
+/** Warns of entries of `--fail-on` and `--accept` that have no effect. */
+import { formatList } from '../../../broker/core/why/formatting.ts';
+import { isAccepted } from '../../../testing/audit/core/acceptance.ts';
+import type { AuditKind, AuditReport } from '../../../testing/audit/core/report-types.ts';
+import type { ChaosKind } from '../../../testing/chaos/core/chaos-kinds.ts';
+import type { AuditSettings } from '../audit-options.ts';
+
+/** A suite can cause a failed write or a rebalance itself, but the audit judges flushes only under `slowAck`. */
+const NEEDED_FAULTS: readonly (readonly [AuditKind, string, ChaosKind])[] = [
+  ['notFlushed', 'cannot occur', 'slowAck'],
+  ['sendErrorIgnored', 'is unlikely', 'failWrite'],
+  ['commitNotOwned', 'is unlikely', 'secondMember'],
+];
+
+/** The findings about an application's own code. */
+const APPLICATION_KINDS: readonly AuditKind[] = [
+  'outputMissing',
+  'commitSkipped',
+  'commitAhead',
+  'commitBehind',
+  'commitBackwards',
+  'commitNotOwned',
+  'sendErrorIgnored',
+  'notFlushed',
+];
+
+export function failOnWarnings(
+  { failOn, relations }: AuditSettings,
+  injected: readonly ChaosKind[],
+): string[] {
+  const warnings = NEEDED_FAULTS.filter(
+    ([kind, , fault]) => failOn.includes(kind) && !injected.includes(fault),
+  ).map(
+    ([kind, chance, fault]) =>
+      `--fail-on ${kind}: this finding ${chance} without --chaos --inject ${fault}`,
+  );
+  if (failOn.includes('outputMissing') && relations.length === 0)
+    warnings.push(
+      '--fail-on outputMissing: this finding cannot occur without --expect-keys or --expect-values',
+    );
+  return warnings;
+}
+
+export function acceptWarnings(
+  { accept }: AuditSettings,
+  { losses, risks, accepted }: AuditReport,
+): string[] {
+  return accept.flatMap((entry) => {
+    const kind = APPLICATION_KINDS.find((it) => it === entry.split(':')[0]);
+    if (kind === undefined || accepted.some((it) => isAccepted(it, [entry]))) return [];
+    const topics = new Set(
+      [...losses, ...risks].filter((it) => it.kind === kind).map((it) => it.topic),
+    );
+    const hint = topics.size === 0 ? '' : `; that kind was found in ${formatList([...topics])}`;
+    return [`--accept ${entry} matched no finding${hint}`];
+  });
+}
