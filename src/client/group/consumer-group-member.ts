@@ -13,6 +13,8 @@ import { HeartbeatMember } from './heartbeat-member.ts';
 import { type MemberOptions, REBALANCE_TIMEOUT_MS } from './member.ts';
 
 export class ConsumerGroupMember extends HeartbeatMember<ConsumerGroupHeartbeatResponse> {
+  /** `group.remote.assignor`, or null for the broker's default. */
+  protected readonly serverAssignor: string | null = null;
   /**
    * `target` is the latest assignment from the coordinator. `applied` is the assignment that the member has reconciled.
    */
@@ -69,7 +71,7 @@ export class ConsumerGroupMember extends HeartbeatMember<ConsumerGroupHeartbeatR
       rebalanceTimeoutMs: this.options.rebalanceTimeoutMs ?? REBALANCE_TIMEOUT_MS,
       subscribedTopicNames: [...this.topics],
       subscribedTopicRegex: null,
-      serverAssignor: null,
+      serverAssignor: this.serverAssignor,
       topicPartitions: [...this.applied],
     });
   }

@@ -1,11 +1,13 @@
 /** Joins a group with a real member, which takes partitions, neither reads nor commits, and leaves again. */
 import { messageOf } from '../../../base/error-message.ts';
+import { assignorNames } from '../../../broker/core/config/assignor-names.ts';
 import { formatList } from '../../../broker/core/why/formatting.ts';
 import type { Client } from '../../../client/client.ts';
 import { ConsumerGroupMember } from '../../../client/group/consumer-group-member.ts';
 import { GroupMember } from '../../../client/group/group-member.ts';
 import type { Member } from '../../../client/group/member.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { newUuid } from '../../../platform/new-uuid.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
@@ -27,6 +29,12 @@ const POLL_INTERVAL_MS = 100;
 const LEAVE_TIMEOUT_MS = 5000;
 /** The assignors that accept a subscription without user data. That of Kafka Streams, for one, does not. */
 const PLAIN_ASSIGNOR = /^(?:range|roundrobin|RoundRobinAssigner|(?:cooperative-)?sticky)$/;
+
+/** The `uniform` assignor gives a new member the last partitions. This one asks for `range`, with an id that sorts first. */
+class FirstRangeMember extends ConsumerGroupMember {
+  protected override readonly serverAssignor: string = 'range';
+  protected override readonly memberId: string = `(${newUuid()})`;
+}
 
 export class SecondMember extends GroupChaos {
   protected readonly kind: ApplicationKind = 'secondMember';
@@ -82,9 +90,9 @@ export class SecondMember extends GroupChaos {
     let member: Member | undefined;
     let taken: string[] = [];
     try {
-      client = await this.connect(clientIdFor(seen, membership));
+      client = await this.connect(SECOND_MEMBER_CLIENT_IDS[aimsAtLast(seen, membership) ? 1 : 0]!);
       this.clients.add(client);
-      member = this.newMember(client, membership);
+      member = this.newMember(client, seen, membership);
       taken = await this.stay(member, SLOWED_MS_MAX, true);
       endSlowness();
       if (taken.length === 0)
@@ -122,9 +130,15 @@ export class SecondMember extends GroupChaos {
     return owned;
   }
 
-  private newMember(client: Client, { group: { groupId, protocol }, member }: Membership): Member {
-    const topics = member.subscribedTopics;
-    if (protocol === 'consumer') return new ConsumerGroupMember(client, groupId, topics);
+  private newMember(client: Client, seen: SeenRequest, membership: Membership): Member {
+    const { groupId, protocol } = membership.group;
+    const topics = membership.member.subscribedTopics;
+    if (protocol === 'consumer') {
+      const offered = assignorNames(seen.node.config.list('group.consumer.assignors'));
+      return offered.includes('range') && !aimsAtLast(seen, membership)
+        ? new FirstRangeMember(client, groupId, topics)
+        : new ConsumerGroupMember(client, groupId, topics);
+    }
     const name = this.assignors.find(groupId)!;
     const assign = (): never => {
       throw new Error("the application's member left the group first");
@@ -149,9 +163,8 @@ export class SecondMember extends GroupChaos {
 }
 
 /** Aims at the partition that the application is working on, because only that one can have stale state. */
-function clientIdFor(seen: SeenRequest, { member }: Membership): string {
+function aimsAtLast(seen: SeenRequest, { member }: Membership): boolean {
   const [busy] = partitionsOf(seen);
   const owned = member.assignment.find(({ topic }) => topic === busy?.topic)?.partitions ?? [];
-  const isLast = owned.length > 1 && busy!.partition >= owned.length / 2;
-  return SECOND_MEMBER_CLIENT_IDS[isLast ? 1 : 0]!;
+  return owned.length > 1 && busy!.partition >= owned.length / 2;
 }

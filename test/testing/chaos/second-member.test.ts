@@ -1,0 +1,65 @@
+/** `--inject secondMember` in a group with `group.protocol=consumer`. */
+import { expect, it, onTestFinished } from 'vitest';
+import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
+import { Client } from '../../../src/client/client.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
+import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
+import { nodeProperties } from '../../../src/start/node-properties.ts';
+import { fetchAudit, requestTesting } from '../../../src/testing/audit/remote-audit.ts';
+import { newTestingProcess } from '../../../src/testing/http/testing-process.ts';
+import { until } from '../../support/until.js';
+
+it.each([
+  [0, 0, 'uniform,range'],
+  [1, 1, 'uniform,range'],
+  [1, 0, 'uniform'],
+])(
+  'takes partition %i from a member that works on %i, with the assignors %s',
+  async (taken, busy, assignors) => {
+    const overrides = new Map([
+      ['offsets.topic.num.partitions', '1'],
+      ['num.partitions', '2'],
+      ['group.consumer.assignors', assignors],
+    ]);
+    const config = new KafkaConfig(
+      nodeProperties({ port: 0, adminPort: 0, memory: true, overrides }),
+    );
+    const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
+    const broker = newTestingProcess({ config, logger });
+    await broker.start();
+    onTestFinished(() => broker.stop());
+    const client = new Client({
+      bootstrapServers: `127.0.0.1:${broker.listeners[0]!.port}`,
+      clientId: 'shop',
+    });
+    onTestFinished(() => client.close());
+    const consumer = new Consumer(client, {
+      groupId: 'billing',
+      groupProtocol: 'consumer',
+      offsetReset: 'earliest',
+      allowAutoTopicCreation: true,
+    });
+    onTestFinished(() => consumer.close());
+    const untilOwns = (count: number) =>
+      until(`${count} partitions`, 30_000, async () => {
+        await consumer.poll(50);
+        return consumer.assignment.length === count;
+      });
+    const commit = (partition: number) =>
+      consumer.commit([{ topic: 'orders', partition, offset: 0 }]);
+
+    consumer.subscribe(['orders']);
+    await untilOwns(2);
+    await requestTesting(broker.adminUrl!, 'chaos', { seed: 3, kind: 'secondMember' });
+    await commit(busy);
+    await untilOwns(1);
+    expect(consumer.assignment).toMatchObject([{ partition: 1 - taken }]);
+    await expect
+      .poll(async () => JSON.stringify(await requestTesting(broker.adminUrl!, 'chaos')))
+      .toContain(`took orders-${taken}`);
+    await commit(taken);
+    expect((await fetchAudit(broker.adminUrl!, {})).risks).toMatchObject([
+      { kind: 'commitNotOwned', partition: taken },
+    ]);
+  },
+);
