@@ -22,7 +22,7 @@ import {
 import type { EpochEndOffset } from './leader-epochs.ts';
 import type { LogConfig } from './log-config.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
-import { findTransactionObstacle, type Obstacle } from './reading/committed-read.ts';
+import { findTransactionObstacle, isDecidedBy, type Obstacle } from './reading/committed-read.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
 import { type RangePurpose, type RangeRead, readRange } from './reading/range-read.ts';
 import {
@@ -261,6 +261,7 @@ export class Log extends LogState {
     const isWhole = this.attempt('reading', () => {
       for (let segment = this.segments.at(i); segment; segment = this.segments.at(++i)) {
         if (segment.txnIndex.collect(startOffset, endOffset, found)) break;
+        if (isDecidedBy(this, i, endOffset)) break;
       }
     });
     if (!isWhole) return null;

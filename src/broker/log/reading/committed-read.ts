@@ -27,11 +27,15 @@ export function findTransactionObstacle(
     if (!soundness.isChecked && !isOwn)
       return { kind: 'pending', readId: log.requestCheck(segment, false) };
     if (soundness.mayHideMarker(startOffset, endOffset)) return damagedRead(log);
-    if (txnIndex.collect(startOffset, endOffset, found)) break;
-    const nextOffset = segments.at(i + 1)?.baseOffset ?? Infinity;
-    if (Math.min(soundness.firstOpenOffset, nextOffset) >= endOffset) break;
+    if (txnIndex.collect(startOffset, endOffset, found) || isDecidedBy(log, i, endOffset)) break;
   }
   return null;
+}
+
+/** Returns whether all transactions before `endOffset` end by this segment. Later indexes may be unchecked, and wrong. */
+export function isDecidedBy({ segments }: LogState, index: number, endOffset: number): boolean {
+  const nextOffset = segments.at(index + 1)?.baseOffset ?? Infinity;
+  return Math.min(segments.at(index)!.soundness.firstOpenOffset, nextOffset) >= endOffset;
 }
 
 function mayHaveTransactions(

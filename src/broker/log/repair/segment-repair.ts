@@ -303,6 +303,7 @@ export class SegmentRepair {
     log.producers.onHighWatermark(log.highWatermark);
     for (const later of log.segments.between(report.bounds.endOffset, Infinity)) {
       if (later.soundness.hasTransactions) later.soundness.isChecked = false;
+      later.soundness.firstOpenOffset = -1;
     }
     log.distrustAppended();
   }

@@ -130,7 +130,7 @@ export function* checkSegment(
     epochs: hasWrongEpochs ? epochs : null,
     hasGaps,
     hasTransactions: transactions.hasTransactions,
-    firstOpenOffset: transactions.firstOpenOffset,
+    firstOpenOffset: isComplete ? transactions.firstOpenOffset : -1,
     undecidedOffsets,
   };
 }

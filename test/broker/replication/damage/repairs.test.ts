@@ -7,7 +7,7 @@ import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
-import { damageFile, HEADER_FIELDS } from '../../../simulator/file-damage.ts';
+import { damageFile, flipBits, HEADER_FIELDS } from '../../../simulator/file-damage.ts';
 import type { SimDisk } from '../../../simulator/sim-disk.ts';
 import { createSimClusterTopic } from '../../../support/create-topic.ts';
 import { byTier } from '../../../support/tier.ts';
@@ -115,6 +115,22 @@ describe('a repair', () => {
     cluster.end(7, true);
     cluster.awaitInSync();
     expect(cluster.fetchFrom(1, 0, 1).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
+  });
+
+  it("a later segment's wrong transaction index hides no committed record", () => {
+    const cluster = new DamageCluster(1);
+    for (const isCommit of [true, false]) {
+      cluster.append(7);
+      cluster.end(7, isCommit);
+      cluster.log(1).roll(cluster.clock.wallMs);
+    }
+    cluster.awaitInSync();
+    cluster.stopCleanly(1);
+    // The aborted transaction now begins at offset 0 instead of 3.
+    flipBits(cluster.disk(1), `${DIRECTORY}/00000000000000000003.txnindex`, 17, 3);
+    cluster.restart(1);
+    cluster.start().awaitInSync();
+    cluster.expectComplete(1);
   });
 
   it("a replica that catches up does not copy the leader's damaged base offset", () => {
