@@ -40,30 +40,31 @@ const REASONS = [
     bench: 'capacity',
     row: /^produce: /,
     reason:
-      "Receiving and CRC-32C stay on the event loop, so the second core is partly idle. CRC-32C takes a fifth of the broker's CPU time.",
+      'One thread receives, checks and writes every byte. In its profile, file writes take 56 % and CRC-32C 23 %.',
   },
   {
     bench: 'capacity',
     row: /16 KB/,
     reason:
-      'The system calls that write a batch and send its response take 44 % of the event loop, and CRC-32C 7 %.',
+      'The system calls that write a batch and send its response take 39 % of the event loop, and CRC-32C 7 %. No other function exceeds 4 %.',
   },
   {
     bench: 'capacity',
     row: /lz4|snappy/,
     reason:
-      'Both cores are nearly full. The decoder is WebAssembly, and the second thread adds a fifth to a third to the CPU time.',
+      'With lz4, file writes take 24 % of the event loop, its share of decompression 17 %, and CRC-32C 14 %. The second thread adds up to a third to the CPU time.',
   },
   {
     bench: 'capacity',
     row: /zstd/,
-    reason: 'Both brokers fill both cores, and both decompress with libzstd.',
+    reason:
+      'Both cores are full. Beside the second thread, the event loop still spends 46 % in libzstd, and 17 % in file writes.',
   },
   {
     bench: 'capacity',
     row: /^consume/,
     reason:
-      'Both brokers use `sendfile`. One core sends, and the other receives for the load generator.',
+      'With 4 connections, `sendfile` takes 72 % of the event loop, and page cache checks 6 %. The load generator needs most of the other core.',
   },
   {
     bench: 'produce',

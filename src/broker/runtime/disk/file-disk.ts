@@ -5,8 +5,6 @@
  * indicates that the kernel is throttling that device. Writes to it then go through the thread pool, so that the event
  * loop keeps running, until one is fast again. A pool write is timed from the moment the loop is free to receive its
  * completion, so a long tick does not make a disk look slow. Reads switch in a similar way (`ReadLatencyTracker`).
- *
- * While the event loop is saturated, large writes go through the thread pool too, so that another core copies them.
  */
 import {
   closeSync,
@@ -43,17 +41,10 @@ import type { BatchChecks, UncheckedLog } from '../../log/batch-checks.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
 import { reservedFiles } from '../../log/file-pool.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
-import { LoopSaturation, type Saturation } from '../loop-saturation.ts';
 import { startBatchCheckThreads } from './batch-check-threads.ts';
 import { ReadLatencyTracker } from './read-latency-tracker.ts';
 
 const SLOW_WRITE_MS = 5;
-/** A smaller write takes little more of the event loop than its round trip through the thread pool. */
-const OFFLOADED_BYTES_MIN = 256 * 1024;
-/** An fsync can queue behind this many writes. The limit covers the large writes of one tick. */
-const OFFLOADED_WRITES_MAX = 8;
-/** With more fsyncs, reads and removals in flight, a write could wait long for one of the pool's four threads. */
-const OTHER_REQUESTS_MAX = 2;
 /** IOV_MAX on Linux. */
 const BUFFERS_PER_WRITE_MAX = 1024;
 const OPEN_FILES_MIN = 16;
@@ -91,9 +82,6 @@ export class FileDisk implements Disk {
   private readonly budget: DescriptorBudget;
   /** Number of asynchronous requests in flight. */
   private pendingIoCount: number;
-  /** How many of those are writes that relieve the event loop. */
-  private offloadedCount = 0;
-  private readonly saturation: Saturation;
   private onQuiet: (() => void) | null;
 
   /** Creates the disk. `wake` is called when a completion is ready, to schedule a tick. */
@@ -101,9 +89,7 @@ export class FileDisk implements Disk {
     wake: () => void,
     nowMs: () => number = realNowMs,
     deviceIdOf: (file: FileHandle) => number = (file) => fstatSync(file).dev,
-    saturation: Saturation = new LoopSaturation(),
   ) {
-    this.saturation = saturation;
     this.budget = processDescriptors();
     const half = Math.floor((this.budget.limit ?? FILE_LIMIT_USUAL) / 2);
     this.openFilesMax = Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, half));
@@ -171,12 +157,7 @@ export class FileDisk implements Disk {
   ): boolean {
     const device = this.deviceOf(file);
     if (device.isSlow) {
-      this.requestWrite(file, positionBytes, buffers, writeId, this.timeSlowWrite(device));
-      return false;
-    }
-    if (this.shouldOffload(buffers)) {
-      this.offloadedCount++;
-      this.requestWrite(file, positionBytes, buffers, writeId, () => this.offloadedCount--);
+      this.requestWrite(file, positionBytes, buffers, writeId, device);
       return false;
     }
     const startMs = this.nowMs();
@@ -462,39 +443,18 @@ export class FileDisk implements Disk {
     return device;
   }
 
-  private shouldOffload(buffers: readonly Uint8Array[]): boolean {
-    let sizeBytes = 0;
-    for (const buffer of buffers) sizeBytes += buffer.length;
-    return (
-      sizeBytes >= OFFLOADED_BYTES_MIN &&
-      this.saturation.note(sizeBytes) &&
-      this.offloadedCount < OFFLOADED_WRITES_MAX &&
-      this.pendingIoCount - this.offloadedCount <= OTHER_REQUESTS_MAX
-    );
-  }
-
-  /**
-   * Returns the function to call when a write to a slow device ends. The device returns to synchronous writes after one
-   * fast write. Timing starts at the next event loop iteration, so a write that completes before then counts as fast.
-   */
-  private timeSlowWrite(device: Device): () => void {
-    let startMs = -1;
-    setImmediate(() => {
-      startMs = this.nowMs();
-    });
-    return () => {
-      device.isSlow = startMs >= 0 && this.nowMs() - startMs > SLOW_WRITE_MS;
-    };
-  }
-
   private requestWrite(
     file: FileHandle,
     positionBytes: number,
     buffers: readonly Uint8Array[],
     writeId: number,
-    onDone: () => void,
+    device: Device,
   ): void {
     this.pendingIoCount++;
+    let startMs = -1;
+    setImmediate(() => {
+      startMs = this.nowMs();
+    });
     const more = (left: readonly Uint8Array[], at: number): void => {
       const part = left.slice(0, BUFFERS_PER_WRITE_MAX);
       writevLater(file, part, at, (error, written) => {
@@ -503,7 +463,9 @@ export class FileDisk implements Disk {
           more(rest, at + written);
           return;
         }
-        onDone();
+        // A slow device is written through the thread pool, and returns to synchronous writes after one fast write.
+        // Timing starts at the next event loop iteration, so a write that completes before then counts as fast.
+        device.isSlow = startMs >= 0 && this.nowMs() - startMs > SLOW_WRITE_MS;
         this.complete({ kind: 'written', writeId, error });
       });
     };

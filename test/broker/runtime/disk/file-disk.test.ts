@@ -3,7 +3,7 @@
  */
 import { mkdtempSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import type { Disk, DiskCompletion } from '../../../../src/broker/log/disk.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
@@ -177,54 +177,5 @@ describe('slow writes', () => {
     expect(target.equals(whole)).toBe(true);
     disk.close(a);
     disk.close(b);
-  });
-});
-
-describe('FileDisk with a saturated event loop', () => {
-  const LARGE_BYTES = 256 * 1024;
-
-  function open() {
-    const saturation = { isSaturated: true, note: () => saturation.isSaturated };
-    const disk = new FileDisk(
-      () => {},
-      () => 0,
-      undefined,
-      saturation,
-    );
-    onTestFinished(() => disk.abandon());
-    const path = `${newRoot()}/a`;
-    const file = disk.open(path, true);
-    const written: Buffer[] = [];
-    const writesAtOnce = (sizeBytes: number): boolean => {
-      const positionBytes = Buffer.concat(written).length;
-      written.push(Buffer.alloc(sizeBytes, written.length));
-      return disk.write(file, positionBytes, written.slice(-1), written.length);
-    };
-    const hasAll = () => disk.readFile(path)!.equals(Buffer.concat(written));
-    return { disk, file, saturation, writesAtOnce, hasAll };
-  }
-
-  it('moves only large writes to the thread pool, and only during the saturation', async () => {
-    const { disk, saturation, writesAtOnce, hasAll } = open();
-    expect([LARGE_BYTES - 1, LARGE_BYTES].map(writesAtOnce)).toEqual([true, false]);
-    expect(await completion(disk)).toEqual({ kind: 'written', writeId: 2, error: null });
-    saturation.isSaturated = false;
-    expect(writesAtOnce(LARGE_BYTES)).toBe(true);
-    expect(hasAll()).toBe(true);
-  });
-
-  it('keeps at most eight such writes in the thread pool', async () => {
-    const { disk, writesAtOnce, hasAll } = open();
-    expect(new Array(9).fill(LARGE_BYTES).map(writesAtOnce).indexOf(true)).toBe(8);
-    const completions: DiskCompletion[] = [];
-    await vi.waitUntil(() => completions.push(...disk.takeCompletions()) === 8, 20_000);
-    expect(hasAll()).toBe(true);
-    expect(writesAtOnce(LARGE_BYTES)).toBe(false);
-  });
-
-  it('does not queue a write behind fsyncs', () => {
-    const { disk, file, writesAtOnce } = open();
-    for (const flushId of [1, 2, 3]) disk.requestFlush(file, flushId);
-    expect(writesAtOnce(LARGE_BYTES)).toBe(true);
   });
 });
