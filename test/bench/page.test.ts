@@ -63,8 +63,8 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
   }
   expect(sectionsOf([kept(produce)]).loads.match(/^\| Produce.*/gm)).toEqual([
     '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
-    expect.stringMatching(/^\| Produce, lz4 .* 0.50 \| Both cores are nearly full/),
-    expect.stringMatching(/^\| Produce, zstd .* 1.05 \| 0.50 \| Both brokers fill/),
+    expect.stringMatching(/^\| Produce, lz4 .* 0.50 \| With lz4, file writes/),
+    expect.stringMatching(/^\| Produce, zstd .* 1.05 \| 0.50 \| Both cores are full/),
   ]);
 });
 
@@ -88,7 +88,7 @@ it('reports absent benchmarks, figures of several commits, and rows without a ca
   for (const [kind, seconds] of Object.entries({ odradek: 8, kafka: 4 }))
     cluster.add(kind, 'kill -9 of a leader to the next acknowledgement', 's', seconds);
   expect(findGaps([kept(latency()), { ...kept(cluster), commit: 'def5678' }])).toEqual([
-    expect.stringMatching(/^The manual has no figures of startup, restart, /),
+    expect.stringMatching(/^The manual has no figures of startup, testcontainers, restart, /),
     "The manual's figures are of several commits or machines",
     'No reason in test/bench/reasons.js for "Failover after `kill -9` of a leader"',
   ]);

@@ -47,7 +47,7 @@ it('publishes rows of five rounds with their range and commit, and no rows of fe
   expect(text).toContain('Published startup, sql.');
   expect(text).toContain('Omitted 1 of 2 rows of startup: fewer than 5 rounds');
   expect(read(PAGE)).toContain('| Idle memory | 3.00 MB | 10.0 MB | 0.30 |');
-  expect(text).toContain('The manual has no figures of latency');
+  expect(text).toContain('The manual has no figures of testcontainers, latency');
   expect(read(RESULTS)).toContain('Commit: bbbbbbb.');
   expect(read(PAGE)).toContain('<!-- begin loads -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
