@@ -1,5 +1,9 @@
 /** `/health/cluster`: the problems of the whole cluster that threaten stored records or their availability. */
-import { type ClusterFindings, clusterFindings } from '../../broker/inspect/cluster-health.ts';
+import {
+  type ClusterFindings,
+  clusterFindings,
+  isAdvice,
+} from '../../broker/inspect/cluster-health.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import {
   type ClusterFacts,
@@ -15,6 +19,8 @@ export type ClusterHealth = ClusterFindings & {
   readonly status: 'healthy' | 'partial' | 'unhealthy';
   /** A sentence for each source of findings that could not be read. */
   readonly unchecked: readonly string[];
+  /** What does not affect `status`. Absent if there is none. */
+  readonly advice?: ClusterFindings['findings'];
 };
 
 export async function clusterHealth(
@@ -32,12 +38,14 @@ export async function clusterHealth(
     : { nodes: [], missing: [] };
   const quorum =
     broker.quorum.leadingEpoch >= 0 ? broker.quorum.describe().partition : asked.quorum;
-  const { findings, omittedCount } = clusterFindings(broker, {
+  const { findings: all, omittedCount } = clusterFindings(broker, {
     ...asked,
     nodes: [localFindings(broker, view), ...asked.nodes],
     missing: [...ownAbsence(broker), ...asked.missing],
     quorum,
   });
+  const advice = all.filter(({ cause }) => isAdvice(cause));
+  const findings = all.filter(({ cause }) => !isAdvice(cause));
   if (!view.isServing) findings.unshift(starting);
   const unchecked = asked.missing
     .filter(({ state }) => state === 'refused')
@@ -46,5 +54,5 @@ export async function clusterHealth(
     unchecked.push('the active controller could not be asked about the voters');
   }
   const status = findings.length > 0 ? 'unhealthy' : unchecked.length > 0 ? 'partial' : 'healthy';
-  return { status, findings, omittedCount, unchecked };
+  return { status, findings, omittedCount, unchecked, ...(advice.length > 0 && { advice }) };
 }

@@ -2,6 +2,7 @@
 
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { LifecyclePhase } from '../../broker/controller/broker-lifecycle.ts';
+import { isAdvice } from '../../broker/inspect/cluster-health.ts';
 import { type Metric, metadataMetrics } from '../../broker/inspect/metadata-metrics.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
@@ -26,7 +27,7 @@ export function writeClusterMetrics(text: MetricsText, broker: Parts, view: Proc
   text.gauge(
     'odradek_durability_findings',
     'Durability problems that this node has detected. /health/cluster describes them.',
-    [...broker.findings.values()].length,
+    [...broker.findings.values()].filter(({ cause }) => !isAdvice(cause)).length,
   );
   if (broker.config.isController) {
     const unclean =

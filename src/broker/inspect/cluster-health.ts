@@ -16,6 +16,11 @@ const LISTED_PER_CAUSE_MAX = 20;
 
 export type ClusterFindings = { readonly findings: NodeFinding[]; omittedCount: number };
 
+/** Returns whether a cause describes a set-up that may be intended, and so must not fail a health check or raise an alert. */
+export function isAdvice(cause: Cause): boolean {
+  return cause === 'volumeUnused';
+}
+
 export function clusterFindings(node: Parts, facts: ClusterFacts): ClusterFindings {
   const result: ClusterFindings = { findings: [], omittedCount: 0 };
   const countByCause = new Map<Cause, number>();

@@ -102,7 +102,6 @@ const DURABILITY_CLAUSES: { readonly [cause in Cause]?: string } = {
   transactionInDoubt: 'the outcome of a transaction is in doubt',
   deadLettersBlocked: 'dead letters cannot be written',
   tierNotOwned: 'the cluster does not own the remote tier',
-  volumeUnused: 'the data is not on the mounted volume',
 };
 
 function durabilityProblemsOf({ facts }: Sample): Set<string> {

@@ -99,6 +99,20 @@ it("every node reports a broker's finding, a broker that is down, and its partit
   }
 });
 
+it('an unused volume is advice, which changes neither the status nor the alert metric', async () => {
+  const { first } = await start(1, { 'odradek.advice.volume': 'mount it elsewhere' });
+  await expect.poll(async () => (await check(first)).unchecked, POLL).toEqual([]);
+  expect(await check(first)).toMatchObject({
+    code: 200,
+    status: 'healthy',
+    findings: [],
+    advice: [11, 12].map((nodeId) => ({ nodeId, cause: 'volumeUnused' })),
+  });
+  const metrics = await (await fetch(`${first.adminUrl}/metrics`)).text();
+  expect(metrics).toMatch(/^odradek_durability_findings\S* 0$/m);
+  expect(await why('--admin', first.adminUrl!)).toContain('mount it elsewhere');
+});
+
 it("shows another broker's findings only to a caller who could ask that broker", async () => {
   const { controller, first, second } = await start(1, {
     listeners: 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',

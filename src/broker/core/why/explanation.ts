@@ -42,6 +42,7 @@ export type Cause =
   | 'notVoter'
   | 'voterMissing'
   | 'tierNotOwned'
+  /** Advice, which leaves the cluster healthy. */
   | 'volumeUnused'
   /** The findings of a test broker's audit. */
   | 'auditLoss'
