@@ -46,6 +46,11 @@ export class UserAdmin {
     this.client = client;
   }
 
+  /** Returns whether the cluster can store SCRAM credentials. KRaft clusters before Kafka 3.5 cannot. */
+  async isSupported(): Promise<boolean> {
+    return (await this.client.connectionToAny()).supportsApi(describeUserScramCredentials);
+  }
+
   /** Returns a result for each of the named users, or for all users if `names` is empty. */
   async describe(names: readonly string[]): Promise<Result & { readonly users: DescribedUser[] }> {
     const response = await this.client.request(describeUserScramCredentials, {

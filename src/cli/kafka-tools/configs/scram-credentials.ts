@@ -14,6 +14,7 @@ export function isScramMechanism(key: string): boolean {
 
 /** Prints the SCRAM credentials of a user, or of all users if `user` is undefined. */
 export async function describeScram(admin: Admin, user: string | undefined): Promise<void> {
+  if (!(await admin.users.isSupported())) return;
   const described = await admin.users.describe(user === undefined ? [] : [user]);
   checkResult(described);
   for (const result of described.users) {
