@@ -1,7 +1,7 @@
 /** Finds the user's Docker daemon, and sends requests to it. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -38,21 +38,27 @@ export class Daemon {
   }
 
   /** Returns the body of the response. Throws the daemon's error as a `DockerError`. */
-  send(method: string, path: string, body?: Buffer, signal?: AbortSignal): Promise<string> {
+  async send(method: string, path: string, body?: Buffer, signal?: AbortSignal): Promise<string> {
+    return readText(await this.open(method, path, body, signal)).catch(throwUnreachable);
+  }
+
+  /** Like `send`, but returns the body as a stream. */
+  async open(
+    method: string,
+    path: string,
+    body?: Buffer,
+    signal?: AbortSignal,
+  ): Promise<IncomingMessage> {
     const headers = { 'content-type': method === 'PUT' ? 'application/x-tar' : 'application/json' };
     const createConnection = (): Socket => connect(this.address);
-    return new Promise((resolve, reject) => {
-      const fail = (error: Error): void =>
-        reject(new DockerError(502, `cannot reach the Docker daemon: ${error.message}`));
-      request({ method, path, headers, signal, createConnection }, (response) => {
-        readText(response).then((text) => {
-          if (response.statusCode! < 400) resolve(text);
-          else reject(new DockerError(response.statusCode!, parseObject(text).message ?? text));
-        }, fail);
-      })
-        .on('error', fail)
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request({ method, path, headers, signal, createConnection }, resolve)
+        .on('error', reject)
         .end(body);
-    });
+    }).catch(throwUnreachable);
+    if (response.statusCode! < 400) return response;
+    const text = await readText(response).catch(throwUnreachable);
+    throw new DockerError(response.statusCode!, parseObject(text).message ?? text);
   }
 
   /** Creates a container of a Kafka image. The library has not pulled the image, because it was told that it exists. */
@@ -71,6 +77,10 @@ export class Daemon {
     if (failure === undefined) return JSON.parse(await this.send('POST', path, body));
     throw new DockerError(500, `cannot pull the image: ${failure}. Run: docker pull ${image}`);
   }
+}
+
+function throwUnreachable(error: unknown): never {
+  throw new DockerError(502, `cannot reach the Docker daemon: ${messageOf(error)}`);
 }
 
 /** Returns the daemon, or a clause that says why there is none to use. */

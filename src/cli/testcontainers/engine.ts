@@ -1,15 +1,18 @@
 /** The replaced containers of one run. It decides which containers get a broker, and which go to the real daemon. */
+import { messageOf } from '../../base/error-message.ts';
 import { propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { checkServable } from './container/broker-plan.ts';
 import { Container, type ExecSpec } from './container/container.ts';
 import type { BrokerSettings } from './container/container-broker.ts';
 import { type ContainerSpec, findHostObstacle, variablesOf } from './container/container-spec.ts';
 import type { Daemon } from './daemon.ts';
-import { DockerError, NeedsDockerError } from './errors.ts';
+import { DockerError, NeedsDockerError, RejectedSettingError } from './errors.ts';
 import { findKafkaImage, type KafkaImage } from './images.ts';
 
 /** Docker's clients shorten an id to this length. A shorter prefix could be the name of a real container. */
 const SHORT_ID_CHARS = 12;
+/** A library reads an exit code at once. Docker also forgets a finished exec, after some minutes. */
+const FINISHED_EXECS_MAX = 500;
 
 export type EngineSettings = Omit<BrokerSettings, 'label' | 'kafkaVersion' | 'onLog' | 'warn'> & {
   /** The real daemon, or a clause that says why there is none. */
@@ -22,6 +25,7 @@ export type EngineSettings = Omit<BrokerSettings, 'label' | 'kafkaVersion' | 'on
 };
 
 export type Exec = {
+  readonly id: string;
   readonly container: Container;
   readonly spec: ExecSpec;
   isRunning: boolean;
@@ -42,6 +46,7 @@ export class Engine {
   /** The daemon's id for each container that was handed over after the library had learned ours. */
   private readonly realIds: Map<string, Promise<string>> = new Map();
   private readonly removals: Set<Promise<void>> = new Set();
+  private readonly finishedExecIds: string[] = [];
   private createdCount: number = 0;
 
   constructor(settings: EngineSettings) {
@@ -110,8 +115,30 @@ export class Engine {
     await removal;
   }
 
+  /** Applies `AutoRemove` to a container that has stopped for a reason other than a restart. */
+  async autoRemove(container: Container): Promise<void> {
+    if (container.spec.HostConfig?.AutoRemove === true) await this.remove(container);
+  }
+
+  finishExec(exec: Exec, exitCode: number): void {
+    exec.exitCode = exitCode;
+    exec.isRunning = false;
+    this.finishedExecIds.push(exec.id);
+    if (this.finishedExecIds.length > FINISHED_EXECS_MAX)
+      this.execs.delete(this.finishedExecIds.shift()!);
+  }
+
   async close(): Promise<void> {
     await Promise.all([...[...this.containers].map((it) => this.remove(it)), ...this.removals]);
+  }
+
+  private async giveUp(container: Container, cause: unknown): Promise<void> {
+    if (cause instanceof RejectedSettingError && (this.daemon === null || container.hasServed)) {
+      const text = `${container.image.name} has failed, because ${cause.message}`;
+      this.settings.note(text);
+      throw new DockerError(400, `odradek: ${text}`);
+    }
+    await this.handOver(container, messageOf(cause));
   }
 
   private daemonFor({ name }: KafkaImage, reason: string): Daemon {
@@ -136,7 +163,11 @@ export class Engine {
         onLog(label, line);
       },
       onServing: () => note(`${image.name} is replaced by Odradek, as Kafka ${kafkaVersion}`),
-      handOver: async (reason) => void (await this.handOver(container, reason)),
+      onExit: () =>
+        void this.autoRemove(container).catch((error: unknown) =>
+          note(`cannot remove ${label}: ${messageOf(error)}`),
+        ),
+      handOver: (cause) => this.giveUp(container, cause),
     });
     this.containers.add(container);
     return container;
@@ -168,8 +199,18 @@ async function recreate(daemon: Daemon, container: Container, starts: boolean): 
   const body = { ...spec, Hostname: hostName, HostConfig: { ...spec.HostConfig, PortBindings } };
   const url = `/containers/create?${new URLSearchParams({ name })}`;
   const { Id } = await daemon.createWithPull(url, image.name, Buffer.from(JSON.stringify(body)));
-  for (const { directory: path, archive } of uploads)
-    await daemon.send('PUT', `/containers/${Id}/archive?${new URLSearchParams({ path })}`, archive);
-  if (starts) await daemon.send('POST', `/containers/${Id}/start`);
+  try {
+    for (const { directory: path, archive } of uploads)
+      await daemon.send(
+        'PUT',
+        `/containers/${Id}/archive?${new URLSearchParams({ path })}`,
+        archive,
+      );
+    if (starts) await daemon.send('POST', `/containers/${Id}/start`);
+  } catch (error) {
+    // The library never learns this id, so it cannot remove the container. The first error is the one to report.
+    await daemon.send('DELETE', `/containers/${Id}?force=1&v=1`).catch(() => {});
+    throw error;
+  }
   return Id;
 }

@@ -1,5 +1,5 @@
 /** Runs `odradek run --testcontainers` around a command that only waits, and talks to its socket. */
-import { request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { Kafka, logLevel } from 'kafkajs';
 import { Header } from 'tar';
@@ -56,12 +56,16 @@ export class DockerRun {
     return until(line, 10_000, () => this.program.output.includes(line));
   }
 
-  call(route: string, body?: object): Promise<{ status: number; text: string }> {
+  async call(route: string, body?: object): Promise<{ status: number; text: string }> {
+    const response = await this.open(route, body);
+    return { status: response.statusCode!, text: await text(response) };
+  }
+
+  /** Resolves when the headers have arrived. */
+  open(route: string, body?: object): Promise<IncomingMessage> {
     const [method, path] = route.split(' ');
     return new Promise((resolve, reject) => {
-      request({ socketPath: this.socketPath, method, path: `/v1.44${path}` }, async (response) =>
-        resolve({ status: response.statusCode!, text: await text(response) }),
-      )
+      request({ socketPath: this.socketPath, method, path: `/v1.44${path}` }, resolve)
         .on('error', reject)
         .end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
     });

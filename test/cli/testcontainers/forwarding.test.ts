@@ -16,13 +16,14 @@ const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
 const daemonPath = join(directory, 'daemon.sock');
 let seen: { route: string; body: string }[] = [];
 let hasImage = true;
+let failingRoute = '';
 let run: DockerRun;
 
 const daemon = createServer(async (request, response) => {
   const route = `${request.method} ${request.url!.replace(/^\/v1.44|\?.*/g, '')}`;
   seen.push({ route, body: await text(request) });
   hasImage ||= route === 'POST /images/create';
-  response.statusCode = hasImage ? 200 : 404;
+  response.statusCode = route === failingRoute ? 500 : hasImage ? 200 : 404;
   response.end(route === 'GET /containers/json' ? '[{"Id":"real"}]' : '{"Id":"real"}');
 }).on('upgrade', async (_request, socket, head) => {
   socket.write('HTTP/1.1 101 UPGRADED\r\n\r\n');
@@ -38,6 +39,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   seen = [];
+  failingRoute = '';
 });
 afterAll(async () => {
   await run.end();
@@ -86,6 +88,26 @@ it('a container that asks for TLS in its start script moves to the daemon with i
     { route: 'GET /containers/real/json' },
   ]);
   expect(await accepts(`127.0.0.1:${port}`)).toBe(false);
+});
+
+it.each(['GET /containers/ID/logs?follow=1&stdout=1', 'POST /containers/ID/wait'])(
+  'an open request follows its container to the daemon: %s',
+  async (route) => {
+    const { id } = await run.waiting();
+    const response = await run.open(route.replace('ID', id));
+    await run.copy(id, 'start.sh', 'keytool');
+    expect(await text(response)).toBe('{"Id":"real"}');
+    expect(routes()).toContain(route.replace('ID', 'real').split('?')[0]);
+  },
+);
+
+it('a failed move leaves no container in the daemon, and tells a waiting client', async () => {
+  failingRoute = 'POST /containers/real/start';
+  const { id } = await run.waiting();
+  const waiting = await run.open(`POST /containers/${id}/wait`);
+  await expect(run.copy(id, 'start.sh', 'keytool')).rejects.toThrow('500');
+  expect(routes().at(-1)).toBe('DELETE /containers/real');
+  expect(JSON.parse(await text(waiting))).toHaveProperty('Error.Message');
 });
 
 it('a container that joins a network after its creation moves to the daemon', async () => {

@@ -99,6 +99,33 @@ describe('a replaced container', () => {
     expect((await run.exec(id, 'cat /a')).output).toBe('kept');
   });
 
+  it('AutoRemove applies when the main process exits, but not at a restart', async () => {
+    const HostConfig = { AutoRemove: true, PortBindings: { '9092/tcp': [{ HostPort: '' }] } };
+    const { id } = await run.waiting({ HostConfig });
+    await run.json(`POST /containers/${id}/restart`);
+    await run.copy(id, 'start.sh', 'exit 3');
+    expect((await run.call(`GET /containers/${id}/json`)).status).toBe(404);
+  });
+
+  it('the health status follows the check after it has passed', async () => {
+    const Healthcheck = { Test: ['CMD-SHELL', 'grep -q up /state'], Interval: 1_000_000 };
+    const { id } = await run.waiting({ Healthcheck });
+    const health = async () => (await run.json(`GET /containers/${id}/json`)).State.Health.Status;
+    expect(await health()).toBe('starting');
+    for (const state of ['up', 'down', 'up']) {
+      await run.copy(id, 'state', state);
+      await expect.poll(health, { timeout: 5000 }).toBe(state === 'up' ? 'healthy' : 'unhealthy');
+    }
+    await run.json(`POST /containers/${id}/pause`);
+    expect(await health()).toBe('unhealthy');
+  });
+
+  it('an invalid config value is reported without asking for Docker', async () => {
+    const failure = await run.kafka('KAFKA_NUM_PARTITIONS=many').catch(String);
+    expect(failure).toMatch(/many.*num\.partitions/);
+    expect(failure).not.toContain('Docker');
+  });
+
   it('a malformed archive or body is rejected', async () => {
     const junk = Buffer.alloc(2048, 'x');
     expect((await run.call(`PUT /containers/${shared}/archive?path=/`, junk)).status).toBe(400);
@@ -107,6 +134,29 @@ describe('a replaced container', () => {
 });
 
 describe('exec', () => {
+  it('a finished exec is forgotten after 500 others, and a running one is kept', async () => {
+    const { id } = await run.waiting();
+    const start = async (...Cmd: string[]) => {
+      const { Id } = await run.json(`POST /containers/${id}/exec`, { Cmd });
+      await run.call(`POST /exec/${Id}/start`, { Detach: true });
+      return `GET /exec/${Id}/json`;
+    };
+    const [running, finished] = [await start('sleep', 'infinity'), await start('true')];
+    for (let count = 0; count < 500; count++) await start('true');
+    expect((await run.call(finished)).status).toBe(404);
+    expect(await run.json(running)).toMatchObject({ Running: true });
+  });
+
+  it.each([
+    [`kafka-configs ${SERVER} --describe --entity-type users`, ''],
+    ['kafka-run-class kafka.tools.GetOffsetShell --broker-list localhost:9092', 't:0:0\n'],
+  ])('a tool works at Kafka 3.0: %s', async (script, output) => {
+    const Env = ['KAFKA_LISTENERS=PLAINTEXT://:9092', 'KAFKA_CREATE_TOPICS=t:1:1'];
+    const { id } = await run.waiting({ Image: 'confluentinc/cp-kafka:7.0.1', Env });
+    await run.copy(id, 'start.sh', '/etc/confluent/docker/run');
+    expect(await run.exec(id, script)).toEqual({ code: 0, output });
+  });
+
   it("Kafka's tools and rpk reach the container's broker and files", async () => {
     await run.copy(shared, 'cut.json', '{"partitions":[{"topic":"t","partition":0,"offset":1}]}');
     const script = `set -e
@@ -131,6 +181,7 @@ describe('exec', () => {
     'touch b.x a.x .c.x; for f in *.x none*; do echo $f; done; mkdir d; [ -e d ]',
     'for i in 1 2 3; do [ $i = 1 ] && continue; echo $i; break; done; echo a | { cat; cat; }',
     'cat <<EOF\n\\$A \\\\ \\"\nEOF\nfalse; true & echo $?',
+    'mkdir -p e/g; cd e && echo a > h; (cd g; cat ../h); sh -c "cat h"; echo h*; cd ..; cat e/h',
     'while true; do ( true && (false || true) ) && exit 0 || sleep 0.1; done',
   ])('a script gives the same result as in bash: %s', async (script) => {
     const env = { PATH: process.env['PATH'] };
@@ -153,6 +204,7 @@ describe('exec', () => {
     ['rpk topic produce t -f FILE', 1, 'is not supported'],
     ['kafka-topics --list --bootstrap-server other.invalid:9092', 127, 'the host other.invalid'],
     ['sleep infinity | head -1', 127, '`head`'],
+    ['cd /unknown', 127, 'cd /unknown'],
     ['IFS=,', 127, 'IFS'],
     ['set -u; echo $NONE', 127, '$NONE is not set'],
     ['[ -x /usr/bin/kafka-topics ]', 127, 'test -x'],

@@ -2,6 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { basename, join } from 'node:path/posix';
+import { pipeline } from 'node:stream/promises';
+import { messageOf } from '../../../base/error-message.ts';
 import { waitAtMost } from '../../../platform/timers.ts';
 import { type Container, EXIT_CODE_KILLED, type ExecSpec } from '../container/container.ts';
 import type { LogEntry } from '../container/container-log.ts';
@@ -11,7 +13,8 @@ import { type Call, frame, isSet, jsonOf, type Reply, STREAM_TYPE } from './call
 import { describeContainer } from './descriptions.ts';
 
 const EXIT_CODE_TERMINATED = 143;
-/** Docker's default. */
+/** Docker's defaults. */
+const HEALTH_INTERVAL_MS = 30_000;
 const HEALTH_TIMEOUT_MS = 30_000;
 
 type Route = (container: Container, call: Call) => Reply | Promise<Reply>;
@@ -52,16 +55,22 @@ export const CONTAINER_ROUTES: ReadonlyMap<string, Route> = new Map(
 async function inspect(container: Container): Promise<Reply> {
   const Cmd = healthCommandOf(container.spec);
   const discard = (): void => {};
-  if (Cmd !== null && container.status === 'running' && !container.isHealthy) {
+  const intervalMs = (container.spec.Healthcheck?.Interval ?? 0) / 1e6 || HEALTH_INTERVAL_MS;
+  const isDue =
+    container.health !== 'healthy' || Date.now() - container.healthCheckedAtMs >= intervalMs;
+  if (Cmd !== null && container.status === 'running' && isDue) {
     const check = container.exec({ Cmd }, discard, discard);
-    if (await waitAtMost(check, HEALTH_TIMEOUT_MS)) container.isHealthy = (await check) === 0;
+    if ((await waitAtMost(check, HEALTH_TIMEOUT_MS)) && (await check) === 0)
+      container.health = 'healthy';
+    else if (container.health === 'healthy') container.health = 'unhealthy';
+    container.healthCheckedAtMs = Date.now();
   }
   return [200, describeContainer(container)];
 }
 
 async function stop(container: Container, { engine }: Call, exitCode: number): Promise<Reply> {
   if (!container.stop(exitCode)) return [304];
-  if (container.spec.HostConfig?.AutoRemove === true) await engine.remove(container);
+  await engine.autoRemove(container);
   return [204];
 }
 
@@ -79,12 +88,31 @@ function setPaused(container: Container, isPaused: boolean): Reply {
   return [204];
 }
 
-async function wait(container: Container, { query, response }: Call): Promise<Reply> {
+/** Returns a signal that is aborted when the client has gone. */
+function closingOf({ response }: Call): AbortSignal {
+  const closing = new AbortController();
+  response.once('close', () => closing.abort());
+  return closing.signal;
+}
+
+async function wait(container: Container, call: Call): Promise<Reply> {
+  const { engine, query, response } = call;
+  const signal = closingOf(call);
   // Docker's CLI starts the container only when it has these headers.
   response.writeHead(200, { 'content-type': 'application/json' }).flushHeaders();
   const waitsForNext = container.status === 'created' || query.get('condition') === 'next-exit';
-  if (container.isRunning || waitsForNext) await once(container.events, 'exit');
-  response.end(JSON.stringify({ StatusCode: container.exitCode }));
+  try {
+    if (container.isRunning || waitsForNext) await once(container.events, 'exit', { signal });
+    const realId = await engine.findRealId(container.id);
+    if (realId === undefined) response.end(JSON.stringify({ StatusCode: container.exitCode }));
+    else {
+      const condition = container.status === 'created' ? 'next-exit' : 'not-running';
+      const path = `/containers/${realId}/wait?condition=${condition}`;
+      response.end(await engine.daemon!.send('POST', path, undefined, signal));
+    }
+  } catch (error) {
+    response.end(JSON.stringify({ StatusCode: 1, Error: { Message: messageOf(error) } }));
+  }
   return null;
 }
 
@@ -94,31 +122,45 @@ function createExec(container: Container, { engine, body }: Call): Reply {
   if (spec.AttachStdin === true)
     throw new DockerError(501, 'odradek: exec has no standard input: use sh -c "echo … | COMMAND"');
   const Id = randomBytes(32).toString('hex');
-  engine.execs.set(Id, { container, spec, isRunning: false, exitCode: null });
+  engine.execs.set(Id, { id: Id, container, spec, isRunning: false, exitCode: null });
   return [201, { Id }];
 }
 
-function logs({ log, events, spec, isRunning }: Container, { query, response }: Call): Reply {
+async function logs(container: Container, call: Call): Promise<Reply> {
+  const { log, spec, isRunning } = container;
+  const { query, response } = call;
   const sinceMs = Number(query.get('since')) * 1000;
   const send = ({ stream, atMs, data }: LogEntry): void => {
     if (atMs < sinceMs || !isSet(query, stream === 1 ? 'stdout' : 'stderr')) return;
     const time = isSet(query, 'timestamps') ? `${new Date(atMs).toISOString()} ` : '';
     response.write(frame(stream, Buffer.concat([Buffer.from(time), data]), spec.Tty === true));
   };
-  const end = (): void => {
-    log.followers.delete(send);
-    events.off('exit', end);
-    response.end();
-  };
   response.writeHead(200, { 'content-type': STREAM_TYPE }).flushHeaders();
   const tail = Number(/^\d+$/.exec(query.get('tail') ?? '') ?? Infinity);
   for (const entry of log.entries.slice(Math.max(0, log.entries.length - tail))) send(entry);
   if (isRunning && isSet(query, 'follow')) {
     log.followers.add(send);
-    events.on('exit', end);
-    response.on('close', end);
-  } else end();
+    await followToEnd(container, call).catch((error: unknown) =>
+      send({ stream: 2, atMs: Date.now(), data: Buffer.from(`odradek: ${messageOf(error)}\n`) }),
+    );
+    log.followers.delete(send);
+  }
+  response.end();
   return null;
+}
+
+/** Resolves when the container has exited. After a hand-over, it first copies the real container's log. */
+async function followToEnd({ id, events }: Container, call: Call): Promise<void> {
+  const { engine, query, response } = call;
+  const signal = closingOf(call);
+  await once(events, 'exit', { signal });
+  const realId = await engine.findRealId(id);
+  if (realId === undefined) return;
+  query.delete('tail');
+  const path = `/containers/${realId}/logs?${query}`;
+  await pipeline(await engine.daemon!.open('GET', path, undefined, signal), response, {
+    end: false,
+  });
 }
 
 function download({ files }: Container, { query, response }: Call): Reply {

@@ -61,7 +61,8 @@ export function describeContainer(container: Container): object {
   const { spec, image, status } = container;
   const [Path, ...Args] = commandOf(spec, image);
   const { HostConfig, NetworkingConfig: _networks, ...config } = spec;
-  const health = { Status: container.isHealthy ? 'healthy' : 'starting', Log: [] };
+  const isHalted = container.status === 'paused' || container.status === 'exited';
+  const health = { Status: isHalted ? 'unhealthy' : container.health, Log: [] };
   const ports = publishedPorts(container).map(([inner, port]) => [
     `${inner}/tcp`,
     [{ HostIp: LOOPBACK, HostPort: String(port) }],

@@ -39,7 +39,7 @@ export async function serveDockerApi(engine: Engine, path: string): Promise<() =
     const [method = '', url = ''] = head.split(' ');
     const target = parseTarget(method, url);
     const exec = engine.execs.get(/^POST \/exec\/(\w+)\/start$/.exec(target.route)?.[1] ?? '');
-    if (exec !== undefined) return startExec(exec, head, socket);
+    if (exec !== undefined) return startExec(engine, exec, head, socket);
     const handler = findHandler(engine, target);
     if (handler === null) return forward(engine, head, socket);
     handlers.set(socket, handler);
@@ -136,7 +136,7 @@ async function readBody(request: IncomingMessage): Promise<Buffer> {
 }
 
 /** Answers `POST /exec/ID/start`, after which the connection carries the command's output instead of HTTP. */
-async function startExec(exec: Exec, head: string, socket: Socket): Promise<void> {
+async function startExec(engine: Engine, exec: Exec, head: string, socket: Socket): Promise<void> {
   // The body is one flat object. Some clients send it as a chunk, and keep the request open.
   const hasBody = /^(?:content-length: *[1-9]|transfer-encoding:)/im.test(head);
   const body = hasBody ? (await readThrough(socket, '}')).replace(/^[^{]*/, '') : '{}';
@@ -159,7 +159,6 @@ async function startExec(exec: Exec, head: string, socket: Socket): Promise<void
       socket.destroy();
       throw new NeedsDockerError('the client does not read its output');
     };
-  exec.exitCode = await exec.container.exec(exec.spec, output(1), output(2));
-  exec.isRunning = false;
+  engine.finishExec(exec, await exec.container.exec(exec.spec, output(1), output(2)));
   socket.end();
 }

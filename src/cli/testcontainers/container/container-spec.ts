@@ -17,7 +17,7 @@ export type ContainerSpec = Optional<{
   Cmd: string | readonly string[];
   Labels: Table<string>;
   ExposedPorts: Table<unknown>;
-  Healthcheck: Optional<{ Test: readonly string[] }>;
+  Healthcheck: Optional<{ Test: readonly string[]; Interval: number }>;
   NetworkingConfig: Optional<{ EndpointsConfig: Table<Endpoint | null> }>;
   HostConfig: Optional<{
     AutoRemove: boolean;

@@ -6,7 +6,7 @@ import { SerialQueue } from '../../../platform/serial-queue.ts';
 import { sleep, waitAtMost } from '../../../platform/timers.ts';
 import { isAnyHost } from '../../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../../services/client-listener.ts';
-import { DockerError, NeedsDockerError } from '../errors.ts';
+import { DockerError, NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import type { KafkaImage } from '../images.ts';
 import type { Machine, Output, Process, Startup } from '../shell/process.ts';
 import { runProgram } from '../shell/shell.ts';
@@ -32,8 +32,10 @@ const POLL_MS_MAX = 500;
 
 export type ContainerSettings = BrokerSettings & {
   readonly onServing: () => void;
+  /** Called when the container has stopped by itself. */
+  readonly onExit: () => void;
   /** Moves the container to the real daemon, or rejects with the error for the library. */
-  readonly handOver: (reason: string) => Promise<void>;
+  readonly handOver: (cause: unknown) => Promise<void>;
 };
 
 export type ExecSpec = Pick<ContainerSpec, 'Cmd' | 'Env' | 'WorkingDir'>;
@@ -57,8 +59,9 @@ export class Container implements Machine, Startup {
   exitCode: number = 0;
   startedAt: Date | null = null;
   finishedAt: Date | null = null;
-  /** Whether the health check has passed since the last start. */
-  isHealthy: boolean = false;
+  /** The result of the health check. It is `starting` until the check has passed once since the last start. */
+  health: 'starting' | 'healthy' | 'unhealthy' = 'starting';
+  healthCheckedAtMs: number = 0;
   private readonly settings: ContainerSettings;
   private readonly queue: SerialQueue = new SerialQueue();
   private broker: ContainerBroker | null = null;
@@ -102,6 +105,7 @@ export class Container implements Machine, Startup {
       this.status = 'running';
       this.startedAt = new Date();
       this.exitCode = 0;
+      this.health = 'starting';
       return true;
     });
     if (isStarted) await this.settleAfter(() => void this.runMain());
@@ -123,7 +127,6 @@ export class Container implements Machine, Startup {
     this.exitCode = exitCode;
     this.finishedAt = new Date();
     this.serving = null;
-    this.isHealthy = false;
     this.life.abort();
     this.alarm.abort();
     this.ports.close();
@@ -144,7 +147,8 @@ export class Container implements Machine, Startup {
 
   remove(): Promise<void> {
     return this.queue.run(async () => {
-      this.stop(EXIT_CODE_KILLED);
+      // A client may be waiting for a container that has never started.
+      if (!this.stop(EXIT_CODE_KILLED)) this.events.emit('exit');
       await this.broker?.remove();
     });
   }
@@ -217,7 +221,7 @@ export class Container implements Machine, Startup {
     const broker = await this.queue.run(launch).catch((error: unknown) => {
       if (error instanceof NeedsDockerError) throw error;
       const [reason] = messageOf(error).split('\n');
-      throw new NeedsDockerError(`Odradek does not start with its settings (${reason})`);
+      throw new RejectedSettingError(`Odradek does not start with its settings (${reason})`);
     });
     signal.throwIfAborted();
     this.serving = broker;
@@ -228,7 +232,7 @@ export class Container implements Machine, Startup {
     if (Array.isArray(ending)) return this.runBroker(given, words);
     if (!(ending instanceof Error)) return;
     warn(`the broker has failed: ${ending.message}`);
-    this.stop(1);
+    this.exit(1);
   }
 
   private async runMain(): Promise<void> {
@@ -239,21 +243,25 @@ export class Container implements Machine, Startup {
         ...process,
         startup: this,
       });
-      if (!process.signal.aborted) this.stop(code);
+      if (!process.signal.aborted) this.exit(code);
     } catch (error) {
-      if (!process.signal.aborted) await this.giveUp(messageOf(error));
+      if (!process.signal.aborted) await this.giveUp(error);
     }
     // After a restart, the waiting request belongs to the next main process.
     if (process.signal === this.life.signal) this.events.emit('settled');
   }
 
-  private async giveUp(reason: string): Promise<void> {
+  private exit(exitCode: number): void {
+    if (this.stop(exitCode)) this.settings.onExit();
+  }
+
+  private async giveUp(cause: unknown): Promise<void> {
     try {
-      await this.settings.handOver(reason);
+      await this.settings.handOver(cause);
     } catch (error) {
       this.failure = error;
       this.log.write(2, `${messageOf(error)}\n`);
-      this.stop(1);
+      this.exit(1);
     }
   }
 

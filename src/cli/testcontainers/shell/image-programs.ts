@@ -32,6 +32,11 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map(
   Object.entries<Program>({
     rpk,
     'kafka-storage': storage,
+    // Scripts from before Kafka 3.0 had no other way to read offsets.
+    'kafka-run-class': ([name = '', ...args], process) => {
+      matchArgs('kafka-run-class', /^(?:org\.apache\.)?kafka\.tools\.GetOffsetShell$/, [name]);
+      return runKafkaTool('kafka-get-offsets', args, process);
+    },
     'zookeeper-server-start': () => 0,
     // The modules delete a check from Confluent's script, which has none here.
     sed: (args) => {

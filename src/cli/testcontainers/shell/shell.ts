@@ -18,6 +18,8 @@ import { expandFields, expandText, type Scope } from './words.ts';
 const DEPTH_MAX = 32;
 /** The variables that a real shell or image would set. */
 const IMAGE_VARIABLE = /^(?:\W|RANDOM|SECONDS|HOME|PWD|PATH|USER)$/;
+/** Directories of the images, in which no file needs to have been copied. */
+const IMAGE_DIRECTORY = /^\/(?:tmp|(?:usr\/)?bin|opt\/(?:bitnami\/)?kafka(?:\/bin)?)?$/;
 
 type Node = Bash.PipelineNode | Bash.AndOr | Bash.CompoundList;
 /** The state of one shell. A subshell gets a copy. */
@@ -28,6 +30,7 @@ type State = {
   readonly jobs: Promise<unknown>[];
   /** Ends the script with the error of a background job. */
   readonly fail: (error: unknown) => void;
+  directory: string;
   status: number;
   exitsOnError: boolean;
   failsPipes: boolean;
@@ -81,6 +84,7 @@ function runShell(words: readonly string[], process: Process): Promise<number> {
       locals: new Map(),
       jobs: [],
       fail,
+      directory: process.directory,
       status: 0,
       exitsOnError: flags.includes('e'),
       failsPipes: false,
@@ -122,7 +126,9 @@ async function run(node: Node, context: Context): Promise<number> {
   const { shell, signal, isTested } = context;
   signal.throwIfAborted();
   if (shell.hasExited || shell.jump !== null) return shell.status;
-  const status = await reportingErrors(context, () => runNode(node, context));
+  const status = await reportingErrors(context, () =>
+    runNode(node, { ...context, directory: shell.directory }),
+  );
   if (!shell.hasExited) shell.status = status;
   const isPlain = node.type === 'Pipeline' && node.prefixes.length === 0;
   const isChecked = !isTested && (isPlain || node.type === 'Command' || node.type === 'Subshell');
@@ -301,6 +307,15 @@ async function runCommand(node: Bash.Command, outer: Context): Promise<number> {
   return words.length === 0 ? status : runBuiltin(words, context);
 }
 
+/** Returns the target of `cd`. It refuses an unknown directory, because the real image may have it. */
+function directoryOf(args: readonly string[], { directory, machine }: Process): string {
+  const path = resolve(directory, args[0] ?? '');
+  const exists =
+    IMAGE_DIRECTORY.test(path) || machine.files.paths.some((it) => it.startsWith(`${path}/`));
+  if (args.length !== 1 || !exists) throw unsupported(['cd', ...args].join(' '));
+  return path;
+}
+
 /** Runs a command that changes the shell's state, or else a program. */
 async function runBuiltin(words: readonly string[], context: Context): Promise<number> {
   const { shell } = context;
@@ -325,6 +340,8 @@ async function runBuiltin(words: readonly string[], context: Context): Promise<n
     shell.failsPipes ||= args.includes('pipefail');
   } else if ((name === 'break' || name === 'continue') && args.length === 0) {
     shell.jump = name;
+  } else if (name === 'cd') {
+    shell.directory = directoryOf(args, context);
   } else if (name === 'wait') {
     await Promise.all(shell.jobs);
   } else return runProgram(words, context);
