@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { Log } from '../../../src/broker/log/log.ts';
+import { LossReports } from '../../../src/broker/replication/loss-reports.ts';
 import { FreshCopies } from '../../../src/broker/replication/repair/fresh-copies.ts';
 import { type Mutation, replace } from '../mutation.ts';
 import { withoutResolver } from '../transaction-mutations.ts';
@@ -24,7 +25,7 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
           },
       ),
     appliesTo: ({ faults }) => faults.includes('removedSegments'),
-    symptom: /lacks r\d+|no disk holds|let a consumer skip|has the value of offset/,
+    symptom: /lacks r\d+|no disk holds|let a consumer skip|ends before r\d+|has the value of offset/,
   },
   {
     bug: 'a follower appends after a removed tombstone or marker',
@@ -39,6 +40,26 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
     appliesTo: ({ faults, work }) => faults.includes('lostMarker') && work.has('transactions'),
     symptom:
       /^seed \d+: .*((is|are) (visible|hidden)|a transaction goes on|consumer of \S+ makes no progress)/,
+  },
+  {
+    bug: 'a short log is not reported',
+    apply: () => replace(LossReports.prototype, 'onInSync', () => () => {}),
+    appliesTo: ({ faults, nodeIds }) => faults.includes('wipe') && nodeIds.length === 1,
+    symptom: /^seed \d+: .*no finding reports the loss/,
+  },
+  {
+    bug: 'a follower reports the records that it copies again',
+    apply: () =>
+      replace<'suspect', LossReports['suspect']>(
+        LossReports.prototype,
+        'suspect',
+        () =>
+          function (this: LossReports, partition, { description }) {
+            this.reportShortLog(partition, description);
+          },
+      ),
+    appliesTo: ({ faults, replicationFactor }) => faults.includes('wipe') && replicationFactor > 1,
+    symptom: /^seed \d+: .*has lost nothing, but node/,
   },
 ];
 
