@@ -241,7 +241,7 @@ it.each([
     .at(-1)!
     .records.at(-1)!;
   expect(value!.readInt16BE(0)).toBe(version);
-  expect(decodeGroupRecord(key!, value)).toMatchObject({ value: { offset: 7, topicId } });
+  expect(decodeGroupRecord(key!, value, -1)).toMatchObject({ value: { offset: 7, topicId } });
 });
 
 it('a backlog in the first partition does not starve the others of an old fetch', () => {
