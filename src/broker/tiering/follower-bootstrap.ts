@@ -48,6 +48,8 @@ export class FollowerBootstraps {
   private readonly access: SegmentAccess;
   private readonly counters: TierCounters;
   private readonly byId: Map<number, Bootstrap> = new Map();
+  /** How often each log has restarted for the same offset. It does so again if the leader finds that it diverges. */
+  private readonly restarts: WeakMap<Log, { nextOffset: number; count: number }> = new WeakMap();
   private lastId = 0;
 
   constructor(host: TierHost, access: SegmentAccess, counters: TierCounters) {
@@ -164,10 +166,13 @@ export class FollowerBootstraps {
     { remote, logStartOffset, nextOffset, leaderEpoch }: Bootstrap,
     log: Log,
   ): Unavailable | null {
-    const segment = remote.segments.findByEpoch(nextOffset - 1, leaderEpoch);
+    const earlier = this.restarts.get(log);
+    const count = earlier?.nextOffset === nextOffset ? earlier.count : 0;
+    const segment = remote.segments.findByEpoch(nextOffset - 1, leaderEpoch, count);
     const state = segment === undefined ? PENDING : readStateAfter(this.access, remote, segment);
     if (state instanceof Unavailable) return state;
     const { logger, wallMs } = this.host.node;
+    this.restarts.set(log, { nextOffset, count: count + 1 });
     log.restartAfterRemote({ ...state, logStartOffset }, wallMs);
     logger.info('replicating from the end of a remote segment', {
       partition: remote.name,

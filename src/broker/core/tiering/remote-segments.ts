@@ -107,11 +107,17 @@ export class RemoteSegments {
     return best;
   }
 
-  /** Returns a segment whose record at `offset` has this leader epoch. Of several, it prefers the latest history. */
-  findByEpoch(offset: number, leaderEpoch: number): RemoteSegment | undefined {
-    return this.containing(offset)
+  /**
+   * Returns a segment whose record at `offset` has this leader epoch. Its later records may be lost to an unclean election, so
+   * each `attempt` gets another segment: first one without later records, and then the latest history.
+   */
+  findByEpoch(offset: number, leaderEpoch: number, attempt: number): RemoteSegment | undefined {
+    const rankOf = ({ endOffset, epochs }: RemoteSegment): number =>
+      endOffset === offset + 1 ? Number.MAX_SAFE_INTEGER : epochs.at(-1)!.leaderEpoch;
+    const found = this.containing(offset)
       .filter((segment) => epochAt(segment, offset) === leaderEpoch)
-      .sort((a, b) => b.epochs.at(-1)!.leaderEpoch - a.epochs.at(-1)!.leaderEpoch)[0];
+      .sort((a, b) => rankOf(b) - rankOf(a));
+    return found[attempt % Math.max(1, found.length)];
   }
 
   /** Returns the first offset from `offset` on that the remote tier has of this log, or Infinity. */

@@ -186,3 +186,24 @@ describe('the settings of tiered storage', () => {
     expect(settingsOf('tier', properties).ignoredKeys).toEqual(['rsm.config.compression.enabled']);
   });
 });
+
+it('a follower tries each overlapping segment in turn, first the one that ends where its leader begins', () => {
+  const segments = new RemoteSegments();
+  for (const [startOffset, endOffset] of [
+    [15, 28],
+    [24, 36],
+  ] as const) {
+    const started = {
+      ...segment,
+      id: `${startOffset}`,
+      startOffset,
+      endOffset,
+      epochs: epochsOf([0, startOffset]),
+    };
+    segments.apply(started);
+    segments.apply({ ...started, state: SegmentState.COPY_FINISHED });
+  }
+  expect([0, 1, 2].map((attempt) => segments.findByEpoch(27, 0, attempt)?.endOffset)).toEqual([
+    28, 36, 28,
+  ]);
+});
