@@ -2,11 +2,12 @@
  * Reports records that this broker has lost, and that no replica has supplied again. Nothing repairs such a loss, so its
  * finding ends after a day, or with the replica.
  */
-import { ZERO_UUID } from '../../base/uuid.ts';
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { PartitionImage } from '../core/metadata/image.ts';
 import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
+import { readTopicIds } from '../log/recovery/topic-id-checkpoint.ts';
 import type { SuspectedLoss } from '../log/state/log-store.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { isDirectoryReplaced, isFormerLog } from './leaderless/replaced-directory.ts';
@@ -35,6 +36,8 @@ export class LossReports {
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
   private readonly lastCommitted: WeakMap<Partition, Committed> = new WeakMap();
+  /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */
+  private topicIdFiles: Map<string, Uuid>[] | null = null;
   /** The reports of short logs that wait, because the remote tier may continue the log and report that instead. */
   private readonly shortLeaders: Map<Partition, string> = new Map();
 
@@ -62,13 +65,28 @@ export class LossReports {
 
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
   suspect(partition: Partition, { topicId, formerEndOffset, highWatermark }: SuspectedLoss): void {
-    if (topicId !== ZERO_UUID && topicId !== partition.topicId) return;
+    const topicIds = topicId === ZERO_UUID ? this.findFormerTopicIds(partition) : [topicId];
+    if (topicIds.length > 0 && !topicIds.includes(partition.topicId)) return;
     this.hasSuspected ||= partition.hasReplicaHere;
     const { leaderEpoch } = partition;
     this.lastCommitted.set(partition, { offset: highWatermark - 1, leaderEpoch });
     const missing = partition.log?.missing;
     if (missing !== undefined)
       missing.formerEndOffset = Math.max(missing.formerEndOffset, formerEndOffset);
+  }
+
+  /** A crash just after a topic's deletion leaves its offsets in the checkpoints, and no directory that has its id. */
+  private findFormerTopicIds({ log, topic, partitionIndex }: Partition): Uuid[] {
+    if (log === null) return [];
+    const { store } = log;
+    this.topicIdFiles ??= store.options.directories.map((directory) => {
+      let topicIds = new Map<string, Uuid>();
+      store.attempt(directory, 'reading the topic ids', () => {
+        topicIds = readTopicIds(store.disk, directory.path);
+      });
+      return topicIds;
+    });
+    return this.topicIdFiles.flatMap((it) => it.get(`${topic}-${partitionIndex}`) ?? []);
   }
 
   /** Compares a log that startup has found or created with the metadata. */
