@@ -125,7 +125,7 @@ describe('verify', () => {
       .sort()
       .at(-1)!;
     const sizeBytes = readFileSync(active).length;
-    damage(active, sizeBytes - 10);
+    writeFileSync(active, readFileSync(active).fill(0, sizeBytes - 10));
     const before = contents();
     const verdict = verifyDirectory(root);
     expect(verdict.isClean).toBe(false);

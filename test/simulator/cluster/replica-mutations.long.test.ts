@@ -25,7 +25,8 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
           },
       ),
     appliesTo: ({ faults }) => faults.includes('removedSegments'),
-    symptom: /lacks r\d+|no disk holds|let a consumer skip|ends before r\d+|has the value of offset/,
+    symptom:
+      /lacks r\d+|no disk holds|let a consumer skip|ends before r\d+|has the value of offset/,
   },
   {
     bug: 'a follower appends after a removed tombstone or marker',
