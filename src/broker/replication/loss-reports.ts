@@ -73,6 +73,7 @@ export class LossReports {
     const missing = partition.log?.missing;
     if (missing !== undefined)
       missing.formerEndOffset = Math.max(missing.formerEndOffset, formerEndOffset);
+    if (partition.replicaCount === 1) this.reportOnlyReplica(partition);
   }
 
   /** A crash just after a topic's deletion leaves its offsets in the checkpoints, and no directory that has its id. */
@@ -108,6 +109,7 @@ export class LossReports {
         ? image.leaderEpoch > 0 || image.leader !== node.nodeId
         : isDirectoryReplaced(node, image);
       if (isLost) this.recreated.add(partition);
+      if (isLost && isOnlyReplica) this.reportOnlyReplica(partition);
     } else if (isFormerLog(node, image, log)) {
       const sentence =
         `Broker ${node.nodeId} serves ${log.topic}-${log.partition} from its former log directory ${log.logDirectory.path} ` +
@@ -124,19 +126,30 @@ export class LossReports {
 
   /** Reports a log that has lost its end, if the replica leads with it, or has caught up without getting it back. */
   onInSync(partition: Partition, log: Log): void {
-    const { leaderId, topic, partitionIndex } = partition;
+    if (partition.leaderId === this.node.nodeId) this.checkLength(partition, log);
+    this.checkReturned(partition, log);
+    this.recreated.delete(partition);
+    log.missing.formerEndOffset = 0;
+  }
+
+  /** Does not wait for the election, because a restart before it would find new checkpoints and a new directory id. */
+  private reportOnlyReplica(partition: Partition): void {
+    const { log } = partition;
+    if (log !== null && !log.config.remoteStorageEnable) this.checkLength(partition, log);
+  }
+
+  private checkLength(partition: Partition, log: Log): void {
+    const { topic, partitionIndex } = partition;
     const { nodeId } = this.node;
-    if (this.recreated.delete(partition) && leaderId === nodeId && log.logEndOffset === 0) {
+    if (this.recreated.has(partition) && log.logEndOffset === 0) {
       const sentence =
         `Broker ${nodeId} leads ${topic}-${partitionIndex} with an empty log, because the log directory of its replica was ` +
         'replaced or emptied. Any records that it had are missing, and the offsets from 0 on are assigned again: see ' +
         '"Replaced log directories" in docs/operating/durability.md.';
       this.shortLeaders.set(partition, sentence);
     }
-    this.checkReturned(partition, log);
     const { formerEndOffset } = log.missing;
-    log.missing.formerEndOffset = 0;
-    if (leaderId !== nodeId || log.logEndOffset >= formerEndOffset) return;
+    if (log.logEndOffset >= formerEndOffset) return;
     const sentence =
       `Broker ${nodeId} leads ${topic}-${partitionIndex} with a log that ends at offset ${log.logEndOffset}, although it had ` +
       `reached ${formerEndOffset} before the restart. A power loss or a missing file has removed records, and their offsets ` +

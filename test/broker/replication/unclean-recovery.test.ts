@@ -375,6 +375,15 @@ describe('a replica whose log directory is gone', () => {
     ).toHaveLength(1);
   });
 
+  it('is reported before the metadata names the new directory, after which a restart could not tell', () => {
+    const cluster = withoutTheVolume(SEPARATE_METADATA);
+    cluster.runFor(5000);
+    const [former] = partitionOf(cluster).directories;
+    cluster.restart(1);
+    cluster.runUntil(() => findingsOf(cluster, 1, 'recordsMissing').length > 0, 'the finding');
+    expect(partitionOf(cluster).directories).toEqual([former]);
+  });
+
   function withReusedOffsets() {
     const cluster = withoutTheVolume(SEPARATE_METADATA);
     start(cluster, 1);
