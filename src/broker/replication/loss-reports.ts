@@ -30,6 +30,7 @@ type Committed = { readonly offset: number; readonly leaderEpoch: number };
 export class LossReports {
   /** Whether startup has found an incomplete log of one of this broker's replicas. */
   hasSuspected = false;
+  hasReportedShortLog = false;
   private readonly node: NodeView;
   private readonly reports: Map<string, Report> = new Map();
   private checkAtMs = 0;
@@ -60,6 +61,7 @@ export class LossReports {
 
   reportShortLog(partition: Partition, sentence: string): void {
     this.shortLeaders.delete(partition);
+    this.hasReportedShortLog = true;
     this.raise(partition, 'short log', 'recordsMissing', sentence);
   }
 

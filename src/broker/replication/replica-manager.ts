@@ -61,6 +61,7 @@ export class ReplicaManager {
   private readonly unopened: Set<Uuid> = new Set();
   private readonly opening: BudgetShare;
   private hasLoaded = false;
+  private hasLoweredCheckpoints = false;
 
   constructor(
     node: NodeView,
@@ -94,6 +95,11 @@ export class ReplicaManager {
     const { partitions } = this;
     const { nodeId } = this.node;
     this.losses.advance();
+    // After another crash, the former high watermark would make the log's new end look like a second loss.
+    if (this.losses.hasReportedShortLog && !this.hasLoweredCheckpoints) {
+      this.hasLoweredCheckpoints = true;
+      this.logs.replaceCheckpoints();
+    }
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;

@@ -239,6 +239,18 @@ it("a deleted topic's checkpoint is no sign that its successor has lost records"
   expect(causesOf(sim)).toEqual([]);
 });
 
+it('a second crash does not report the new end of a short log as another loss', () => {
+  const sim = soleReplica();
+  produce(sim, sim.connect(), 't', 0, batchOf(['d']));
+  sim.runFor(HIGH_WATERMARK_CHECKPOINT_MS + 100);
+  cutSegment(sim.disk, 2);
+  for (const causes of [['recordsMissing'], []]) {
+    sim.restart('process');
+    produce(sim, sim.connect(), 't', 0, batchOf(['new']));
+    expect(causesOf(sim)).toEqual(causes);
+  }
+});
+
 it('a sole replica keeps its records if a power loss removes partition.metadata', () => {
   const sim = soleReplica();
   sim.disk.remove(TOPIC_ID);

@@ -457,7 +457,7 @@ export class LogManager {
   }
 
   /** The fsyncs also make the renames of removed logs durable, which a new log of the same name relies on. */
-  private replaceCheckpoints(): void {
+  replaceCheckpoints(): void {
     this.store.removals.finish();
     this.store.staleNames.clear();
     this.checkpointer.writeAll(() => false);
