@@ -233,9 +233,11 @@ export class TransactionResolver {
     if (entry === undefined || isEnding(suspect.resolution)) return;
     const { producerEpoch, previousTransaction } = entry;
     const { latest, receipt } = facts;
-    // In a cluster, a later timestamp may come from another clock. That justifies a report, but no abort.
-    const isComparable =
-      this.node.image.brokers.size === 1 || previousTransaction?.endedAtMs === latest?.updatedAtMs;
+    // A later timestamp may come from another clock, or from before this one was set back. That justifies a
+    // report, but no abort.
+    const endedAtMs = previousTransaction?.endedAtMs ?? -1;
+    const hasOneClock = this.node.image.brokers.size === 1 && endedAtMs <= this.node.wallMs;
+    const isComparable = hasOneClock || endedAtMs === latest?.updatedAtMs;
     const previous = isComparable ? previousTransaction : null;
     suspect.isUnproved =
       latest !== null && hasEndedBefore({ previous: previousTransaction }, latest, receipt);

@@ -322,6 +322,21 @@ describe.each([-5000, 0, 5000])(
   },
 );
 
+it('a single broker whose clock was set back does not abort a committed transaction', () => {
+  const bench = new Bench(1);
+  const { sim } = bench.cluster.node(1);
+  sim.skewMs = 600_000;
+  bench.transact('a', true);
+  sim.skewMs = 0;
+  // Compaction removes a receipt once the producer has completed a transaction in other partitions.
+  const receipts = vi.spyOn(MarkerReceipts.prototype, 'find').mockReturnValue(undefined);
+  onTestFinished(() => receipts.mockRestore());
+  bench.bounce(1, {});
+  bench.transact('b', true);
+  expect(bench.read()).toEqual(['a', 'b']);
+  expect(bench.doubts()).toEqual([expect.stringContaining('a clock was wrong')]);
+});
+
 it('a producer of version 2 cannot continue a transaction that was aborted in doubt', () => {
   const bench = new Bench(2, REMOTE);
   bench.write('a');
