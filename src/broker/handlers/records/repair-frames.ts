@@ -24,7 +24,8 @@ export function repairFrames(
   const repaired = recompress(result.output, options.decompressedBytesMax, sizeBytesMax);
   const message =
     repaired === null
-      ? 'accepting a batch that Java consumers cannot read; raise max.message.bytes and segment.bytes to have such batches recompressed'
+      ? 'accepting a batch that Java consumers cannot read; ' +
+        'raise max.message.bytes and segment.bytes to have such batches recompressed'
       : 'recompressing a batch that Apache Kafka would refuse';
   const fields = { partition: options.topicPartition, client: clientId, reason };
   broker.refusals.warn(broker.nowMs, message, fields);
