@@ -191,6 +191,8 @@ describe('two voters with empty disks', () => {
     expect(warningsOf(cluster, nodeId, 'founded without voter 3@node3:9093')).toHaveLength(1);
     cluster.restart(3);
     cluster.start();
+    // The leader checks a voter that has been silent for so long every 500 ms.
+    cluster.runFor(600);
     expect(causesOf(cluster, nodeId)).toEqual([]);
     expect(warningsOf(cluster, 3, '')).toEqual([]);
   });
