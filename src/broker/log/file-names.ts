@@ -49,6 +49,11 @@ export function offsetOfName(name: string): number {
   return Number.isSafeInteger(offset) ? offset : -1;
 }
 
+export function isPartitionFile(name: string): boolean {
+  const others = [LEADER_EPOCH_FILE, PARTITION_METADATA_FILE, OFFSET_GAP_FILE, NEEDS_COPY_FILE];
+  return offsetOfName(name) >= 0 || others.includes(name);
+}
+
 export type DirectoryKind = 'log' | 'delete' | 'stray' | 'future';
 
 export type LogDirectoryName = {
@@ -62,17 +67,9 @@ const PLAIN = /^(.+)-(\d+)$/;
 
 /** Parses the name of a partition directory. Returns null for other directories, such as `remote-log-index-cache`. */
 export function parseLogDirectoryName(name: string): LogDirectoryName | null {
-  const marked = MARKED.exec(name);
-  if (marked !== null) {
-    return {
-      topic: marked[1]!,
-      partition: Number(marked[2]!),
-      kind: marked[3]! as DirectoryKind,
-    };
-  }
-  const plain = PLAIN.exec(name);
-  if (plain === null) return null;
-  return { topic: plain[1]!, partition: Number(plain[2]!), kind: 'log' };
+  const [, topic, partition, kind = 'log'] = MARKED.exec(name) ?? PLAIN.exec(name) ?? [];
+  if (topic === undefined) return null;
+  return { topic, partition: Number(partition), kind: kind as DirectoryKind };
 }
 
 /**

@@ -8,12 +8,13 @@ import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { FileDisk } from '../../../src/broker/runtime/disk/file-disk.ts';
 import { CapturingLogger, WALL_MS } from './store.ts';
 
-it('deleting a partition whose directory is a symbolic link removes only the link, as Apache Kafka does', async () => {
+it('deleting a partition whose directory is a symbolic link leaves the other files of the target', async () => {
   const root = fs.mkdtempSync(join(tmpdir(), 'odradek-link-'));
   onTestFinished(() => fs.rmSync(root, { recursive: true }));
   const [path, target] = [join(root, 'data'), join(root, 'elsewhere')];
   for (const directory of [path, target]) fs.mkdirSync(directory);
   fs.writeFileSync(join(target, 'notes.txt'), 'not ours');
+  fs.writeFileSync(join(target, '00000000000000000000.log'), '');
   fs.symlinkSync(target, join(path, 't-0'), 'junction');
   const [disk, logger] = [new FileDisk(() => {}), new CapturingLogger()];
   const manager = new LogManager(disk, {
@@ -30,6 +31,5 @@ it('deleting a partition whose directory is a symbolic link removes only the lin
     return fs.readdirSync(path);
   };
   await expect.poll(tick).toEqual([]);
-  expect(fs.readdirSync(target)).toContain('notes.txt');
-  expect(logger.lines.join()).toContain('symbolic link');
+  expect(fs.readdirSync(target)).toEqual(['notes.txt']);
 });

@@ -8,8 +8,9 @@
  * Invariant: a log's files are deleted only after the rename of its directory is durable. Otherwise a crash could
  * restore a partly deleted log.
  */
-import type { BrokerLogger } from '../../../base/logger.ts';
+
 import type { Disk } from '../disk.ts';
+import { isPartitionFile } from '../file-names.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { DIRECTORY, flushOf, rootOf, type Task } from './task.ts';
 import type { Lane, TaskRunner } from './task-runner.ts';
@@ -29,14 +30,12 @@ export class Deletions {
   /** Whether startup has found a partition directory that is a symbolic link. */
   hasLinks = false;
   private readonly disk: Disk;
-  private readonly logger: BrokerLogger;
   private readonly lane: Lane;
   private waiting: Waiting[] = [];
   private nextDueAtMs: number = Infinity;
   private stepCount = 0;
 
-  constructor(runner: TaskRunner, logger: BrokerLogger) {
-    this.logger = logger;
+  constructor(runner: TaskRunner) {
     this.disk = runner.host.disk;
     this.lane = runner.newLane();
   }
@@ -90,9 +89,9 @@ export class Deletions {
       entries.filter((it) => it.linksToDirectory).map(({ name }) => `${root.path}/${name}`),
     );
     for (const { path, isDirectory } of due) {
-      // As in Apache Kafka, the target stays. It may hold other files, or be a fixture that other directories link to.
-      if (links.has(path))
-        this.logger.warn(`Removing the symbolic link ${path}, but not the files of its target.`);
+      // A link's target may hold a user's own files too, which stay.
+      for (const { name, sizeBytes } of links.has(path) ? this.disk.list(path) : [])
+        if (isPartitionFile(name)) yield* this.remove(`${path}/${name}`, false, sizeBytes);
       // The size is unknown and the file may be a segment, so treat it as large.
       yield* this.remove(path, isDirectory && !links.has(path), Infinity);
     }
