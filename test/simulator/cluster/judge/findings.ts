@@ -24,7 +24,8 @@ const JUDGED_CAUSES = ['recordsDamaged', 'recordsMissing', 'recordsSetAside'];
 export class Findings {
   /** The topics that lose records without a fault, through unclean elections. */
   private readonly uncleanTopics: readonly string[];
-  private readonly findLedger: (name: string) => Ledger | undefined;
+  /** By topic id and partition. */
+  private readonly ledgers: ReadonlyMap<string, Ledger>;
   /** A finding about set-aside files returns after each restart. */
   private readonly knownSentences: Set<string> = new Set();
   /** The replicas with a damaged file, such as `2 orders-0`. */
@@ -36,8 +37,8 @@ export class Findings {
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
 
-  constructor(uncleanTopics: readonly string[], findLedger: (name: string) => Ledger | undefined) {
-    this.findLedger = findLedger;
+  constructor(uncleanTopics: readonly string[], ledgers: ReadonlyMap<string, Ledger>) {
+    this.ledgers = ledgers;
     this.uncleanTopics = uncleanTopics;
   }
 
@@ -114,16 +115,18 @@ export class Findings {
     if (cause === 'recordsDamaged') return isDamaged;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
-    const ledger = this.findLedger(name);
+    const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
     if (isDamaged && lastOffset !== undefined && ledger !== undefined)
       return [...ledger.promised()].every(([it]) => it > Number(lastOffset));
     if (this.shortened.has(name) || this.uncleanTopics.includes(topic ?? '')) return true;
     // A node without its former files, and without a peer's, cannot know that they had no further records.
+    const hasPeerRecords = ({ topicIds }: Stored): boolean =>
+      [...topicIds].some(
+        ([copy, id]) =>
+          copy.nodeId !== nodeId && copy.endOffset > 0 && !this.ledgers.get(`${id} 0`)?.isDeleted,
+      );
     return this.replacements.some(
-      (it) =>
-        it.nodeId === nodeId &&
-        (topic === undefined ||
-          it.disks.of(name).copies.every((copy) => copy.nodeId === nodeId || copy.endOffset === 0)),
+      (it) => it.nodeId === nodeId && (topic === undefined || !hasPeerRecords(it.disks.of(name))),
     );
   }
 }

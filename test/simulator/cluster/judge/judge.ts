@@ -58,7 +58,7 @@ export class Judge {
     const unclean = topics.filter((it) => it.allowsUncleanElection === true);
     this.findings = new Findings(
       unclean.map(({ name }) => name),
-      (name) => this.liveLedgers().find((it) => it.name === name),
+      this.ledgers,
     );
   }
 
