@@ -35,6 +35,11 @@ it.each<[string, (hole: HoleFacts) => boolean, Verdict[]]>([
     ['harmless', 'assumed', 'lost', 'damaged', 'end'],
   ],
   ['the sound batches after a hole stay', isInner, ['end']],
+  [
+    'our own bytes that no power loss explains stay for a repair',
+    (it) => isInner(it) && it.bytes === 'other' && it.writer === 'own',
+    ['lost'],
+  ],
   ['flushed records are not given up', (it) => isInner(it) && it.flushed === 'yes', ['lost']],
   [
     'a power loss alone is no damage',
