@@ -20,14 +20,19 @@ export const TESTED_VERSIONS: ReadonlyMap<string, string> = new Map([
   ['pg', '8.23.1'],
 ]);
 
-/** Returns where `odradek install` puts a library. The cache is that of the executable (config/release/launcher/unpack.js). */
-export function libraryDirectory(name: string, environment: NodeJS.ProcessEnv): string {
+/** Returns the cache of `odradek install`, which is that of the executable (config/release/launcher/unpack.js). */
+export function cacheDirectory(environment: NodeJS.ProcessEnv): string {
   const base = environment[process.platform === 'win32' ? 'LOCALAPPDATA' : 'XDG_CACHE_HOME'];
-  const cache =
+  return resolve(
     environment['ODRADEK_CACHE'] ||
-    join(base && isAbsolute(base) ? base : join(homedir(), '.cache'), 'odradek');
+      join(base && isAbsolute(base) ? base : join(homedir(), '.cache'), 'odradek'),
+  );
+}
+
+/** Returns where `odradek install` puts a library. */
+export function libraryDirectory(name: string, environment: NodeJS.ProcessEnv): string {
   const id = [name.replace('/', '+'), TESTED_VERSIONS.get(name), process.platform, process.arch];
-  return resolve(cache, 'libraries', id.join('-'));
+  return join(cacheDirectory(environment), 'libraries', id.join('-'));
 }
 
 /**

@@ -139,6 +139,9 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
   'random-uuid': ['odradek random-uuid'],
   'dump-log': ['odradek dump-log --records odradek-data/orders-0/*.log'],
   verify: ['odradek verify odradek-data', 'odradek verify --repair odradek-data'],
-  install: ['odradek install @duckdb/node-api'],
+  install: [
+    'odradek install @duckdb/node-api',
+    'odradek install org.mongodb.kafka:mongo-kafka-connect:2.0.1',
+  ],
   completion: ['odradek completion bash'],
 };

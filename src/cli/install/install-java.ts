@@ -1,0 +1,29 @@
+/** `odradek install` for Connect's Java plug-ins. */
+import {
+  ensureHostJars,
+  installedPluginsDirectory,
+  installPlugin,
+} from '../../platform/java/connect-jars.ts';
+import { parseCoordinates } from '../../platform/java/maven.ts';
+import { printLine, printNote } from '../output.ts';
+
+/**
+ * Installs the plug-ins and the host's jars, so that the worker needs neither Maven nor a network.
+ *
+ * @param plugins Each has the coordinates of one plug-in's artifacts, separated by commas.
+ */
+export async function installJava(
+  plugins: readonly string[],
+  pluginDirectory: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): Promise<void> {
+  const lists = plugins.map((plugin) => plugin.split(','));
+  for (const coordinates of lists.flat()) parseCoordinates(coordinates);
+  const parent = pluginDirectory ?? installedPluginsDirectory(environment);
+  const options = { onDownload: printNote };
+  for (const artifacts of lists) {
+    const directory = await installPlugin(artifacts, parent, environment, options);
+    printLine(`installed ${artifacts.join(',')} in ${directory}`);
+  }
+  printLine(`installed java-host in ${await ensureHostJars(environment, options)}`);
+}
