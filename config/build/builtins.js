@@ -1,4 +1,6 @@
 // Rewrites how the chunks load Node's built-in modules. Each plugin fails the build on a load that it does not recognize.
+//
+// A startup snapshot cannot contain `node:crypto` or `node:tls`, so the CLI must not load them before their first use.
 import { isBuiltin } from 'node:module';
 import { parseImports } from './bundle-parts.js';
 

@@ -1,6 +1,8 @@
 // Finds the packages that the sources load with `loadPackage` (src/base/load-package.ts), and points each call to the file
 // into which the package is bundled. A call that is missed works in a clone, which has the development dependencies, and
 // fails only for users. So the build fails on any use of `loadPackage` that has an unknown form.
+//
+// A bundler does not follow a computed `require`, and the broker cannot await an `import()`.
 import { isInstalled } from './bundle-parts.js';
 
 const LITERAL_CALL = /\bloadPackage\(["']([^"']+)["']\)/g;

@@ -140,7 +140,9 @@ function loads(reports, titles) {
 
 function oldestNode(reports) {
   const { rows = [] } = reports.find((it) => it.name === OLDEST_NODE) ?? {};
-  return rows.map(({ label, unit, ours, medians: { oldest } }) => {
+  // The page has one figure for the startup, in `TIMES`.
+  const costs = rows.filter(({ label }) => label !== 'Startup');
+  return costs.map(({ label, unit, ours, medians: { oldest } }) => {
     const figures = [withUnit(oldest, unit), withUnit(ours, unit), formatNumber(oldest / ours)];
     return { cells: [label, ...figures], causes: [] };
   });

@@ -119,8 +119,7 @@ const REASONS = [
   {
     bench: 'disk',
     row: /^cold catch-up: throughput/,
-    reason:
-      'The disk and the consumer mostly take turns. Reading ahead gained little, and doubled the CPU time.',
+    reason: 'The disk and the consumer mostly take turns.',
   },
   {
     bench: 'connect-mysql',
@@ -192,8 +191,8 @@ const REASONS = [
     bench: 'suite',
     row: /test files/,
     reason:
-      "Each file is a new process, which restores 2.5 MB of cached code and runs it in V8's interpreter. Loading parts at " +
-      'first use would save at most a tenth. kfake is a native executable.',
+      "Each file is a new process, which restores 2.5 MB of cached code and runs it in V8's interpreter. " +
+      'kfake is a native executable.',
   },
   {
     bench: 'streams',

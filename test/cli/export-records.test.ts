@@ -37,8 +37,8 @@ it('the steps of the manual restore binary records and committed transactions, a
     buildEndTxnMarkerBatch(true, 0, 7, 0, timestamp),
     batchOf(['c'], producer),
   ]);
-  const { code } = codeBlocksOf('docs/operating/durability.md').find((it) =>
-    it.code.includes('--export'),
+  const { code } = codeBlocksOf('docs/operating/backup.md').find((it) =>
+    it.code.includes('--export $FILES'),
   )!;
   const [print, dump, produce] = code.split(/[\n|]/).map((command) =>
     wordsOf(command)

@@ -37,6 +37,7 @@ it('the samples for each language become tabs', () => {
     '```go [Go]',
     '```js [Node]',
     ':::',
+    '```csharp',
   ]);
 });
 

@@ -209,7 +209,7 @@ export function describeMissingVote(raft: Raft): string | null {
     return (
       `Node ${nodeId} has lost metadata records before offset ${lostEnd.endOffset} to a damaged file, and does not ` +
       'count as a voter until it has copied those records from the other voters. Keep them running. If none has the ' +
-      'records, see "Without a sound copy" in docs/operating/damaged-state.md.'
+      'records, see "Repairing a stopped node" in docs/operating/backup.md.'
     );
   }
   if (isCatchingUp(raft)) {

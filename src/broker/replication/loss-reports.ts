@@ -147,7 +147,7 @@ export class LossReports {
       const sentence =
         `Broker ${nodeId} leads ${topic}-${partitionIndex} with an empty log, because the log directory of its replica was ` +
         'replaced or emptied. Any records that it had are missing, and the offsets from 0 on are assigned again: see ' +
-        '"Replaced log directories" in docs/operating/durability.md.';
+        '"Replaced log directories" in docs/internals/recovery.md.';
       this.shortLeaders.set(partition, sentence);
     }
     const { formerEndOffset } = log.missing;
@@ -195,7 +195,7 @@ export class LossReports {
     const sentence =
       `Broker ${this.node.nodeId} has a second${isLonger ? ', longer' : ''} log of ${topic}-${partitionIndex} ` +
       `in ${stray.directory}, which is not in the assigned log directory${reuse}: ` +
-      'see "Stray directories" in docs/operating/durability.md.';
+      'see "Stray directories" in docs/operating/backup.md.';
     this.raise(partition, 'second log', 'recordsSetAside', sentence);
   }
 
@@ -207,7 +207,7 @@ export class LossReports {
     const sentence =
       `Broker ${nodeId} started without metadata, and has the records of ${formatCount(logs.length, 'partition')} ` +
       `that the cluster does not assign to it, such as ${first.directory}. Unless they were deleted or reassigned, the ` +
-      'cluster has lost its metadata: see "Stray directories" in docs/operating/durability.md.';
+      'cluster has lost its metadata: see "Stray directories" in docs/operating/backup.md.';
     const [subject, cause] = ['stray logs', 'recordsSetAside'] as const;
     findings.raise(subject, { cause, sentence }, 'error');
     this.reports.set(`${cause} ${subject}`, {

@@ -1,6 +1,9 @@
 /**
  * The file descriptors of this process, which the sockets and log files of all its brokers share. Sockets have priority:
  * when the budget is exceeded, each broker closes idle log files, down to the reserve that it needs to go on writing.
+ *
+ * Another thread can take a reserved descriptor while the broker swaps it for a file. If the whole reserve is lost that
+ * way, the broker blocks for up to 2 s, and then takes the log directory offline.
  */
 import { readFileSync } from 'node:fs';
 

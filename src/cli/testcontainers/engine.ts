@@ -1,4 +1,12 @@
-/** The replaced containers of one run. It decides which containers get a broker, and which go to the real daemon. */
+/**
+ * The replaced containers of one run. It decides which containers get a broker, and which go to the real daemon.
+ *
+ * A Testcontainers module learns the published port first, and then copies in a start script with the broker's settings.
+ * So a published port is a relay, and `shell` interprets the script: discarding it would lose settings, such as a listener
+ * with SASL. If the script turns out to need Docker, the container is created in the daemon with the same files and host
+ * ports. Otherwise its broker runs in this process's `BrokerHost`. Pause and stop act on the relay, so one audit covers
+ * the container's whole life.
+ */
 import { messageOf } from '../../base/error-message.ts';
 import { propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { checkServable } from './container/broker-plan.ts';

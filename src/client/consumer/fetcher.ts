@@ -5,6 +5,9 @@
  * A partition's data in a response is used only if the partition is not paused and its position has not changed since
  * the request. That discards data that arrives after a seek, a pause or a rebalance, and duplicate data from an old and
  * a new leader.
+ *
+ * Each fetch carries the leader epoch of the last record read, so the leader itself reports where the log has diverged. A
+ * position also has its topic's id, so a recreated topic counts as a truncation to offset 0.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';

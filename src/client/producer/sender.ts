@@ -4,6 +4,9 @@
  * `pump` sends every request that can be sent now, and runs again after each response, timer or new batch. A partition
  * recovers from a failure only when none of its batches is in flight. The error of its oldest batch decides between a
  * retry, a split and a failure, because later batches usually failed only from the sequence gap that it left.
+ *
+ * A producer that abandons a batch bumps its epoch (KIP-360). Without idempotence, a request whose response was lost is
+ * not repeated.
  */
 import { clearTimeout, nowMs, setImmediate, setTimeout } from '../../platform/real-time.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -2,6 +2,11 @@
  * Distributes tasks among the workers of a group. The assignment is sticky and cooperative: a task keeps running
  * during a rebalance unless it has to move, and a task that moves is assigned to its new worker only in the rebalance
  * after its old worker has stopped it.
+ *
+ * A rebalance is a barrier. Before it joins, a worker reads the config topic and stops the tasks that are obsolete. The
+ * assignment carries the lowest position of all members, and a task starts only if its config precedes that position. Old
+ * and new tasks of a connector therefore never overlap on members of the group. A worker that has lost its membership is
+ * stopped by fencing alone.
  */
 import type { ConfigState } from './config-state.ts';
 import { parseTaskId, type TaskId, taskId } from './task-id.ts';

@@ -6,6 +6,8 @@
  * Kafka's Java clients compress as a stream, so their frames have no content size. Both implementations limit the
  * output. Node enforces the limit while decompressing. The WebAssembly build gets a buffer of the size that the block
  * headers allow, capped at the caller's limit.
+ *
+ * A batch with several frames always uses WebAssembly, because Node versions differ in how they handle it.
  */
 import { loadPrivateCopy, readPackageFile, resolvePackage } from '../../base/load-package.ts';
 import { instantiateWasm } from '../../base/web-assembly.ts';

@@ -72,7 +72,7 @@ export class LostMarkers {
     const sentence =
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${firstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, which had lost its marker or its ` +
-      `coordinator's state. ${CONSEQUENCES[ending]}: see docs/operating/lost-markers.md.`;
+      `coordinator's state. ${CONSEQUENCES[ending]}: see "Lost transaction markers" in docs/internals/recovery.md.`;
     this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
   }
 
@@ -85,7 +85,7 @@ export class LostMarkers {
       `Broker ${this.node.nodeId} has ${isCommit ? 'committed' : 'aborted'} the transaction of producer ${producerId} at ` +
       `offsets ${currentTxnFirstOffset} to ${lastDataOffset} of ${topic}-${partitionIndex}, but the marker may belong to an ` +
       'earlier transaction. Its coordinator has lost records, or a clock was wrong. Compare this outcome with the ' +
-      "application's: see docs/operating/lost-markers.md.";
+      `application's: see "Lost transaction markers" in docs/internals/recovery.md.`;
     this.reports.push({ partition, markerOffset, leaderEpoch, sentence });
   }
 

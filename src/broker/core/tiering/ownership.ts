@@ -10,6 +10,10 @@
  *
  * Invariant: a token is committed before it is written to the store. A crash, a lost response or a late write therefore
  * never leaves a token there that its own cluster lacks.
+ *
+ * A tier without a claim is adopted. The owner advances the claim at startup, after uploads and config changes, and
+ * periodically. By default, a broker reads it every 3 s, and a bid waits up to 15 s. A smaller
+ * `remote.log.manager.task.interval.ms` shortens these times.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Prng } from '../../../base/prng.ts';

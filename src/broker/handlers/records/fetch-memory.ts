@@ -1,6 +1,9 @@
 /**
  * Reads for a consumer while slow clients hold much of the memory for responses (`MemoryPressure`). Its records then stay in
  * their files as ranges, which the transport sends piece by piece. Records that cannot be a range get a small allowance.
+ *
+ * There are no ranges for share groups, for records in the remote tier, with `odradek.read.trust.ms=0`, in recordings and
+ * test brokers, and on Windows. While the memory is exhausted, such a fetch waits up to its `fetch.max.wait.ms`.
  */
 import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import { MemoryPressure } from '../../connections/memory-limits.ts';

@@ -215,7 +215,7 @@ function warnOfStray(store: LogStore, directory: string, current: string): void 
   });
   const advice =
     strayId !== null && strayId === currentId
-      ? ` It belongs to the same topic as ${current}: see "Stray directories" in docs/operating/durability.md.`
+      ? ` It belongs to the same topic as ${current}: see "Stray directories" in docs/operating/backup.md.`
       : '';
   store.logger.warn(`${directory} is not loaded: it is marked as stray.${advice}`);
 }

@@ -148,7 +148,7 @@ function reportTransactionsAcrossGaps(
   const sentence =
     `The offset gap of ${topic}-${partitionIndex} on broker ${node.nodeId} may have held the transaction marker of ` +
     `${transactions.join(', and of ')}. These records take the outcome of their producer's next marker, so they may be ` +
-    'visible although aborted, or hidden although committed: see docs/operating/lost-markers.md.';
+    'visible although aborted, or hidden although committed: see "Lost transaction markers" in docs/internals/recovery.md.';
   losses.raise(partition, 'gap', 'transactionInDoubt', sentence);
 }
 

@@ -348,7 +348,7 @@ export class ReplicaRepairs {
       const why = log.hasPeers ? obstacles.join(', ') : 'the partition has no other replica';
       remedy =
         `Readers get an error at these offsets, because ${why || 'the repair has failed'}. ` +
-        'See docs/operating/disk-damage.md.';
+        'See "Damaged files" in docs/operating/durability.md.';
     }
     const { topic, partitionIndex } = partition;
     const sentence =

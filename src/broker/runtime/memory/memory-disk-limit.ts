@@ -1,6 +1,8 @@
 /**
  * The limit for the data of a broker in memory. Without `odradek.memory.bytes`, the data may grow until only a reserve of
  * the container's or machine's memory is left. Other brokers and the tests share that memory, so it is measured repeatedly.
+ *
+ * Above three quarters of the limit, the broker applies retention twice a second and ignores `file.delete.delay.ms`.
  */
 import { nowMs } from '../../../platform/real-time.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';

@@ -7,6 +7,9 @@
  *
  * No library fits. LMDB and SQLite rewrite a page for each random key, which multiplies the bytes written by 30 or more.
  * The bindings of LevelDB write and scan only asynchronously, and those of RocksDB need Node 22.
+ *
+ * Immutable runs also give scans their snapshots, and take the uncommitted writes of a callback that changes millions of
+ * rows.
  */
 import { crc32c } from '../../../base/crc32c.ts';
 import { DamagedStateError } from '../errors.ts';

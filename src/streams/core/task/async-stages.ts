@@ -4,6 +4,8 @@
  * Async steps divide a sub-topology into stages, and there is one queue after each stage. Async calls wait in it for
  * their results, and every other record that crosses into a later stage waits behind them. Each stage therefore
  * receives its records in the same order as if the calls were blocking.
+ *
+ * With exactly-once, records wait in the task until the commit, so no transaction is open during async calls.
  */
 import { RingQueue } from '../../../base/collections/ring-queue.ts';
 import type { Message, Origin } from '../message.ts';

@@ -1,5 +1,5 @@
 /**
- * Judges a run against the durability page (docs/operating/durability.md). It sees what clients were told and what the
+ * Judges a run against docs/operating/durability.md and docs/internals/recovery.md. It sees what clients were told and what the
  * disks held. The files of this folder import nothing from outside it, so a bug of the broker cannot excuse itself.
  */
 import { CopyHistory } from './copy-history.ts';

@@ -6,6 +6,8 @@
  * live broker, also one of Apache Kafka, reconnects at once and fetches the metadata log at least twice a second. A broker
  * that has lost its connection is therefore fenced if it then sends neither a heartbeat nor a fetch for
  * `odradek.broker.disconnect.timeout.ms`. Fencing a live broker by mistake loses no data, and its next heartbeat undoes it.
+ *
+ * Only the session timeout applies to a broker that was once fenced early and turned out to be alive.
  */
 import type { ControllerContext } from '../controller-context.ts';
 

@@ -8,6 +8,10 @@
  *   majority that it may have belonged to. Otherwise it could keep a deposed leader alive.
  * - It helps to bootstrap a quorum only if no reachable peer has a log. The voters of that election are exempt from then
  *   on, because the history begins with them.
+ *
+ * Before a bootstrap, voters wait up to two election timeouts for a peer that neither responds nor refuses the connection.
+ * A node that was formatted with `--standalone` checks its bootstrap servers in the same way, and joins the cluster that
+ * it finds there.
  */
 
 import { ZERO_UUID } from '../../../../base/uuid.ts';
