@@ -11,11 +11,15 @@ import {
   topic,
 } from '../../src/streams/index.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { STALL_TIMEOUT_MS, waitUntil, watchForFailure } from '../support/progress.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 
 export const input: Topic<string, string> = topic('input', { key: text, value: text });
 export const output: Topic<string, string> = topic('output', { key: text, value: text });
-export const WAIT_OPTIONS = { timeout: 120_000, interval: 20 };
+export const WAIT_OPTIONS: { timeout: number; interval: number } = {
+  timeout: STALL_TIMEOUT_MS,
+  interval: 20,
+};
 
 export async function startKafka(
   topics: Record<string, { partitions?: number; config?: Record<string, string> }> = {},
@@ -45,6 +49,10 @@ export async function start(
     ...options,
   });
   onTestFinished(() => running.close());
+  watchForFailure(() => {
+    const { state, error } = running.status();
+    return state === 'failed' ? `an instance has failed: ${error}` : null;
+  });
   return running;
 }
 
@@ -79,4 +87,24 @@ export async function latest(kafka: TestBroker): Promise<Record<string, unknown>
   return Object.fromEntries(
     records.sort((a, b) => a.offset - b.offset).map(({ key, value }) => [key, value]),
   );
+}
+
+/** Waits until the application has committed past every record of these topics, in the order of the data's flow. */
+export async function processed(kafka: TestBroker, ...topics: string[]): Promise<void> {
+  for (const name of topics) {
+    const records = await kafka.records(name, { decode: () => null });
+    const isCommitted = async (): Promise<boolean> => {
+      const committed = (await kafka.group('app').offsets()).filter((it) => it.topic === name);
+      return records.every(({ partition, offset }) =>
+        committed.some((it) => it.partition === partition && it.offset > offset),
+      );
+    };
+    await waitUntil(isCommitted, () => `the application to process ${name}`);
+  }
+}
+
+/** Returns the results of `wordCount`, once it has processed all its input. */
+export async function finalCounts(kafka: TestBroker): Promise<Record<string, unknown>> {
+  await processed(kafka, 'input', 'app-words-repartition');
+  return latest(kafka);
 }

@@ -1,10 +1,11 @@
 /** What an instance reports about itself, and how it pauses and stops. The simulation covers outages. */
 import { expect, it } from 'vitest';
 import { type RestoreProgress, streams, tumbling } from '../../src/streams/index.ts';
+import { expectToReach, unlessFailed, waitUntil } from '../support/progress.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 import {
+  finalCounts,
   input,
-  latest,
   lines,
   loggerInto,
   metric,
@@ -20,7 +21,7 @@ it('tells its listeners about states and restores, and processes nothing while i
   const { app, words } = wordCount();
   await kafka.produce('input', lines('a b'));
   const first = await start(app, kafka);
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '1', b: '1' });
+  expect(await finalCounts(kafka)).toEqual({ a: '1', b: '1' });
   await first.close();
 
   const states: string[] = [];
@@ -33,7 +34,7 @@ it('tells its listeners about states and restores, and processes nothing while i
     },
     onRestore: (progress) => restores.push(progress),
   });
-  await expect.poll(() => states.at(-1), WAIT_OPTIONS).toBe('running');
+  await waitUntil(() => states.at(-1) === 'running');
   expect(restores.filter((it) => it.isDone).reduce((sum, it) => sum + it.restored, 0)).toBe(2);
 
   running.pause();
@@ -47,7 +48,7 @@ it('tells its listeners about states and restores, and processes nothing while i
   expect(await running.query(words).get('a')).toBe(1);
   expect(running.metrics()).toMatch(/^odradek_streams_state\{.*state="paused"\} 1$/m);
   running.resume();
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1' });
+  expect(await finalCounts(kafka)).toEqual({ a: '2', b: '1' });
   expect(metric(running, 'end_to_end_latency_seconds')).toBeGreaterThan(0);
   expect(await running.close({ timeout: '2m' })).toBe(true);
   expect(states.filter((it) => it !== 'recovering')).toEqual([
@@ -88,7 +89,7 @@ it('close() with a timeout gives up an async call that hangs, and closes the pro
     });
   await kafka.produce('input', lines('a'));
   const running = await start(app, kafka);
-  await expect.poll(() => signals, WAIT_OPTIONS).toHaveLength(1);
+  await expectToReach(() => signals.length, 1);
   expect(await running.close({ timeout: 50 })).toBe(false);
   await running.closed;
   expect([signals[0]!.aborted, closed.sort()]).toEqual([true, ['0_0', '0_1', '0_2', '0_3']]);
@@ -136,7 +137,7 @@ it('warns once about late records, and names a timestamp in the future as their 
   );
   const warnings: string[] = [];
   await start(app, kafka, { logger: loggerInto(warnings) });
-  await kafka.group('app').caughtUp();
+  await unlessFailed(kafka.group('app').caughtUp());
   expect(warnings.filter((it) => it.includes('late'))).toEqual([
     expect.stringMatching(
       /clicks-count dropped 3 late records.* offset 3 of input-1.* s ahead of the clock.*"maxFuture"/,
@@ -162,7 +163,7 @@ it('begins no transaction while async calls are open, however many one record ca
     .to(output);
   const running = await start(app, kafka, { exactlyOnce: true });
   await kafka.produce('input', lines('x'.repeat(30)));
-  await kafka.records('output', { count: 30 });
+  await unlessFailed(kafka.records('output', { count: 30 }));
   expect(produced).toEqual(Array(30).fill(0));
 });
 
@@ -170,7 +171,7 @@ if (IS_FULL_TIER) {
   it('reports an outage with unknown lag and the age of the last fetch', async () => {
     const kafka = await startKafka();
     const running = await start(wordCount().app, kafka);
-    await expect.poll(() => running.status().state, WAIT_OPTIONS).toBe('running');
+    await waitUntil(() => running.status().state === 'running');
     await kafka.stop();
     await expect
       .poll(() => running.status().error, WAIT_OPTIONS)

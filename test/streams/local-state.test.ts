@@ -18,17 +18,17 @@ import { startBroker } from '../../src/index.ts';
 import { streams, text, topic, tumbling } from '../../src/streams/index.ts';
 import { measureMemory, memoryWarning } from '../../src/streams/runtime/health/memory-warning.ts';
 import { archivedFiles } from '../broker/log/golden.ts';
+import { unlessFailed, waitUntil } from '../support/progress.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import {
+  finalCounts,
   input,
-  latest,
   lines,
   loggerInto,
   metric,
   output,
   start,
   startKafka,
-  WAIT_OPTIONS,
   wordCount,
 } from './instances.ts';
 
@@ -72,7 +72,7 @@ it('restores tasks whose files are truncated, before the start or while they run
   };
   await kafka.produce('input', lines('a b a'));
   const first = await start(app, kafka, options);
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1' });
+  expect(await finalCounts(kafka)).toEqual({ a: '2', b: '1' });
   await first.close();
 
   truncateRuns();
@@ -82,10 +82,10 @@ it('restores tasks whose files are truncated, before the start or while they run
   await second.close();
 
   const third = await start(app, kafka, options);
-  await expect.poll(() => third.status().state, WAIT_OPTIONS).toBe('running');
+  await waitUntil(() => third.status().state === 'running');
   truncateRuns();
   await kafka.produce('input', lines('a b'));
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '3', b: '2' });
+  expect(await finalCounts(kafka)).toEqual({ a: '3', b: '2' });
   expect(warnings.join()).toMatch(/is damaged \(a block/);
 });
 
@@ -156,7 +156,7 @@ it('keeps windows on disk after retention has emptied their transactional change
   const days = app.stream(input).groupByKey().windowedBy(tumbling('1d')).count({ name: 'days' });
   await kafka.produce('input', lines('v'));
   const first = await start(app, kafka, options);
-  await kafka.records('app-days-changelog', { count: 1 });
+  await unlessFailed(kafka.records('app-days-changelog', { count: 1 }));
   await first.close();
   await deleteAllRecords(kafka, 'app-days-changelog');
   const second = await start(app, kafka, options);
@@ -172,7 +172,7 @@ it('a store without a changelog starts empty after a reset or damage, with a war
   const run = async (): Promise<unknown[]> => {
     const warnings: string[] = [];
     const running = await start(app, kafka, { stateDir, logger: loggerInto(warnings) });
-    await kafka.group('app').caughtUp();
+    await unlessFailed(kafka.group('app').caughtUp());
     const count = await running.query(counts).get('k0');
     await running.close();
     return [count, ...warnings];
@@ -223,7 +223,7 @@ it('keeps each store in memory or on disk, with or without a changelog', async (
   );
   await kafka.produce('input', lines('v'));
   const first = await start(app, kafka, { stateDir });
-  await kafka.group('app').caughtUp();
+  await unlessFailed(kafka.group('app').caughtUp());
   await first.close();
 
   const second = await start(app, kafka, { stateDir });

@@ -10,7 +10,8 @@ import {
   tumbling,
 } from '../../src/streams/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
-import { input, latest, metric, output, start, startKafka, WAIT_OPTIONS } from './instances.ts';
+import { unlessFailed } from '../support/progress.ts';
+import { input, latest, metric, output, processed, start, startKafka } from './instances.ts';
 
 const HOUR_MS = 3_600_000;
 const onError: OnError = { deadLetter: 'failed' };
@@ -18,7 +19,7 @@ const inOrder = (...values: string[]) =>
   values.map((value, at) => ({ key: `k${at}`, value, partition: 0 }));
 
 async function deadLetters(kafka: TestBroker, count: number): Promise<Record<string, unknown>[]> {
-  const records = await kafka.records('failed', { count, decode: String });
+  const records = await unlessFailed(kafka.records('failed', { count, decode: String }));
   return records.map(({ key, value, headers }) => {
     const details = Object.entries(headers).map(([name, it]) => [
       name.replace('__streams.errors.', ''),
@@ -46,7 +47,8 @@ describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
     expect(await deadLetters(kafka, 1)).toMatchObject([
       { key: 'k1', value: '2', offset: '1', message: expect.stringMatching(/INVALID_TIMESTAMP/) },
     ]);
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ k0: '1', k2: '1' });
+    await processed(kafka, 'input');
+    expect(await latest(kafka)).toEqual({ k0: '1', k2: '1' });
     expect(metric(running, 'recoveries_total')).toBe(0);
   });
 
@@ -65,7 +67,7 @@ describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
       /"app-joined-changelog" refuses the record with key "k": MESSAGE_TOO_LARGE/,
     );
     expect(letter!['value'] === values[1]).toBe(true);
-    await kafka.group('app').caughtUp();
+    await unlessFailed(kafka.group('app').caughtUp());
     await first.close();
     const restored = await (await start(app, kafka, { exactlyOnce })).query(joined).get('k');
     expect(restored?.slice(599_999)).toBe('ac');
@@ -82,7 +84,8 @@ describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
     await kafka.produce('input', inOrder('a', 'b'.repeat(2000), 'c'));
     const running = await start(app, kafka, { exactlyOnce });
     expect(await deadLetters(kafka, 1)).toMatchObject([{ key: 'k1', topic: 'input', offset: '1' }]);
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ k0: 'a', k2: 'c' });
+    await processed(kafka, 'input');
+    expect(await latest(kafka)).toEqual({ k0: 'a', k2: 'c' });
     if (exactlyOnce) expect(await kafka.records('output')).toHaveLength(2);
     expect(metric(running, 'recoveries_total')).toBe(1);
   });
@@ -158,6 +161,6 @@ it('callbacks choose output and dead letter topics, and a missing topic fails on
   await kafka.produce('input', inOrder('"eu"', '{', '"asia"', '"no name"', '"us"'));
   await start(app, kafka, { exactlyOnce: true });
   expect(await deadLetters(kafka, 2)).toMatchObject([{ key: 'k2' }, { key: 'k3' }]);
-  expect(await kafka.records('eu', { count: 1 })).toMatchObject([{ key: 'k0' }]);
-  expect(await kafka.records('us', { count: 1 })).toMatchObject([{ key: 'k4' }]);
+  expect(await unlessFailed(kafka.records('eu', { count: 1 }))).toMatchObject([{ key: 'k0' }]);
+  expect(await unlessFailed(kafka.records('us', { count: 1 }))).toMatchObject([{ key: 'k4' }]);
 });

@@ -17,8 +17,10 @@ import {
   tumbling,
 } from '../../src/streams/index.ts';
 import { Instance } from '../../src/streams/runtime/instance.ts';
+import { expectToReach, unlessFailed, waitUntil } from '../support/progress.ts';
 import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 import {
+  finalCounts,
   input,
   latest,
   lines,
@@ -37,18 +39,14 @@ describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
     const { app, words } = wordCount();
     await kafka.produce('input', lines('to be or', 'not to be'));
     const first = await start(app, kafka, { exactlyOnce });
-    await expect
-      .poll(() => latest(kafka), WAIT_OPTIONS)
-      .toEqual({ to: '2', be: '2', or: '1', not: '1' });
+    expect(await finalCounts(kafka)).toEqual({ to: '2', be: '2', or: '1', not: '1' });
     await first.close();
     await first.closed;
     await kafka.produce('input', lines('be quick'));
     const second = await start(app, kafka, { exactlyOnce });
-    await expect
-      .poll(() => latest(kafka), WAIT_OPTIONS)
-      .toEqual({ to: '2', be: '3', or: '1', not: '1', quick: '1' });
+    expect(await finalCounts(kafka)).toEqual({ to: '2', be: '3', or: '1', not: '1', quick: '1' });
     expect(await second.query(words).get('to')).toBe(2);
-    await kafka.group('app').caughtUp();
+    await unlessFailed(kafka.group('app').caughtUp());
     await second.close();
     expect(await kafka.records('app-words-repartition')).toEqual([]);
   });
@@ -96,7 +94,7 @@ it.each(byTier([1], [1, 2]))(
       const values = Array.from({ length: 40 }, () => `w${prng.below(9)}`);
       for (const word of values) counts.set(word, (counts.get(word) ?? 0) + 1);
       await kafka.produce('input', lines(...values));
-      await fault.hit();
+      await unlessFailed(fault.hit());
     }
     const expected = [...counts].flatMap(([word, count]) =>
       Array.from({ length: count }, (_, at) => `${word}=${at + 1}`),
@@ -105,7 +103,8 @@ it.each(byTier([1], [1, 2]))(
       (await kafka.records('output', { decode: String }))
         .map((it) => `${it.key}=${it.value}`)
         .sort();
-    await expect.poll(updates, WAIT_OPTIONS).toEqual(expected.sort());
+    await waitUntil(async () => (await updates()).length >= expected.length);
+    expect(await updates()).toEqual(expected.sort());
     expect(
       metric(instances[0]!, 'recoveries_total') + metric(instances[1]!, 'recoveries_total'),
     ).toBeGreaterThan(0);
@@ -122,11 +121,11 @@ it('continues a join after a rollback while the table has no new records', async
   await kafka.produce('names', [{ key: 'k0', value: 'Ann', timestamp: 1 }]);
   await start(app, kafka, { exactlyOnce: true });
   await kafka.produce('input', lines('first'));
-  await kafka.records('output', { count: 1 });
+  await unlessFailed(kafka.records('output', { count: 1 }));
   const fault = kafka.faults.add({ api: 'TxnOffsetCommit', error: 'ILLEGAL_GENERATION', times: 1 });
   await kafka.produce('input', lines('second'));
-  await fault.hit();
-  expect(await kafka.records('output', { count: 2 })).toMatchObject([
+  await unlessFailed(fault.hit());
+  expect(await unlessFailed(kafka.records('output', { count: 2 }))).toMatchObject([
     { value: 'Ann' },
     { value: 'Ann' },
   ]);
@@ -141,7 +140,7 @@ describe('several instances', () => {
       const messages: string[] = [];
       await kafka.produce('input', lines('a b c d e f g h', 'a'));
       const first = await start(app, kafka, { queries });
-      await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '2', h: '1' });
+      expect(await finalCounts(kafka)).toMatchObject({ a: '2', h: '1' });
       const second = await start(app, kafka, {
         queries,
         logger: { info: (it) => messages.push(it), warn: () => {} },
@@ -179,15 +178,13 @@ describe('several instances', () => {
       .poll(() => [first!, second!].map((it) => tasksOf(it, 'standby').length), WAIT_OPTIONS)
       .toEqual([2, 2]);
     await kafka.produce('input', lines('a b c d e f g h'));
-    await expect
-      .poll(
-        () => metric(first!, 'restored_records_total') + metric(second!, 'restored_records_total'),
-        WAIT_OPTIONS,
-      )
-      .toBe(8);
+    await expectToReach(
+      () => metric(first!, 'restored_records_total') + metric(second!, 'restored_records_total'),
+      8,
+    );
     const restored = metric(second!, 'restored_records_total');
     await first!.close();
-    await expect.poll(() => tasksOf(second!, 'active'), WAIT_OPTIONS).toHaveLength(8);
+    await expectToReach(() => tasksOf(second!, 'active').length, 8);
     expect(await second!.query(words).entries()).toHaveLength(8);
     expect(metric(second!, 'restored_records_total')).toBe(restored);
   });
@@ -201,7 +198,7 @@ it('keeps state on disk, and discards it after a reset', async () => {
   const { bootstrapServers } = kafka;
   await kafka.produce('input', lines('a b a'));
   const first = await start(app, kafka, { stateDir, exactlyOnce: true });
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1' });
+  expect(await finalCounts(kafka)).toEqual({ a: '2', b: '1' });
   await expect(start(app, kafka, { stateDir })).rejects.toThrow(
     /Each instance needs its own "stateDir"/,
   );
@@ -219,7 +216,7 @@ it('keeps state on disk, and discards it after a reset', async () => {
   });
   await kafka.produce('input', [{ key: 'k0', value: 'c' }]);
   const third = await start(app, kafka, { stateDir });
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1', c: '1' });
+  expect(await finalCounts(kafka)).toEqual({ a: '2', b: '1', c: '1' });
   expect(await third.query(words).get('a')).toBe(2);
 });
 
@@ -245,7 +242,7 @@ it('loads global tables first, and finishes async calls before it commits', asyn
   pending[0]!();
   await closing;
   expect(await latest(kafka)).toEqual({ x: 'Bob' });
-  await kafka.group('app').caughtUp();
+  await unlessFailed(kafka.group('app').caughtUp());
 });
 
 it('processes, commits and closes although punctuations are more frequent than their async calls', async () => {
@@ -261,7 +258,7 @@ it('processes, commits and closes although punctuations are more frequent than t
     .foreachAsync(() => setTimeout(5));
   await kafka.produce('input', lines('a'));
   const running = await start(app, kafka);
-  await kafka.group('app').caughtUp();
+  await unlessFailed(kafka.group('app').caughtUp());
   await running.close();
   await running.closed;
 });
@@ -284,7 +281,7 @@ it('commits before its caches hold a whole backlog for an async step', async () 
     .to(output);
   await kafka.produce('input', lines(...Array.from({ length: 1000 }, () => 'v')));
   const running = await start(app, kafka, { commitInterval: '1h' });
-  await expect.poll(() => processed, WAIT_OPTIONS).toBe(1000);
+  await expectToReach(() => processed, 1000);
   await running.close();
   expect(processedAtFirstCall).toBeLessThan(200);
   expect(await kafka.records('output')).toHaveLength(1000);
@@ -300,7 +297,7 @@ it('writes to the new partitions of an output topic that has grown', async () =>
   app.stream(input).to(output, { partitioner: (_value, _key, count) => count - 1 });
   const running = await start(app, kafka);
   await kafka.produce('input', lines('before'));
-  await kafka.records('output', { count: 1 });
+  await unlessFailed(kafka.records('output', { count: 1 }));
   await new Admin(client).topics.addPartitions([{ name: 'output', count: 3 }]);
   await (run.mock.contexts[0] as Instance).monitor.run([]);
   await kafka.produce('input', lines('after'));

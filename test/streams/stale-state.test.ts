@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { streams, text, topic } from '../../src/streams/index.ts';
-import { loggerInto, start, startKafka, WAIT_OPTIONS } from './instances.ts';
+import { waitUntil } from '../support/progress.ts';
+import { loggerInto, processed, start, startKafka } from './instances.ts';
 
 const CHANGELOG = 'app-rows-changelog';
 
@@ -27,11 +28,13 @@ async function open(kind: 'table' | 'globalTable', config: Record<string, string
   const stateDir = mkdtempSync(join(tmpdir(), 'odradek-streams-'));
   onTestFinished(() => rmSync(stateDir, { recursive: true, force: true }));
   const warnings: string[] = [];
-  /** Runs an instance until its table has exactly these keys. */
+  /** Runs an instance until it has caught up. Its table must then have exactly these keys. */
   const expectKeys = async (keys: string): Promise<void> => {
     const running = await start(app, kafka, { stateDir, logger: loggerInto(warnings) });
     const read = () => Promise.all([...'abcxyz'].map((key) => running.query(table).get(key)));
-    await expect.poll(async () => (await read()).join(''), WAIT_OPTIONS).toBe(keys);
+    await waitUntil(() => running.status().state === 'running');
+    if (kind === 'table') await processed(kafka, 'rows');
+    expect((await read()).join('')).toBe(keys);
     await running.close();
   };
   const write = (name: string, keys: string) =>

@@ -3,8 +3,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { waitUntil } from '../support/progress.ts';
 import {
-  latest,
+  finalCounts,
   lines,
   metric,
   start,
@@ -30,11 +31,11 @@ it.each([false, true])(
     const options = { groupProtocol, exactlyOnce, queries } as const;
     await kafka.produce('input', lines('a b c d e f g h', 'a'));
     const first = await start(app, kafka, options);
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '2', h: '1' });
+    expect(await finalCounts(kafka)).toMatchObject({ a: '2', h: '1' });
     const second = await start(app, kafka, options);
     const counts = (role: string) => [first, second].map((it) => tasksOf(it, role).length);
     await expect.poll(() => counts('active'), WAIT_OPTIONS).toEqual([4, 4]);
-    await expect.poll(() => counts('standby').reduce((a, b) => a + b), WAIT_OPTIONS).toBe(4);
+    await waitUntil(() => counts('standby').reduce((a, b) => a + b) === 4);
     for (const running of [first, second])
       expect((await running.query(words).entries()).map((it) => it.key).join('')).toBe('abcdefgh');
 
@@ -46,7 +47,7 @@ it.each([false, true])(
 
     await first.close();
     await kafka.produce('input', lines('a h'));
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '3', h: '2' });
+    expect(await finalCounts(kafka)).toMatchObject({ a: '3', h: '2' });
     expect(metric(second, 'recoveries_total')).toBe(0);
   },
 );
@@ -56,14 +57,12 @@ it('rejoins after a lost heartbeat response, and duplicates no record', async ()
   const { app } = wordCount();
   const running = await start(app, kafka, { groupProtocol });
   await kafka.produce('input', lines('a a'));
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2' });
+  expect(await finalCounts(kafka)).toEqual({ a: '2' });
   const rebalances = metric(running, 'rebalances_total');
   kafka.faults.add({ api: 'StreamsGroupHeartbeat', connection: 'close', when: 'after', times: 1 });
-  await expect
-    .poll(() => metric(running, 'rebalances_total'), WAIT_OPTIONS)
-    .toBeGreaterThan(rebalances);
+  await waitUntil(() => metric(running, 'rebalances_total') > rebalances);
   await kafka.produce('input', lines('a'));
-  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '3' });
+  expect(await finalCounts(kafka)).toEqual({ a: '3' });
 });
 
 it('keeps offsets and state when the protocol changes, which also allows a new topology', async () => {
@@ -75,7 +74,7 @@ it('keeps offsets and state when the protocol changes, which also allows a new t
   const countOnce = async (...args: Parameters<typeof start>) => {
     const running = await start(...args);
     await kafka.produce('input', lines('a'));
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: String(++count) });
+    expect(await finalCounts(kafka)).toEqual({ a: String(++count) });
     return running;
   };
 

@@ -3,7 +3,8 @@ import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
 import { streams, text, topic, topicPattern } from '../../src/streams/index.ts';
 import { Instance } from '../../src/streams/runtime/instance.ts';
-import { latest, lines, output, start, startKafka, WAIT_OPTIONS } from './instances.ts';
+import { unlessFailed } from '../support/progress.ts';
+import { latest, lines, output, processed, start, startKafka, WAIT_OPTIONS } from './instances.ts';
 
 function countOrders() {
   const app = streams('app');
@@ -34,13 +35,14 @@ it('all instances follow a new and a deleted topic, and keep their state', async
   const instances = [await start(countOrders(), kafka), await start(countOrders(), kafka)];
   const produce = async (name: string, count: string): Promise<void> => {
     await kafka.produce(name, lines('v', 'v'));
-    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ k0: count, k1: count });
+    await processed(kafka, name);
+    expect(await latest(kafka)).toEqual({ k0: count, k1: count });
   };
   await produce('orders-eu', '1');
   await topics.createOne({ name: 'orders-us', partitions: 2 });
   await (run.mock.contexts[1] as Instance).monitor.run([]);
   await produce('orders-us', '2');
-  await kafka.group('app').caughtUp();
+  await unlessFailed(kafka.group('app').caughtUp());
   await topics.delete(['orders-eu']);
   await produce('orders-us', '3');
   const inputs = () =>

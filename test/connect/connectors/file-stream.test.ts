@@ -21,6 +21,7 @@ import {
   type Line,
   LineSplitter,
 } from '../../../src/connect/connectors/file/line-splitter.ts';
+import { expectToReach, unlessFailed } from '../../support/progress.ts';
 import {
   broker,
   connectorOf,
@@ -97,11 +98,9 @@ describe('the FileStream connectors', () => {
       topic: 'lines',
     };
     const first = start(source);
-    await expect
-      .poll(() => log, POLL_OPTIONS)
-      .toEqual([expect.stringContaining('waiting for it to be created')]);
+    await expectToReach(() => log, [expect.stringContaining('waiting for it to be created')]);
     writeFileSync(input, 'grün\r\nunfini');
-    await kafka.records('lines', { count: 1 });
+    await unlessFailed(kafka.records('lines', { count: 1 }));
     await first.stop();
     expect(await runtime.readOffsets(connectorOf(source))).toEqual([
       {
@@ -115,9 +114,7 @@ describe('the FileStream connectors', () => {
     await kafka.produce('lines', { value: null });
     writeFileSync(output, 'before');
     start({ 'connector.class': 'FileStreamSinkConnector', file: output, topics: 'lines' });
-    await expect
-      .poll(() => readFileSync(output, 'utf8'), POLL_OPTIONS)
-      .toBe('before\ngrün\nunfinished\nnull\n');
+    await expectToReach(() => readFileSync(output, 'utf8'), 'before\ngrün\nunfinished\nnull\n');
   });
 
   it('the FileStream source reads a file from the start after it was truncated or replaced', async () => {
@@ -127,11 +124,11 @@ describe('the FileStream connectors', () => {
     const source = { 'connector.class': 'FileStreamSource', file, topic: 'lines' };
     writeFileSync(file, 'a long line\n');
     const first = start(source);
-    await kafka.records('lines', { count: 1 });
+    await unlessFailed(kafka.records('lines', { count: 1 }));
     await first.stop();
     writeFileSync(file, 'b\nunended');
     start(source);
-    await kafka.records('lines', { count: 2 });
+    await unlessFailed(kafka.records('lines', { count: 2 }));
     renameSync(file, `${file}.1`);
     writeFileSync(file, 'another long line\n');
     expect(await valuesIn(kafka, 'lines', 4)).toEqual([
@@ -163,7 +160,7 @@ describe('the FileStream connectors', () => {
     await expect
       .poll(() => log.filter((it) => it.includes('has no reader')), POLL_OPTIONS)
       .toHaveLength(5);
-    await expect.poll(() => source.states, POLL_OPTIONS).toEqual(['RUNNING']);
+    await expectToReach(() => source.states, ['RUNNING']);
     expect((await stat(output)).isFIFO()).toBe(true);
 
     const reader = openSync(output, constants.O_RDWR | constants.O_NONBLOCK);

@@ -27,6 +27,7 @@ import {
   ResourceType,
 } from '../../../src/protocol/acl.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
+import { expectToReach, unlessFailed, waitUntil } from '../../support/progress.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
 import { POLL_OPTIONS, startWorker } from '../worker/herder/test-worker.ts';
 import { worker as taskWorker } from '../worker/tasks/task-fixture.ts';
@@ -111,7 +112,7 @@ if (IS_FULL_TIER) {
         headers,
         timestamp,
       }));
-    expect(contentOf(await target.kafka.records('A.orders', { count: 3 }))).toEqual(
+    expect(contentOf(await unlessFailed(target.kafka.records('A.orders', { count: 3 })))).toEqual(
       contentOf(await source.kafka.records('orders')),
     );
     expect(await readTopicConfig(target.client, 'A.orders', 'retention.ms')).toBe('123456789');
@@ -124,14 +125,14 @@ if (IS_FULL_TIER) {
       { topic: 'orders', partition: 1, offset: 4 },
     ]);
     await send(2, 'c');
-    expect(await target.kafka.records('A.orders', { count: 4 })).toHaveLength(4);
+    expect(await unlessFailed(target.kafka.records('A.orders', { count: 4 }))).toHaveLength(4);
     await expect
       .poll(() => readTopicConfig(target.client, 'A.orders', 'retention.ms'), POLL_OPTIONS)
       .toBe('604800000');
     await expect
       .poll(() => target.admin.groups.offsets('billing'), POLL_OPTIONS)
       .toMatchObject([{ topic: 'A.orders', partition: 1, offset: 3 }]);
-    await target.kafka.records('heartbeats', { count: 1 });
+    await unlessFailed(target.kafka.records('heartbeats', { count: 1 }));
     expect(worker.log).toEqual([]);
   });
 }
@@ -155,18 +156,19 @@ it('continues after a source topic is deleted, and copies a recreated one from i
     (await target.kafka.records(`A.${topic}`)).map(({ value }) => value).join('');
   for (const topic of ['gone', 'kept']) await send(topic, 'a');
   const first = start(config);
-  for (const topic of ['A.gone', 'A.kept']) await target.kafka.records(topic, { count: 1 });
+  for (const topic of ['A.gone', 'A.kept'])
+    await unlessFailed(target.kafka.records(topic, { count: 1 }));
   await source.admin.topics.delete(['gone']);
-  await expect.poll(() => log.join(), POLL_OPTIONS).toContain('topic gone does not exist');
+  await waitUntil(() => log.join().includes('topic gone does not exist'));
   await send('kept', 'b');
-  await expect.poll(() => copyOf('kept'), POLL_OPTIONS).toBe('ab');
+  await expectToReach(() => copyOf('kept'), 'ab');
   await first.stop();
   expect(first.states).not.toContain('FAILED');
 
   await source.admin.topics.delete(['kept']);
   await send('kept', 'vwxyz');
   start(config);
-  await expect.poll(() => copyOf('kept'), POLL_OPTIONS).toBe('abvwxyz');
+  await expectToReach(() => copyOf('kept'), 'abvwxyz');
   expect(log.join()).toContain('topic kept was deleted and recreated');
 });
 

@@ -9,6 +9,7 @@ import { GroupSession } from '../../../../src/client/group/group-session.ts';
 import { defineConfig, setting } from '../../../../src/connect/data/config.ts';
 import type { SourceContext, SourcePlugin } from '../../../../src/connect/data/plugin.ts';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
+import { expectToReach } from '../../../support/progress.ts';
 import { listSource, valuesIn } from '../tasks/task-fixture.ts';
 import {
   type Json,
@@ -139,7 +140,7 @@ describe('a group of workers', () => {
     expect((await follower.send('PUT', '/connectors/p/pause?forward=false')).status).toBe(409);
     const task = (await untilLoads(leader, 1, 1)).indexOf(follower.id);
     expect((await leader.send('POST', `/connectors/p/tasks/${task}/restart`)).status).toBe(204);
-    await expect.poll(() => probe.starts.slice(2), POLL_OPTIONS).toEqual([`p-${task}`]);
+    await expectToReach(() => probe.starts.slice(2), [`p-${task}`]);
 
     // The offsets change only after the tasks have stopped on every worker. Large integers keep their digits.
     await follower.send('PUT', '/connectors/p/stop');
@@ -188,7 +189,7 @@ describe('a group of workers', () => {
     const client = new Client(kafka);
     onTestFinished(() => client.close());
     const fenceAndAdd = async (value: string) => {
-      await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(source.items.length);
+      await expectToReach(() => source.committed.at(-1), source.items.length);
       await new Admin(client).transactions.fence('connect-cluster-p-0');
       source.items.push(value);
     };

@@ -5,15 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { FileOffsetStore } from '../../../../src/connect/worker/offsets/file-offset-store.ts';
 import { OffsetTable } from '../../../../src/connect/worker/offsets/offset-store.ts';
 import { flatToJson, parseFlat } from '../../../../src/connect/worker/offsets/positions.ts';
-import {
-  broker,
-  connectorOf,
-  listSink,
-  listSource,
-  POLL_OPTIONS,
-  valuesIn,
-  worker,
-} from './task-fixture.ts';
+import { expectToReach, unlessFailed } from '../../../support/progress.ts';
+import { broker, connectorOf, listSink, listSource, valuesIn, worker } from './task-fixture.ts';
 
 const SOURCE = { 'connector.class': 'ListSource' };
 const at = (next: number | null) => [
@@ -63,7 +56,7 @@ describe('the standalone offsets file', () => {
     const source = listSource(['a']);
     const settings = { mode: { kind: 'standalone' as const, offsetFile: temporaryFile() } };
     const task = (await worker(kafka, [source.plugin], settings)).start(SOURCE);
-    await kafka.records('out', { count: 1 });
+    await unlessFailed(kafka.records('out', { count: 1 }));
     await task.stop();
     expect(JSON.parse(readFileSync(settings.mode.offsetFile, 'utf8'))).toEqual([
       { key: ['test', { list: 'a' }], value: { next: 1 } },
@@ -133,9 +126,10 @@ describe('the offsets API', () => {
     });
     const { runtime, log } = await worker(kafka, [listSource([]).plugin]);
     expect(await runtime.readOffsets(connectorOf(SOURCE))).toEqual(at(1));
-    await expect
-      .poll(() => log, POLL_OPTIONS)
-      .toEqual([expect.stringContaining('skipped the record of connect-offsets-0 at offset 0')]);
+    await expectToReach(
+      () => log,
+      [expect.stringContaining('skipped the record of connect-offsets-0 at offset 0')],
+    );
   });
 
   it('rejects an offsets topic that is not compacted', async () => {

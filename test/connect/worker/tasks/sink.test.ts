@@ -3,6 +3,7 @@ import { Admin } from '../../../../src/client/admin/admin.ts';
 import { Client } from '../../../../src/client/client.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { DataError, defineTransform, RetriableError } from '../../../../src/connect/index.ts';
+import { expectToReach, waitUntil } from '../../../support/progress.ts';
 import { IS_FULL_TIER } from '../../../support/tier.ts';
 import {
   broker,
@@ -10,7 +11,6 @@ import {
   listSink,
   lossyBroker,
   numbered,
-  POLL_OPTIONS,
   type Worker,
   worker,
 } from './task-fixture.ts';
@@ -48,6 +48,11 @@ async function committed({ runtime }: Worker): Promise<unknown[]> {
   );
 }
 
+async function expectCommitted(host: Worker, offset: number): Promise<void> {
+  await expectToReach(async () => (await committed(host))[0], offset);
+  expect(await committed(host)).toEqual([offset]);
+}
+
 describe('a sink task', () => {
   it('commits past aborted records and markers although it has received no record', async () => {
     const kafka = await withRecords([]);
@@ -64,7 +69,7 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...SINK, 'consumer.override.isolation.level': 'read_committed' });
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
+    await expectCommitted(host, 2);
     expect(sink.values).toEqual([]);
   });
 
@@ -74,7 +79,7 @@ describe('a sink task', () => {
     const sink = listSink(() => ({ put: async (records) => void sizes.push(records.length) }));
     const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
     const first = host.start({ ...SINK, 'consumer.override.max.poll.records': '2' });
-    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(numbered(5));
+    await expectToReach(() => sink.values, numbered(5));
     await first.stop();
     expect(sizes.filter((size) => size > 0)).toEqual([2, 2, 1]);
     expect([first.states, first.topics, sink.closed, await committed(host)]).toEqual([
@@ -85,7 +90,7 @@ describe('a sink task', () => {
     ]);
     await kafka.produce('in', { value: 'r5' });
     host.start(SINK);
-    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(numbered(6));
+    await expectToReach(() => sink.values, numbered(6));
   });
 
   it('fetches nothing more and commits nothing while its server is down, and then loses nothing', async () => {
@@ -99,14 +104,14 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => refusals, POLL_OPTIONS).toBeGreaterThan(0);
+    await waitUntil(() => refusals > 0);
     const fetches = kafka.requests({ api: 'Fetch' }).length;
     await kafka.produce('in', { value: 'r3' });
     const seen = refusals;
-    await expect.poll(() => refusals, POLL_OPTIONS).toBeGreaterThan(seen + 1);
+    await waitUntil(() => refusals > seen + 1);
     expect([kafka.requests({ api: 'Fetch' }).length, await committed(host)]).toEqual([fetches, []]);
     isDown = false;
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([4]);
+    await expectCommitted(host, 4);
     expect([sink.values, task.states]).toEqual([numbered(4), ['RUNNING']]);
     expect(host.log).toEqual(['[test|task-0] writing to the sink failed, retrying: refusal 1']);
   });
@@ -118,7 +123,7 @@ describe('a sink task', () => {
     const sink = listSink(() => ({ put: async ({ length }) => void sizes.push(length) }));
     const host = await worker(kafka, [sink.plugin]);
     host.start(SINK);
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([12]);
+    await expectCommitted(host, 12);
     expect(Math.max(...sizes)).toBe(5);
     expect(sink.values.map((it) => String(it).trim())).toEqual(numbered(12));
   });
@@ -139,7 +144,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(10);
+    await expectToReach(() => sink.values.length, 10);
     await task.stop();
     expect(await committed(host)).toEqual([2]);
   });
@@ -155,7 +160,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start(SINK);
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
+    await expectCommitted(host, 2);
     expect(sink.values).toEqual(['a', 'b', 'a', 'b']);
   });
 
@@ -184,7 +189,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...SINK, topics: '', 'topics.regex': '(?!x)i.' });
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([4]);
+    await expectCommitted(host, 4);
     expect(sink.values).toEqual(['r2', 'r3']);
   });
 
@@ -207,7 +212,7 @@ describe('a sink task', () => {
       const task = host.start({ ...SINK, transforms: 'a', 'transforms.a.type': 'Later' });
       await kafka.produce('in', { value: 'r1' });
       const hasEnded = () => sink.values.length > 0 || task.states.includes('FAILED');
-      await expect.poll(hasEnded, POLL_OPTIONS).toBe(true);
+      await waitUntil(hasEnded);
       expect(task.states.at(-1)).toBe(state);
     },
   );
@@ -221,7 +226,8 @@ describe('a sink task', () => {
     const host = await worker(await withRecords(['r0']), [sink.plugin]);
     host.start({ ...SINK, 'errors.log.enable': 'true' });
     host.start({ ...SINK, ...DEAD_LETTERS, name: 'other' });
-    await expect.poll(() => seen.toSorted(), POLL_OPTIONS).toEqual([false, true]);
+    await expectToReach(() => seen.length, 2);
+    expect(seen.toSorted()).toEqual([false, true]);
   });
 
   it('hands partitions to a second task without a duplicate, also while it is paused', async () => {
@@ -229,17 +235,18 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
     const first = host.start({ ...SINK, 'tasks.max': '2' });
-    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(4);
+    await expectToReach(() => sink.values.length, 4);
     first.pause();
     const second = host.start(SINK, { task: 1 });
-    await expect.poll(() => second.states, POLL_OPTIONS).toEqual(['RUNNING']);
+    await expectToReach(() => second.states, ['RUNNING']);
     await kafka.produce(
       'in',
       [0, 1].map((partition) => ({ value: `r${4 + partition}`, partition })),
     );
-    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(5);
+    await expectToReach(() => sink.values.length, 5);
     first.resume();
-    await expect.poll(() => sink.values.toSorted(), POLL_OPTIONS).toEqual(numbered(6));
+    await expectToReach(() => sink.values.length, 6);
+    expect(sink.values.toSorted()).toEqual(numbered(6));
   });
 
   it('logs that it skips the records which were deleted before it could read them', async () => {
@@ -247,7 +254,7 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     const first = host.start(SINK);
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+    await expectCommitted(host, 1);
     await first.stop();
     await kafka.produce('in', [{ value: 'b' }, { value: 'c' }]);
     const client = new Client({ bootstrapServers: kafka.bootstrapServers });
@@ -255,7 +262,7 @@ describe('a sink task', () => {
     const target = { topic: 'in', partition: 0, leaderId: 1, beforeOffset: 2 };
     await new Admin(client).offsets.deleteRecords([target]);
     host.start(SINK);
-    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(['a', 'c']);
+    await expectToReach(() => sink.values, ['a', 'c']);
     expect(host.log).toEqual([expect.stringContaining('offset 1 of in-0 is not in the log')]);
     expect(kafka.audit().losses).toMatchObject([
       { kind: 'offsetReset', offsets: [{ first: 1, last: 1 }] },
@@ -268,7 +275,7 @@ describe('a sink task', () => {
       kafka.faults.add({ api: 'OffsetCommit', connection: 'silent', times: 1 });
       const host = await worker(kafka, [listSink().plugin]);
       host.start({ ...SINK, 'consumer.override.request.timeout.ms': '1000' });
-      await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+      await expectCommitted(host, 1);
       expect(host.log.join()).toContain('not responded for 1 s');
     });
   }
@@ -278,12 +285,12 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+    await expectCommitted(host, 1);
     const fault = kafka.faults.add({ clientId: 'connector-consumer-test-0', connection: 'close' });
     await kafka.produce('in', { value: 'b' });
-    await expect.poll(() => host.log.length, POLL_OPTIONS).toBeGreaterThan(0);
+    await waitUntil(() => host.log.length > 0);
     fault.remove();
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
+    await expectCommitted(host, 2);
     expect([sink.values, task.states]).toEqual([['a', 'b'], ['RUNNING']]);
   });
 });
@@ -325,7 +332,7 @@ describe('a record that the target refuses', () => {
   ] as const)('is logged and counted after %s with %o', async (report, config, line) => {
     const host = await worker(await withRecords(['a', 'b', 'c']), [refusing(report)]);
     const task = host.start({ ...SINK, ...config });
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
+    await expectCommitted(host, 3);
     expect([host.log, task.metrics.skippedRecords]).toEqual([[expect.stringMatching(line)], 1]);
     expect(host.log[0]).toContain('in-0 at offset 1');
   });
@@ -342,7 +349,7 @@ it('the records that a sink omits are logged and counted, and are no dead letter
   }));
   const host = await worker(kafka, [sink.plugin]);
   const task = host.start({ ...SINK, ...DEAD_LETTERS });
-  await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
+  await expectCommitted(host, 3);
   expect([host.log, task.metrics.skippedRecords]).toEqual([
     [expect.stringMatching(/skipped 2 record\(s\): outdated: in-0@0 in-0@2$/)],
     2,
@@ -353,7 +360,7 @@ it('the records that a sink omits are logged and counted, and are no dead letter
 it('a record that a converter refuses is logged without its contents, and counted', async () => {
   const host = await worker(await withRecords(['secret', '1']), [listSink().plugin]);
   const task = host.start({ ...JSON_SINK, 'errors.tolerance': 'all' });
-  await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
+  await expectCommitted(host, 2);
   expect(host.log).toEqual([
     expect.stringMatching(/skipped a record: VALUE_CONVERTER .* in-0 at offset 0/),
   ]);
@@ -376,7 +383,7 @@ describe('the dead letter queue', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
+    await expectCommitted(host, 3);
     const [unparsed, rejected] = await kafka.records('dead');
     expect(unparsed).toMatchObject({ key: 'k', value: 'not json', timestamp: 5 });
     expect(unparsed!.headers).toEqual({
@@ -405,10 +412,10 @@ describe('the dead letter queue', () => {
     const fault = kafka.faults.add({ api: 'Produce', topic: 'dead', error: 'NOT_ENOUGH_REPLICAS' });
     const host = await worker(kafka, [listSink().plugin]);
     host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
-    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(3);
+    await waitUntil(() => fault.hits > 3);
     expect(await committed(host)).toEqual([]);
     fault.remove();
-    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+    await expectCommitted(host, 1);
     expect(await kafka.records('dead')).toHaveLength(1);
   });
 

@@ -11,15 +11,8 @@ import {
   RetriableError,
 } from '../../../../src/connect/index.ts';
 import { DEFAULT_MODE } from '../../../../src/connect/worker/settings/worker-settings.ts';
-import {
-  broker,
-  connectorOf,
-  listSource,
-  numbered,
-  POLL_OPTIONS,
-  valuesIn,
-  worker,
-} from './task-fixture.ts';
+import { expectToReach, unlessFailed, waitUntil } from '../../../support/progress.ts';
+import { broker, connectorOf, listSource, numbered, valuesIn, worker } from './task-fixture.ts';
 
 const SOURCE = { 'connector.class': 'ListSource' };
 const EXACTLY_ONCE = { mode: { ...DEFAULT_MODE, exactlyOnce: 'enabled' as const } };
@@ -39,7 +32,7 @@ describe('a source task', () => {
     const source = listSource(['a', 'b']);
     const { start } = await worker(kafka, [source.plugin], { offsetFlushIntervalMs: 1e9 });
     const first = start(SOURCE);
-    await kafka.records('out', { count: 2 });
+    await unlessFailed(kafka.records('out', { count: 2 }));
     await first.stop();
     expect([first.states, first.topics, source.committed, source.closed]).toEqual([
       ['RUNNING'],
@@ -62,12 +55,12 @@ describe('a source task', () => {
     const source = listSource(values);
     const { start } = await worker(kafka, [source.plugin]);
     start({ ...SOURCE, 'producer.override.buffer.memory': '50000' });
-    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(3);
+    await waitUntil(() => fault.hits > 3);
     expect(source.polled).toBeLessThan(1000);
     expect(source.committed).toEqual([]);
     fault.remove();
     expect(await valuesIn(kafka, 'out', 5000)).toEqual(values);
-    await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(5000);
+    await expectToReach(() => source.committed.at(-1), 5000);
   });
 
   it('a source task that starts paused is not created, and writes nothing while paused', async () => {
@@ -75,13 +68,13 @@ describe('a source task', () => {
     const source = listSource(['a']);
     const { start } = await worker(kafka, [source.plugin]);
     const task = start(SOURCE, { isPaused: true });
-    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['PAUSED']);
+    await expectToReach(() => task.states, ['PAUSED']);
     expect(source.polled).toBe(0);
     task.resume();
-    await kafka.records('out', { count: 1 });
+    await unlessFailed(kafka.records('out', { count: 1 }));
     task.pause();
     source.items.push('b');
-    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['PAUSED', 'RUNNING', 'PAUSED']);
+    await expectToReach(() => task.states, ['PAUSED', 'RUNNING', 'PAUSED']);
     await task.stop();
     expect(await valuesIn(kafka, 'out')).toEqual(['a']);
     expect(source.committed).toEqual([1]);
@@ -106,7 +99,7 @@ describe('a source task', () => {
     const source = listSource(['a', 'bad', 'x'.repeat(1000), 'd']);
     const { start, log } = await worker(kafka, [source.plugin, rejectBad]);
     start({ ...REJECT_BAD, 'errors.tolerance': 'all', 'errors.log.enable': 'true' });
-    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([4]);
+    await expectToReach(() => source.committed, [4]);
     expect(await valuesIn(kafka, 'out')).toEqual(['a', 'd']);
     expect(log.join('\n')).toMatch(
       /TRANSFORMATION.*a bad record\n.*skipped a record: KAFKA_PRODUCE.* of out/,
@@ -118,17 +111,17 @@ describe('a source task', () => {
     const source = listSource(['a']);
     const { start, log } = await worker(kafka, [source.plugin]);
     start({ ...SOURCE, 'errors.tolerance': 'all' });
-    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1]);
+    await expectToReach(() => source.committed, [1]);
     const fault = kafka.faults.add({ clientId: 'connector-producer-test-0', connection: 'close' });
     source.items.push('b');
-    await expect.poll(() => log.length, POLL_OPTIONS).toBeGreaterThan(0);
+    await waitUntil(() => log.length > 0);
     // The retries have expired the topic's metadata by now, and every lookup fails.
     source.items.push('c');
-    await expect.poll(() => source.polled, POLL_OPTIONS).toBe(3);
+    await expectToReach(() => source.polled, 3);
     const { hits } = fault;
-    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(hits + 5);
+    await waitUntil(() => fault.hits > hits + 5);
     fault.remove();
-    await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(3);
+    await expectToReach(() => source.committed.at(-1), 3);
     expect(await valuesIn(kafka, 'out')).toEqual(['a', 'b', 'c']);
   });
 
@@ -198,12 +191,12 @@ describe('a source task', () => {
     };
     expect(await start(config).trace()).toContain('KEY_CONVERTER (Flaky)');
     start({ ...config, 'errors.retry.timeout': '-1', 'errors.retry.delay.max.ms': '1' });
-    expect(await kafka.records('out', { count: 1 })).toMatchObject([
+    expect(await unlessFailed(kafka.records('out', { count: 1 }))).toMatchObject([
       { key: '<k>', value: '<v>', headers: { h: '<x>' }, timestamp: 7 },
     ]);
   });
 
-  it('a source task is abandoned if it does not stop in time, and then writes nothing', async () => {
+  it("creates each topic with its group's settings, and applies the producer's overrides", async () => {
     const kafka = await broker({ config: { 'auto.create.topics.enable': false } });
     const source = listSource(['logs.a', 'logs.skip', 'other'].map((topic) => ({ topic })));
     const { start } = await worker(kafka, [source.plugin]);
@@ -218,7 +211,7 @@ describe('a source task', () => {
       'topic.creation.logs.partitions': '5',
       'producer.override.compression.type': 'gzip',
     });
-    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([3]);
+    await expectToReach(() => source.committed, [3]);
     const client = new Client(kafka);
     const admin = new Admin(client);
     const topics = await admin.topics.describe(['logs.a', 'logs.skip', 'other']);
@@ -243,7 +236,7 @@ describe('a source task', () => {
     });
     const { start, log } = await worker(kafka, [stuck], { taskShutdownTimeoutMs: 20 });
     const task = start({ 'connector.class': 'Stuck' });
-    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['RUNNING']);
+    await expectToReach(() => task.states, ['RUNNING']);
     await task.stop();
     expect(log).toEqual(['[test|task-0] abandoned the task, which did not stop within 20 ms']);
   });
@@ -252,7 +245,7 @@ describe('a source task', () => {
     const kafka = await broker();
     const { start, log } = await worker(kafka, [listSource(['a']).plugin]);
     start({ ...SOURCE, 'value.converter.schemas.enable': 'false' });
-    await kafka.records('out', { count: 1 });
+    await unlessFailed(kafka.records('out', { count: 1 }));
     expect(log).toEqual([
       expect.stringContaining('no effect unless the connector also sets value.converter'),
     ]);
@@ -278,12 +271,12 @@ describe('an exactly-once source task', () => {
     const source = listSource(['a']);
     const { start, runtime } = await worker(kafka, [source.plugin], EXACTLY_ONCE);
     const zombie = start(SOURCE);
-    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1]);
+    await expectToReach(() => source.committed, [1]);
     await runtime.fenceProducers(connectorOf(SOURCE), 1);
     source.items.push('b');
     await zombie.trace();
     start(SOURCE);
-    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1, 2]);
+    await expectToReach(() => source.committed, [1, 2]);
     expect(await valuesIn(kafka, 'out', 2)).toEqual(['a', 'b']);
   });
 
@@ -296,12 +289,10 @@ describe('an exactly-once source task', () => {
       'transaction.boundary': 'interval',
       'transaction.boundary.interval.ms': '600000',
     });
-    await expect
-      .poll(
-        () => kafka.requests({ api: 'Produce' }).reduce((sum, it) => sum + it.recordCount!, 0),
-        POLL_OPTIONS,
-      )
-      .toBe(6);
+    await expectToReach(
+      () => kafka.requests({ api: 'Produce' }).reduce((sum, it) => sum + it.recordCount!, 0),
+      6,
+    );
     expect(source.committed).toEqual([]);
     await task.stop();
     expect(source.committed).toEqual([6]);

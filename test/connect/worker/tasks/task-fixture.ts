@@ -25,10 +25,12 @@ import {
   type TestBroker,
   type TestBrokerOptions,
 } from '../../../../src/testing/index.ts';
+import { STALL_TIMEOUT_MS, unlessFailed, watchForFailure } from '../../../support/progress.ts';
+import { until } from '../../../support/until.js';
 
 /** Only a test that fails waits this long. */
 export const POLL_OPTIONS: { timeout: number; interval: number } = {
-  timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000),
+  timeout: STALL_TIMEOUT_MS,
   interval: 10,
 };
 
@@ -36,6 +38,7 @@ export type Config = Record<string, string>;
 export type RunningTask = TaskHandle & {
   states: string[];
   topics: string[];
+  /** Waits for the task to fail. Without this call, its failure ends the waits of support/progress.ts. */
   trace(): Promise<string>;
 };
 export type Worker = {
@@ -105,8 +108,13 @@ export async function worker(
       },
     );
     handles.push(handle);
+    let isFailureExpected = false;
+    watchForFailure(() =>
+      trace === '' || isFailureExpected ? null : `a task has failed: ${trace}`,
+    );
     const failure = async (): Promise<string> => {
-      await expect.poll(() => states.at(-1), POLL_OPTIONS).toBe('FAILED');
+      isFailureExpected = true;
+      await until('the task to fail', STALL_TIMEOUT_MS, () => states.at(-1) === 'FAILED', 10);
       return trace;
     };
     return Object.assign(handle, { states, topics, trace: failure });
@@ -196,6 +204,6 @@ export async function valuesIn(
   topic: string,
   count?: number,
 ): Promise<unknown[]> {
-  if (count !== undefined) await kafka.records(topic, { count });
+  if (count !== undefined) await unlessFailed(kafka.records(topic, { count }));
   return (await kafka.records(topic)).map(({ value }) => value);
 }
