@@ -8,12 +8,12 @@ import { ZERO_UUID } from '../../src/base/uuid.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { initProducerId } from '../../src/client/apis.ts';
 import { Client } from '../../src/client/client.ts';
-import { GroupMember } from '../../src/client/group/group-member.ts';
 import { retry } from '../../src/client/retries.ts';
 import { startBroker } from '../../src/index.ts';
 import { endTxn } from '../../src/protocol/generated/end-txn.ts';
 import { txnOffsetCommit } from '../../src/protocol/generated/txn-offset-commit.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { waitUntil } from '../support/progress.ts';
 import { runCommand } from './run-command.ts';
 
 let broker: TestBroker;
@@ -143,7 +143,6 @@ it('waits for offsets that an open transaction may still commit to its group', a
   const { stdout } = await runCommand([], [], async () => {
     await run('produce', 'held', 'done', 'next');
     const end = await holdOffset(client, 'patient', 'held', 1);
-    const asked = vi.spyOn(GroupMember.prototype, 'fetchCommitted');
     const consuming = run(
       'consume',
       'held',
@@ -154,8 +153,7 @@ it('waits for offsets that an open transaction may still commit to its group', a
       '-f',
       '<%s>',
     );
-    await vi.waitFor(() => expect(asked).toHaveResolved(), { timeout: 60_000 });
-    asked.mockRestore();
+    await waitUntil(() => broker.requests({ api: 'OffsetFetch', group: 'patient' })[0]?.errors);
     await end();
     await consuming;
   });

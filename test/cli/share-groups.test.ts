@@ -1,18 +1,17 @@
 // Tests `odradek groups` with share groups: their lag, members and start offsets.
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { Client } from '../../src/client/client.ts';
-import { Connection } from '../../src/client/connection.ts';
 import { ShareConsumer } from '../../src/client/share/share-consumer.ts';
-import { type Broker, startBroker } from '../../src/index.ts';
+import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { runCommand } from './run-command.ts';
 
-let broker: Broker;
+let broker: TestBroker;
 let client: Client;
 let consumer: ShareConsumer;
 
 beforeEach(async () => {
-  broker = await startBroker({ port: 0, memory: true });
+  broker = await startTestBroker();
   client = new Client(broker);
   await run('topics', 'create', 'jobs', '-p', '2');
   await run('produce', 'jobs', 'a', 'b', 'c', '-p', '0');
@@ -57,10 +56,12 @@ it('shows members, start offsets and lag', async () => {
 });
 
 it('looks up the group type only once before resetting offsets', async () => {
-  const asked = vi.spyOn(Connection.prototype, 'request');
+  const { length } = broker.requests();
   await run('groups', 'reset-offsets', 'once', ...FROM_START, '--execute');
-  const names = asked.mock.calls.map(([{ name }]) => name);
-  asked.mockRestore();
+  const names = broker
+    .requests()
+    .slice(length)
+    .map(({ api }) => api);
   expect(names.filter((name) => name === 'ShareGroupDescribe')).toHaveLength(1);
   expect(names).toContain('OffsetCommit');
 });

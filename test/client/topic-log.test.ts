@@ -7,6 +7,7 @@ import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { logRecord, TopicLog, type TopicLogOptions } from '../../src/client/topic-log.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { waitUntil } from '../support/progress.ts';
 
 const NAME = 'state';
 const SINGLE = { singlePartitionFor: 'a test', retryMs: 0 };
@@ -72,7 +73,7 @@ it('does not mistake a write during the lookup of the end offset for a truncatio
 });
 
 it('waits for an open transaction in readToEnd, and fails the wait on close', async () => {
-  const { client, log, keys } = await setUp();
+  const { kafka, client, log, keys } = await setUp();
   await log.open();
   const producer = new Producer(client, { transactionalId: 'writer' });
   await producer.initTransactions();
@@ -82,8 +83,10 @@ it('waits for an open transaction in readToEnd, and fails the wait on close', as
   const appending = expect(log.append([entry('a')])).rejects.toThrow(
     'the reader of state is closed',
   );
-  const { waits } = log as unknown as { waits: Set<unknown> };
-  await expect.poll(() => waits.size, { timeout: 4000 }).toBe(2);
+  // The reader's long polls leave both calls the time to begin their waits.
+  const fetchCount = () => kafka.requests({ api: 'Fetch' }).length;
+  const before = fetchCount();
+  await waitUntil(() => fetchCount() > before + 4);
   await log.close();
   await Promise.all([reading, appending]);
   expect(keys).toEqual([]);
@@ -117,9 +120,7 @@ it('warns about a topic that was recreated without compaction, and reads it once
   await recreated;
   await new Producer(client).send(NAME, logRecord(entry('c'), 0));
   const problem = 'state has cleanup.policy=delete, which deletes the state';
-  await expect
-    .poll(() => warnings.filter((it) => it.includes(problem)), { timeout: 4000 })
-    .toHaveLength(1);
+  await expect.poll(() => warnings.filter((it) => it.includes(problem))).toHaveLength(1);
   expect(keys).toEqual(['a', 'b']);
   await admin.configs.alterOne(topicResource(NAME), [
     { name: 'cleanup.policy', operation: 'set', value: 'compact' },

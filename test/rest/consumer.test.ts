@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
-import { Fetcher } from '../../src/client/consumer/fetcher.ts';
 import { Consumer, type OffsetReset } from '../../src/rest/v2/consumer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 
@@ -103,14 +102,12 @@ it('returns no records while it rejoins, because they would be delivered twice',
 });
 
 it('fails every read if there is no committed offset and no reset policy', async () => {
-  const polled = vi.spyOn(Fetcher.prototype, 'poll');
   const consumer = newConsumer('lost', 'none');
   consumer.assign([{ topic: 'notes', partition: 0 }]);
   for (const _ of [1, 2]) {
     await expect(consumer.read(60_000, 1)).rejects.toThrow('no reset policy');
   }
-  expect(polled).not.toHaveBeenCalled();
-  polled.mockRestore();
+  expect(kafka.requests({ api: 'Fetch' })).toEqual([]);
 });
 
 it('seeks to the end during a leader change', async () => {

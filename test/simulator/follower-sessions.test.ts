@@ -1,9 +1,11 @@
 /** Tests followers' incremental fetch sessions: each Fetch request lists only the partitions that changed. */
 import { expect, it, vi } from 'vitest';
-import type { FetchRequest } from '../../src/protocol/generated/fetch.ts';
+import { type FetchRequest, fetch, readFetchRequest } from '../../src/protocol/generated/fetch.ts';
+import { readRequestHeader } from '../../src/protocol/generated/headers.ts';
+import { WireReader } from '../../src/protocol/wire-reader.ts';
 import { createSimClusterTopic } from '../support/create-topic.ts';
 import { requestNode } from './request-node.ts';
-import { SimCluster } from './sim-cluster.ts';
+import { framesOf, SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
 const PARTITIONS = 30;
@@ -26,12 +28,19 @@ function haveSame(cluster: SimCluster, endOffset: number): boolean {
 /** Collects the Fetch requests that a node's replica fetcher sends from now on. */
 function watchFetches(cluster: SimCluster, nodeId: number): FetchRequest[] {
   const requests: FetchRequest[] = [];
-  const { peers } = cluster.node(nodeId).sim.broker;
-  const send = peers.send.bind(peers);
-  vi.spyOn(peers, 'send').mockImplementation((request, nowMs) => {
-    if (request.lane === 'replica') requests.push(request.request as FetchRequest);
-    send(request, nowMs);
-  });
+  const { net } = cluster.node(nodeId).sim;
+  const peers = net.peers!;
+  const send = (connectionId: number, bytes: Buffer): void => {
+    for (const frame of framesOf(bytes)) {
+      if (frame.readInt16BE(0) !== fetch.key) continue;
+      const reader = new WireReader(frame, 0, frame.length, Number.POSITIVE_INFINITY);
+      const request = readFetchRequest(reader, readRequestHeader(reader, 2).requestApiVersion);
+      // Only the fetches of the metadata quorum name the cluster.
+      if (request.clusterId === null) requests.push(request);
+    }
+    peers.send(connectionId, bytes);
+  };
+  net.peers = { ...peers, send };
   return requests;
 }
 

@@ -425,7 +425,7 @@ function sendFrames(end: PeerEnd, bytes: Buffer): void {
   for (const frame of framesOf(bytes)) end.sendFrame(frame);
 }
 
-function* framesOf(bytes: Buffer): Generator<Buffer> {
+export function* framesOf(bytes: Buffer): Generator<Buffer> {
   let at = 0;
   while (at < bytes.length) {
     const endBytes = at + 4 + bytes.readInt32BE(at);

@@ -30,3 +30,11 @@ export function takeCensus(root: object, excluded: readonly object[]): Map<strin
 }
 
 const GENERIC_CLASSES: ReadonlySet<string> = new Set(['RingQueue', 'DeadlineHeap']);
+
+/** Returns `Class.field`. Unlike a string, the arguments follow a rename, and the compiler checks them. */
+export function fieldOf<T>(
+  owner: { name: string; prototype: T },
+  pick: (it: T) => unknown,
+): string {
+  return `${owner.name}.${pick(new Proxy({}, { get: (_, name) => name }) as T)}`;
+}

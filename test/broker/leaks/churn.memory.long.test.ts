@@ -4,7 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeHeapSnapshot } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
-import { takeCensus } from './census.ts';
+import { RecentItems } from '../../../src/base/collections/recent-items.ts';
+import { Connection } from '../../../src/broker/connections/connection.ts';
+import { ColdReads } from '../../../src/broker/log/cache/cold-reads.ts';
+import { LogTail } from '../../../src/broker/log/cache/log-tail.ts';
+import { LeaderEpochs } from '../../../src/broker/log/leader-epochs.ts';
+import { LogStore } from '../../../src/broker/log/state/log-store.ts';
+import { PeerConnection } from '../../../src/broker/peers/peer-connection.ts';
+import { RecordMarks } from '../../../src/broker/quorum/record-marks.ts';
+import { fieldOf, takeCensus } from './census.ts';
 import { Churn, HOUR_MS } from './churn.ts';
 import { measureHeap } from './heap-size.ts';
 
@@ -13,27 +21,27 @@ const DAY_MS = 24 * HOUR_MS;
 /** Caches that a few weeks do not fill, with their limits. */
 const BOUNDED_CACHES: readonly string[] = [
   // `odradek.tail.bytes`
-  'LogTail.entries',
+  fieldOf(LogTail, (it) => it['entries']),
   // `SPARE_STALE_NAMES`
-  'LogStore.staleNames',
+  fieldOf(LogStore, (it) => it['staleNames']),
   // `countMax`
-  'RecentItems.byKey',
+  fieldOf(RecentItems, (it) => it['byKey']),
   // 4,096 batches
-  'RecordMarks.batches',
+  fieldOf(RecordMarks, (it) => it['batches']),
   // `odradek.buffer.bytes`
-  'ColdReads.kept',
+  fieldOf(ColdReads, (it) => it['kept']),
 ];
 
 /** A compacted log keeps an entry for each election, as in Apache Kafka. Each jump of the clock causes one, and no client does. */
-const LEADER_EPOCHS = 'LeaderEpochs.entries';
+const LEADER_EPOCHS = fieldOf(LeaderEpochs, (it) => it['entries']);
 
 /**
  * Each connection has these, in a fixed size. A node connects to another on first use, so the number of connections depends
  * on who has led the quorum. The collections that hold the connections are still checked.
  */
 const PARTS_OF_CONNECTIONS: readonly string[] = [
-  'Connection.requester',
-  'PeerConnection.peerVersions',
+  fieldOf(Connection, (it) => it['requester']),
+  fieldOf(PeerConnection, (it) => it['peerVersions']),
 ];
 
 const EXCLUDED: ReadonlySet<string> = new Set([

@@ -77,6 +77,31 @@ describe('a cold read for a response', () => {
     expect(readAll()).toBe(0);
   });
 
+  it.each([
+    { readers: 1, isCached: false },
+    { readers: 2, isCached: true },
+  ])(
+    'after 150 MB with $readers reader(s), a grown cache keeps its size: $isCached',
+    ({ readers, isCached }) => {
+      // The log is larger than the cache, so each pass reads it from the disk.
+      const count = 100;
+      const { disk, manager, logs } = coldLogs(['a'], 'x'.repeat(count));
+      const hitsCache = (offset: number): boolean => {
+        const { readBytes } = disk;
+        manager.beginTick(0, WALL_MS);
+        manager.beginReply();
+        dataOf(send(logs[0]!, offset % count, BATCH_BYTES + 1000));
+        return disk.readBytes === readBytes;
+      };
+      let next = 0;
+      const hitsCacheBehind = (end: number): boolean => {
+        for (; next < end; next++) for (let i = 0; i < readers; i++) hitsCache(next);
+        return hitsCache(end - 10);
+      };
+      expect([10, 110, 610].map(hitsCacheBehind)).toEqual([false, true, isCached]);
+    },
+  );
+
   it('a cold read starts where the previous one ended, regardless of other reads in between', () => {
     const { disk, manager, logs } = coldLogs(['a', 'b', 'c'], 'uvwxyz');
     const [log] = logs as [Log];

@@ -3,11 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { openRequests } from '../../../src/broker/inspect/open-requests.ts';
 import { Replay } from '../../../src/broker/recorder/replay.ts';
 import type { ReplayEnding } from '../../../src/broker/recorder/replay-ending.ts';
 import type { ProduceRequest } from '../../../src/protocol/generated/produce.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
-import { batchOf, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { batchOf, fetch, fetchRequest, produce, valuesOf } from '../../simulator/topics.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
 
 let directory: string;
@@ -60,6 +61,32 @@ describe('a recording', () => {
     for (const [connectionId, bytes] of sent) {
       expect(Buffer.concat(again.get(connectionId)!)).toEqual(Buffer.concat(bytes));
     }
+  });
+
+  it('a paused replay shows where a request waits, and a divergence names the response', async () => {
+    const path = join(directory, 'parked');
+    const sim = new SimBroker({ record: path });
+    const consumer = sim.connect();
+    createSimTopic(sim, consumer, 'orders');
+    sim.request(consumer, 'Fetch', 12, fetchRequest('orders', 0, 0, { maxWaitMs: 500 }));
+    await sim.endRecording();
+    const inspected = new Replay(path);
+    while (inspected.nowMs < sim.clock.nowMs - 400) expect(inspected.step()).toBe(true);
+    expect(openRequests(inspected.broker!)).toMatchObject([
+      { api: 'Fetch', place: { kind: 'parkedFetch', partitions: [{ fetchOffset: 0 }] } },
+    ]);
+    // This broker responds to the Fetch request at once.
+    const disturbed = new Replay(path, {
+      onRequest: ({ request }) => void Object.assign(request, { maxWaitMs: 0 }),
+    });
+    for (const replay of [inspected, disturbed]) while (replay.step());
+    expect(inspected.ending).toEqual({ kind: 'end' });
+    expect(disturbed.ending).toMatchObject({
+      kind: 'diverged',
+      error: {
+        message: expect.stringContaining('the response to Fetch v12 with correlation id'),
+      },
+    });
   });
 
   it('a recording is detected as damaged or truncated', async () => {

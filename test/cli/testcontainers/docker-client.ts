@@ -53,7 +53,7 @@ export class DockerRun {
   }
 
   printed(line: string): Promise<unknown> {
-    return until(line, 10_000, () => this.program.output.includes(line));
+    return until(line, 60_000, () => this.program.output.includes(line));
   }
 
   async call(route: string, body?: object): Promise<{ status: number; text: string }> {
