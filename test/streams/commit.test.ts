@@ -14,20 +14,16 @@ async function openCopier() {
     .to(output);
   const written = async () =>
     (await kafka.records('output', { decode: String })).map(({ value }) => value);
-  return { kafka, app, written };
+  return { kafka, app, written, attempts: () => attempt };
 }
 
-it('an instance that was removed from its group does not commit its transaction', async () => {
-  const { kafka, app, written } = await openCopier();
-  const eviction = kafka.faults.add({
-    api: 'Produce',
-    topic: 'output',
-    group: 'app',
-    event: 'evict',
-  });
+it('an instance that was removed from its group commits nothing, and rejoins before it processes again', async () => {
+  const { kafka, app, written, attempts } = await openCopier();
+  // Only the refused commit can tell the instance that it was removed.
+  kafka.faults.add({ api: 'Heartbeat', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  kafka.faults.add({ api: 'Produce', topic: 'output', group: 'app', event: 'evict' });
   await start(app, kafka, { exactlyOnce: true });
-  await eviction.hit();
-  await expect.poll(written).not.toEqual([]);
+  await expect.poll(async () => attempts() > 2 || (await written()).length > 0).toBe(true);
   expect(await written()).toEqual(['attempt 2']);
 });
 

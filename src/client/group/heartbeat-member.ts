@@ -112,8 +112,13 @@ export abstract class HeartbeatMember<Response extends HeartbeatResponse> extend
     if (errorCode === ErrorCode.NONE) return true;
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH) {
       this.isLost = true;
-    } else if (errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.isJoinDue = true;
-    else if (isRetriable(errorCode)) this.coordinator.noteError(errorCode);
+    } else if (
+      errorCode === ErrorCode.STALE_MEMBER_EPOCH ||
+      errorCode === ErrorCode.ILLEGAL_GENERATION
+    ) {
+      // TxnOffsetCommit reports a stale epoch as ILLEGAL_GENERATION.
+      this.isJoinDue = true;
+    } else if (isRetriable(errorCode)) this.coordinator.noteError(errorCode);
     else throw responseError(`group ${this.groupId}`, errorCode, message);
     return false;
   }

@@ -6,6 +6,7 @@ import type { Client } from '../client.ts';
 import { type Membership, sendOffsetCommit } from '../commit-offsets.ts';
 import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
 import type { Coordinator } from '../coordinator.ts';
+import { KafkaError } from '../kafka-error.ts';
 import type { Position } from '../partition-offsets.ts';
 import { type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
 import type { Assignor } from './assignor.ts';
@@ -129,6 +130,24 @@ export abstract class Member {
       return errorCodes.every((code) => code === ErrorCode.NONE);
     }
     return errorCodes.map((code) => this.noteError(code)).every((isDone) => isDone);
+  }
+
+  /**
+   * Runs `send`, which adds offsets to a transaction. If the group refuses the membership, `mustRejoin` becomes true at once
+   * instead of at the next heartbeat, so that the caller does not go on with partitions that others own.
+   */
+  async commitInTransaction(send: (membership: Membership) => Promise<void>): Promise<void> {
+    const { membership } = this;
+    try {
+      await send(membership);
+    } catch (error) {
+      const code = error instanceof KafkaError ? error.code : null;
+      const isRefused =
+        code === ErrorCode.UNKNOWN_MEMBER_ID || code === ErrorCode.ILLEGAL_GENERATION;
+      if (isRefused && membership.generationId === this.membership.generationId)
+        this.noteError(code);
+      throw error;
+    }
   }
 
   /** Revokes all partitions and stops. It waits at most `leaveTimeoutMs` for the coordinator. */

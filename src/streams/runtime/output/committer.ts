@@ -237,7 +237,9 @@ export class Committer {
   }
 
   private async commitTransaction(offsets: readonly NewOffset[], member: Member): Promise<void> {
-    await this.producer.sendOffsets(offsets, { groupId: this.groupId, ...member.membership });
+    await member.commitInTransaction((membership) =>
+      this.producer.sendOffsets(offsets, { groupId: this.groupId, ...membership }),
+    );
     await this.producer.commitTransaction();
     this.isInTransaction = false;
   }
