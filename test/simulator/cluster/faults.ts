@@ -138,7 +138,6 @@ export class Faults {
         break;
       case 'clockJump':
         sim.skewMs = stage.pick(SKEWS_MS);
-        stage.judge.transactions.hasClockJumped = true;
         stage.note(`the clock of node ${nodeId} jumps by ${sim.skewMs / 1000} s`);
         break;
       case 'partition':

@@ -4,6 +4,7 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
+import { nextUpdateMs } from './prepare-times.ts';
 import type { AddPartitionsCommand, AddPartitionsReply } from './transaction-command.ts';
 import {
   hasPartition,
@@ -36,7 +37,7 @@ export function addPartitions(d: Decision, command: AddPartitionsCommand): void 
       status: TransactionStatus.ONGOING,
       topics,
       startTimestampMs: isOngoing ? metadata.startTimestampMs : d.wallMs,
-      lastUpdateTimestampMs: d.wallMs,
+      lastUpdateTimestampMs: nextUpdateMs(metadata, command.clientTransactionVersion, d.wallMs),
       clientTransactionVersion: command.clientTransactionVersion,
     });
   }

@@ -13,6 +13,7 @@ import {
   NO_PRODUCER_ID,
   PRODUCER_EPOCH_MAX,
 } from '../../../protocol/records/record-batch.ts';
+import { nextUpdateMs } from './prepare-times.ts';
 import type {
   EndTransactionCommand,
   EndTransactionReply,
@@ -219,7 +220,7 @@ function prepare(
     // An abort of an empty transaction has no start time, but the record needs one.
     startTimestampMs:
       metadata.status === TransactionStatus.ONGOING ? metadata.startTimestampMs : d.wallMs,
-    lastUpdateTimestampMs: d.wallMs,
+    lastUpdateTimestampMs: nextUpdateMs(metadata, clientTransactionVersion, d.wallMs),
     clientTransactionVersion,
   });
   d.out.continuations.push({ kind: 'prepared', transactionalId, producerId, producerEpoch });

@@ -8,6 +8,7 @@
 import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import type { MarkerReceipt } from './marker-receipts.ts';
+import { nextUpdateMs } from './prepare-times.ts';
 import type { TransactionCommand } from './transaction-command.ts';
 import { isPrepared, type TransactionMetadata, TransactionStatus } from './transaction-hard.ts';
 import type { Decision, TransactionContinuation, TransactionSoft } from './transaction-state.ts';
@@ -134,7 +135,7 @@ function complete(
         ? TransactionStatus.COMPLETE_COMMIT
         : TransactionStatus.COMPLETE_ABORT,
     topics: [],
-    lastUpdateTimestampMs: d.wallMs,
+    lastUpdateTimestampMs: nextUpdateMs(metadata, metadata.clientTransactionVersion, d.wallMs),
   };
   transition(d, transactionalId, lastProducerEpochOf(d, transactionalId), completed, receipts);
 }

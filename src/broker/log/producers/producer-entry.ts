@@ -35,7 +35,7 @@ export class ProducerEntry {
   currentTxnFirstOffset = -1;
   /** The producer's last batches, oldest first. */
   batches: BatchMetadata[] = [];
-  /** The last transaction that a marker has ended. Snapshots do not store it. */
+  /** The last transaction that a marker of this epoch has ended. Snapshots do not store it. */
   previousTransaction: { readonly firstOffset: number; readonly endedAtMs: number } | null = null;
   /** The epoch in which this broker has aborted a transaction without its coordinator. Snapshots do not store it. */
   abortedEpoch: number | null = null;
@@ -144,6 +144,7 @@ export class ProducerEntry {
   private changeEpoch(producerEpoch: number): void {
     if (this.producerEpoch === producerEpoch) return;
     this.batches.length = 0;
+    this.previousTransaction = null;
     this.producerEpoch = producerEpoch;
   }
 }

@@ -334,8 +334,27 @@ it('a single broker whose clock was set back does not abort a committed transact
   bench.bounce(1, {});
   bench.transact('b', true);
   expect(bench.read()).toEqual(['a', 'b']);
-  expect(bench.doubts()).toEqual([expect.stringContaining('a clock was wrong')]);
+  expect(bench.doubts()).toEqual([]);
 });
+
+it.each(['continues', 'restarts'])(
+  'a commit outlasts a crash after which the clock is ahead again, if the producer %s',
+  (what) => {
+    const bench = new Bench(1);
+    const { sim } = bench.cluster.node(1);
+    const receipts = vi.spyOn(MarkerReceipts.prototype, 'find').mockReturnValue(undefined);
+    onTestFinished(() => receipts.mockRestore());
+    sim.skewMs = 600_000;
+    bench.transact('a', true);
+    sim.skewMs = 0;
+    if (what === 'restarts') bench.init();
+    bench.transact('b', true);
+    sim.skewMs = 600_000;
+    bench.bounce(1, { t: 1, [STATE]: 1 });
+    expect(bench.read()).toEqual(['a', 'b']);
+    expect(bench.doubts()).toEqual([]);
+  },
+);
 
 it('a producer of version 2 cannot continue a transaction that was aborted in doubt', () => {
   const bench = new Bench(2, REMOTE);

@@ -90,7 +90,8 @@ export class Findings {
     const name = new RegExp(`${topic ?? '\\w+'}-\\d+`).exec(sentence)![0];
     if (!this.isFounded(nodeId, name, finding))
       throw new Violation(name, `has lost nothing, but node ${nodeId} reports: ${sentence}`);
-    this.reported.add(name);
+    // A finding about damage ends with its repair, and says nothing about a loss.
+    if (cause !== 'recordsDamaged') this.reported.add(name);
   }
 
   /** Checks that each record that has not returned is reported. Every replica must be in sync. */

@@ -35,7 +35,6 @@ export function isCommitted(
 export class Transactions {
   /** Rises at a restore, and when transactions become exempt. The producers then use new transactional ids. */
   generation = 0;
-  hasClockJumped = false;
   private readonly context: JudgeContext;
   private readonly all: Transaction[] = [];
 
@@ -91,8 +90,6 @@ export class Transactions {
     );
     for (const it of affected)
       it.reportedIn.add(partition!.startsWith(OFFSETS) ? OFFSETS : partition!);
-    // "An older time may come from a wrong clock, so the leader applies that marker and reports the offsets."
-    if (this.hasClockJumped && message.includes('a clock was wrong')) return;
     if (affected.length === 0 && FINDING.test(message))
       throw new Violation(`producer ${id}`, `has lost nothing, but: ${message}`);
   }
