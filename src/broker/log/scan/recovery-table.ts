@@ -17,7 +17,7 @@ export const FACTS = {
   bytes: ['none', 'torn', 'other', 'oldFormat'],
   /**
    * What tells where the missing offsets end. `known`: a later batch or segment, a clean shutdown, or the damaged batch's own
-   * header. `empty`: one of these, and no offset is missing. `claimed`: only the base offset of the log's last batch, which no
+   * header. `empty`: one of these, and no offset is missing. `claimed`: only a base offset that may have moved, which no
    * CRC covers. A checkpoint at that batch's end makes it `confirmed`, and one where it would end without the hole `refuted`.
    */
   end: ['known', 'empty', 'claimed', 'confirmed', 'refuted', 'unknown'],

@@ -43,6 +43,8 @@ export const UNCONFIRMED_BYTES_MAX: number = 16 * 1024 * 1024;
 const CHAIN_BYTES = 2 * 1024 * 1024;
 /** Bounds the CRCs that the search for a batch's real end computes. */
 const END_CANDIDATES_MAX = 8;
+/** Damage hardly moves more batches in a row than this, all in ascending order, and spares their CRCs. */
+const MOVED_BATCHES_MAX = 8;
 
 export class SegmentScan {
   /** The holes that the scan has passed, in file order, without the gaps that readers may skip. */
@@ -57,6 +59,8 @@ export class SegmentScan {
   private readonly visit: BatchVisitor;
   /** The start of the damage that no sound batch has followed yet. */
   private open: Omit<Hole, 'endBytes' | 'endOffset' | 'verdict'> | null = null;
+  /** The last result of `offsetAt`, so that a hole of many batches is read once. */
+  private counted = { startBytes: 0, startOffset: 0 };
 
   /** `buffer` is memory for the reads, which scans may share if they run one after another. */
   constructor(
@@ -79,8 +83,7 @@ export class SegmentScan {
     const { order } = this;
     if (!order.isRegular(buffer, at)) {
       const isFirstGap = !order.hasGaps && baseOffset(buffer, at) > order.nextOffset;
-      if (isFirstGap && this.bounds.endOffset === Infinity) return false;
-      if (next === null || order.findFault(buffer, at, next) !== null) return false;
+      if (isFirstGap || next === null || order.findFault(buffer, at, next) !== null) return false;
     }
     this.accept(buffer, at);
     return true;
@@ -112,8 +115,11 @@ export class SegmentScan {
   private *offsetAt(positionBytes: number): Task<number> {
     const { open } = this;
     if (open?.bytes !== 'other') return open === null ? this.order.nextOffset : Infinity;
-    const bytes = yield* this.bytesAt(open.startBytes, positionBytes - open.startBytes);
-    return open.startOffset + countOffsets(bytes);
+    const from = this.counted.startBytes > open.startBytes ? this.counted : open;
+    const bytes = yield* this.bytesAt(from.startBytes, positionBytes - from.startBytes);
+    const startOffset = from.startOffset + countOffsets(bytes);
+    this.counted = { startBytes: positionBytes, startOffset };
+    return startOffset;
   }
 
   /** The fast path: accepts the next batch if it is in the window, intact, and exactly what was expected. */
@@ -130,8 +136,9 @@ export class SegmentScan {
   }
 
   private *step(): Task {
-    const { window, order, positionBytes, bounds } = this;
-    const expected = bounds.endOffset < Infinity ? Infinity : yield* this.offsetAt(positionBytes);
+    const { window, order, positionBytes } = this;
+    const expected = yield* this.offsetAt(positionBytes);
+    const isMoved = !order.hasGaps && (yield* this.looksMoved(expected));
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
       const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
@@ -151,7 +158,9 @@ export class SegmentScan {
       const hasNext = window.has(endBytes, HEADER_SIZE_BYTES) && magic(buffer, nextAt) === MAGIC_V2;
       const next = hasNext ? nextHeaderAt(buffer, nextAt) : null;
       const at = window.at(positionBytes);
-      const fault = order.findFault(buffer, at, next) ?? this.doubtGap(at, expected, next);
+      const disorder = order.findFault(buffer, at, next);
+      const isClear = disorder !== null && !(isMoved && disorder.includesNext);
+      const fault = isClear ? disorder : (this.doubtGap(at, expected, next, isMoved) ?? disorder);
       if (fault !== null) {
         const isNextIntact = fault.includesNext && (yield* this.loadBatch(endBytes)) === null;
         const nextBytes = isNextIntact ? batchSizeBytes(window.buffer, window.at(endBytes)) : 0;
@@ -162,8 +171,29 @@ export class SegmentScan {
     this.accept(window.buffer, window.at(positionBytes));
   }
 
-  /** A batch with a wrong base offset overlaps the next batch or segment. The last ones of a log only leave gaps. */
-  private doubtGap(at: number, expected: number, next: NextHeader | null): OrderFault | null {
+  /** After offset 3, the batches 20 and 21 look moved if 6 follows them, or if they end the log and no checkpoint reaches them. */
+  private *looksMoved(expected: number): Task<boolean> {
+    const { endOffset, evidence } = this.bounds;
+    const reached = Math.max(...evidence.checkpointedOffsets);
+    let isUnproved = endOffset === Infinity;
+    for (let count = 0, at = this.positionBytes; count <= MOVED_BATCHES_MAX; count++) {
+      const header = yield* this.bytesAt(at, HEADER_SIZE_BYTES);
+      if (header.length === 0 || findHeaderFault(header, 0, Infinity) !== null) return isUnproved;
+      if (baseOffset(header, 0) <= expected) return count > 0 && baseOffset(header, 0) === expected;
+      isUnproved &&= reached <= baseOffset(header, 0);
+      expected += lastOffset(header, 0) + 1 - baseOffset(header, 0);
+      at += batchSizeBytes(header, 0);
+    }
+    return false;
+  }
+
+  /** A single batch with a wrong base offset overlaps the next batch or segment. Several, or the log's last, only leave gaps. */
+  private doubtGap(
+    at: number,
+    expected: number,
+    next: NextHeader | null,
+    isMoved: boolean,
+  ): OrderFault | null {
     const { order, bounds, window } = this;
     const { evidence } = bounds;
     const claimed = baseOffset(window.buffer, at);
@@ -173,7 +203,8 @@ export class SegmentScan {
     const skipsCheckpoint = evidence.checkpointedOffsets.some(
       (it) => expected < it && it < claimed,
     );
-    if (next !== null && (next.baseOffset === endOffset || !skipsCheckpoint)) return null;
+    const isLone = next === null || (next.baseOffset !== endOffset && skipsCheckpoint);
+    if (!isMoved && !(isLone && bounds.endOffset === Infinity)) return null;
     let end: HoleFacts['end'] = 'claimed';
     if (evidence.checkpointedOffsets.includes(endOffset)) end = 'confirmed';
     else if (evidence.checkpointedOffsets.includes(endOffset - claimed + expected)) end = 'refuted';

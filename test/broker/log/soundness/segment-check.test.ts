@@ -34,7 +34,7 @@ function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: n
     endOffset,
     epochAt: () => 4,
     doubtsEpochs: false,
-    evidence: { ...ONLY_BYTES, excuseFor: () => 'none' as const },
+    evidence: { ...ONLY_BYTES, excuseFor: (_, hasGaps) => (hasGaps ? 'otherGaps' : 'none') },
   };
   const disk = new MemoryDisk();
   disk.writeFileAtomic('/segment', content, false);
@@ -49,6 +49,21 @@ describe('the scan of a segment', () => {
   const offsets = [100, 102, 104, 106];
   const whole = Buffer.concat(offsets.map(batchAt));
   const batchBytes = whole.length / offsets.length;
+
+  it.each<[string, number[], number, number[], number[]]>([
+    ['by one amount at the end of the log', [100, 118, 120], Infinity, [100], [102, 106]],
+    ['by several amounts at the end of the log', [100, 118, 140, 170], Infinity, [100], [102, 108]],
+    ['before sound ones', [100, 118, 120, 106, 108], Infinity, [100, 106, 108], [102, 106]],
+    ['within a closed segment', [100, 104, 106, 106, 108], 110, [100, 106, 108], [102, 106]],
+  ])('batches that have moved %s are damage', (_, stored, endOffset, sound, range) => {
+    const content = Buffer.concat(stored.map(batchAt));
+    expect(scan(content, endOffset)).toEqual({ sound, damaged: [range] });
+  });
+
+  it('a long run of gaps is compaction, although no file says so', () => {
+    const sound = Array.from({ length: 12 }, (_, index) => 100 + 5 * index);
+    expect(scan(Buffer.concat(sound.map(batchAt)), Infinity)).toEqual({ sound, damaged: [] });
+  });
 
   it('every flipped bit of a segment costs exactly the batch that has it', () => {
     for (let bit = 0; bit < whole.length * 8; bit++) {
