@@ -22,7 +22,6 @@ import type { Log } from './log/log.ts';
 import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
-import { epochToClaim } from './log/recovery/suspected-losses.ts';
 import type { ScrubOptions } from './log/repair/scrubber.ts';
 import { COMMITTED_OFFSET_FILE } from './quorum/committed-offset-file.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
@@ -35,6 +34,7 @@ import {
   findRemovedLogs,
   isMetadataRemoved,
 } from './storage/removed-metadata.ts';
+import { epochToClaim, recallShortLogs } from './storage/short-logs.ts';
 import {
   checkMetaProperties,
   METADATA_PARTITION_DIRECTORY,
@@ -99,8 +99,9 @@ export function openNode(
   // The clean shutdown markers must be read first, because loading the logs removes them.
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
   const cleanBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
-  const losses = logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
-  const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, losses, logger);
+  logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
+  recallShortLogs(logs);
+  const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, logs.store.suspectedLosses, logger);
   const metadataDirectory = logs.directories.find(({ path }) => path === storage.metadataLogDir);
   if (metadataDirectory !== undefined && metadataDirectory.error !== null) {
     throw new StorageError(

@@ -24,8 +24,8 @@ type Report = {
   readonly untilMs: number;
 };
 
-/** The last offset that a replica knew to be committed, and the leader epoch when it restarted without that record. */
-type Committed = { readonly offset: number; readonly leaderEpoch: number };
+/** A loss, and the partition's leader epoch when the replica restarted with it. */
+type Suspicion = SuspectedLoss & { readonly leaderEpoch: number };
 
 export class LossReports {
   /** Whether startup has found an incomplete log of one of this broker's replicas. */
@@ -36,7 +36,9 @@ export class LossReports {
   private checkAtMs = 0;
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
-  private readonly lastCommitted: WeakMap<Partition, Committed> = new WeakMap();
+  /** The losses that are neither reported nor repaired. */
+  private readonly suspicions: Map<Partition, Suspicion> = new Map();
+  private areSuspicionsStored = false;
   /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */
   private topicIdFiles: Map<string, Uuid>[] | null = null;
   /** The reports of short logs that wait, because the remote tier may continue the log and report that instead. */
@@ -62,20 +64,40 @@ export class LossReports {
   reportShortLog(partition: Partition, sentence: string): void {
     this.shortLeaders.delete(partition);
     this.hasReportedShortLog = true;
+    this.resolve(partition);
     this.raise(partition, 'short log', 'recordsMissing', sentence);
   }
 
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
-  suspect(partition: Partition, { topicId, formerEndOffset, highWatermark }: SuspectedLoss): void {
+  suspect(partition: Partition, loss: SuspectedLoss): void {
+    const { topicId, formerEndOffset } = loss;
     const topicIds = topicId === ZERO_UUID ? this.findFormerTopicIds(partition) : [topicId];
     if (topicIds.length > 0 && !topicIds.includes(partition.topicId)) return;
     this.hasSuspected ||= partition.hasReplicaHere;
     const { leaderEpoch } = partition;
-    this.lastCommitted.set(partition, { offset: highWatermark - 1, leaderEpoch });
     const missing = partition.log?.missing;
-    if (missing !== undefined)
-      missing.formerEndOffset = Math.max(missing.formerEndOffset, formerEndOffset);
+    if (missing !== undefined && formerEndOffset >= missing.formerEndOffset) {
+      missing.formerEndOffset = formerEndOffset;
+      this.suspicions.set(partition, { ...loss, topicId: partition.topicId, leaderEpoch });
+    }
     if (partition.replicaCount === 1) this.reportOnlyReplica(partition);
+  }
+
+  /** Returns the losses that the next startup must know (`storage/short-logs.ts`), or null if the stored ones will do. */
+  takeUnresolved(): SuspectedLoss[] | null {
+    if (this.areSuspicionsStored) return null;
+    this.areSuspicionsStored = true;
+    return [...this.suspicions.values()];
+  }
+
+  /** Forgets the loss of a replica that has reported it, has caught up, or was removed. */
+  resolve(partition: Partition): void {
+    const loss = this.suspicions.get(partition);
+    if (loss === undefined) return;
+    this.suspicions.delete(partition);
+    // Startup ignores the entry of a log that has regained its length, so each such replica needs no fsync of its own.
+    if (this.suspicions.size === 0 || (partition.log?.logEndOffset ?? 0) < loss.formerEndOffset)
+      this.areSuspicionsStored = false;
   }
 
   /** A crash just after a topic's deletion leaves its offsets in the checkpoints, and no directory that has its id. */
@@ -131,6 +153,7 @@ export class LossReports {
     if (partition.leaderId === this.node.nodeId) this.checkLength(partition, log);
     this.checkReturned(partition, log);
     this.recreated.delete(partition);
+    if (!this.shortLeaders.has(partition)) this.resolve(partition);
     log.missing.formerEndOffset = 0;
   }
 
@@ -164,11 +187,10 @@ export class LossReports {
    * high watermark of 10. Only the follower can tell that 7 to 9 are lost: offset 9 does not return, or has a new leader epoch.
    */
   private checkReturned(partition: Partition, log: Log): void {
-    const last = this.lastCommitted.get(partition);
+    const last = this.suspicions.get(partition);
     const { nodeId } = this.node;
-    this.lastCommitted.delete(partition);
     if (last === undefined || partition.leaderId === nodeId) return;
-    const { offset, leaderEpoch } = last;
+    const [offset, leaderEpoch] = [last.highWatermark - 1, last.leaderEpoch];
     if (leaderEpoch === partition.leaderEpoch || offset < log.logStartOffset) return;
     if (offset < log.logEndOffset && log.epochForOffset(offset) <= leaderEpoch) return;
     this.reportShortLog(

@@ -30,6 +30,7 @@ import type { SwappedLog } from '../log/manager/log-moves.ts';
 import { type BudgetShare, Cost } from '../log/tasks/tick-budget.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
+import { saveShortLogs } from '../storage/short-logs.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import type { LossReports } from './loss-reports.ts';
 import { Partition } from './partition.ts';
@@ -94,12 +95,7 @@ export class ReplicaManager {
   advance(): boolean {
     const { partitions } = this;
     const { nodeId } = this.node;
-    this.losses.advance();
-    // After another crash, the former high watermark would make the log's new end look like a second loss.
-    if (this.losses.hasReportedShortLog && !this.hasLoweredCheckpoints) {
-      this.hasLoweredCheckpoints = true;
-      this.logs.replaceCheckpoints();
-    }
+    this.advanceLosses();
     let hasMoved = false;
     for (const partition of partitions.takeTouched()) {
       const { log } = partition;
@@ -190,6 +186,18 @@ export class ReplicaManager {
       opened.push({ topicId, partitionIndex: i });
     }
     return true;
+  }
+
+  private advanceLosses(): void {
+    const { losses, logs } = this;
+    losses.advance();
+    // After another crash, the former high watermark would make the log's new end look like a second loss.
+    if (losses.hasReportedShortLog && !this.hasLoweredCheckpoints) {
+      this.hasLoweredCheckpoints = true;
+      logs.replaceCheckpoints();
+    }
+    const unresolved = this.hasLoaded ? losses.takeUnresolved() : null;
+    if (unresolved !== null) saveShortLogs(logs.store, unresolved);
   }
 
   /** Recomputes all topic configs, which inherit their defaults from the broker config. */

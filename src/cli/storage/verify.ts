@@ -18,13 +18,13 @@ import {
   RECOVERY_POINT_FILE,
 } from '../../broker/log/file-names.ts';
 import type { Log } from '../../broker/log/log.ts';
-import { epochToClaim } from '../../broker/log/recovery/suspected-losses.ts';
 import { describeDamage } from '../../broker/log/scan/hole.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
 import { checkMetadata, findUnsupported, problemsOf } from '../../broker/storage/metadata-check.ts';
 import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
+import { epochToClaim } from '../../broker/storage/short-logs.ts';
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
   BOOTSTRAP_CHECKPOINT_FILE,

@@ -297,6 +297,30 @@ it.each<[string, number, (disk: Disk) => void]>([
   expect(sim.linesWith(`ends at offset ${endOffset}, although it had reached 3`)).toHaveLength(1);
 });
 
+it.each<[string, (disk: Disk) => void]>([
+  ['its last segment', (disk) => cutSegment(disk, 2)],
+  ['its directory', (disk) => disk.rename('/data/t-0', '/elsewhere')],
+])('a replica that has lost %s reports it once, also after further restarts', (_, damage) => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  cluster.runFor(2 * HIGH_WATERMARK_CHECKPOINT_MS);
+  for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+  // Alone, a node gets no election, but it replaces its checkpoints.
+  for (const nodeId of [1, 2]) {
+    damage(cluster.node(nodeId).sim.disk);
+    cluster.restart(nodeId);
+    cluster.runFor(2 * HIGH_WATERMARK_CHECKPOINT_MS);
+    cluster.stopCleanly(nodeId);
+  }
+  for (let round = 0; round < 2; round++) {
+    for (const nodeId of [1, 2, 3]) cluster.restart(nodeId);
+    waitForIsr(cluster.start(), 2);
+    cluster.runFor(500);
+    expect(cluster.nodes.flatMap(({ sim }) => sim.linesWith('had reached 3'))).toHaveLength(1);
+    for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+  }
+});
+
 it("a deleted topic's checkpoint does not count as a loss of the next topic of its name", () => {
   const sim = soleReplica();
   sim.runFor(HIGH_WATERMARK_CHECKPOINT_MS);

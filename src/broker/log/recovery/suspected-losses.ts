@@ -2,7 +2,6 @@
  * Finds the partitions that may have lost records while the broker was down. The controller trusts a broker that claims
  * a clean shutdown to have everything that it had (KIP-966), and a replica that leads after a loss must report it.
  */
-import type { BrokerLogger } from '../../../base/logger.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import type { Log } from '../log.ts';
 import type { SuspectedLoss } from '../state/log-store.ts';
@@ -49,17 +48,4 @@ export function findSuspectedLosses(loaded: readonly LoadedDirectory[]): Suspect
 
 function nameOf({ topic, partition }: Log): string {
   return `${topic}-${partition}`;
-}
-
-/** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
-export function epochToClaim(
-  cleanEpoch: number,
-  losses: readonly SuspectedLoss[],
-  logger: BrokerLogger,
-): number {
-  if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
-  for (const { description } of losses) {
-    logger.warn(`The broker registers as after an unclean shutdown, because ${description}.`);
-  }
-  return -1;
 }

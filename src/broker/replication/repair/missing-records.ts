@@ -74,8 +74,10 @@ export class MissingRecords {
   onPartitionChanged(partition: Partition, isr: readonly number[]): void {
     const { nodeId } = this.node;
     const { log, leaderId } = partition;
-    if (log === null) this.lastTruncated.delete(partition);
-    else if (
+    if (log === null) {
+      this.lastTruncated.delete(partition);
+      this.losses.resolve(partition);
+    } else if (
       partition.replicaCount === 1 &&
       log.segments.count > 1 &&
       log.segments.first.sizeBytes === 0

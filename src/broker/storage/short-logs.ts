@@ -1,0 +1,82 @@
+/**
+ * Keeps the evidence that logs have lost their ends, until each replica has reported the loss or caught up.
+ *
+ * Suppose that a log ends at offset 7, and its checkpoint says 10. The next checkpoint says 7, so a restart before the
+ * partition's election would hide the loss. `short-log-checkpoint` keeps the 10. Each log directory has the whole list,
+ * because a missing log belongs to none. Apache Kafka ignores the file.
+ */
+import type { BrokerLogger } from '../../base/logger.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import { parseLines, writeLines } from '../log/checkpoints.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
+import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
+
+const SHORT_LOG_FILE = 'short-log-checkpoint';
+
+/** Adds the unresolved losses of earlier runs to those that loading the logs has found, and stores them all. */
+export function recallShortLogs(logs: LogManager): void {
+  const { store } = logs;
+  const lines = new Set<string>();
+  forEachFile(store, (path) => {
+    const content = store.disk.readFile(path);
+    const stored = content === null ? [] : parseLines(content);
+    if (stored === null) store.logger.warn(`${path} is malformed; treating it as empty.`);
+    for (const line of stored ?? []) lines.add(line);
+  });
+  for (const loss of store.suspectedLosses) lines.delete(lineOf(loss));
+  for (const loss of [...lines].map(parseLine)) {
+    const endOffset = logs.findLog(loss.topic, loss.partition)?.logEndOffset ?? 0;
+    if (endOffset < loss.formerEndOffset) store.suspectedLosses.push(loss);
+  }
+  saveShortLogs(store, store.suspectedLosses);
+}
+
+/** Replaces the list durably. An empty list has no file. */
+export function saveShortLogs(store: LogStore, losses: readonly SuspectedLoss[]): void {
+  const { disk } = store;
+  const lines = losses.filter(({ formerEndOffset }) => formerEndOffset > 0).map(lineOf);
+  forEachFile(store, (path, directory) => {
+    if (lines.length > 0) writeLines(disk, path, lines, true);
+    else if (disk.exists(path)) {
+      disk.remove(path);
+      disk.flushDirectorySync(directory);
+    }
+  });
+}
+
+/** Returns -1 if records may have been lost since the clean shutdown, so that the controller does not rely on them. */
+export function epochToClaim(
+  cleanEpoch: number,
+  losses: readonly SuspectedLoss[],
+  logger: BrokerLogger,
+): number {
+  if (cleanEpoch < 0 || losses.length === 0) return cleanEpoch;
+  for (const { description } of losses) {
+    logger.warn(`The broker registers as after an unclean shutdown, because ${description}.`);
+  }
+  return -1;
+}
+
+function forEachFile(store: LogStore, action: (path: string, directory: string) => void): void {
+  for (const directory of store.options.directories) {
+    const path = `${directory.path}/${SHORT_LOG_FILE}`;
+    store.attempt(directory, `updating ${path}`, () => action(path, directory.path));
+  }
+}
+
+function lineOf(loss: SuspectedLoss): string {
+  const { topic, partition, topicId, formerEndOffset, highWatermark } = loss;
+  return `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark}`;
+}
+
+function parseLine(line: string): SuspectedLoss {
+  const [topic, partition, topicId, formerEndOffset, highWatermark] = line.split(' ');
+  return {
+    topic: topic!,
+    partition: Number(partition),
+    topicId: topicId as Uuid,
+    formerEndOffset: Number(formerEndOffset),
+    highWatermark: Number(highWatermark),
+    description: `${topic}-${partition} still lacks records below offset ${formerEndOffset}`,
+  };
+}
