@@ -140,10 +140,15 @@ export function isDiskError(error: unknown): boolean {
 
 /** Fsyncs a file if it exists. */
 export function flushFileSync(disk: Disk, path: string): void {
-  if (!disk.exists(path)) return;
-  const handle = disk.open(path, false);
+  if (disk.exists(path)) withFile(disk, path, false, (handle) => disk.flushSync(handle));
+}
+
+type FileUse<Result> = (handle: FileHandle) => Result;
+
+export function withFile<T>(disk: Disk, path: string, create: boolean, use: FileUse<T>): T {
+  const handle = disk.open(path, create);
   try {
-    disk.flushSync(handle);
+    return use(handle);
   } finally {
     disk.close(handle);
   }

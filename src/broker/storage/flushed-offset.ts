@@ -9,7 +9,7 @@
 import { storedText } from '../../base/text/decode-text.ts';
 import type { EpochEndOffset } from '../core/raft/raft-message.ts';
 import { textChecksum } from '../log/checkpoints.ts';
-import type { Disk } from '../log/disk.ts';
+import { type Disk, withFile } from '../log/disk.ts';
 
 export const FLUSHED_OFFSET_FILE = 'flushed-offset';
 
@@ -27,13 +27,10 @@ export function writeFlushedEnd(
   end: EpochEndOffset,
   isDurable: boolean,
 ): void {
-  const handle = disk.open(`${directory}/${FLUSHED_OFFSET_FILE}`, true);
-  try {
+  withFile(disk, `${directory}/${FLUSHED_OFFSET_FILE}`, true, (handle) => {
     disk.writeSync(handle, 0, Buffer.from(lineOf(end), 'latin1'));
     if (isDurable) disk.flushSync(handle);
-  } finally {
-    disk.close(handle);
-  }
+  });
 }
 
 /** All lines have the same length, so that each one replaces its predecessor completely. */

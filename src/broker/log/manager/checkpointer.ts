@@ -11,7 +11,7 @@
  * truncation or a shutdown, supersedes one that is in progress.
  */
 import { formatWithChecksum, offsetLines, type TopicPartitionOffset } from '../checkpoints.ts';
-import type { Disk } from '../disk.ts';
+import { type Disk, withFile } from '../disk.ts';
 import {
   HIGH_WATERMARK_FILE,
   LOG_START_OFFSET_FILE,
@@ -207,12 +207,7 @@ function noteLogStarts({ logs, offsets }: Written): void {
 
 function overwrite(disk: Disk, path: string, content: Buffer): void {
   if (disk.exists(path)) disk.remove(path);
-  const file = disk.open(path, true);
-  try {
-    disk.writeSync(file, 0, content);
-  } finally {
-    disk.close(file);
-  }
+  withFile(disk, path, true, (file) => disk.writeSync(file, 0, content));
 }
 
 /** Updates `written` to the current offsets and returns whether anything changed. Allocates nothing if unchanged. */

@@ -7,7 +7,7 @@
  */
 import { storedText } from '../../../base/text/decode-text.ts';
 import { isUuid, type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import type { Disk } from '../disk.ts';
+import { type Disk, withFile } from '../disk.ts';
 import { TOPIC_ID_FILE } from '../file-names.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogState } from '../state/log-state.ts';
@@ -70,11 +70,8 @@ function formatTopicIds(logs: readonly LogState[]): Buffer {
 }
 
 function appendDurably(disk: Disk, path: string, bytes: Buffer): void {
-  const file = disk.open(path, true);
-  try {
+  withFile(disk, path, true, (file) => {
     disk.writeSync(file, disk.sizeBytes(file), bytes);
     disk.flushSync(file);
-  } finally {
-    disk.close(file);
-  }
+  });
 }

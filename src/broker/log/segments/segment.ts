@@ -14,7 +14,7 @@ import {
   maxTimestamp,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
-import { type Disk, flushFileSync } from '../disk.ts';
+import { type Disk, flushFileSync, withFile } from '../disk.ts';
 import {
   INDEX_SUFFIX,
   INDEX_SUFFIXES,
@@ -451,16 +451,13 @@ export class Segment {
 
   /** Reads the last two entries of an index file. */
   private readEnd(suffix: string, entrySizeBytes: number): Buffer {
-    const file = this.disk.open(this.pathOf(suffix), false);
-    try {
+    return withFile(this.disk, this.pathOf(suffix), false, (file) => {
       const sizeBytes = this.disk.sizeBytes(file);
       const endBytes = sizeBytes - (sizeBytes % entrySizeBytes);
       const end = Buffer.alloc(Math.min(endBytes, 2 * entrySizeBytes));
       this.disk.readSync(file, endBytes - end.length, end);
       return end;
-    } finally {
-      this.disk.close(file);
-    }
+    });
   }
 
   private replaceIndexFile(entries: IndexEntries, suffix: string): void {
@@ -482,16 +479,13 @@ export class Segment {
       entries.fileIsStale = false;
       return;
     }
-    const handle = this.disk.open(path, true);
-    try {
+    withFile(this.disk, path, true, (handle) => {
       const from = entries.fileIsStale ? 0 : entries.persistedCount * entries.entrySizeBytes;
       if (entries.fileIsStale) this.disk.truncate(handle, 0);
       const content = entries.buffer.subarray(from, entries.sizeBytes);
       if (content.length > 0) this.disk.writeSync(handle, from, content);
       if (flush) this.disk.flushSync(handle);
-    } finally {
-      this.disk.close(handle);
-    }
+    });
     entries.persistedCount = entries.count;
     entries.fileIsStale = false;
   }

@@ -8,7 +8,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import { baseOffset, HEADER_SIZE_BYTES } from '../../../protocol/records/record-batch.ts';
-import { flushFileSync } from '../disk.ts';
+import { flushFileSync, withFile } from '../disk.ts';
 import { findPositionSync, type Segment } from '../segments/segment.ts';
 import {
   PARTIAL_SUFFIX,
@@ -145,12 +145,7 @@ export class PreservingTruncation {
     if (disk.readSync(files.use(segment.file), fromBytes, slice) < slice.length) {
       throw new Error(`${segment.file.path} is shorter than ${segment.sizeBytes} bytes`);
     }
-    const target = disk.open(path, true);
-    try {
-      disk.writeSync(target, toBytes, slice);
-    } finally {
-      disk.close(target);
-    }
+    withFile(disk, path, true, (target) => disk.writeSync(target, toBytes, slice));
     this.copiedBytes += slice.length;
   }
 

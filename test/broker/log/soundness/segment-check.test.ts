@@ -34,7 +34,11 @@ function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: n
     endOffset,
     epochAt: () => 4,
     doubtsEpochs: false,
-    evidence: { ...ONLY_BYTES, excuseFor: (_, hasGaps) => (hasGaps ? 'otherGaps' : 'none') },
+    evidence: {
+      ...ONLY_BYTES,
+      excuseFor: (_: unknown, hasGaps: boolean) =>
+        hasGaps ? ('otherGaps' as const) : ('none' as const),
+    },
   };
   const disk = new MemoryDisk();
   disk.writeFileAtomic('/segment', content, false);
