@@ -171,7 +171,7 @@ export class SegmentScan {
     this.accept(window.buffer, window.at(positionBytes));
   }
 
-  /** After offset 3, the batches 20 and 21 look moved if 6 follows them, or if they end the log and no checkpoint reaches them. */
+  /** After offset 3, batches 20 and 21 look moved if 6 follows, or if they end the log and no checkpoint reaches them. */
   private *looksMoved(expected: number): Task<boolean> {
     const { endOffset, evidence } = this.bounds;
     const reached = Math.max(...evidence.checkpointedOffsets);
