@@ -4,11 +4,14 @@
  *   --seed TEXT      selects the sample (default: 1)
  *   --count N        the size of the sample, divided equally among the areas (default: 70)
  *   --area PATTERN   only the areas of areas.ts whose names match
+ *   --files PATTERN  only the source files whose paths match
+ *   --since COMMIT   only the lines that were added or changed after that commit
  *   --tests PATTERN  only the test files whose paths match
  *   --whole          also the files and table rows that test/support/short-tier.ts omits
  *   --seconds N      the CPU time after which a mutant has survived (default: 60)
  *   --report FILE    where the verdicts go, one JSON object a line
  *   --again FILE     runs the survivors of that report instead of a sample
+ *   --gaps FILE      also reports there every mutant of the areas that affects no test
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,14 +19,19 @@ import { parseArgs } from 'node:util';
 import { root } from '../support/run.js';
 import { AREAS, testFiles } from './areas.ts';
 import { buildInstrumented } from './instrumented-build.ts';
-import { drawMutants, type Mutant } from './mutants.ts';
+import { drawMutants, type Mutant, mutantsOf, relocate } from './mutants.ts';
+import { scopesOf } from './scope.ts';
 import { installTools } from './stryker.js';
 import { TestProcess } from './test-process.ts';
 import type { TestRun } from './worker.ts';
 
 type Verdict = { isKilled: boolean; reason: string };
 /** Tests of one file that run together. */
-type Batch = { file: string; tests: number[]; cpuMs: number; rank: number };
+type Batch = { file: string; tests: number[]; cpuMs: number; wallMs: number; rank: number };
+
+const UNREACHED: Verdict = { isKilled: false, reason: 'it affects no test' };
+/** Matches a failure that a busy machine can cause. */
+const TIMEOUT = /while it waits|time(d )?out|in time|within \d/i;
 
 const { values: options } = parseArgs({
   options: {
@@ -34,6 +42,9 @@ const { values: options } = parseArgs({
     seconds: { type: 'string', default: '60' },
     report: { type: 'string', default: join(root, 'node_modules/.cache/mutants.jsonl') },
     whole: { type: 'boolean', default: false },
+    files: { type: 'string', default: '' },
+    since: { type: 'string' },
+    gaps: { type: 'string' },
     again: { type: 'string' },
   },
 });
@@ -44,22 +55,45 @@ function positive(name: 'count' | 'seconds'): number {
   return Number(options[name]);
 }
 
-async function selectMutants(): Promise<Mutant[]> {
-  const areas = AREAS.filter(({ name }) => new RegExp(options.area).test(name));
-  if (areas.length === 0) throw new Error(`no area matches --area ${options.area}`);
-  if (options.again !== undefined) {
-    const lines = readFileSync(options.again, 'utf8').split('\n').filter(Boolean);
-    return lines
-      .map((line) => JSON.parse(line) as Verdict & { mutant: Mutant })
-      .filter(({ isKilled, mutant }) => !isKilled && areas.some(({ name }) => name === mutant.area))
-      .map(({ mutant }) => mutant);
-  }
+function survivorsIn(report: string): Mutant[] {
+  return readFileSync(report, 'utf8')
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as Verdict & { mutant: Mutant })
+    .filter(({ isKilled, mutant }) => !isKilled && scopes.some(({ area }) => area === mutant.area))
+    .flatMap(({ mutant }) => {
+      const found = relocate(mutant);
+      if (found === null)
+        console.log(`${mutant.path}:${mutant.line} no longer has the mutated code`);
+      return found ?? [];
+    });
+}
+
+async function drawSample(): Promise<Mutant[]> {
   const sample: Mutant[] = [];
-  for (const [index, area] of areas.entries()) {
-    const count = Math.ceil((positive('count') - sample.length) / (areas.length - index));
-    sample.push(...(await drawMutants(area, count, options.seed)));
+  for (const [index, scope] of scopes.entries()) {
+    const count = Math.ceil((positive('count') - sample.length) / (scopes.length - index));
+    sample.push(...(await drawMutants(scope, count, options.seed)));
   }
   return sample;
+}
+
+async function everyMutant(): Promise<Mutant[]> {
+  const all: Mutant[] = [];
+  for (const scope of scopes)
+    for (const path of scope.paths) all.push(...(await mutantsOf(scope, path)));
+  return all;
+}
+
+function reportGaps(report: string): void {
+  const runs = [...measured.values()].flat();
+  const affecting = new Set([...affectingLoad, ...runs.flatMap(({ affectedBy }) => affectedBy)]);
+  const gaps = observed.filter((_, index) => !affecting.has(mutants.length + index));
+  writeFileSync(
+    report,
+    gaps.map((mutant) => `${JSON.stringify({ ...UNREACHED, mutant })}\n`).join(''),
+  );
+  console.log(`${gaps.length} of ${observed.length} mutants affect no test. ${report} lists them`);
 }
 
 /** Runs every test without a mutant, to learn its cost and which mutants can affect it. */
@@ -72,7 +106,7 @@ async function measureTests(): Promise<Map<string, TestRun[]>> {
   for (const file of files) {
     const { passed, failure } = await worker.run(
       { kind: 'run', file, mutant: -1, isWhole },
-      300_000,
+      { cpuMs: 300_000, idleMs: 120_000 },
     );
     if (failure !== undefined) {
       console.log(`${file} fails without a mutant: ${oneLine(failure)}`);
@@ -91,14 +125,17 @@ function batchesFor(mutant: Mutant, isAffected: (test: TestRun) => boolean): Bat
   for (const [file, runs] of measured) {
     let batch: Batch | undefined;
     let spentMs = 0;
-    for (const { index, cpuMs } of runs.filter(isAffected).sort((a, b) => a.cpuMs - b.cpuMs)) {
+    for (const { index, cpuMs, wallMs } of runs
+      .filter(isAffected)
+      .sort((a, b) => a.cpuMs - b.cpuMs)) {
       if (batch === undefined || batch.cpuMs + cpuMs > 300) {
-        batch = { file, tests: [], cpuMs: 0, rank: 0 };
+        batch = { file, tests: [], cpuMs: 0, wallMs: 0, rank: 0 };
         batches.push(batch);
       }
       spentMs += cpuMs;
       batch.tests.push(index);
       batch.cpuMs += cpuMs;
+      batch.wallMs += wallMs;
       batch.rank = spentMs * (ownTests?.test(file) ? 1 : 10);
     }
   }
@@ -106,17 +143,17 @@ function batchesFor(mutant: Mutant, isAffected: (test: TestRun) => boolean): Bat
 }
 
 async function runBatch(
-  { file, tests, cpuMs }: Batch,
+  { file, tests, cpuMs, wallMs }: Batch,
   mutant: number,
 ): Promise<string | undefined> {
-  return (await worker.run({ kind: 'run', file, tests, mutant, isWhole }, 6000 + 3 * cpuMs))
-    .failure;
+  const limits = { cpuMs: 6000 + 3 * cpuMs, idleMs: 3000 + 1.5 * wallMs };
+  return (await worker.run({ kind: 'run', file, tests, mutant, isWhole }, limits)).failure;
 }
 
 async function judge(mutant: Mutant, id: number): Promise<Verdict> {
   const isStatic = affectingLoad.includes(id);
   const batches = batchesFor(mutant, (test) => isStatic || test.affectedBy.includes(id));
-  if (batches.length === 0) return { isKilled: false, reason: 'it affects no test' };
+  if (batches.length === 0) return UNREACHED;
   const loadFailure = isStatic ? (await worker.restart(id)).failure : undefined;
   if (loadFailure !== undefined) return { isKilled: true, reason: loadFailure };
   const endMs = worker.cpuMs + limitMs;
@@ -125,13 +162,13 @@ async function judge(mutant: Mutant, id: number): Promise<Verdict> {
       return { isKilled: false, reason: `out of time after ${done} of ${batches.length} batches` };
     const failure = await runBatch(batch, id);
     if (failure === undefined) continue;
-    // The failure counts only if the mutant is its cause, and not what earlier runs left in the process.
+    // The failure counts only if the mutant is its cause, and not the machine's load or what earlier runs left in the process.
     if (isStatic || (await runBatch(batch, -1)) !== undefined) {
       await worker.restart();
       const isSound = (await runBatch(batch, -1)) === undefined;
       if (isStatic) await worker.restart(id);
       if (!isSound || (await runBatch(batch, id)) === undefined) continue;
-    }
+    } else if (TIMEOUT.test(failure) && (await runBatch(batch, id)) === undefined) continue;
     return { isKilled: true, reason: `${batch.file}: ${oneLine(failure)}` };
   }
   return { isKilled: false, reason: `${batches.flatMap(({ tests }) => tests).length} tests pass` };
@@ -143,12 +180,22 @@ function oneLine(text: string): string {
 
 const limitMs = positive('seconds') * 1000;
 const isWhole = options.whole;
+const areas = AREAS.filter(({ name }) => new RegExp(options.area).test(name));
+if (areas.length === 0) throw new Error(`no area matches --area ${options.area}`);
+const scopes = scopesOf(areas, new RegExp(options.files), options.since);
 await installTools();
-const mutants = await selectMutants();
+const mutants = options.again === undefined ? await drawSample() : survivorsIn(options.again);
+const observed = options.gaps === undefined ? [] : await everyMutant();
 const sampledAreas = AREAS.filter(({ name }) => mutants.some(({ area }) => area === name));
-const worker = new TestProcess(buildInstrumented(mutants));
+let worker = new TestProcess(buildInstrumented(mutants, observed));
 const affectingLoad = (await worker.restart()).passed.flatMap(({ affectedBy }) => affectedBy);
 const measured = await measureTests();
+if (options.gaps !== undefined) {
+  reportGaps(options.gaps);
+  // The tests run faster without the observed mutants.
+  worker.stop();
+  worker = new TestProcess(buildInstrumented(mutants));
+}
 writeFileSync(options.report, '');
 const killed: Mutant[] = [];
 for (const [id, mutant] of mutants.entries()) {

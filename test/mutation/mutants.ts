@@ -1,10 +1,10 @@
 /** Draws a sample of mutants, and places them in the sources behind switches, so that one process can run them all. */
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Prng } from '../../src/base/prng.ts';
 import { root } from '../support/run.js';
-import { type Area, sourcesOf } from './areas.ts';
+import type { Scope } from './scope.ts';
 import { strykerMutants } from './stryker.js';
 
 export type Mutant = {
@@ -14,6 +14,8 @@ export type Mutant = {
   /** The index of `original` in the file's text. */
   readonly start: number;
   readonly original: string;
+  /** The text from the start of the line to `original`, which identifies the place after the file has changed. */
+  readonly prefix: string;
   /** `{}` removes a block's statements, and `;` removes one statement. */
   readonly replacement: string;
 };
@@ -39,7 +41,7 @@ const ASSERTION = /^\s*(assert|unreachable)\w*\(/;
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-async function mutantsOf(area: string, path: string): Promise<Mutant[]> {
+export async function mutantsOf({ area, includes }: Scope, path: string): Promise<Mutant[]> {
   const text = read(path);
   const lines = text.split('\n');
   const lineStarts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)];
@@ -62,36 +64,56 @@ async function mutantsOf(area: string, path: string): Promise<Mutant[]> {
       area,
       path,
       line: lineStarts.findLastIndex((at) => at <= it.start) + 1,
+      prefix: text.slice(text.lastIndexOf('\n', it.start) + 1, it.start),
       ...it,
     }))
-    .filter(({ line }) => !ASSERTION.test(lines[line - 1] ?? ''))
+    .filter(({ line }) => includes(path, line) && !ASSERTION.test(lines[line - 1] ?? ''))
     .filter(({ start, original }) => canSwitch(original, text.slice(start + original.length)));
 }
 
-/** A `case` label is no expression, and parentheses would end the short circuit of an optional chain. */
+/** A `case` label and `for (;;)` are no expressions, and parentheses would end the short circuit of an optional chain. */
 function canSwitch(original: string, after: string): boolean {
-  return !/^(case |default:)/.test(original) && !(original.includes('?.') && /^\s*\./.test(after));
+  return (
+    !/^(case |default:|for \()/.test(original) && !(original.includes('?.') && /^\s*\./.test(after))
+  );
 }
 
 /**
  * Returns `count` of the area's mutants. It draws a file by its number of statements, and then one of its mutants, because
  * listing the mutants of every file takes longer than judging a sample.
  */
-export async function drawMutants(area: Area, count: number, seed: string): Promise<Mutant[]> {
-  const prng = new Prng(hash('sha1', seed + area.name, 'buffer').readUInt32BE());
-  let lots = sourcesOf(area).flatMap((path) =>
-    (read(path).match(/^ +(?!readonly|\*)\S.*[(=].*/gm) ?? []).map(() => path),
+export async function drawMutants(scope: Scope, count: number, seed: string): Promise<Mutant[]> {
+  const prng = new Prng(hash('sha1', seed + scope.area, 'buffer').readUInt32BE());
+  let lots = scope.paths.flatMap((path) =>
+    read(path)
+      .split('\n')
+      .filter(
+        (text, index) => /^ +(?!readonly|\*)\S.*[(=]/.test(text) && scope.includes(path, index + 1),
+      )
+      .map(() => path),
   );
   const undrawn = new Map<string, Mutant[]>();
   const sample: Mutant[] = [];
   while (sample.length < count && lots.length > 0) {
     const path = lots[prng.below(lots.length)]!;
-    const mutants = undrawn.get(path) ?? (await mutantsOf(area.name, path));
+    const mutants = undrawn.get(path) ?? (await mutantsOf(scope, path));
     undrawn.set(path, mutants);
     if (mutants.length === 0) lots = lots.filter((it) => it !== path);
     else sample.push(...mutants.splice(prng.below(mutants.length), 1));
   }
   return sample;
+}
+
+/** Returns the mutant at its nearest place in today's text, or null if its code is gone. */
+export function relocate(mutant: Mutant): Mutant | null {
+  const text = existsSync(join(root, mutant.path)) ? read(mutant.path) : '';
+  const code = `\n${mutant.prefix}${mutant.original}`;
+  const starts: number[] = [];
+  for (let at = text.indexOf(code); at >= 0; at = text.indexOf(code, at + 1))
+    starts.push(at + 1 + mutant.prefix.length);
+  const [start] = starts.sort((a, b) => Math.abs(a - mutant.start) - Math.abs(b - mutant.start));
+  if (start === undefined) return null;
+  return { ...mutant, start, line: text.slice(0, start).split('\n').length };
 }
 
 /** Matches code that may have a side effect, which must not run twice. */
@@ -114,8 +136,6 @@ function switchAround({ original, replacement }: Mutant, id: number): [string, s
 export function instrument(mutants: readonly Mutant[]): Record<string, string> {
   const insertions = mutants.flatMap((mutant, id) => {
     const { path, start, original } = mutant;
-    if (!read(path).startsWith(original, start))
-      throw new Error(`${path} has changed since its mutants were drawn`);
     const [before, after] = switchAround(mutant, id);
     // At the same index, an outer mutant opens first and closes last.
     const size = original.length + id / mutants.length;

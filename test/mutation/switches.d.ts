@@ -5,6 +5,6 @@ export const switches: {
   reach(id: number): boolean;
   /** Notes whether the mutant would change the value, and returns that value. */
   compare(id: number, value: unknown, mutated: () => unknown): unknown;
-  /** Returns the mutants that were noted since the last call. */
-  takeAffecting(): number[];
+  /** Returns the mutants that were noted since the last call. It returns those from `judgedCount` on only once. */
+  takeAffecting(judgedCount: number): number[];
 };

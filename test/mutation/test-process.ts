@@ -1,15 +1,18 @@
 /** Starts worker.ts, gives it jobs, and ends it when a job hangs. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { root } from '../support/run.js';
 import type { InstrumentedBuild } from './instrumented-build.ts';
 import type { Job, Outcome } from './worker.ts';
 
-/** A job that uses almost no CPU for this long waits for something that does not happen. */
-const IDLE_MS = 20_000;
-const IDLE_CPU_MS = 400;
+/**
+ * A job hangs if it exceeds either limit. A process is idle while none of its threads runs or waits for a CPU, so a busy
+ * machine does not turn a slow test into a hang.
+ */
+export type Limits = { readonly cpuMs: number; readonly idleMs: number };
+
 const WATCH_MS = 250;
-const LOAD_CPU_MS = 60_000;
+const LOAD_LIMITS: Limits = { cpuMs: 60_000, idleMs: 60_000 };
 
 export class TestProcess {
   readonly #build: InstrumentedBuild;
@@ -31,20 +34,22 @@ export class TestProcess {
         '--import',
         new URL('../support/typescript.js', import.meta.url).href,
         '--max-old-space-size=2000',
+        '--no-turbo-inlining',
+        '--single-threaded-gc',
+        '--min-semi-space-size=16',
       ],
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
-    const started = await this.#outcome(this.#child, LOAD_CPU_MS);
+    const started = await this.#outcome(this.#child, LOAD_LIMITS);
     if (started.failure !== undefined) throw new Error(`worker.ts: ${started.failure}`);
-    return this.run({ kind: 'load', build: this.#build, mutant }, LOAD_CPU_MS);
+    return this.run({ kind: 'load', build: this.#build, mutant }, LOAD_LIMITS);
   }
 
-  /** The limit is in CPU time, so that a busy machine does not turn a slow test into a hang. */
-  async run(job: Job, limitMs: number): Promise<Outcome> {
+  async run(job: Job, limits: Limits): Promise<Outcome> {
     if (this.#child === undefined) await this.restart();
     if (this.#child === undefined) throw new Error('the instrumented sources do not load');
     this.#child.send(job);
-    return this.#outcome(this.#child, limitMs);
+    return this.#outcome(this.#child, limits);
   }
 
   stop(): void {
@@ -52,11 +57,11 @@ export class TestProcess {
     this.#child = undefined;
   }
 
-  #outcome(child: ChildProcess, limitMs: number): Promise<Outcome> {
+  #outcome(child: ChildProcess, limits: Limits): Promise<Outcome> {
     const startMs = cpuMsOf(child);
     let usedMs = 0;
     // The watchdog counts its own calls, so that a run can be suspended.
-    let progress = { usedMs, idleMs: 0 };
+    let idleMs = 0;
     return new Promise((resolve) => {
       const finish = (outcome: Outcome): void => {
         clearInterval(watchdog);
@@ -70,10 +75,9 @@ export class TestProcess {
       };
       const watchdog = setInterval(() => {
         usedMs = cpuMsOf(child) - startMs;
-        if (usedMs > progress.usedMs + IDLE_CPU_MS) progress = { usedMs, idleMs: 0 };
-        else progress.idleMs += WATCH_MS;
-        if (usedMs > limitMs) fail('hangs in a loop');
-        else if (progress.idleMs > IDLE_MS) fail('hangs while it waits');
+        if (isIdle(child)) idleMs += WATCH_MS;
+        if (usedMs > limits.cpuMs) fail('hangs in a loop');
+        else if (idleMs > limits.idleMs) fail('hangs while it waits');
       }, WATCH_MS);
       child.on('exit', (code, signal) => fail(`the process exited with ${signal ?? code}`));
       child.on('message', (outcome: Outcome) => {
@@ -84,8 +88,23 @@ export class TestProcess {
   }
 }
 
+/** Returns the fields of a `stat` file after the command's name. */
+function statFields(folder: string): string[] {
+  return readFileSync(`${folder}/stat`, 'utf8').replace(/.*\) /, '').split(' ');
+}
+
+function isIdle({ pid }: ChildProcess): boolean {
+  const threads = `/proc/${pid}/task`;
+  try {
+    return readdirSync(threads).every((id) => statFields(`${threads}/${id}`)[0] === 'S');
+  } catch {
+    // A thread has just ended.
+    return false;
+  }
+}
+
 /** Returns the sum of `utime` and `stime`, which Linux counts in ticks of 10 ms. */
 function cpuMsOf({ pid }: ChildProcess): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ');
+  const fields = statFields(`/proc/${pid}`);
   return (Number(fields[11]) + Number(fields[12])) * 10;
 }

@@ -17,10 +17,10 @@ export type Job =
   | { kind: 'run'; file: string; tests?: number[]; mutant: number; isWhole: boolean };
 
 /** `affectedBy` has the mutants that would have changed a value or skipped a statement. */
-export type TestRun = { index: number; cpuMs: number; affectedBy: number[] };
+export type TestRun = { index: number; cpuMs: number; wallMs: number; affectedBy: number[] };
 export type Outcome = { passed: TestRun[]; failure?: string };
 
-// The parent enforces the time limits, in CPU time.
+// The parent enforces the time limits, which do not depend on the machine's load.
 const config = {
   root,
   setupFiles: [],
@@ -30,7 +30,7 @@ const config = {
   hookTimeout: 0,
   retry: 0,
   tags: [],
-  expect: { poll: { timeout: 15_000 } },
+  expect: { poll: { timeout: 60_000 } },
   fakeTimers: {},
 };
 Object.assign(globalThis, {
@@ -47,10 +47,16 @@ function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-async function load({ directory, sources }: InstrumentedBuild): Promise<Outcome> {
+let judgedCount = 0;
+
+async function load(build: InstrumentedBuild): Promise<Outcome> {
+  const { directory, sources } = build;
+  judgedCount = build.judgedCount;
   register('./hooks.js', import.meta.url, { data: pathToFileURL(directory).href });
   for (const url of [...sources.map(urlOf), 'vitest']) await import(url);
-  return { passed: [{ index: 0, cpuMs: 0, affectedBy: switches.takeAffecting() }] };
+  return {
+    passed: [{ index: 0, cpuMs: 0, wallMs: 0, affectedBy: switches.takeAffecting(judgedCount) }],
+  };
 }
 
 let runs = 0;
@@ -61,6 +67,7 @@ async function run({ file, tests: selected, isWhole }: Job & { kind: 'run' }): P
   const shared: number[] = [];
   let tests: Test[] = [];
   let startMs = 0;
+  let startWallMs = 0;
   const runner: VitestRunner = {
     config: config as unknown as VitestRunner['config'],
     importFile() {
@@ -75,13 +82,19 @@ async function run({ file, tests: selected, isWhole }: Job & { kind: 'run' }): P
         if (!testsOf(task).some((test) => wanted.has(test))) task.mode = 'skip';
     },
     onBeforeRunTask() {
-      shared.push(...switches.takeAffecting());
+      shared.push(...switches.takeAffecting(judgedCount));
       startMs = cpuMs();
+      startWallMs = performance.now();
     },
     onAfterRunTask(test) {
-      const affectedBy = [...shared, ...switches.takeAffecting()];
+      const affectedBy = [...shared, ...switches.takeAffecting(judgedCount)];
       if (test.result?.state === 'pass')
-        passed.push({ index: tests.indexOf(test), cpuMs: cpuMs() - startMs, affectedBy });
+        passed.push({
+          index: tests.indexOf(test),
+          cpuMs: cpuMs() - startMs,
+          wallMs: performance.now() - startWallMs,
+          affectedBy,
+        });
       else if (selected !== undefined && test.result?.state === 'fail')
         for (const later of tests) later.mode = 'skip';
     },
