@@ -34,10 +34,9 @@ export async function authorizeChange(
   const { operation, topic } = requiredPermission(view, request);
   const login = parseCredentials(request.headers.authorization);
   if (await isCallerAuthorized(access, login, OPERATIONS[operation], topic)) return;
-  const right =
-    topic === null
-      ? `the Describe and ${operation} ACLs on the cluster`
-      : `the ${operation} ACL on topic ${topic}`;
+  // Brokers report a caller's operations only if it may describe the resource, which AlterConfigs does not imply.
+  const acls = operation === 'AlterConfigs' ? 'Describe and AlterConfigs ACLs' : `${operation} ACL`;
+  const right = `the ${acls} on ${topic === null ? 'the cluster' : `topic ${topic}`}`;
   throw new RegistryError(FORBIDDEN, `User is denied this operation: it requires ${right}`);
 }
 
