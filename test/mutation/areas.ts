@@ -56,13 +56,11 @@ export const AREAS: readonly Area[] = [
   { name: 'tiering', sources: /^(core\/)?tiering\//, tests: /tiering/ },
   { name: 'client', folder: 'client', sources: /^(?!admin\/)/, tests: /^test\/client\// },
   { name: 'streams', folder: 'streams', sources: /^(core|runtime)\//, tests: /^test\/streams\// },
-  // The code that talks to a database needs the servers of the suite `connect`.
   {
     name: 'capture',
     folder: 'connect/connectors/debezium',
-    sources:
-      /offsets|gtid-set|binlog-position|pgoutput|stream-(events|batches)|snapshot-records|signals\/(chunk|progress)\./,
-    tests: /^test\/connect\/connectors\/databases\//,
+    sources: /./,
+    tests: /^test\/connect\/connectors\/(capture\/|databases\/|transforms|original-settings)/,
   },
   {
     name: 'connect',
@@ -74,7 +72,7 @@ export const AREAS: readonly Area[] = [
     name: 'registry',
     folder: '.',
     sources: /^(schema-registry\/(?!start)|schema\/core\/registry\/)/,
-    tests: /^test\/schema-registry\//,
+    tests: /^test\/(schema-registry|broker\/schemas)\/|standalone-access/,
   },
   {
     name: 'http',
