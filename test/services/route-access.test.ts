@@ -1,40 +1,32 @@
 /** Calls every route of every service as an anonymous caller, a user without rights and a user with rights. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { FastifyInstance } from 'fastify';
-import {
-  AclOperationTypes,
-  AclPermissionTypes,
-  AclResourceTypes,
-  Kafka,
-  type KafkaConfig,
-  logLevel,
-  ResourcePatternTypes,
-} from 'kafkajs';
+import { AclOperationTypes } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newLocalCertificate } from '../../src/platform/tls/local-certificate.ts';
 import { openRestApp } from '../../src/rest/rest-routes.ts';
 import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
-import { callApi, tokenOf } from '../console/api-client.ts';
 import { silentLogger } from '../schema-registry/registry-client.ts';
 import { byTier, IS_FULL_TIER } from '../support/tier.ts';
-import { type AllServices, type Sent, send, startAllServices } from './all-services.ts';
-import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';
+import { type AllServices, send, startAllServices } from './all-services.ts';
+import {
+  ACLS,
+  type Authentication,
+  allow,
+  basic,
+  headersOf,
+  kafkaOf,
+  ROOT,
+  type Service,
+  seed,
+  violationsOf,
+} from './route-calls.ts';
+import { ROUTE_TABLE, SCHEMA } from './route-table.ts';
 
-const CALLERS = ['anonymous', 'bob', 'root'] as const;
-type Caller = (typeof CALLERS)[number];
-type Service = keyof typeof ROUTE_TABLE;
-
-const ACLS = {
-  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': 'User:root',
-  'odradek.schema.registry.acls': 'true',
-  'offsets.topic.num.partitions': '1',
-};
 const JAAS =
   'org.apache.kafka.common.security.plain.PlainLoginModule required ' +
   'username="root" password="root-secret" user_root="root-secret" user_bob="bob-secret";';
-const ROOT = { sasl: { mechanism: 'plain', username: 'root', password: 'root-secret' } } as const;
 const TLS = newLocalCertificate([], Date.now());
 const KEYSTORE = {
   'ssl.keystore.type': 'PEM',
@@ -55,12 +47,8 @@ function twoListeners(clients: string, internal: string): Record<string, string>
   };
 }
 
-type Setup = {
+type Setup = Authentication & {
   readonly start: () => Promise<AllServices>;
-  /** How a super user connects to the first listener. */
-  readonly superUser: Partial<KafkaConfig>;
-  /** False: every caller is User:ANONYMOUS, which has no rights, whatever credentials it sends. */
-  readonly authenticates: boolean;
 };
 
 const FROM_USER_OPTION: Setup = {
@@ -90,125 +78,6 @@ const TWO_LISTENERS: Readonly<Record<string, Setup>> = {
     authenticates: false,
   },
 };
-
-function basic(user: string): Record<string, string> {
-  return { authorization: `Basic ${btoa(`${user}:${user}-secret`)}` };
-}
-
-function kafkaOf({ broker }: AllServices, options: Partial<KafkaConfig>): Kafka {
-  const { host, port } = broker.listeners[0]!;
-  return new Kafka({ brokers: [`${host}:${port}`], logLevel: logLevel.NOTHING, ...options });
-}
-
-function allow(
-  principal: string,
-  type: 'TOPIC' | 'GROUP',
-  resourceName: string,
-  operation = AclOperationTypes.ALL,
-) {
-  return {
-    principal,
-    host: '*',
-    resourceType: AclResourceTypes[type],
-    resourceName,
-    resourcePatternType: ResourcePatternTypes.LITERAL,
-    operation,
-    permissionType: AclPermissionTypes.ALLOW,
-  };
-}
-
-/** Creates what the table refers to, and returns the cluster id. */
-async function seed(services: AllServices, setup: Setup): Promise<string> {
-  const admin = kafkaOf(services, setup.superUser).admin();
-  await admin.connect();
-  await admin.createTopics({ topics: [{ topic: 'orders' }] });
-  await admin.setOffsets({
-    groupId: 'billing',
-    topic: 'orders',
-    partitions: [{ partition: 0, offset: '0' }],
-  });
-  // Without authentication, the registry is User:ANONYMOUS too. That principal may register the first schema only.
-  const anonymous = 'User:ANONYMOUS';
-  const temporary = allow(anonymous, 'TOPIC', 'orders');
-  await admin.createAcls({
-    acl: [
-      allow(anonymous, 'TOPIC', '_schemas'),
-      allow(anonymous, 'GROUP', 'schema-registry'),
-      temporary,
-    ],
-  });
-  const registered = await send(
-    services.urls.registry,
-    'POST /subjects/orders-value/versions',
-    basic('root'),
-    SCHEMA,
-  );
-  expect(registered).toMatchObject({ status: 200 });
-  await admin.deleteAcls({ filters: [temporary] });
-  const { clusterId } = await admin.describeCluster();
-  await admin.disconnect();
-  return clusterId;
-}
-
-/** The console takes a session, and the other services take Basic authentication. */
-async function headersOf({ broker }: AllServices, caller: string) {
-  const token = { 'x-odradek-token': await tokenOf(broker) };
-  if (caller === 'anonymous') return { console: token, others: {} };
-  const login = { user: caller, password: `${caller}-secret` };
-  const { body } = await callApi<{ session: string }>(broker, 'POST', 'login', token, login);
-  return { console: { ...token, 'x-odradek-session': body.session }, others: basic(caller) };
-}
-
-function outcomeOf([, access, details]: Row, { status, text }: Sent): string {
-  if (status === 401) return 'unauthenticated';
-  // The console returns Kafka's errors as 400, and REST reports them per record or per topic.
-  const reportsDenial =
-    status === 400 ? /authoriz|needs \w+ permission/i.test(text) : /"error_code":403/.test(text);
-  if (status === 403 || (access !== 'open' && access !== 'user' && reportsDenial)) return 'denied';
-  const isServed = details?.status === undefined ? status < 300 : status === details.status;
-  if (!isServed) return `${status} ${text.slice(0, 200)}`;
-  return access === 'filtered' && !/orders|billing/.test(text) ? 'filtered' : 'served';
-}
-
-function expectedOf([, access]: Row, caller: Caller, { authenticates }: Setup): string {
-  if (access === 'open') return 'served';
-  if (authenticates && caller === 'anonymous') return 'unauthenticated';
-  if (access === 'user' || (authenticates && caller === 'root')) return 'served';
-  if (access === 'schemas' && !authenticates) return 'served';
-  return access === 'filtered' ? 'filtered' : 'denied';
-}
-
-/** Calls every row of the table, and returns the outcomes that differ from it. The last row cuts the broker's power. */
-async function violationsOf(
-  services: AllServices,
-  setup: Setup,
-  cluster: string,
-): Promise<string[]> {
-  const headers = await Promise.all(CALLERS.map((caller) => headersOf(services, caller)));
-  // The flow page records a client's writes only after the page has been requested once.
-  await send(services.urls.admin, 'GET /console/api/flow', headers[2]!.console);
-  const wrong: string[] = [];
-  for (const [service, rows] of Object.entries(ROUTE_TABLE)) {
-    for (const row of rows) {
-      const [route, , { params, query, body } = {}] = row;
-      const values: Record<string, string> = { ...PARAMS, cluster, ...params };
-      const path = route.replace(/(?<=\/):(\w+)/g, (_, name) => values[name]!).replace('::', ':');
-      for (const [index, caller] of CALLERS.entries()) {
-        const own = (text: string) =>
-          text.replace('CALLER', caller).replace('NUMBER', `${index + 1}`);
-        const sent = await send(
-          services.urls[service as Service],
-          own(query === undefined ? path : `${path}?${query}`),
-          headers[index]![route.includes('/console/') ? 'console' : 'others'],
-          body && JSON.parse(own(JSON.stringify(body))),
-        );
-        const [outcome, expected] = [outcomeOf(row, sent), expectedOf(row, caller, setup)];
-        if (outcome !== expected) wrong.push(`${route} as ${caller}: ${outcome}, not ${expected}`);
-      }
-    }
-  }
-  return wrong;
-}
 
 it.each(Object.entries({ 'users from --user': FROM_USER_OPTION, ...byTier({}, TWO_LISTENERS) }))(
   'enforces the route access table with %s',
