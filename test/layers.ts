@@ -54,8 +54,9 @@ export const LAYERS: Record<string, readonly string[]> = {
   'connect/data': ['base', 'schema/core'],
   'connect/core': ['base', 'connect/data'],
   'connect/connectors': [...SHARED, ...SCHEMAS, 's3', 'connect/data'],
-  connect: [...SHARED, 'connect/data', 'connect/core', 'connect/connectors'],
-  'connect/start': [...SHARED, 'services', 'connect/core', 'connect'],
+  'connect/java': ['base', 'platform', 'connect/data', 'connect/core'],
+  connect: [...SHARED, 'connect/data', 'connect/core', 'connect/java', 'connect/connectors'],
+  'connect/start': [...SHARED, 'services', 'connect/core', 'connect/java', 'connect'],
 
   'schema-registry': [...SHARED, 'schema/core', 'schema-registry/core'],
   'schema-registry/start': [
@@ -89,6 +90,7 @@ export const LAYERS: Record<string, readonly string[]> = {
       'connect/data',
       'connect/core',
       'connect/connectors',
+      'connect/java',
       'connect',
       'connect/start',
       'schema-registry/start',

@@ -4,7 +4,7 @@
 //
 // Packages are bundled too, so that users install few other packages and get the tested versions. Only the packages
 // with native binaries, the `dependencies`, are installed separately.
-import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
 import { BILL_FILE, billOfMaterials, npmComponent } from './bill-of-materials.js';
@@ -167,6 +167,10 @@ const page = await build({
 for (const name of ['index.html', 'console.css']) {
   copyFileSync(join(root, 'src/console/page', name), join(root, 'dist/bundle/console', name));
 }
+// A worker compiles the host for Java plug-ins when it first needs it.
+cpSync(join(root, 'src/connect/java/host'), join(root, 'dist/bundle/java-host'), {
+  recursive: true,
+});
 const bundled = packagesOf(
   [own, scripts, services, ...libraries, others, page].flatMap((it) => it.output),
 );

@@ -10,7 +10,8 @@ import {
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 const PORT = wholeNumber(0, 65535);
-const PLUGIN_HELP = 'load plug-ins from this JavaScript module; may be repeated';
+const PLUGIN_HELP =
+  'load plug-ins from this JavaScript module, jar, or directory of Java plug-ins; may be repeated';
 
 export function addConnect(program: Command): void {
   const command = program

@@ -44,7 +44,7 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
     .option('--connect-worker <file>', "Connect's worker properties")
     .option(
       '--connect-plugin <file>',
-      'load Connect plug-ins from this module; may be repeated',
+      'load Connect plug-ins from this JavaScript module, jar, or directory of Java plug-ins; may be repeated',
       collect,
       [],
     );

@@ -11,6 +11,7 @@ import {
   validateSetting,
   withPrefix,
 } from '../data/config.ts';
+import type { CheckedSetting } from '../data/hosted-plugin.ts';
 import {
   currentName,
   FOREIGN_SETTING,
@@ -27,9 +28,13 @@ export type ReportedSetting = {
   readonly localName: string;
   readonly value: SettingValue;
   readonly errors: string[];
+  /** Default: true. */
+  readonly isVisible?: boolean;
 };
 
 export type SettingError = { readonly name: string; readonly message: string };
+
+const STAGE_SETTING = /^(?:transforms|predicates|(?:key|value|header)\.converter)\./;
 
 export class ConfigReport {
   /** The config, with its variables resolved. */
@@ -81,6 +86,33 @@ export class ConfigReport {
       isValid &&= errors.length === 0;
     }
     return isValid;
+  }
+
+  /** Adds the settings of a Java plug-in, which has validated them itself, and may also read any that it does not declare. */
+  addChecked(settings: Settings, checked: readonly CheckedSetting[], prefix: string = ''): void {
+    const checkedByName = new Map(checked.map((it) => [it.name, it]));
+    for (const [localName, declared] of Object.entries(settings)) {
+      // The worker needs its own parsed value of a setting that both declare, such as `topics`.
+      if (this.settingByName.get(prefix + localName)?.definition) continue;
+      const {
+        value = null,
+        recommended = [],
+        isVisible = true,
+      } = checkedByName.get(localName) ?? {};
+      const errors = this.settingByName.get(prefix + localName)?.errors ?? [];
+      const definition = { ...declared, recommended };
+      this.settingByName.set(prefix + localName, {
+        definition,
+        localName,
+        value,
+        errors,
+        isVisible,
+      });
+    }
+    for (const { name, errors } of checked)
+      for (const it of errors) this.addError(prefix + name, it);
+    for (const name of Object.keys(withPrefix(this.raw, prefix)))
+      if (!STAGE_SETTING.test(name)) this.otherNames.add(prefix + name);
   }
 
   /** Checks the settings that a plug-in declares without a type. Returns whether none of them is refused. */

@@ -1,6 +1,6 @@
 /**
  * The leader's work for each connector: computing its task configs and fencing its earlier tasks. Unlike in Apache
- * Kafka, a connector has no running instance that could be assigned to another worker, so workers never send task
+ * Kafka, a connector is never assigned to another worker, so workers never send task
  * configs or fencing requests to each other.
  */
 
@@ -20,6 +20,10 @@ type Failure = {
 };
 
 type LeaderConnectorState = {
+  /** Identifies this entry. A restart, a resumption, a new config or a new leadership begins another run. */
+  readonly run: number;
+  /** Whether the connector's instance has asked for new task configs since their computation last began. */
+  isOutdated: boolean;
   /** The config position at which the task configs were last computed. */
   position: number;
   /** The commit record that was current after that computation. Null if the task configs are not known to be right. */
@@ -38,6 +42,8 @@ export class LeaderJobs {
     string,
     { readonly job: Job; readonly led: LeaderConnectorState }
   > = new Map();
+
+  private lastRun = 0;
 
   constructor(view: WorkerView) {
     this.view = view;
@@ -75,16 +81,47 @@ export class LeaderJobs {
     );
   }
 
+  /** Returns the run for which a Java connector needs an instance on this worker, or null. Valid after `reconcile`. */
+  runOf(name: string): number | null {
+    const led = this.stateByName.get(name);
+    if (led === undefined || led.failure?.retryAtMs === Infinity) return null;
+    return this.view.config.targetState(name) === 'STARTED' || this.jobByName.has(name)
+      ? led.run
+      : null;
+  }
+
+  /** Computes the task configs again, without a restart of the instance that asks for it. */
+  onReconfigure(name: string, run: number): void {
+    if (this.runOf(name) !== run) return;
+    this.stateByName.get(name)!.isOutdated = true;
+    this.view.unsettled.add(name);
+  }
+
+  /** As in Apache Kafka, a connector whose instance has failed stays FAILED until it is restarted. */
+  onInstanceFailed(name: string, run: number, trace: string): void {
+    if (this.runOf(name) !== run) return;
+    const { position } = this.view.config;
+    this.stateByName.get(name)!.failure = {
+      trace: truncateTrace(trace),
+      position,
+      count: 1,
+      retryAtMs: Infinity,
+    };
+    this.view.unsettled.add(name);
+  }
+
   /** Reports the end of a `configure` or `fence` effect. `trace` is null if it succeeded. */
   onFinished(connector: string, trace: string | null, nowMs: number): void {
     const { job, led } = this.jobByName.get(connector)!;
     const { config } = this.view;
     this.jobByName.delete(connector);
+    if (led.failure?.retryAtMs === Infinity) return;
     if (trace === null) {
       const stored = config.connectors.get(connector);
       if (job.type === 'configure') led.tasksOffset = stored?.tasksOffset ?? null;
       led.failure = null;
     } else {
+      if (job.type === 'configure') led.tasksOffset = null;
       const count = (led.failure?.count ?? 0) + 1;
       const retryAtMs = nowMs + backoffMs(BACKOFF, count);
       led.failure = { trace: truncateTrace(trace), position: config.position, count, retryAtMs };
@@ -127,7 +164,14 @@ export class LeaderJobs {
       const isFailureObsolete = led.failure !== null && !this.hasWork(stored);
       if (!isChanged && !isFailureObsolete) return led;
     }
-    const fresh = { position: config.position, tasksOffset: null, isRestarting, failure: null };
+    const fresh = {
+      run: ++this.lastRun,
+      isOutdated: false,
+      position: config.position,
+      tasksOffset: null,
+      isRestarting,
+      failure: null,
+    };
     this.stateByName.set(stored.name, fresh);
     return fresh;
   }
@@ -146,7 +190,8 @@ export class LeaderJobs {
       return null;
     }
     if (this.view.classOf(config) === undefined) return null;
-    if (led.tasksOffset !== tasksOffset) {
+    if (led.tasksOffset !== tasksOffset || led.isOutdated) {
+      led.isOutdated = false;
       const isStopped = state.targetState(connector) === 'STOPPED';
       return { type: 'configure', connector, config, configOffset, isStopped };
     }

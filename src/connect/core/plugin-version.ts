@@ -30,7 +30,7 @@ function isInRange(version: string, range: string): boolean | null {
 }
 
 /** Compares the numbers of two versions, and ignores qualifiers such as `Final`. */
-function compareVersions(a: string, b: string): number {
+export function compareVersions(a: string, b: string): number {
   const [left, right] = [a, b].map((version) => (version.match(/\d+/g) ?? []).map(Number)) as [
     number[],
     number[],

@@ -155,6 +155,7 @@ export function typeNameOf(value: Value): string {
   if (value instanceof Decimal) return 'decimal';
   if (value instanceof Date) return 'date';
   if (value instanceof Struct) return 'struct';
+  if ('javaClass' in value) return String(value.javaClass);
   return isList(value) ? 'array' : 'map';
 }
 

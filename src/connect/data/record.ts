@@ -28,4 +28,6 @@ export type TopicPartitionOffset = TopicPartition & { readonly offset: number };
 export type SinkRecord = ConnectRecord & {
   /** The topic, partition and offset from which the record was consumed, before any transform. */
   readonly origin: TopicPartitionOffset;
+  /** Set if the broker, and not the producer, chose the consumed record's timestamp. */
+  readonly isLogAppendTime?: true;
 };

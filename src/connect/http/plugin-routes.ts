@@ -6,7 +6,7 @@ import type { ReportedSetting } from '../core/config-report.ts';
 import { frameworkSettings } from '../core/framework-config.ts';
 import { checkPluginVersion } from '../core/plugin-version.ts';
 import { formatSetting, type Setting } from '../data/config.ts';
-import type { Plugin } from '../data/plugin.ts';
+import type { AnyPlugin } from '../data/hosted-plugin.ts';
 import { ApiError } from '../worker/herder/api-error.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { hasRole } from '../worker/herder/validate-plugins.ts';
@@ -40,14 +40,13 @@ const CLASS_SETTINGS: readonly (readonly [RegExp, string])[] = [
 ];
 
 async function listPlugins({ herder }: Worker, request: Request): Promise<Response> {
-  const all = await pluginsJson(herder.runtime.plugins);
+  const all = pluginsJson(await herder.runtime.plugins.list());
   const isConnectorsOnly = queryFlag(request, 'connectorsOnly', true);
   return { json: all.filter(({ type }) => !isConnectorsOnly || CONNECTOR_TYPES.includes(type)) };
 }
 
-async function pluginsJson(catalog: PluginCatalog): Promise<PluginJson[]> {
-  const plugins = await catalog.list();
-  const hasType = (plugin: Plugin, type: string): boolean => {
+function pluginsJson(plugins: readonly AnyPlugin[]): PluginJson[] {
+  const hasType = (plugin: AnyPlugin, type: string): boolean => {
     if (plugin.kind !== 'converter') return plugin.kind === type;
     if (type === 'header_converter') return hasRole(plugin, 'header');
     return type === 'converter' && (hasRole(plugin, 'value') || hasRole(plugin, 'key'));
@@ -92,7 +91,7 @@ async function validate({ herder }: Worker, request: Request): Promise<Response>
     plugins: runtime.plugins,
     files: runtime.files,
   });
-  const plugins = await pluginsJson(runtime.plugins);
+  const plugins = pluginsJson(await runtime.plugins.listLoaded());
   const configs = [...report.settings].map(([name, reported]) => {
     const { definition, localName } = reported;
     const given = config.get(name);
@@ -106,7 +105,7 @@ async function validate({ herder }: Worker, request: Request): Promise<Response>
         reported.errors.length === 0
           ? []
           : errors.filter((it) => it.name === name).map((it) => it.message),
-      visible: true,
+      visible: reported.isVisible ?? true,
     };
     return { definition: definition && definitionJson(name, localName, definition), value };
   });
@@ -145,7 +144,7 @@ function definitionJson(name: string, localName: string, definition: Setting): o
   };
 }
 
-async function findPlugin(catalog: PluginCatalog, name: string): Promise<Plugin | null> {
+async function findPlugin(catalog: PluginCatalog, name: string): Promise<AnyPlugin | null> {
   try {
     return await catalog.findAny(name);
   } catch (error) {

@@ -8,6 +8,7 @@ import { openConnectApp } from '../../connect/http/connect-app.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { traceActivities } from '../../platform/process/activity-trace.ts';
 import { classNameOf } from '../core/config-records.ts';
+import { JavaPlugins } from '../java/java-plugins.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { PluginCatalog } from '../worker/plugins/catalog.ts';
 import { loadPluginFiles } from '../worker/plugins/plugin-files.ts';
@@ -30,7 +31,7 @@ export async function openConnectService(
   const { connectors, traceMs, ...remembered } = await host.startState();
   if (traceMs > 0) traceActivities(traceMs);
   for (const warning of findIgnoredClientSettings(worker)) logger.warn(warning);
-  const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
+  const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker, logger));
   try {
     await allowFiles(ownConnectors, runtime);
     await reachCluster(worker, initTimeoutMs, logger);
@@ -66,10 +67,10 @@ export type CheckHost = { report(results: readonly CheckResult[]): Promise<void>
 /** Validates the worker's settings and the connectors, and reports the result to the host. It serves no requests. */
 export async function openConnectCheck(
   { worker, connectors }: CheckSettings,
-  _logger: BrokerLogger,
+  logger: BrokerLogger,
   host: CheckHost,
 ): Promise<HttpApp> {
-  const plugins = await loadPlugins(worker);
+  const plugins = await loadPlugins(worker, logger);
   await checkWorkerConverters(worker, plugins);
   const context = {
     settings: worker,
@@ -85,7 +86,9 @@ export async function openConnectCheck(
       }),
       (error: Error) => ({ errors: [error.message], warnings: [] }),
     );
-  await host.report(await Promise.all(connectors.map(check)));
+  const results = await Promise.all(connectors.map(check));
+  await plugins.close();
+  await host.report(results);
   return { routing: (_request, response) => response.destroy(), close: async () => {} };
 }
 
@@ -100,13 +103,16 @@ async function allowFiles(
   }
 }
 
-async function loadPlugins(worker: WorkerSettings): Promise<PluginCatalog> {
+async function loadPlugins(worker: WorkerSettings, logger: BrokerLogger): Promise<PluginCatalog> {
   for (const kind of ['producer', 'consumer', 'admin'] as const) {
     const [problem] = checkClientSettings(kind, worker[kind]);
     if (problem !== undefined)
       throw new UserError(`the worker's ${kind}.${problem.key}: ${problem.message}`);
   }
-  return new PluginCatalog(await loadPluginFiles(worker.pluginFiles));
+  return new PluginCatalog(
+    await loadPluginFiles(worker.pluginFiles),
+    new JavaPlugins(worker.java, logger, process.env),
+  );
 }
 
 /** Fails startup if the cluster stays unavailable, and removes this worker's predecessor from the group. */

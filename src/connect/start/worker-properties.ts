@@ -1,4 +1,5 @@
 /** A Connect worker's settings: Java's worker properties file, and the `CONNECT_*` variables of its container images. */
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
 import type { ClientOptions } from '../../client/client.ts';
@@ -62,11 +63,6 @@ export function readWorkerBehavior(
   properties.rejectUnless('rest.extension.classes', '', users);
   properties.rejectUnless('listeners.https.ssl.client.auth', 'none', users);
   for (const prefix of PREFIXES_WITHOUT_EFFECT) properties.withPrefix(prefix, /^/);
-  if (properties.text('plugin.path') !== undefined) {
-    properties.warn(
-      'plugin.path has no effect: Odradek has its connectors built in, and cannot load Java plug-ins',
-    );
-  }
   if (properties.integer('scheduled.rebalance.max.delay.ms', 0)) {
     properties.warn(
       'scheduled.rebalance.max.delay.ms has no effect: the tasks of a lost worker move after session.timeout.ms',
@@ -92,12 +88,40 @@ export function readWorkerBehavior(
     createsTopics: properties.boolean('topic.creation.enable') ?? base.createsTopics,
     tracksTopics: properties.boolean('topic.tracking.enable') ?? base.tracksTopics,
     allowsTopicReset: properties.boolean('topic.tracking.allow.reset') ?? base.allowsTopicReset,
-    pluginFiles: [
-      ...(properties.list('odradek.plugins') ?? []),
-      ...(defaults.pluginFiles ?? []),
-    ].map((it) => resolve(it)),
+    ...readPlugins(properties, defaults.pluginFiles ?? [], base),
     files: readFileRules(properties),
   };
+}
+
+/** A directory or an archive among the plug-in files is an entry of `plugin.path`. */
+function readPlugins(
+  properties: ServiceProperties,
+  given: readonly string[],
+  base: WorkerSettings,
+): Pick<WorkerSettings, 'pluginFiles' | 'java'> {
+  const paths = [...(properties.list('odradek.plugins') ?? []), ...given].map((it) => resolve(it));
+  const isJava = (path: string): boolean =>
+    existsSync(path) && (/\.(?:jar|zip)$/i.test(path) || statSync(path).isDirectory());
+  const pluginPath = (properties.list('plugin.path') ?? [])
+    .filter(Boolean)
+    .map((it) => resolve(it));
+  for (const path of pluginPath)
+    if (!existsSync(path)) properties.warn(`plugin.path: ${path} does not exist`);
+  return {
+    pluginFiles: paths.filter((it) => !isJava(it)),
+    java: {
+      pluginPath: [...pluginPath, ...paths.filter(isJava)],
+      preferred: properties.list('odradek.java.prefer') ?? [],
+      options: readJvmOptions(properties),
+      timeoutMs: properties.integer('odradek.java.timeout.ms', 1000) ?? base.java.timeoutMs,
+    },
+  };
+}
+
+/** Splits the options at white space outside double quotes. */
+function readJvmOptions(properties: ServiceProperties): string[] {
+  const words = properties.text('odradek.java.options')?.match(/(?:"[^"]*"|\S)+/g) ?? [];
+  return words.map((it) => it.replaceAll('"', ''));
 }
 
 function readFileRules(properties: ServiceProperties): FileRules {

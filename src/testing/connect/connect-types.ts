@@ -17,7 +17,7 @@ export type TestConnectOptions = {
   )[];
   /** Worker properties, such as `value.converter`. Offsets are committed every 100 ms unless this changes it. */
   readonly worker?: ConnectConfig;
-  /** The paths of plug-in modules. They run in Connect's process, so the test runner does not transform them. */
+  /** The paths of plug-in modules, jars, or directories of Java plug-ins. The test runner does not transform the modules. */
   readonly plugins?: readonly string[];
   /** The port of the REST API. Default: any free port. */
   readonly port?: number;

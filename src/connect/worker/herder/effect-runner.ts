@@ -1,9 +1,10 @@
 /** Carries out the effects of `WorkerCore`, and reports their outcomes to it. */
+
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { runAsActivity } from '../../../platform/process/activity-trace.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
-import { encodeConfigRecord, type Properties } from '../../core/config-records.ts';
+import { classNameOf, encodeConfigRecord, type Properties } from '../../core/config-records.ts';
 import type { Command } from '../../core/decide.ts';
 import { encodeStatusRecord, type StatusRecord } from '../../core/status-records.ts';
 import { parseTaskId, type TaskId } from '../../core/task-id.ts';
@@ -14,6 +15,7 @@ import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { errorTrace } from '../tasks/error-trace.ts';
 import type { TaskHandle, TaskListener, TaskMetrics, TaskRuntime } from '../tasks/task-runtime.ts';
 import type { LoggerLevels } from './logger-levels.ts';
+import { RunningConnectors } from './running-connectors.ts';
 import type { Store } from './stores.ts';
 import { computeTaskConfigs, resolveConfig } from './task-configs.ts';
 import type { WorkerMemory } from './worker-memory.ts';
@@ -37,6 +39,7 @@ type EffectOf<Type> = Extract<Effect, { type: Type }>;
 const STATUS_RETRY_BACKOFF_MS = 1000;
 
 export class EffectRunner {
+  readonly connectors: RunningConnectors;
   private readonly ports: EffectPorts;
   private readonly handleById: Map<TaskId, TaskHandle> = new Map();
   private readonly memory: WorkerMemory;
@@ -44,6 +47,7 @@ export class EffectRunner {
 
   constructor(ports: EffectPorts, memory: WorkerMemory) {
     this.ports = ports;
+    this.connectors = new RunningConnectors(ports);
     this.memory = memory;
     this.quarantined = new Map(memory.quarantined);
   }
@@ -103,8 +107,7 @@ export class EffectRunner {
       const spec = {
         connector: { name, config: this.resolve(connectorConfig) },
         task,
-        // A task config that a Java worker wrote may omit settings of the connector.
-        taskConfig: this.resolve(new Map([...connectorConfig, ...taskConfig])),
+        taskConfig: this.resolve(taskConfig),
         isPaused,
         logger: this.ports.loggers.logger(taskConfig.get('task.class') ?? name),
         checkIsCurrent: () => this.checkIsCurrent(name, tasksOffset),
@@ -161,7 +164,19 @@ export class EffectRunner {
 
   private async configure(job: EffectOf<'configure'>): Promise<void> {
     const { connector, config, configOffset, isStopped } = job;
-    const tasks = isStopped ? [] : await computeTaskConfigs(config, this.ports.runtime);
+    const { core, runtime } = this.ports;
+    const run = core.connectors.runOf(connector)!;
+    // A Java plug-in may have been installed since the class was found missing.
+    if (!isStopped && core.classOf(config) === null)
+      core.onClassLoaded(
+        classNameOf(config),
+        await runtime.plugins.find('connector', classNameOf(config)),
+      );
+    const tasks = isStopped
+      ? []
+      : await computeTaskConfigs(config, runtime, (host, resolved) =>
+          this.connectors.get({ name: connector, config: resolved }, host, run),
+        );
     await this.ports.submit({ type: 'put-tasks', connector, configOffset, tasks });
   }
 

@@ -120,6 +120,7 @@ export class Herder implements EffectPorts {
     this.isClosed = true;
     this.core.onMembershipLost();
     await this.until(() => !this.core.tasks.isStopping);
+    await this.effects.connectors.close();
     await this.until(() => this.core.isIdle, STATUS_FLUSH_TIMEOUT_MS);
     this.isLoaded = false;
     clearTimeout(this.retryTimer);
@@ -199,6 +200,7 @@ export class Herder implements EffectPorts {
     const { core } = this;
     if (this.isLoaded) {
       for (const effect of core.reconcile(nowMs())) this.effects.run(effect);
+      this.effects.connectors.stopObsolete();
       if (!this.isJoining && !this.isClosed && core.needsRebalance) this.group.requestRebalance();
       clearTimeout(this.retryTimer);
       const delayMs = core.connectors.nextRetryAtMs - nowMs();
@@ -315,8 +317,7 @@ export class Herder implements EffectPorts {
     this.core.config.replay(record, offset);
     this.scheduleReconcile();
     if (record.type === 'connector' && record.config !== null) {
-      if (this.core.classOf(record.config) === undefined)
-        void this.loadClass(classNameOf(record.config));
+      if (!this.core.classOf(record.config)) void this.loadClass(classNameOf(record.config));
     }
     // As in Apache Kafka, a level applies only to the workers that are running when it is set.
     const level = record.type === 'logger' && this.isLoaded ? parseLevel(record.level) : undefined;

@@ -4,6 +4,11 @@ import { waitAtMost } from '../../../platform/timers.ts';
 import { classNameOf, type Properties } from '../../core/config-records.ts';
 import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
 import { ConnectError } from '../../data/errors.ts';
+import {
+  type ConnectorHost,
+  connectorHostOf,
+  type RunningConnector,
+} from '../../data/hosted-plugin.ts';
 import type { Flat } from '../../data/record.ts';
 import type { FileAccess } from '../settings/file-access.ts';
 import type { TaskRuntime } from '../tasks/task-runtime.ts';
@@ -19,6 +24,7 @@ export function resolveConfig(config: Properties, files: FileAccess): Properties
 export async function computeTaskConfigs(
   config: Properties,
   { plugins, files }: Pick<TaskRuntime, 'plugins' | 'files'>,
+  instanceOf: (host: ConnectorHost, resolved: Properties) => Promise<RunningConnector>,
 ): Promise<Properties[]> {
   const plugin = await plugins.find('connector', classNameOf(config));
   const properties = resolveConfig(config, files);
@@ -27,14 +33,19 @@ export async function computeTaskConfigs(
   const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } =
     TASK_LIMIT_CONFIG.parse(resolved);
   const parsed = plugin.config.parse(resolved);
-  const additions: readonly Flat[] = plugin.taskConfigs
-    ? await withPluginTimeout('compute its task configs', plugin.taskConfigs(parsed, maxTasks))
+  const host = connectorHostOf(plugin);
+  const computing: Promise<readonly Flat[]> | undefined = host
+    ? (await instanceOf(host, properties)).taskConfigs(maxTasks)
+    : plugin.taskConfigs?.(parsed, maxTasks);
+  const additions: readonly Flat[] = computing
+    ? await withPluginTimeout('compute its task configs', computing)
     : Array.from({ length: plugin.kind === 'source' ? 1 : maxTasks }, () => ({}));
   if (isEnforced && additions.length > maxTasks) {
     throw new ConnectError(
       `The connector has generated ${additions.length} tasks, which is more than its tasks.max of ${maxTasks}`,
     );
   }
+  if (host) return additions.map((own) => hostedTaskConfig(own, config, properties));
   return additions.map((added) => {
     const task = new Map(config).set('task.class', plugin.taskClassName ?? plugin.className);
     for (const [name, value] of Object.entries(added)) {
@@ -43,6 +54,25 @@ export async function computeTaskConfigs(
     }
     return task;
   });
+}
+
+/** As in Kafka, a Java task gets only the settings that its connector returns, and the topics. */
+function hostedTaskConfig(own: Flat, config: Properties, resolved: Properties): Properties {
+  const provided = [...config].filter(([name, value]) => value !== resolved.get(name));
+  // A connector may copy a config provider's value to another setting.
+  const variableByValue = new Map(provided.map(([name, value]) => [resolved.get(name), value]));
+  const task = new Map<string, string>();
+  for (const [name, value] of Object.entries(own)) {
+    if (value === null) continue;
+    const text = String(value);
+    task.set(
+      name,
+      text === resolved.get(name) ? config.get(name)! : (variableByValue.get(text) ?? text),
+    );
+  }
+  for (const name of ['topics', 'topics.regex'])
+    if (config.has(name)) task.set(name, config.get(name)!);
+  return task;
 }
 
 /** Rejects if a plug-in does not respond in time. */

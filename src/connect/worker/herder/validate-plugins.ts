@@ -1,18 +1,16 @@
 /** Validates the converters, transforms and predicates that a connector's config names. */
+
 import { messageOf } from '../../../base/error-message.ts';
 import type { ConfigReport } from '../../core/config-report.ts';
 import { inGroup, type Settings } from '../../core/framework-config.ts';
 import { checkPluginVersion } from '../../core/plugin-version.ts';
 import { invalidValue, type Setting, setting, withPrefix } from '../../data/config.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
-import {
-  type ConverterPlugin,
-  type ConverterRole,
-  createConverter,
-  type Plugin,
-} from '../../data/plugin.ts';
+import type { AnyPlugin, CheckedSetting } from '../../data/hosted-plugin.ts';
+import { type ConverterPlugin, type ConverterRole, createConverter } from '../../data/plugin.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
+import { withPluginTimeout } from './task-configs.ts';
 
 const ROLES: readonly ConverterRole[] = ['key', 'value', 'header'];
 const IMPORTANCES = ['HIGH', 'MEDIUM', 'LOW'];
@@ -65,6 +63,20 @@ async function validateStage(
   );
   if (plugin === null) return;
   checkVersion(report, plugin, `${prefix}type`, `${prefix}plugin.version`);
+  if ('javaHost' in plugin) {
+    if (kind === 'transformation') {
+      report.add(embed(CONDITION_SETTINGS, group), prefix);
+      checkCondition(report, prefix);
+    }
+    const checking = plugin.javaHost.validate(withPrefix(report.raw, prefix));
+    return addHosted(
+      report,
+      embed(plugin.config.settings, group),
+      checking,
+      prefix,
+      `${prefix}type`,
+    );
+  }
   const own = { ...plugin.config.settings, ...(kind === 'transformation' && CONDITION_SETTINGS) };
   const isSupported = report.addOthers(plugin.config, prefix);
   const isParsed = report.add(embed(own, group), prefix) && isSupported;
@@ -127,6 +139,16 @@ export async function validateConverters(
     } else if (Object.hasOwn(report.raw, name)) {
       // As in Apache Kafka, a connector's converter settings count only if it also names the converter.
       const raw = { ...withPrefix(report.raw, `${name}.`), 'converter.type': role };
+      if ('javaHost' in plugin) {
+        await addHosted(
+          report,
+          plugin.config.settings,
+          plugin.javaHost.validate(raw),
+          `${name}.`,
+          name,
+        );
+        continue;
+      }
       const isSupported = report.addOthers(plugin.config, `${name}.`);
       try {
         if (report.add(plugin.config.settings, `${name}.`, raw) && isSupported)
@@ -139,7 +161,7 @@ export async function validateConverters(
 }
 
 export function hasRole(
-  { roles = ['key', 'value'] }: ConverterPlugin,
+  { roles = ['key', 'value'] }: Pick<ConverterPlugin, 'roles'>,
   role: ConverterRole,
 ): boolean {
   return roles.includes(role);
@@ -147,7 +169,7 @@ export function hasRole(
 
 export function checkVersion(
   report: ConfigReport,
-  plugin: Plugin,
+  plugin: AnyPlugin,
   className: string,
   versionName: string,
 ): void {
@@ -155,6 +177,23 @@ export function checkVersion(
   if (problem === undefined) return;
   report.addError(className, problem);
   report.addError(versionName, problem);
+}
+
+/** Reports the settings of a Java plug-in with the result of its own validation, or with that call's failure at `className`. */
+export async function addHosted(
+  report: ConfigReport,
+  settings: Settings,
+  checking: Promise<readonly CheckedSetting[]>,
+  prefix: string,
+  className: string,
+): Promise<void> {
+  const checked = await withPluginTimeout('validate its config', checking).catch(
+    (error: unknown) => {
+      report.addError(className, messageOf(error));
+      return [];
+    },
+  );
+  report.addChecked(settings, checked, prefix);
 }
 
 /** Reports what a plug-in has thrown, at the setting that the error names or else at `fallbackName`. */
@@ -169,7 +208,7 @@ export function addFailure(
 }
 
 /** Returns the plug-in that a setting names, or null if the setting is absent or the plug-in is unknown. */
-async function findOrReport<Found extends Plugin>(
+async function findOrReport<Found extends AnyPlugin>(
   report: ConfigReport,
   name: string,
   find: (className: string) => Promise<Found>,

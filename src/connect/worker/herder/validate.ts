@@ -2,6 +2,7 @@
  * Validates a connector's config: the worker's settings, the connector's own, and those of its converters, transforms
  * and predicates. It loads plug-ins and lets the connector check its external system, but starts nothing.
  */
+
 import type { Properties } from '../../core/config-records.ts';
 import {
   ConfigReport,
@@ -12,6 +13,7 @@ import {
 import { frameworkConfig } from '../../core/framework-config.ts';
 import { findIgnoredSettings } from '../../core/ignored-settings.ts';
 import { invalidValue } from '../../data/config.ts';
+import { connectorHostOf } from '../../data/hosted-plugin.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
 import { withCurrentNames } from '../../data/setting-support.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
@@ -22,6 +24,7 @@ import { ApiError } from './api-error.ts';
 import { withPluginTimeout } from './task-configs.ts';
 import {
   addFailure,
+  addHosted,
   checkVersion,
   validateConverters,
   validateStages,
@@ -62,8 +65,10 @@ export async function validateConnector(
   else checkTopicCreation(report);
   await validateStages(report, context.plugins);
   const isSupported = report.addOthers(plugin.config);
+  const host = connectorHostOf(plugin);
   const isParsed =
-    report.add(plugin.config.settings, '', withCurrentNames(plugin.config, resolved)) &&
+    (host !== undefined ||
+      report.add(plugin.config.settings, '', withCurrentNames(plugin.config, resolved))) &&
     isSupported &&
     problems.length === 0;
   await validateConverters(report, context);
@@ -74,8 +79,11 @@ export async function validateConnector(
     report.addError(key, message);
   }
   for (const { name, message } of problems) report.addError(name, message);
-  if (isParsed) await validateWithPlugin(report, plugin);
-  if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings, isParsed);
+  if (host !== undefined) {
+    const checking = isParsed ? host.validate(resolved) : Promise.resolve([]);
+    await addHosted(report, plugin.config.settings, checking, '', 'connector.class');
+  } else if (isParsed) await validateWithPlugin(report, plugin);
+  if (plugin.kind === 'source') await checkExactlyOnce(report, plugin, context.settings, isParsed);
   const errors = report.errors.map(({ name, message }) => {
     const given = config.has(name)
       ? name
@@ -187,16 +195,19 @@ async function validateWithPlugin(report: ConfigReport, plugin: ConnectorPlugin)
   }
 }
 
-function checkExactlyOnce(
+async function checkExactlyOnce(
   report: ConfigReport,
   plugin: SourcePlugin,
   { mode }: WorkerSettings,
   isParsed: boolean,
-): void {
+): Promise<void> {
+  const host = connectorHostOf(plugin);
   if (report.text('transaction.boundary') === 'connector') {
     report.addError(
       'transaction.boundary',
-      'The connector does not support connector-defined transaction boundaries with the given configuration. ' +
+      (host === undefined
+        ? 'The connector does not support connector-defined transaction boundaries with the given configuration. '
+        : 'Odradek does not support connector-defined transaction boundaries. ') +
         'Please reconfigure it to use a different transaction boundary definition.',
     );
   }
@@ -206,10 +217,20 @@ function checkExactlyOnce(
     report.addError(name, 'This worker does not have exactly-once source support enabled.');
     return;
   }
-  if (isParsed && plugin.exactlyOnce?.(plugin.config.parse(report.raw)) !== true) {
+  if (!isParsed) return;
+  try {
+    const isSupported =
+      host === undefined
+        ? plugin.exactlyOnce?.(plugin.config.parse(report.raw)) === true
+        : await withPluginTimeout('validate its config', host.exactlyOnce(report.raw));
+    if (isSupported) return;
     report.addError(
       name,
-      'The connector does not support exactly-once semantics with the provided configuration.',
+      isSupported === null
+        ? 'The connector does not say whether it supports exactly-once semantics. If it does, set this property to "requested".'
+        : 'The connector does not support exactly-once semantics with the provided configuration.',
     );
+  } catch (error) {
+    addFailure(report, error, '', name);
   }
 }

@@ -1,15 +1,17 @@
 /** Reads, alters and resets the offsets of connectors for the REST API (KIP-875). */
+
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { Admin } from '../../../client/admin/admin.ts';
 import { Client } from '../../../client/client.ts';
+import { connectorHostOf } from '../../data/hosted-plugin.ts';
 import type { ConnectorPlugin } from '../../data/plugin.ts';
+import { flatToJson, InvalidOffsetsError } from '../../data/positions.ts';
 import type { Position } from '../../data/record.ts';
 import type { PluginCatalog } from '../plugins/catalog.ts';
 import { ClientSettings } from '../settings/client-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import type { ConnectorSpec, OffsetChange } from '../tasks/task-runtime.ts';
 import type { OffsetStore } from './offset-store.ts';
-import { flatToJson, InvalidOffsetsError } from './positions.ts';
 import {
   alterSinkOffsets,
   parseSinkPosition,
@@ -108,7 +110,12 @@ async function callAlterOffsets(
   { config }: ConnectorSpec,
   positions: readonly Position[],
 ): Promise<OffsetChange> {
+  const host = connectorHostOf(plugin);
   try {
+    if (host)
+      return {
+        isCheckedByConnector: await host.alterOffsets(Object.fromEntries(config), positions),
+      };
     await plugin.alterOffsets?.(plugin.config.parse(Object.fromEntries(config)), positions);
   } catch (cause) {
     throw new InvalidOffsetsError((cause as Error).message, { cause });

@@ -1,6 +1,5 @@
 /** What the offsets topic and the standalone offsets file have in common: the latest source offsets, in memory. */
 import { compactJson } from '../../../base/json/json-members.ts';
-import type { Flat, Position } from '../../data/record.ts';
 import {
   flatToJson,
   InvalidOffsetsError,
@@ -8,7 +7,8 @@ import {
   parseFlat,
   parseOffsetKey,
   partitionId,
-} from './positions.ts';
+} from '../../data/positions.ts';
+import type { Flat, Position } from '../../data/record.ts';
 
 /** A record of the offsets topic. A null `value` is a tombstone. */
 export type OffsetEntry = { readonly key: string; readonly value: string | null };

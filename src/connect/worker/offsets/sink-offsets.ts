@@ -2,8 +2,8 @@
 import type { GroupAdmin } from '../../../client/admin/groups.ts';
 import { checkResponse } from '../../../client/kafka-error.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { InvalidOffsetsError } from '../../data/positions.ts';
 import type { Position, TopicPartition } from '../../data/record.ts';
-import { InvalidOffsetsError } from './positions.ts';
 
 /** A null `offset` removes the committed one. */
 export type SinkOffsetChange = TopicPartition & { readonly offset: number | null };

@@ -5,12 +5,12 @@
  */
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { ClientOptions } from '../../../client/client.ts';
+import { partitionId } from '../../data/positions.ts';
 import type { Flat, Position } from '../../data/record.ts';
 import { ClientSettings } from '../settings/client-settings.ts';
 import { DEFAULT_MODE, type WorkerSettings } from '../settings/worker-settings.ts';
 import type { ConnectorSpec } from '../tasks/task-runtime.ts';
 import type { OffsetEntry, OffsetStore } from './offset-store.ts';
-import { partitionId } from './positions.ts';
 import { TopicOffsetStore } from './topic-offset-store.ts';
 
 export class SourceOffsets {

@@ -1,7 +1,10 @@
-/** Finds plug-ins by class name or alias: the built-in ones, and those of the modules that `--plugin` names. */
+/** Finds plug-ins by class name or alias: the built-in ones, those of JavaScript modules, and Java classes. */
+
+import { messageOf } from '../../../base/error-message.ts';
 import { nearestWord } from '../../../base/text/nearest-word.ts';
 import { BUILT_IN_DATA_PLUGINS } from '../../data/built-in.ts';
 import { ConnectError } from '../../data/errors.ts';
+import type { AnyPlugin, HostedStagePlugin } from '../../data/hosted-plugin.ts';
 import type {
   ConnectorPlugin,
   ConverterPlugin,
@@ -9,18 +12,19 @@ import type {
   PredicatePlugin,
   TransformPlugin,
 } from '../../data/plugin.ts';
+import type { JavaPlugins } from '../../java/java-plugins.ts';
 import { BUILT_IN_MODULES, type PluginModule } from './built-in.ts';
 
 type PluginByKind = {
   readonly connector: ConnectorPlugin;
-  readonly converter: ConverterPlugin;
-  readonly transformation: TransformPlugin;
-  readonly predicate: PredicatePlugin;
+  readonly converter: ConverterPlugin | HostedStagePlugin<'converter'>;
+  readonly transformation: TransformPlugin | HostedStagePlugin<'transformation'>;
+  readonly predicate: PredicatePlugin | HostedStagePlugin<'predicate'>;
 };
 
 export type PluginKind = keyof PluginByKind;
 
-/** No plug-in has the name, or several have the alias. */
+/** No plug-in has the name, several have the alias, or the Java class cannot be loaded. */
 export class UnknownPluginError extends ConnectError {}
 
 /** The ending that an alias may omit, as in Java's `PluginUtils.prunedName`. */
@@ -28,9 +32,11 @@ const KIND_SUFFIX = /(?<=.)(?:Connector|(?:Header)?Converter|Transformation|Pred
 
 export class PluginCatalog {
   private readonly moduleByClass: Map<string, PluginModule> = new Map();
+  private readonly java: JavaPlugins | null;
 
   /** A plug-in in `custom` replaces a built-in one with the same class name. */
-  constructor(custom: readonly Plugin[] = []) {
+  constructor(custom: readonly Plugin[] = [], java: JavaPlugins | null = null) {
+    this.java = java;
     for (const module of [moduleOf(BUILT_IN_DATA_PLUGINS), ...BUILT_IN_MODULES, moduleOf(custom)]) {
       for (const className of module.classNames) this.moduleByClass.set(className, module);
     }
@@ -47,21 +53,42 @@ export class PluginCatalog {
   }
 
   /** Like `find`, for a plug-in of any kind. */
-  findAny(name: string): Promise<Plugin> {
+  findAny(name: string): Promise<AnyPlugin> {
     return this.search('plug-in', name.trim());
   }
 
   /** Loads all plug-ins, and returns them sorted by class name. */
-  list(): Promise<Plugin[]> {
-    return Promise.all([...this.moduleByClass.keys()].sort().map((name) => this.load(name)));
+  async list(): Promise<AnyPlugin[]> {
+    await this.java?.loadAll();
+    return this.listLoaded();
   }
 
-  private async search(kind: PluginKind | 'plug-in', name: string): Promise<Plugin> {
-    const isOfKind = (plugin: Plugin): boolean => kind === 'plug-in' || kindOf(plugin) === kind;
-    const classNames = this.moduleByClass.has(name)
-      ? [name]
-      : [...this.moduleByClass.keys()].filter((className) => aliasesOf(className).includes(name));
-    const found = (await Promise.all(classNames.map((it) => this.load(it)))).filter(isOfKind);
+  /** Like `list`, but with only the Java plug-ins that are known without starting a JVM. */
+  async listLoaded(): Promise<AnyPlugin[]> {
+    const own = await Promise.all([...this.moduleByClass.keys()].map((it) => this.loadOwn(it)));
+    const byClass = new Map<string, AnyPlugin>(own.map((it) => [it.className, it]));
+    for (const it of this.java?.loaded ?? [])
+      if (!byClass.has(it.className) || this.java!.isPreferred(it.className))
+        byClass.set(it.className, it);
+    return [...byClass.keys()].sort().map((it) => byClass.get(it)!);
+  }
+
+  async close(): Promise<void> {
+    await this.java?.close();
+  }
+
+  private async search(kind: PluginKind | 'plug-in', name: string): Promise<AnyPlugin> {
+    const isOfKind = (plugin: AnyPlugin | null): plugin is AnyPlugin =>
+      plugin !== null && (kind === 'plug-in' || kindOf(plugin) === kind);
+    const among = async (all: readonly string[]): Promise<AnyPlugin[]> => {
+      const classNames = all.includes(name)
+        ? [name]
+        : all.filter((it) => aliasesOf(it).includes(name));
+      return (await Promise.all(classNames.map((it) => this.load(it)))).filter(isOfKind);
+    };
+    let found = await among(name.includes('.') ? [name] : [...this.moduleByClass.keys()]);
+    if (found.length === 0 && this.java !== null)
+      found = await among(await this.java.classNames().catch(javaFailure(name)));
     if (found.length === 1) return found[0]!;
     if (found.length > 1) {
       const choices = found.map(({ className }) => className).join(', ');
@@ -80,18 +107,39 @@ export class PluginCatalog {
     const nearest = nearestWord(name, [...known, ...known.flatMap(aliasesOf)], 3);
     throw new UnknownPluginError(
       `Failed to find any ${kind} class that matches ${name}. ${nearest === null ? '' : `Did you mean ${nearest}? `}` +
-        "Odradek cannot load Java plug-ins. To run one, start Apache Kafka's worker against Odradek's broker: " +
-        "bin/connect-distributed.sh worker.properties, with bootstrap.servers set to the broker's address, plugin.path " +
-        "to the plug-in's directory, and a group.id and config, offset and status topics of its own. " +
+        'Install a Java plug-in from a Maven repository with "odradek install GROUP:ARTIFACT:VERSION", ' +
+        'or put its jars in a sub-directory of plugin.path. ' +
         `Load a JavaScript plug-in with --plugin, or with --connect-plugin of odradek start. ` +
         `The available classes are: ${known.join(', ')}`,
     );
   }
 
-  private async load(className: string): Promise<Plugin> {
+  private async load(className: string): Promise<AnyPlugin | null> {
+    const { java } = this;
+    const isOwn = this.moduleByClass.has(className);
+    if (java !== null && (!isOwn || java.isPreferred(className))) {
+      const plugin = await java.find(className).catch(javaFailure(className));
+      if (plugin !== null) return plugin;
+      if (isOwn && java.settings.preferred.includes(className)) {
+        throw new UnknownPluginError(
+          `odradek.java.prefer names ${className}, but plugin.path has no such class. ` +
+            'Install it with "odradek install GROUP:ARTIFACT:VERSION"',
+        );
+      }
+    }
+    return isOwn ? this.loadOwn(className) : null;
+  }
+
+  private async loadOwn(className: string): Promise<Plugin> {
     const { default: plugins } = await this.moduleByClass.get(className)!.load();
     return plugins.find((plugin) => plugin.className === className)!;
   }
+}
+
+function javaFailure(name: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new UnknownPluginError(`Failed to load ${name} as a Java plug-in: ${messageOf(cause)}`);
+  };
 }
 
 function moduleOf(plugins: readonly Plugin[]): PluginModule {
@@ -99,7 +147,7 @@ function moduleOf(plugins: readonly Plugin[]): PluginModule {
   return { classNames, load: async () => ({ default: plugins }) };
 }
 
-function kindOf({ kind }: Plugin): PluginKind {
+function kindOf({ kind }: AnyPlugin): PluginKind {
   return kind === 'source' || kind === 'sink' ? 'connector' : kind;
 }
 

@@ -2,7 +2,9 @@
  * The settings of a Connect worker, as plain data that can be passed to its process.
  * `connect/start/worker-properties.ts` reads them from Java's worker properties.
  */
+
 import type { ClientOptions } from '../../../client/client.ts';
+import type { JavaSettings } from '../../java/java-plugins.ts';
 
 /** A config as text, before it is parsed: the properties of a connector, a task or a converter. */
 export type Properties = ReadonlyMap<string, string>;
@@ -75,6 +77,7 @@ export type WorkerSettings = {
   readonly allowsTopicReset: boolean;
   /** The absolute paths of the modules that `--plugin` names. */
   readonly pluginFiles: readonly string[];
+  readonly java: JavaSettings;
   readonly files: FileRules;
 };
 
@@ -129,6 +132,7 @@ export function defaultWorkerSettings(client: ClientOptions): WorkerSettings {
     tracksTopics: true,
     allowsTopicReset: true,
     pluginFiles: [],
+    java: { pluginPath: [], preferred: [], options: [], timeoutMs: 300_000 },
     files: { confinedBecause: null, allowedPaths: [], deniedPaths: [] },
   };
 }

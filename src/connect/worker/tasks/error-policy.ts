@@ -1,4 +1,5 @@
 /** Decides what happens to a record that cannot be processed: retry it, report it, skip it, or fail the task (KIP-298). */
+
 import { inspect } from 'node:util';
 import { backoffMs } from '../../../base/backoff.ts';
 import { messageOf } from '../../../base/error-message.ts';
@@ -6,6 +7,7 @@ import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
+import { HostError } from '../../data/hosted-plugin.ts';
 import type { ConnectRecord, SinkRecord, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorSettings } from '../settings/task-settings.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
@@ -56,6 +58,7 @@ export class ErrorPolicy {
         error = nextError;
       }
     }
+    if (error instanceof HostError) throw error;
     if (!this.settings.isTolerant) await this.fail(error, pipeline.stage, culprit);
     await this.skip(error, pipeline.stage, culprit);
     return null;

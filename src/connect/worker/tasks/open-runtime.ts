@@ -1,8 +1,10 @@
 /** Assembles the `TaskRuntime` of a worker. */
+
 import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { classNameOf } from '../../core/config-records.ts';
+import { connectorHostOf } from '../../data/hosted-plugin.ts';
 import { FileOffsetStore } from '../offsets/file-offset-store.ts';
 import { OffsetAdmin } from '../offsets/offset-admin.ts';
 import type { OffsetStore } from '../offsets/offset-store.ts';
@@ -14,7 +16,7 @@ import { FileAccess } from '../settings/file-access.ts';
 import { parseTaskSettings } from '../settings/task-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { IdlePace } from './idle-pace.ts';
-import { openConverter, Pipeline } from './pipeline.ts';
+import { PipelineBuilder } from './pipeline-builder.ts';
 import { SinkRunner } from './sink-runner.ts';
 import { transactionalId } from './source-delivery.ts';
 import { SourceRunner } from './source-runner.ts';
@@ -59,7 +61,14 @@ export async function openTaskRuntime(
       const control = new TaskControl(spec, listener, logger, worker.taskShutdownTimeoutMs);
       shared.pace.taskCount++;
       control.stopSignal.addEventListener('abort', () => void shared.pace.taskCount--);
-      void control.run(() => runTask(spec, control, shared));
+      const stages = new PipelineBuilder(
+        plugins,
+        `${spec.connector.name}|task-${spec.task}`,
+        (it) => control.log.warn(it),
+      );
+      void control.run(() => runTask(spec, control, stages, shared).finally(() => stages.close()));
+      // A task that is abandoned may be waiting for one of its stages.
+      void control.finished.then(() => stages.close());
       return control;
     },
     readOffsets: async (connector) => offsets.read(await checked(connector)),
@@ -73,7 +82,7 @@ export async function openTaskRuntime(
         );
         await Promise.all(ids.map((id) => transactions.fence(id)));
       }),
-    close: () => store.close(),
+    close: async () => void (await Promise.all([store.close(), plugins.close()])),
   };
 }
 
@@ -82,30 +91,37 @@ export async function checkWorkerConverters(
   { converters }: WorkerSettings,
   plugins: PluginCatalog,
 ): Promise<void> {
+  const stages = new PipelineBuilder(plugins, 'worker');
   for (const role of ['key', 'value', 'header'] as const) {
-    await openConverter(plugins, converters, role).catch((cause: unknown) => {
+    await stages.openConverter(converters, role).catch((cause: unknown) => {
       throw new UserError(`the worker's ${role}.converter is invalid: ${messageOf(cause)}`, {
         cause,
       });
     });
   }
+  await stages.close();
 }
 
 async function runTask(
   spec: TaskSpec,
   control: TaskControl,
+  stages: PipelineBuilder,
   { worker, plugins, files, store, pace }: Shared,
 ): Promise<void> {
   const { config } = spec.connector;
   const plugin = await plugins.find('connector', classNameOf(config));
-  for (const it of [config, spec.taskConfig]) files.check(plugin, it);
+  // A task config that a Java worker wrote may omit settings that the built-in connector needs.
+  const taskConfig = connectorHostOf(plugin)
+    ? spec.taskConfig
+    : new Map([...config, ...spec.taskConfig]);
+  for (const it of [config, taskConfig]) files.check(plugin, it);
   const parts = {
     spec,
     control,
     worker,
     pace,
-    pluginConfig: plugin.config.parse(Object.fromEntries(spec.taskConfig)),
-    pipeline: await Pipeline.open(plugins, config, worker.converters, control.log),
+    pluginConfig: plugin.config.parse(Object.fromEntries(taskConfig)),
+    pipeline: await stages.open(config, worker.converters),
     settings: parseTaskSettings(config, worker),
     clients: new ClientSettings(worker, config),
   };

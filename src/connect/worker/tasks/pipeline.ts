@@ -1,81 +1,73 @@
-/**
- * The converters and transforms of a task. A record passes through them synchronously, and a promise is allocated only
- * when a converter has to wait, for example for a schema that is not cached yet.
- */
-import type { BrokerLogger } from '../../../base/logger.ts';
+/** The converters and transforms of a task. */
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../../client/producer/producer-types.ts';
+import { TimestampType } from '../../../protocol/records/record-batch.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
-import type { RawConfig } from '../../data/config.ts';
 import type { Data } from '../../data/data.ts';
-import { ConnectConfigError, DataError } from '../../data/errors.ts';
-import {
-  type Converter,
-  type ConverterContext,
-  type ConverterRole,
-  createConverter,
-  type Predicate,
-  type Transform,
-} from '../../data/plugin.ts';
+import { DataError } from '../../data/errors.ts';
+import type { Converter, ConverterRole, Predicate, Transform } from '../../data/plugin.ts';
 import type { ConnectRecord, Header, SinkRecord, TopicPartitionOffset } from '../../data/record.ts';
-import type { PluginCatalog } from '../plugins/catalog.ts';
-import { type Properties, propertiesWithPrefix } from '../settings/worker-settings.ts';
 
 /** Where an error occurred. `name` is a value of Java's `Stage`. */
 export type Stage = { readonly name: string; readonly className: string };
 
 export type OutgoingRecord = ProducerRecord & { readonly topic: string };
 
-type MaybePromise<Result> = Result | Promise<Result>;
-type ConverterStage = Stage & { readonly converter: Converter };
-type TransformStage = Stage & {
-  readonly transform: Transform;
-  readonly appliesTo: Predicate | null;
+export type MaybePromise<Result> = Result | Promise<Result>;
+
+export type ConverterStage<Hosted> = Stage & { readonly converter: Converter | Hosted };
+export type TransformStage<Hosted> = Stage & {
+  readonly transform: Transform | Hosted;
+  readonly predicate: Predicate | Hosted | null;
+  readonly isNegated: boolean;
 };
-type Converters = { readonly [role in ConverterRole]: ConverterStage };
+/** `Hosted` is the type of a Java plug-in's instance, if there can be any. */
+export type Stages<Hosted = never> = {
+  readonly converters: { readonly [role in ConverterRole]: ConverterStage<Hosted> };
+  readonly transforms: readonly TransformStage<Hosted>[];
+};
+
+/** A task prepares a batch, and then asks for each record with its index in the batch. Asking again retries a failure. */
+export type Pipeline = {
+  /** After an error, the stage that threw it. */
+  readonly stage: Stage;
+  prepareEncoding?(records: readonly ConnectRecord[]): Promise<void>;
+  prepareDecoding?(
+    records: readonly FetchedRecord[],
+    originOf: (record: FetchedRecord) => TopicPartitionOffset,
+  ): Promise<void>;
+  /** Transforms and serializes a source's record. Returns null if a transform drops it. */
+  encode(
+    original: ConnectRecord,
+    nowMs: number,
+    index: number,
+  ): MaybePromise<OutgoingRecord | null>;
+  /** Deserializes and transforms a sink's record. Returns null if a transform drops it. */
+  decode(
+    fetched: FetchedRecord,
+    origin: TopicPartitionOffset,
+    index: number,
+  ): MaybePromise<SinkRecord | null>;
+};
 
 const NO_HEADERS: readonly never[] = [];
+const LOG_APPEND_TIME = { isLogAppendTime: true } as const;
 
-export class Pipeline {
-  /** The stage that ran last. After an error, this is the stage that threw it. */
+/**
+ * The pipeline without Java plug-ins. A record passes through it synchronously, and a promise is allocated only when a
+ * converter has to wait, for example for a schema that is not cached yet.
+ */
+export class RecordPipeline implements Pipeline {
   stage: Stage;
-  private readonly converters: Converters;
-  private readonly transforms: readonly TransformStage[];
+  private readonly converters: Stages['converters'];
+  private readonly transforms: Stages['transforms'];
 
-  private constructor(converters: Converters, transforms: readonly TransformStage[]) {
+  constructor({ converters, transforms }: Stages) {
     this.stage = converters.key;
     this.converters = converters;
     this.transforms = transforms;
   }
 
-  static async open(
-    plugins: PluginCatalog,
-    config: Properties,
-    workerConverters: Properties,
-    log: BrokerLogger,
-  ): Promise<Pipeline> {
-    const warn = (message: string): void => log.warn(message);
-    const open = (role: ConverterRole): Promise<ConverterStage> => {
-      const name = `${role}.converter`;
-      if (config.get(name)?.trim()) return openConverter(plugins, config, role, warn);
-      const [ignored] = propertiesWithPrefix(config, `${name}.`).keys();
-      if (ignored !== undefined)
-        warn(`${name}.${ignored} has no effect unless the connector also sets ${name}`);
-      return openConverter(plugins, workerConverters, role, warn);
-    };
-    const converters = {
-      key: await open('key'),
-      value: await open('value'),
-      header: await open('header'),
-    };
-    const aliases = (config.get('transforms') ?? '').split(',').map((alias) => alias.trim());
-    const transforms = aliases
-      .filter(Boolean)
-      .map((alias) => openTransform(plugins, config, alias));
-    return new Pipeline(converters, await Promise.all(transforms));
-  }
-
-  /** Transforms and serializes a source's record. Returns null if a transform drops it. */
   encode(original: ConnectRecord, nowMs: number): MaybePromise<OutgoingRecord | null> {
     const record = this.transform(original);
     if (record === null) return null;
@@ -84,7 +76,6 @@ export class Pipeline {
     return this.encodeValue(record, nowMs, key);
   }
 
-  /** Deserializes and transforms a sink's record. Returns null if a transform drops it. */
   decode(fetched: FetchedRecord, origin: TopicPartitionOffset): MaybePromise<SinkRecord | null> {
     const key = this.enter('key').decode(fetched.topic, fetched.key, fetched.headers);
     if (key instanceof Promise) return key.then((data) => this.decodeValue(fetched, origin, data));
@@ -110,15 +101,9 @@ export class Pipeline {
   ): MaybePromise<OutgoingRecord> {
     if (value instanceof Promise)
       return value.then((bytes) => this.encodeRest(record, nowMs, key, bytes));
-    const converter = this.enter('header');
-    const encoded = record.headers.map(([, data]) => converter.encode(record.topic, data));
-    return whenAll(encoded, (values) => {
-      const headers = record.headers.map(([name], at) => ({
-        key: name,
-        value: asBuffer(values[at] ?? null),
-      }));
-      return outgoingRecord(record, nowMs, key, value, headers);
-    });
+    return encodeHeaders(this.enter('header'), record, (headers) =>
+      outgoingRecord(record, nowMs, key, value, headers),
+    );
   }
 
   private decodeValue(
@@ -140,19 +125,17 @@ export class Pipeline {
   ): MaybePromise<SinkRecord | null> {
     if (value instanceof Promise)
       return value.then((data) => this.decodeRest(fetched, origin, key, data));
-    const converter = this.enter('header');
-    const decoded = fetched.headers.map((header) => converter.decode(fetched.topic, header.value));
-    return whenAll(decoded, (values) => {
-      const headers = fetched.headers.map((header, at): Header => [header.key, values[at]!]);
-      return this.transform(sinkRecord(fetched, origin, key, value, headers));
-    });
+    return decodeHeaders(this.enter('header'), fetched, (headers) =>
+      this.transform(sinkRecord(fetched, origin, key, value, headers)),
+    );
   }
 
   private transform<R extends ConnectRecord>(original: R): R | null {
     let record: R | null = original;
     for (const stage of this.transforms) {
       this.stage = stage;
-      if (stage.appliesTo === null || stage.appliesTo(record)) record = stage.transform<R>(record);
+      if (stage.predicate === null || Boolean(stage.predicate(record)) !== stage.isNegated)
+        record = stage.transform<R>(record);
       if (record === null) break;
     }
     return record;
@@ -165,51 +148,26 @@ export class Pipeline {
   }
 }
 
-/** Creates the converter that `config` names for a role. Throws if the class or its settings are invalid. */
-export async function openConverter(
-  plugins: PluginCatalog,
-  config: Properties,
-  role: ConverterRole,
-  warn?: ConverterContext['warn'],
-): Promise<ConverterStage> {
-  const name = `${role}.converter`;
-  const plugin = await plugins.find('converter', config.get(name)!);
-  if (!(plugin.roles ?? ['key', 'value']).includes(role)) {
-    throw new ConnectConfigError(`${plugin.className} cannot be used as ${name}`, name);
-  }
-  const converter = createConverter(plugin, settingsOf(config, name), role, warn);
-  return { name: `${role.toUpperCase()}_CONVERTER`, className: plugin.className, converter };
+export function encodeHeaders<Result>(
+  converter: Converter,
+  { topic, headers }: ConnectRecord,
+  next: (headers: readonly RecordHeader[]) => Result,
+): MaybePromise<Result> {
+  const encoded = headers.map(([, data]) => converter.encode(topic, data));
+  return whenAll(encoded, (values) =>
+    next(headers.map(([key], at) => ({ key, value: asBuffer(values[at] ?? null) }))),
+  );
 }
 
-async function openTransform(
-  plugins: PluginCatalog,
-  config: Properties,
-  alias: string,
-): Promise<TransformStage> {
-  const { type, predicate, negate, ...settings } = settingsOf(config, `transforms.${alias}`);
-  const plugin = await plugins.find('transformation', type ?? '');
-  const test = predicate?.trim() ? await openPredicate(plugins, config, predicate.trim()) : null;
-  const isNegated = negate?.trim().toLowerCase() === 'true';
-  return {
-    name: 'TRANSFORMATION',
-    className: plugin.className,
-    transform: plugin.create(plugin.config.parse(settings)),
-    appliesTo: test !== null && isNegated ? (record) => !test(record) : test,
-  };
-}
-
-async function openPredicate(
-  plugins: PluginCatalog,
-  config: Properties,
-  alias: string,
-): Promise<Predicate> {
-  const { type, ...settings } = settingsOf(config, `predicates.${alias}`);
-  const plugin = await plugins.find('predicate', type ?? '');
-  return plugin.create(plugin.config.parse(settings));
-}
-
-function settingsOf(config: Properties, name: string): RawConfig {
-  return Object.fromEntries(propertiesWithPrefix(config, `${name}.`));
+export function decodeHeaders<Result>(
+  converter: Converter,
+  { topic, headers }: Pick<FetchedRecord, 'topic' | 'headers'>,
+  next: (headers: readonly Header[]) => Result,
+): MaybePromise<Result> {
+  const decoded = headers.map(({ value }) => converter.decode(topic, value));
+  return whenAll(decoded, (values) =>
+    next(headers.map(({ key }, at): Header => [key, values[at]!])),
+  );
 }
 
 function whenAll<Item, Result>(
@@ -220,13 +178,14 @@ function whenAll<Item, Result>(
   return (Promise.all(items) as Promise<Item[]>).then(next);
 }
 
-function outgoingRecord(
+export function outgoingRecord(
   { topic, partition, timestamp }: ConnectRecord,
   nowMs: number,
   key: Uint8Array | null,
   value: Uint8Array | null,
   headers: readonly RecordHeader[],
 ): OutgoingRecord {
+  if (topic === null) throw new DataError('The record has no topic');
   const timestampMs = timestamp == null || timestamp === -1 ? nowMs : timestamp;
   if (!Number.isSafeInteger(timestampMs) || timestampMs < 0)
     throw new DataError(`Invalid record timestamp ${timestamp}`);
@@ -240,14 +199,14 @@ function outgoingRecord(
   };
 }
 
-function sinkRecord(
-  { topic, partition, timestamp }: FetchedRecord,
+export function sinkRecord(
+  { topic, partition, timestamp, timestampType }: FetchedRecord,
   origin: TopicPartitionOffset,
   key: Data,
   value: Data,
   headers: readonly Header[],
 ): SinkRecord {
-  return {
+  const record = {
     topic,
     partition,
     timestamp: timestamp < 0 ? null : timestamp,
@@ -256,6 +215,9 @@ function sinkRecord(
     headers,
     origin,
   };
+  return timestampType === TimestampType.LOG_APPEND_TIME
+    ? Object.assign(record, LOG_APPEND_TIME)
+    : record;
 }
 
 function asBuffer(bytes: Uint8Array | null): Buffer | null {

@@ -101,55 +101,72 @@ export class SinkBacklog {
     };
   }
 
+  /** Drops a partition's records that have not been decoded yet, and returns the offset of the first, or null. */
+  dropUndecoded(partition: TopicPartition): number | null {
+    const isOwn = (it: TopicPartition): boolean =>
+      topicPartitionKey(it) === topicPartitionKey(partition);
+    let offset = this.batches.findLast(isOwn)?.firstOffset ?? null;
+    this.batches = this.batches.filter((it) => !isOwn(it));
+    if (this.open !== null && isOwn(this.open.batch)) {
+      offset = this.open.next!.offset;
+      this.open = null;
+    }
+    return offset;
+  }
+
   private async decodeChunk(countMax: number): Promise<Chunk> {
-    const records: SinkRecord[] = [];
+    const fetched: FetchedRecord[] = [];
     const spans: Span[] = [];
     let bytesLeft = PUT_BYTES_MAX;
-    for (
-      let left = countMax;
-      left > 0 && bytesLeft > 0 && (this.open !== null || this.batches.length > 0);
+    while (
+      fetched.length < countMax &&
+      bytesLeft > 0 &&
+      (this.open !== null || this.batches.length > 0)
     ) {
       this.open ??= openBatch(this.batches.pop()!);
       const { open } = this;
       const { batch } = open;
-      const slice: FetchedRecord[] = [];
-      for (; open.next !== null && slice.length < left && bytesLeft > 0; open.next = open.read()) {
-        slice.push(open.next);
+      const firstOffset = open.next?.offset ?? batch.firstOffset;
+      for (
+        ;
+        open.next !== null && fetched.length < countMax && bytesLeft > 0;
+        open.next = open.read()
+      ) {
+        fetched.push(open.next);
         bytesLeft -= sizeOf(open.next);
       }
-      await this.decode(slice, records);
       const { topic, partition } = batch;
       const nextOffset = open.next?.offset ?? batch.nextOffset;
-      spans.push({
-        topic,
-        partition,
-        firstOffset: slice[0]?.offset ?? batch.firstOffset,
-        nextOffset,
-      });
-      left -= slice.length;
+      spans.push({ topic, partition, firstOffset, nextOffset });
       if (open.next === null) this.open = null;
     }
-    return { records, spans };
+    return { records: await this.decode(fetched), spans };
   }
 
-  private async decode(slice: readonly FetchedRecord[], out: SinkRecord[]): Promise<void> {
+  private async decode(all: readonly FetchedRecord[]): Promise<SinkRecord[]> {
     const { pipeline } = this;
-    for (const fetched of slice) {
-      const { topic, partition, offset } = fetched;
-      const origin = this.retainsBytes
-        ? new RetainingOrigin(fetched)
-        : { topic, partition, offset };
+    const out: SinkRecord[] = [];
+    await pipeline.prepareDecoding?.(all, (it) => this.originOf(it));
+    for (let at = 0; at < all.length; at++) {
+      const fetched = all[at]!;
+      const origin = this.originOf(fetched);
       let record: SinkRecord | null;
       try {
-        const decoded = pipeline.decode(fetched, origin);
+        const decoded = pipeline.decode(fetched, origin, at);
         record = decoded instanceof Promise ? await decoded : decoded;
       } catch (error) {
         record = await this.errors.recover(error, pipeline, { origin, fetched }, () =>
-          pipeline.decode(fetched, origin),
+          pipeline.decode(fetched, origin, at),
         );
       }
       if (record !== null) out.push(record);
     }
+    return out;
+  }
+
+  private originOf(fetched: FetchedRecord): TopicPartitionOffset {
+    const { topic, partition, offset } = fetched;
+    return this.retainsBytes ? new RetainingOrigin(fetched) : { topic, partition, offset };
   }
 }
 

@@ -6,6 +6,7 @@
  * earlier records. While the sink's server is down it therefore stays in its group, keeps one fetch response in memory,
  * and retries.
  */
+
 import { messageOf } from '../../../base/error-message.ts';
 import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
 import type { Client } from '../../../client/client.ts';
@@ -18,7 +19,8 @@ import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../../platform/timers.ts';
 import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
-import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
+import type { HostedSinkContext } from '../../data/hosted-plugin.ts';
+import type { SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
 import { removeStaleMembers } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
@@ -48,6 +50,12 @@ export class SinkRunner {
   private readonly pluginAbort: AbortController = new AbortController();
   /** The offsets that the plug-in has asked to continue at, by `topicPartitionKey`. */
   private readonly seeks: Map<string, Seek> = new Map();
+  /** The partitions that the plug-in has paused, by `topicPartitionKey`. */
+  private paused: Set<string> = new Set();
+  private hasPauseChanged = false;
+  private isCommitRequested = false;
+  /** The delay that the plug-in has asked for before the next retry. */
+  private retryDelayMs: number | undefined;
   private task!: SinkTask;
   /** False after the plug-in has thrown a permanent error. It may have lost buffered records, so nothing is committed. */
   private isPluginIntact = true;
@@ -105,7 +113,7 @@ export class SinkRunner {
     await control.attempt('closing the task', () => this.task.close());
   }
 
-  private context(): SinkContext {
+  private context(): HostedSinkContext {
     const stage = {
       name: 'TASK_PUT',
       className: this.parts.plugin.taskClassName ?? this.parts.plugin.className,
@@ -114,21 +122,67 @@ export class SinkRunner {
       origin: record.origin,
       fetched: fetchedRecordOf(record),
     });
+    // The task fails even if the plug-in catches the error, because the record's offset must not be committed.
+    const fail = (failure: unknown): never => {
+      this.isPluginIntact = false;
+      this.control.fail(failure);
+      throw failure;
+    };
     return {
       ...this.control.pluginContext(this.pluginAbort.signal),
       hasDeadLetterQueue: this.deadLetters !== null,
       seek: (next, lastTimestamp) =>
         void this.seeks.set(topicPartitionKey(next), { ...next, lastTimestamp }),
-      reject: (record, error) =>
-        this.errors.reject(error, stage, culpritOf(record)).catch((failure: unknown) => {
-          // The task fails even if the plug-in catches the error, because the record's offset must not be committed.
-          this.isPluginIntact = false;
-          this.control.fail(failure);
-          throw failure;
-        }),
+      reject: (record, error) => this.errors.reject(error, stage, culpritOf(record)).catch(fail),
       skip: (record, error) => this.errors.skip(error, stage, culpritOf(record)),
       omit: (records, reason) => this.errors.noteOmitted(records, reason),
+      reportsErrors: this.deadLetters !== null || this.parts.settings.errors.logsErrors,
+      rejectAt: (origin, error) =>
+        this.fetchAgain(origin)
+          .then((fetched) => this.errors.reject(error, stage, { origin, fetched }))
+          .catch(fail),
+      setPaused: (partitions, isPaused) => this.setPaused(partitions, isPaused),
+      requestCommit: () => {
+        this.isCommitRequested = true;
+      },
+      delayRetry: (delayMs) => {
+        this.retryDelayMs = delayMs > 0 ? delayMs : undefined;
+      },
     };
+  }
+
+  /** Returns the bytes for a dead letter. Retaining all uncommitted records instead would take unbounded memory. */
+  private async fetchAgain(origin: TopicPartitionOffset): Promise<FetchedRecord | null> {
+    if (this.deadLetters === null) return null;
+    const name = topicPartitionKey(origin);
+    const found = await this.control.retry('reading a rejected record', () =>
+      fetchRecordsAt(this.client, [origin]),
+    );
+    if (found.has(name)) return found.get(name)!;
+    throw new ConnectError(
+      `Cannot write a dead letter, because ${name} at offset ${origin.offset} is no longer readable`,
+    );
+  }
+
+  private setPaused(partitions: readonly TopicPartition[], isPaused: boolean): void {
+    const { size } = this.paused;
+    for (const it of partitions) this.paused[isPaused ? 'add' : 'delete'](topicPartitionKey(it));
+    this.hasPauseChanged ||= this.paused.size !== size;
+    if (this.paused.size < size) this.consumer.wakeup();
+  }
+
+  /** The records that have been fetched from a paused partition are fetched again when it is resumed. */
+  private applyPauses(): void {
+    const { consumer } = this;
+    const partitions = consumer.assignment.filter((it) => this.paused.has(topicPartitionKey(it)));
+    this.paused = new Set(partitions.map(topicPartitionKey));
+    this.hasPauseChanged = false;
+    consumer.resume(consumer.assignment);
+    consumer.pause(partitions);
+    for (const { topic, partition } of partitions) {
+      const nextOffset = this.backlog.dropUndecoded({ topic, partition });
+      if (nextOffset !== null) consumer.seek({ topic, partition, nextOffset });
+    }
   }
 
   private async loop(): Promise<void> {
@@ -150,7 +204,9 @@ export class SinkRunner {
           error instanceof KafkaError ? 'consuming' : 'writing to the sink',
           error,
           ++failures,
+          this.retryDelayMs,
         );
+        this.retryDelayMs = undefined;
       }
     }
   }
@@ -171,9 +227,10 @@ export class SinkRunner {
   private async step(): Promise<void> {
     const { control, consumer, backlog } = this;
     if (this.seeks.size > 0) await this.applySeeks();
-    if (nowMs() >= this.commitDueAtMs) await this.commit();
+    if (this.isCommitRequested || nowMs() >= this.commitDueAtMs) await this.commit();
     if (consumer.mayRebalance) await consumer.update();
     if (control.isStopping) return;
+    if (this.hasPauseChanged) this.applyPauses();
     if (control.isPaused) return control.sleep(this.parts.pace.delayMs(this.busyAtMs, IDLE_MS));
     if (backlog.isEmpty) {
       for (const it of consumer.assignment) this.progress.catchUp(it, consumer.position(it));
@@ -214,6 +271,7 @@ export class SinkRunner {
 
   private async commit(): Promise<void> {
     this.commitDueAtMs = nowMs() + this.parts.worker.offsetFlushIntervalMs;
+    this.isCommitRequested = false;
     const accepted = this.progress.accepted();
     if (accepted.length === 0) return;
     let flushed: readonly TopicPartitionOffset[];
@@ -226,7 +284,10 @@ export class SinkRunner {
       throw error;
     }
     await this.deadLetters?.flush();
-    const offsets = this.progress.changed(flushed);
+    // A plug-in that has asked for records again has not written them.
+    const offsets = this.progress
+      .changed(flushed)
+      .filter((it) => it.offset <= (this.seeks.get(topicPartitionKey(it))?.offset ?? Infinity));
     if (offsets.length === 0) return;
     const positions = offsets.map(({ topic, partition, offset }) => ({
       topic,
@@ -246,6 +307,7 @@ export class SinkRunner {
       );
     }
     await control.retry('resuming partitions', () => this.applySeeks());
+    this.hasPauseChanged ||= this.paused.size > 0;
     control.markRunning();
   }
 
@@ -297,7 +359,9 @@ export class SinkRunner {
   private async transformedTimestampOf(fetched: FetchedRecord): Promise<number | null> {
     const { topic, partition, offset } = fetched;
     try {
-      const record = await this.parts.pipeline.decode(fetched, { topic, partition, offset });
+      const origin = { topic, partition, offset };
+      await this.parts.pipeline.prepareDecoding?.([fetched], () => origin);
+      const record = await this.parts.pipeline.decode(fetched, origin, 0);
       return record?.timestamp ?? null;
     } catch (error) {
       if (error instanceof DataError) return null;

@@ -8,17 +8,17 @@ import type { Producer } from '../../../client/producer/producer.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
 import type { SourcePlugin } from '../../data/plugin.ts';
+import { partitionId } from '../../data/positions.ts';
 import type { Flat, Position, SourceRecord } from '../../data/record.ts';
 import type { OffsetEntry } from '../offsets/offset-store.ts';
-import { partitionId } from '../offsets/positions.ts';
 import type { SourceOffsets } from '../offsets/source-offsets.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { RecordWriter } from './record-writer.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 
-/** Appends the records of one poll, and calls `onWritten` with the number of records whose offsets may be stored. */
-export type WriteBatch = (onWritten: (count: number) => void) => Promise<void>;
+/** Appends the records of one poll, and calls `onWritten` with the positions that may be stored. */
+export type WriteBatch = (onWritten: (written: PendingPositions) => void) => Promise<void>;
 
 export type SourceDelivery = {
   readonly writer: RecordWriter;
@@ -26,9 +26,9 @@ export type SourceDelivery = {
   readonly commitIntervalMs: number | null;
   /** Resolves when the stored offsets are final and can be read. */
   prepare(): Promise<void>;
-  write(records: readonly SourceRecord[], writeBatch: WriteBatch): Promise<void>;
-  /** Stores the offsets of the records written so far, and returns them. */
-  commit(): Promise<readonly Position[]>;
+  write(writeBatch: WriteBatch): Promise<void>;
+  /** Stores the offsets of the records written so far, and returns them. Returns null if they are not stored. */
+  commit(): Promise<readonly Position[] | null>;
 };
 
 /** Java's default `transaction.timeout.ms`, which is added to the time for which a transaction stays open by design. */
@@ -54,14 +54,15 @@ export class AtLeastOnceDelivery implements SourceDelivery {
     return this.control.retry('reading offsets', () => this.offsets.refresh());
   }
 
-  write(records: readonly SourceRecord[], writeBatch: WriteBatch): Promise<void> {
-    return writeBatch((count) => this.pending.add(records, count));
+  write(writeBatch: WriteBatch): Promise<void> {
+    return writeBatch((written) => this.pending.addAll(written));
   }
 
-  async commit(): Promise<readonly Position[]> {
+  async commit(): Promise<readonly Position[] | null> {
     const positions = this.pending.take();
     await this.writer.flush();
-    if (positions.length === 0 || this.control.isFinished) return [];
+    if (this.control.isFinished) return null;
+    if (positions.length === 0) return [];
     try {
       await this.offsets.write(positions);
       return positions;
@@ -71,7 +72,7 @@ export class AtLeastOnceDelivery implements SourceDelivery {
         `storing offsets failed, and is retried at the next commit: ${messageOf(error)}`,
       );
       this.pending.restore(positions);
-      return [];
+      return null;
     }
   }
 }
@@ -113,24 +114,24 @@ export class ExactlyOnceDelivery implements SourceDelivery {
     await this.writer.open(this.offsets.topic!, null);
   }
 
-  write(records: readonly SourceRecord[], writeBatch: WriteBatch): Promise<void> {
+  write(writeBatch: WriteBatch): Promise<void> {
     return this.steps.run(async () => {
       if (this.transaction === 'incomplete') throw new Error('the previous transaction has failed');
       if (this.transaction === 'none') this.producer.beginTransaction();
       this.transaction = 'incomplete';
-      await writeBatch((count) => this.pending.add(records, count));
+      await writeBatch((written) => this.pending.addAll(written));
       this.transaction = 'open';
     });
   }
 
-  commit(): Promise<readonly Position[]> {
+  commit(): Promise<readonly Position[] | null> {
     return this.steps.run(async () => {
       if (this.transaction === 'none') return [];
       const positions = this.pending.take();
       if (this.transaction === 'incomplete') {
         // Abort now, because an open transaction blocks read_committed consumers until it times out.
         await this.producer.abortTransaction();
-        return [];
+        return null;
       }
       this.transaction = 'incomplete';
       await this.offsets.write(positions, (entries) => this.commitWith(entries));
@@ -164,7 +165,7 @@ function producerClientId({ spec }: TaskDependencies<SourcePlugin>): string {
 }
 
 /** The latest position of each source partition that has not been stored yet. */
-class PendingPositions {
+export class PendingPositions {
   private positionById: Map<string, Position> = new Map();
 
   /** Adds the positions of the first `count` records. It looks up a partition object only once. */
@@ -181,6 +182,10 @@ class PendingPositions {
     }
     for (const [partition, position] of lastByObject)
       this.positionById.set(partitionId(partition), position);
+  }
+
+  addAll(later: PendingPositions): void {
+    for (const [id, position] of later.positionById) this.positionById.set(id, position);
   }
 
   take(): Position[] {

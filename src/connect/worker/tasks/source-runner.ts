@@ -1,9 +1,15 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
+
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import { waitAtMost, yieldToEventLoop } from '../../../platform/timers.ts';
-import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
+import {
+  HostError,
+  type HostedSourceContext,
+  type HostedSourceTask,
+} from '../../data/hosted-plugin.ts';
+import type { SourcePlugin } from '../../data/plugin.ts';
+import { flatToJson } from '../../data/positions.ts';
 import type { SourceRecord } from '../../data/record.ts';
-import { flatToJson } from '../offsets/positions.ts';
 import { isExactlyOnce, type SourceOffsets } from '../offsets/source-offsets.ts';
 import { topicCreationRules } from '../settings/topic-creation.ts';
 import type { StorageTopic } from '../settings/worker-settings.ts';
@@ -12,6 +18,7 @@ import type { OutgoingRecord, Stage } from './pipeline.ts';
 import {
   AtLeastOnceDelivery,
   ExactlyOnceDelivery,
+  PendingPositions,
   type SourceDelivery,
 } from './source-delivery.ts';
 import type { TaskControl } from './task-control.ts';
@@ -38,6 +45,8 @@ export class SourceRunner {
   /** Whether a record that the broker rejects is skipped (KIP-779). A transaction cannot skip one. */
   private readonly skipsRejected: boolean;
   private lastPoll: Promise<unknown> = Promise.resolve();
+  /** Whether the plug-in has returned records that have not been passed to the producer. */
+  private hasUnwritten = false;
   /** When the task last had records. */
   private busyAtMs = nowMs();
 
@@ -58,13 +67,19 @@ export class SourceRunner {
   async run(): Promise<void> {
     const { control, parts } = this;
     await this.delivery.prepare();
-    const task = await control.retry('starting the task', () => {
-      const context = control.pluginContext(control.stopSignal);
-      return parts.plugin.create(parts.pluginConfig, {
-        ...context,
-        offset: async (it) => this.offsets.offset(it),
-      });
-    });
+    const context: HostedSourceContext = {
+      ...control.pluginContext(control.stopSignal),
+      offset: async (it) => this.offsets.offset(it),
+      isExactlyOnce: isExactlyOnce(parts.worker),
+      readOffsets: async (partitions) => {
+        await control.retry('reading offsets', () => this.offsets.refresh());
+        return partitions.map((it) => this.offsets.offset(it));
+      },
+    };
+    const task: HostedSourceTask = await control.retry('starting the task', () =>
+      parts.plugin.create(parts.pluginConfig, context),
+    );
+    void control.finished.then(() => task.abandon?.());
     control.markRunning();
     const fail = (error: unknown): void => control.fail(error);
     await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
@@ -74,7 +89,7 @@ export class SourceRunner {
     await control.attempt('closing the task', () => task.close());
   }
 
-  private async pollLoop(task: SourceTask): Promise<void> {
+  private async pollLoop(task: HostedSourceTask): Promise<void> {
     const { control, delivery } = this;
     while (!control.isStopping) {
       const startedAtMs = nowMs();
@@ -87,8 +102,8 @@ export class SourceRunner {
         );
       } else {
         this.busyAtMs = nowMs();
-        control.metrics.records += records.length;
-        await delivery.write(records, (onWritten) => this.writeBatch(task, records, onWritten));
+        await delivery.write((onWritten) => this.writePoll(task, records, onWritten));
+        this.hasUnwritten = false;
         await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }
       await control.untilResumed();
@@ -96,19 +111,23 @@ export class SourceRunner {
   }
 
   /** Polls, but returns no records as soon as the task is stopping, even if the plug-in ignores the signal. */
-  private poll(task: SourceTask): Promise<readonly SourceRecord[]> {
+  private poll(task: HostedSourceTask): Promise<readonly SourceRecord[]> {
     const { stopSignal } = this.control;
     return new Promise((resolve, reject) => {
       const onStop = (): void => resolve([]);
       const polled = Promise.resolve(task.poll());
       stopSignal.addEventListener('abort', onStop);
       this.lastPoll = polled
-        .then(resolve, reject)
+        .then((records) => {
+          this.hasUnwritten = records.length > 0;
+          resolve(records);
+        })
+        .catch(reject)
         .finally(() => stopSignal.removeEventListener('abort', onStop));
     });
   }
 
-  private async commitLoop(task: SourceTask): Promise<void> {
+  private async commitLoop(task: HostedSourceTask): Promise<void> {
     const { control } = this;
     const { commitIntervalMs, writer } = this.delivery;
     if (commitIntervalMs === null) return;
@@ -123,59 +142,96 @@ export class SourceRunner {
     }
   }
 
-  private async commit(task: SourceTask): Promise<void> {
+  private async commit(task: HostedSourceTask): Promise<void> {
     const positions = await this.delivery.commit();
-    if (positions.length === 0) return;
-    // As in Java, a failure of this hook does not fail the task: the offsets are already stored.
-    await this.control.attempt('notifying the connector of stored offsets', async () =>
-      task.committed?.(positions),
-    );
+    if (positions === null) return;
+    const { control } = this;
+    const holdsRecords = this.hasUnwritten && (control.isStopping || control.isPaused);
+    // As in Java, a failure of these hooks does not fail the task: the offsets are already stored.
+    await control.attempt('notifying the connector of stored offsets', async () => {
+      await task.afterCommit?.(holdsRecords).catch((error: unknown) => {
+        if (!(error instanceof HostError)) throw error;
+        control.fail(error);
+      });
+      if (positions.length > 0) await task.committed?.(positions);
+    });
+  }
+
+  /** Writes the records of a poll. A large one arrives in parts, whose records may share an offset, so it counts only whole. */
+  private async writePoll(
+    task: HostedSourceTask,
+    first: readonly SourceRecord[],
+    onWritten: (written: PendingPositions) => void,
+  ): Promise<void> {
+    const written = new PendingPositions();
+    let mayStore = task.isBatchIncomplete !== true;
+    try {
+      await this.writeBatch(task, first, written);
+      while (task.isBatchIncomplete) await this.writeBatch(task, await task.poll(), written);
+      mayStore = true;
+    } finally {
+      if (mayStore) onWritten(written);
+    }
   }
 
   private async writeBatch(
-    task: SourceTask,
+    task: HostedSourceTask,
     records: readonly SourceRecord[],
-    onWritten: (count: number) => void,
+    written: PendingPositions,
   ): Promise<void> {
     const { pipeline } = this.parts;
     const { writer } = this.delivery;
     const timestampMs = wallMs();
     let lastTopic: string | null = null;
     let count = 0;
+    const tracksRecords = this.skipsRejected || (task.acknowledged ?? task.settled) !== undefined;
+    this.control.metrics.records += records.length;
+    await pipeline.prepareEncoding?.(records);
     try {
       for (; count < records.length; count++) {
         const source = records[count]!;
         let record: OutgoingRecord | null;
         try {
-          const encoded = pipeline.encode(source, timestampMs);
+          const encoded = pipeline.encode(source, timestampMs, count);
           record = encoded instanceof Promise ? await encoded : encoded;
         } catch (error) {
           record = await this.errors.recover(error, pipeline, { source }, () =>
-            pipeline.encode(source, timestampMs),
+            pipeline.encode(source, timestampMs, count),
           );
         }
-        if (record === null) continue;
+        if (record === null) {
+          task.settled?.(source, null);
+          continue;
+        }
         const { topic } = record;
         if (topic !== lastTopic) {
           if (!writer.isOpen(topic)) await writer.open(topic, this.creationOf?.(topic) ?? null);
           this.control.recordActiveTopic(topic);
           lastTopic = topic;
         }
-        if (this.skipsRejected || task.acknowledged !== undefined) this.send(task, record, source);
+        if (tracksRecords) this.send(task, record, source);
         else writer.producer.append(topic, record);
         if (writer.producer.isFull) await writer.waitForBufferSpace();
       }
     } finally {
-      onWritten(resumableCount(records, count));
+      written.add(records, resumableCount(records, count));
     }
   }
 
   /** Sends a record whose outcome matters by itself, which costs a promise. */
-  private send(task: SourceTask, record: OutgoingRecord, source: SourceRecord): void {
-    const onRejected = (error: unknown): void =>
+  private send(task: HostedSourceTask, record: OutgoingRecord, source: SourceRecord): void {
+    const { topic } = record;
+    const keyBytes = record.key?.length ?? -1;
+    const valueBytes = record.value?.length ?? -1;
+    const onRejected = (error: unknown): void => {
       this.errors.noteSkipped(error, PRODUCE_STAGE, { source });
-    this.delivery.writer.send(record.topic, record, {
-      onAcknowledged: ({ offset }) => task.acknowledged?.(source, offset),
+      task.settled?.(source, null);
+    };
+    this.delivery.writer.send(topic, record, {
+      onAcknowledged: ({ partition, offset, timestampMs }) => {
+        task.acknowledged?.(source, offset);
+        task.settled?.(source, { topic, partition, offset, timestampMs, keyBytes, valueBytes });
+      },
       onRejected: this.skipsRejected ? onRejected : null,
     });
   }

@@ -37,7 +37,8 @@ export class TaskControl implements TaskHandle {
   private isRunning = false;
   private failure: { readonly error: unknown } | null = null;
   private deadline: NodeJS.Timeout | null = null;
-  private readonly finished: Promise<void>;
+  /** Resolves when `isFinished` becomes true. */
+  readonly finished: Promise<void>;
   private resolveFinished: () => void = () => {};
 
   constructor(
@@ -149,9 +150,14 @@ export class TaskControl implements TaskHandle {
   }
 
   /** Waits before the next attempt after `failures` consecutive ones, and logs the first. */
-  backOff(what: string, error: unknown, failures: number): Promise<void> {
+  backOff(
+    what: string,
+    error: unknown,
+    failures: number,
+    delayMs: number = backoffMs(BACKOFF, failures),
+  ): Promise<void> {
     this.log[failures === 1 ? 'warn' : 'debug'](`${what} failed, retrying: ${messageOf(error)}`);
-    return this.sleep(backoffMs(BACKOFF, failures));
+    return this.sleep(delayMs);
   }
 
   /** Repeats `attempt` while its error is temporary. Unlike `retryWhile`, it gives up as soon as the task is stopping. */

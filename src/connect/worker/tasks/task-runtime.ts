@@ -14,7 +14,7 @@ export type TaskSpec = {
   /** The connector's config selects the converters, transforms, error handling and client overrides. */
   readonly connector: ConnectorSpec;
   readonly task: number;
-  /** The config that the plug-in's task is created with. */
+  /** The task's config as it is stored. */
   readonly taskConfig: Properties;
   readonly isPaused: boolean;
   /** The logger of the task and its plug-in. Default: the runtime's. */
@@ -88,6 +88,6 @@ export type TaskRuntime = {
   resetOffsets(connector: ConnectorSpec): Promise<OffsetChange>;
   /** Fences the transactional producers of the tasks 0 to `taskCount - 1` of an exactly-once source. */
   fenceProducers(connector: ConnectorSpec, taskCount: number): Promise<void>;
-  /** Releases the offset stores. The caller stops all tasks first. */
+  /** Releases the offset stores and the JVM. The caller stops all tasks first. */
   close(): Promise<void>;
 };

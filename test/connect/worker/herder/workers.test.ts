@@ -283,7 +283,7 @@ describe('a worker', () => {
     const { type, connector } = await worker.get('/connectors/java/status');
     expect([type, connector.trace]).toEqual([
       'unknown',
-      expect.stringContaining('cannot load Java plug-ins'),
+      expect.stringContaining('odradek install GROUP:ARTIFACT:VERSION'),
     ]);
     expect(worker.log.filter((line) => line.includes('malformed config record'))).toHaveLength(2);
     expect(await kafka.records('connect-configs')).toHaveLength(records.length);

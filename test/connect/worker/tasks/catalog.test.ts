@@ -36,7 +36,7 @@ describe('the plug-in catalog', () => {
       'ambiguous. Use one of: a.Same, b.Same',
     );
     await expect(catalog.find('connector', 'JsonConverter')).rejects.toThrow(
-      /cannot load Java plug-ins.*FileStreamSourceConnector/,
+      /odradek install GROUP:ARTIFACT:VERSION.*FileStreamSourceConnector/,
     );
     await expect(catalog.find('connector', 'FileStreamSorce')).rejects.toThrow(
       'Did you mean FileStreamSource?',

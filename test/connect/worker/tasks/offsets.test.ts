@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { flatToJson, parseFlat } from '../../../../src/connect/data/positions.ts';
 import { FileOffsetStore } from '../../../../src/connect/worker/offsets/file-offset-store.ts';
 import { OffsetTable } from '../../../../src/connect/worker/offsets/offset-store.ts';
-import { flatToJson, parseFlat } from '../../../../src/connect/worker/offsets/positions.ts';
 import { expectToReach, unlessFailed } from '../../../support/progress.ts';
 import { broker, connectorOf, listSink, listSource, valuesIn, worker } from './task-fixture.ts';
 

@@ -3,24 +3,40 @@
  * JSON object. Java finds an offset by the bytes of its key, so keys are written exactly as Java writes them.
  */
 
-import { jsonMembers } from '../../../base/json/json-members.ts';
-import { inHashOrder } from '../../../base/text/java-hash.ts';
-import { javaNumberText } from '../../../base/text/java-number.ts';
-import { ConnectError } from '../../data/errors.ts';
-import type { Flat } from '../../data/record.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
+import { inHashOrder } from '../../base/text/java-hash.ts';
+import { javaNumberText } from '../../base/text/java-number.ts';
+import { ConnectError } from './errors.ts';
+import type { Flat } from './record.ts';
 
 /** A request to change offsets is malformed, or the connector has rejected it. */
 export class InvalidOffsetsError extends ConnectError {}
 
 export type OffsetKey = { readonly connector: string; readonly partition: Flat };
 
+/** The JSON that a Java plug-in's map has in Kafka, whose member order depends on the map's class. */
+const verbatimJson = new WeakMap<Flat, string>();
+/** The members that were parsed from a number such as `1.0`, which Java reads as a Double and not as a Long. */
+const floatNames = new WeakMap<Flat, readonly string[]>();
+
 export function offsetKeyText({ connector, partition }: OffsetKey): string {
   return `[${JSON.stringify(connector)},${flatToJson(partition)}]`;
 }
 
 /** Returns the JSON of a partition or an offset, with the members in the order of a Java `HashMap`. */
-export function flatToJson(flat: Flat): string {
-  return membersText(flat, inHashOrder(Object.keys(flat)));
+export function flatToJson(flat: Flat | null): string {
+  if (flat === null) return 'null';
+  return (
+    verbatimJson.get(flat) ??
+    membersText(flat, inHashOrder(Object.keys(flat)), floatNames.get(flat))
+  );
+}
+
+/** Parses a partition or an offset for which `flatToJson` returns the same text. A null partition has no members. */
+export function parseVerbatim(json: string): Flat {
+  const flat = parseFlat(json) ?? {};
+  verbatimJson.set(flat, json);
+  return flat;
 }
 
 /** Returns a text that is equal for equal partitions, whatever the order of their members. */
@@ -44,25 +60,31 @@ export function parseFlat(json: string): Flat | null {
   if (typeof parsed !== 'object' || Array.isArray(parsed)) {
     throw new InvalidOffsetsError('a partition or an offset must be a JSON object');
   }
-  return Object.fromEntries(
+  const floats: string[] = [];
+  const flat = Object.fromEntries(
     jsonMembers(json).map(({ name, text }) => {
+      if (/^-?\d+[.eE]/.test(text)) floats.push(name);
       const isLarge = /^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text));
       return [name, checkPrimitive(name, isLarge ? BigInt(text) : JSON.parse(text))];
     }),
   );
+  if (floats.length > 0) floatNames.set(flat, floats);
+  return flat;
 }
 
-function membersText(flat: Flat, names: readonly string[]): string {
+function membersText(flat: Flat, names: readonly string[], floats: readonly string[] = []): string {
   const members = names.map((name) => {
-    return `${JSON.stringify(name)}:${valueText(checkPrimitive(name, flat[name] ?? null))}`;
+    return `${JSON.stringify(name)}:${valueText(checkPrimitive(name, flat[name] ?? null), floats.includes(name))}`;
   });
   return `{${members.join(',')}}`;
 }
 
-function valueText(value: Flat[string]): string {
+function valueText(value: Flat[string], isFloat: boolean): string {
   if (typeof value === 'bigint') return String(value);
   const isFraction =
-    typeof value === 'number' && Number.isFinite(value) && !Number.isSafeInteger(value);
+    typeof value === 'number' &&
+    Number.isFinite(value) &&
+    (isFloat || !Number.isSafeInteger(value));
   return isFraction ? javaNumberText(value) : JSON.stringify(value);
 }
 

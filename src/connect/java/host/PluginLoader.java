@@ -1,0 +1,91 @@
+package odradek.connect;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The class loader of one plug-in location. As in Kafka, it prefers its own classes, except for the shared APIs. */
+final class PluginLoader extends URLClassLoader {
+  private static final Map<String, PluginLoader> LOADERS = new HashMap<>();
+  private static final Pattern SHARED = Pattern.compile("(?:java|org\\.slf4j|org\\.apache\\.kafka)\\.");
+  /** Kafka's own plug-ins, of which a location may have another version. */
+  private static final Pattern ISOLATED = Pattern.compile("org\\.apache\\.kafka\\.connect\\.(?:"
+      + "transforms\\.(?!Transformation$|predicates\\.Predicate$)|(?:json|file|mirror|converters|tools)\\."
+      + "|storage\\.(?:String|SimpleHeader)Converter$)");
+  private static final Set<String> JDK_PACKAGES = new HashSet<>();
+
+  static {
+    registerAsParallelCapable();
+    for (Module module : ModuleLayer.boot().modules()) JDK_PACKAGES.addAll(module.getPackages());
+  }
+
+  /** The location's archives or, if it has none, the location as a directory of class files. */
+  final List<Path> paths;
+
+  private PluginLoader(List<Path> paths) throws IOException {
+    super(new URL[0], Host.class.getClassLoader());
+    this.paths = paths;
+    for (Path path : paths) addURL(path.toUri().toURL());
+  }
+
+  /** The empty location stands for the host's class path. */
+  static synchronized PluginLoader of(String location) throws IOException {
+    if (!LOADERS.containsKey(location)) {
+      LOADERS.put(location, new PluginLoader(location.isEmpty() ? List.of() : pathsOf(Path.of(location))));
+    }
+    return LOADERS.get(location);
+  }
+
+  private static List<Path> pathsOf(Path location) throws IOException {
+    try (var files = Files.walk(location, FileVisitOption.FOLLOW_LINKS)) {
+      List<Path> archives = files.filter(file -> file.toString().matches("(?i).*\\.(?:jar|zip)")).sorted().toList();
+      return archives.isEmpty() ? List.of(location) : archives;
+    }
+  }
+
+  boolean contains(String className) {
+    String name = className.replace('.', '/') + ".class";
+    return (paths.isEmpty() ? getResource(name) : findResource(name)) != null;
+  }
+
+  @Override
+  public URL getResource(String name) {
+    URL own = findResource(name);
+    return own != null ? own : super.getResource(name);
+  }
+
+  @Override
+  public Enumeration<URL> getResources(String name) throws IOException {
+    List<URL> all = Collections.list(findResources(name));
+    all.addAll(Collections.list(getParent().getResources(name)));
+    return Collections.enumeration(all);
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    synchronized (getClassLoadingLock(name)) {
+      if (findLoadedClass(name) != null || isShared(name)) return super.loadClass(name, resolve);
+      try {
+        return findClass(name);
+      } catch (ClassNotFoundException absent) {
+        return super.loadClass(name, resolve);
+      }
+    }
+  }
+
+  private static boolean isShared(String name) {
+    if (SHARED.matcher(name).lookingAt()) return !ISOLATED.matcher(name).lookingAt();
+    return JDK_PACKAGES.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
+  }
+}

@@ -1,0 +1,127 @@
+package odradek.connect;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.zip.ZipFile;
+import org.apache.kafka.connect.sink.SinkConnector;
+import org.apache.kafka.connect.source.SourceConnector;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.HeaderConverter;
+import org.apache.kafka.connect.transforms.Transformation;
+import org.apache.kafka.connect.transforms.predicates.Predicate;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the plug-in classes of a location, including those without a ServiceLoader manifest. It reads only the headers of
+ * class files. Kafka's scanner needs ClassGraph and the REST server's libraries, and takes seconds.
+ */
+final class PluginScanner {
+  private static final List<Class<?>> TYPES = List.of(
+      SourceConnector.class, SinkConnector.class, Transformation.class, Predicate.class, Converter.class, HeaderConverter.class);
+
+  private final Map<String, List<String>> supertypes = new HashMap<>();
+  private final Set<String> concrete = new TreeSet<>();
+  private final Map<String, Boolean> verdicts = new HashMap<>();
+
+  private PluginScanner() {}
+
+  static List<String> scan(PluginLoader loader) {
+    var scanner = new PluginScanner();
+    for (Path path : loader.paths) {
+      try {
+        if (Files.isDirectory(path)) scanner.readDirectory(path);
+        else scanner.readArchive(path);
+      } catch (IOException error) {
+        LoggerFactory.getLogger(Host.class).warn("cannot read {}: {}", path, error.toString());
+      }
+    }
+    return scanner.concrete.stream().filter(scanner::extendsPluginType).toList();
+  }
+
+  static boolean isPluginType(Class<?> type) {
+    return TYPES.stream().anyMatch(base -> base.isAssignableFrom(type));
+  }
+
+  static boolean isConcrete(int modifiers) {
+    return Modifier.isPublic(modifiers) && !Modifier.isAbstract(modifiers);
+  }
+
+  private void readDirectory(Path directory) throws IOException {
+    try (var files = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path file : files.filter(it -> it.toString().endsWith(".class")).toList()) readClass(Files.readAllBytes(file));
+    }
+  }
+
+  private void readArchive(Path path) throws IOException {
+    try (var archive = new ZipFile(path.toFile())) {
+      for (var entry : Collections.list(archive.entries())) {
+        if (!entry.getName().endsWith(".class")) continue;
+        try (InputStream stream = archive.getInputStream(entry)) {
+          readClass(stream.readAllBytes());
+        }
+      }
+    }
+  }
+
+  /** See section 4.1 of the JVM specification. */
+  private void readClass(byte[] bytes) {
+    var file = ByteBuffer.wrap(bytes);
+    if (bytes.length < 10 || file.getInt() != 0xCAFEBABE) return;
+    int[] constants = new int[file.position(8).getChar()];
+    for (int index = 1; index < constants.length; index++) {
+      int tag = file.get();
+      constants[index] = file.position();
+      int size = switch (tag) {
+        case 1 -> 2 + file.getChar();
+        case 5, 6 -> 8;
+        case 7, 8, 16, 19, 20 -> 2;
+        case 15 -> 3;
+        default -> 4;
+      };
+      file.position(constants[index] + size);
+      if (tag == 5 || tag == 6) index++;
+    }
+    int modifiers = file.getChar();
+    String name = className(file, constants);
+    List<String> parents = new ArrayList<>(List.of(className(file, constants)));
+    for (int left = file.getChar(); left > 0; left--) parents.add(className(file, constants));
+    supertypes.putIfAbsent(name, parents);
+    if (isConcrete(modifiers)) concrete.add(name);
+  }
+
+  private static String className(ByteBuffer file, int[] constants) {
+    int index = file.getChar();
+    if (index == 0) return "";
+    int at = constants[file.getChar(constants[index])];
+    return new String(file.array(), at + 2, file.getChar(at), StandardCharsets.UTF_8).replace('/', '.');
+  }
+
+  private boolean extendsPluginType(String name) {
+    if (verdicts.putIfAbsent(name, false) == null) {
+      List<String> parents = supertypes.getOrDefault(name, List.of());
+      verdicts.put(name, isPluginTypeOfHost(name) || parents.stream().anyMatch(this::extendsPluginType));
+    }
+    return verdicts.get(name);
+  }
+
+  private static boolean isPluginTypeOfHost(String name) {
+    try {
+      return name.startsWith("org.apache.kafka.connect.") && isPluginType(Host.class.getClassLoader().loadClass(name));
+    } catch (ClassNotFoundException | LinkageError absent) {
+      return false;
+    }
+  }
+}

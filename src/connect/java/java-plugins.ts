@@ -1,0 +1,186 @@
+/**
+ * A worker's Java plug-ins: finds them in `plugin.path`, and owns the JVM that runs them all. The JVM starts when it is
+ * first needed, and again after it has failed. Only an alias or a listing needs a scan of the jars.
+ */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { messageOf } from '../../base/error-message.ts';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { installedPluginsDirectory } from '../../platform/java/connect-jars.ts';
+import { SerialQueue } from '../../platform/serial-queue.ts';
+import { compareVersions } from '../core/plugin-version.ts';
+import { ConnectError } from '../data/errors.ts';
+import { type AnyPlugin, HostError } from '../data/hosted-plugin.ts';
+import { JavaInstance } from './java-instance.ts';
+import { type Description, javaPlugin } from './java-plugin.ts';
+import { Jvm } from './jvm.ts';
+import { prepareHost } from './prepare-host.ts';
+
+export type JavaSettings = {
+  /** `plugin.path`, as absolute paths. */
+  readonly pluginPath: readonly string[];
+  /** `odradek.java.prefer`: class names, which may end in `*`. */
+  readonly preferred: readonly string[];
+  /** `odradek.java.options`. */
+  readonly options: readonly string[];
+  /** `odradek.java.timeout.ms`. */
+  readonly timeoutMs: number;
+};
+
+/** The location of Kafka's own transforms and converters. */
+const CLASS_PATH = '';
+const ARCHIVE = /\.(?:jar|zip)$/i;
+
+export class JavaPlugins {
+  readonly settings: JavaSettings;
+  private readonly logger: BrokerLogger;
+  private readonly environment: NodeJS.ProcessEnv;
+  private readonly pluginByClass: Map<string, AnyPlugin> = new Map();
+  private readonly classesByLocation: Map<string, readonly string[]> = new Map();
+  private readonly warnings: Set<string> = new Set();
+  private readonly scans: SerialQueue = new SerialQueue();
+  private readonly closing: AbortController = new AbortController();
+  private jvm: Jvm | null = null;
+  private starting: Promise<Jvm> | null = null;
+
+  constructor(settings: JavaSettings, logger: BrokerLogger, environment: NodeJS.ProcessEnv) {
+    this.settings = settings;
+    this.logger = logger;
+    this.environment = environment;
+  }
+
+  /** The plug-ins that have been found so far. */
+  get loaded(): AnyPlugin[] {
+    return [...this.pluginByClass.values()];
+  }
+
+  isPreferred(className: string): boolean {
+    return this.settings.preferred.some((it) =>
+      it.endsWith('*') ? className.startsWith(it.slice(0, -1)) : className === it,
+    );
+  }
+
+  /** Returns the latest version of a class, or null if no location has it. Throws if it cannot be loaded. */
+  async find(className: string): Promise<AnyPlugin | null> {
+    if (this.pluginByClass.has(className)) return this.pluginByClass.get(className)!;
+    const locations = await this.locations();
+    if (locations.length === 0 && !this.isPreferred(className)) return null;
+    const plugin =
+      (await this.load(className, locations)) ?? (await this.load(className, [CLASS_PATH]));
+    if (plugin !== null && !this.pluginByClass.has(className))
+      this.pluginByClass.set(className, plugin);
+    return this.pluginByClass.get(className) ?? null;
+  }
+
+  /** Returns the names of all plug-in classes in `plugin.path`. */
+  classNames(): Promise<string[]> {
+    return this.scans.run(async () => {
+      for (const location of await this.locations()) {
+        if (this.classesByLocation.has(location)) continue;
+        this.classesByLocation.set(
+          location,
+          await inspect(await this.runningJvm(), location, '', 'scan'),
+        );
+      }
+      return [...new Set([...this.classesByLocation.values()].flat())];
+    });
+  }
+
+  /** Loads all plug-ins. Like Kafka, it logs those that cannot be loaded. */
+  async loadAll(): Promise<void> {
+    const warn = (error: unknown): [] => {
+      const message = `the list of Java plug-ins is incomplete: ${messageOf(error)}`;
+      if (!this.warnings.has(message)) this.logger.warn(message);
+      this.warnings.add(message);
+      return [];
+    };
+    for (const className of await this.classNames().catch(warn))
+      await this.find(className).catch(warn);
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort();
+    await this.starting?.catch(() => {});
+    await this.jvm?.close();
+  }
+
+  private async load(className: string, locations: readonly string[]): Promise<AnyPlugin | null> {
+    const jvm = await this.runningJvm();
+    const found: AnyPlugin[] = [];
+    let failure: Error | null = null;
+    for (const location of locations) {
+      try {
+        const description = await inspect<Description | null>(jvm, location, className, 'describe');
+        if (description !== null)
+          found.push(javaPlugin(location, className, description, () => this.runningJvm()));
+      } catch (cause) {
+        if (cause instanceof HostError) throw cause;
+        failure = loadError(className, location, cause as Error);
+      }
+    }
+    if (found.length === 0 && failure !== null) throw failure;
+    return found.sort((a, b) => compareVersions(b.version, a.version))[0] ?? null;
+  }
+
+  /** As in Kafka, each directory and each archive in an entry of `plugin.path` is one location. */
+  private async locations(): Promise<string[]> {
+    const locations = new Set<string>();
+    for (const entry of [
+      ...this.settings.pluginPath,
+      installedPluginsDirectory(this.environment),
+    ]) {
+      const names = (await readdir(entry).catch(() => [])).filter((name) => !name.startsWith('.'));
+      for (const path of ARCHIVE.test(entry)
+        ? [entry]
+        : names.sort().map((name) => join(entry, name))) {
+        const found = await stat(path).catch(() => null);
+        if (found !== null && (found.isDirectory() || ARCHIVE.test(path))) locations.add(path);
+      }
+    }
+    return [...locations];
+  }
+
+  private async runningJvm(): Promise<Jvm> {
+    if (this.closing.signal.aborted) throw new HostError('The worker is shutting down');
+    if (this.jvm?.failure === null) return this.jvm;
+    this.starting ??= this.startJvm().finally(() => {
+      this.starting = null;
+    });
+    return this.starting;
+  }
+
+  private async startJvm(): Promise<Jvm> {
+    const { settings, environment, logger } = this;
+    const host = await prepareHost(environment, (text) => logger.info(text), this.closing.signal);
+    this.jvm = await Jvm.start(host, { environment, logger, ...settings });
+    return this.jvm;
+  }
+}
+
+function inspect<Result>(
+  jvm: Jvm,
+  location: string,
+  className: string,
+  method: string,
+): Promise<Result> {
+  const spec = {
+    role: 'inspector',
+    location,
+    className,
+    config: {},
+    label: method,
+    secrets: [],
+  } as const;
+  return new JavaInstance(jvm, spec).callOnce(method);
+}
+
+function loadError(className: string, location: string, cause: Error): ConnectError {
+  const detail = cause.message.includes('NoClassDefFoundError')
+    ? '. A plug-in and its libraries must be in one sub-directory of plugin.path, as "odradek install" arranges them'
+    : cause.cause === undefined
+      ? ''
+      : `: ${messageOf(cause.cause)}`;
+  return new ConnectError(`Cannot load ${className} from ${location}: ${cause.message}${detail}`, {
+    cause,
+  });
+}

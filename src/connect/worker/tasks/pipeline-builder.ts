@@ -1,0 +1,121 @@
+/** Creates the converters, transforms and predicates of a task from its connector's config. */
+import type { RawConfig } from '../../data/config.ts';
+import { ConnectConfigError } from '../../data/errors.ts';
+import type { BatchStage, HostedStagePlugin } from '../../data/hosted-plugin.ts';
+import {
+  type Converter,
+  type ConverterRole,
+  createConverter,
+  type Predicate,
+} from '../../data/plugin.ts';
+import type { PluginCatalog } from '../plugins/catalog.ts';
+import { type Properties, propertiesWithPrefix } from '../settings/worker-settings.ts';
+import { BatchPipeline } from './batch-pipeline.ts';
+import {
+  type ConverterStage,
+  type Pipeline,
+  RecordPipeline,
+  type Stages,
+  type TransformStage,
+} from './pipeline.ts';
+
+export class PipelineBuilder {
+  private readonly plugins: PluginCatalog;
+  private readonly label: string;
+  private readonly warn: ((message: string) => void) | undefined;
+  private readonly hosted: BatchStage[] = [];
+
+  constructor(plugins: PluginCatalog, label: string, warn?: (message: string) => void) {
+    this.plugins = plugins;
+    this.label = label;
+    this.warn = warn;
+  }
+
+  async open(config: Properties, workerConverters: Properties): Promise<Pipeline> {
+    const open = (role: ConverterRole): Promise<ConverterStage<BatchStage>> => {
+      const name = `${role}.converter`;
+      if (config.get(name)?.trim()) return this.openConverter(config, role);
+      const [ignored] = propertiesWithPrefix(config, `${name}.`).keys();
+      if (ignored !== undefined)
+        this.warn?.(`${name}.${ignored} has no effect unless the connector also sets ${name}`);
+      return this.openConverter(workerConverters, role);
+    };
+    const converters = {
+      key: await open('key'),
+      value: await open('value'),
+      header: await open('header'),
+    };
+    const aliases = (config.get('transforms') ?? '').split(',').map((alias) => alias.trim());
+    const transforms: TransformStage<BatchStage>[] = [];
+    for (const alias of aliases.filter(Boolean))
+      transforms.push(await this.openTransform(config, alias));
+    const stages = { converters, transforms };
+    return this.hosted.length === 0
+      ? new RecordPipeline(stages as Stages)
+      : new BatchPipeline(stages, this.hosted);
+  }
+
+  /** Creates the converter that `config` names for a role. Throws if the class or its settings are invalid. */
+  async openConverter(
+    config: Properties,
+    role: ConverterRole,
+  ): Promise<ConverterStage<BatchStage>> {
+    const name = `${role}.converter`;
+    const plugin = await this.plugins.find('converter', config.get(name)!);
+    if (!(plugin.roles ?? ['key', 'value']).includes(role)) {
+      throw new ConnectConfigError(`${plugin.className} cannot be used as ${name}`, name);
+    }
+    const settings = settingsOf(config, name);
+    const converter: Converter | BatchStage =
+      'javaHost' in plugin
+        ? await this.openHosted(plugin, { ...settings, 'converter.type': role }, name, role)
+        : createConverter(plugin, settings, role, this.warn);
+    return { name: `${role.toUpperCase()}_CONVERTER`, className: plugin.className, converter };
+  }
+
+  /** Closes the Java plug-ins that have been opened. */
+  async close(): Promise<void> {
+    await Promise.all(this.hosted.map((stage) => stage.close()));
+  }
+
+  private async openTransform(
+    config: Properties,
+    alias: string,
+  ): Promise<TransformStage<BatchStage>> {
+    const { type, predicate, negate, ...settings } = settingsOf(config, `transforms.${alias}`);
+    const plugin = await this.plugins.find('transformation', type ?? '');
+    return {
+      name: 'TRANSFORMATION',
+      className: plugin.className,
+      predicate: predicate?.trim() ? await this.openPredicate(config, predicate.trim()) : null,
+      isNegated: negate?.trim().toLowerCase() === 'true',
+      transform:
+        'javaHost' in plugin
+          ? await this.openHosted(plugin, settings, alias, null)
+          : plugin.create(plugin.config.parse(settings)),
+    };
+  }
+
+  private async openPredicate(config: Properties, alias: string): Promise<Predicate | BatchStage> {
+    const { type, ...settings } = settingsOf(config, `predicates.${alias}`);
+    const plugin = await this.plugins.find('predicate', type ?? '');
+    return 'javaHost' in plugin
+      ? this.openHosted(plugin, settings, alias, null)
+      : plugin.create(plugin.config.parse(settings));
+  }
+
+  private async openHosted(
+    { javaHost }: HostedStagePlugin,
+    settings: RawConfig,
+    name: string,
+    role: ConverterRole | null,
+  ): Promise<BatchStage> {
+    const stage = await javaHost.open(settings, `${this.label}|${name}`, role);
+    this.hosted.push(stage);
+    return stage;
+  }
+}
+
+function settingsOf(config: Properties, name: string): RawConfig {
+  return Object.fromEntries(propertiesWithPrefix(config, `${name}.`));
+}
