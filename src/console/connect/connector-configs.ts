@@ -32,7 +32,10 @@ type RestSetting = {
   } | null;
 };
 
-/** Matches the names of secrets that no definition marks as such: those of converters and of client overrides. */
+/** Matches the prefix of a transform's, predicate's or converter's settings, in the setting that names its class. */
+const STAGE_CLASS =
+  /^(?:(?:transforms|predicates)\..+(?=\.type$)|(?:key|value|header)\.converter$)/;
+/** Matches the names of secrets that no definition marks as such, such as those of client overrides. */
 const SECRET_NAME =
   /password|secret|token|credentials?$|jaas|user\.info|private\.key|(?:api|access)\.key|keystore\.key/i;
 /** Matches a URL or a connection string with a password. */
@@ -127,8 +130,9 @@ async function storedConfig(call: ServiceCall, name: string): Promise<ConnectorC
   );
 }
 
-async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promise<Set<string>> {
-  const path = `/connector-plugins/${pathSegment(config['connector.class'] ?? '')}/config`;
+/** Returns the settings of a plug-in that have the type PASSWORD. */
+async function passwordsOf(call: ServiceCall, className: string): Promise<string[]> {
+  const path = `/connector-plugins/${pathSegment(className)}/config`;
   // Workers before Kafka 3.2 lack this route, and the plug-in may have been removed.
   const definitions = await callForJson<RestDefinition[]>(call, 'GET', path).catch(
     (error: Error) => {
@@ -136,9 +140,16 @@ async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promis
       throw error;
     },
   );
-  const passwords = new Set(
-    definitions.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name),
-  );
+  return definitions.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name);
+}
+
+async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promise<Set<string>> {
+  const passwords = new Set(await passwordsOf(call, config['connector.class'] ?? ''));
+  for (const [name, className] of Object.entries(config)) {
+    const prefix = STAGE_CLASS.exec(name)?.[0];
+    if (prefix === undefined || !/^[\w.$]+$/.test(className.trim())) continue;
+    for (const it of await passwordsOf(call, className.trim())) passwords.add(`${prefix}.${it}`);
+  }
   const isSecret = ([name, value]: readonly [string, string]): boolean =>
     value !== '' &&
     !VARIABLE.test(value) &&

@@ -41,7 +41,10 @@ function httpUrlOf(url: string): string {
 
 function checkUrl(url: string): string | undefined {
   if (url === '' || checkHttpUrl(httpUrlOf(url)) === undefined) return undefined;
-  return "Odradek uses WebHDFS, not Hadoop's RPC protocol. Give the NameNode's HTTP address, such as webhdfs://namenode:9870";
+  return (
+    "Odradek uses WebHDFS, not Hadoop's RPC protocol. Give the NameNode's HTTP address, such as webhdfs://namenode:9870, " +
+    "or install the Java connector, and name its class in the worker's odradek.java.prefer"
+  );
 }
 
 const config = defineConfig(

@@ -62,7 +62,7 @@ describe('JDBC URLs', () => {
   });
 
   it.each([
-    ['jdbc:oracle:thin:u/secret@db', "Java's Kafka Connect"],
+    ['jdbc:oracle:thin:u/secret@db', 'odradek.java.prefer'],
     ['jdbc:postgresql://a,b/shop?password=secret', 'expected one host'],
     ['jdbc:postgresql://db:port/shop?password=secret', 'expected one host'],
     ['jdbc:postgresql://db/shop?sslmode=secret', 'sslmode must be one of'],

@@ -5,7 +5,8 @@ import { namesOf } from '../../sql/driver-parameters.ts';
 import { sameReason } from '../../sql/same-reason.ts';
 import { securitySettings } from './kafka-client.ts';
 
-export const NEEDS_JAVA = "Run the connector in Java's Kafka Connect.";
+export const NEEDS_JAVA =
+  "Install the Java connector, and name its class in the worker's odradek.java.prefer.";
 export const ONE_READER =
   'A snapshot reads its tables in turn, in batches that are bounded in bytes.';
 

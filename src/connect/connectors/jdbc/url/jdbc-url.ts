@@ -81,7 +81,7 @@ export function parseJdbcUrl(url: string, login: JdbcCredentials): DatabaseAddre
   } else {
     throw invalidUrl(
       'expected a URL that starts with jdbc:postgresql:, jdbc:mysql: or jdbc:sqlite:. ' +
-        "For other databases, run the connector in Java's Kafka Connect",
+        "For other databases, install the Java connector, and name its class in the worker's odradek.java.prefer",
     );
   }
   return { ...address, unknownParameters: parameters.checkRest(TABLES[address.kind]) };
