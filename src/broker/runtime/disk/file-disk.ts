@@ -25,7 +25,6 @@ import {
   renameSync,
   rmdirSync,
   type Stats,
-  statfsSync,
   statSync,
   unlink,
   unlinkSync,
@@ -42,6 +41,7 @@ import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.
 import { reservedFiles } from '../../log/file-pool.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
 import { startBatchCheckThreads } from './batch-check-threads.ts';
+import { diskSpace } from './disk-space.ts';
 import { ReadLatencyTracker } from './read-latency-tracker.ts';
 
 const SLOW_WRITE_MS = 5;
@@ -323,13 +323,11 @@ export class FileDisk implements Disk {
   }
 
   totalSpaceBytes(path: string): number {
-    const { blocks, bsize } = statfsSync(path);
-    return blocks * bsize;
+    return diskSpace(path).totalBytes;
   }
 
   usableSpaceBytes(path: string): number {
-    const { bavail, bsize } = statfsSync(path);
-    return bavail * bsize;
+    return diskSpace(path).usableBytes;
   }
 
   startChecks(logs: readonly UncheckedLog[], threadsMax: number): BatchChecks | null {
