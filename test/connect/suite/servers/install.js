@@ -1,12 +1,12 @@
 /**
  * Installs the servers of the suites from Debian or conda-forge.
  *
- *   SERVERS_CACHE   where conda-forge's packages are kept. Default: ~/.cache/odradek-connect, and for root
+ *   SERVERS_CACHE   where the packages are kept. Default: ~/.cache/odradek-connect, and for root
  *                        /var/cache/odradek-connect, because some servers must run as another user.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { homedir, machine } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram, root } from '../../../support/run.js';
 
@@ -42,11 +42,37 @@ export function installFromCondaForge(...packages) {
   return prefix;
 }
 
-/** Installs Debian packages. Returns false if this machine has no apt-get or this user is not root. */
+/** Installs Debian packages, as root or with sudo. Returns false if this machine has no apt-get. */
 export function installFromDebian(...packages) {
-  if (!isRoot || findProgram('apt-get') === undefined) return false;
+  if (findProgram('apt-get') === undefined) return false;
   run('bash', [join(root, 'test/support/debian.sh'), ...packages]);
   return true;
+}
+
+/**
+ * Unpacks Debian packages and the dependencies that this machine lacks, unless an earlier run did, and returns their `usr`.
+ * Unlike an installation, this needs no root, starts no system-wide server, and removes no conflicting package.
+ */
+export function unpackFromDebian(name, ...packages) {
+  const prefix = join(cacheDirectory, name);
+  const complete = join(prefix, '.complete');
+  if (existsSync(complete)) return join(prefix, 'usr');
+  if (findProgram('apt-get') === undefined) {
+    throw new Error(`cannot download ${name}: this machine has no apt-get`);
+  }
+  const work = join(prefix, 'apt');
+  const [lists, archives] = [join(work, 'lists'), join(work, 'archives')];
+  for (const folder of [lists, archives]) mkdirSync(join(folder, 'partial'), { recursive: true });
+  const settings = [`Dir::State::Lists=${lists}`, `Dir::Cache=${work}`, 'Debug::NoLocking=1'];
+  const apt = (...args) => run('apt-get', ['-qq', ...settings.map((it) => `-o${it}`), ...args]);
+  apt('update');
+  apt('install', '--download-only', '--reinstall', '--no-install-recommends', ...packages);
+  for (const file of readdirSync(archives).filter((it) => it.endsWith('.deb'))) {
+    run('dpkg', ['--extract', join(archives, file), prefix]);
+  }
+  rmSync(work, { recursive: true });
+  writeFileSync(complete, '');
+  return join(prefix, 'usr');
 }
 
 /** Returns the directory of PostgreSQL's programs, and installs them if necessary. */
@@ -54,20 +80,25 @@ export function postgresPrograms() {
   return findPostgres() ?? installPostgres();
 }
 
-/** Returns the path of `mysqld`, and installs it if necessary. */
+/** Returns the path of `mysqld`. conda-forge comes first: the machine's own may be older, or confined by AppArmor. */
 export function mysqlProgram() {
-  return findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
+  const own = findProgram('micromamba') === undefined ? findMysql() : undefined;
+  return own ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
 }
 
-/** Returns the paths of MariaDB's server and of its initialization script, and installs them if necessary. */
+/** Returns MariaDB's server and initialization script, with the options and variables that both need. */
 export function mariadbPrograms() {
-  const find = (name) =>
-    findProgram(name) ?? [join('/usr/sbin', name)].find((path) => existsSync(path));
-  if (find('mariadbd') === undefined)
-    installFromDebian('mariadb-server-core', 'mariadb-client-core');
-  const [server, initializer] = ['mariadbd', 'mariadb-install-db'].map(find);
-  if (server !== undefined && initializer !== undefined) return { server, initializer };
-  throw new Error('cannot install MariaDB: put mariadbd and mariadb-install-db on the PATH');
+  const [server, initializer] = ['mariadbd', 'mariadb-install-db'].map(findProgram);
+  if (server !== undefined && initializer !== undefined)
+    return { server, initializer, args: [], env: {} };
+  const usr = unpackFromDebian('mariadb', 'mariadb-server-core', 'mariadb-client-core');
+  const libraries = ['lib', '../lib'].map((it) => join(usr, it, `${machine()}-linux-gnu`));
+  return {
+    server: join(usr, 'sbin/mariadbd'),
+    initializer: join(usr, 'bin/mariadb-install-db'),
+    args: [`--basedir=${usr}`],
+    env: { LD_LIBRARY_PATH: libraries.join(':') },
+  };
 }
 
 /**
@@ -82,7 +113,7 @@ export function sqliteDriverProject(name = 'better-sqlite3', version = '12.11.1'
   const complete = join(project, '.complete');
   if (existsSync(complete)) return project;
   mkdirSync(project, { recursive: true });
-  writeFileSync(join(project, 'package.json'), '{}');
+  writeFileSync(join(project, 'package.json'), JSON.stringify({ allowScripts: { [name]: true } }));
   const env = { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
   run('npm', ['install', '--no-audit', '--no-fund', `${name}@${version}`], {
     cwd: project,

@@ -17,13 +17,15 @@ export async function startMysql({
   isMariadb = false,
   args = ['--skip-log-bin'],
 }: MysqlOptions = {}): Promise<DatabaseServer> {
-  const mysqld = isMariadb ? mariadbPrograms().server : mysqlProgram();
+  const mariadb = isMariadb ? mariadbPrograms() : null;
+  const mysqld = mariadb?.server ?? mysqlProgram();
+  const env = mariadb?.env ?? {};
   const server = new ServerProcess('mysql');
   const login = { port: await freePort(), user: 'root', password: 'test-password' };
   const inDirectory = (name: string): string => join(server.directory, name);
   const common = [
     ...['--no-defaults', `--datadir=${inDirectory('data')}`, ...(isRoot ? ['--user=root'] : [])],
-    ...['--performance-schema=OFF', '--innodb-doublewrite=OFF'],
+    ...['--performance-schema=OFF', '--innodb-doublewrite=OFF', ...(mariadb?.args ?? [])],
   ];
   const charset = isMariadb ? ' charset utf8mb4' : '';
   const script = inDirectory('init.sql');
@@ -31,9 +33,9 @@ export async function startMysql({
     script,
     `flush privileges;\nalter user root@localhost identified by '${login.password}';\ncreate database test${charset};\n`,
   );
-  if (isMariadb) {
+  if (mariadb !== null) {
     const options = ['--skip-test-db', '--auth-root-authentication-method=normal'];
-    server.run(mariadbPrograms().initializer, [...common, ...options, `--extra-file=${script}`]);
+    server.run(mariadb.initializer, [...common, ...options, `--extra-file=${script}`], env);
   } else {
     server.run(mysqld, [
       ...common,
@@ -64,6 +66,7 @@ export async function startMysql({
   const start = (): Promise<void> =>
     server.start({
       command: mysqld,
+      env,
       args: [
         ...common,
         ...[

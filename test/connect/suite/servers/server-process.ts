@@ -27,6 +27,8 @@ type Launch = {
 /** A server's directory and process. `stop` keeps the directory, so that `start` can simulate the end of an outage. */
 export class ServerProcess {
   readonly directory: string;
+  /** The end of what the server has printed. */
+  output = '';
   private readonly user: { uid?: number; gid?: number };
   private running: { child: ChildProcess; kill(): void } | null = null;
 
@@ -38,9 +40,12 @@ export class ServerProcess {
   }
 
   /** Runs a set-up command, such as `initdb`, to its end as the server's user. */
-  run(command: string, args: readonly string[]): void {
+  run(command: string, args: readonly string[], env: Launch['env'] = {}): void {
     const options = { ...this.user, cwd: this.directory, encoding: 'utf8' } as const;
-    const { error, status, stderr } = spawnSync(command, args, options);
+    const { error, status, stderr } = spawnSync(command, args, {
+      ...options,
+      env: { ...process.env, ...env },
+    });
     if (error !== undefined) throw error;
     if (status !== 0) throw new Error(`${command} failed: ${stderr.trim()}`);
   }
@@ -56,9 +61,8 @@ export class ServerProcess {
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    let output = '';
     const keep = (text: unknown): void => {
-      output = `${output}${text}`.slice(-OUTPUT_KEPT);
+      this.output = `${this.output}${text}`.slice(-OUTPUT_KEPT);
     };
     child.on('error', keep);
     for (const stream of [child.stdout, child.stderr]) stream.on('data', keep);
@@ -81,8 +85,12 @@ export class ServerProcess {
       await until(() => `${command} (${lastError})`, START_TIMEOUT_MS, isUp, 50);
     } catch (cause) {
       await this.close();
-      throw new Error(`${command} did not start:\n${output}`, { cause });
+      throw new Error(`${command} did not start:\n${this.output}`, { cause });
     }
+  }
+
+  get pid(): number {
+    return this.running!.child.pid!;
   }
 
   async stop(): Promise<void> {
