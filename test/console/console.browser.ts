@@ -16,6 +16,7 @@ import {
   startShop,
   startStuckClients,
 } from './sample-workload.ts';
+import { startHungConsumer } from './troubled-clients.ts';
 
 const EVIL = '<img src=x onerror="window.isHacked=true">';
 
@@ -23,6 +24,15 @@ const EVIL = '<img src=x onerror="window.isHacked=true">';
 const NAMELESS = `[...document.querySelectorAll('a, button, input, select, textarea')]
   .filter((it) => (it.labels?.[0]?.querySelector('span') ?? it).textContent.trim() === '')
   .map((it) => it.outerHTML)`;
+
+/** A script that lists the words of the first name in a table that span several lines. */
+const BROKEN_WORDS = `[...document.querySelector('td.name a').childNodes].flatMap((node) =>
+  [...node.textContent.matchAll(/[a-z]+/g)].flatMap(({ 0: word, index }) => {
+    const range = new Range();
+    range.setStart(node, index);
+    range.setEnd(node, index + word.length);
+    return range.getClientRects().length > 1 ? [word] : [];
+  }))`;
 
 let broker: Broker;
 let browser: Browser;
@@ -212,6 +222,72 @@ it('explains why clients are stuck', async () => {
   for (const reason of reasons) await page.getByText(reason).first().waitFor();
   await ui.review('why');
   await stuck.stop();
+});
+
+it.each(['overview', 'topics', 'groups'])(
+  'says that the page %s is loading until its data arrives',
+  async (path) => {
+    let release = (): void => {};
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    await page.goto('about:blank');
+    await page.route('**/console/api/**', (route) => released.then(() => route.continue()));
+    const loading = page.getByRole('status').filter({ hasText: 'Loading' });
+    try {
+      await ui.open(path);
+      await page.locator('h1').waitFor();
+      expect(await loading.count()).toBe(1);
+      await ui.review(`loading-${path}`);
+      release();
+      await page.locator('main .table').first().waitFor();
+      expect(await loading.count()).toBe(0);
+    } finally {
+      // The page keeps polling, so a request may be in its handler.
+      await page.unrouteAll({ behavior: 'ignoreErrors' });
+    }
+  },
+);
+
+it("wraps a topic's name only between its words", async () => {
+  const topic = 'warehouse.replenishment_notifications.internationalshipments';
+  await runCommand(['produce', topic, 'one', '-b', broker.bootstrapServers]);
+  const consumer = await startHungConsumer(broker, 'replenishment', topic);
+  try {
+    await ui.open('groups/replenishment');
+    await ui.row(/^warehouse.* replenishment-1-/).waitFor();
+    await ui.review('long-name');
+    for (const size of [NARROW, WIDE]) {
+      await page.setViewportSize(size);
+      expect(await page.evaluate(BROKEN_WORDS)).toEqual([]);
+    }
+  } finally {
+    await consumer.stop();
+  }
+});
+
+it('shows one sentence for a group that is stuck in three partitions, and the others on request', async () => {
+  const reasons = [0, 1, 2].map((partition) => ({
+    cause: 'stuckRecord',
+    sentence: `archive is stuck at offset 7 of orders-${partition}`,
+    record: { topic: 'orders', partition, offset: 7 },
+  }));
+  const findings = [{ kind: 'group', name: 'archive', sentence: '', about: [], reasons }];
+  const json = { findings, count: 1, gaps: [] };
+  await page.route('**/console/api/findings*', (route) => route.fulfill({ json }));
+  try {
+    await ui.open('groups/archive');
+    const sentences = page.locator('.why p:visible');
+    await sentences.first().waitFor();
+    expect(await sentences.count()).toBe(1);
+    await page.getByText('2 more with the same cause').click();
+    expect(await sentences.count()).toBe(3);
+    expect(await sentences.last().getByRole('link').getAttribute('href')).toMatch(
+      /at=7&partition=2$/,
+    );
+  } finally {
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  }
 });
 
 it('shows each cluster table', async () => {

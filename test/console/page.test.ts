@@ -13,6 +13,7 @@ import {
   lagOfTopics,
   lineOf,
 } from '../../src/console/page/groups/lag-history.ts';
+import { foldReasons } from '../../src/console/page/health/fold-reasons.ts';
 import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
 import { nextPollDelayMs } from '../../src/console/page/poll-delay.ts';
 import { Rates } from '../../src/console/page/rates.ts';
@@ -223,4 +224,11 @@ it("orders the flow so that its lines do not cross, and gives each topic the who
     ['orders', null],
   ]);
   expect(readers.map(({ name }) => name)).toEqual(['stats', 'billing', 'archive']);
+});
+
+it('folds the reasons of several partitions by cause, and keeps separate problems apart', () => {
+  const causes = ['stuckRecord', 'denied', 'noLeader', 'stuckRecord', 'denied'] as const;
+  const folded = foldReasons(causes.map((cause, i) => ({ cause, sentence: `${i}` })));
+  const sentences = folded.map(({ first, others }) => [first, ...others].map((it) => it.sentence));
+  expect(sentences).toEqual([['0', '3'], ['1'], ['2'], ['4']]);
 });

@@ -1,12 +1,32 @@
 /** The components that all pages share. */
 import type { ComponentChildren, JSX } from 'preact';
 import type { ColumnKind } from '../api-types.ts';
+import type { LoadState } from './use-polling.ts';
 
 export function ErrorMessage({ text }: { readonly text: string | null }): JSX.Element | null {
   return text === null ? null : (
     <p class="problem" role="alert">
       {text}
     </p>
+  );
+}
+
+type LoadStatusProps = Pick<LoadState<unknown>, 'answer' | 'problem'>;
+
+/** Shows the error of a load, or that its first result has not arrived yet. */
+export function LoadStatus({ answer, problem }: LoadStatusProps): JSX.Element {
+  if (answer !== null || problem !== null) return <ErrorMessage text={problem} />;
+  return (
+    <p class="empty" role="status">
+      Loading …
+    </p>
+  );
+}
+
+/** Lets a name wrap between words that a dot or an underscore joins. Browsers do that only after a hyphen. */
+export function Name({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <>{text.split(/(?<=[._])(?=[a-z])/i).map((part, i) => [i > 0 && <wbr key={i} />, part])}</>
   );
 }
 
@@ -29,7 +49,9 @@ export function PageHeader({ title, up, facts, children }: PageHeaderProps): JSX
             {up.name}
           </a>
         )}
-        <h1>{title}</h1>
+        <h1>
+          <Name text={title} />
+        </h1>
         {facts !== undefined && <p class="facts">{facts}</p>}
       </div>
       <div class="buttons">{children}</div>

@@ -9,7 +9,15 @@ import type {
   Validation,
 } from '../../connect/config-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
-import { Checkbox, ErrorMessage, Field, PageHeader, Select, TextArea } from '../components.tsx';
+import {
+  Checkbox,
+  ErrorMessage,
+  Field,
+  LoadStatus,
+  PageHeader,
+  Select,
+  TextArea,
+} from '../components.tsx';
 import { formatCount } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
@@ -35,7 +43,7 @@ export function ConnectorForm({ name }: { readonly name: string | null }): JSX.E
   return (
     <>
       <PageHeader title={name === null ? 'New connector' : 'Edit the config'} up={up} />
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={initial} problem={problem} />
       {initial !== null && <Editor name={name} initial={initial} />}
     </>
   );

@@ -1,9 +1,11 @@
 /** Shows findings, each with a link to its subject and to the record at which it is stuck. */
-import type { JSX } from 'preact';
+import { Fragment, type JSX } from 'preact';
 import type { Finding, FindingList, FindingReason } from '../../monitor/overview-types.ts';
 import { get } from '../api-client.ts';
+import { Name } from '../components.tsx';
 import { linkTo } from '../location.ts';
 import { type LoadState, usePolling } from '../use-polling.ts';
+import { foldReasons } from './fold-reasons.ts';
 import { sentenceOf } from './notices.ts';
 
 const EVERY_MS = 2000;
@@ -45,23 +47,59 @@ export function Findings({ findings, isBrief = false }: Props): JSX.Element | nu
         <li key={`${i} ${kind} ${name}`} class={severityOf(reasons)}>
           <span class="subject">
             <small>{kind}</small>{' '}
-            <a href={kind === 'broker' ? linkTo('cluster') : linkTo(PAGES[kind], name)}>{name}</a>
+            <a href={kind === 'broker' ? linkTo('cluster') : linkTo(PAGES[kind], name)}>
+              <Name text={name} />
+            </a>
           </span>
           <div>
             {reasons.length === 0 && <p>{sentence}</p>}
-            {(isBrief ? reasons.slice(0, 1) : reasons).map((it) => (
-              <p key={it.sentence}>
-                <span>{it.sentence}</span>{' '}
-                {it.record !== undefined && <a href={linkToRecord(it.record)}>Show the record</a>}
-                {isBrief && reasons.length > 1 && (
-                  <a href={linkTo('why', name)}>{reasons.length - 1} more</a>
-                )}
-              </p>
-            ))}
+            <ReasonList name={name} reasons={reasons} isBrief={isBrief} />
           </div>
         </li>
       ))}
     </ul>
+  );
+}
+
+type ReasonListProps = Pick<Finding, 'name' | 'reasons'> & { readonly isBrief: boolean };
+
+function ReasonList({ name, reasons, isBrief }: ReasonListProps): JSX.Element {
+  const folded = foldReasons(reasons);
+  return (
+    <>
+      {(isBrief ? folded.slice(0, 1) : folded).map(({ first, others }, i) => (
+        // A sentence changes with each poll. As a key, it would close the details.
+        <Fragment key={`${i} ${first.cause}`}>
+          <p>
+            <Sentence {...first} />
+            {isBrief && folded.length > 1 && (
+              <a href={linkTo('why', name)}>{folded.length - 1} more</a>
+            )}
+          </p>
+          {others.length > 0 && (
+            <details>
+              <summary>{others.length} more with the same cause</summary>
+              {others.map((it) => (
+                <p key={it.sentence}>
+                  <Sentence {...it} />
+                </p>
+              ))}
+            </details>
+          )}
+        </Fragment>
+      ))}
+    </>
+  );
+}
+
+function Sentence({ sentence, record }: FindingReason): JSX.Element {
+  return (
+    <>
+      <span>
+        <Name text={sentence} />
+      </span>{' '}
+      {record !== undefined && <a href={linkToRecord(record)}>Show the record</a>}
+    </>
   );
 }
 

@@ -1,7 +1,7 @@
 /** A list with a search field, sortable columns and pages. All three are kept in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { ErrorMessage, Field, Table } from '../components.tsx';
+import { Field, LoadStatus, Table } from '../components.tsx';
 import { formatNumber } from '../format.ts';
 import { type Params, useParams } from '../location.ts';
 import { type LoadState, usePolling } from '../use-polling.ts';
@@ -115,7 +115,7 @@ export function ListView<Row>(props: ListViewProps<Row>): JSX.Element {
         </div>
         {answer !== null && <Pager label="Pages, top" params={params} {...answer} />}
       </div>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <Table
           label={label}

@@ -6,7 +6,7 @@ import type { JSX } from 'preact';
 import type { BrokerView, ClusterTable, ColumnKind } from '../../api-types.ts';
 import { ADD_BUTTONS } from '../access-forms.tsx';
 import { callApi, get, pathOf } from '../api-client.ts';
-import { ErrorMessage, PageHeader, Select, Table, Tabs } from '../components.tsx';
+import { LoadStatus, PageHeader, Select, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatDuration, formatNumber, formatSize } from '../format.ts';
@@ -54,7 +54,7 @@ function BrokerList(): JSX.Element {
   const { answer, problem } = useOverview();
   return (
     <>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && <Brokers {...answer} />}
     </>
   );
@@ -64,11 +64,11 @@ function BrokerConfigs(): JSX.Element {
   const params = useParams();
   const path = pathOf('broker', params.get('broker'));
   const { answer, problem, reload } = usePolling(path, () => get<BrokerView>(path), EVERY_MS);
-  if (answer === null) return <ErrorMessage text={problem} />;
+  if (answer === null) return <LoadStatus answer={answer} problem={problem} />;
   const { brokerId, brokerIds, configs } = answer;
   return (
     <>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       <ConfigTable
         path={pathOf('broker', String(brokerId))}
         brokerId={brokerId}
@@ -89,7 +89,7 @@ function BrokerConfigs(): JSX.Element {
 function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('sheet', name);
   const { answer, problem, reload } = usePolling(path, () => get<ClusterTable>(path), EVERY_MS);
-  if (answer === null) return <ErrorMessage text={problem} />;
+  if (answer === null) return <LoadStatus answer={answer} problem={problem} />;
   const { columns, count, rows, targets } = answer;
   const AddButton = ADD_BUTTONS[name];
   const kinds = Object.fromEntries(columns.map((it) => [it.name, it.kind]));
@@ -100,7 +100,7 @@ function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
           <AddButton whenDone={reload} />
         </div>
       )}
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       <Table
         label={name}
         columns={targets === undefined ? kinds : { ...kinds, Actions: 'text' }}

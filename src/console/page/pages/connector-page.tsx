@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
-import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { ErrorMessage, LoadStatus, PageHeader, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
@@ -49,7 +49,7 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
           </>
         )}
       </PageHeader>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       {answer !== null && (
         <>
           <Failures {...answer} />

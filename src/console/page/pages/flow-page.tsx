@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import type { FlowClient, FlowView } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { LoadStatus, PageHeader, Table } from '../components.tsx';
 import { HAS_BROKER } from '../features.ts';
 import { type Card, type FlowDiagram, type Line, layOutFlow } from '../flow-diagram.ts';
 import { formatNumber } from '../format.ts';
@@ -35,7 +35,7 @@ export function FlowPage(): JSX.Element {
             : 'The groups of the cluster, and the topics that they consume'
         }
       />
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <>
           <Drawing {...answer.picture} />

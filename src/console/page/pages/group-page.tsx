@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
 import type { InFlightView } from '../../monitor/overview-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
-import { ErrorMessage, Field, PageHeader, Select, Table } from '../components.tsx';
+import { Field, LoadStatus, Name, PageHeader, Select, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatCount, formatDuration, formatNumber } from '../format.ts';
 import { GroupState } from '../groups/group-state.tsx';
@@ -48,7 +48,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
         {answer !== null && <DeleteButton {...answer} />}
       </PageHeader>
       <Reasons name={name} />
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <>
           {lagOfGroup(answer) !== null && lagHistory.of(name).length > 0 && (
@@ -167,7 +167,9 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
       {progress.map((it) => (
         <tr key={`${it.topic}-${it.partition}`}>
           <td class="name">
-            <a href={linkTo('topics', it.topic)}>{it.topic}</a>
+            <a href={linkTo('topics', it.topic)}>
+              <Name text={it.topic} />
+            </a>
           </td>
           <td class="number">{it.partition}</td>
           <td class={it.lag ? 'number late' : 'number'}>
@@ -176,7 +178,9 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
           </td>
           <td class="number">{formatNumber(it.offset)}</td>
           <td class="number">{formatNumber(it.endOffset)}</td>
-          <td class="dim id">{it.memberId ?? 'unassigned'}</td>
+          <td class="dim id shortened" title={it.memberId ?? undefined}>
+            {it.memberId ?? 'unassigned'}
+          </td>
         </tr>
       ))}
     </Table>
@@ -199,7 +203,7 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
   return (
     <>
       <h2>In flight</h2>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       <Table
         label="In flight"
         columns={{
@@ -213,7 +217,9 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
       >
         {held.map(({ topic, partition, memberId, records, heldMs }) => (
           <tr key={`${topic}-${partition} ${memberId}`}>
-            <td class="name">{topic}</td>
+            <td class="name">
+              <Name text={topic} />
+            </td>
             <td class="number">{partition}</td>
             <td class="number">{formatNumber(records)}</td>
             <td class="number">{formatDuration(heldMs)}</td>
@@ -297,7 +303,7 @@ function Preview({ resetKey, load }: PreviewProps): JSX.Element {
   const { answer, problem } = usePolling(resetKey, load, EVERY_MS);
   return (
     <>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && problem === null && (
         <Table
           label="Preview"

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import type { GroupList, GroupSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { PageHeader } from '../components.tsx';
+import { Name, PageHeader } from '../components.tsx';
 import { formatNumber } from '../format.ts';
 import { GroupState } from '../groups/group-state.tsx';
 import { lagHistory, lagOfTopics } from '../groups/lag-history.ts';
@@ -95,7 +95,9 @@ function GroupRow(row: Row & { readonly hasTrend: boolean }): JSX.Element {
   return (
     <tr>
       <td class="name">
-        <a href={linkTo('groups', groupId)}>{groupId}</a>
+        <a href={linkTo('groups', groupId)}>
+          <Name text={groupId} />
+        </a>
       </td>
       <td>
         <GroupState state={state} stuckReason={stuckReason} />
@@ -110,7 +112,9 @@ function GroupRow(row: Row & { readonly hasTrend: boolean }): JSX.Element {
         {topics.map(({ topic }, i) => (
           <span key={topic}>
             {i > 0 && ', '}
-            <a href={linkTo('topics', topic)}>{topic}</a>
+            <a href={linkTo('topics', topic)}>
+              <Name text={topic} />
+            </a>
           </span>
         ))}
       </td>

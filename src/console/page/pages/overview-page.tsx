@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { BrokerSummary, HistoryPoint, Overview } from '../../monitor/overview-types.ts';
 import { get } from '../api-client.ts';
-import { ErrorMessage, PageHeader, State, Table } from '../components.tsx';
+import { LoadStatus, Name, PageHeader, State, Table } from '../components.tsx';
 import { formatCount, formatDuration, formatNumber, formatSize } from '../format.ts';
 import { GroupState } from '../groups/group-state.tsx';
 import type { Sample } from '../groups/lag-history.ts';
@@ -30,7 +30,7 @@ export function OverviewPage(): JSX.Element {
   return (
     <>
       <PageHeader title="Overview" />
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <>
           <Figures {...answer} />
@@ -220,7 +220,9 @@ function BusiestTopics({ busiestTopics }: Overview): JSX.Element {
         {busiestTopics.map(({ name, rate, sizeBytes }) => (
           <tr key={name}>
             <td class="name">
-              <a href={linkTo('topics', name)}>{name}</a>
+              <a href={linkTo('topics', name)}>
+                <Name text={name} />
+              </a>
             </td>
             <td class={rate > 0 ? 'number' : 'number dim'}>{formatNumber(rate)}</td>
             <td class="number">{formatSize(sizeBytes)}</td>
@@ -244,7 +246,9 @@ function LaggingGroups({ laggingGroups }: Overview): JSX.Element {
         {laggingGroups.map(({ groupId, state, lag }) => (
           <tr key={groupId}>
             <td class="name">
-              <a href={linkTo('groups', groupId)}>{groupId}</a>
+              <a href={linkTo('groups', groupId)}>
+                <Name text={groupId} />
+              </a>
             </td>
             <td>
               <GroupState state={state} stuckReason={stuckReasonOf(groupId)} />

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { PageHeader } from '../components.tsx';
+import { Name, PageHeader } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
 import { formatNumber } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
@@ -39,7 +39,9 @@ export function SchemasPage(): JSX.Element {
         row={({ subject, type, compatibility, version, id }) => (
           <tr key={subject}>
             <td class="name">
-              <a href={linkTo('schemas', subject)}>{subject}</a>
+              <a href={linkTo('schemas', subject)}>
+                <Name text={subject} />
+              </a>
             </td>
             <td>{SCHEMA_TYPE_NAMES[type]}</td>
             <td>{compatibility}</td>

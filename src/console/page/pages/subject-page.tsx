@@ -7,7 +7,7 @@ import {
   type SubjectView,
 } from '../../api-types.ts';
 import { get, pathOf } from '../api-client.ts';
-import { ErrorMessage, PageHeader, Select } from '../components.tsx';
+import { LoadStatus, Name, PageHeader, Select } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
 import { formatCount, formatTime } from '../format.ts';
 import { linkTo, type Params, useParams } from '../location.ts';
@@ -40,7 +40,7 @@ export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
       <PageHeader title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts}>
         {answer !== null && HAS_REGISTRY && <DeleteSchemaButton subject={name} whenDone={leave} />}
       </PageHeader>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && <Versions {...answer} params={params} whenDeleted={showLatest} />}
       {latest !== undefined && (
         <NextVersionForm
@@ -111,7 +111,10 @@ function References({ references }: SchemaVersionView): JSX.Element {
       {references.map(({ name, subject, version }, i) => (
         <span key={name}>
           {i === 0 ? '' : ', '}
-          <a href={linkTo('schemas', subject)}>{name}</a> (version {version})
+          <a href={linkTo('schemas', subject)}>
+            <Name text={name} />
+          </a>{' '}
+          (version {version})
         </span>
       ))}
     </p>
@@ -126,7 +129,7 @@ function Readers({ subject, newer, older }: ReadersProps): JSX.Element {
   const { answer, problem } = usePolling(path, () => get<SchemaComparison>(path), EVERY_MS);
   return (
     <>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <ul class="why">
           <CompatibilityResult

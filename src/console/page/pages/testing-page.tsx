@@ -4,8 +4,9 @@ import { useState } from 'preact/hooks';
 import { callApi, get } from '../api-client.ts';
 import {
   Checkbox,
-  ErrorMessage,
   Field,
+  LoadStatus,
+  Name,
   PageHeader,
   Table,
   Tabs,
@@ -77,7 +78,7 @@ function Faults(): JSX.Element {
       <div class="tools">
         <FaultButton whenDone={reload} />
       </div>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       <Table
         label="Faults"
         columns={{ Fault: 'text', Hits: 'number', Actions: 'text' }}
@@ -123,7 +124,7 @@ function Brokers(): JSX.Element {
   const [run, refusal] = useAction(reload);
   return (
     <>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       <Table
         label="Brokers"
         columns={{ Broker: 'text', Address: 'text', State: 'text', Actions: 'text' }}
@@ -174,7 +175,7 @@ function Clock(): JSX.Element {
   const advance = (duration: string): void => turn({ advance: duration, expireSessions });
   return (
     <>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       <p class="clock">{answer === null ? '' : formatTime(Date.parse(answer.now))}</p>
       <ToolForm onSend={() => advance(by)}>
         {STEPS.map(([duration, name]) => (
@@ -229,7 +230,7 @@ function Snapshots(): JSX.Element {
           Simulate power loss
         </button>
       </div>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       <Table
         label="Snapshots"
         columns={{ Snapshot: 'number', Time: 'text', Actions: 'text' }}
@@ -292,7 +293,7 @@ function Requests(): JSX.Element {
           Clear
         </button>
       </div>
-      <ErrorMessage text={refusal ?? problem} />
+      <LoadStatus answer={answer} problem={refusal ?? problem} />
       <Table
         label="Requests"
         columns={{ Time: 'text', Request: 'text', Client: 'text', Topics: 'text', Groups: 'text' }}
@@ -305,7 +306,9 @@ function Requests(): JSX.Element {
               {it.api} <small>{it.version}</small>
             </td>
             <td class="name">{it.clientId}</td>
-            <td class="name">{it.topics.map(({ topic }) => topic).join(', ')}</td>
+            <td class="name">
+              <Name text={it.topics.map(({ topic }) => topic).join(', ')} />
+            </td>
             <td class="name">{it.groups.join(', ')}</td>
           </tr>
         ))}

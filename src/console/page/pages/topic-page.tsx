@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { TopicPartitionView, TopicView } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
-import { ErrorMessage, Field, PageHeader, Table, Tabs } from '../components.tsx';
+import { Field, LoadStatus, PageHeader, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatCount, formatNumber } from '../format.ts';
@@ -40,7 +40,7 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
         tabs={TABS}
         linkOf={(it) => linkTo('topics', name, it)}
       />
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && tab === '' && (
         <RecordsView topic={name} partitions={answer.partitions.length} />
       )}

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
 import { callApi, get } from '../api-client.ts';
-import { Checkbox, Field, PageHeader, type Pair, PairFields, State } from '../components.tsx';
+import { Checkbox, Field, Name, PageHeader, type Pair, PairFields, State } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatNumber, formatSize } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
@@ -80,7 +80,9 @@ function TopicRow(topic: Row): JSX.Element {
   return (
     <tr class={topic.isInternal ? 'dim' : ''}>
       <td class="name">
-        <a href={linkTo('topics', topic.name)}>{topic.name}</a>
+        <a href={linkTo('topics', topic.name)}>
+          <Name text={topic.name} />
+        </a>
       </td>
       <td>
         <TopicState {...topic} />

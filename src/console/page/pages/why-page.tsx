@@ -1,7 +1,7 @@
 /** Shows why clients, groups, transactions and connectors are stuck, in the whole cluster. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ErrorMessage, Field, PageHeader, ToolForm } from '../components.tsx';
+import { Field, LoadStatus, PageHeader, ToolForm } from '../components.tsx';
 import { formatNumber } from '../format.ts';
 import { Findings, Gaps, useFindings } from '../health/findings.tsx';
 import { linkTo } from '../location.ts';
@@ -27,7 +27,7 @@ export function WhyPage({ name }: { readonly name: string | null }): JSX.Element
         />
         <button type="submit">Explain</button>
       </ToolForm>
-      <ErrorMessage text={problem} />
+      <LoadStatus answer={answer} problem={problem} />
       {answer !== null && (
         <>
           {answer.count === 0 && name === null && <p class="calm">No problems found.</p>}
