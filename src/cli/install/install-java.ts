@@ -1,14 +1,13 @@
 /** `odradek install` for Connect's Java plug-ins. */
-import {
-  ensureHostJars,
-  installedPluginsDirectory,
-  installPlugin,
-} from '../../platform/java/connect-jars.ts';
+
+import { prepareHost } from '../../connect/java/prepare-host.ts';
+import { installedPluginsDirectory, installPlugin } from '../../platform/java/connect-jars.ts';
 import { parseCoordinates } from '../../platform/java/maven.ts';
+import { cacheDirectory } from '../../platform/optional-package.ts';
 import { printLine, printNote } from '../output.ts';
 
 /**
- * Installs the plug-ins and the host's jars, so that the worker needs neither Maven nor a network.
+ * Installs the plug-ins and the Java host, so that the worker needs neither Maven nor a network.
  *
  * @param plugins Each has the coordinates of one plug-in's artifacts, separated by commas.
  */
@@ -25,5 +24,6 @@ export async function installJava(
     const directory = await installPlugin(artifacts, parent, environment, options);
     printLine(`installed ${artifacts.join(',')} in ${directory}`);
   }
-  printLine(`installed java-host in ${await ensureHostJars(environment, options)}`);
+  await prepareHost(environment, printNote);
+  printLine(`installed java-host in ${cacheDirectory(environment)}`);
 }

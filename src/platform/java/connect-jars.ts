@@ -32,6 +32,12 @@ const PROVIDED = [
   'org.apache.kafka:connect-runtime',
   'org.slf4j:slf4j-api',
 ];
+/**
+ * The converters of these groups exchange Jackson's objects with the worker's JsonConverter, and fail with a Jackson of
+ * their own. Debezium's own archives omit it too.
+ */
+const SHARING_JACKSON = ['io.debezium', 'io.apicurio'];
+const JACKSON = 'com.fasterxml.jackson.core:*';
 
 /**
  * Returns the directory of the Java host's jars, and downloads them if the cache lacks them.
@@ -76,7 +82,8 @@ async function ensureCached(
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     throw new UserError(
-      `${error.message}. ODRADEK_CACHE can name another cache, such as one that "odradek install java-host" has filled on another machine`,
+      `${error.message}. ODRADEK_CACHE can name another cache, ` +
+        'such as one that "odradek install java-host" has filled on another machine',
     );
   }
   return path;
@@ -108,7 +115,8 @@ export async function installPlugin(
       `cannot install ${title}: it would delete ${join(path, foreign)}, which Odradek did not install. Move that file away first`,
     );
   }
-  const dependencies = artifacts.map((coordinates) => ({ coordinates, exclusions: PROVIDED }));
+  const exclusions = SHARING_JACKSON.includes(groupId) ? [...PROVIDED, JACKSON] : PROVIDED;
+  const dependencies = artifacts.map((coordinates) => ({ coordinates, exclusions }));
   await installJars({ title, path, dependencies }, environment, options);
   return path;
 }

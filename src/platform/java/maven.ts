@@ -144,6 +144,6 @@ function reasonOf(output: string, ending: string): string {
     return errors.join(' ').replace(preamble, '').trim();
   }
   if (/JAVA_HOME|Java Runtime/.test(output))
-    return 'Maven finds no Java. Install Java 17 or newer, for example with "apt-get install default-jre-headless", or correct JAVA_HOME';
+    return 'Maven finds no Java. Install Java 17 or newer ("apt-get install default-jre-headless"), or correct JAVA_HOME';
   return `mvn ended with ${ending}. ${output.trim().split(/\r?\n/).slice(-5).join(' ')}`.trim();
 }

@@ -1,0 +1,42 @@
+/** Installs Java plug-ins with `odradek install`, into directories that outlive a run. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { CONNECT_KAFKA } from '../../../support/kafka-releases.js';
+import { findProgram, root } from '../../../support/run.js';
+import { cacheDirectory, installFromDebian } from '../servers/install.js';
+
+export const ODRADEK: string = join(root, 'bin', 'odradek.js');
+/** Keeps the user's own plug-ins out of the tests. */
+export const CACHE: Record<string, string> = { ODRADEK_CACHE: join(cacheDirectory, 'java-cache') };
+export const QUICK_JVM: string[] = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+
+type Name = 'file-stream' | 'mongodb' | 'debezium-mongodb' | 'jms' | 'activemq-server';
+
+const COORDINATES: Record<Name, string[]> = {
+  'file-stream': [`org.apache.kafka:connect-file:${CONNECT_KAFKA}`],
+  mongodb: ['org.mongodb.kafka:mongo-kafka-connect:2.0.1'],
+  'debezium-mongodb': ['io.debezium:debezium-connector-mongodb:3.6.1.Final'],
+  jms: [
+    'org.apache.camel.kafkaconnector:camel-kafka-connector:0.11.0',
+    'org.apache.camel:camel-sjms2:3.11.1',
+    'org.apache.activemq:activemq-client:5.16.7',
+  ],
+  'activemq-server': [
+    'org.apache.activemq:activemq-broker:6.3.3',
+    'org.apache.activemq:activemq-stomp:6.3.3',
+    'org.slf4j:slf4j-api:2.0.17',
+  ],
+};
+
+export function installMaven(): void {
+  if (findProgram('mvn') === undefined) installFromDebian('default-jdk-headless', 'maven');
+}
+
+/** Returns an entry for `plugin.path` that has only this plug-in. */
+export function installPlugin(name: Name): string {
+  installMaven();
+  const directory = join(cacheDirectory, 'java-plugins', name);
+  const args = [ODRADEK, 'install', COORDINATES[name].join(','), '--plugin-dir', directory];
+  execFileSync(process.execPath, args, { env: { ...process.env, ...CACHE }, stdio: 'pipe' });
+  return directory;
+}
