@@ -68,6 +68,9 @@ export class ConnectSimulation {
   private readonly statusLog: LogEntry[] = [];
   private readonly members: Map<SimWorker, Subscription | null> = new Map();
   private readonly epochByTask: Map<string, number> = new Map();
+  /** The requests of Java connectors' instances for new task configs that no `configure` effect has followed yet. */
+  private reconfigurations: { core: WorkerCore; connector: string; run: number }[] = [];
+  private readonly failedInstances: Set<string> = new Set();
   private generation = 0;
   private isRebalancing = false;
   private hasFaults = true;
@@ -79,17 +82,22 @@ export class ConnectSimulation {
     this.isExactlyOnce = seed % 2 === 0;
   }
 
-  run(steps: number): void {
+  run(steps: number, { hasInstances = false } = {}): void {
     for (let count = 0; count < 3; count++) this.startWorker();
     for (let step = 0; step < steps; step++) {
       if (this.prng.chance(0.01)) this.injectFault();
       if (this.prng.chance(0.02)) this.sendRequest();
+      if (hasInstances && this.prng.chance(0.02)) this.callFromInstance();
       const worker = this.pick(this.workers);
       if (!worker.isFrozen) this.step(worker, this.prng.below(5));
       this.checkSafety();
     }
     this.settle();
     this.checkResult();
+    for (const { core, connector, run } of this.reconfigurations) {
+      if (this.workers.some((it) => it.core === core))
+        assert.notEqual(core.connectors.runOf(connector), run, `${connector} was not reconfigured`);
+    }
     if (this.workers.some(({ core }) => core.unsettled.connectors.size > 0))
       throw new Error('an idle worker still examines a connector');
   }
@@ -130,6 +138,21 @@ export class ConnectSimulation {
     if (fault === 4 || fault === 5) for (const frozen of this.workers) frozen.isFrozen = false;
     if (fault === 6) this.compact();
     if (fault === 7) for (const [id, task] of worker.tasks) this.report(worker, id, task, 'failed');
+  }
+
+  private callFromInstance(): void {
+    const { core } = this.pick(this.workers);
+    const connector = this.pick(NAMES);
+    const run = core.connectors.runOf(connector);
+    if (run === null) return;
+    if (this.prng.chance(0.8)) {
+      core.connectors.onReconfigure(connector, run);
+      this.reconfigurations.push({ core, connector, run });
+    } else {
+      core.connectors.onInstanceFailed(connector, run, 'trace');
+      assert.equal(core.connectors.runOf(connector), null, 'a failed instance keeps running');
+      this.failedInstances.add(connector);
+    }
   }
 
   private expel(worker: SimWorker): void {
@@ -279,6 +302,10 @@ export class ConnectSimulation {
 
   private runEffect(worker: SimWorker, effect: Effect): void {
     const { core, pending, tasks } = worker;
+    if (effect.type === 'configure')
+      this.reconfigurations = this.reconfigurations.filter(
+        (it) => it.core !== core || it.connector !== effect.connector,
+      );
     if (effect.type === 'start-task') this.startTask(worker, effect);
     else if (effect.type === 'stop-task') {
       tasks.get(effect.id)!.isStopping = true;
@@ -394,6 +421,10 @@ export class ConnectSimulation {
   /** Ends the faults, and runs until the workers have nothing left to do. */
   private settle(): void {
     this.hasFaults = false;
+    for (const connector of this.failedInstances)
+      this.configLog.push(
+        encodeConfigRecord({ type: 'restart', connector, includeTasks: false, onlyFailed: true }),
+      );
     for (const worker of this.workers) worker.isFrozen = false;
     for (let round = 0, quiet = 0; quiet < 5; round++) {
       assert(round < SETTLE_ROUNDS_MAX, 'the workers do not settle');
