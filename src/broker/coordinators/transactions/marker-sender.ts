@@ -107,7 +107,14 @@ export class MarkerSender {
           `${topic}-${partition} rejected the transaction marker of transactional id ` +
             `${send.transactionalId}: ${errorName(errorCode)}`,
         );
-        this.ports.markerDone(send, topic, partition, 'fenced');
+        // A partition with a higher producer epoch has ended this transaction, so the coordinator's log was rolled back. Unlike
+        // Kafka's, the coordinator goes on, or the transaction would stay prepared forever. A deposed one cannot commit that.
+        this.ports.markerDone(
+          send,
+          topic,
+          partition,
+          errorCode === ErrorCode.INVALID_PRODUCER_EPOCH ? 'written' : 'fenced',
+        );
         return;
       default:
         // UNKNOWN_SERVER_ERROR also stands for a lost response.

@@ -76,7 +76,7 @@ export function onMarkerDone(d: Decision, command: MarkerDone): void {
   if (outstanding.producerId !== command.producerId) return;
   if (outstanding.producerEpoch !== command.producerEpoch) return;
   if (command.outcome === 'fenced') {
-    // A newer coordinator or producer has taken over, so this coordinator must not complete the transaction.
+    // A newer coordinator has taken over, so this coordinator must not complete the transaction.
     d.soft.outstandingById.delete(transactionalId);
     return;
   }

@@ -356,6 +356,17 @@ it.each(['continues', 'restarts'])(
   },
 );
 
+it('a rolled-back coordinator completes a transaction that its partition has left behind', () => {
+  const bench = new Bench(2, REMOTE);
+  bench.transact('a', true);
+  bench.transact('b', true);
+  bench.bounce(3, { [STATE]: 4 });
+  bench.cluster.runFor(2000);
+  const { transactionStates } = requestNode(bench.cluster, 3, 'ListTransactions', 1, {});
+  expect(transactionStates.map((it) => it.transactionState)).toEqual(['CompleteCommit']);
+  expect(bench.read()).toEqual(['a', 'b']);
+});
+
 it('a producer of version 2 cannot continue a transaction that was aborted in doubt', () => {
   const bench = new Bench(2, REMOTE);
   bench.write('a');

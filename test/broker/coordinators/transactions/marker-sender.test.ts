@@ -162,7 +162,7 @@ describe('markers for other brokers', () => {
     // Results are matched by producer ID, in any order.
     cluster.sender.onReply(
       2,
-      answer([12, 1, ErrorCode.INVALID_PRODUCER_EPOCH], [11, 1, ErrorCode.NONE]),
+      answer([12, 1, ErrorCode.TRANSACTION_COORDINATOR_FENCED], [11, 1, ErrorCode.NONE]),
     );
     expect(cluster.take()).toEqual(['10 t-1 written', '11 t-1 written', '12 t-1 fenced']);
   });
