@@ -296,10 +296,14 @@ export class SegmentRepair {
     const isRecent =
       copy.baseOffset < log.loadedEndOffset &&
       log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;
-    if (!isRecent && !old.some(({ soundness }) => soundness.wasReplayedDamaged)) return;
+    const wasSkipped = old.some(({ soundness }) => soundness.wasReplayedDamaged);
+    if (!isRecent && !wasSkipped) return;
     // Everything that was derived from the producer state may lack the repaired batches.
     log.snapshots.removeOutside(-1, copy.baseOffset);
-    reloadProducers(log, log.store.wallMs);
+    // A reload would forget the batches of later damage, so a mere precaution waits for that repair.
+    const damaged = log.missing.damageFrom(report.bounds.endOffset).at(-1)?.segment;
+    if (wasSkipped || damaged === undefined) reloadProducers(log, log.store.wallMs);
+    else damaged.soundness.wasReplayedDamaged = true;
     log.producers.onHighWatermark(log.highWatermark);
     for (const later of log.segments.between(report.bounds.endOffset, Infinity)) {
       if (later.soundness.hasTransactions) later.soundness.isChecked = false;

@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
 import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
+import { verifySegmentSync } from '../../../../src/broker/log/soundness/verify-segment.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
@@ -186,6 +187,24 @@ describe('a repair', () => {
     cluster.runUntil(() => find('t').isrCount === 1, 'a smaller ISR');
     expect(find('unclean')).toMatchObject({ leaderId: 1, leaderEpoch });
     expect(cluster.node(1).sim.linesWith('Keeping the leadership')).not.toEqual([]);
+  });
+
+  it('a repair keeps the producer state of later batches that are still damaged', () => {
+    const cluster = filled(2, { 'odradek.read.trust.ms': '0', ...SCRUBBING });
+    cluster.stopCleanly(2);
+    cluster.restart(2);
+    cluster.start().awaitInSync();
+    const log = cluster.log(2);
+    log.roll(log.store.wallMs);
+    const { logEndOffset } = log;
+    cluster.append(9);
+    cluster.awaitInSync();
+    for (const nodeId of [1, 2]) cluster.flipAt(nodeId, logEndOffset);
+    cluster.flipAt(2, logEndOffset - 2);
+    for (const segment of log.segments.all) verifySegmentSync(log, segment);
+    cluster.runUntil(() => cluster.node(2).sim.broker.repairs.repairedRangeCount > 0, 'a repair');
+    expect(log.damage).toHaveLength(1);
+    expect(log.producers.find(9)?.lastDataOffset).toBe(logEndOffset + 1);
   });
 
   it('the producer state after a repair ignores a damaged header that no check has found yet', () => {
