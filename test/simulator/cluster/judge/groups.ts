@@ -1,5 +1,5 @@
 /** The promises of the group and share coordinators: committed offsets, assignments and acknowledgements last. */
-import { committedRecords } from './batches.ts';
+import { committedRecords, type StoredRecord } from './batches.ts';
 import type { Copy } from './disks.ts';
 import { isCommitted, OFFSETS, type Transaction, type Transactions } from './transactions.ts';
 import { type JudgeContext, Violation } from './violation.ts';
@@ -95,15 +95,18 @@ export class Groups {
 
   /** Excuses the commits that a partition of `__consumer_offsets` held before a fault, and has lost from this offset on. */
   onRewound(before: readonly Copy[], after: readonly Copy[], offset: number): void {
-    const tagsIn = (copies: readonly Copy[], endOffset: number): Set<string> =>
-      new Set(
-        copies
-          .flatMap(({ batches }) => committedRecords(batches))
-          .filter((record) => record.offset < endOffset)
-          .flatMap(({ value }) => value?.match(/<commit \d+>/) ?? []),
-      );
+    const tagsOf = (records: readonly StoredRecord[]): Set<string> =>
+      new Set(records.flatMap(({ value }) => value?.match(/<commit \d+>/) ?? []));
+    const committedIn = (copies: readonly Copy[]): StoredRecord[] =>
+      copies.flatMap(({ batches }) => committedRecords(batches));
     this.isWhole = false;
-    const [held, left] = [tagsIn(before, Infinity), tagsIn(after, offset)];
+    // A lost commit may belong to a transaction that is still open, and commits later.
+    const lost = before
+      .flatMap(({ batches }) => batches)
+      .flatMap(({ records }) => records)
+      .filter((it) => it.offset >= offset);
+    const held = tagsOf([...committedIn(before), ...lost]);
+    const left = tagsOf(committedIn(after).filter((it) => it.offset < offset));
     for (const commits of this.commits.values()) {
       if (!commits.some((it) => held.has(tagOf(it.offset)))) continue;
       for (const commit of commits) commit.isAcknowledged &&= left.has(tagOf(commit.offset));
