@@ -107,6 +107,8 @@ class LogLoader {
   private wasCompacted = false;
   private epochs: LeaderEpochs;
   private snapshots: ProducerSnapshots;
+  /** The offset of the newest producer snapshot before recovery, which removes it. */
+  private snapshotOffset = -1;
   private recoveryPoint: number;
   private checked: CheckedBatches | null;
   /** The log end offset after a clean shutdown, or -1 if there is no segment. */
@@ -177,11 +179,9 @@ class LogLoader {
     if (names.includes(LEADER_EPOCH_FILE)) this.loadEpochs();
     this.missing.load(names, store.logger);
     this.deletedEndOffset = Math.max(this.deletedEndOffset, ...offsetsOf('.checkpoint'));
-    this.snapshots = new ProducerSnapshots(
-      store.disk,
-      request.directory,
-      offsetsOf(SNAPSHOT_SUFFIX),
-    );
+    const snapshotOffsets = offsetsOf(SNAPSHOT_SUFFIX);
+    this.snapshots = new ProducerSnapshots(store.disk, request.directory, snapshotOffsets);
+    this.snapshotOffset = this.snapshots.newestOffset;
     this.loadSegments(files);
   }
 
@@ -414,7 +414,7 @@ class LogLoader {
       writer,
       flushedEndOffset,
       cleanEndOffset: isClean ? recoveryPoint : 0,
-      checkpointedOffsets: [recoveryPoint, highWatermark],
+      checkpointedOffsets: [recoveryPoint, highWatermark, this.snapshotOffset],
       excuseFor: (range, hasGaps) => {
         const excuse = missing.excuseFor(
           context,

@@ -21,7 +21,7 @@ export type Evidence = Pick<HoleFacts, 'log' | 'writer'> & {
   readonly flushedEndOffset: number;
   /** The log end offset that a clean shutdown has recorded, or 0. */
   readonly cleanEndOffset: number;
-  /** The checkpointed recovery point and high watermark. */
+  /** The checkpointed recovery point and high watermark, and the offset of the newest producer snapshot. */
   readonly checkpointedOffsets: readonly number[];
   /** `hasGaps` means that there are gaps between the segment's sound batches. */
   excuseFor(range: OffsetRange, hasGaps: boolean): HoleFacts['excuse'];

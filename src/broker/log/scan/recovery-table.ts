@@ -106,7 +106,7 @@ export const RECOVERY_TABLE: readonly Row[] = [
 
   // The last batch of the log follows offset 3, but says that it begins at 28.
   ['partition', 'none',      OPEN,        '*',     PROVEN,      '*',     '*',       'harmless'],
-  ['partition', 'none',      'confirmed', '*',     UNPROVEN,    '*',     '*',       'harmless'],
+  ['partition', 'none',      'confirmed', '*',     UNPROVEN,    '*',     '*',       'assumed'],
   ['partition', 'none',      'refuted',   '*',     UNPROVEN,    '*',     '*',       'damaged'],
   ['partition', 'none',      DOUBTED,     '*',     'otherGaps', '*',     'own',     'harmless'],
   ['partition', 'none',      DOUBTED,     '*',     'otherGaps', '*',     'foreign', 'assumed'],

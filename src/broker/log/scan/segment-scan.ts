@@ -138,7 +138,7 @@ export class SegmentScan {
   private *step(): Task {
     const { window, order, positionBytes } = this;
     const expected = yield* this.offsetAt(positionBytes);
-    const isMoved = !order.hasGaps && (yield* this.looksMoved(expected));
+    const end = expected < Infinity ? yield* this.surveyRun(expected) : null;
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
       const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
@@ -159,8 +159,8 @@ export class SegmentScan {
       const next = hasNext ? nextHeaderAt(buffer, nextAt) : null;
       const at = window.at(positionBytes);
       const disorder = order.findFault(buffer, at, next);
-      const isClear = disorder !== null && !(isMoved && disorder.includesNext);
-      const fault = isClear ? disorder : (this.doubtGap(at, expected, next, isMoved) ?? disorder);
+      const isClear = disorder !== null && !disorder.includesNext;
+      const fault = isClear ? disorder : (this.doubtGap(at, expected, end) ?? disorder);
       if (fault !== null) {
         const isNextIntact = fault.includesNext && (yield* this.loadBatch(endBytes)) === null;
         const nextBytes = isNextIntact ? batchSizeBytes(window.buffer, window.at(endBytes)) : 0;
@@ -171,45 +171,34 @@ export class SegmentScan {
     this.accept(window.buffer, window.at(positionBytes));
   }
 
-  /** After offset 3, batches 20 and 21 look moved if 6 follows, or if they end the log and no checkpoint reaches them. */
-  private *looksMoved(expected: number): Task<boolean> {
-    const { endOffset, evidence } = this.bounds;
-    const reached = Math.max(...evidence.checkpointedOffsets);
-    let isUnproved = endOffset === Infinity;
-    for (let count = 0, at = this.positionBytes; count <= MOVED_BATCHES_MAX; count++) {
+  /**
+   * Tells what supports the base offset of the next batch, if it may have moved. After offset 3, the batches 20 and 21 may have
+   * moved if 6 follows them, or if they end the log. A checkpoint at 22 then confirms them, and one at 6 refutes them.
+   */
+  private *surveyRun(expected: number): Task<HoleFacts['end'] | null> {
+    const { checkpointedOffsets } = this.bounds.evidence;
+    const countMax = this.order.hasGaps ? 1 : MOVED_BATCHES_MAX;
+    const claimedEnds: number[] = [];
+    for (let at = this.positionBytes; ; ) {
       const header = yield* this.bytesAt(at, HEADER_SIZE_BYTES);
-      if (header.length === 0 || findHeaderFault(header, 0, Infinity) !== null) return isUnproved;
-      if (baseOffset(header, 0) <= expected) return count > 0 && baseOffset(header, 0) === expected;
-      isUnproved &&= reached <= baseOffset(header, 0);
+      if (header.length === 0 || findHeaderFault(header, 0, Infinity) !== null) break;
+      if (baseOffset(header, 0) === expected) return 'claimed';
+      if (claimedEnds.push(lastOffset(header, 0) + 1) > countMax) return null;
       expected += lastOffset(header, 0) + 1 - baseOffset(header, 0);
       at += batchSizeBytes(header, 0);
     }
-    return false;
+    if (this.bounds.endOffset < Infinity) return null;
+    if (checkpointedOffsets.includes(claimedEnds.at(-1)!)) return 'confirmed';
+    if (Math.max(...checkpointedOffsets) === expected) return 'refuted';
+    return claimedEnds.some((it) => checkpointedOffsets.includes(it)) ? 'confirmed' : 'claimed';
   }
 
   /** A single batch with a wrong base offset overlaps the next batch or segment. Several, or the log's last, only leave gaps. */
-  private doubtGap(
-    at: number,
-    expected: number,
-    next: NextHeader | null,
-    isMoved: boolean,
-  ): OrderFault | null {
-    const { order, bounds, window } = this;
-    const { evidence } = bounds;
-    const claimed = baseOffset(window.buffer, at);
-    const endOffset = lastOffset(window.buffer, at) + 1;
-    if (claimed <= expected || (next !== null && order.hasGaps)) return null;
-    // Offsets 7, 40, 77 can be a compacted log, but hardly one whose checkpoint is 10.
-    const skipsCheckpoint = evidence.checkpointedOffsets.some(
-      (it) => expected < it && it < claimed,
-    );
-    const isLone = next === null || (next.baseOffset !== endOffset && skipsCheckpoint);
-    if (!isMoved && !(isLone && bounds.endOffset === Infinity)) return null;
-    let end: HoleFacts['end'] = 'claimed';
-    if (evidence.checkpointedOffsets.includes(endOffset)) end = 'confirmed';
-    else if (evidence.checkpointedOffsets.includes(endOffset - claimed + expected)) end = 'refuted';
+  private doubtGap(at: number, expected: number, end: HoleFacts['end'] | null): OrderFault | null {
+    const claimed = baseOffset(this.window.buffer, at);
+    if (end === null || claimed <= expected) return null;
     const gap = { startOffset: expected, endOffset: claimed, bytes: 'none' } as const;
-    const facts = factsOf(gap, evidence, order.hasGaps);
+    const facts = factsOf(gap, this.bounds.evidence, this.order.hasGaps);
     if (this.maySkip(gap, judge({ ...facts, end }))) return null;
     return { reason: `it starts at offset ${claimed}, not at ${expected}`, includesNext: false };
   }

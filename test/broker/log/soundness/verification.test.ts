@@ -6,6 +6,7 @@ import { formatLines, formatWithChecksum } from '../../../../src/broker/log/chec
 import type { Log } from '../../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../../src/broker/log/manager/log-manager.ts';
 import type { LogManagerOptions } from '../../../../src/broker/log/manager/log-manager-options.ts';
+import { formatProducerSnapshot } from '../../../../src/broker/log/producers/producer-snapshot.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
 import {
@@ -53,7 +54,39 @@ const positionOf = (disk: MemoryDisk, batch: number): number =>
 const rangesOf = (log: Log): number[][] =>
   log.damage.map(({ range }) => [range.startOffset, range.endOffset]);
 
+function withBatchesAt(offsets: number[]): MemoryDisk {
+  const { disk } = written(offsets.length);
+  const content = Buffer.from(disk.readFile(`${FIRST}.log`)!);
+  for (const [i, at] of batchPositions(content).entries()) setBaseOffset(content, at, offsets[i]!);
+  disk.writeFileAtomic(`${FIRST}.log`, content, true);
+  return disk;
+}
+
 describe('recovery', () => {
+  it.each<[number[], number, number, number[][]]>([
+    [[0, 1, 5, 9, 10, 14], 15, 15, []],
+    [[0, 1, 5, 6, 7, 8], 3, 9, []],
+    [[0, 1, 20, 21], 4, 4, [[2, 4]]],
+  ])(
+    "Kafka's batches %j with the checkpoint %i end at %i, also after that checkpoint is lost",
+    (offsets, checkpoint, endOffset, damage) => {
+      const disk = withBatchesAt(offsets);
+      const path = '/data/replication-offset-checkpoint';
+      disk.writeFileAtomic(path, formatLines([`topic 0 ${checkpoint}`]), true);
+      const { log } = reopen(disk);
+      expect([log.logEndOffset, rangesOf(log)]).toEqual([endOffset, damage]);
+      disk.remove(path);
+      expect(reopen(disk).log.logEndOffset).toBe(endOffset);
+    },
+  );
+
+  it('the producer snapshot of a clean shutdown confirms the gaps of the last batches', () => {
+    const disk = withBatchesAt([0, 1, 5, 9]);
+    disk.writeFileAtomic(`${FIRST.slice(0, -2)}10.snapshot`, formatProducerSnapshot([]), true);
+    for (const { log } of [reopen(disk), reopen(disk)])
+      expect([log.logEndOffset, rangesOf(log)]).toEqual([10, []]);
+  });
+
   it('recovery keeps the batches after a flipped bit, and the damaged batch fails', () => {
     const { disk } = written(10);
     flipBits(disk, `${FIRST}.log`, positionOf(disk, 3) + 70, 1);
