@@ -34,7 +34,7 @@ import {
   findRemovedLogs,
   isMetadataRemoved,
 } from './storage/removed-metadata.ts';
-import { epochToClaim, recallShortLogs } from './storage/short-logs.ts';
+import { epochToClaim, recallShortLogs, saveShortLogs } from './storage/short-logs.ts';
 import {
   checkMetaProperties,
   METADATA_PARTITION_DIRECTORY,
@@ -100,8 +100,9 @@ export function openNode(
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
   const cleanBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
   logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
-  recallShortLogs(logs);
-  const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, logs.store.suspectedLosses, logger);
+  const losses = recallShortLogs(logs.store);
+  saveShortLogs(logs.store, losses);
+  const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, losses, logger);
   const metadataDirectory = logs.directories.find(({ path }) => path === storage.metadataLogDir);
   if (metadataDirectory !== undefined && metadataDirectory.error !== null) {
     throw new StorageError(

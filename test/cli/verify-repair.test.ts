@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Disk } from '../../src/broker/log/disk.ts';
+import { saveShortLogs } from '../../src/broker/storage/short-logs.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { repairFiles } from '../../src/cli/storage/repair.ts';
 import { verifyDirectory } from '../../src/cli/storage/verify.ts';
@@ -199,4 +200,20 @@ it('verify fails after a crash if damage has destroyed the checkpointed end of a
     exitCode: 1,
     output: expect.stringContaining('ends at offset 11 instead of 12'),
   });
+});
+
+it('verify fails for a loss that only the list of short logs still shows', async () => {
+  const sim = withSegments();
+  const { store, topicId } = sim.broker.logs.findLog('t', 0)!;
+  sim.stop();
+  const loss = { partition: 0, topicId, formerEndOffset: 20, highWatermark: 20, description: '' };
+  saveShortLogs(
+    store,
+    ['t', 'elsewhere'].map((topic) => ({ ...loss, topic })),
+  );
+  saveDisk(sim.disk);
+  const { exitCode, output } = await verify();
+  expect(exitCode).toBe(1);
+  expect(output).toContain('t-0 may still lack records below offset 20');
+  expect(output).not.toContain('elsewhere');
 });

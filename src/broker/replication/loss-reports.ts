@@ -8,8 +8,8 @@ import type { Cause } from '../core/why/explanation.ts';
 import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
 import { readTopicIds } from '../log/recovery/topic-id-checkpoint.ts';
-import type { SuspectedLoss } from '../log/state/log-store.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { ShortLog } from '../storage/short-logs.ts';
 import { isDirectoryReplaced, isFormerLog } from './leaderless/replaced-directory.ts';
 import type { Partition } from './partition.ts';
 
@@ -24,9 +24,6 @@ type Report = {
   readonly untilMs: number;
 };
 
-/** A loss, and the partition's leader epoch when the replica restarted with it. */
-type Suspicion = SuspectedLoss & { readonly leaderEpoch: number };
-
 export class LossReports {
   /** Whether startup has found an incomplete log of one of this broker's replicas. */
   hasSuspected = false;
@@ -37,7 +34,7 @@ export class LossReports {
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
   /** The losses that are neither reported nor repaired. */
-  private readonly suspicions: Map<Partition, Suspicion> = new Map();
+  private readonly suspicions: Map<Partition, Required<ShortLog>> = new Map();
   private areSuspicionsStored = false;
   /** The topic id checkpoint of each log directory, once a suspected loss has needed it. */
   private topicIdFiles: Map<string, Uuid>[] | null = null;
@@ -69,12 +66,12 @@ export class LossReports {
   }
 
   /** Takes a loss that startup has found. It may concern a deleted topic of the same name. */
-  suspect(partition: Partition, loss: SuspectedLoss): void {
-    const { topicId, formerEndOffset } = loss;
+  suspect(partition: Partition, loss: ShortLog): void {
+    const { topicId, formerEndOffset, leaderEpoch: storedEpoch = -1 } = loss;
     const topicIds = topicId === ZERO_UUID ? this.findFormerTopicIds(partition) : [topicId];
     if (topicIds.length > 0 && !topicIds.includes(partition.topicId)) return;
     this.hasSuspected ||= partition.hasReplicaHere;
-    const { leaderEpoch } = partition;
+    const leaderEpoch = storedEpoch < 0 ? partition.leaderEpoch : storedEpoch;
     const missing = partition.log?.missing;
     if (missing !== undefined && formerEndOffset >= missing.formerEndOffset) {
       missing.formerEndOffset = formerEndOffset;
@@ -84,7 +81,7 @@ export class LossReports {
   }
 
   /** Returns the losses that the next startup must know (`storage/short-logs.ts`), or null if the stored ones will do. */
-  takeUnresolved(): SuspectedLoss[] | null {
+  takeUnresolved(): ShortLog[] | null {
     if (this.areSuspicionsStored) return null;
     this.areSuspicionsStored = true;
     return [...this.suspicions.values()];
@@ -92,12 +89,7 @@ export class LossReports {
 
   /** Forgets the loss of a replica that has reported it, has caught up, or was removed. */
   resolve(partition: Partition): void {
-    const loss = this.suspicions.get(partition);
-    if (loss === undefined) return;
-    this.suspicions.delete(partition);
-    // Startup ignores the entry of a log that has regained its length, so each such replica needs no fsync of its own.
-    if (this.suspicions.size === 0 || (partition.log?.logEndOffset ?? 0) < loss.formerEndOffset)
-      this.areSuspicionsStored = false;
+    if (this.suspicions.delete(partition)) this.areSuspicionsStored = false;
   }
 
   /** A crash just after a topic's deletion leaves its offsets in the checkpoints, and no directory that has its id. */

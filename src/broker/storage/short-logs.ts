@@ -8,14 +8,18 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { parseLines, writeLines } from '../log/checkpoints.ts';
-import type { LogManager } from '../log/manager/log-manager.ts';
 import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
+
+/** `leaderEpoch` is the partition's when the replica first restarted with the loss. Only the metadata tells it. */
+export type ShortLog = SuspectedLoss & { readonly leaderEpoch?: number };
 
 const SHORT_LOG_FILE = 'short-log-checkpoint';
 
-/** Adds the unresolved losses of earlier runs to those that loading the logs has found, and stores them all. */
-export function recallShortLogs(logs: LogManager): void {
-  const { store } = logs;
+/** Adds the unresolved losses of earlier runs to those that loading the logs has found, and returns them all. */
+export function recallShortLogs(
+  store: LogStore,
+  isWanted: (loss: ShortLog) => boolean = () => true,
+): readonly ShortLog[] {
   const lines = new Set<string>();
   forEachFile(store, (path) => {
     const content = store.disk.readFile(path);
@@ -24,15 +28,12 @@ export function recallShortLogs(logs: LogManager): void {
     for (const line of stored ?? []) lines.add(line);
   });
   for (const loss of store.suspectedLosses) lines.delete(lineOf(loss));
-  for (const loss of [...lines].map(parseLine)) {
-    const endOffset = logs.findLog(loss.topic, loss.partition)?.logEndOffset ?? 0;
-    if (endOffset < loss.formerEndOffset) store.suspectedLosses.push(loss);
-  }
-  saveShortLogs(store, store.suspectedLosses);
+  for (const loss of [...lines].map(parseLine).filter(isWanted)) store.suspectedLosses.push(loss);
+  return store.suspectedLosses;
 }
 
 /** Replaces the list durably. An empty list has no file. */
-export function saveShortLogs(store: LogStore, losses: readonly SuspectedLoss[]): void {
+export function saveShortLogs(store: LogStore, losses: readonly ShortLog[]): void {
   const { disk } = store;
   const lines = losses.filter(({ formerEndOffset }) => formerEndOffset > 0).map(lineOf);
   forEachFile(store, (path, directory) => {
@@ -64,19 +65,20 @@ function forEachFile(store: LogStore, action: (path: string, directory: string) 
   }
 }
 
-function lineOf(loss: SuspectedLoss): string {
-  const { topic, partition, topicId, formerEndOffset, highWatermark } = loss;
-  return `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark}`;
+function lineOf(loss: ShortLog): string {
+  const { topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch = -1 } = loss;
+  return `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark} ${leaderEpoch}`;
 }
 
-function parseLine(line: string): SuspectedLoss {
-  const [topic, partition, topicId, formerEndOffset, highWatermark] = line.split(' ');
+function parseLine(line: string): ShortLog {
+  const [topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch] = line.split(' ');
   return {
     topic: topic!,
     partition: Number(partition),
     topicId: topicId as Uuid,
     formerEndOffset: Number(formerEndOffset),
     highWatermark: Number(highWatermark),
-    description: `${topic}-${partition} still lacks records below offset ${formerEndOffset}`,
+    leaderEpoch: Number(leaderEpoch),
+    description: `${topic}-${partition} may still lack records below offset ${formerEndOffset}`,
   };
 }

@@ -24,7 +24,7 @@ import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
 import { checkMetadata, findUnsupported, problemsOf } from '../../broker/storage/metadata-check.ts';
 import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
-import { epochToClaim } from '../../broker/storage/short-logs.ts';
+import { epochToClaim, recallShortLogs } from '../../broker/storage/short-logs.ts';
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
   BOOTSTRAP_CHECKPOINT_FILE,
@@ -114,7 +114,12 @@ export function verifyDirectory(path: string): VerificationResult {
       logger.warn('metadata is lost, so a node without other controllers does not start');
     repairMetadata(disk, metadata);
   }
-  const { manager, losses } = loadLogs(disk, directory, logger);
+  const { manager } = loadLogs(disk, directory, logger);
+  // The stored list also names the logs of the broker's other directories.
+  const losses = recallShortLogs(
+    manager.store,
+    (it) => manager.findLog(it.topic, it.partition) !== undefined,
+  );
   epochToClaim(cleanEpoch, losses, logger);
   for (const { path: failed, error } of manager.directories) {
     if (error !== null) problems.push({ path: failed, problem: `startup would fail: ${error}` });

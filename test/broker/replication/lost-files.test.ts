@@ -1,5 +1,6 @@
 /** What a replica does when it starts without part of a segment, its topic id or its whole directory. */
 import { expect, it } from 'vitest';
+import { formatWithChecksum } from '../../../src/broker/log/checkpoints.ts';
 import type { Disk } from '../../../src/broker/log/disk.ts';
 import { offsetName } from '../../../src/broker/log/file-names.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -319,6 +320,32 @@ it.each<[string, (disk: Disk) => void]>([
     expect(cluster.nodes.flatMap(({ sim }) => sim.linesWith('had reached 3'))).toHaveLength(1);
     for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
   }
+});
+
+it('a follower that alone knows of a loss reports it, although it crashes after the election', () => {
+  const cluster = new SimCluster().start();
+  fill(cluster, [1, 2], VALUES);
+  cluster.runFor(2 * HIGH_WATERMARK_CHECKPOINT_MS);
+  for (const nodeId of [1, 2, 3]) cluster.kill(nodeId);
+  const [leader, follower] = [cluster.node(1).sim, cluster.node(2).sim];
+  cutSegment(leader.disk, 2);
+  for (const name of ['recovery-point', 'replication'])
+    leader.disk.writeFileAtomic(
+      `/data/${name}-offset-checkpoint`,
+      formatWithChecksum(['t 0 1']),
+      true,
+    );
+  follower.disk.rename('/data/t-0', '/elsewhere');
+  for (const nodeId of [1, 2, 3]) cluster.restart(nodeId);
+  cluster.runUntil(() => {
+    const partition = follower.broker.partitions.find('t', 0);
+    return partition?.leaderId === 1 && partition.leaderEpoch > 0;
+  }, 'the election');
+  cluster.kill(2);
+  cluster.runFor(12_000);
+  cluster.restart(2);
+  waitForIsr(cluster.start(), 2);
+  expect(follower.linesWith('had committed records of t-0 up to offset 2')).toHaveLength(1);
 });
 
 it("a deleted topic's checkpoint does not count as a loss of the next topic of its name", () => {
