@@ -185,8 +185,8 @@ function compareGolden(wantedPartitions, gotPartitions) {
   return records;
 }
 
-async function readAll(context, javaProgram, server, isolation) {
-  const [command, args] = javaProgram('JavaClient', 'read', isolation);
+async function readAll(context, javaProgram, server) {
+  const [command, args] = javaProgram('JavaClient', 'read');
   const result = await runJava(command, args, {
     timeout: 120_000,
     env: { ...process.env, BOOTSTRAP: server.bootstrap, SUITE: context.suite },
@@ -217,10 +217,7 @@ export async function runGoldenSuite(context, javaProgram) {
       const configs = { 'log.retention.ms': '-1', 'log.initial.task.delay.ms': '3600000' };
       const server = await startTarget(context.target, join(directory, 'data'), { configs });
       try {
-        const got = [
-          ...(await readAll(context, javaProgram, server, 'read_uncommitted')),
-          ...(await readAll(context, javaProgram, server, 'read_committed')),
-        ];
+        const got = await readAll(context, javaProgram, server);
         return `${compareGolden(wanted, byPartition(got))} records`;
       } catch (error) {
         throw new Error(`${error.message}\n${server.logTail()}`);

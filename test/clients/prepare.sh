@@ -79,12 +79,23 @@ protoc() {
 }
 
 node() {
-  local mark=$here/node/node_modules/.installed
-  cmp -s "$here/node/package-lock.json" "$mark" && return
+  local kept=$CLIENTS_CACHE/node lock=$here/node/package-lock.json modules=$here/node/node_modules
+  cmp -s "$lock" "$modules/.installed" && return
+  cmp -s "$lock" "$kept/installed" || install_node_clients "$kept"
+  rm -rf "$modules"
+  # Hard links fail if the cache is on another file system.
+  cp -al "$kept/node_modules" "$modules" 2>/dev/null || { rm -rf "$modules" && cp -a "$kept/node_modules" "$modules"; }
+  cp "$lock" "$modules/.installed"
+}
+
+install_node_clients() {
+  rm -rf "$1"
+  mkdir "$1"
+  cp "$here"/node/{.npmrc,package.json,package-lock.json} "$1"
   # The install scripts of two packages would download binaries from other hosts, so .npmrc sets ignore-scripts. `npm
   # run` passes on the root package's engine-strict, and some of these clients require a newer Node.
-  (cd "$here/node" && retry npm ci --engine-strict=false)
-  cp "$here/node/package-lock.json" "$mark"
+  (cd "$1" && retry npm ci --engine-strict=false)
+  cp "$1/package-lock.json" "$1/installed"
 }
 
 # Builds the native binding from the package's own sources. The cache directory is named after the versions that it

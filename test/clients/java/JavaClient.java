@@ -473,8 +473,9 @@ public final class JavaClient {
     }
 
     public static void main(String[] args) throws Exception {
-        if (args.length == 2 && args[0].equals("read")) {
-            readTopics(args[1]);
+        if (args.length == 1 && args[0].equals("read")) {
+            readTopics("read_uncommitted");
+            readTopics("read_committed");
             return;
         }
         if (args.length == 1 && args[0].equals("transactions")) {
