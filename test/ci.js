@@ -23,19 +23,31 @@ const tier = options.all ? ['--all'] : [];
 const failureLines = [];
 /** The background installation of each suite, by stage name. */
 const installations = new Map();
+/** The short suites spend much of their time waiting for servers to start and for sessions to expire. */
+const jobs = options.all ? 2 : 3;
+/** The stages that have begun to inspect or build the checkout. Packing a release changes package.json for a moment. */
+const checkoutUsers = [];
 let release;
 
 const suites = SUITES.flatMap(stagesOf);
 const firstWithRelease = suites.findIndex(({ needsRelease }) => needsRelease);
-/** Two stages run at a time, and the longest start first. The vitest stage uses every core by itself. */
+/** The longest stages start first. */
 const STAGES = [
-  { name: 'check', run: check },
-  { name: 'test', run: test, isExclusive: true },
+  { name: 'check', run: usingCheckout(check) },
+  { name: 'test', run: usingCheckout(test), weight: 2 },
   ...suites.slice(0, firstWithRelease),
   { name: 'release', run: buildReleaseOnce },
   ...suites.slice(firstWithRelease),
   { name: 'site', run: buildSite, isLong: true },
 ];
+
+function usingCheckout(runStage) {
+  return (totals) => {
+    const running = runStage(totals);
+    checkoutUsers.push(running);
+    return running;
+  };
+}
 
 async function check(totals) {
   const workflows = readdirSync(join(root, '.github/workflows'));
@@ -82,7 +94,8 @@ function stagesOf({ parts = [undefined], ...suite }) {
 }
 
 /** Builds the release files that all stages share: for this machine, and for Windows if that suite runs. */
-function buildReleaseOnce() {
+async function buildReleaseOnce() {
+  await Promise.allSettled(checkoutUsers);
   const others = stages.some(({ name }) => name === 'windows') ? ['windows-x64'] : [];
   release ??= import('../config/release/platforms.js').then(({ hostPlatform }) =>
     releaseDirectory(undefined, '--platform', [hostPlatform().name, ...others].join()),
@@ -123,14 +136,14 @@ function show(stage, totals, command, args) {
 function printSummary(results) {
   for (const line of failureLines.slice(0, REPEATED_LINES_MAX)) console.log(line);
   const row = (name, seconds, rest) =>
-    console.log(`${name.padEnd(16)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
+    console.log(`${name.padEnd(18)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
   for (const { name, seconds, passed, failed } of results)
     row(name, seconds, `passed: ${passed}, failed: ${failed}`);
-  row('total', process.uptime(), 'with the build, and two stages at a time');
+  row('total', process.uptime(), `with the build, and up to ${jobs} stages at a time`);
 }
 
 const stages = selectByName(STAGES, options.stage, options);
 await runSuite(
-  { cases: stages, jobs: 2, setUp: () => setUp(stages), tearDown: printSummary },
+  { cases: stages, jobs, setUp: () => setUp(stages), tearDown: printSummary },
   options,
 );

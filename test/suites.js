@@ -34,17 +34,17 @@ export const SUITES = [
     summary: 'real clients, and Apache Kafka nodes',
   },
   {
-    name: 'sdk',
-    main: 'test/sdk/main.js',
-    summary: 'the executable, and the Python, Java and Go packages',
-    needsRelease: true,
-  },
-  {
     name: 'image',
     main: 'test/image/main.js',
     summary: 'the container image',
     needsRelease: true,
     runsInTurn: true,
+  },
+  {
+    name: 'sdk',
+    main: 'test/sdk/main.js',
+    summary: 'the executable, and the Python, Java and Go packages',
+    needsRelease: true,
   },
   {
     name: 'install',
@@ -53,21 +53,27 @@ export const SUITES = [
     needsRelease: true,
   },
   {
-    name: 'streams',
-    main: 'test/streams/suite/main.js',
-    summary: 'Streams applications while processes are killed',
-  },
-  {
-    name: 'testcontainers',
-    main: 'test/testcontainers/main.js',
-    summary: 'the Testcontainers modules without Docker',
-  },
-  { name: 'deploy', main: 'test/deploy/main.js', summary: 'the files in config/deploy' },
-  {
     name: 'console',
     main: 'test/console/main.js',
     summary: 'the console in a browser',
     runsInTurn: true,
+  },
+  {
+    name: 'kafka',
+    main: 'test/kafka/main.js',
+    summary: "Apache Kafka's own integration tests",
+    isExclusiveInFull: true,
+  },
+  {
+    name: 'streams',
+    main: 'test/streams/suite/main.js',
+    summary: 'Streams applications while processes are killed',
+  },
+  { name: 'deploy', main: 'test/deploy/main.js', summary: 'the files in config/deploy' },
+  {
+    name: 'testcontainers',
+    main: 'test/testcontainers/main.js',
+    summary: 'the Testcontainers modules without Docker',
   },
   {
     name: 'windows',
@@ -75,12 +81,6 @@ export const SUITES = [
     summary: 'the package and the executable under Wine',
     isLong: true,
     needsRelease: true,
-  },
-  {
-    name: 'kafka',
-    main: 'test/kafka/main.js',
-    summary: "Apache Kafka's own integration tests",
-    isExclusiveInFull: true,
   },
   {
     name: 'released',

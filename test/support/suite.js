@@ -21,6 +21,7 @@ import { parseArgs } from 'node:util';
  * @property {boolean} [countsTests] The case is no test itself, even if `--case` leaves it none to run.
  * @property {boolean} [isLong] The case runs only with `--all`, or when it is selected by name.
  * @property {boolean} [isExclusive] No other case runs at the same time.
+ * @property {number} [weight] The number of jobs that the case counts as. Default: 1.
  * @property {string} [lock] Cases with the same lock run one after the other. Later cases overtake those that wait.
  *
  * @typedef {object} Suite
@@ -113,9 +114,12 @@ async function runCases(cases, jobs, results) {
   const running = new Map();
   const isFree = ({ lock }) =>
     lock === undefined || ![...running.keys()].some((it) => it.lock === lock);
+  const weightOf = ({ isExclusive, weight = 1 }) => (isExclusive ? jobs : Math.min(weight, jobs));
+  const fits = (next) =>
+    [next, ...running.keys()].reduce((sum, it) => sum + weightOf(it), 0) <= jobs;
   while (waiting.length > 0) {
     const next = waiting.find(isFree);
-    if (next === undefined || running.size > (next.isExclusive ? 0 : jobs - 1)) {
+    if (next === undefined || !fits(next)) {
       await Promise.race(running.values());
       continue;
     }
@@ -125,7 +129,6 @@ async function runCases(cases, jobs, results) {
       running.delete(next);
     });
     running.set(next, done);
-    if (next.isExclusive) await done;
   }
   await Promise.all(running.values());
 }

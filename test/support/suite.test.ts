@@ -89,6 +89,18 @@ it('a suite runs as many cases at once as it has jobs, and an exclusive case alo
   expect(starts).toEqual(['a 1', 'b 2', 'c 2', 'X 1', 'd 1']);
 });
 
+it('a case with a weight takes that many jobs', () => {
+  const suite = `{ jobs: 3, cases: [...'Abc'].map((name) => ({
+    name,
+    weight: name === 'A' ? 2 : 1,
+    async run() {
+      console.log(name);
+      await new Promise(setImmediate);
+    },
+  })) }`;
+  expect(runSuite(suite).lines.slice(0, 4)).toEqual(['A', 'b', 'ok A', 'c']);
+});
+
 it('cases with the same lock run one after the other, and do not hold up later cases', () => {
   const suite = `{ jobs: 3, cases: [...'ABc'].map((name) => ({
     name,
@@ -107,7 +119,7 @@ it('the GitHub workflow has a job for each stage of .ci/run', () => {
   const { lines } = runNode(fileURLToPath(new URL('../ci.js', import.meta.url)), '--list');
   const names = lines.map((line) => line.replace(' (with --all)', ''));
   // A job builds the release itself if its stage needs one.
-  expect(stage).toEqual(names.filter((name) => name !== 'release'));
+  expect(stage.sort()).toEqual(names.filter((name) => name !== 'release').sort());
 });
 
 const RUNNER = fileURLToPath(new URL('../run-suite.js', import.meta.url));
