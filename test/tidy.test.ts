@@ -304,10 +304,12 @@ function requestsBuiltBy({ text }: Source): string[] {
     /^import \{([^}]*)\} from '[^']*\/(?:generated\/[a-z-]+|apis)\.ts'/gm,
   );
   const imported = [...imports].flatMap(([, names]) => names!.split(',').map((it) => it.trim()));
+  const exported = [...text.matchAll(/export function (\w+)Request\(/g)].map(([, api]) => api);
   return API_DESCRIPTORS.filter((api) => {
-    if (text.includes(`export function ${api}Request(`)) return true;
+    if (exported.includes(api)) return true;
+    if (!imported.includes(api)) return false;
     const isDelegated = text.includes(`${api}Request(`) || text.includes(`{ ...${api}, maxVersion`);
-    return imported.includes(api) && !isDelegated;
+    return !isDelegated;
   });
 }
 

@@ -8,6 +8,7 @@ import type { Plugin } from 'vitest/config';
 
 /** The console's page is bundled from its sources, so dist/ has no modules for it. */
 const COMPILED_SOURCE = /^src\/(?!console\/page\/)(.+)\.ts$/;
+const RELATIVE_SOURCE = /^(\.\.\/)+src\/.+\.ts$/;
 
 export function compiledModules(checkout: string): Plugin {
   // Vite's module ids have forward slashes on Windows too.
@@ -21,7 +22,11 @@ export function compiledModules(checkout: string): Plugin {
       test: { env: { TEST_MODULES: 'compiled' }, server: { deps: { external: [inDist] } } },
     }),
     async resolveId(source, importer, options) {
-      const resolved = await this.resolve(source, importer, options);
+      // Vite's resolver would search the file system for each of thousands of imports.
+      const resolved =
+        importer !== undefined && RELATIVE_SOURCE.test(source)
+          ? { id: posix.join(importer, '..', source) }
+          : await this.resolve(source, importer, options);
       const name = resolved && COMPILED_SOURCE.exec(posix.relative(root, resolved.id))?.[1];
       return name ? `${root}dist/${name}.js` : resolved;
     },

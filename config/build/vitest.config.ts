@@ -49,8 +49,15 @@ export const SHARED_SETUP: string = 'test/support/shared-process.ts';
 
 const SETUP = ['test/support/cpu-time.ts', ...(isShortened ? ['test/support/table-rows.ts'] : [])];
 
-/** The compiler's and the collector's threads otherwise take a third of the CPU time. */
-const SHORT_RUN_FLAGS = ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'];
+/** The compiler and the garbage collector otherwise take a third of the CPU time. */
+const SHORT_RUN_FLAGS = [
+  '--no-turbo-inlining',
+  '--single-threaded-gc',
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  '--initial-old-space-size=768',
+  '--no-flush-bytecode',
+];
 
 /** Coverage, `--changed` and watch mode need vitest's module graph of the sources. An outdated build is never tested. */
 const needsSources =
@@ -93,9 +100,8 @@ export const COMMON: InlineConfig = {
 const config: ViteUserConfig = defineConfig({
   test: {
     ...COMMON,
-    // There are more workers than CPUs, because many tests wait for timers and child processes. But each one
-    // loads and optimizes the broker again.
-    maxWorkers: availableParallelism() + 1,
+    // Each worker loads and optimizes the broker again. One more pays only for the long tests, which often wait.
+    maxWorkers: availableParallelism() + (isShortened ? 0 : 1),
     projects: [
       { test: { ...COMMON, name: 'mocking', include: [MOCKING], exclude: EXCLUDED } },
       { plugins, test: { ...COMMON, name: 'memory', include: [MEASURING], exclude: EXCLUDED } },

@@ -31,6 +31,7 @@ import {
   writeVarint,
   writeVarlong,
 } from '../../src/protocol/records/varint.ts';
+import { byTier } from '../support/tier.ts';
 
 const NOW = 1_795_198_921_440;
 
@@ -232,7 +233,8 @@ describe('builder and cursor', () => {
     const cursor = new RecordCursor();
     let errors = 0;
     let strays = 0;
-    for (let i = 0; i < 2000; i++) {
+    const count = byTier(400, 2000);
+    for (let i = 0; i < count; i++) {
       const options = { compressionType: prng.chance(0.7) ? 0 : prng.below(5) } as const;
       const bytes = build(options as RecordBatchOptions, randomRecords(prng).slice(0, 3));
       for (let j = prng.below(3); j >= 0; j--) {
@@ -252,7 +254,7 @@ describe('builder and cursor', () => {
       }
     }
     expect(strays).toBe(0);
-    expect(errors).toBeGreaterThan(500);
+    expect(errors).toBeGreaterThan(count / 4);
   });
 });
 

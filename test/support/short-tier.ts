@@ -50,6 +50,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'broker/recorder/recording-held-open.mocking',
   'broker/runtime/memory/memory-disk-limit.mocking',
   'cli/container-tools.mocking',
+  'cli/run-session.mocking',
   'start/broker-in-tests.mocking',
   'start/missing-codec.mocking',
   'testing/snapshot-case-insensitive.mocking',
@@ -149,6 +150,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'streams/declarations',
   'streams/examples',
   'support/suite',
+  'support/tier.mocking',
 ];
 
 /** In these files, each `it.each` table keeps its first row, and then every nth. */

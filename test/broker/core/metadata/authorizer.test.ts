@@ -407,7 +407,7 @@ describe('the ACL index', () => {
         // Ask twice, so that the second result comes from the cache.
         for (let again = 0; again < 2; again++) {
           const answer = authorizer.allows(principal, host, operation as AclOperation, type, name);
-          expect(answer, `step ${step}`).toBe(expected);
+          if (answer !== expected) expect.fail(`step ${step}: expected ${expected}`);
         }
       }
     }
