@@ -51,7 +51,8 @@ function usingCheckout(runStage) {
 
 async function check(totals) {
   const workflows = readdirSync(join(root, '.github/workflows'));
-  await show('check', totals, 'npm', ['run', '--silent', 'check']);
+  // The compiler is written in Go, and most of its heap stays live.
+  await show('check', totals, 'npm', ['run', '--silent', 'check'], { GOGC: '400' });
   await show('check', totals, 'go', [
     'run',
     ACTIONLINT,
@@ -116,7 +117,7 @@ async function setUp(stages) {
 }
 
 /** Runs a command, and prints its output behind the stage's name. A suite's last line is added to `totals` instead. */
-function show(stage, totals, command, args) {
+function show(stage, totals, command, args, env = {}) {
   let isCauseNext = false;
   const onLine = (line) => {
     if (totals !== null && addTotalsLine(totals, line)) return;
@@ -127,7 +128,7 @@ function show(stage, totals, command, args) {
   };
   return run(command, args, {
     cwd: root,
-    env: { NO_COLOR: '1' },
+    env: { NO_COLOR: '1', ...env },
     timeoutMs: STAGE_TIMEOUT_MS,
     onLine,
   });
