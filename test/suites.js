@@ -26,7 +26,7 @@ export const SUITES = [
     name: 'connect',
     main: 'test/connect/suite/main.js',
     summary: 'connectors against real servers',
-    parts: ['others', 'capture', 'faults'],
+    parts: ['others', 'capture', 'faults', 'pipelines', 'java'],
   },
   {
     name: 'clients',

@@ -6,11 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { PluginCatalog } from '../../../src/connect/worker/plugins/catalog.ts';
 import { kafkaPeer, type Link } from './faults/peers.ts';
 import type { Outage, Peer, SinkSubject, Subject, TestServer } from './faults/subject.ts';
-import { SUBJECTS } from './faults/subjects/index.ts';
+import { SUBJECT_GROUPS, SUBJECTS } from './faults/subjects/index.ts';
 import { SinkTrial, SourceTrial, type Trial } from './faults/trials.ts';
 import { WorkerProcess } from './faults/worker-process.ts';
 
 const IS_FULL = process.env['PIPELINE_FULL'] === 'true';
+const GROUP = SUBJECT_GROUPS[process.env['FAULT_GROUP'] ?? ''] ?? SUBJECTS;
 const OUTAGES: readonly Outage[] = ['down', 'slow', 'silent'];
 /** In the full form, the wide records together are larger than the worker's heap. */
 const WIDE = { width: 900_000, count: IS_FULL ? 160 : 10 };
@@ -128,7 +129,7 @@ it('has an entry for each built-in connector', async () => {
   expect(new Set(SUBJECTS.map(({ connector }) => connector))).toEqual(new Set(connectors));
 });
 
-describe.each(SUBJECTS.filter(({ isShort }) => IS_FULL || isShort))(
+describe.each(GROUP.filter(({ isShort }) => IS_FULL || isShort))(
   '$name',
   { timeout: TEST_TIMEOUT_MS },
   (subject) => {

@@ -6,11 +6,10 @@ import { HTTP_SUBJECTS } from './http.ts';
 import { JDBC_SUBJECTS, SQLITE_SUBJECTS } from './jdbc.ts';
 import { MIRROR_SUBJECT } from './mirror.ts';
 
-export const SUBJECTS: readonly Subject[] = [
-  ...FILE_SUBJECTS,
-  ...HTTP_SUBJECTS,
-  ...JDBC_SUBJECTS,
-  ...SQLITE_SUBJECTS,
-  ...DEBEZIUM_SUBJECTS,
-  MIRROR_SUBJECT,
-];
+/** The full form runs each group in a process of its own, so two groups must not install the same server. */
+export const SUBJECT_GROUPS: Readonly<Record<string, readonly Subject[]>> = {
+  databases: [...JDBC_SUBJECTS, ...DEBEZIUM_SUBJECTS],
+  others: [...FILE_SUBJECTS, ...HTTP_SUBJECTS, ...SQLITE_SUBJECTS, MIRROR_SUBJECT],
+};
+
+export const SUBJECTS: readonly Subject[] = Object.values(SUBJECT_GROUPS).flat();
