@@ -280,7 +280,7 @@ it('shows one sentence for a group that is stuck in three partitions, and the ot
     const sentences = page.locator('.why p:visible');
     await sentences.first().waitFor();
     expect(await sentences.count()).toBe(1);
-    await page.getByText('2 more with the same cause').click();
+    await page.getByText('2 more of this kind').click();
     expect(await sentences.count()).toBe(3);
     expect(await sentences.last().getByRole('link').getAttribute('href')).toMatch(
       /at=7&partition=2$/,

@@ -23,10 +23,14 @@ export function LoadStatus({ answer, problem }: LoadStatusProps): JSX.Element {
   );
 }
 
-/** Lets a name wrap between words that a dot or an underscore joins. Browsers do that only after a hyphen. */
+/** Lets a name wrap between words that a dot or an underscore joins, but not inside a decimal number. */
 export function Name({ text }: { readonly text: string }): JSX.Element {
   return (
-    <>{text.split(/(?<=[._])(?=[a-z])/i).map((part, i) => [i > 0 && <wbr key={i} />, part])}</>
+    <>
+      {text
+        .split(/(?<=[._])(?!(?<=\d\.)\d)(?=[a-z\d])/i)
+        .map((part, i) => [i > 0 && <wbr key={i} />, part])}
+    </>
   );
 }
 

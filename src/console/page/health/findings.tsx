@@ -72,13 +72,13 @@ function ReasonList({ name, reasons, isBrief }: ReasonListProps): JSX.Element {
         <Fragment key={`${i} ${first.cause}`}>
           <p>
             <Sentence {...first} />
-            {isBrief && folded.length > 1 && (
-              <a href={linkTo('why', name)}>{folded.length - 1} more</a>
+            {isBrief && reasons.length > 1 && (
+              <a href={linkTo('why', name)}>{reasons.length - 1} more</a>
             )}
           </p>
-          {others.length > 0 && (
+          {!isBrief && others.length > 0 && (
             <details>
-              <summary>{others.length} more with the same cause</summary>
+              <summary>{others.length} more of this kind</summary>
               {others.map((it) => (
                 <p key={it.sentence}>
                   <Sentence {...it} />
