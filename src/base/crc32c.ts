@@ -6,6 +6,8 @@
  * against native on Node 20.20: 154 and 428 ns for 64 B, 800 and 845 ns for 512 B, 2.1 and 0.8 us for 1.1 KB, 38 and 5
  * us for 16 KB, 1.7 and 0.18 ms for 1 MB. The native package is optional; `crc-32` gives the same result on platforms
  * without a binary.
+ *
+ * `npm run bench -- checksums` measures both.
  */
 import { loadPackage } from './load-package.ts';
 
