@@ -37,26 +37,7 @@ export async function startWorkerProcess(first: Kind, settings: object): Promise
   onTestFailed(() => console.log(server.output));
   const rest = restClient(`127.0.0.1:${await freePort()}`);
   const file = join(server.directory, 'worker.properties');
-  const properties = {
-    listeners: rest.url,
-    'group.id': 'connect-cluster',
-    ...Object.fromEntries(
-      ['config', 'offset', 'status'].flatMap((it) => [
-        [`${it}.storage.topic`, `connect-${it}`],
-        [`${it}.storage.replication.factor`, 1],
-      ]),
-    ),
-    'key.converter': JSON_CONVERTER,
-    'value.converter': JSON_CONVERTER,
-    'offset.flush.interval.ms': 200,
-    'offset.flush.timeout.ms': 60_000,
-    'task.shutdown.graceful.timeout.ms': 60_000,
-    'scheduled.rebalance.max.delay.ms': 0,
-    'odradek.java.options': QUICK_JVM.join(' '),
-    ...settings,
-  };
-  const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
-  writeFileSync(file, lines.join(''));
+  writeProperties(file, { listeners: rest.url, ...settings });
   const start = async (kind: Kind) => {
     await server.stop();
     const [command, ...args] =
@@ -111,6 +92,28 @@ export async function startWorkerProcess(first: Kind, settings: object): Promise
 /** Waits until a process has exited. One that its parent has not yet collected has no command line. */
 export async function waitForExit(id: number): Promise<void> {
   await expect.poll(async () => (await describeProcess(id))?.commandLine ?? '').toBe('');
+}
+
+function writeProperties(file: string, settings: object): void {
+  const properties = {
+    'group.id': 'connect-cluster',
+    ...Object.fromEntries(
+      ['config', 'offset', 'status'].flatMap((it) => [
+        [`${it}.storage.topic`, `connect-${it}`],
+        [`${it}.storage.replication.factor`, 1],
+      ]),
+    ),
+    'key.converter': JSON_CONVERTER,
+    'value.converter': JSON_CONVERTER,
+    'offset.flush.interval.ms': 200,
+    'offset.flush.timeout.ms': 60_000,
+    'task.shutdown.graceful.timeout.ms': 60_000,
+    'scheduled.rebalance.max.delay.ms': 0,
+    'odradek.java.options': QUICK_JVM.join(' '),
+    ...settings,
+  };
+  const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
+  writeFileSync(file, lines.join(''));
 }
 
 function kafkaCommand(): string[] {
