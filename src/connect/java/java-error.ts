@@ -1,4 +1,5 @@
 /** Turns Java's exceptions into Connect errors with the same class names, messages, frames and causes. */
+import { messageOf } from '../../base/error-message.ts';
 import { ConnectError, DataError, RetriableError } from '../data/errors.ts';
 
 /** An exception and its causes, from Errors.java. */
@@ -20,6 +21,14 @@ export function javaError(chain: JavaThrowable, redact: (text: string) => string
     options,
   );
   return Object.assign(withFrames(error, first.frames), { javaClass: first.className });
+}
+
+/** Returns the messages of an error and its causes in one line, for a response that has no trace. */
+export function messageWithCauses(error: unknown): string {
+  let text = messageOf(error);
+  for (let at = (error as Error).cause; at instanceof Error; at = at.cause)
+    if (!text.includes(at.message)) text += `: ${at.message}`;
+  return text;
 }
 
 export function withFrames<Thrown extends Error>(error: Thrown, frames: readonly string[]): Thrown {

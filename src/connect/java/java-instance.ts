@@ -6,7 +6,7 @@ import type { Schema } from '../data/data.ts';
 import { HostError } from '../data/hosted-plugin.ts';
 import type { FrameReader } from './frame-reader.ts';
 import { FrameWriter, SentSchemas } from './frame-writer.ts';
-import { type JavaThrowable, javaError, withFrames } from './java-error.ts';
+import { type JavaThrowable, javaError, messageWithCauses, withFrames } from './java-error.ts';
 import type { Call, Jvm, Peer } from './jvm.ts';
 
 export type InstanceSpec = Peer & {
@@ -74,10 +74,12 @@ export class JavaInstance {
     });
   }
 
-  /** Makes one call whose result is JSON, and closes the instance. */
+  /** Makes one call whose result is JSON, and closes the instance. An error's message includes its causes. */
   async callOnce<Result>(method: string, args?: object): Promise<Result> {
     try {
       return (await this.call(method, args)).json();
+    } catch (error) {
+      throw Object.assign(error as Error, { message: messageWithCauses(error) });
     } finally {
       void this.close();
     }

@@ -1,5 +1,6 @@
 /** Makes a plug-in from the description of a Java class. Its config stays unparsed, because the class parses it. */
 import type { RawConfig, Setting } from '../data/config.ts';
+import { ConnectError } from '../data/errors.ts';
 import type {
   AnyPlugin,
   CheckedSetting,
@@ -13,7 +14,7 @@ import type {
 } from '../data/hosted-plugin.ts';
 import type { ConverterRole, Plugin } from '../data/plugin.ts';
 import { flatToJson } from '../data/positions.ts';
-import type { JavaThrowable } from './java-error.ts';
+import { type JavaThrowable, messageWithCauses } from './java-error.ts';
 import { JavaInstance, type NewInstance } from './java-instance.ts';
 import { startSinkTask } from './java-sink.ts';
 import { offsetsHandler, startSourceTask } from './java-source.ts';
@@ -103,6 +104,8 @@ async function validate(newInstance: NewInstance, config: RawConfig): Promise<Ch
   try {
     const checked = (await instance.call('validate')).json<CheckedSetting[]>();
     return checked.map((it) => ({ ...it, errors: it.errors.map(instance.jvm.redact) }));
+  } catch (error) {
+    throw new ConnectError(messageWithCauses(error));
   } finally {
     void instance.close();
   }

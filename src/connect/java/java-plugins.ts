@@ -175,12 +175,9 @@ function inspect<Result>(
 }
 
 function loadError(className: string, location: string, cause: Error): ConnectError {
-  const detail = cause.message.includes('NoClassDefFoundError')
+  const reason = cause.message;
+  const advice = reason.includes('NoClassDefFoundError')
     ? '. A plug-in and its libraries must be in one sub-directory of plugin.path, as "odradek install" arranges them'
-    : cause.cause === undefined
-      ? ''
-      : `: ${messageOf(cause.cause)}`;
-  return new ConnectError(`Cannot load ${className} from ${location}: ${cause.message}${detail}`, {
-    cause,
-  });
+    : '';
+  return new ConnectError(`Cannot load ${className} from ${location}: ${reason}${advice}`);
 }

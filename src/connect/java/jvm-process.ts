@@ -2,6 +2,7 @@
  * Starts the JVM, relays its output to the log, and explains its end. The host connects to a loopback port with a token.
  * Standard output cannot carry frames, because the JVM, agents and native libraries write to it.
  */
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -10,6 +11,7 @@ import { tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { HostError } from '../data/hosted-plugin.ts';
 import { checkJava, type PreparedHost } from './prepare-host.ts';
@@ -39,6 +41,8 @@ const TAIL_LENGTH = 1000;
 /** How long the output of an ended JVM is read. A process that a plug-in has started can keep the pipes open. */
 const DRAIN_TIMEOUT_MS = 1000;
 const SLF4J_LINE = /^(\[.*?\]) (TRACE|DEBUG|INFO|WARN|ERROR) /;
+const TRACE_LINE = /^(?:\s|Caused by: |(?:\w+\.)+[\w$]+(?::|$))/;
+const TRACE_WAIT_MS = 50;
 
 export async function startJvmProcess(
   { java, classPath }: PreparedHost,
@@ -147,19 +151,27 @@ async function listenForHost(): Promise<{
   };
 }
 
-/** Unlike `readline`, this truncates long lines. A line without a level, as in a stack trace, has the previous one. */
-function readLog(stream: Readable, onLine: (level: Level, line: string) => void): void {
-  let level: Level = 'info';
+/** Joins a line with the stack trace that follows it. Unlike `readline`, it truncates long lines. */
+function readLog(stream: Readable, onEntry: (level: Level, text: string) => void): void {
   let unfinished = '';
-  stream.setEncoding('utf8').on('data', (chunk: string) => {
+  let entry = '';
+  let timer: NodeJS.Timeout | undefined;
+  const flush = (): void => {
+    const name = entry.startsWith('Exception in thread') ? 'ERROR' : SLF4J_LINE.exec(entry)?.[2];
+    // The JVM has already applied the levels that the user chose, so the worker must not hide its details.
+    const level = name === 'ERROR' ? 'error' : name === 'WARN' ? 'warn' : 'info';
+    if (entry.trim() !== '') onEntry(level, entry.replace(SLF4J_LINE, '$1 ').trimEnd());
+    entry = '';
+  };
+  stream.on('end', flush).setEncoding('utf8');
+  stream.on('data', (chunk: string) => {
     const lines = (unfinished + chunk).split(/\r?\n/).map((line) => line.slice(0, LINE_LENGTH_MAX));
     unfinished = lines.pop()!;
-    for (const line of lines.filter((it) => it.trim() !== '')) {
-      const name = line.startsWith('Exception in thread') ? 'ERROR' : SLF4J_LINE.exec(line)?.[2];
-      // The JVM has already applied the levels that the user chose, so the worker must not hide its details.
-      if (name !== undefined)
-        level = name === 'ERROR' ? 'error' : name === 'WARN' ? 'warn' : 'info';
-      onLine(level, line.replace(SLF4J_LINE, '$1 '));
+    for (const line of lines) {
+      if (!TRACE_LINE.test(line) || entry.length > LINE_LENGTH_MAX) flush();
+      entry += `${line}\n`;
     }
+    clearTimeout(timer);
+    timer = setTimeout(flush, TRACE_WAIT_MS);
   });
 }

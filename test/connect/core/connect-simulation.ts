@@ -82,7 +82,7 @@ export class ConnectSimulation {
     this.isExactlyOnce = seed % 2 === 0;
   }
 
-  run(steps: number, { hasInstances = false } = {}): void {
+  run(steps: number, { hasInstances = false }: { hasInstances?: boolean } = {}): void {
     for (let count = 0; count < 3; count++) this.startWorker();
     for (let step = 0; step < steps; step++) {
       if (this.prng.chance(0.01)) this.injectFault();

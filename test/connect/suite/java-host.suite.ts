@@ -1,8 +1,11 @@
 /** Tests the Java host with the plug-ins of java-host/. The short form lints the Java code and checks the values. */
+
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { readConfig } from '../../../src/console/connect/connector-configs.ts';
+import { ensureCompilerJar } from '../../../src/platform/java/connect-jars.ts';
 import type { Json } from '../worker/herder/test-worker.ts';
 import { buildPlugins, type Fixture, startFixture } from './java-host/fixture.ts';
 import { cacheDirectory } from './servers/install.js';
@@ -88,8 +91,31 @@ function discovery() {
       'count: Invalid value -1 for configuration count: Value must be at least 0',
     ]);
     expect(text).not.toContain('sesame');
+    const thrown = await shared.validate({ mode: 'down', pin: 'sesame' });
+    expect(thrown.text).toContain('no database: refused [hidden]');
   });
+}
 
+function secrets() {
+  it("hides a connector's and a transform's passwords in the console", async () => {
+    const probe = shared.probe('console');
+    await probe.source({
+      count: 0,
+      pin: 'sesame',
+      transforms: 'a',
+      ...probe.transform('a', { pin: 'sesame' }),
+    });
+    const call = async (method: string, path: string) =>
+      (await shared.rest.send(method, path)).text;
+    const { config } = await readConfig(
+      { service: async () => call } as Json,
+      { query: { name: 'console' } } as Json,
+    );
+    expect(config).toMatchObject({ count: '0', pin: '[hidden]', 'transforms.a.pin': '[hidden]' });
+  });
+}
+
+function locations() {
   it.each(['probe.Absent', 'java.lang.Thread'])(
     'names the install command for %s',
     async (name) => {
@@ -98,9 +124,7 @@ function discovery() {
       );
     },
   );
-}
 
-function workerSettings() {
   it('isolates locations, and finds one that is added later', async () => {
     const own = mkdtempSync(join(directory, 'isolated-'));
     const copy = (name: string, location: string) =>
@@ -118,7 +142,9 @@ function workerSettings() {
     copy('.', 'c');
     expect((await fixture.validate({ dir: 'x' })).json.error_count).toBe(0);
   });
+}
 
+function javaRuntimes() {
   it('runs built-in classes without Java, and says how to install it', async () => {
     vi.stubEnv('JAVA_HOME', join(directory, 'absent'));
     onTestFinished(() => void vi.unstubAllEnvs());
@@ -133,11 +159,26 @@ function workerSettings() {
     );
   });
 
+  it('compiles the host on a Java without javac', async () => {
+    await ensureCompilerJar(process.env);
+    const filter = (path: string) => !basename(path).startsWith('java-host-');
+    cpSync(process.env['ODRADEK_CACHE']!, join(directory, 'cache'), { recursive: true, filter });
+    vi.stubEnv('ODRADEK_CACHE', join(directory, 'cache'));
+    vi.stubEnv('JDK_JAVA_OPTIONS', '--limit-modules java.se,jdk.unsupported');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await using fixture = await startFixture(directory);
+    const probe = fixture.probe('jre');
+    await probe.source({ count: 1, transforms: 'a', ...probe.transform('a') });
+    expect(await probe.values(1)).toEqual(['v0']);
+  });
+
   it('reports an option that the JVM rejects', async () => {
     await using fixture = await startFixture(directory, { 'odradek.java.options': '-Xnonsense' });
     expect((await fixture.validate({})).json.message).toContain('Unrecognized option: -Xnonsense');
   });
+}
 
+function preference() {
   it('prefers a Java class to a built-in one if the worker says so', async () => {
     const absent = 'io.confluent.connect.s3.S3SinkConnector';
     await using fixture = await startFixture(directory, {
@@ -226,7 +267,7 @@ function sources() {
     await expect.poll(() => probe.events('commit')).not.toEqual([]);
     expect(
       (await shared.kafka.records('connect-offsets', { decode: String })).find((it) =>
-        it.key?.includes('"offsets"'),
+        String(it.key).includes('"offsets"'),
       ),
     ).toMatchObject({
       key: '["offsets",{"z":"\\uD83D\\uDE00","a":1}]',
@@ -426,5 +467,16 @@ function isAlive(pid: number): boolean {
 }
 
 if (process.env['PIPELINE_FULL'] === 'true')
-  for (const group of [discovery, workerSettings, chains, sources, exactlyOnce, sinks, supervision])
+  for (const group of [
+    discovery,
+    secrets,
+    locations,
+    javaRuntimes,
+    preference,
+    chains,
+    sources,
+    exactlyOnce,
+    sinks,
+    supervision,
+  ])
     describe(group.name, group);

@@ -1,5 +1,6 @@
 package probe;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.data.Schema;
@@ -77,6 +79,12 @@ public final class ProbeSourceConnector extends SourceConnector {
   public boolean alterOffsets(Map<String, String> config, Map<Map<String, ?>, Map<String, ?>> offsets) {
     if (offsets.values().stream().anyMatch(it -> it != null && !it.containsKey("next"))) throw new ConnectException("no next");
     return true;
+  }
+
+  @Override
+  public Config validate(Map<String, String> config) {
+    if (new Script(config).is("down")) throw new ConnectException("no database", new IOException("refused " + config.get("pin")));
+    return super.validate(config);
   }
 
   @Override

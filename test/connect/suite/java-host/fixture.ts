@@ -16,7 +16,33 @@ import { root } from '../../../support/run.js';
 import { type RestClient, restClient } from '../../worker/herder/test-worker.ts';
 
 type Config = Record<string, string | number | boolean>;
-export type Fixture = Awaited<ReturnType<typeof startFixture>>;
+type Response = ReturnType<RestClient['send']>;
+
+export type Fixture = AsyncDisposable & {
+  kafka: TestBroker;
+  rest: RestClient;
+  probe(name: string): Probe;
+  validate(config: Config): Response;
+  stop(): PromiseLike<void>;
+};
+
+type Probe = {
+  dir: string;
+  /** Returns the rest of each event that starts with `kind`. */
+  events(kind: string): string[];
+  send(method: string, path: string, body?: unknown): Response;
+  source(config: Config): Promise<void>;
+  sink(config?: Config): Promise<void>;
+  transform(alias: string, config?: Config): Config;
+  signal(signal: string): void;
+  sees(kind: string, ...expected: string[]): Promise<void>;
+  reaches(...states: string[]): Promise<void>;
+  produce(...values: string[]): Promise<unknown>;
+  values(count: number): Promise<unknown[]>;
+  committed(): Promise<unknown>;
+  /** Waits until the first task has failed. */
+  taskTrace(): Promise<string | undefined>;
+};
 
 /** Also lints the host. The jar has no ServiceLoader manifest, like those of older plug-ins. */
 export async function buildPlugins(directory: string): Promise<void> {
@@ -47,7 +73,7 @@ export async function buildPlugins(directory: string): Promise<void> {
   ]);
 }
 
-export async function startFixture(directory: string, settings: Config = {}) {
+export async function startFixture(directory: string, settings: Config = {}): Promise<Fixture> {
   const worker = {
     'key.converter': 'StringConverter',
     'value.converter': 'StringConverter',
@@ -74,7 +100,7 @@ export async function startFixture(directory: string, settings: Config = {}) {
 }
 
 /** Returns the helpers for a connector whose topic has the same name. */
-function newProbe(kafka: TestBroker, rest: RestClient, directory: string, name: string) {
+function newProbe(kafka: TestBroker, rest: RestClient, directory: string, name: string): Probe {
   const dir = mkdtempSync(join(directory, `${name}-`));
   const file = join(dir, 'events');
   const connector = kafka.connector(name);
