@@ -1,16 +1,20 @@
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { batchOf, produceRequest } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
 /** Sends the sequences 0 and 1 just before their topic exists. */
 function afterRefusal() {
   const sim = new SimBroker();
-  const produce = (baseSequence: number, producerId = 7) => {
+  const produce = (baseSequence: number, producerId = 7, sizeBytes = 0) => {
     const builder = new RecordBatchBuilder({ producerId, producerEpoch: 0, baseSequence });
-    builder.append(sim.broker.wallMs, null, null);
+    builder.append(sim.broker.wallMs, null, Buffer.alloc(sizeBytes));
     const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
     return sim.requestOnce('Produce', 9, { acks: 1, topicData }).responses[0]!
       .partitionResponses[0]!.errorCode;
@@ -31,8 +35,51 @@ it("a batch cannot overtake its producer's refused first batch, and other produc
 
 it('a producer that gives up its first batch can continue after five seconds', () => {
   const { sim, produce } = afterRefusal();
+  expect(produce(2)).toBe(NOT_LEADER_OR_FOLLOWER);
   sim.runFor(3000);
   expect(produce(2)).toBe(NOT_LEADER_OR_FOLLOWER);
   sim.runFor(2000);
   expect(produce(2)).toBe(NONE);
+});
+
+it('a batch that was delayed for a minute cannot overtake the refused one', () => {
+  const { sim, produce } = afterRefusal();
+  for (const sequence of [2, 3]) {
+    sim.runFor(60_000);
+    expect(produce(sequence)).toBe(NOT_LEADER_OR_FOLLOWER);
+  }
+  expect([0, 1, 2, 3].map((it) => produce(it))).toEqual([NONE, NONE, NONE, NONE]);
+});
+
+it('a batch cannot overtake a first batch that its producer has to split', () => {
+  const { produce } = afterRefusal();
+  expect(produce(0, 8, 2_000_000)).toBe(ErrorCode.MESSAGE_TOO_LARGE);
+  expect(produce(1, 8)).toBe(NOT_LEADER_OR_FOLLOWER);
+  expect([produce(0, 8), produce(1, 8)]).toEqual([NONE, NONE]);
+});
+
+it("a new leader accepts an unknown producer's later batch only as a retry", () => {
+  const cluster = new SimCluster().start();
+  createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 2, 3]] });
+  cluster.stopCleanly(1);
+  const produce = (producerId: number, sequences: number[]) =>
+    sequences.map((baseSequence) => {
+      const batch = batchOf(['a'], { producerId, producerEpoch: 0, baseSequence });
+      const { responses } = requestNode(cluster, 2, 'Produce', 9, produceRequest('t', 0, batch));
+      return responses[0]!.partitionResponses[0]!.baseOffset;
+    });
+  expect(produce(6, [0, 1])).toEqual([0, 1]);
+  // Sequence 0 is still in flight to the former leader.
+  expect(produce(7, [1, 2, 0, 1, 2])).toEqual([-1, -1, 2, 3, 4]);
+  // This producer's state has expired.
+  expect(produce(8, [50, 51, 50, 51])).toEqual([-1, -1, 5, 6]);
+});
+
+it('the end of a hold lets no batch overtake another held one', () => {
+  const { sim, produce } = afterRefusal();
+  for (const sequence of [2, 2, 3]) {
+    expect(produce(sequence)).toBe(NOT_LEADER_OR_FOLLOWER);
+    sim.runFor(3000);
+  }
+  expect([produce(2), produce(3)]).toEqual([NONE, NONE]);
 });

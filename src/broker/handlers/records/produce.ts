@@ -187,6 +187,7 @@ function produce(
       if (topicError !== ErrorCode.NONE) {
         Object.assign(answer, produceError(topicError, context.apiVersion));
         hasFailed = true;
+        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs);
         continue;
       }
       const partition = findPartition(broker, context, topic, data.index, answer);
@@ -296,18 +297,20 @@ function refuse(
   return true;
 }
 
-/** Refuses a batch that would overtake a refused one, with an error that every client retries. */
+/** Refuses a batch that could overtake an earlier one, with an error that every client retries. */
 function holdBack(
-  { refusedBatches, nowMs }: RecordPorts,
+  { refusedBatches, config, nodeId, nowMs }: RecordPorts,
   topic: ProduceRequestTopicProduceData,
   data: ProduceRequestPartitionProduceData,
-  { log }: Partition,
+  { log, leaderId, leaderEpoch }: Partition,
   answer: ProduceResponsePartitionProduceResponse,
 ): boolean {
-  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, log, nowMs);
+  if (log === null || leaderId !== nodeId) return false;
+  const hadOtherLeader = leaderEpoch > 0 && !config.isStandalone;
+  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, log, hadOtherLeader, nowMs);
   if (errorCode === ErrorCode.NONE) return false;
   answer.errorCode = errorCode;
-  answer.errorMessage = 'An earlier batch of this producer must be retried first';
+  answer.errorMessage = 'Any earlier batch of this producer must be retried first';
   return true;
 }
 
