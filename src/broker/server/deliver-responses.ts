@@ -138,7 +138,7 @@ function countErrors(broker: RequestPorts, slot: ReplySlot, response: object): v
   const requester = connections.find(slot.connectionId)?.requester;
   if (requester === undefined) return;
   if (isAwaited) clientRefusals.noteSuccess(slot, requester, response, nowMs);
-  if (hasErrors) clientRefusals.noteErrors(slot, requester, response, nowMs, broker.wallMs);
+  if (hasErrors) clientRefusals.noteErrors(slot, requester, response, nowMs);
 }
 
 function fill(broker: RequestPorts, slot: ReplySlot, chunks: readonly Chunk[]): void {

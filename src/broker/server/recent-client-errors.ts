@@ -69,20 +69,14 @@ export class RecentClientErrors {
   }
 
   /** Records the errors of a response. Fetch is skipped, because `LastFetches` keeps each connection's latest fetch. */
-  noteErrors(
-    slot: ReplySlot,
-    requester: Requester,
-    response: object,
-    nowMs: number,
-    wallMs: number,
-  ): void {
+  noteErrors(slot: ReplySlot, requester: Requester, response: object, nowMs: number): void {
     if (slot.apiKey === ApiKey.Fetch || slot.inner !== null || requester.isController) return;
     for (const error of errorsIn(slot.apiKey, response)) {
       if (!isExplainableError(error.errorCode)) continue;
       const isOfTime =
         error.errorCode === ErrorCode.INVALID_TIMESTAMP && slot.apiKey === ApiKey.Produce;
       const message = isOfTime
-        ? describeTimestampRefusal(response as ProduceResponse, error, wallMs)
+        ? describeTimestampRefusal(response as ProduceResponse, error)
         : error.message;
       this.noteError(slot, requester, { ...error, message }, nowMs);
     }

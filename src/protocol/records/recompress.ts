@@ -30,23 +30,25 @@ export function findFrameDefect(batch: Buffer): string | null {
 
 /**
  * Returns a valid batch with its records compressed again: by the same codec, or by gzip if the platform lacks that or
- * the batch would exceed `sizeBytesMax`. Returns null if it does so with gzip too.
+ * the batch would exceed `sizeBytesMax`. If it does so with gzip too, the smaller one is returned.
  */
 export function recompress(
   batch: Buffer,
   decompressedBytesMax: number,
   sizeBytesMax: number,
-): Buffer | null {
+): Buffer {
   const source = compressionType(batch, 0) as CompressionType;
   const records = decompress(source, batch.subarray(HEADER_SIZE_BYTES), decompressedBytesMax);
-  for (const target of [source, CompressionType.GZIP]) {
-    if (!canCompress(target)) continue;
+  const encode = (target: CompressionType): Buffer => {
     const output = Buffer.concat([batch.subarray(0, HEADER_SIZE_BYTES), compress(target, records)]);
-    if (output.length > sizeBytesMax) continue;
     setAttributes(output, 0, attributes(batch, 0) - source + target);
     setBatchSizeBytes(output, 0, output.length);
     setCrc(output, 0, crc32c(output, CRC_START, output.length));
     return output;
-  }
-  return null;
+  };
+  if (!canCompress(source)) return encode(CompressionType.GZIP);
+  const same = encode(source);
+  if (same.length <= sizeBytesMax) return same;
+  const gzipped = encode(CompressionType.GZIP);
+  return gzipped.length < same.length ? gzipped : same;
 }

@@ -30,6 +30,8 @@ export function addRecordError(
     const to = BigInt.asIntN(64, BigInt(wallMs) + toLong(options.timestampAfterMaxMs));
     const which = `Timestamp ${timestamp} of message with offset ${offset}`;
     message = `${which} is out of range. The timestamp should be within [${from}, ${to}]`;
+    const limitMs = timestamp < wallMs ? options.timestampBeforeMaxMs : options.timestampAfterMaxMs;
+    result.timestampRefusal ??= { timestamp, wallMs, limitMs };
   } else if (fault === 'timestampOverflow') {
     message = `Timestamp ${timestamp} of message with offset ${offset} is not a 64-bit integer`;
   } else {

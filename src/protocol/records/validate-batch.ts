@@ -76,6 +76,7 @@ export function validateBatch(
   result.errorMessage = null;
   result.reason = null;
   result.hasTimestampErrors = false;
+  result.timestampRefusal = null;
   if (result.recordErrors.length > 0) result.recordErrors = [];
   const errorCode = validateEnvelope(buffer, position, options, result);
   if (errorCode !== ErrorCode.NONE) return errorCode;

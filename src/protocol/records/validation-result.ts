@@ -30,6 +30,13 @@ export type ValidationOptions = {
   readonly decompressedRecordBytesMax: number | null;
 };
 
+/** A refused timestamp, with the broker's time and the limit for their distance. */
+export type TimestampRefusal = {
+  readonly timestamp: number;
+  readonly wallMs: number;
+  readonly limitMs: number;
+};
+
 /** An entry of `record_errors` in a Produce response. */
 export type RecordError = { readonly batchIndex: number; readonly message: string };
 
@@ -69,6 +76,8 @@ export class ValidationResult {
    */
   recordErrors: RecordError[];
   hasTimestampErrors: boolean;
+  /** The first timestamp that was out of range. */
+  timestampRefusal: TimestampRefusal | null;
   /** The response's error message. Kafka sends one for record errors and for bytes that are not a batch. */
   errorMessage: string | null;
   /** Why the batch was rejected, for the broker's log. Null if it is valid. */
@@ -87,6 +96,7 @@ export class ValidationResult {
     this.decompressedBytes = 0;
     this.recordErrors = [];
     this.hasTimestampErrors = false;
+    this.timestampRefusal = null;
     this.errorMessage = null;
     this.reason = null;
     this.cursor = new RecordCursor(new Scratch());

@@ -135,30 +135,45 @@ it('an LZ4 block with a late match gets no summary, which would bypass its repai
   ]);
 });
 
+/** Produces a batch with a defect that is as large as `limit` allows, and that grows when LZ4 compresses it again. */
+function produceAtLimit(limit: string, encoding: BufferEncoding) {
+  const noise = createHash('shake256', { outputLength: 2000 }).digest().toString(encoding);
+  const builder = new RecordBatchBuilder({});
+  builder.append(1, null, join(Buffer.from(noise, 'latin1'), Buffer.alloc(1000)));
+  const records = builder.build().subarray(header.HEADER_SIZE_BYTES);
+  const batch = withFrame(LZ4, lz4Match(records, records.length - 1000, 1, 0));
+  const { sim, produce } = brokerWithTopic({
+    'odradek.kafka.version': '3.9',
+    [limit]: `${batch.length}`,
+  });
+  const errorCode = produce(batch);
+  const topics = [{ topic: 't', partitions: [{ partitionMaxBytes: 1e6 }] }];
+  const stored = sim.requestOnce('Fetch', 11, { topics }).responses[0]!.partitions[0]!
+    .records as Buffer;
+  return { sim, errorCode, records, stored };
+}
+
 it.each([
-  ['with gzip', 'base64', CompressionType.GZIP, 'recompressing'],
-  ['unchanged', 'latin1', LZ4, 'Java consumers cannot read'],
+  ['log.segment.bytes', 'base64', CompressionType.GZIP, 'recompressing'],
+  ['message.max.bytes', 'base64', CompressionType.GZIP, 'recompressing'],
+  ['message.max.bytes', 'latin1', LZ4, 'now exceeds max.message.bytes'],
 ] as const)(
-  'a batch that would outgrow segment.bytes is stored %s',
-  (_, encoding, codec, warning) => {
-    const noise = createHash('shake256', { outputLength: 2000 }).digest().toString(encoding);
-    const builder = new RecordBatchBuilder({});
-    builder.append(1, null, join(Buffer.from(noise, 'latin1'), Buffer.alloc(1000)));
-    const records = builder.build().subarray(header.HEADER_SIZE_BYTES);
-    const batch = withFrame(LZ4, lz4Match(records, records.length - 1000, 1, 0));
-    const { sim, produce } = brokerWithTopic({
-      'odradek.kafka.version': '3.9',
-      'log.segment.bytes': `${batch.length}`,
-    });
-    expect(produce(batch)).toBe(ErrorCode.NONE);
-    const topics = [{ topic: 't', partitions: [{ partitionMaxBytes: 1e6 }] }];
-    const stored = sim.requestOnce('Fetch', 11, { topics }).responses[0]!.partitions[0]!
-      .records as Buffer;
+  'a batch at %s, of %s noise, is stored with codec %i',
+  (limit, encoding, codec, warning) => {
+    const { sim, errorCode, records, stored } = produceAtLimit(limit, encoding);
+    expect(errorCode).toBe(ErrorCode.NONE);
     expect(header.compressionType(stored, 0)).toBe(codec);
     expect(decompress(codec, stored.subarray(header.HEADER_SIZE_BYTES), 1e6)).toEqual(records);
     expect(sim.linesWith(warning)).toHaveLength(1);
   },
 );
+
+it('a batch that fits into no segment in a form that Java can read is refused', () => {
+  const { sim, errorCode, stored } = produceAtLimit('log.segment.bytes', 'latin1');
+  expect(errorCode).toBe(ErrorCode.MESSAGE_TOO_LARGE);
+  expect(stored).toHaveLength(0);
+  expect(sim.linesWith('Java consumers cannot read')).toHaveLength(1);
+});
 
 it('a voter is unregistered with a warning', () => {
   const cluster = new SimCluster().start();

@@ -7,7 +7,10 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ProduceResponsePartitionProduceResponse } from '../../../protocol/generated/produce.ts';
 import { checkRequestBatch } from '../../../protocol/records/request-batch.ts';
 import { validateBatch } from '../../../protocol/records/validate-batch.ts';
-import { ValidationResult } from '../../../protocol/records/validation-result.ts';
+import {
+  type TimestampRefusal,
+  ValidationResult,
+} from '../../../protocol/records/validation-result.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -17,6 +20,11 @@ import { awaitsResolution, isOutsideTransaction } from './produce-transactions.t
 import type { RecordPorts } from './record-ports.ts';
 import { repairFrames } from './repair-frames.ts';
 import { warnIfSequenceReused } from './reused-sequence.ts';
+
+/** A partition's entry in a Produce response, with a fact for `odradek why` that is not sent. */
+export type ProducedPartition = ProduceResponsePartitionProduceResponse & {
+  timestampRefusal?: TimestampRefusal;
+};
 
 /** The only client id that may produce to internal topics. Kafka's own admin client uses it. */
 const ADMIN_CLIENT_ID = '__admin_client';
@@ -83,7 +91,7 @@ function append(
   partition: Partition,
   records: Buffer,
   verifications: Verifications | null,
-  answer: ProduceResponsePartitionProduceResponse,
+  answer: ProducedPartition,
 ): number {
   answer.errorCode = checkAppendable(broker, context, acks, partition);
   if (answer.errorCode !== ErrorCode.NONE) return -1;
@@ -94,9 +102,11 @@ function append(
   if (errorCode === ErrorCode.NONE && broker.schemas.isEnabled) {
     errorCode = checkSchemas(broker, partition, records, validation);
   }
-  if (errorCode === ErrorCode.NONE) repairFrames(broker, context, validationOptions, validation);
+  if (errorCode === ErrorCode.NONE)
+    errorCode = repairFrames(broker, context, validationOptions, validation);
   if (errorCode !== ErrorCode.NONE) {
     answer.errorCode = errorCode;
+    if (validation.timestampRefusal !== null) answer.timestampRefusal = validation.timestampRefusal;
     answer.errorMessage = validation.errorMessage;
     answer.recordErrors = validation.recordErrors.map(({ batchIndex, message }) => ({
       batchIndex,
