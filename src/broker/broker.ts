@@ -9,7 +9,7 @@
 
 import { type HandoverClient, takeClients } from './connection-handover.ts';
 import type { ConnectionInfo, TransportEvents } from './connections/transport.ts';
-import { offerBatches } from './handlers/records/batch-summarizer.ts';
+import { offerBatches } from './handlers/records/offer-batches.ts';
 import { type Intervention, intervene } from './interventions.ts';
 import type { BrokerOptions } from './node-parts.ts';
 import { Parts } from './parts.ts';
@@ -133,7 +133,7 @@ export class Broker extends Parts implements TransportEvents {
     if (connectionId < 0) this.peers.onFrame(connectionId, frame);
     else this.connections.onFrame(connectionId, frame);
     if (this.summarizer?.wants(frame.length) === true) {
-      offerBatches(this.summarizer, this.connections.find(connectionId), frame);
+      offerBatches(this, this.summarizer, this.connections.find(connectionId), frame);
     }
   }
 

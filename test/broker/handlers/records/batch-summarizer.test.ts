@@ -1,5 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
+import {
+  AclOperation,
+  AclPermissionType,
+  PatternType,
+  ResourceType,
+} from '../../../../src/protocol/acl.ts';
 import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import * as header from '../../../../src/protocol/records/record-batch.ts';
@@ -19,8 +25,8 @@ const compressed = (key: string | null, value: string): Buffer =>
   batchOf([{ key, value }], { compressionType: CompressionType.GZIP });
 
 /** Starts a broker with a compacted topic, and starts its summarizer with one record. */
-function start() {
-  const sim = new SimBroker();
+function start(properties = {}) {
+  const sim = new SimBroker({ properties });
   const connection = sim.connect();
   createSimTopic(sim, connection, 't', 1, { 'cleanup.policy': 'compact' });
   produce(sim, connection, 't', 0, compressed('k', 'first'));
@@ -66,4 +72,40 @@ it('closes only the connection that sends a truncated Produce request', () => {
   other.sendFrame(Buffer.from('0000000700000001ffffffff', 'hex'));
   sim.runUntil(() => other.isClosed, 'a closed connection');
   expect(produce(sim, connection, 't', 0, compressed('k', 'second')).baseOffset).toBe(1);
+});
+
+it('offers only batches that the client may write to a partition of this broker', () => {
+  const { sim, connection } = start({
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  });
+  createSimTopic(sim, connection, 'denied');
+  const acl = {
+    resourceType: ResourceType.TOPIC,
+    resourceName: 'denied',
+    resourcePatternType: PatternType.LITERAL,
+    principal: 'User:*',
+    host: '*',
+    operation: AclOperation.WRITE,
+    permissionType: AclPermissionType.DENY,
+  };
+  sim.requestOnce('CreateAcls', 3, { creations: [acl] });
+  const offer = vi.spyOn(sim.broker.summarizer!, 'offer');
+  const counts = ['denied', 'unknown', 't'].map((topic) => {
+    produce(sim, connection, topic, 0, compressed('k', 'v'));
+    return offer.mock.calls.length;
+  });
+  expect(counts).toEqual([0, 0, 1]);
+});
+
+it('decodes a request with many small batches only in its tick', () => {
+  const { sim } = start();
+  const offer = vi.spyOn(sim.broker.summarizer!, 'offer');
+  const partitionData = Array(1000).fill({ records: compressed('k', 'v') });
+  const { responses } = sim.requestOnce('Produce', 9, {
+    acks: 1,
+    topicData: [{ name: 't', partitionData }],
+  });
+  expect(responses[0]!.partitionResponses).toMatchObject([{ baseOffset: 1 }]);
+  expect(offer.mock.calls.length).toBe(0);
 });
