@@ -57,6 +57,11 @@ export class FetchAllowance {
     this.leftBytes = isExhausted ? EXHAUSTED_BYTES_MAX : HIGH_PRESSURE_BYTES_MAX;
   }
 
+  /** The limit for a response's messages in an old format, which can be many times larger than their compressed batch. */
+  get convertedBytesMax(): number {
+    return this.isExhausted ? EXHAUSTED_BYTES_MAX : HIGH_PRESSURE_BYTES_MAX;
+  }
+
   /** Returns the size limit for a read from the remote tier, whose records are never a range, or -1 if it must wait. */
   limitRemote(sizeBytesMax: number, result: ResponseSoFar): number {
     if (this.isExhausted) this.isStarved = true;

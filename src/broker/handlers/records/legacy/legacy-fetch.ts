@@ -51,8 +51,9 @@ export function withDownConversion(readItem: ReadItem): ReadItem {
   let workBytesLeft = WORK_BYTES_MAX;
   let skippedBytes = 0;
   return (broker, plan, asked, bytesLeft, result) => {
+    workBytesLeft = Math.min(workBytesLeft, result.allowance?.convertedBytesMax ?? Infinity);
     for (let item = asked; !result.isUnfinished; ) {
-      const { sizeBytes } = result;
+      const { sizeBytes, mustRespond } = result;
       const data = readItem(broker, plan, item, Math.min(bytesLeft, workBytesLeft), result);
       if (data === null || data.records === NO_RECORDS) return data;
       const { partition, fetchOffset } = item;
@@ -78,6 +79,8 @@ export function withDownConversion(readItem: ReadItem): ReadItem {
         if (endOffset === null || workBytesLeft <= 0) result.mustRespond = true;
         if (set.length > 0 || endOffset === null || endOffset <= fetchOffset)
           return { ...data, records: set };
+        // A remote read asks for an immediate response, but an empty one would not tell the client the new offset.
+        result.mustRespond = mustRespond;
         item = skipTo(plan, item, endOffset);
         skippedBytes += readBytes;
         broker.counters.decompressedBytes += readBytes;
