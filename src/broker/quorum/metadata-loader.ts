@@ -5,7 +5,12 @@
  * keep only its immutable parts (a `PartitionImage`, a `BrokerImage`) across ticks.
  */
 import type { IntactReplicas } from '../core/controller/partitions/intact-replicas.ts';
-import { isEmptyDelta, type MetadataDelta, newMetadataDelta } from '../core/metadata/delta.ts';
+import {
+  finishDelta,
+  isEmptyDelta,
+  type MetadataDelta,
+  newMetadataDelta,
+} from '../core/metadata/delta.ts';
 import { metadataDeltaBetween } from '../core/metadata/delta-between.ts';
 import {
   cloneMetadataImage,
@@ -62,6 +67,7 @@ export class MetadataLoader {
     this.hasCommitted = true;
     const delta = newMetadataDelta();
     for (const batch of batches) this.applyBatch(batch, delta);
+    finishDelta(delta);
     return isEmptyDelta(delta) ? null : delta;
   }
 

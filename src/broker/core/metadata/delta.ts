@@ -2,7 +2,7 @@
  * The changes between two states of an image. `replay` collects them, and the broker reacts to them. A delta only
  * identifies what changed; the new state is in the image.
  *
- * A topic that was created and deleted within one delta does not appear in it.
+ * A topic that was created and deleted within one delta does not appear in it after `finishDelta`.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 
@@ -125,12 +125,15 @@ export function noteCreatedTopic(delta: MetadataDelta, topicId: Uuid): void {
 }
 
 export function noteDeletedTopic(delta: MetadataDelta, topic: DeletedTopic): void {
-  if (delta.isDiscarded) return;
-  const { topicId } = topic;
-  if (delta.changedPartitions.some((changed) => changed.topicId === topicId)) {
-    delta.changedPartitions = delta.changedPartitions.filter((it) => it.topicId !== topicId);
-  }
-  const createdIndex = delta.createdTopics.indexOf(topicId);
-  if (createdIndex >= 0) delta.createdTopics.splice(createdIndex, 1);
-  else delta.deletedTopics.push(topic);
+  if (!delta.isDiscarded) delta.deletedTopics.push(topic);
+}
+
+/** Removes the earlier changes of deleted topics. Call it after the last record, before the delta's topics are read. */
+export function finishDelta(delta: MetadataDelta): void {
+  if (delta.deletedTopics.length === 0) return;
+  const created = new Set(delta.createdTopics);
+  const deleted = new Set(delta.deletedTopics.map(({ topicId }) => topicId));
+  delta.changedPartitions = delta.changedPartitions.filter(({ topicId }) => !deleted.has(topicId));
+  delta.createdTopics = delta.createdTopics.filter((topicId) => !deleted.has(topicId));
+  delta.deletedTopics = delta.deletedTopics.filter(({ topicId }) => !created.has(topicId));
 }

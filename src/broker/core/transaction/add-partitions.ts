@@ -2,12 +2,12 @@
  * Handles AddPartitionsToTxn and AddOffsetsToTxn. A partition must be added before a transaction writes to it, so that
  * it receives the transaction's marker. A verify-only request just checks that it has been added (KIP-890).
  */
+import { getOrMake } from '../../../base/collections/maps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import { nextUpdateMs } from './prepare-times.ts';
 import type { AddPartitionsCommand, AddPartitionsReply } from './transaction-command.ts';
 import {
-  hasPartition,
   isPrepared,
   type TransactionMetadata,
   TransactionStatus,
@@ -65,13 +65,14 @@ function verify(
   metadata: TransactionMetadata,
   topics: readonly TransactionTopic[],
 ): AddPartitionsReply {
+  const known = partitionsByTopic(metadata.topics, topics);
   return {
     errorCode: ErrorCode.NONE,
     topics: topics.map(({ topic, partitions }) => ({
       name: topic,
       partitions: partitions.map((partitionIndex) => ({
         partitionIndex,
-        errorCode: hasPartition(metadata, topic, partitionIndex)
+        errorCode: known.get(topic)?.has(partitionIndex)
           ? ErrorCode.NONE
           : ErrorCode.TRANSACTION_ABORTABLE,
       })),
@@ -84,17 +85,30 @@ function union(
   known: readonly TransactionTopic[],
   added: readonly TransactionTopic[],
 ): readonly TransactionTopic[] {
-  let result = known;
+  const joined = partitionsByTopic(known, added);
+  let hasGrown = false;
   for (const { topic, partitions } of added) {
-    const at = result.findIndex((it) => it.topic === topic);
-    const before = at === -1 ? [] : result[at]!.partitions;
-    const joinedBefore = new Set(before);
-    const fresh = [...new Set(partitions)].filter((it) => !joinedBefore.has(it));
-    if (fresh.length === 0) continue;
-    const joined = { topic, partitions: [...before, ...fresh] };
-    result = at === -1 ? [...result, joined] : result.with(at, joined);
+    for (const partition of partitions) {
+      const ofTopic = getOrMake(joined, topic, () => new Set<number>());
+      hasGrown ||= !ofTopic.has(partition);
+      ofTopic.add(partition);
+    }
   }
-  return result;
+  if (!hasGrown) return known;
+  const result = new Map(known.map((it) => [it.topic, it]));
+  for (const [topic, partitions] of joined)
+    result.set(topic, { topic, partitions: [...partitions] });
+  return [...result.values()];
+}
+
+/** Returns the known partitions of the topics that a request names. */
+function partitionsByTopic(
+  known: readonly TransactionTopic[],
+  asked: readonly TransactionTopic[],
+): Map<string, Set<number>> {
+  const names = new Set(asked.map(({ topic }) => topic));
+  const named = known.filter(({ topic }) => names.has(topic));
+  return new Map(named.map(({ topic, partitions }) => [topic, new Set(partitions)]));
 }
 
 export function addPartitionsReply(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  finishDelta,
   isEmptyDelta,
   type MetadataDelta,
   newMetadataDelta,
@@ -30,6 +31,7 @@ const DIR_B = 'AAAAAAAAAAAAAAAAAAAAbA';
 function replayAll(image: MetadataImage, ...records: MetadataRecord[]): MetadataDelta {
   const delta = newMetadataDelta();
   for (const record of records) replay(image, record, delta);
+  finishDelta(delta);
   return delta;
 }
 
