@@ -63,6 +63,7 @@ export function incarnationOf(brokerId: number, start = 0): string {
 }
 
 export type RegisterOptions = {
+  host?: string;
   rack?: string | null;
   incarnationId?: string;
   logDirs?: string[];
@@ -201,7 +202,9 @@ export class ControllerHarness {
         brokerId,
         clusterId: options.clusterId ?? CLUSTER_ID,
         incarnationId: options.incarnationId ?? 'Glq3QEELSYqUn0xlcOseyg',
-        listeners: [{ name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 0 }],
+        listeners: [
+          { name: 'PLAINTEXT', host: options.host ?? 'h', port: 9092, securityProtocol: 0 },
+        ],
         features: options.features ?? SUPPORTED_FEATURES.map((it) => ({ ...it })),
         rack: options.rack ?? null,
         isMigratingZkBroker: false,

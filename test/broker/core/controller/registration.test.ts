@@ -68,6 +68,22 @@ describe('a registration', () => {
     expect(controller.tryRegister(1, second).errorCode).toBe(ErrorCode.NONE);
   });
 
+  it.each([
+    ['h', 'h', true, 'NONE'],
+    ['localhost', 'localhost', false, 'NONE'],
+    ['127.0.0.1', '127.0.0.1', false, 'NONE'],
+    ['127.0.0.1', '127.0.0.2', false, 'DUPLICATE_BROKER_REGISTRATION'],
+    ['h', 'h', false, 'DUPLICATE_BROKER_REGISTRATION'],
+  ] as const)(
+    'before 3.7, a broker of %s that returns on %s (clean: %s) gets %s',
+    (before, host, isClean, error) => {
+      const controller = new ControllerHarness({}, [['metadata.version', 14]]);
+      const epoch = controller.addBroker(1, { host: before });
+      const again = { ...OTHER, host, previousBrokerEpoch: isClean ? epoch : -1 };
+      expect(controller.tryRegister(1, again).errorCode).toBe(ErrorCode[error]);
+    },
+  );
+
   it('a registration of a killed broker with its old directory is accepted immediately', () => {
     const controller = new ControllerHarness();
     controller.registerBroker(1);

@@ -7,7 +7,9 @@
  * incarnation. Holding that directory's lock proves that the previous process has exited, so a killed broker does not
  * wait for its own session to expire.
  */
+
 import { type Uuid, ZERO_UUID } from '../../../../base/uuid.ts';
+import { isReachedAt } from '../../../../protocol/config/endpoints.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   BrokerRegistrationRequest,
@@ -79,9 +81,7 @@ function registrationError(
   const before = image.brokers.get(brokerId);
   if (before !== undefined && before.incarnationId !== incarnationId) {
     const isAlive = soft.heartbeats.hasSession(brokerId, before.brokerEpoch, nowMs);
-    const hasItsDirectory = logDirs.some((dir) => before.logDirs.includes(dir));
-    // Registrations have no directories before metadata version 3.7, but no other broker can join a standalone node.
-    if (isAlive && !hasItsDirectory && !context.config.isStandalone) {
+    if (isAlive && !context.config.isStandalone && !provesExit(request, before)) {
       const message = 'Another broker is registered with that broker id.';
       return apiError(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message);
     }
@@ -95,6 +95,19 @@ function registrationError(
     featuresError(image, request.features) ??
     recordsError(image, [registrationRecord(image, request, 0, before)])
   );
+}
+
+/**
+ * Returns whether a registration shows that the previous incarnation has exited. Before metadata version 3.7, no
+ * directories are stored. The proof is then the record of a clean shutdown, or that the same loopback ports were free.
+ */
+function provesExit(request: BrokerRegistrationRequest, before: BrokerImage): boolean {
+  if (before.logDirs.length > 0) return request.logDirs.some((dir) => before.logDirs.includes(dir));
+  if (request.previousBrokerEpoch === before.brokerEpoch) return true;
+  const isTakenOver = ({ host, port }: BrokerImage['endPoints'][number]): boolean =>
+    isReachedAt({ host, port }, { host: 'localhost', port }) &&
+    request.listeners.some((it) => it.host === host && it.port === port);
+  return before.endPoints.length > 0 && before.endPoints.every(isTakenOver);
 }
 
 function directoriesError(
