@@ -27,6 +27,7 @@ import type { GroupRecord } from '../../core/group/group-hard.ts';
 import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
 import type { GroupStatus } from '../../core/group/group-status.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
+import { METADATA_VERSION_FEATURE, MetadataVersion } from '../../core/metadata/features.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
@@ -258,7 +259,10 @@ function groupConfig(config: KafkaConfig): GroupConfig {
     writeTimeoutMs: config.int('offsets.commit.timeout.ms'),
     evictOnDisconnect: config.boolean('odradek.group.evict.on.disconnect'),
     isStrict: config.isStrict,
-    writesUntaggedOffsets: /^(3\.|4\.0$)/.test(config.kafkaRelease?.name ?? ''),
+    writesUntaggedOffsets:
+      config.kafkaRelease !== null &&
+      (config.kafkaRelease.maxLevelByFeature.get(METADATA_VERSION_FEATURE) ?? 0) <
+        MetadataVersion.TAGGED_OFFSET_COMMITS,
     consumer: consumerGroupConfig(config),
     share: {
       maxSize: config.int('group.share.max.size'),

@@ -45,6 +45,8 @@ export const MetadataVersion = {
   DYNAMIC_QUORUM: 21,
   /** 4.0-IV1: eligible leader replicas (KIP-966). */
   ELIGIBLE_LEADER_REPLICAS: 23,
+  /** 4.1-IV0: the first level of the release that writes offset commits with tagged fields. */
+  TAGGED_OFFSET_COMMITS: 26,
   /** 4.3-IV0: cordoned log directories (KIP-1066). */
   CORDONED_LOG_DIRS: 30,
   /** 4.4-IV1: ACLs whose host is a subnet. */

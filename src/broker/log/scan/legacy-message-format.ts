@@ -20,8 +20,7 @@ export class OldFormatError extends Error {}
 export function describeOldFormat(path: string, holes: readonly Hole[]): string | null {
   const old = holes.find(({ verdict }) => verdict === 'unsupported');
   if (old === undefined) return null;
-  const format = old.reason.at(-1);
-  return `${path} has a message of format ${format} at byte ${old.startBytes}; only format 2 (since Kafka 0.11) is supported`;
+  return `${path}: ${old.reason} at byte ${old.startBytes}; only format 2 (since Kafka 0.11) is supported`;
 }
 
 export function refuseOldFormat(path: string, holes: readonly Hole[]): void {
