@@ -1,13 +1,16 @@
 /** When the cleaner selects a log, and what it does with damaged, large and unusual batches and with disk errors. */
-import { describe, expect, it } from 'vitest';
+
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import {
   type CleanerOptions,
   defaultCleanerOptions,
 } from '../../../src/broker/log/cleaner/log-cleaner.ts';
 import { MAP_ENTRY_BYTES } from '../../../src/broker/log/cleaner/offset-map.ts';
+import { groupSegments } from '../../../src/broker/log/cleaner/segment-groups.ts';
 import { SlicePacer } from '../../../src/broker/log/cleaner/slice-pacer.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
+import { Segment } from '../../../src/broker/log/segments/segment.ts';
 import { decodeBatches } from '../../../src/protocol/records/decode-batch.ts';
 import { TimestampType } from '../../../src/protocol/records/record-batch.ts';
 import {
@@ -191,4 +194,35 @@ it('the cleaner yields before a large compressed batch, unless its slice has jus
   expect(yieldsBefore(16 * 1024 - 1)).toBe(0);
   expect(yieldsBefore(16 * 1024)).toBe(1);
   expect(yieldsBefore(16 * 1024)).toBe(0);
+});
+
+describe('batches that grow when the cleaner recompresses them (KAFKA-20036)', () => {
+  it('segments are merged only up to 1 GiB, which leaves room to double', () => {
+    const { log, addSegment } = newStore({ segmentBytes: 2 ** 31 - 1 });
+    for (const key of 'abc') addSegment([key]);
+    const segments = log.segments.all.slice(0, 3);
+    for (const segment of segments) segment.sizeBytes = 2 ** 29;
+    const task = groupSegments(segments, log.config, 3, new SlicePacer());
+    let step = task.next();
+    while (!step.done) step = task.next();
+    expect(step.value.map(({ length }) => length)).toEqual([2, 1]);
+  });
+
+  it('a cleaned segment beyond 2 GiB is discarded with an error, and the log keeps its records', () => {
+    const store = newStore({ indexIntervalBytes: 0 });
+    store.addSegment(['a', 'a', 'b']);
+    const before = store.keys();
+    const { indexBatch } = Segment.prototype;
+    const spy = vi.spyOn(Segment.prototype, 'indexBatch').mockImplementation(function (
+      this: Segment,
+      ...args
+    ) {
+      indexBatch.apply(this, args);
+      this.sizeBytes += 2 ** 31;
+    });
+    onTestFinished(() => spy.mockRestore());
+    store.clean();
+    expect(store.errors()).toEqual([expect.stringContaining('cannot be cleaned')]);
+    expect(store.keys()).toBe(before);
+  });
 });
