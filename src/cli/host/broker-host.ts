@@ -2,6 +2,7 @@
  * Runs many independent in-memory brokers and clusters in this process. Each is what `odradek start --testing --memory`
  * runs, with its own ports, data, clock, faults, audit and log. They share the loaded code and one memory limit.
  */
+
 import { UserError } from '../../base/user-error.ts';
 import { type LimitShare, SharedLimit } from '../../broker/runtime/memory/memory-disk-limit.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
@@ -14,6 +15,7 @@ import type { Announcement } from '../start/announce.ts';
 import { readStartConfig, startupWarnings, toUserError } from '../start/node-config.ts';
 import { ServiceGroup } from '../start/service-group.ts';
 import { completeAnnouncement, completeStart, type StartOptions } from '../start/start.ts';
+import { ErrorScope } from './error-scope.ts';
 
 export type HostedOptions = StartOptions & {
   /** The size of a cluster. Default: a single broker. */
@@ -28,7 +30,7 @@ export type HostedOptions = StartOptions & {
 export type HostedBroker = {
   readonly announcement: Announcement;
   readonly target: TestTarget;
-  /** Resolves when the ports are closed: to null after `remove`, or to the error with which a single broker failed. */
+  /** Resolves when the ports are closed: to null after `remove`, or to the error that has ended the broker. */
   readonly ended: Promise<Error | null>;
   /** Ends the broker without a controlled shutdown, and discards its data. A second call does nothing. */
   remove(): Promise<void>;
@@ -69,8 +71,12 @@ export class BrokerHost {
         return share.limitAt;
       },
     };
-    const creating = launch({ ...options, defaultPort: 0, testing: true, memory: true }, hosting);
+    const scope = new ErrorScope();
+    const creating = scope.run(() =>
+      launch({ ...options, defaultPort: 0, testing: true, memory: true }, hosting, scope),
+    );
     const forget = (): void => {
+      scope.onError = null;
       this.brokers.delete(creating);
       for (const share of shares) share.release();
     };
@@ -86,23 +92,39 @@ export class BrokerHost {
   }
 }
 
-async function launch(options: HostedOptions, hosting: Hosting): Promise<HostedBroker> {
+async function launch(
+  options: HostedOptions,
+  hosting: Hosting,
+  scope: ErrorScope,
+): Promise<HostedBroker> {
   const { logLevel: level, brokers } = options;
   const logger = new LazyPinoLogger({ level, fd: 2, pretty: false, output: hosting.logOutput });
+  const uncaught = new Promise<Error>((resolve) => {
+    scope.onError = (error) => {
+      logger.error(`the broker is shutting down: ${error.message}`, { stack: error.stack });
+      resolve(error);
+    };
+  });
   const launching =
     brokers === undefined
       ? launchBroker(options, hosting, logger)
       : launchCluster(options, brokers, hosting, logger);
-  const { announcement, target, services, running } = await launching.catch((error: unknown) => {
+  const launched = await Promise.race([launching, uncaught]).catch((error: unknown) => {
     throw toUserError(error, options);
   });
+  if (launched instanceof Error) {
+    // The interrupted startup may never finish. If it fails, it closes what it has opened.
+    launching.then(close, () => {});
+    throw launched;
+  }
+  const { announcement, target, running } = launched;
   let end: (failure: Error | null) => void;
   const ended = new Promise<Error | null>((resolve) => {
     end = resolve;
     running.closed?.catch(resolve);
+    void uncaught.then(resolve);
   }).then(async (failure) => {
-    await services.closeServices();
-    await running.kill();
+    await close(launched);
     return failure;
   });
   const remove = async (): Promise<void> => {
@@ -110,6 +132,11 @@ async function launch(options: HostedOptions, hosting: Hosting): Promise<HostedB
     await ended;
   };
   return { announcement: completeAnnouncement(options, announcement), target, ended, remove };
+}
+
+async function close({ services, running }: Pick<Launched, 'services' | 'running'>): Promise<void> {
+  await services.closeServices();
+  await running.kill();
 }
 
 async function launchBroker(
@@ -134,8 +161,7 @@ async function launchBroker(
     const announcement = await completeStart(running, services, logger, options, warnings);
     return { announcement, target: running.target, services, running };
   } catch (error) {
-    await services.closeServices();
-    await running.kill();
+    await close({ services, running });
     throw error;
   }
 }

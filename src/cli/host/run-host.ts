@@ -1,11 +1,14 @@
 /** `odradek host`. All data is in memory, so the process exits without a shutdown. */
+
 import { type Ownership, onOwnerExit } from '../start/parent-exit.ts';
 import { onStopSignal } from '../start/signals.ts';
 import { BrokerHost } from './broker-host.ts';
+import { confineUncaughtErrors } from './error-scope.ts';
 import { serveHost } from './host-server.ts';
 
 export async function runHost(ownership: Ownership): Promise<void> {
   onStopSignal(() => process.exit());
+  confineUncaughtErrors();
   const { url } = await serveHost(new BrokerHost());
   process.stdout.write(`${JSON.stringify({ hostUrl: url, pid: process.pid })}\n`);
   onOwnerExit(ownership, () => process.exit());

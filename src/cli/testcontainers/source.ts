@@ -1,4 +1,5 @@
 /** `odradek run --testcontainers`: serves Docker's API to the command, with a broker in place of each Kafka container. */
+
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { BrokerHost } from '../host/broker-host.ts';
+import { confineUncaughtErrors } from '../host/error-scope.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';
 import type { BrokerSource } from '../run/broker-watch.ts';
@@ -30,6 +32,7 @@ export async function testcontainersSource(
   // An invalid option must fail now. Later it would count as a reason to run the container in Docker.
   readNodeConfig({ kafkaVersion, overrides });
   const daemon = await findDaemon(process.env);
+  confineUncaughtErrors();
   const host = new BrokerHost();
   const printed = new Set<string>();
   const note = (text: string): void => {
