@@ -9,6 +9,8 @@ export type RunnerOptions = WorkerData & {
   readonly entry: string;
   /** The limit of the service's heap. Default: Node's limit for a process. */
   readonly heapMegabytes?: number | undefined;
+  /** The limit of the heap's young generation. Default: V8's. */
+  readonly youngMegabytes?: number;
 };
 
 /** The first message to a service's child process. */
@@ -32,12 +34,15 @@ export type Runner = {
 };
 
 export function startServiceThread(
-  { entry, name, settings, heapMegabytes }: RunnerOptions,
+  { entry, name, settings, heapMegabytes, youngMegabytes }: RunnerOptions,
   { onMessage, onFailure }: RunnerEvents,
 ): Runner {
   const worker = new Worker(entry, {
     workerData: { name, settings } satisfies WorkerData,
-    resourceLimits: heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes },
+    resourceLimits: {
+      maxOldGenerationSizeMb: heapMegabytes,
+      maxYoungGenerationSizeMb: youngMegabytes,
+    },
     // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
     execArgv: [],
   });

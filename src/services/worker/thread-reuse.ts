@@ -15,6 +15,8 @@ import {
 /** The services that keep no state outside their app. */
 const REUSABLE: readonly ServiceName[] = ['testing', 'schema-registry'];
 const IDLE_THREADS_MAX = 8;
+/** On Node 24, V8 would enlarge each thread's young generation to 128 MB in the course of thousands of brokers. */
+const YOUNG_MEGABYTES = 12;
 
 type Thread = {
   /** The service and its heap limit. */
@@ -72,7 +74,7 @@ function takeThread({ entry, name, heapMegabytes }: RunnerOptions, threads: Set<
     if (thread.kind === kind && threads.delete(thread)) return thread;
   }
   const runner = startServiceThread(
-    { entry, name, heapMegabytes, settings: null },
+    { entry, name, heapMegabytes, youngMegabytes: YOUNG_MEGABYTES, settings: null },
     {
       onMessage: () => {},
       onFailure: (failure) => {
