@@ -115,9 +115,10 @@ func (h *host) retire() {
 }
 
 // start runs the process at the first call, and reports whether that has succeeded.
-func (h *host) start() bool {
+func (h *host) start(warn func(...any)) bool {
 	h.starting.Do(func() {
-		if h.launch() != nil {
+		if err := h.launch(); err != nil {
+			warn("odradektest: the host failed, so each broker gets a process: " + err.Error())
 			h.stop()
 		}
 	})
@@ -147,7 +148,7 @@ func (h *host) launch() (err error) {
 	line, _ := bufio.NewReader(stdout).ReadBytes('\n')
 	var announced struct{ HostURL string }
 	if json.Unmarshal(line, &announced) != nil || announced.HostURL == "" {
-		return fmt.Errorf("it printed %q instead of its URL", line)
+		return fmt.Errorf("it printed %q instead of its URL: %s", line, h.errorOutput())
 	}
 	h.url = announced.HostURL
 	return nil

@@ -28,13 +28,13 @@ type hostedBroker struct {
 }
 
 // startHosted returns nil if no host can start the broker.
-func startHosted(executable, owner string, args []string, found *addresses) backend {
+func startHosted(executable, owner string, args []string, found *addresses, warn func(...any)) backend {
 	wanted, err := findOrigin(executable)
 	if err != nil {
 		return nil
 	}
 	h := acquireHost(wanted, owner)
-	if !h.start() {
+	if !h.start(warn) {
 		h.release(owner, false)
 		return nil
 	}
@@ -42,6 +42,7 @@ func startHosted(executable, owner string, args []string, found *addresses) back
 	body, _ := json.Marshal(map[string][]string{"args": args})
 	response, err := hostClient.Post(h.url+"/brokers", "application/json", bytes.NewReader(body))
 	if err != nil {
+		warn("odradektest: the host does not respond, so this broker gets a process. " + h.errorOutput())
 		h.release(owner, true)
 		return nil
 	}

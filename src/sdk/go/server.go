@@ -74,7 +74,7 @@ func newServer(options []Option, owner string, warn func(...any)) (*Server, erro
 	var found addresses
 	var running backend
 	if !given.hasOwnProcess {
-		running = startHosted(executable, owner, args, &found)
+		running = startHosted(executable, owner, args, &found, warn)
 	}
 	// A process of its own starts what a host has refused, or reports why it cannot.
 	if running == nil {

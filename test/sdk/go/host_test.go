@@ -3,6 +3,7 @@ package orders
 
 import (
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,8 +25,8 @@ func watchProcesses(t *testing.T, condition string) func() (string, []int) {
 	equal(t, os.WriteFile(wrapper, []byte(script), 0o700), nil)
 	t.Setenv("ODRADEK_EXECUTABLE", wrapper)
 	return func() (commands string, ids []int) {
-		log, _ := os.ReadFile(wrapper + ".log")
-		for _, word := range strings.Fields(string(log)) {
+		text, _ := os.ReadFile(wrapper + ".log")
+		for _, word := range strings.Fields(string(text)) {
 			if id, err := strconv.Atoi(word); err == nil {
 				ids = append(ids, id)
 			} else {
@@ -69,7 +70,13 @@ func TestOverlappingTestsGetSeparateHosts(t *testing.T) {
 
 func TestAnExecutableWithoutAHostStillStartsBrokers(t *testing.T) {
 	processes := watchProcesses(t, "[ $1 = start ]")
-	odradektest.Start(t)
+	var warnings strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&warnings)
+	server, err := odradektest.NewServer()
+	equal(t, err, nil)
+	equal(t, server.Close(), nil)
+	equal(t, strings.Count(warnings.String(), "the host failed"), 1)
 	odradektest.Start(t)
 	commands, _ := processes()
 	equal(t, commands, "host start start")

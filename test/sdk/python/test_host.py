@@ -54,9 +54,10 @@ def test_a_forked_process_leaves_the_brokers_of_its_parent_alone(kafka):
     assert kafka.requests() == []
 
 
-def test_an_executable_without_a_host_still_starts_brokers(monkeypatch, tmp_path):
+def test_an_executable_without_a_host_still_starts_brokers(monkeypatch, tmp_path, caplog):
     older = tmp_path / "odradek"
     older.write_text(f'#!/bin/sh\n[ "$1" = start ] && exec "{sys.executable}" -m odradek "$@"\n')
     older.chmod(0o700)
     monkeypatch.setenv("ODRADEK_EXECUTABLE", str(older))
     assert pid_of_next() != pid_of_next()
+    assert caplog.text.count("the host failed") == 1

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import atexit
+import logging
 import os
 import shutil
 import socket
@@ -18,6 +19,7 @@ from . import _json
 from ._errors import OdradekError
 from ._process import STARTUP_SECONDS_MAX, BrokerProcess, Child, child_command, child_environment, last_lines
 
+_LOGGER = logging.getLogger("odradek")
 _LOG_BYTES_MAX = 64 * 1024
 # Windows cannot delete the working directory of a running process, so a host must not linger in a test's own directory.
 _LASTING_DIRECTORY = Path.cwd() if sys.platform == "win32" else None
@@ -52,9 +54,11 @@ class _Host:
         self._owner = os.getpid()
         self._brokers = 0
         self._child: Child | None = None
-        # An older executable has no such command.
-        with suppress(OdradekError):
+        try:
             self._child = Child(["host"])
+        except OdradekError as error:
+            # An older executable has no such command. A Python warning would fail suites that make warnings errors.
+            _LOGGER.warning("odradek: the host failed, so each broker gets a process: %s", error)
 
     @classmethod
     def acquire(cls) -> _Host:
@@ -95,7 +99,8 @@ class _Host:
         """Reads a part of a response. A host that hangs gets no further brokers."""
         try:
             return connection.recv(65536)
-        except OSError:
+        except OSError as error:
+            _LOGGER.warning("odradek: the host does not respond, and gets no further brokers: %s", error)
             with self._lock:
                 if self is self._current:
                     self.retire()

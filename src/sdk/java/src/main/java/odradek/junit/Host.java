@@ -65,6 +65,7 @@ final class Host {
     /** Takes no further brokers if {@code error} shows that the host hangs. */
     void onError(IOException error) {
         if (error instanceof SocketTimeoutException) {
+            TestBroker.warn("the host does not respond, and gets no further brokers");
             synchronized (CURRENT) {
                 CURRENT.remove(this);
             }
@@ -104,6 +105,7 @@ final class Host {
             } catch (OdradekException error) {
                 // An older executable has no such command.
                 hasFailed = true;
+                TestBroker.warn("the host failed, so each broker gets a process: " + error.getMessage());
             }
         }
         if (hasFailed) {
