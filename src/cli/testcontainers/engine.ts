@@ -110,7 +110,9 @@ export class Engine {
     }
     const daemon = this.daemonFor(container.image, reason);
     const { isRunning, id } = container;
-    const moving = this.remove(container).then(() => recreate(daemon, container, isRunning));
+    const moving = this.remove(container).then(() =>
+      recreate(daemon, container, isRunning, this.settings.note),
+    );
     this.realIds.set(id, moving);
     return moving;
   }
@@ -196,7 +198,12 @@ function findConfigObstacle({ Env }: ContainerSpec): string | null {
   }
 }
 
-async function recreate(daemon: Daemon, container: Container, starts: boolean): Promise<string> {
+async function recreate(
+  daemon: Daemon,
+  container: Container,
+  starts: boolean,
+  note: EngineSettings['note'],
+): Promise<string> {
   const { name, image, spec, hostName, ports, uploads } = container;
   const PortBindings = Object.fromEntries(
     [...ports.hostPorts].map(([inner, port]) => [
@@ -216,8 +223,14 @@ async function recreate(daemon: Daemon, container: Container, starts: boolean): 
       );
     if (starts) await daemon.send('POST', `/containers/${Id}/start`);
   } catch (error) {
-    // The library never learns this id, so it cannot remove the container. The first error is the one to report.
-    await daemon.send('DELETE', `/containers/${Id}?force=1&v=1`).catch(() => {});
+    // The library never learns this id, so it cannot remove the container. The first error is the one that it gets.
+    await daemon
+      .send('DELETE', `/containers/${Id}?force=1&v=1`)
+      .catch((cause: unknown) =>
+        note(
+          `cannot remove a container of ${image.name}: ${messageOf(cause)}. Run: docker rm -fv ${Id}`,
+        ),
+      );
     throw error;
   }
   return Id;

@@ -16,14 +16,14 @@ const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
 const daemonPath = join(directory, 'daemon.sock');
 let seen: { route: string; body: string }[] = [];
 let hasImage = true;
-let failingRoute = '';
+let failingRoutes: string[] = [];
 let run: DockerRun;
 
 const daemon = createServer(async (request, response) => {
   const route = `${request.method} ${request.url!.replace(/^\/v1.44|\?.*/g, '')}`;
   seen.push({ route, body: await text(request) });
   hasImage ||= route === 'POST /images/create';
-  response.statusCode = route === failingRoute ? 500 : hasImage ? 200 : 404;
+  response.statusCode = failingRoutes.includes(route) ? 500 : hasImage ? 200 : 404;
   response.end(route === 'GET /containers/json' ? '[{"Id":"real"}]' : '{"Id":"real"}');
 }).on('upgrade', async (_request, socket, head) => {
   socket.write('HTTP/1.1 101 UPGRADED\r\n\r\n');
@@ -39,7 +39,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   seen = [];
-  failingRoute = '';
+  failingRoutes = [];
 });
 afterAll(async () => {
   await run.end();
@@ -102,12 +102,19 @@ it.each(['GET /containers/ID/logs?follow=1&stdout=1', 'POST /containers/ID/wait'
 );
 
 it('a failed move leaves no container in the daemon, and tells a waiting client', async () => {
-  failingRoute = 'POST /containers/real/start';
+  failingRoutes = ['POST /containers/real/start'];
   const { id } = await run.waiting();
   const waiting = await run.open(`POST /containers/${id}/wait`);
   await expect(run.copy(id, 'start.sh', 'keytool')).rejects.toThrow('500');
   expect(routes().at(-1)).toBe('DELETE /containers/real');
   expect(JSON.parse(await text(waiting))).toHaveProperty('Error.Message');
+});
+
+it('a failed move names the container that it cannot remove', async () => {
+  failingRoutes = ['POST /containers/real/start', 'DELETE /containers/real'];
+  const { id } = await run.waiting();
+  await expect(run.copy(id, 'start.sh', 'keytool')).rejects.toThrow('500');
+  await run.printed('Run: docker rm -fv real');
 });
 
 it('a container that joins a network after its creation moves to the daemon', async () => {

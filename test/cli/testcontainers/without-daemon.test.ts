@@ -182,6 +182,10 @@ describe('exec', () => {
     'for i in 1 2 3; do [ $i = 1 ] && continue; echo $i; break; done; echo a | { cat; cat; }',
     'cat <<EOF\n\\$A \\\\ \\"\nEOF\nfalse; true & echo $?',
     'mkdir -p e/g; cd e && echo a > h; (cd g; cat ../h); sh -c "cat h"; echo h*; cd ..; cat e/h',
+    'printf "#!/bin/sh -e\\nfalse\\necho late" > s; chmod +x s; ./s; echo $?; sh s',
+    "A=1; A=2 B=$A sh -c 'echo $B'; echo $A",
+    'true >> made; [ -f made ]',
+    'break; echo a; for i in 1 2; do (break); echo $i; done; continue; echo b',
     'while true; do ( true && (false || true) ) && exit 0 || sleep 0.1; done',
   ])('a script gives the same result as in bash: %s', async (script) => {
     const env = { PATH: process.env['PATH'] };

@@ -1,4 +1,7 @@
-/** The scripts and programs of the Kafka and Redpanda images. They are those of `docker/root`, for a hosted broker. */
+/**
+ * The scripts and programs of the Kafka and Redpanda images, for a hosted broker. Those of `docker/root` start processes and
+ * write config files, so the two share only their names and their order (`image-scripts.test.ts`).
+ */
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path/posix';
 import { sleep } from '../../../platform/timers.ts';

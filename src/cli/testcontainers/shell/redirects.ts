@@ -55,6 +55,6 @@ function open(name: string, appends: boolean, { machine, directory, out, err }: 
   if (name === '/dev/stdout') return out;
   if (name === '/dev/stderr') return err;
   const path = resolve(directory, name);
-  if (!appends) machine.files.write(path, Buffer.alloc(0));
+  if (!appends || !machine.files.has(path)) machine.files.write(path, Buffer.alloc(0));
   return (data) => machine.files.append(path, Buffer.from(data));
 }

@@ -40,14 +40,19 @@ type State = {
   hasExited: boolean;
 };
 /** `isTested` is true in a condition, where `set -e` does not apply. */
-type Context = Process & { readonly shell: State; readonly isTested: boolean };
+type Context = Process & {
+  readonly shell: State;
+  readonly isTested: boolean;
+  readonly isInLoop: boolean;
+};
 
 /** Runs a program of the container, and returns its exit code. */
 export async function runProgram(words: readonly string[], process: Process): Promise<number> {
   const [name = '', ...args] = words;
   return reportingErrors(process, async () => {
     if (/^(?:ba)?sh$/.test(basename(name))) return runShell(args, process);
-    if (name.includes('/') && findScript(name, process) !== null) return runShell(words, process);
+    const script = name.includes('/') ? findScript(name, process) : null;
+    if (script !== null) return runShell([...shebangFlags(script), ...words], process);
     const program = UTILITIES.get(basename(name)) ?? findImageProgram(name);
     if (program === undefined) throw unsupported(name);
     return program(args, process);
@@ -68,6 +73,14 @@ function findScript(name: string, process: Process): string | null {
   const path = resolve(process.directory, name);
   if (process.machine.files.has(path)) return readFile(path, process).toString();
   return IMAGE_SCRIPTS.get(path) ?? null;
+}
+
+/** Returns the options of a script's `#!` line, and refuses an interpreter that is not a shell. */
+function shebangFlags(script: string): string[] {
+  const [line] = /^#!.*/.exec(script) ?? ['sh'];
+  const match = /\b(?:ba|d?a)?sh(?:\s+(-\w*))?\s*$/.exec(line);
+  if (match === null) throw unsupported(line);
+  return match[1] === undefined ? [] : [match[1]];
 }
 
 function runShell(words: readonly string[], process: Process): Promise<number> {
@@ -92,7 +105,10 @@ function runShell(words: readonly string[], process: Process): Promise<number> {
       jump: null,
       hasExited: false,
     };
-    runScript(parse(text), { ...process, shell, isTested: false }).then(succeed, fail);
+    runScript(parse(text), { ...process, shell, isTested: false, isInLoop: false }).then(
+      succeed,
+      fail,
+    );
   });
 }
 
@@ -155,9 +171,9 @@ async function runNode(node: Node, context: Context): Promise<number> {
     case 'If':
       return runIf(node, context);
     case 'While':
-      return runWhile(node, context);
+      return runWhile(node, { ...context, isInLoop: true });
     case 'For':
-      return runFor(node, context);
+      return runFor(node, { ...context, isInLoop: true });
     default:
       throw unsupported(node.type === 'TestCommand' ? '[[' : node.type.toLowerCase());
   }
@@ -299,7 +315,8 @@ async function runCommand(node: Bash.Command, outer: Context): Promise<number> {
   const words = await expandAll(node.name === undefined ? [] : [node.name, ...node.args], scope);
   const environment = new Map(outer.shell.exported);
   for (const each of node.prefix.filter((it) => it.type === 'Assignment')) {
-    const value = await assignedValue(each, scope);
+    const lookUp: Scope['lookUp'] = (name) => environment.get(name) ?? scope.lookUp(name);
+    const value = await assignedValue(each, words.length === 0 ? scope : { ...scope, lookUp });
     if (words.length === 0) assign(outer.shell, each.name, value);
     else environment.set(each.name, value);
   }
@@ -339,7 +356,7 @@ async function runBuiltin(words: readonly string[], context: Context): Promise<n
     shell.refusesUnset ||= args.some((it) => /^-.*u/.test(it));
     shell.failsPipes ||= args.includes('pipefail');
   } else if ((name === 'break' || name === 'continue') && args.length === 0) {
-    shell.jump = name;
+    if (context.isInLoop) shell.jump = name;
   } else if (name === 'cd') {
     shell.directory = directoryOf(args, context);
   } else if (name === 'wait') {
