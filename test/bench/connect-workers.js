@@ -4,10 +4,11 @@ import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
 import { join } from 'node:path';
 import { Program } from '../clients/program.js';
+import { descendantsOf } from '../support/descendants.js';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
 import { ENVIRONMENT, javaArguments, usualLauncher } from './broker.js';
-import { childrenOf, cpuSeconds, peakMegabytes } from './machine.js';
+import { cpuSeconds, peakMegabytes } from './machine.js';
 import { POLL_MS, WireClient } from './wire.js';
 
 register('../support/typescript-hooks.js', import.meta.url);
@@ -95,32 +96,59 @@ function commandOf(kind, files) {
   return ['java', [...JVM_OPTIONS, ...args]];
 }
 
-/** Odradek's worker is a child of the process that the command starts. */
+/** Odradek's worker is a child of the process that the command starts, and its JVM is a child of the worker. */
 function sumOver(pid, figureOf) {
-  return childrenOf(pid).reduce((sum, child) => sum + figureOf(child), figureOf(pid));
+  return descendantsOf(pid).reduce((sum, child) => sum + figureOf(child), figureOf(pid));
+}
+
+/** Lets a backlog build up, so that the speed of the writer does not limit the worker's throughput. */
+async function whileSuspended(pid, action) {
+  const pids = [pid, ...descendantsOf(pid)];
+  for (const it of pids) process.kill(it, 'SIGSTOP');
+  try {
+    await action();
+  } finally {
+    for (const it of pids) process.kill(it, 'SIGCONT');
+  }
 }
 
 async function measure(kind, report, broker, workload) {
-  const { label, topic, count, cpuRatioMax = 1, memoryRatioMax = 0.3 } = workload;
+  const { label, topic, count, environment, throughputRatioMin } = workload;
+  const { startRatioMax = 0.1, cpuRatioMax = 1, memoryRatioMax = 0.3 } = workload;
   const add = (name, unit, value, ratioMax) =>
-    report.add(kind, `${label}: ${name}`, unit, value, { goal: { ratioMax } });
+    report.add(
+      kind,
+      `${label}: ${name}`,
+      unit,
+      value,
+      ratioMax === null ? {} : { goal: { ratioMax } },
+    );
   const client = await WireClient.open(broker.port);
   await client.createTopic(topic, 1);
   const command = commandOf(kind, await writeConfigs(broker, workload));
   const startMs = performance.now();
-  const worker = new Program(`the ${kind} worker`, command, ENVIRONMENT, () => false);
+  const variables = { ...ENVIRONMENT, ...environment };
+  const worker = new Program(`the ${kind} worker`, command, variables, () => false);
   const waitFor = (what, condition, pollMs = POLL_MS) =>
     until(what, TIMEOUT_MS, async () => (await condition()) || worker.assertAlive(), pollMs);
   const deliver = async (first) => {
-    await workload.add(first);
+    if (throughputRatioMin === undefined) await workload.add(first);
+    else await whileSuspended(worker.child.pid, () => workload.add(first));
+    const addedMs = performance.now();
     await waitFor('the records', () => workload.isDelivered(first + count, client), 20);
-    return sumOver(worker.child.pid, cpuSeconds);
+    const rate = (count * 1000) / (performance.now() - addedMs);
+    return { rate, seconds: sumOver(worker.child.pid, cpuSeconds) };
   };
   try {
     await waitFor('the first record', async () => (await endOffset(client, topic)) > 0, 10);
-    add('time to the first record', 's', (performance.now() - startMs) / 1000, 0.1);
-    const warmSeconds = await deliver(1);
-    const seconds = (await deliver(1 + count)) - warmSeconds;
+    add('time to the first record', 's', (performance.now() - startMs) / 1000, startRatioMax);
+    const warmUp = await deliver(1);
+    const warm = await deliver(1 + count);
+    if (throughputRatioMin !== undefined) {
+      const options = { better: 'higher', goal: { ratioMin: throughputRatioMin } };
+      report.add(kind, `${label}: throughput`, 'records/s', warm.rate, options);
+    }
+    const seconds = warm.seconds - warmUp.seconds;
     add('CPU per million records, warm', 's', (seconds * 1e6) / count, cpuRatioMax);
     add('peak memory', 'MB', sumOver(worker.child.pid, peakMegabytes), memoryRatioMax);
   } finally {

@@ -48,6 +48,7 @@ const WITHOUT_DATA = [
   'console',
   'connect',
   'connect-mysql',
+  'connect-java',
   'streams',
   'streams-state',
   'groups-large',

@@ -10,6 +10,8 @@ import {
   WORKERS_NOTE,
 } from '../connect-workers.js';
 
+export { CONNECT_KAFKA as KAFKA_VERSION } from '../../support/kafka-releases.js';
+
 register('../../support/typescript-hooks.js', import.meta.url);
 const { mysqlConfig, startBinlogServer } = await import(
   '../../connect/suite/debezium/mysql-capture.ts'

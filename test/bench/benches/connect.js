@@ -15,11 +15,13 @@ import {
 } from '../connect-workers.js';
 import { POLL_MS } from '../wire.js';
 
+export { CONNECT_KAFKA as KAFKA_VERSION } from '../../support/kafka-releases.js';
+
 register('../../support/typescript-hooks.js', import.meta.url);
 const { startPostgres } = await import('../../connect/suite/servers/postgres.ts');
 
 /** Lines of JSON text go from a file through a topic into another file. */
-function fileStream(directory, count) {
+export function fileStream(directory, count) {
   const [input, output] = [join(directory, 'in.txt'), join(directory, 'out.txt')];
   const line = (id) => `{"id":${1e8 + id},"currency":"EUR","note":"${'n'.repeat(56)}"}\n`;
   writeFileSync(input, line(0));

@@ -1,0 +1,1 @@
+export function keptPackages(name: string, specs: readonly string[]): Promise<string>;
