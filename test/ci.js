@@ -25,29 +25,21 @@ const failureLines = [];
 const installations = new Map();
 /** The short suites spend much of their time waiting for servers to start and for sessions to expire. */
 const jobs = options.all ? 2 : 3;
-/** The stages that have begun to inspect or build the checkout. Packing a release changes package.json for a moment. */
-const checkoutUsers = [];
+/** The tests have the shortest timeouts, and packing a release changes package.json for a moment. */
+const FIRST_STAGES = ['check', 'test'];
 let release;
 
 const suites = SUITES.flatMap(stagesOf);
 const firstWithRelease = suites.findIndex(({ needsRelease }) => needsRelease);
 /** The longest stages start first. */
 const STAGES = [
-  { name: 'check', run: usingCheckout(check) },
-  { name: 'test', run: usingCheckout(test), weight: 2 },
+  { name: 'check', run: check },
+  { name: 'test', run: test, isExclusive: options.all },
   ...suites.slice(0, firstWithRelease),
   { name: 'release', run: buildReleaseOnce },
   ...suites.slice(firstWithRelease),
   { name: 'site', run: buildSite, isLong: true },
-];
-
-function usingCheckout(runStage) {
-  return (totals) => {
-    const running = runStage(totals);
-    checkoutUsers.push(running);
-    return running;
-  };
-}
+].map((stage) => (FIRST_STAGES.includes(stage.name) ? stage : { ...stage, after: FIRST_STAGES }));
 
 async function check(totals) {
   const workflows = readdirSync(join(root, '.github/workflows'));
@@ -95,8 +87,7 @@ function stagesOf({ parts = [undefined], ...suite }) {
 }
 
 /** Builds the release files that all stages share: for this machine, and for Windows if that suite runs. */
-async function buildReleaseOnce() {
-  await Promise.allSettled(checkoutUsers);
+function buildReleaseOnce() {
   const others = stages.some(({ name }) => name === 'windows') ? ['windows-x64'] : [];
   release ??= import('../config/release/platforms.js').then(({ hostPlatform }) =>
     releaseDirectory(undefined, '--platform', [hostPlatform().name, ...others].join()),

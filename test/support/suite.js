@@ -21,7 +21,7 @@ import { parseArgs } from 'node:util';
  * @property {boolean} [countsTests] The case is no test itself, even if `--case` leaves it none to run.
  * @property {boolean} [isLong] The case runs only with `--all`, or when it is selected by name.
  * @property {boolean} [isExclusive] No other case runs at the same time.
- * @property {number} [weight] The number of jobs that the case counts as. Default: 1.
+ * @property {string[]} [after] The case does not start while one of these earlier cases runs.
  * @property {string} [lock] Cases with the same lock run one after the other. Later cases overtake those that wait.
  *
  * @typedef {object} Suite
@@ -112,14 +112,11 @@ export function addTotalsLine(totals, line) {
 async function runCases(cases, jobs, results) {
   const waiting = [...cases];
   const running = new Map();
-  const isFree = ({ lock }) =>
-    lock === undefined || ![...running.keys()].some((it) => it.lock === lock);
-  const weightOf = ({ isExclusive, weight = 1 }) => (isExclusive ? jobs : Math.min(weight, jobs));
-  const fits = (next) =>
-    [next, ...running.keys()].reduce((sum, it) => sum + weightOf(it), 0) <= jobs;
+  const isFree = ({ lock = null, after = [] }) =>
+    ![...running.keys()].some((it) => it.lock === lock || after.includes(it.name));
   while (waiting.length > 0) {
     const next = waiting.find(isFree);
-    if (next === undefined || !fits(next)) {
+    if (next === undefined || running.size > (next.isExclusive ? 0 : jobs - 1)) {
       await Promise.race(running.values());
       continue;
     }
@@ -129,6 +126,7 @@ async function runCases(cases, jobs, results) {
       running.delete(next);
     });
     running.set(next, done);
+    if (next.isExclusive) await done;
   }
   await Promise.all(running.values());
 }

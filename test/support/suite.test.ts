@@ -89,10 +89,10 @@ it('a suite runs as many cases at once as it has jobs, and an exclusive case alo
   expect(starts).toEqual(['a 1', 'b 2', 'c 2', 'X 1', 'd 1']);
 });
 
-it('a case with a weight takes that many jobs', () => {
+it('a case waits for the earlier cases that it names', () => {
   const suite = `{ jobs: 3, cases: [...'Abc'].map((name) => ({
     name,
-    weight: name === 'A' ? 2 : 1,
+    after: name === 'c' ? ['A'] : [],
     async run() {
       console.log(name);
       await new Promise(setImmediate);
