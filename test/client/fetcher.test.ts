@@ -166,7 +166,7 @@ it('decodes a poll in slices up to a malformed batch, and then reports that batc
 
 it('throws on CORRUPT_MESSAGE instead of retrying forever', async () => {
   const fetcher = fetcherOf(answer(0, ErrorCode.CORRUPT_MESSAGE, null), 1);
-  await expect(fetcher.poll()).rejects.toThrow('CORRUPT_MESSAGE');
+  await expect(fetcher.poll()).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
 });
 
 it('throws on a batch with a corrupt length instead of retrying forever', async () => {

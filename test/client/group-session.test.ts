@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { GroupSession } from '../../src/client/group/group-session.ts';
+import { UnavailableError } from '../../src/client/kafka-error.ts';
 import { type ErrorName, startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 
 const POSITION = { topic: 'orders', partition: 0, nextOffset: 0 };
@@ -24,7 +25,7 @@ it('stays in the group when a commit fails, and commits again', async () => {
   await member.join();
   const { membership } = member;
   kafka.faults.add({ api: 'OffsetCommit', connection: 'close', times: 1 });
-  await expect(member.commit([POSITION])).rejects.toThrow('closed the connection');
+  await expect(member.commit([POSITION])).rejects.toThrow(UnavailableError);
   const errors: ErrorName[] = [
     'NOT_COORDINATOR',
     'COORDINATOR_NOT_AVAILABLE',
@@ -47,7 +48,7 @@ it('leaves the group even if the coordinator connection has just failed', async 
   const member = new GroupMember(client, 'leaving', ['orders']);
   await member.join();
   kafka.faults.add({ api: 'OffsetCommit', connection: 'close', times: 1 });
-  await expect(member.commit([POSITION])).rejects.toThrow('closed the connection');
+  await expect(member.commit([POSITION])).rejects.toThrow(UnavailableError);
   await member.leave();
   expect(await kafka.group('leaving').ready({ members: 0 })).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /** Concurrent `send` calls: each record is written once and in order, even if responses are lost. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
+import { UnavailableError } from '../../src/client/kafka-error.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import type { SentRecord } from '../../src/client/producer/producer-types.ts';
 import { createPartitions } from '../../src/protocol/generated/create-partitions.ts';
@@ -95,7 +96,10 @@ describe('records', () => {
       ...record,
       timestampMs: Date.now(),
     });
-    await expect(sent).rejects.toThrow('closed the connection');
+    await expect(sent).rejects.toMatchObject({
+      retriable: false,
+      cause: expect.any(UnavailableError),
+    });
     await other.close();
     expect(await valuesIn('unsure')).toEqual(['a']);
   });

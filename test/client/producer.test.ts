@@ -11,6 +11,7 @@ import {
   vi,
 } from 'vitest';
 import { Client } from '../../src/client/client.ts';
+import { UnavailableError } from '../../src/client/kafka-error.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import type { ProducerOptions } from '../../src/client/producer/producer-types.ts';
 import { createTopics } from '../../src/protocol/generated/create-topics.ts';
@@ -174,7 +175,7 @@ it('uses the other known brokers when the bootstrap server is gone', async () =>
   const other = new Client({ ...kafka.brokers[0]!, clientId });
   await other.fetchMetadata([]);
   kafka.faults.add({ broker: 1, clientId, connection: 'close' });
-  await expect(other.fetchMetadata([])).rejects.toThrow('closed the connection');
+  await expect(other.fetchMetadata([])).rejects.toThrow(UnavailableError);
   expect((await other.fetchMetadata([])).brokers).toHaveLength(3);
   await other.close();
 });

@@ -79,14 +79,19 @@ it('waits for an open transaction in readToEnd, and fails the wait on close', as
   await producer.initTransactions();
   producer.beginTransaction();
   await producer.send(NAME, logRecord(entry('open'), 0));
+  const requestCount = kafka.requests().length;
   const reading = expect(log.readToEnd()).rejects.toThrow('the reader of state is closed');
   const appending = expect(log.append([entry('a')])).rejects.toThrow(
     'the reader of state is closed',
   );
-  // The reader's long polls leave both calls the time to begin their waits.
-  const fetchCount = () => kafka.requests({ api: 'Fetch' }).length;
-  const before = fetchCount();
-  await waitUntil(() => fetchCount() > before + 4);
+  const isAnswered = (api: string) =>
+    kafka
+      .requests()
+      .slice(requestCount)
+      .some((it) => it.api === api && it.errors !== undefined);
+  await waitUntil(() => ['ListOffsets', 'Produce'].every(isAnswered));
+  // After one more round trip, the log has received both responses.
+  await log.client.fetchMetadata([]);
   await log.close();
   await Promise.all([reading, appending]);
   expect(keys).toEqual([]);

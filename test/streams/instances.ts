@@ -1,5 +1,7 @@
 /** Starts a broker and instances of a word count in the test's process. */
 import { expect, onTestFinished } from 'vitest';
+import { Admin } from '../../src/client/admin/admin.ts';
+import { Client } from '../../src/client/client.ts';
 import {
   type Application,
   type KTable,
@@ -91,6 +93,10 @@ export async function latest(kafka: TestBroker): Promise<Record<string, unknown>
 
 /** Waits until the application has committed past every record of these topics, in the order of the data's flow. */
 export async function processed(kafka: TestBroker, ...topics: string[]): Promise<void> {
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+  onTestFinished(() => client.close());
+  const hasWrittenMarkers = async (): Promise<boolean> =>
+    (await new Admin(client).transactions.list({ states: ['PrepareCommit'] })).length === 0;
   for (const name of topics) {
     const records = await kafka.records(name, { decode: () => null });
     const isCommitted = async (): Promise<boolean> => {
@@ -100,6 +106,8 @@ export async function processed(kafka: TestBroker, ...topics: string[]): Promise
       );
     };
     await waitUntil(isCommitted, () => `the application to process ${name}`);
+    // A transaction's offsets may become visible before its records.
+    await waitUntil(hasWrittenMarkers);
   }
 }
 

@@ -5,7 +5,6 @@ import type { Log, LogRead } from '../../../src/broker/log/log.ts';
 import { defaultLogConfig } from '../../../src/broker/log/log-config.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
-import { IS_FULL_TIER } from '../../support/tier.ts';
 import { batchOf, newManager, WALL_MS } from './store.ts';
 
 const BATCH_BYTES = 300_000;
@@ -78,32 +77,30 @@ describe('a cold read for a response', () => {
     expect(readAll()).toBe(0);
   });
 
-  if (IS_FULL_TIER) {
-    it.each([
-      { readers: 1, isCached: false },
-      { readers: 2, isCached: true },
-    ])(
-      'after 150 MB with $readers reader(s), a grown cache keeps its size: $isCached',
-      ({ readers, isCached }) => {
-        // The log is larger than the cache, so each pass reads it from the disk.
-        const count = 100;
-        const { disk, manager, logs } = coldLogs(['a'], 'x'.repeat(count));
-        const hitsCache = (offset: number): boolean => {
-          const { readBytes } = disk;
-          manager.beginTick(0, WALL_MS);
-          manager.beginReply();
-          dataOf(send(logs[0]!, offset % count, BATCH_BYTES + 1000));
-          return disk.readBytes === readBytes;
-        };
-        let next = 0;
-        const hitsCacheBehind = (end: number): boolean => {
-          for (; next < end; next++) for (let i = 0; i < readers; i++) hitsCache(next);
-          return hitsCache(end - 10);
-        };
-        expect([10, 110, 610].map(hitsCacheBehind)).toEqual([false, true, isCached]);
-      },
-    );
-  }
+  it.each([
+    { readers: 1, isCached: false },
+    { readers: 2, isCached: true },
+  ])(
+    'after 150 MB with $readers reader(s), a grown cache keeps its size: $isCached',
+    ({ readers, isCached }) => {
+      // The log is larger than the cache, so each pass reads it from the disk.
+      const count = 100;
+      const { disk, manager, logs } = coldLogs(['a'], 'x'.repeat(count));
+      const hitsCache = (offset: number): boolean => {
+        const { readBytes } = disk;
+        manager.beginTick(0, WALL_MS);
+        manager.beginReply();
+        dataOf(send(logs[0]!, offset % count, BATCH_BYTES + 1000));
+        return disk.readBytes === readBytes;
+      };
+      let next = 0;
+      const hitsCacheBehind = (end: number): boolean => {
+        for (; next < end; next++) for (let i = 0; i < readers; i++) hitsCache(next);
+        return hitsCache(end - 10);
+      };
+      expect([10, 110, 610].map(hitsCacheBehind)).toEqual([false, true, isCached]);
+    },
+  );
 
   it('a cold read starts where the previous one ended, regardless of other reads in between', () => {
     const { disk, manager, logs } = coldLogs(['a', 'b', 'c'], 'uvwxyz');

@@ -11,7 +11,7 @@ import { SinkTrial, SourceTrial, type Trial } from './faults/trials.ts';
 import { WorkerProcess } from './faults/worker-process.ts';
 
 const IS_FULL = process.env['PIPELINE_FULL'] === 'true';
-const GROUP = SUBJECT_GROUPS[process.env['FAULT_GROUP'] ?? ''] ?? SUBJECTS;
+const GROUP = SUBJECT_GROUPS[process.env['FAULT_GROUP'] as keyof typeof SUBJECT_GROUPS] ?? SUBJECTS;
 const OUTAGES: readonly Outage[] = ['down', 'slow', 'silent'];
 /** In the full form, the wide records together are larger than the worker's heap. */
 const WIDE = { width: 900_000, count: IS_FULL ? 160 : 10 };

@@ -6,10 +6,10 @@ import { HTTP_SUBJECTS } from './http.ts';
 import { JDBC_SUBJECTS, SQLITE_SUBJECTS } from './jdbc.ts';
 import { MIRROR_SUBJECT } from './mirror.ts';
 
-/** The full form runs each group in a process of its own, so two groups must not install the same server. */
-export const SUBJECT_GROUPS: Readonly<Record<string, readonly Subject[]>> = {
+/** The full form runs these two groups in separate processes, so they must not install the same server. */
+export const SUBJECT_GROUPS: Readonly<Record<'databases' | 'others', readonly Subject[]>> = {
   databases: [...JDBC_SUBJECTS, ...DEBEZIUM_SUBJECTS],
   others: [...FILE_SUBJECTS, ...HTTP_SUBJECTS, ...SQLITE_SUBJECTS, MIRROR_SUBJECT],
 };
 
-export const SUBJECTS: readonly Subject[] = Object.values(SUBJECT_GROUPS).flat();
+export const SUBJECTS: readonly Subject[] = [...SUBJECT_GROUPS.databases, ...SUBJECT_GROUPS.others];
