@@ -38,4 +38,4 @@ for link in awk:mawk which:which.debianutils; do ln -sf "${link#*:}" "$root/usr/
 mkdir -p "$root"/{dev,proc,sys,run,root,tmp,var/tmp}
 chmod 1777 "$root/tmp" "$root/var/tmp"
 /sbin/ldconfig -r "$root"
-tar c -C "$root" . | docker import --change 'CMD ["node"]' - "$name"
+tar c --owner=0 --group=0 -C "$root" . | docker import --change 'CMD ["node"]' - "$name"

@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import { run } from '../support/run.js';
 import { until } from '../support/until.js';
 import { expectEqual, image } from './container.js';
+import { composeCommand } from './daemon.js';
 
 const ours = fileURLToPath(new URL('../../docker/compose.yaml', import.meta.url));
 const HEALTH_TIMEOUT_MS = 60_000;
@@ -172,8 +173,9 @@ export async function withServices(file, names, work) {
   const path = join(directory, 'compose.json');
   writeFileSync(path, JSON.stringify(file));
   const environment = { ODRADEK_IMAGE: image };
+  const [program, ...words] = composeCommand();
   const compose = (...args) =>
-    run('docker-compose', ['--file', path, ...args], { env: environment });
+    run(program, [...words, '--file', path, ...args], { env: environment });
   try {
     await compose('up', '--detach', ...names);
     await work(compose);
