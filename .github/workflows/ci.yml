@@ -7,7 +7,7 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
-  # release.yml calls this workflow for a tag.
+  # release.yml calls this workflow for a tag and for its trial run. `github.workflow` is then `Release`.
   workflow_call:
 
 permissions:
@@ -29,22 +29,22 @@ jobs:
         # The oldest supported version, and each even major version since.
         node: ["20.19.0", "22", "24", "26"]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
       # The files that start many processes depend most on the platform.
-      - if: contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
+      - if: github.workflow == 'CI' && contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
         run: npm test -- .long.test test/cli test/start test/platform test/broker/runtime
 
   # The stages of .ci/run, each on a machine of its own: the short form for a change, and `--all` every night or on request.
   stage:
     name: ${{ matrix.stage }}
-    runs-on: ubuntu-22.04
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -56,6 +56,8 @@ jobs:
             connect,
             connect-capture,
             connect-faults,
+            connect-pipelines,
+            connect-java,
             clients,
             sdk,
             image,
@@ -73,47 +75,47 @@ jobs:
       STAGE: ${{ matrix.stage }}
       TIER: ${{ (contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) || github.ref_type == 'tag') && '--all' || '' }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
           # The suite of released commits reads them from the history.
           fetch-depth: ${{ matrix.stage == 'released' && '0' || '1' }}
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: "20"
           cache: npm
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: "17"
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache: false
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.11"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - if: matrix.stage != 'image'
-        run: .ci/run --stage "$STAGE" ${TIER:+"$TIER"}
-      # The image suite starts a Docker daemon of its own, which needs root and the runner's bridge.
+      # The clients suite runs brokers in user namespaces, which Ubuntu restricts.
+      - if: matrix.stage == 'clients'
+        run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
+      # The image suite starts a second Docker daemon. The firewall rules of the first would drop the traffic on its bridges.
       - if: matrix.stage == 'image'
-        run: |
-          sudo systemctl stop docker.socket docker
-          sudo --preserve-env env "PATH=$PATH" .ci/run --stage image ${TIER:+"$TIER"}
+        run: sudo sysctl --ignore net.bridge.bridge-nf-call-iptables=0
+      - run: .ci/run --stage "$STAGE" ${TIER:+"$TIER"}
 
   soak:
     name: simulators with fresh seeds
-    if: contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
-    runs-on: ubuntu-latest
+    if: github.workflow == 'CI' && contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
+    runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: "20"
           cache: npm

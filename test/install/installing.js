@@ -26,7 +26,11 @@ const yarn4 = {
 };
 
 const managers = {
-  npm: { path: null, add: (spec) => ['install', spec] },
+  npm: {
+    path: null,
+    add: (spec) => ['install', spec],
+    environment: () => ({ npm_config_allow_git: 'root' }),
+  },
   pnpm: {
     path: ['pnpm', 'bin', 'pnpm.mjs'],
     add: (spec) => ['add', spec],

@@ -1,7 +1,7 @@
 // Provides the package as users get it, as a tarball and as a git repository, and runs commands against it.
-import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { ownNode } from '../support/kept-packages.js';
+import { keptPackages, nodeOf, ownNode } from '../support/kept-packages.js';
 import { npmPackage, releaseDirectory } from '../support/release.js';
 import { root, run as runCommand, temporaryDirectory } from '../support/run.js';
 import { parseOptions } from '../support/suite.js';
@@ -14,10 +14,35 @@ export const BUILD_TIMEOUT_MS = 60 * 60_000;
 /** The Node versions to test: the oldest supported one, the later LTS releases, and the newest. */
 export const nodes = [...new Set([ownNode, '20', '22', '24', '26'])].sort();
 
+/** The npm versions to test, each with a Node that it supports. */
+export const NPMS = {
+  10: { version: '10.9.11', node: '20' },
+  11: { version: '11.19.1', node: '20' },
+  12: { version: '12.2.3', node: '26' },
+};
+
+/** Resolves to a PATH that begins with this major version of npm and its Node. */
+export async function pathWithNpm(major) {
+  const { version, node } = NPMS[major];
+  const modules = await keptPackages(`npm-${major}`, [`npm@${version}`]);
+  return [join(modules, '.bin'), dirname(await nodeOf(node)), process.env['PATH']].join(delimiter);
+}
+
 /** Runs a command as a CI job would, with the given `node` first on the PATH. */
 export function run(command, args, { cwd = here, env, node = process.execPath, ...rest } = {}) {
   const PATH = `${dirname(node)}${delimiter}${process.env['PATH']}`;
   return runCommand(command, args, { cwd, env: { PATH, CI: 'true', ...env }, ...rest });
+}
+
+/** Returns a temporary copy of a folder of the repository. */
+export function copyOf(folder) {
+  const directory = temporaryDirectory('project');
+  cpSync(join(root, folder), directory, { recursive: true });
+  return directory;
+}
+
+export function edit(path, change) {
+  writeFileSync(path, change(readFileSync(path, 'utf8')));
 }
 
 /** Returns a function that calls `make` on first use, and caches the result. */

@@ -17,7 +17,9 @@ export function keptPackages(name, specs) {
     const mark = join(directory, specs.join(' ').replaceAll('/', '+'));
     if (!existsSync(mark)) {
       mkdirSync(directory, { recursive: true });
-      writeFileSync(join(directory, 'package.json'), '{ "private": true }\n');
+      // These packages put their executable in place with an install script, which npm 12 would skip.
+      const manifest = { private: true, allowScripts: { node: true, pnpm: true } };
+      writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
       await run('npm', ['install', '--prefer-offline', ...specs], { cwd: directory });
       writeFileSync(mark, '');
     }
