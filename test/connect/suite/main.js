@@ -62,7 +62,7 @@ const suites = readdirSync(import.meta.dirname)
     };
   });
 
-/** Most of the full fault suite waits for timeouts and retries, so its groups of connectors run side by side. */
+/** A connector often waits for a timeout or for its server, so two groups of connectors run side by side. */
 function split(suite) {
   if (suite.name !== 'faults' || !isFull || options.list) return [suite];
   return FAULT_GROUPS.map((group) => ({
