@@ -54,11 +54,11 @@ export function parseJson(text: string): Json {
 
 /**
  * Parses the first JSON value of a text as Kafka Connect's `JsonConverter` does: it allows leading zeros but no
- * comments, ignores the text after the value, and returns null for a blank text.
+ * comments, calls `onRest` if text follows the value, and returns null for a blank text.
  * @throws JsonSyntaxError with the line and column of the error.
  */
-export function parseFirstJson(text: string): Json {
-  return new JsonReader(text, WITH_LEADING_ZEROS).first();
+export function parseFirstJson(text: string, onRest?: () => void): Json {
+  return new JsonReader(text, WITH_LEADING_ZEROS).first(onRest);
 }
 
 /** Describes the first violation of standard JSON with its line and column, which `JSON.parse` often omits. */
@@ -109,11 +109,13 @@ class JsonReader {
     this.dialect = dialect;
   }
 
-  first(): Json {
+  first(onRest?: () => void): Json {
     this.skipSpace();
     if (this.at === this.text.length) return null;
     const value = this.value(0);
     if (value instanceof JsonNumber && /\S/.test(this.text[this.at] ?? '')) this.fail('the end');
+    this.skipSpace();
+    if (this.at < this.text.length) onRest?.();
     return value;
   }
 

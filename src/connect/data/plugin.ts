@@ -134,7 +134,8 @@ export type SinkPlugin<Config = unknown> = ConnectorBase<'sink', Config> & {
 export type Transform = <R extends ConnectRecord>(record: R) => R | null;
 
 export type TransformPlugin<Config = unknown> = PluginBase<'transformation', Config> & {
-  create(config: Config): Transform;
+  /** `warn` logs a warning for the task. It is absent while a config is only validated. */
+  create(config: Config, warn?: (message: string) => void): Transform;
 };
 
 export type Predicate = (record: ConnectRecord) => boolean;

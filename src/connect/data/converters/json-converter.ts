@@ -8,6 +8,7 @@ import {
 import { type ConfigOf, defineConfig, setting } from '../config.ts';
 import { type Data, NULL_DATA, type Schema } from '../data.ts';
 import { DataError } from '../errors.ts';
+import { lossWarner, type OnLoss } from '../loss-warnings.ts';
 import { CONNECT_VERSION, type Converter, type ConverterPlugin } from '../plugin.ts';
 import { cachedBySchema } from '../schemas.ts';
 import { ALL_ROLES, CONVERTER_TYPE } from './converter-type.ts';
@@ -66,6 +67,7 @@ const UTF_8 = new TextDecoder('utf-8', { fatal: true });
 class JsonConverter implements Converter {
   readonly #hasSchemas: boolean;
   readonly #cacheSize: number;
+  readonly #onLoss: OnLoss;
   readonly #reader: JsonValueReader;
   readonly #writer: JsonWriter;
   readonly #fixedSchema: Schema | null;
@@ -74,18 +76,19 @@ class JsonConverter implements Converter {
   /** The start of the last envelope, up to its payload. Most records repeat it, and skip the parsing of the schema. */
   #last: { readonly head: Buffer; readonly schema: Schema | null } | null = null;
 
-  constructor(settings: ConfigOf<typeof config>) {
+  constructor(settings: ConfigOf<typeof config>, onLoss: OnLoss) {
+    this.#onLoss = onLoss;
     const replaceNullWithDefault = settings['replace.null.with.default'];
     this.#hasSchemas = settings['schemas.enable'];
     this.#cacheSize = settings['schemas.cache.size'];
-    this.#reader = new JsonValueReader(replaceNullWithDefault);
+    this.#reader = new JsonValueReader(replaceNullWithDefault, onLoss);
     this.#writer = new JsonWriter({
       decimalFormat: settings['decimal.format'],
       replaceNullWithDefault,
     });
     const content = this.#hasSchemas ? settings['schema.content'] : null;
     this.#fixedSchema = content
-      ? this.#schemaOf(parse(Buffer.from(content), 'schema.content'))
+      ? this.#schemaOf(parse(Buffer.from(content), onLoss, 'schema.content'))
       : null;
   }
 
@@ -100,7 +103,7 @@ class JsonConverter implements Converter {
   decode(_topic: string, bytes: Uint8Array | null): Data {
     if (bytes === null) return NULL_DATA;
     if (!this.#hasSchemas || this.#fixedSchema !== null)
-      return this.#dataOf(this.#fixedSchema, parse(bytes));
+      return this.#dataOf(this.#fixedSchema, parse(bytes, this.#onLoss));
     return this.#decodeWithLastSchema(bytes) ?? this.#decodeEnvelope(bytes);
   }
 
@@ -108,14 +111,14 @@ class JsonConverter implements Converter {
     if (this.#last === null) return null;
     const { head, schema } = this.#last;
     if (bytes.length <= head.length || head.compare(bytes, 0, head.length) !== 0) return null;
-    const rest = parse(bytes.subarray(head.length), 'the record', '{"payload":');
+    const rest = parse(bytes.subarray(head.length), this.#onLoss, 'the record', '{"payload":');
     return isJsonObject(rest) && rest.size === 1
       ? this.#dataOf(schema, rest.get('payload')!)
       : null;
   }
 
   #decodeEnvelope(bytes: Uint8Array): Data {
-    const envelope = parse(bytes);
+    const envelope = parse(bytes, this.#onLoss);
     if (
       !isJsonObject(envelope) ||
       envelope.size !== 2 ||
@@ -146,7 +149,8 @@ class JsonConverter implements Converter {
   #dataOf(schema: Schema | null, json: Json): Data {
     return {
       schema,
-      value: schema === null ? readSchemaless(json) : this.#reader.value(schema, json),
+      value:
+        schema === null ? readSchemaless(json, this.#onLoss) : this.#reader.value(schema, json),
     };
   }
 }
@@ -156,9 +160,16 @@ function headOf(schemaText: string): Buffer {
   return Buffer.from(`{"schema":${schemaText},"payload":`);
 }
 
-function parse(bytes: Uint8Array, subject: string = 'the record', prefix: string = ''): Json {
+function parse(
+  bytes: Uint8Array,
+  onLoss: OnLoss,
+  subject: string = 'the record',
+  prefix: string = '',
+): Json {
   try {
-    return parseFirstJson(prefix + decodeText(bytes));
+    return parseFirstJson(prefix + decodeText(bytes), () =>
+      onLoss('text after the first JSON value is ignored'),
+    );
   } catch (cause) {
     const hint =
       bytes[0] === 0 ? '. It starts with a zero byte, as records with a schema registry id do' : '';
@@ -187,7 +198,7 @@ const plugin: ConverterPlugin<ConfigOf<typeof config>> = {
   version: CONNECT_VERSION,
   roles: ALL_ROLES,
   config,
-  create: (settings) => new JsonConverter(settings),
+  create: (settings, { warn }) => new JsonConverter(settings, lossWarner('JsonConverter', warn)),
 };
 
 export const JSON_CONVERTER: ConverterPlugin = plugin;

@@ -1,6 +1,7 @@
 /**
  * Converts parsed JSON to values and schemas as Java's `JsonConverter` does. Like Jackson, it does not reject a scalar
- * of the wrong type: a string in the place of a number is 0, and a number in the place of a string is null.
+ * of the wrong type: a string in the place of a number is 0, and a number in the place of a string is null. It
+ * reports each such change to `onLoss`, which by default throws.
  */
 import {
   isJsonObject,
@@ -20,6 +21,7 @@ import {
 } from '../data.ts';
 import { Decimal } from '../decimal.ts';
 import { DataError } from '../errors.ts';
+import type { OnLoss } from '../loss-warnings.ts';
 import { castNumber, type NumericType } from '../numbers.ts';
 import {
   arraySchema,
@@ -39,19 +41,22 @@ const PRIMITIVE_TYPES: ReadonlyMap<string, PrimitiveType> = new Map([
 ]);
 
 /** Converts schemaless JSON: an integer is an int64, any other number a float64, and an object a map. */
-export function readSchemaless(json: Json): Value {
+export function readSchemaless(json: Json, onLoss: OnLoss = rejectLoss): Value {
   if (json === null || typeof json !== 'object') return json;
-  if (json instanceof JsonNumber) return readNumber(json, isIntegral(json) ? 'int64' : 'float64');
-  if (Array.isArray(json)) return json.map(readSchemaless);
+  if (json instanceof JsonNumber)
+    return readNumber(json, isIntegral(json) ? 'int64' : 'float64', onLoss);
+  if (Array.isArray(json)) return json.map((item) => readSchemaless(item, onLoss));
   const map = new Map<Value, Value>();
-  for (const [name, member] of json) map.set(name, readSchemaless(member));
+  for (const [name, member] of json) map.set(name, readSchemaless(member, onLoss));
   return map;
 }
 
 export class JsonValueReader {
   readonly #replaceNullWithDefault: boolean;
+  readonly #onLoss: OnLoss;
 
-  constructor(replaceNullWithDefault: boolean) {
+  constructor(replaceNullWithDefault: boolean, onLoss: OnLoss = rejectLoss) {
+    this.#onLoss = onLoss;
     this.#replaceNullWithDefault = replaceNullWithDefault;
   }
 
@@ -61,17 +66,19 @@ export class JsonValueReader {
       if (fallback !== null || schema.optional) return fallback;
       throw new DataError(`Invalid null value for required ${schema.type.toUpperCase()} field`);
     }
-    const logical = schema.name === undefined ? null : readLogical(schema, json);
+    const logical = schema.name === undefined ? null : readLogical(schema, json, this.#onLoss);
     if (logical !== null) return logical;
     switch (schema.type) {
       case 'boolean':
-        return json === true;
+        return typeof json === 'boolean' ? json : this.#replace(schema, false);
       case 'string':
-        return typeof json === 'string' ? json : null;
+        return typeof json === 'string' ? json : this.#replace(schema, null);
       case 'bytes':
-        return typeof json === 'string' ? readBase64(json) : null;
+        return typeof json === 'string' ? readBase64(json) : this.#replace(schema, null);
       case 'array': {
-        const items = Array.isArray(json) ? json : isJsonObject(json) ? [...json.values()] : [];
+        const items = Array.isArray(json)
+          ? json
+          : this.#replace(schema, isJsonObject(json) ? [...json.values()] : []);
         return items.map((item) => this.value(schema.values, item));
       }
       case 'map':
@@ -80,8 +87,8 @@ export class JsonValueReader {
         return this.#struct(schema, json);
       default:
         return json instanceof JsonNumber
-          ? readNumber(json, schema.type)
-          : castNumber(0, schema.type);
+          ? readNumber(json, schema.type, this.#onLoss)
+          : this.#replace(schema, castNumber(0, schema.type));
     }
   }
 
@@ -103,6 +110,11 @@ export class JsonValueReader {
     if (fallback instanceof Struct)
       throw new DataError('Invalid default value: a struct cannot have one');
     return withDefault(schema, fallback);
+  }
+
+  #replace<Replacement>({ type }: Schema, replacement: Replacement): Replacement {
+    this.#onLoss(`a field of the type ${type} has JSON of another type`);
+    return replacement;
   }
 
   #bareSchema(name: string, json: JsonObject): Schema {
@@ -160,7 +172,7 @@ export class JsonValueReader {
 }
 
 /** Returns null if the schema is not a logical type. */
-function readLogical(schema: Schema, json: Json): Value {
+function readLogical(schema: Schema, json: Json, onLoss: OnLoss): Value {
   switch (schema.name) {
     case LogicalName.decimal:
       if (json instanceof JsonNumber) return Decimal.parse(json.text);
@@ -174,7 +186,7 @@ function readLogical(schema: Schema, json: Json): Value {
       throw unexpected(`${schema.name} should be encoded as an int32`, json);
     case LogicalName.timestamp:
       if (json instanceof JsonNumber && isIntegral(json))
-        return fromPhysical(schema, readNumber(json, 'int64'));
+        return fromPhysical(schema, readNumber(json, 'int64', onLoss));
       throw unexpected(`${schema.name} should be encoded as an int64`, json);
     default:
       return null;
@@ -185,7 +197,19 @@ function isIntegral({ text }: JsonNumber): boolean {
   return !/[.eE]/.test(text);
 }
 
-function readNumber(json: JsonNumber, type: NumericType): number | bigint {
+function rejectLoss(rule: string): never {
+  throw new DataError(`Cannot read the JSON: ${rule}`);
+}
+
+function readNumber(json: JsonNumber, type: NumericType, onLoss: OnLoss): number | bigint {
+  const value = castJsonNumber(json, type);
+  const isFloat = type === 'float32' || type === 'float64';
+  if (isFloat ? !Number.isFinite(value) : Number(value) !== json.value)
+    onLoss(`a number does not fit the type ${type}`);
+  return value;
+}
+
+function castJsonNumber(json: JsonNumber, type: NumericType): number | bigint {
   // Jackson reads through BigDecimal, which has no negative zero.
   if (type === 'float32' || type === 'float64') return castNumber(json.value + 0, type);
   if (!isIntegral(json)) return castNumber(Decimal.parse(json.text)!, type);

@@ -11,6 +11,7 @@ import {
   type Value,
 } from '../data.ts';
 import { DataError } from '../errors.ts';
+import { lossWarner, type OnLoss } from '../loss-warnings.ts';
 import { typeOf } from '../numbers.ts';
 import { CONNECT_VERSION, type ConverterPlugin } from '../plugin.ts';
 import { CHARSET_NAMES, findCharset } from '../text/charsets.ts';
@@ -58,13 +59,27 @@ const simpleHeaderConverter: ConverterPlugin = {
   version: CONNECT_VERSION,
   roles: ['header'],
   config: defineConfig({}),
-  create: () => ({
-    encode: (_topic, { schema, value }) =>
-      value === null ? null : Buffer.from(literalText(schema, value)),
-    decode: (_topic, bytes) =>
-      bytes === null ? NULL_DATA : parseLiteral(toBuffer(bytes).toString()),
-  }),
+  create(_settings, { warn }) {
+    const onLoss = lossWarner('SimpleHeaderConverter', warn);
+    return {
+      encode: (_topic, { schema, value }) =>
+        value === null ? null : Buffer.from(literalText(schema, value)),
+      decode: (_topic, bytes) =>
+        bytes === null ? NULL_DATA : readHeader(toBuffer(bytes).toString(), onLoss),
+    };
+  },
 };
+
+function readHeader(text: string, onLoss: OnLoss): Data {
+  const data = parseLiteral(text);
+  const { schema, value } = data;
+  if (value === null || value === text) return data;
+  if (literalText(schema, value).replace(/\s/g, '') !== text.replace(/\s/g, ''))
+    onLoss(
+      'it reads a header such as 007 as a number or a date, which StringConverter would keep as text',
+    );
+  return data;
+}
 
 /** The binary form of one primitive type. `size` is null if the length is free. */
 type Codec = {

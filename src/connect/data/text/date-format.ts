@@ -5,6 +5,7 @@
 import { type DatePart, splitDatePattern } from '../../../base/text/java-date/date-pattern.ts';
 import { formatDateParts, LOCAL_LETTERS } from '../../../base/text/java-date/format-date.ts';
 import { DataError } from '../errors.ts';
+import type { OnLoss } from '../loss-warnings.ts';
 import { splitDate } from '../schemas.ts';
 import { parseDate } from './date-parser.ts';
 
@@ -22,8 +23,8 @@ export class DateFormat {
   }
 
   /** Returns null if the text does not start with the pattern. Text after the pattern is ignored. */
-  parse(text: string): Date | null {
-    return parseDate(this.#parts, text);
+  parse(text: string, onLoss?: OnLoss): Date | null {
+    return parseDate(this.#parts, text, onLoss);
   }
 }
 

@@ -12,6 +12,7 @@ import {
   MONTH_NAMES,
   WEEKDAY_NAMES,
 } from '../../../base/text/java-date/date-pattern.ts';
+import type { OnLoss } from '../loss-warnings.ts';
 import { DAY_MS, dateOf } from '../schemas.ts';
 
 /** The parsed fields, by their canonical pattern letter. */
@@ -51,7 +52,7 @@ const ZONE_HOURS: Readonly<Record<string, number>> = {
 };
 
 /** Returns null if the text does not start with the pattern. */
-export function parseDate(parts: readonly DatePart[], text: string): Date | null {
+export function parseDate(parts: readonly DatePart[], text: string, onLoss?: OnLoss): Date | null {
   const fields: Fields = new Map();
   let at = 0;
   for (const [index, part] of parts.entries()) {
@@ -70,7 +71,29 @@ export function parseDate(parts: readonly DatePart[], text: string): Date | null
     fields.set(CANONICAL_LETTERS[part.letter] ?? part.letter, parsed[0]);
     at += parsed[1];
   }
+  if (onLoss !== undefined) reportLosses(fields, onLoss);
   return dateOf(BigInt(resolveDays(fields)) * BigInt(DAY_MS) + BigInt(resolveMs(fields)));
+}
+
+function reportLosses(fields: Fields, onLoss: OnLoss): void {
+  if (fields.has('Y') && fields.has('d'))
+    onLoss('the week year Y discards the month and the day, which the year y would keep');
+  const [year, month] = [fields.get('y') ?? 1970, fields.get('M') ?? 1];
+  const isOutside = (letter: string, min: number, max: number): boolean => {
+    const value = fields.get(letter) ?? min;
+    return value < min || value > max;
+  };
+  if (
+    isOutside('M', 1, 12) ||
+    isOutside('d', 1, daysOf(year, month + 1, 1) - daysOf(year, month, 1)) ||
+    isOutside('H', 0, 23) ||
+    isOutside('m', 0, 59) ||
+    isOutside('s', 0, 59) ||
+    isOutside('S', 0, 999)
+  )
+    onLoss(
+      'a field of a date is out of range, such as February 30 or microseconds for SSS, and rolls over',
+    );
 }
 
 function isNumeric(part: DatePart | undefined): boolean {

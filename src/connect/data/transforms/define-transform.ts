@@ -6,6 +6,7 @@ import { CONNECT_VERSION, type Transform, type TransformPlugin } from '../plugin
 import type { ConnectRecord } from '../record.ts';
 
 export type Side = 'key' | 'value';
+type Warn = (message: string) => void;
 
 export const REPLACE_NULL_WITH_DEFAULT: Setting<boolean> = setting.boolean({
   default: true,
@@ -16,7 +17,7 @@ export const REPLACE_NULL_WITH_DEFAULT: Setting<boolean> = setting.boolean({
 export function recordTransform<Config>(
   name: string,
   config: ConfigDefinition<Config>,
-  create: (config: Config) => Transform,
+  create: (config: Config, warn?: Warn) => Transform,
 ): TransformPlugin {
   const className = `org.apache.kafka.connect.transforms.${name}`;
   return { kind: 'transformation', className, version: CONNECT_VERSION, config, create };
@@ -26,11 +27,11 @@ export function recordTransform<Config>(
 export function keyValueTransforms<Config>(
   name: string,
   config: ConfigDefinition<Config>,
-  create: (config: Config, side: Side) => Transform,
+  create: (config: Config, side: Side, warn?: Warn) => Transform,
 ): readonly TransformPlugin[] {
   return [
-    recordTransform(`${name}$Key`, config, (parsed) => create(parsed, 'key')),
-    recordTransform(`${name}$Value`, config, (parsed) => create(parsed, 'value')),
+    recordTransform(`${name}$Key`, config, (parsed, warn) => create(parsed, 'key', warn)),
+    recordTransform(`${name}$Value`, config, (parsed, warn) => create(parsed, 'value', warn)),
   ];
 }
 
@@ -38,10 +39,10 @@ export function keyValueTransforms<Config>(
 export function dataTransforms<Config>(
   name: string,
   config: ConfigDefinition<Config>,
-  create: (config: Config) => (data: Data, record: ConnectRecord) => Data,
+  create: (config: Config, warn?: Warn) => (data: Data, record: ConnectRecord) => Data,
 ): readonly TransformPlugin[] {
-  return keyValueTransforms(name, config, (parsed, side) => {
-    const change = create(parsed);
+  return keyValueTransforms(name, config, (parsed, side, warn) => {
+    const change = create(parsed, warn);
     return (record) => {
       const data = change(record[side], record);
       if (data === record[side]) return record;

@@ -9,6 +9,7 @@ import {
   type Value,
 } from '../data.ts';
 import { ConnectConfigError, DataError } from '../errors.ts';
+import { lossWarner, type OnLoss } from '../loss-warnings.ts';
 import { clampInt64 } from '../numbers.ts';
 import type { TransformPlugin } from '../plugin.ts';
 import {
@@ -86,7 +87,10 @@ function formatOf({ format, 'target.type': target }: Config): DateFormat | null 
   }
 }
 
-function converterOf(settings: Config): (schema: Schema | null, value: Value) => Value {
+function converterOf(
+  settings: Config,
+  onLoss: OnLoss,
+): (schema: Schema | null, value: Value) => Value {
   const format = formatOf(settings);
   const unit = NANOSECONDS[settings['unix.precision']];
   const read = (value: Value): Date => {
@@ -97,7 +101,7 @@ function converterOf(settings: Config): (schema: Schema | null, value: Value) =>
       throw new DataError(`TimestampConverter does not support ${typeNameOf(value)} values`);
     if (format === null)
       throw new DataError('TimestampConverter requires the setting format for string timestamps');
-    const date = format.parse(value);
+    const date = format.parse(value, onLoss);
     if (date !== null) return date;
     throw new DataError(
       `Could not parse timestamp: value (${value}) does not match pattern (${settings.format})`,
@@ -127,8 +131,11 @@ function isTimestampSchema({ type, name }: Schema): boolean {
   );
 }
 
-function timestampConverter(settings: Config): (data: Data) => Data {
-  const convert = converterOf(settings);
+function timestampConverter(
+  settings: Config,
+  warn?: (message: string) => void,
+): (data: Data) => Data {
+  const convert = converterOf(settings, lossWarner('TimestampConverter', warn));
   const targetOf = cachedBySchema(({ optional }: Schema): Schema => {
     return { ...TARGET_SCHEMAS[settings['target.type']], optional };
   });

@@ -92,7 +92,7 @@ export class PipelineBuilder {
       transform:
         'javaHost' in plugin
           ? await this.openHosted(plugin, settings, alias, null)
-          : plugin.create(plugin.config.parse(settings)),
+          : plugin.create(plugin.config.parse(settings), this.warn),
     };
   }
 
