@@ -17,8 +17,10 @@ export class CpuReporter implements Reporter {
     const path = join(modules[0].project.config.root, REPORT);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, lines.join(''));
-    const total = modules.reduce((sum, file) => sum + secondsOf(file), 0).toFixed(1);
-    console.log(`\nThe files took ${total} s of CPU time. ${REPORT} lists them all.`);
+    const total = modules.reduce((sum, file) => sum + secondsOf(file), 0).toFixed(2);
+    console.log(
+      `\nThe files took ${total} s of CPU time, without vitest's own. ${REPORT} lists them all.`,
+    );
     console.log(lines.slice(0, PRINTED_FILES_MAX).join(''));
   }
 }
