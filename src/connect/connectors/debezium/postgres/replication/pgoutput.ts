@@ -41,7 +41,6 @@ export type LogMessage =
   | { readonly type: 'TRUNCATE'; readonly relationIds: readonly number[] }
   | {
       readonly type: 'MESSAGE';
-      readonly isTransactional: boolean;
       readonly prefix: string;
       readonly content: Buffer;
     };
@@ -108,11 +107,9 @@ export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
       return { type: 'TRUNCATE', relationIds: Array.from({ length }, () => reader.uintBE(4)) };
     }
     case 'M': {
-      const isTransactional = reader.byte() === 1;
-      reader.skip(8);
+      reader.skip(9);
       return {
         type: 'MESSAGE',
-        isTransactional,
         prefix: reader.name(),
         content: Buffer.from(reader.take(reader.uintBE(4))),
       };
