@@ -1,0 +1,113 @@
+/** How much of a damaged metadata directory is trusted, and whether the rest counts as lost. */
+import { expect, it } from 'vitest';
+import { offsetName } from '../../../src/broker/log/file-names.ts';
+import { FlushedEnd } from '../../../src/broker/quorum/flushed-end.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { readFlushedEnd, writeFlushedEnd } from '../../../src/broker/storage/flushed-offset.ts';
+import { checkMetadata } from '../../../src/broker/storage/metadata-check.ts';
+import { repairMetadata } from '../../../src/broker/storage/metadata-repair.ts';
+import { findRemovedLogs } from '../../../src/broker/storage/removed-metadata.ts';
+import {
+  encodeBootstrapCheckpoint,
+  snapshotFileName,
+} from '../../../src/broker/storage/snapshot-file.ts';
+import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
+import { batchOf, newManager, openLog, WALL_MS } from '../log/store.ts';
+
+const DIRECTORY = '/data/__cluster_metadata-0';
+const SNAPSHOT = encodeBootstrapCheckpoint([], 0);
+
+/** A batch is its offset, then `e` and its epoch unless that is 1, then `c` (control), `x` (a flipped bit) or `t` (torn). */
+function batch(text: string): Buffer {
+  const [, offset, epoch = 1, mark] = /^(\d+)(?:e(\d))?(.?)$/.exec(text)!;
+  const builder = new RecordBatchBuilder({
+    baseOffset: Number(offset),
+    partitionLeaderEpoch: Number(epoch),
+    isControlBatch: mark === 'c',
+  });
+  builder.append(WALL_MS, Buffer.of(0, 0, 0, 2), null);
+  const bytes = builder.build();
+  if (mark === 'x') bytes[30]! ^= 1;
+  return mark === 't' ? bytes.subarray(0, 40) : bytes;
+}
+
+type Files = { flushed?: number; snapshot?: number; brokenSnapshot?: number; isClean?: boolean };
+
+/** `|` separates the segments of `log`. */
+function diskWith(log: string, { flushed, snapshot, brokenSnapshot, isClean }: Files): MemoryDisk {
+  const disk = new MemoryDisk();
+  for (const path of ['/data', DIRECTORY]) disk.makeDirectory(path);
+  const write = (name: string, bytes: Buffer) =>
+    disk.writeFileAtomic(`${DIRECTORY}/${name}`, bytes, true);
+  for (const segment of log.split(' | ').filter(Boolean).reverse())
+    write(
+      `${offsetName(Number.parseInt(segment, 10))}.log`,
+      Buffer.concat(segment.split(' ').map(batch)),
+    );
+  if (flushed) writeFlushedEnd(disk, DIRECTORY, { endOffset: flushed, epoch: 1 }, true);
+  if (snapshot) write(snapshotFileName(snapshot, 1), SNAPSHOT);
+  if (brokenSnapshot) write(snapshotFileName(brokenSnapshot, 1), SNAPSHOT.subarray(0, -1));
+  if (isClean) disk.writeFileAtomic('/data/.kafka_cleanshutdown', Buffer.of(), true);
+  return disk;
+}
+
+// biome-ignore format: one case a line
+it.each<[string, string, Files, endOffset: number, isLost: boolean]>([
+  ['a sound log', '0 1 | 2e2c 3e2', { flushed: 2 }, 4, false],
+  ['a torn write after the last fsync', '0 1 2t', { flushed: 2 }, 2, false],
+  ['a torn write before the last fsync', '0 1 2t', { flushed: 3 }, 2, true],
+  ['a torn write after a clean shutdown', '0 1 2t', { isClean: true }, 2, true],
+  ['a flipped bit', '0 1x 2 | 3', {}, 1, true],
+  ['a wrong base offset', '0 1 7', { isClean: true }, 2, true],
+  ['an epoch that no control batch begins', '0 1 2e2 3e2', {}, 2, true],
+  ['an epoch that goes back', '0e2 1e2 2c', {}, 2, true],
+  ['a last epoch that the last fsync contradicts', '0 1 2e2c', { flushed: 3 }, 2, true],
+  ['a missing segment', '0 1 | 4', { flushed: 5 }, 2, true],
+  ['a missing first segment', '2 3', {}, 0, true],
+  ['a gap that a snapshot covers', '0 | 3 4', { snapshot: 3 }, 5, false],
+  ['a gap after the snapshot', '3 4', { snapshot: 2 }, 2, true],
+  ['damage that a snapshot covers', '0 1x 2 3 | 4', { snapshot: 3 }, 5, false],
+  ['damage before and after the snapshot', '0 1x 2 3 4x 5', { snapshot: 3 }, 4, true],
+  ['a broken snapshot that the log covers', '1 2 3', { snapshot: 1, brokenSnapshot: 3 }, 4, false],
+  ['a broken snapshot beyond the log', '0 1', { brokenSnapshot: 3 }, 2, true],
+])('the check judges %s alike before and after its repair', (_name, log, files, endOffset, isLost) => {
+  const disk = diskWith(log, files);
+  const before = checkMetadata(disk, '/data', false)!;
+  repairMetadata(disk, before);
+  const after = checkMetadata(disk, '/data', true)!;
+  for (const { end, lostEnd } of [before, after]) expect([end.endOffset, lostEnd !== null]).toEqual([endOffset, isLost]);
+  expect(after).toMatchObject({ damagedSnapshots: [], dropsStart: false });
+  expect(after.segments.filter(({ baseOffset }) => baseOffset > endOffset)).toEqual([]);
+});
+
+it.each<[string, string, Files, partitionBytes: number, logDirs: string[], startsOver: boolean]>([
+  ['no record is left', '', {}, 0, ['/data'], true],
+  ['the metadata log has a record', '0', {}, 0, ['/data'], false],
+  ['a partition has a record', '', {}, 1, ['/data'], false],
+  ['a snapshot has all metadata', '', { snapshot: 3 }, 0, ['/data'], false],
+  ['a volume may not be mounted', '', {}, 0, ['/data', '/other'], false],
+])(
+  'a node decides whether to forget its metadata when %s',
+  (_name, log, files, partitionBytes, logDirs, startsOver) => {
+    const disk = diskWith(log, { flushed: 3, ...files });
+    for (const path of ['/other', '/data/t-0']) disk.makeDirectory(path);
+    disk.writeFileAtomic(`/data/t-0/${offsetName(0)}.log`, Buffer.alloc(partitionBytes), true);
+    expect(findRemovedLogs(disk, logDirs)).toEqual(
+      startsOver ? [`${DIRECTORY}/flushed-offset`] : [],
+    );
+  },
+);
+
+// A position beyond the log stands for records that damage has cost.
+it.each([
+  [1, 1],
+  [3, 2],
+  [4, 4],
+])('a truncation of three records to two takes flushed-offset from %i to %i', (saved, expected) => {
+  const disk = new MemoryDisk();
+  const log = openLog(newManager(disk).manager);
+  log.appendAsLeader(batchOf([...'abc']), 1, WALL_MS);
+  writeFlushedEnd(disk, log.directory, { endOffset: saved, epoch: 1 }, true);
+  new FlushedEnd(log).beforeTruncation(2, { endOffset: 3, epoch: 1 });
+  expect(readFlushedEnd(disk, log.directory)).toEqual({ endOffset: expected, epoch: 1 });
+});
