@@ -124,7 +124,7 @@ const EFFECT =
 function switchAround({ original, replacement }: Mutant, id: number): [string, string] {
   const isOff = `!$mutants.reach(${id})`;
   if (replacement === '{}' || replacement === ';') return [`{ if (${isOff}) `, '}'];
-  const mutated = `(${replacement.replace(/\/\/.*/g, '').replaceAll('\n', ' ')})`;
+  const mutated = `(${replacement.replace(/(?<=^|\s)\/\/ .*/g, '').replaceAll('\n', ' ')})`;
   if (EFFECT.test(original)) return [`(${isOff} ? (`, `) : ${mutated})`];
   return [
     `($mutants.active === ${id} ? ${mutated} : $mutants.compare(${id}, (`,

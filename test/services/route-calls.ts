@@ -1,4 +1,5 @@
 import {
+  type AclEntry,
   AclOperationTypes,
   AclPermissionTypes,
   AclResourceTypes,
@@ -50,8 +51,8 @@ export function allow(
   principal: string,
   type: 'TOPIC' | 'GROUP',
   resourceName: string,
-  operation = AclOperationTypes.ALL,
-) {
+  operation: AclOperationTypes = AclOperationTypes.ALL,
+): AclEntry {
   return {
     principal,
     host: '*',
@@ -97,7 +98,10 @@ export async function seed(services: Services, setup: Authentication): Promise<s
 }
 
 /** The console takes a session, and the other services take Basic authentication. */
-export async function headersOf({ urls }: Services, caller: string) {
+export async function headersOf(
+  { urls }: Services,
+  caller: string,
+): Promise<Record<'console' | 'others', Record<string, string>>> {
   const broker = { adminUrl: urls.admin };
   const token = { 'x-odradek-token': await tokenOf(broker) };
   if (caller === 'anonymous') return { console: token, others: {} };
@@ -130,7 +134,7 @@ export async function violationsOf(
   services: Services,
   setup: Authentication,
   cluster: string,
-  table = ROUTE_TABLE,
+  table: typeof ROUTE_TABLE = ROUTE_TABLE,
 ): Promise<string[]> {
   const headers = await Promise.all(CALLERS.map((caller) => headersOf(services, caller)));
   // The flow page records a client's writes only after the page has been requested once.

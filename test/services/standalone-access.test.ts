@@ -75,6 +75,7 @@ it('the routes that carry records, and every change of a schema, enforce the rou
     rest: ROUTE_TABLE.rest.filter(hasRecords),
     admin: ROUTE_TABLE.admin.filter(hasRecords),
   };
+  for (const rows of Object.values(table)) expect(rows.length).toBeGreaterThan(3);
   expect(await violationsOf(services, SASL, clusterId, table)).toEqual([]);
 });
 
@@ -93,8 +94,11 @@ it("a schema change needs its own operation on the subject's topic, also through
   await admin.disconnect();
   const { text } = await send(services.urls.registry, 'DELETE /config/a', basic('dave'));
   expect(text).toContain('Describe and AlterConfigs ACLs on topic a');
-  const isAllowed = async (route: string, body?: object) =>
-    (await send(services.urls.registry, route, basic('dave'), body)).status !== 403;
+  const isAllowed = async (route: string, body?: object) => {
+    const { status } = await send(services.urls.registry, route, basic('dave'), body);
+    expect([200, 403, 404]).toContain(status);
+    return status !== 403;
+  };
   for (const topic of operations) {
     const allowed = [
       await isAllowed(`POST /subjects/:.staging:${topic}-key/versions`, SCHEMA),

@@ -137,7 +137,6 @@ export const FULL_TIER_FILES: readonly string[] = [
   'broker/quorum/lost-disks',
   'broker/quotas/quotas',
   'broker/quotas/replication-throttle',
-  'broker/replication/damage/stale-replicas',
   'broker/replication/fetch-from-follower',
   'broker/replication/leader-requests',
   'broker/replication/move-directories',

@@ -67,6 +67,12 @@ function rangeAt(log: Log, offset: number, sizeBytesMax = ALL): FileRange | unde
 }
 
 describe('a read as a file range', () => {
+  it('a first batch above the size limit is a range only if the reader needs at least one', () => {
+    const { log } = coldLog(equalBatches(2), smallConfig());
+    expect(log.readRange(0, 100, ALL, true)).toMatchObject({ nextOffset: 1 });
+    expect(log.readRange(0, 100, ALL, false)).toBeNull();
+  });
+
   it.each(seedsOf(4, 100))('a range has the bytes that a copying read returns, seed %i', (seed) => {
     const prng = new Prng(seed);
     const batches = Array.from({ length: 150 }, () => {

@@ -111,3 +111,11 @@ it.each([
   new FlushedEnd(log).beforeTruncation(2, { endOffset: 3, epoch: 1 });
   expect(readFlushedEnd(disk, log.directory)).toEqual({ endOffset: expected, epoch: 1 });
 });
+
+it.each([
+  ['0 1t', false],
+  ['0 1x 2', true],
+  ['0 1t | 4 5', true],
+])('the log %s before a snapshot at 4 is reported as damaged: %s', (log, expected) => {
+  expect(checkMetadata(diskWith(log, { snapshot: 4 }), '/data', false)!.dropsStart).toBe(expected);
+});

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import {
   type Application,
   type KTable,
-  StreamsError,
   session,
   streams,
   text,
@@ -67,7 +66,7 @@ it('a stream reads a suppressed table without its waiting updates, also after a 
 });
 
 it.each([
-  ['tumbling', tumbling(10), '1a 2ab 1c'],
+  ['tumbling', tumbling(10), '1a 2a 2ab 1c'],
   ['session', session(5), '1a 2ab 1c'],
 ])(
   'a join of two %s aggregations pairs the rows of the same window',
@@ -82,7 +81,7 @@ it.each([
       .count({ name: 'l' })
       .join(windowed(right).reduce(pair, { name: 'r' }), pair)
       .toStream()
-      .filter((value): value is string => value !== null && value !== '2a')
+      .filter((value): value is string => value !== null)
       .selectKey((_, { key }) => key)
       .to(output);
     expect(
@@ -138,9 +137,10 @@ const fail = (): never => {
   throw new Error('the cause');
 };
 
-it.each<[string, (app: Application) => unknown]>([
+it.each<[string, RegExp, (app: Application) => unknown]>([
   [
     'a promise from a synchronous step',
+    /promise/i,
     (app) =>
       app
         .stream(input)
@@ -149,6 +149,7 @@ it.each<[string, (app: Application) => unknown]>([
   ],
   [
     'three values from map',
+    /key, value/,
     (app) =>
       app
         .stream(input)
@@ -157,11 +158,17 @@ it.each<[string, (app: Application) => unknown]>([
   ],
   [
     'a partition beyond the last',
+    /no partition 1/,
     (app) => app.stream(input).to(output, { partitioner: (_value, _key, count) => count }),
   ],
-  ['a negative timestamp', (app) => app.stream(input, { timestamp: () => -1 }).to(output)],
+  [
+    'a negative timestamp',
+    /timestamp -1/,
+    (app) => app.stream(input, { timestamp: () => -1 }).to(output),
+  ],
   [
     'an error in a punctuation',
+    /the cause/,
     (app) =>
       app.stream(input).process((context) => {
         context.schedule(1, 'stream', fail);
@@ -170,15 +177,16 @@ it.each<[string, (app: Application) => unknown]>([
   ],
   [
     "an error in a global table's codec",
+    /the cause/,
     (app) =>
       app.globalTable(topic('input', { key: text, value: { ...text, decode: fail } }), {
         name: 'g',
       }),
   ],
-])('%s stops the application', async (_name, define) => {
+])('%s stops the application', async (_name, cause, define) => {
   const app = streams('app');
   define(app);
-  await expect(app.test().send(input, [{ key: 'k', value: 'v' }])).rejects.toThrow(StreamsError);
+  await expect(app.test().send(input, [{ key: 'k', value: 'v' }])).rejects.toThrow(cause);
 });
 
 it("a name that makes an internal topic longer than Kafka's limit is refused", () => {

@@ -8,8 +8,10 @@ import { input, lines, loggerInto, output, start, startKafka } from '../instance
 
 const SINGLE = { input: { partitions: 1 }, output: { partitions: 1 } };
 const named = (name: string) => topic(name, { key: text, value: text });
-const valuesOf = async (kafka: TestBroker, name: string, count: number) =>
-  (await kafka.records(name, { count, decode: String })).map(({ value }) => value);
+const valuesOf = async (kafka: TestBroker, name: string, count?: number) =>
+  (await kafka.records(name, { ...(count && { count }), decode: String })).map(
+    ({ value }) => value,
+  );
 
 it('an offset that was deleted resets to the earliest record, and offsetReset: latest skips old records', async () => {
   // The audit rightly reports this reset as a loss, so `startKafka` does not fit.
@@ -43,10 +45,12 @@ it('records for chosen topics arrive once and in order, and only a refused one b
   await kafka.produce('input', lines('a1', 'b1', large, '?', 'a2', 'b2'));
   const app = streams('app', { onError: { deadLetter: 'failed' } });
   app.stream(input).to((value) => ({ ...output, name: value[0]! }));
-  await start(app, kafka, { exactlyOnce: true });
-  expect(await valuesOf(kafka, 'failed', 2)).toEqual([large, '?']);
-  expect(await valuesOf(kafka, 'a', 2)).toEqual(['a1', 'a2']);
-  expect(await valuesOf(kafka, 'b', 2)).toEqual(['b1', 'b2']);
+  const running = await start(app, kafka, { exactlyOnce: true });
+  await kafka.records('b', { count: 2 });
+  await running.close();
+  expect(await valuesOf(kafka, 'failed')).toEqual([large, '?']);
+  expect(await valuesOf(kafka, 'a')).toEqual(['a1', 'a2']);
+  expect(await valuesOf(kafka, 'b')).toEqual(['b1', 'b2']);
 });
 
 it('a member of a streams group keeps two global tables apart, and retries an async call in a transaction', async () => {

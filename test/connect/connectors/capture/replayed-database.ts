@@ -5,7 +5,7 @@
  * suite `connect`: UPDATE=1 npm test -- test/connect/connectors/capture
  */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
@@ -100,7 +100,8 @@ export function replayedDatabase(
   let real: DatabaseServer | undefined;
   beforeAll(async () => {
     if (IS_RECORDING) real = await start();
-    else recordings = JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
+    if (existsSync(path))
+      recordings = JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
   });
   afterAll(async () => {
     if (real === undefined) return;

@@ -17,7 +17,7 @@ export type Shop = {
 
 export const TABLES =
   'create table t (id int primary key, n int); insert into t values (1, 0), (2, 0)';
-export const SNAPSHOT = ['r 1,0', 'r 2,0'];
+export const SNAPSHOT: readonly string[] = ['r 1,0', 'r 2,0'];
 export const WITHOUT_RETRIES = { 'errors.max.retries': '0' };
 
 export function textOf({ value }: SourceRecord): string {
@@ -58,7 +58,7 @@ export async function streamedOffset(shop: Shop): Promise<Flat> {
 }
 
 export function testResuming(shop: Shop): void {
-  it('a restart from each offset emits exactly the later records', async () => {
+  it('a restart within or after a transaction continues with the next record', async () => {
     const config = { 'provide.transaction.metadata': 'true' };
     const [, start] = await expectRun(shop.start(null, config), SNAPSHOT);
     await shop.sql(
