@@ -13,6 +13,7 @@ import type {
   SinkContext,
   SourceContext,
   SourceTask,
+  TaskContext,
 } from './plugin.ts';
 import type {
   ConnectRecord,
@@ -41,6 +42,8 @@ export type OffsetReader = (partitions: readonly Flat[]) => Promise<(Flat | null
 
 export type ConnectorContext = {
   readonly name: string;
+  /** Aborted when the connector is no longer needed. */
+  readonly signal: AbortSignal;
   readonly readOffsets: OffsetReader;
   reconfigure(): void;
   fail(error: Error): void;
@@ -68,10 +71,17 @@ export function connectorHostOf(plugin: ConnectorPlugin): ConnectorHost | undefi
   return (plugin as Partial<HostedConnectorPlugin>).javaHost;
 }
 
-export type HostedSourceContext = SourceContext & {
-  readonly isExactlyOnce: boolean;
-  readonly readOffsets: OffsetReader;
+export type HostedTaskContext = TaskContext & {
+  readonly connectorConfig: ReadonlyMap<string, string>;
+  /** Resolves when the task has ended, even if a call that hangs has kept the worker from closing it. */
+  readonly finished: Promise<void>;
 };
+
+export type HostedSourceContext = SourceContext &
+  HostedTaskContext & {
+    readonly isExactlyOnce: boolean;
+    readonly readOffsets: OffsetReader;
+  };
 
 /** Kafka's `RecordMetadata`. The size of a null key or value is -1. */
 export type WrittenRecord = TopicPartitionOffset & {
@@ -81,26 +91,27 @@ export type WrittenRecord = TopicPartitionOffset & {
 };
 
 export type HostedSourceTask = SourceTask & {
+  /** Whether a poll that returns after a stop or a pause is still written, because the source may be unable to repeat it. */
+  readonly needsEveryPoll?: boolean;
   /** Whether the last `poll` has returned only a part of the plug-in's batch. The next one continues it. */
   readonly isBatchIncomplete?: boolean;
   /** Called when a record is acknowledged or, with null, dropped or skipped. */
   readonly settled?: ((record: SourceRecord, written: WrittenRecord | null) => void) | undefined;
   /** Called after each commit, even one without new offsets. `holdsRecords`: some polled records may never be written. */
   afterCommit?(holdsRecords: boolean): Promise<void>;
-  /** Called when the task has ended, even if a call that hangs has kept the worker from calling `close`. */
-  abandon?(): void;
 };
 
-export type HostedSinkContext = SinkContext & {
-  /** Whether the connector has a dead letter queue or `errors.log.enable=true`. */
-  readonly reportsErrors: boolean;
-  /** Like `reject`, for a record of an earlier `put`. */
-  rejectAt(origin: TopicPartitionOffset, error: Error): Promise<void>;
-  setPaused(partitions: readonly TopicPartition[], isPaused: boolean): void;
-  requestCommit(): void;
-  /** Sets the delay before the next retry. */
-  delayRetry(delayMs: number): void;
-};
+export type HostedSinkContext = SinkContext &
+  HostedTaskContext & {
+    /** Whether the connector has a dead letter queue or `errors.log.enable=true`. */
+    readonly reportsErrors: boolean;
+    /** Like `reject`, for a record of an earlier `put`. */
+    rejectAt(origin: TopicPartitionOffset, error: Error): Promise<void>;
+    setPaused(partitions: readonly TopicPartition[], isPaused: boolean): void;
+    requestCommit(): void;
+    /** Sets the delay before the next retry. */
+    delayRetry(delayMs: number): void;
+  };
 
 export type RawHeaders = readonly { readonly key: string; readonly value: Buffer | null }[];
 /** A key or value, with the headers of its record, which a converter may read and change. */

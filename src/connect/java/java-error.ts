@@ -23,6 +23,11 @@ export function javaError(chain: JavaThrowable, redact: (text: string) => string
   return Object.assign(withFrames(error, first.frames), { javaClass: first.className });
 }
 
+/** Kafka retries only `poll`, `put` and the stages of a record. Any other failure is permanent. */
+export function throwPermanent(error: unknown): never {
+  throw error instanceof RetriableError ? new ConnectError(error.message, { cause: error }) : error;
+}
+
 /** Returns the messages of an error and its causes in one line, for a response that has no trace. */
 export function messageWithCauses(error: unknown): string {
   let text = messageOf(error);

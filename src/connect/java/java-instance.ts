@@ -3,10 +3,16 @@ import { messageOf } from '../../base/error-message.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import type { RawConfig } from '../data/config.ts';
 import type { Schema } from '../data/data.ts';
-import { HostError } from '../data/hosted-plugin.ts';
+import { HostError, type HostedTaskContext } from '../data/hosted-plugin.ts';
 import type { FrameReader } from './frame-reader.ts';
 import { FrameWriter, SentSchemas } from './frame-writer.ts';
-import { type JavaThrowable, javaError, messageWithCauses, withFrames } from './java-error.ts';
+import {
+  type JavaThrowable,
+  javaError,
+  messageWithCauses,
+  throwPermanent,
+  withFrames,
+} from './java-error.ts';
 import type { Call, Jvm, Peer } from './jvm.ts';
 
 export type InstanceSpec = Peer & {
@@ -18,9 +24,10 @@ export type InstanceSpec = Peer & {
   readonly label: string;
 };
 
-/** Creates an instance in a plug-in's location. The class is the plug-in's own by default. */
+/** Creates an instance in a plug-in's location. With `task`, it is one of the connector's tasks. */
 export type NewInstance = (
-  spec: Omit<InstanceSpec, 'location' | 'className' | 'secrets'> & { readonly className?: string },
+  spec: Omit<InstanceSpec, 'location' | 'className' | 'secrets'>,
+  task?: HostedTaskContext,
 ) => Promise<JavaInstance>;
 
 export class JavaInstance {
@@ -48,7 +55,7 @@ export class JavaInstance {
       return await this.call('start', args);
     } catch (error) {
       await this.close();
-      throw error;
+      return throwPermanent(error);
     } finally {
       signal?.removeEventListener('abort', close);
     }

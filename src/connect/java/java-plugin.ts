@@ -39,11 +39,21 @@ export function javaPlugin(
   runningJvm: () => Promise<Jvm>,
 ): AnyPlugin {
   const passwords = settings.filter(({ type }) => type === 'PASSWORD');
-  const newInstance: NewInstance = async (spec) => {
+  const newInstance: NewInstance = async (spec, task) => {
+    // A task may get a password under another name, and the log has an entry for each line of a key.
     const secrets = passwords
-      .map(({ name }) => spec.config[name]?.trim() ?? '')
+      .flatMap(({ name }) => [spec.config[name], task?.connectorConfig.get(name)])
+      .flatMap((value) => value?.split('\n').map((line) => line.trim()) ?? [])
       .filter(({ length }) => length >= SECRET_LENGTH_MIN);
-    return new JavaInstance(await runningJvm(), { location, className, secrets, ...spec });
+    const name = task === undefined ? className : spec.config['task.class']!;
+    const instance = new JavaInstance(await runningJvm(), {
+      location,
+      className: name,
+      secrets,
+      ...spec,
+    });
+    void task?.finished.then(() => instance.close());
+    return instance;
   };
   const byName = Object.fromEntries(settings.map((it) => [it.name, it]));
   const base = { className, version, config: { settings: byName, parse: (raw: RawConfig) => raw } };
@@ -127,7 +137,7 @@ async function startConnector(
     },
     onJvmFailure: context.fail,
   });
-  await instance.start();
+  await instance.start({}, context.signal);
   return {
     async taskConfigs(maxTasks) {
       const result = await instance.call('taskConfigs', { maxTasks });

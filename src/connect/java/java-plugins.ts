@@ -2,12 +2,15 @@
  * A worker's Java plug-ins: finds them in `plugin.path`, and owns the JVM that runs them all. The JVM starts when it is
  * first needed, and again after it has failed. Only an alias or a listing needs a scan of the jars.
  */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { installedPluginsDirectory } from '../../platform/java/connect-jars.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 import { compareVersions } from '../core/plugin-version.ts';
 import { ConnectError } from '../data/errors.ts';
 import { type AnyPlugin, HostError } from '../data/hosted-plugin.ts';
@@ -30,6 +33,9 @@ export type JavaSettings = {
 /** The location of Kafka's own transforms and converters. */
 const CLASS_PATH = '';
 const ARCHIVE = /\.(?:jar|zip)$/i;
+/** Health checks list the plug-ins, so a listing neither waits long for a download nor repeats a failed one at once. */
+const LISTING_TIMEOUT_MS = 60_000;
+const LISTING_BACKOFF_MS = 300_000;
 
 export class JavaPlugins {
   readonly settings: JavaSettings;
@@ -40,6 +46,7 @@ export class JavaPlugins {
   private readonly warnings: Set<string> = new Set();
   private readonly scans: SerialQueue = new SerialQueue();
   private readonly closing: AbortController = new AbortController();
+  private listingRetryAtMs = -Infinity;
   private jvm: Jvm | null = null;
   private starting: Promise<Jvm> | null = null;
 
@@ -77,10 +84,13 @@ export class JavaPlugins {
     return this.scans.run(async () => {
       for (const location of await this.locations()) {
         if (this.classesByLocation.has(location)) continue;
-        this.classesByLocation.set(
-          location,
-          await inspect(await this.runningJvm(), location, '', 'scan'),
-        );
+        const jvm = await this.runningJvm();
+        try {
+          this.classesByLocation.set(location, await inspect(jvm, location, '', 'scan'));
+        } catch (error) {
+          if (error instanceof HostError) throw error;
+          this.warnOnce(`cannot scan ${location} for plug-ins: ${messageOf(error)}`);
+        }
       }
       return [...new Set([...this.classesByLocation.values()].flat())];
     });
@@ -88,14 +98,22 @@ export class JavaPlugins {
 
   /** Loads all plug-ins. Like Kafka, it logs those that cannot be loaded. */
   async loadAll(): Promise<void> {
+    if (this.jvm === null && nowMs() < this.listingRetryAtMs) return;
     const warn = (error: unknown): [] => {
-      const message = `the list of Java plug-ins is incomplete: ${messageOf(error)}`;
-      if (!this.warnings.has(message)) this.logger.warn(message);
-      this.warnings.add(message);
+      this.listingRetryAtMs = nowMs() + LISTING_BACKOFF_MS;
+      this.warnOnce(`the list of Java plug-ins is incomplete: ${messageOf(error)}`);
       return [];
     };
-    for (const className of await this.classNames().catch(warn))
-      await this.find(className).catch(warn);
+    const loading = async (): Promise<void> => {
+      for (const className of await this.classNames().catch(warn))
+        await this.find(className).catch(warn);
+    };
+    if (!(await waitAtMost(loading(), LISTING_TIMEOUT_MS))) warn('they are still loading');
+  }
+
+  warnOnce(message: string): void {
+    if (!this.warnings.has(message)) this.logger.warn(message);
+    this.warnings.add(message);
   }
 
   async close(): Promise<void> {
@@ -129,7 +147,12 @@ export class JavaPlugins {
       ...this.settings.pluginPath,
       installedPluginsDirectory(this.environment),
     ]) {
-      const names = (await readdir(entry).catch(() => [])).filter((name) => !name.startsWith('.'));
+      const all = await readdir(entry).catch(({ code, message }: NodeJS.ErrnoException) => {
+        if (code !== 'ENOENT' && !ARCHIVE.test(entry))
+          this.warnOnce(`cannot read plugin.path: ${message}`);
+        return [];
+      });
+      const names = all.filter((name) => !name.startsWith('.'));
       for (const path of ARCHIVE.test(entry)
         ? [entry]
         : names.sort().map((name) => join(entry, name))) {

@@ -17,13 +17,15 @@ export async function startSourceTask(
   config: RawConfig,
   context: HostedSourceContext,
 ): Promise<HostedSourceTask> {
-  const instance = await newInstance({
-    role: 'source',
-    className: config['task.class']!,
-    config,
-    label: `${context.connector}|task-${context.taskId}`,
-    handlers: { offsets: offsetsHandler(context.readOffsets) },
-  });
+  const instance = await newInstance(
+    {
+      role: 'source',
+      config,
+      label: `${context.connector}|task-${context.taskId}`,
+      handlers: { offsets: offsetsHandler(context.readOffsets) },
+    },
+    context,
+  );
   const commitsRecords = (await instance.start({}, context.signal)).json<boolean>();
   return new JavaSourceTask(instance, commitsRecords, context.isExactlyOnce);
 }
@@ -51,6 +53,7 @@ class JavaPosition implements Position {
 }
 
 class JavaSourceTask implements HostedSourceTask {
+  readonly needsEveryPoll = true;
   isBatchIncomplete = false;
   /** Undefined if the task has no `commitRecord`, which saves the worker from tracking each record. */
   readonly settled: HostedSourceTask['settled'];
@@ -95,10 +98,6 @@ class JavaSourceTask implements HostedSourceTask {
 
   close(): Promise<void> {
     return this.instance.close();
-  }
-
-  abandon(): void {
-    void this.close();
   }
 
   private settle({ position }: SourceRecord, written: WrittenRecord | null): void {

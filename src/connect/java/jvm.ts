@@ -6,7 +6,7 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import { FrameSplitter } from '../../platform/net/frame-splitter.ts';
-import { clearInterval, setInterval } from '../../platform/real-time.ts';
+import { clearInterval, setInterval, setTimeout } from '../../platform/real-time.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { HostError } from '../data/hosted-plugin.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -38,6 +38,8 @@ const SILENCE_MAX_MS = 60_000;
 /** Counted, not timed, so that a machine that was suspended does not look like a JVM that hangs. */
 const MISSED_PINGS_MAX = 10;
 const EXIT_TIMEOUT_MS = 3000;
+/** The log arrives later than the responses, and a plug-in's threads may outlive it. */
+const SECRET_RETENTION_MS = 60_000;
 
 export class Jvm {
   readonly options: JvmOptions;
@@ -48,6 +50,7 @@ export class Jvm {
     number,
     { resolve(result: FrameReader): void; reject(error: Error): void }
   > = new Map();
+  private readonly secrets: Set<readonly string[]> = new Set();
   private lastId = 0;
   private missedPings = 0;
   private watchdog: NodeJS.Timeout | undefined;
@@ -64,9 +67,7 @@ export class Jvm {
   }
 
   readonly redact = (text: string): string => {
-    const secrets = [...this.peers.values()]
-      .flatMap((peer) => peer.secrets)
-      .sort((a, b) => b.length - a.length);
+    const secrets = [...this.secrets].flat().sort((a, b) => b.length - a.length);
     return secrets.reduce((rest, secret) => rest.replaceAll(secret, '[hidden]'), text);
   };
 
@@ -75,11 +76,14 @@ export class Jvm {
     const target = this.nextId();
     this.send(0, { target, method: 'new', args }, new FrameWriter());
     this.peers.set(target, peer);
+    this.secrets.add(peer.secrets);
     return target;
   }
 
   forget(target: number): void {
+    const { secrets } = this.peers.get(target)!;
     this.peers.delete(target);
+    setTimeout(() => this.secrets.delete(secrets), SECRET_RETENTION_MS).unref();
   }
 
   call(call: Call, out: FrameWriter = new FrameWriter()): Promise<FrameReader> {

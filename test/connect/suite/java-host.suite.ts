@@ -1,9 +1,11 @@
 /** Tests the Java host with the plug-ins of java-host/. The short form lints the Java code and checks the values. */
 
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { connectorHostOf } from '../../../src/connect/data/hosted-plugin.ts';
+import { JavaPlugins } from '../../../src/connect/java/java-plugins.ts';
 import { readConfig } from '../../../src/console/connect/connector-configs.ts';
 import { ensureCompilerJar } from '../../../src/platform/java/connect-jars.ts';
 import type { Json } from '../worker/herder/test-worker.ts';
@@ -97,6 +99,27 @@ function discovery() {
 }
 
 function secrets() {
+  it('removes each line of a password from what a plug-in logs during validation', async () => {
+    const log: string[] = [];
+    const write = (message: string) => void log.push(message);
+    const settings = {
+      pluginPath: [join(directory, 'plugins')],
+      preferred: [],
+      options: [],
+      timeoutMs: 120_000,
+    };
+    const plugins = new JavaPlugins(
+      settings,
+      { debug: write, info: write, warn: write, error: write },
+      process.env,
+    );
+    onTestFinished(() => plugins.close());
+    const plugin: Json = await plugins.find('probe.ProbeSourceConnector');
+    await connectorHostOf(plugin)!.validate({ mode: 'log', pin: 'open\nsesame' });
+    await expect.poll(() => log.join()).toContain('IOException');
+    expect(log.join()).toContain('key [hidden],[java] [hidden]');
+  });
+
   it("hides a connector's and a transform's passwords in the console", async () => {
     const probe = shared.probe('console');
     await probe.source({
@@ -135,6 +158,8 @@ function locations() {
       );
     copy('ProbeSourceConnector.class', 'a');
     copy('Script.class', 'b');
+    mkdirSync(join(own, 'plugins/broken'));
+    symlinkSync('.', join(own, 'plugins/broken/loop'));
     await using fixture = await startFixture(own);
     expect((await fixture.validate({ dir: 'x' })).json.message).toMatch(
       /NoClassDefFoundError: probe\/Script.*one sub-directory/,
@@ -309,6 +334,17 @@ function sources() {
   });
 }
 
+function startup() {
+  it('applies a new config while the start of the connector hangs', async () => {
+    const probe = shared.probe('stuck');
+    probe.signal('hang');
+    await probe.source({ count: 1, mode: 'stuck' });
+    await probe.sees('hanging', '');
+    await probe.source({ count: 1 });
+    expect(await probe.values(1)).toEqual(['v0']);
+  });
+}
+
 function exactlyOnce() {
   it('writes a poll of many frames and schemas in one transaction', async () => {
     await using fixture = await startFixture(directory, {
@@ -475,6 +511,7 @@ if (process.env['PIPELINE_FULL'] === 'true')
     preference,
     chains,
     sources,
+    startup,
     exactlyOnce,
     sinks,
     supervision,

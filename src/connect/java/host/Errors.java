@@ -23,7 +23,7 @@ final class Errors {
       chain.add(Json.object(
           "className", at.getClass().getName(),
           "message", message.substring(0, Math.min(message.length(), MESSAGE_LENGTH_MAX)),
-          "isRetriable", at instanceof RetriableException || at instanceof org.apache.kafka.common.errors.RetriableException,
+          "isRetriable", at instanceof RetriableException,
           "frames", frames(at.getStackTrace())));
     }
     return chain;

@@ -28,6 +28,7 @@ abstract class Instance {
   final String className;
   final Map<String, String> config;
   final Output.History sent = new Output.History();
+  volatile boolean isClosed;
   private final List<Schema> received = new ArrayList<>();
   private final Channel channel;
   private final int id;
@@ -65,6 +66,7 @@ abstract class Instance {
 
   /** Interrupts the calls that are still running, and stops the plug-in even if they do not end. */
   final void close(Channel.Call call) {
+    isClosed = true;
     boolean isBusy = unfinishedCalls.get() > 0;
     if (isBusy) ownThread.shutdownNow();
     synchronized (this) {

@@ -1,6 +1,7 @@
 package odradek.connect;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.FileVisitOption;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /** The class loader of one plug-in location. As in Kafka, it prefers its own classes, except for the shared APIs. */
 final class PluginLoader extends URLClassLoader {
@@ -47,10 +49,13 @@ final class PluginLoader extends URLClassLoader {
     return LOADERS.get(location);
   }
 
-  private static List<Path> pathsOf(Path location) throws IOException {
+  private static List<Path> pathsOf(Path location) {
     try (var files = Files.walk(location, FileVisitOption.FOLLOW_LINKS)) {
       List<Path> archives = files.filter(file -> file.toString().matches("(?i).*\\.(?:jar|zip)")).sorted().toList();
       return archives.isEmpty() ? List.of(location) : archives;
+    } catch (IOException | UncheckedIOException error) {
+      LoggerFactory.getLogger(Host.class).warn("cannot read {}: {}", location, error.toString());
+      return List.of(location);
     }
   }
 

@@ -44,7 +44,7 @@ final class PluginScanner {
       try {
         if (Files.isDirectory(path)) scanner.readDirectory(path);
         else scanner.readArchive(path);
-      } catch (IOException error) {
+      } catch (IOException | RuntimeException error) {
         LoggerFactory.getLogger(Host.class).warn("cannot read {}: {}", path, error.toString());
       }
     }

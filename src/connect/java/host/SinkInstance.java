@@ -40,10 +40,7 @@ final class SinkInstance extends Instance implements SinkTaskContext {
         assigned.addAll(offsetsOf(call).keySet());
         task.open(offsetsOf(call).keySet());
       }
-      case "revoke" -> {
-        task.close(offsetsOf(call).keySet());
-        assigned.removeAll(offsetsOf(call).keySet());
-      }
+      case "revoke" -> revoke(offsetsOf(call).keySet());
       case "put" -> {
         List<SinkRecord> records = new ArrayList<>();
         while (in.hasMore()) records.add(in.sinkRecord());
@@ -62,7 +59,11 @@ final class SinkInstance extends Instance implements SinkTaskContext {
 
   @Override
   void stop() {
-    if (task != null) task.stop();
+    try {
+      if (!assigned.isEmpty()) revoke(assignment());
+    } finally {
+      if (task != null) task.stop();
+    }
   }
 
   @Override
@@ -116,6 +117,14 @@ final class SinkInstance extends Instance implements SinkTaskContext {
       ask("report", Json.object("origin", describe(partition, record.originalKafkaOffset()), "error", Errors.describe(error)));
       return CompletableFuture.completedFuture(null);
     };
+  }
+
+  private void revoke(Set<TopicPartition> partitions) {
+    try {
+      task.close(new HashSet<>(partitions));
+    } finally {
+      assigned.removeAll(partitions);
+    }
   }
 
   private void changeFlow(String method, List<TopicPartition> partitions) {

@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -71,8 +72,7 @@ final class SourceInstance extends Instance implements SourceTaskContext {
 
   private void poll(Output out) throws InterruptedException {
     sent.opaqueObjects.clear();
-    List<SourceRecord> polled = unsent.isEmpty() ? task.poll() : null;
-    if (polled != null) unsent.addAll(polled);
+    if (unsent.isEmpty()) pollTask();
     SourceRecord previous = null;
     while (!unsent.isEmpty() && !out.isFull()) {
       SourceRecord record = unsent.remove();
@@ -86,6 +86,18 @@ final class SourceInstance extends Instance implements SourceTaskContext {
     }
     out.bool(false);
     out.bool(!unsent.isEmpty());
+  }
+
+  private void pollTask() throws InterruptedException {
+    try {
+      List<SourceRecord> polled = task.poll();
+      if (polled != null) unsent.addAll(polled);
+    } catch (org.apache.kafka.common.errors.RetriableException error) {
+      throw new RetriableException(error);
+    }
+    if (isClosed && !unsent.isEmpty()) {
+      LoggerFactory.getLogger(className).warn("poll has returned {} records too late to be written", unsent.size());
+    }
   }
 
   private static RecordMetadata metadata(Input in) {

@@ -19,7 +19,11 @@ type Ports = {
   scheduleReconcile(): void;
 };
 
-type Instance = { readonly run: number; readonly started: Promise<RunningConnector> };
+type Instance = {
+  readonly run: number;
+  readonly abort: AbortController;
+  readonly started: Promise<RunningConnector>;
+};
 
 export class RunningConnectors {
   private readonly ports: Ports;
@@ -35,7 +39,12 @@ export class RunningConnectors {
     const { name } = spec;
     if (this.instanceByName.get(name)?.run !== run) {
       this.stop(name);
-      this.instanceByName.set(name, { run, started: this.start(spec, host, run) });
+      const abort = new AbortController();
+      this.instanceByName.set(name, {
+        run,
+        abort,
+        started: this.start(spec, host, run, abort.signal),
+      });
     }
     try {
       return await this.instanceByName.get(name)!.started;
@@ -59,12 +68,14 @@ export class RunningConnectors {
     spec: ConnectorSpec,
     host: ConnectorHost,
     run: number,
+    signal: AbortSignal,
   ): Promise<RunningConnector> {
     const { ports } = this;
     const { name } = spec;
     await this.stoppingByName.get(name);
     return host.start(Object.fromEntries(spec.config), {
       name,
+      signal,
       async readOffsets(partitions) {
         const stored = await ports.runtime.readOffsets(spec);
         const offsetById = new Map(stored.map((it) => [partitionId(it.partition), it.offset]));
@@ -88,6 +99,7 @@ export class RunningConnectors {
       () => {},
     );
     if (closing === undefined) return;
+    this.instanceByName.get(name)!.abort.abort();
     this.instanceByName.delete(name);
     const stopping = waitAtMost(closing, this.ports.settings.taskShutdownTimeoutMs).then(() => {
       if (this.stoppingByName.get(name) === stopping) this.stoppingByName.delete(name);

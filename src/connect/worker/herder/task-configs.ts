@@ -9,6 +9,7 @@ import {
   connectorHostOf,
   type RunningConnector,
 } from '../../data/hosted-plugin.ts';
+import type { ConnectorPlugin } from '../../data/plugin.ts';
 import type { Flat } from '../../data/record.ts';
 import type { FileAccess } from '../settings/file-access.ts';
 import type { TaskRuntime } from '../tasks/task-runtime.ts';
@@ -45,7 +46,7 @@ export async function computeTaskConfigs(
       `The connector has generated ${additions.length} tasks, which is more than its tasks.max of ${maxTasks}`,
     );
   }
-  if (host) return additions.map((own) => hostedTaskConfig(own, config, properties));
+  if (host) return additions.map((own) => hostedTaskConfig(own, config, properties, plugin));
   return additions.map((added) => {
     const task = new Map(config).set('task.class', plugin.taskClassName ?? plugin.className);
     for (const [name, value] of Object.entries(added)) {
@@ -57,9 +58,18 @@ export async function computeTaskConfigs(
 }
 
 /** As in Kafka, a Java task gets only the settings that its connector returns, and the topics. */
-function hostedTaskConfig(own: Flat, config: Properties, resolved: Properties): Properties {
-  const provided = [...config].filter(([name, value]) => value !== resolved.get(name));
-  // A connector may copy a config provider's value to another setting.
+function hostedTaskConfig(
+  own: Flat,
+  config: Properties,
+  resolved: Properties,
+  plugin: ConnectorPlugin,
+): Properties {
+  const isPassword = (name: string): boolean =>
+    plugin.config.settings[name]?.type === 'PASSWORD' && resolved.get(name) !== '';
+  const provided = [...config].filter(
+    ([name, value]) => value !== resolved.get(name) && isPassword(name),
+  );
+  // A connector may copy a password from a config provider to another setting.
   const variableByValue = new Map(provided.map(([name, value]) => [resolved.get(name), value]));
   const task = new Map<string, string>();
   for (const [name, value] of Object.entries(own)) {

@@ -86,15 +86,23 @@ export class PluginCatalog {
         : all.filter((it) => aliasesOf(it).includes(name));
       return (await Promise.all(classNames.map((it) => this.load(it)))).filter(isOfKind);
     };
-    let found = await among(name.includes('.') ? [name] : [...this.moduleByClass.keys()]);
-    if (found.length === 0 && this.java !== null)
-      found = await among(await this.java.classNames().catch(javaFailure(name)));
+    let found = await among([...this.moduleByClass.keys()]);
+    let javaProblem: string | null = null;
+    try {
+      if (found.length === 0 && name.includes('.')) found = await among([name]);
+      if (found.length === 0 && this.java !== null)
+        found = await among(await this.java.classNames().catch(javaFailure(name)));
+    } catch (error) {
+      javaProblem = `${messageOf(error)}. `;
+    }
     if (found.length === 1) return found[0]!;
     if (found.length > 1) {
       const choices = found.map(({ className }) => className).join(', ');
       throw new UnknownPluginError(`The alias ${name} is ambiguous. Use one of: ${choices}`);
     }
-    const known = (await this.list()).filter(isOfKind).map(({ className }) => className);
+    const known = (await (javaProblem === null ? this.list() : this.listLoaded()))
+      .filter(isOfKind)
+      .map(({ className }) => className);
     // A transform that lacks its `$Key` or `$Value`, which a shell also removes from a string in double quotes.
     const variants = known.filter((it) =>
       [it, ...aliasesOf(it)].some((one) => one.startsWith(`${name}$`)),
@@ -107,8 +115,9 @@ export class PluginCatalog {
     const nearest = nearestWord(name, [...known, ...known.flatMap(aliasesOf)], 3);
     throw new UnknownPluginError(
       `Failed to find any ${kind} class that matches ${name}. ${nearest === null ? '' : `Did you mean ${nearest}? `}` +
-        'Install a Java plug-in from a Maven repository with "odradek install GROUP:ARTIFACT:VERSION", ' +
-        'or put its jars in a sub-directory of plugin.path. ' +
+        (javaProblem ??
+          'Install a Java plug-in from a Maven repository with "odradek install GROUP:ARTIFACT:VERSION", ' +
+            'or put its jars in a sub-directory of plugin.path. ') +
         `Load a JavaScript plug-in with --plugin, or with --connect-plugin of odradek start. ` +
         `The available classes are: ${known.join(', ')}`,
     );
@@ -126,6 +135,10 @@ export class PluginCatalog {
             'Install it with "odradek install GROUP:ARTIFACT:VERSION"',
         );
       }
+      if (isOwn)
+        java.warnOnce(
+          `${className} matches odradek.java.prefer, but is not in plugin.path, so the built-in class is used`,
+        );
     }
     return isOwn ? this.loadOwn(className) : null;
   }

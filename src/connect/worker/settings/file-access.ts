@@ -2,10 +2,12 @@
  * Decides which files a connector's config may name. Every Kafka client that can write to the config topic can submit a
  * config without validation, so the worker checks each config again before a plug-in or a client receives it.
  */
+
 import { fileURLToPath } from 'node:url';
 import { UserError } from '../../../base/user-error.ts';
 import { variableResolver } from '../../../platform/config/config-providers.ts';
 import { isWithin, realPathOf } from '../../../platform/files/path-containment.ts';
+import { cacheDirectory } from '../../../platform/optional-package.ts';
 import { JaasError, parseJaasConfig } from '../../../protocol/sasl/jaas.ts';
 import { kerberosFilePath } from '../../../protocol/sasl/login-modules.ts';
 import type { Problem } from '../../data/config.ts';
@@ -20,18 +22,25 @@ const TOKEN_URL = /\.endpoint\.url$/;
 const JAAS_CONFIG = /(?:^|\.)sasl\.jaas\.config$/;
 /** Stands for the default credential cache, whose path depends on the worker's environment. */
 const ANY_FILE = '/';
+const JAVA_CODE = /\.(?:jar|zip|class)$/i;
 
 export class FileAccess {
   /** Resolves `${provider:…}` variables. It throws for a file that a provider must not read. */
   readonly resolveVariables: (text: string) => string;
   private readonly rules: FileRules;
+  private readonly javaPaths: readonly string[];
   private readonly providers: Properties;
   /** The real paths in the operator's connector files. They are kept apart, so that no connector can publish a key. */
   private readonly operatorData: Set<string> = new Set();
   private readonly operatorSecrets: Set<string> = new Set();
 
-  constructor({ files, configProviders }: Pick<WorkerSettings, 'files' | 'configProviders'>) {
+  constructor({
+    files,
+    configProviders,
+    java,
+  }: Pick<WorkerSettings, 'java' | 'files' | 'configProviders'>) {
     this.rules = files;
+    this.javaPaths = java.pluginPath;
     this.providers = configProviders;
     this.resolveVariables = variableResolver(configProviders, (path, isListed) => {
       const refusal = this.refusalOf({ path, isSecret: true }, isListed);
@@ -86,6 +95,8 @@ export class FileAccess {
     const contains = (directory: string): boolean => isWithin(realPathOf(directory), realPath);
     if (deniedPaths.some(contains))
       return "is in the broker's data directory, which no connector may use";
+    if (JAVA_CODE.test(realPath) && [...this.javaPaths, cacheDirectory(process.env)].some(contains))
+      return 'would be loaded as a Java plug-in, so no connector may use it';
     if (confinedBecause === null || isListed || allowedPaths.some(contains)) return null;
     if ((isSecret ? this.operatorSecrets : this.operatorData).has(realPath)) return null;
     return (

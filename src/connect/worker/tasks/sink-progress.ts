@@ -7,6 +7,8 @@ type Progress = TopicPartition & {
   accepted: number;
   /** The offset at which another task would resume: the last commit, or else where this task began. */
   committed: number;
+  /** The offset that the plug-in has asked for since the last commit, if any. */
+  sought?: number | undefined;
 };
 
 export class SinkProgress {
@@ -18,8 +20,17 @@ export class SinkProgress {
   /** Records that the records from `firstOffset` up to `nextOffset` have been accepted. */
   accept({ topic, partition }: TopicPartition, firstOffset: number, nextOffset: number): void {
     const key = topicPartitionKey({ topic, partition });
-    const committed = this.byPartition.get(key)?.committed ?? firstOffset;
-    this.byPartition.set(key, { topic, partition, accepted: nextOffset, committed });
+    const { committed = firstOffset, sought } = this.byPartition.get(key) ?? {};
+    this.byPartition.set(key, { topic, partition, accepted: nextOffset, committed, sought });
+  }
+
+  seek(next: TopicPartitionOffset): void {
+    this.accept(next, next.offset, next.offset);
+    this.byPartition.get(topicPartitionKey(next))!.sought = next.offset;
+  }
+
+  has(partition: TopicPartition): boolean {
+    return this.byPartition.has(topicPartitionKey(partition));
   }
 
   /** Moves a partition to the consumer's position, past transaction markers and aborted records. */
@@ -32,13 +43,18 @@ export class SinkProgress {
   }
 
   accepted(): TopicPartitionOffset[] {
-    return this.offsets('accepted');
+    return Array.from(this.byPartition.values(), ({ topic, partition, accepted }) => ({
+      topic,
+      partition,
+      offset: accepted,
+    }));
   }
 
-  /** Moves each partition back to its committed offset, and returns these offsets. */
+  /** Moves each partition back to its last commit or seek, and returns these offsets. */
   rewind(): TopicPartitionOffset[] {
-    for (const progress of this.byPartition.values()) progress.accepted = progress.committed;
-    return this.offsets('committed');
+    for (const progress of this.byPartition.values())
+      progress.accepted = progress.sought ?? progress.committed;
+    return this.accepted();
   }
 
   /**
@@ -57,7 +73,8 @@ export class SinkProgress {
   markCommitted(offsets: readonly TopicPartitionOffset[]): void {
     for (const it of offsets) {
       const progress = this.byPartition.get(topicPartitionKey(it));
-      if (progress !== undefined) progress.committed = it.offset;
+      if (progress !== undefined)
+        Object.assign(progress, { committed: it.offset, sought: undefined });
     }
   }
 
@@ -66,13 +83,5 @@ export class SinkProgress {
       this.byPartition.delete(key);
       this.startByPartition.delete(key);
     }
-  }
-
-  private offsets(field: 'accepted' | 'committed'): TopicPartitionOffset[] {
-    return Array.from(this.byPartition.values(), (it) => ({
-      topic: it.topic,
-      partition: it.partition,
-      offset: it[field],
-    }));
   }
 }

@@ -155,6 +155,10 @@ export class SinkRunner {
   private async fetchAgain(origin: TopicPartitionOffset): Promise<FetchedRecord | null> {
     if (this.deadLetters === null) return null;
     const name = topicPartitionKey(origin);
+    if (!this.progress.has(origin))
+      throw new ConnectError(
+        `Cannot write a dead letter, because the task has not consumed ${name}`,
+      );
     const found = await this.control.retry('reading a rejected record', () =>
       fetchRecordsAt(this.client, [origin]),
     );
@@ -262,6 +266,8 @@ export class SinkRunner {
 
   private async put(): Promise<void> {
     const { records, spans } = await this.backlog.peek(this.options.recordsPerPut);
+    // The next step applies a seek that has arrived since this one began.
+    if (spans.some((it) => this.seeks.has(topicPartitionKey(it)))) return;
     await this.callPlugin(() => this.task.put(records));
     this.backlog.shift();
     this.control.metrics.records += records.length;
@@ -334,7 +340,7 @@ export class SinkRunner {
       const next = this.seeks.get(key);
       if (next === undefined) continue;
       this.seeks.delete(key);
-      this.progress.accept(next, next.offset, next.offset);
+      this.progress.seek(next);
       this.seek(next);
     }
   }

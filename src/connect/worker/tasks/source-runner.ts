@@ -47,6 +47,7 @@ export class SourceRunner {
   private lastPoll: Promise<unknown> = Promise.resolve();
   /** Whether the plug-in has returned records that have not been passed to the producer. */
   private hasUnwritten = false;
+  private isPolling = false;
   /** When the task last had records. */
   private busyAtMs = nowMs();
 
@@ -79,13 +80,14 @@ export class SourceRunner {
     const task: HostedSourceTask = await control.retry('starting the task', () =>
       parts.plugin.create(parts.pluginConfig, context),
     );
-    void control.finished.then(() => task.abandon?.());
     control.markRunning();
     const fail = (error: unknown): void => control.fail(error);
     await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
     const committing = control.attempt('committing the last offsets', () => this.commit(task));
     await waitAtMost(committing, parts.worker.offsetFlushTimeoutMs);
     await waitAtMost(this.lastPoll.catch(fail), LAST_POLL_MS);
+    if (this.hasUnwritten && this.finishesPolls(task))
+      control.log.warn('the task has stopped before it could write the records of its last poll');
     await control.attempt('closing the task', () => task.close());
   }
 
@@ -94,8 +96,10 @@ export class SourceRunner {
     while (!control.isStopping) {
       const startedAtMs = nowMs();
       const records = await control.retry('polling', () => this.poll(task));
-      await control.untilResumed();
-      if (control.isStopping) return;
+      if (!this.finishesPolls(task)) {
+        await control.untilResumed();
+        if (control.isStopping) return;
+      }
       if (records.length === 0) {
         await control.sleep(
           nowMs() - startedAtMs < IDLE_MS ? this.parts.pace.delayMs(this.busyAtMs, IDLE_MS) : 0,
@@ -110,15 +114,27 @@ export class SourceRunner {
     }
   }
 
-  /** Polls, but returns no records as soon as the task is stopping, even if the plug-in ignores the signal. */
+  private finishesPolls(task: HostedSourceTask): boolean {
+    return task.needsEveryPoll === true && !this.control.hasFailed;
+  }
+
+  /** Polls, but returns no records if the task is stopping and cannot wait, even if the plug-in ignores the signal. */
   private poll(task: HostedSourceTask): Promise<readonly SourceRecord[]> {
     const { stopSignal } = this.control;
     return new Promise((resolve, reject) => {
-      const onStop = (): void => resolve([]);
+      const onStop = (): void => {
+        if (!this.finishesPolls(task)) resolve([]);
+        else
+          void waitAtMost(this.lastPoll, this.parts.worker.taskShutdownTimeoutMs / 2).then(() =>
+            resolve([]),
+          );
+      };
+      this.isPolling = true;
       const polled = Promise.resolve(task.poll());
       stopSignal.addEventListener('abort', onStop);
       this.lastPoll = polled
         .then((records) => {
+          this.isPolling = false;
           this.hasUnwritten = records.length > 0;
           resolve(records);
         })
@@ -146,7 +162,7 @@ export class SourceRunner {
     const positions = await this.delivery.commit();
     if (positions === null) return;
     const { control } = this;
-    const holdsRecords = this.hasUnwritten && (control.isStopping || control.isPaused);
+    const holdsRecords = control.isStopping && (this.hasUnwritten || this.isPolling);
     // As in Java, a failure of these hooks does not fail the task: the offsets are already stored.
     await control.attempt('notifying the connector of stored offsets', async () => {
       await task.afterCommit?.(holdsRecords).catch((error: unknown) => {

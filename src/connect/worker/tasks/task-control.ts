@@ -10,7 +10,7 @@ import { clearTimeout, setImmediate, setTimeout } from '../../../platform/real-t
 import { TIMER_MAX_MS, yieldToEventLoop } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { RetriableError } from '../../data/errors.ts';
-import type { TaskContext } from '../../data/plugin.ts';
+import type { HostedTaskContext } from '../../data/hosted-plugin.ts';
 import { errorTrace } from './error-trace.ts';
 import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
 
@@ -60,6 +60,10 @@ export class TaskControl implements TaskHandle {
   /** Aborted when `isStopping` becomes true. */
   get stopSignal(): AbortSignal {
     return this.stopController.signal;
+  }
+
+  get hasFailed(): boolean {
+    return this.failure !== null;
   }
 
   /** Runs the task. As in Java, a task that starts paused is not created until it is resumed. */
@@ -117,10 +121,18 @@ export class TaskControl implements TaskHandle {
     this.listener?.onTopic(topic);
   }
 
-  pluginContext(signal: AbortSignal): TaskContext {
+  pluginContext(signal: AbortSignal): HostedTaskContext {
     const { connector, task } = this.spec;
     const reconfigure = (): void => this.listener?.onReconfigure();
-    return { connector: connector.name, taskId: task, signal, log: this.log, reconfigure };
+    return {
+      connector: connector.name,
+      taskId: task,
+      signal,
+      log: this.log,
+      reconfigure,
+      connectorConfig: connector.config,
+      finished: this.finished,
+    };
   }
 
   /** Returns a client that is closed when the task ends, which is what cuts off an abandoned task. */

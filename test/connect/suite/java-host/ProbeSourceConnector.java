@@ -23,6 +23,7 @@ import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
+import org.slf4j.LoggerFactory;
 
 /** Returns the numbers below `count`, or the samples, in one poll. */
 public final class ProbeSourceConnector extends SourceConnector {
@@ -50,6 +51,7 @@ public final class ProbeSourceConnector extends SourceConnector {
     script = new Script(config);
     script.log("connector start " + describe(context().offsetStorageReader().offset(partition())));
     script.log("pid " + ProcessHandle.current().pid());
+    if (script.is("stuck")) script.misbehave();
     new Thread(() -> {
       while (!isStopped) {
         if (script.take("grow")) {
@@ -83,6 +85,7 @@ public final class ProbeSourceConnector extends SourceConnector {
 
   @Override
   public Config validate(Map<String, String> config) {
+    if (new Script(config).is("log")) LoggerFactory.getLogger("probe").error("key " + config.get("pin"), new IOException("no"));
     if (new Script(config).is("down")) throw new ConnectException("no database", new IOException("refused " + config.get("pin")));
     return super.validate(config);
   }

@@ -1,0 +1,110 @@
+/** Tests what the task runners do for Java plug-ins, with JavaScript plug-ins that use the same interface. */
+import { expect, it } from 'vitest';
+import type { HostedSinkContext } from '../../../../src/connect/data/hosted-plugin.ts';
+import {
+  defineSource,
+  NULL_DATA,
+  RetriableError,
+  type SourceRecord,
+} from '../../../../src/connect/index.ts';
+import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts';
+import { FileAccess } from '../../../../src/connect/worker/settings/file-access.ts';
+import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
+import { broker, listSink, numbered, POLL_OPTIONS, valuesIn, worker } from './task-fixture.ts';
+
+const NO_PERIODIC_COMMIT = { offsetFlushIntervalMs: 3_600_000 };
+const at = (offset: number) => ({ topic: 'in', partition: 0, offset });
+
+it.each(['stop', 'pause'] as const)(
+  'writes the records of a poll that returns after a %s',
+  async (action) => {
+    const kafka = await broker();
+    const polls: ((records: SourceRecord[]) => void)[] = [];
+    const events: string[] = [];
+    const create = async () => ({
+      needsEveryPoll: true,
+      poll: () => new Promise<SourceRecord[]>((resolve) => polls.push(resolve)),
+      settled: () => events.push('settled'),
+      afterCommit: async (holdsRecords: boolean) => events.push(holdsRecords ? 'held' : 'commit'),
+      close: async () => {},
+    });
+    const { start } = await worker(
+      kafka,
+      [defineSource({ className: 'Queue', create })],
+      NO_PERIODIC_COMMIT,
+    );
+    const task = start({ 'connector.class': 'Queue' });
+    await expect.poll(() => polls.length, POLL_OPTIONS).toBe(1);
+    const acted = task[action]();
+    const empty = { partition: null, timestamp: null, key: NULL_DATA, headers: [] };
+    polls[0]!([
+      {
+        ...empty,
+        topic: 'out',
+        value: { schema: null, value: 'last' },
+        position: { partition: {}, offset: { next: 1 } },
+      },
+    ]);
+    await acted;
+    await task.stop();
+    expect(events).toEqual(['settled', 'commit']);
+    expect(await valuesIn(kafka, 'out')).toEqual(['last']);
+  },
+);
+
+/** Returns what a sink receives of three records, if it commits after each and calls `onFlush` with the commit's number. */
+async function receivedWith(onFlush: (count: number, context: HostedSinkContext) => void) {
+  const kafka = await broker({
+    topics: { in: { records: numbered(3).map((value) => ({ value })) } },
+  });
+  let count = 0;
+  const sink = listSink((context) => ({
+    async put(records) {
+      if (records.length > 0) (context as HostedSinkContext).requestCommit();
+    },
+    async flush(offsets) {
+      onFlush(++count, context as HostedSinkContext);
+      return offsets;
+    },
+  }));
+  const { start } = await worker(kafka, [sink.plugin], NO_PERIODIC_COMMIT);
+  start({
+    'connector.class': 'ListSink',
+    topics: 'in',
+    'consumer.override.max.poll.records': '1',
+    'consumer.override.fetch.max.wait.ms': '20',
+    'consumer.override.session.timeout.ms': '120000',
+  });
+  await expect.poll(() => sink.values, POLL_OPTIONS).toContain('r2');
+  return sink.values;
+}
+
+it('applies a seek from a flush before the next put', async () => {
+  const values = await receivedWith((count, context) => count === 1 && context.seek(at(0)));
+  expect(values).toEqual(['r0', 'r0', 'r1', 'r2']);
+});
+
+it('returns to a backward seek, and not to the later commit, after a failed flush', async () => {
+  const values = await receivedWith((count, context) => {
+    if (count === 2) context.seek(at(0));
+    if (count === 3) throw new RetriableError('lost the buffer');
+  });
+  expect(values).toEqual(['r0', 'r1', 'r0', 'r0', 'r1', 'r2']);
+});
+
+it('lets no connector create Java code in plugin.path', async () => {
+  const settings = defaultWorkerSettings({ bootstrapServers: '' });
+  const files = new FileAccess({
+    ...settings,
+    java: { ...settings.java, pluginPath: ['plugins'] },
+  });
+  const sink = await new PluginCatalog().find('connector', 'FileStreamSink');
+  const isRefused = (file: string) =>
+    files.findProblems(sink, new Map([['file', file]])).length > 0;
+  expect(['plugins/a.jar', 'plugins/a/B.class', 'plugins/a.txt', 'a.jar'].map(isRefused)).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
