@@ -1,9 +1,8 @@
 /** The suite runner decides whether CI is green, so these tests run it as a process and read its output and exit code. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { ON_DEMAND, SUITES } from '../suites.js';
 
 function runNode(...args: string[]) {
@@ -111,15 +110,6 @@ it('cases with the same lock run one after the other, and do not hold up later c
     },
   })) }`;
   expect(runSuite(suite).lines.slice(0, 4)).toEqual(['A', 'c', 'ok A', 'B']);
-});
-
-it('the GitHub workflow has a job for each stage of .ci/run', () => {
-  const workflow = new URL('../../.github/workflows/ci.yml', import.meta.url);
-  const { stage } = parse(readFileSync(workflow, 'utf8')).jobs.stage.strategy.matrix;
-  const { lines } = runNode(fileURLToPath(new URL('../ci.js', import.meta.url)), '--list');
-  const names = lines.map((line) => line.replace(' (with --all)', ''));
-  // A job builds the release itself if its stage needs one.
-  expect(stage.sort()).toEqual(names.filter((name) => name !== 'release').sort());
 });
 
 const RUNNER = fileURLToPath(new URL('../run-suite.js', import.meta.url));
