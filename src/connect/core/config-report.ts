@@ -43,6 +43,8 @@ export class ConfigReport {
   readonly renamed: Map<string, string> = new Map();
   /** The replacement of each deprecated class, by the setting that names the class. */
   readonly successors: Map<string, string> = new Map();
+  /** The given names that a plug-in may read without declaring them. */
+  readonly openNames: Set<string> = new Set();
   private readonly settingByName: Map<string, ReportedSetting> = new Map();
   /** The given names that a plug-in declares without a type. */
   private readonly otherNames: Set<string> = new Set();
@@ -112,7 +114,7 @@ export class ConfigReport {
     for (const { name, errors } of checked)
       for (const it of errors) this.addError(prefix + name, it);
     for (const name of Object.keys(withPrefix(this.raw, prefix)))
-      if (!STAGE_SETTING.test(name)) this.otherNames.add(prefix + name);
+      if (!STAGE_SETTING.test(name)) this.openNames.add(prefix + name);
   }
 
   /** Checks the settings that a plug-in declares without a type. Returns whether none of them is refused. */

@@ -29,7 +29,9 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
     const [, converter] = CONVERTER_SETTING.exec(name) ?? [];
     if (converter !== undefined && !isGiven(converter))
       return [`${name} has no effect, because the connector does not set ${converter}`];
-    const nearest = nearestWord(name, unset, TYPO_CHANGES_MAX) ?? completionOf(name, unset);
+    const typo = nearestWord(name, unset, TYPO_CHANGES_MAX);
+    if (typo === null && report.openNames.has(name)) return [];
+    const nearest = typo ?? completionOf(name, unset);
     if (nearest === null) return [`${name} is not a known setting, and has no effect`];
     return [`${name} is not a known setting: did you mean ${nearest}?`];
   });

@@ -12,7 +12,7 @@ import { Decimal } from '../data/decimal.ts';
 import { HostError, type RawHeaders } from '../data/hosted-plugin.ts';
 import type { ConnectRecord, Header } from '../data/record.ts';
 import { itemSchemaOf, keySchemaOf, orderedParameters } from '../data/schemas.ts';
-import { JavaObject, NEW_SCHEMA, NO_SCHEMA, Tag } from './wire-format.ts';
+import { JavaObject, NEW_SCHEMA, NO_SCHEMA, OrderedMap, Tag } from './wire-format.ts';
 
 export class FrameReader {
   /** The schemas that the instance has sent, by id. */
@@ -174,7 +174,7 @@ export class FrameReader {
   }
 
   private map(keys: Schema | null, items: Schema | null): Value {
-    const map = new Map<Value, Value>();
+    const map = new OrderedMap<Value, Value>();
     for (let left = this.int32(); left > 0; left--) map.set(this.value(keys), this.value(items));
     return map;
   }

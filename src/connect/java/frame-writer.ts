@@ -15,7 +15,7 @@ import type { RawHeaders } from '../data/hosted-plugin.ts';
 import { flatToJson } from '../data/positions.ts';
 import type { ConnectRecord, Header, SinkRecord, SourceRecord } from '../data/record.ts';
 import { itemSchemaOf, keySchemaOf, parameterEntries } from '../data/schemas.ts';
-import { JavaObject, NEW_SCHEMA, NO_SCHEMA, Tag } from './wire-format.ts';
+import { JavaObject, NEW_SCHEMA, NO_SCHEMA, OrderedMap, Tag } from './wire-format.ts';
 
 const BATCH_BYTES = 1 << 20;
 const SCHEMAS_MAX = 16_384;
@@ -165,7 +165,7 @@ export class FrameWriter {
     this.text(schema.name);
     this.number(schema.version);
     this.text(schema.doc);
-    const parameters = new Map(parameterEntries(schema.parameters ?? {}));
+    const parameters = new OrderedMap(parameterEntries(schema.parameters ?? {}));
     this.value(null, parameters.size === 0 ? null : parameters);
     if (schema.type === 'map') this.schema(schema.keys);
     if (schema.type === 'map' || schema.type === 'array') this.schema(schema.values);
@@ -200,7 +200,7 @@ export class FrameWriter {
       for (let at = 0; at < fields.length; at++)
         this.value(fields[at]!.schema, value.values[at] ?? null);
     } else if (isMap(value)) {
-      this.int8(Tag.map);
+      this.int8(value instanceof OrderedMap ? Tag.map : Tag.hashMap);
       this.int32(value.size);
       for (const [key, item] of value) {
         this.value(keySchemaOf(schema), key);

@@ -52,6 +52,7 @@ export function javaPlugin(
       secrets,
       ...spec,
     });
+    task?.log.info(`running ${className} ${version} in Java, from ${location}`);
     void task?.finished.then(() => instance.close());
     return instance;
   };

@@ -62,9 +62,16 @@ export class JavaPlugins {
   }
 
   isPreferred(className: string): boolean {
-    return this.settings.preferred.some((it) =>
-      it.endsWith('*') ? className.startsWith(it.slice(0, -1)) : className === it,
-    );
+    return this.settings.preferred.some((it) => matches(it, className));
+  }
+
+  checkPreferred(builtInClasses: readonly string[]): void {
+    for (const pattern of this.settings.preferred) {
+      if (!builtInClasses.some((it) => matches(pattern, it)))
+        this.warnOnce(
+          `odradek.java.prefer: ${pattern} matches no built-in class, and has no effect`,
+        );
+    }
   }
 
   /** Returns the latest version of a class, or null if no location has it. Throws if it cannot be loaded. */
@@ -178,6 +185,10 @@ export class JavaPlugins {
     this.jvm = await Jvm.start(host, { environment, logger, ...settings });
     return this.jvm;
   }
+}
+
+function matches(pattern: string, className: string): boolean {
+  return pattern.endsWith('*') ? className.startsWith(pattern.slice(0, -1)) : className === pattern;
 }
 
 function inspect<Result>(

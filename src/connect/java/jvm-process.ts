@@ -40,7 +40,7 @@ const LINE_LENGTH_MAX = 8192;
 const TAIL_LENGTH = 1000;
 /** How long the output of an ended JVM is read. A process that a plug-in has started can keep the pipes open. */
 const DRAIN_TIMEOUT_MS = 1000;
-const SLF4J_LINE = /^(\[.*?\]) (TRACE|DEBUG|INFO|WARN|ERROR) /;
+const LOG_LINE = /^(\[.*?\]) (TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE) /;
 const TRACE_LINE = /^(?:\s|Caused by: |(?:\w+\.)+[\w$]+(?::|$))/;
 const TRACE_WAIT_MS = 50;
 
@@ -113,6 +113,7 @@ function jvmArguments({ options, environment, logger }: JvmOptions): string[] {
     // A thread that an OutOfMemoryError ends may have held records.
     '-XX:+ExitOnOutOfMemoryError',
     `-XX:ErrorFile=${join(tmpdir(), 'hs_err_pid%p.log')}`,
+    '-Djava.util.logging.SimpleFormatter.format=[%3$s] %4$s %5$s%6$s%n',
     '-Djava.awt.headless=true',
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${logger.level === 'debug' ? 'info' : 'warn'}`,
     ...options,
@@ -157,10 +158,11 @@ function readLog(stream: Readable, onEntry: (level: Level, text: string) => void
   let entry = '';
   let timer: NodeJS.Timeout | undefined;
   const flush = (): void => {
-    const name = entry.startsWith('Exception in thread') ? 'ERROR' : SLF4J_LINE.exec(entry)?.[2];
+    const name = entry.startsWith('Exception in thread') ? 'ERROR' : LOG_LINE.exec(entry)?.[2];
     // The JVM has already applied the levels that the user chose, so the worker must not hide its details.
-    const level = name === 'ERROR' ? 'error' : name === 'WARN' ? 'warn' : 'info';
-    if (entry.trim() !== '') onEntry(level, entry.replace(SLF4J_LINE, '$1 ').trimEnd());
+    const level =
+      name === 'ERROR' || name === 'SEVERE' ? 'error' : name?.startsWith('WARN') ? 'warn' : 'info';
+    if (entry.trim() !== '') onEntry(level, entry.replace(LOG_LINE, '$1 ').trimEnd());
     entry = '';
   };
   stream.on('end', flush).setEncoding('utf8');

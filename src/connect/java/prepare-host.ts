@@ -87,10 +87,13 @@ export async function checkJava(java: string, environment: NodeJS.ProcessEnv): P
       ? 'was not found'
       : `is older or does not run (${reasonOf(error).split('\n')[0]})`;
   }
+  const remedy = environment['JAVA_HOME']
+    ? 'correct JAVA_HOME, which names this one'
+    : 'set JAVA_HOME';
   const command = INSTALL_JAVA[process.platform] ?? 'apt-get install default-jre-headless';
   throw new UserError(
     `Java plug-ins need Java ${JAVA_VERSION_MIN} or later, but "${java}" ${problem}. ` +
-      `Install Java, for example with "${command}", or set JAVA_HOME`,
+      `Install Java, for example with "${command}", or ${remedy}`,
   );
 }
 

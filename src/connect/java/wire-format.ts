@@ -29,10 +29,17 @@ export const Tag = {
   map: 15,
   struct: 16,
   object: 17,
+  hashMap: 18,
 } as const;
 
 export const NO_SCHEMA: number = -1;
 export const NEW_SCHEMA: number = -2;
+
+/**
+ * A map that keeps its order in Java, such as one that came from there. Any other becomes a `HashMap`, as Kafka's
+ * converters return it. The order can matter: MongoDB treats it as part of a compound `_id`.
+ */
+export class OrderedMap<Key, Item> extends Map<Key, Item> {}
 
 /**
  * A value outside Connect's data model, which stays in the JVM. As in Kafka, it can reach a later Java plug-in,

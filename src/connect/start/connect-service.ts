@@ -67,10 +67,12 @@ export type CheckHost = { report(results: readonly CheckResult[]): Promise<void>
 /** Validates the worker's settings and the connectors, and reports the result to the host. It serves no requests. */
 export async function openConnectCheck(
   { worker, connectors }: CheckSettings,
-  logger: BrokerLogger,
+  _logger: BrokerLogger,
   host: CheckHost,
 ): Promise<HttpApp> {
-  const plugins = await loadPlugins(worker, logger);
+  const logged: string[] = [];
+  const note = (message: string): void => void logged.push(message.split('\n', 1)[0]!);
+  const plugins = await loadPlugins(worker, { debug() {}, info() {}, warn: note, error: note });
   await checkWorkerConverters(worker, plugins);
   const context = {
     settings: worker,
@@ -88,6 +90,9 @@ export async function openConnectCheck(
     );
   const results = await Promise.all(connectors.map(check));
   await plugins.close();
+  // The command shows no log, so the first result carries what loading the Java plug-ins has logged.
+  const [first] = results;
+  if (first !== undefined) results[0] = { ...first, warnings: [...logged, ...first.warnings] };
   await host.report(results);
   return { routing: (_request, response) => response.destroy(), close: async () => {} };
 }

@@ -8,6 +8,7 @@ import { connectorHostOf } from '../../../src/connect/data/hosted-plugin.ts';
 import { JavaPlugins } from '../../../src/connect/java/java-plugins.ts';
 import { readConfig } from '../../../src/console/connect/connector-configs.ts';
 import { ensureCompilerJar } from '../../../src/platform/java/connect-jars.ts';
+import { Program } from '../../cli/program-process.ts';
 import type { Json } from '../worker/herder/test-worker.ts';
 import { buildPlugins, type Fixture, startFixture } from './java-host/fixture.ts';
 import { cacheDirectory } from './servers/install.js';
@@ -204,6 +205,27 @@ function javaRuntimes() {
 }
 
 function preference() {
+  it('warns of misspelled names and a damaged jar in a check', async () => {
+    const cwd = mkdtempSync(join(directory, 'check-'));
+    writeFileSync(join(cwd, 'cut.jar'), 'PK');
+    writeFileSync(
+      join(cwd, 'w.properties'),
+      'plugin.path=../plugins,cut.jar\nodradek.java.prefer=org.apach.*',
+    );
+    writeFileSync(
+      join(cwd, 'a.properties'),
+      'name=a\nconnector.class=ProbeSource\ndir=x\ncout=1\nundeclared=1',
+    );
+    const program = new Program(['connect', 'check', '--worker', 'w.properties', 'a.properties'], {
+      cwd,
+    });
+    await program.ended;
+    await expect
+      .poll(() => program.output)
+      .toMatch(/org.apach.\* matches no.*cannot read \S*cut.jar.*did you mean count/s);
+    expect(program.output).not.toContain('undeclared');
+  });
+
   it('prefers a Java class to a built-in one if the worker says so', async () => {
     const absent = 'io.confluent.connect.s3.S3SinkConnector';
     await using fixture = await startFixture(directory, {
@@ -331,6 +353,18 @@ function sources() {
     await probe.reaches('RUNNING', 'RUNNING');
     await probe.send('PUT', 'pause');
     await probe.sees('connector', 'start null', 'stop', 'start null', 'stop');
+  });
+}
+
+function maps() {
+  it("gives a sink the HashMap that Kafka's JsonConverter would", async () => {
+    const probe = shared.probe('maps');
+    await probe.produce('{"b":1,"a":2}');
+    await probe.sink({
+      'value.converter': 'JsonConverter',
+      'value.converter.schemas.enable': false,
+    });
+    await probe.sees('put', '{a=2, b=1}');
   });
 }
 
@@ -512,6 +546,7 @@ if (process.env['PIPELINE_FULL'] === 'true')
     chains,
     sources,
     startup,
+    maps,
     exactlyOnce,
     sinks,
     supervision,

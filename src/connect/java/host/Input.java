@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -200,7 +201,8 @@ final class Input {
       case DECIMAL -> new BigDecimal(new BigInteger(bytes()), int32());
       case DATE -> new Date(number());
       case LIST -> list();
-      case MAP -> map();
+      case MAP -> fill(new LinkedHashMap<>());
+      case HASH_MAP -> fill(new HashMap<>());
       case STRUCT -> struct();
       case OBJECT -> OpaqueObjects.find(int32());
     };
@@ -212,8 +214,7 @@ final class Input {
     return list;
   }
 
-  private Map<Object, Object> map() {
-    Map<Object, Object> map = new LinkedHashMap<>();
+  private Map<Object, Object> fill(Map<Object, Object> map) {
     for (int left = int32(); left > 0; left--) map.put(value(), value());
     return map;
   }

@@ -221,6 +221,8 @@ async function findOrReport<Found extends AnyPlugin>(
   } catch (error) {
     if (!(error instanceof UnknownPluginError)) throw error;
     report.addError(name, invalidValue(name, report.text(name), error.message));
+    // Without the class, none of its settings can be called unknown.
+    report.addChecked({}, [], `${name.replace(/\.type$/, '')}.`);
     return null;
   }
 }

@@ -40,6 +40,7 @@ export class PluginCatalog {
     for (const module of [moduleOf(BUILT_IN_DATA_PLUGINS), ...BUILT_IN_MODULES, moduleOf(custom)]) {
       for (const className of module.classNames) this.moduleByClass.set(className, module);
     }
+    java?.checkPreferred([...this.moduleByClass.keys()]);
   }
 
   /**
