@@ -6,6 +6,7 @@ import { setTimeout } from '../../platform/real-time.ts';
 
 const EXIT_DELAY_MS = 1000;
 const JAVA_HOST = 'java-host';
+const CONFLUENT_HUB_NAME = /^[\w-]+\/[\w-]+:[^:]+$/;
 const NAMES = [...TESTED_VERSIONS.keys(), JAVA_HOST];
 
 export function addInstall(program: Command): void {
@@ -24,7 +25,8 @@ export function addInstall(program: Command): void {
       "\nThe tested version of a package goes into Odradek's cache directory, after a check of its checksum. This needs" +
         '\nno npm, but uses the registry, credentials, proxy and CAs of .npmrc, NPM_CONFIG_* and HTTPS_PROXY.' +
         '\n\nA Java plug-in is GROUP:ARTIFACT:VERSION[:CLASSIFIER]. Commas join several artifacts into one plug-in. This' +
-        "\nneeds Maven, and uses its settings.xml. java-host stands for Apache Kafka's jars, which all Java plug-ins need.",
+        "\nneeds Maven, and uses its settings.xml. java-host stands for Apache Kafka's jars, which all Java plug-ins need." +
+        '\nEach plug-in is a directory in connect-plugins of the cache. Delete the directory to remove the plug-in.',
     )
     .action(install);
 }
@@ -34,6 +36,11 @@ function isCoordinates(name: string): boolean {
 }
 
 function collectName(name: string, earlier: readonly string[] = []): readonly string[] {
+  if (CONFLUENT_HUB_NAME.test(name)) {
+    throw new InvalidArgumentError(
+      'Confluent Hub is not a Maven repository. Unless the connector is built in, unpack its ZIP file into plugin.path.',
+    );
+  }
   if (NAMES.includes(name) || isCoordinates(name)) return [...earlier, name];
   throw new InvalidArgumentError(
     `Allowed choices are ${NAMES.join(', ')}, and Maven coordinates (GROUP:ARTIFACT:VERSION).`,

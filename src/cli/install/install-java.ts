@@ -18,12 +18,13 @@ export async function installJava(
 ): Promise<void> {
   const lists = plugins.map((plugin) => plugin.split(','));
   for (const coordinates of lists.flat()) parseCoordinates(coordinates);
+  // The host comes first, because it checks Java's version.
+  await prepareHost(environment, printNote);
+  if (plugins.length === 0) printLine(`installed java-host in ${cacheDirectory(environment)}`);
   const parent = pluginDirectory ?? installedPluginsDirectory(environment);
   const options = { onDownload: printNote };
   for (const artifacts of lists) {
     const directory = await installPlugin(artifacts, parent, environment, options);
     printLine(`installed ${artifacts.join(',')} in ${directory}`);
   }
-  await prepareHost(environment, printNote);
-  printLine(`installed java-host in ${cacheDirectory(environment)}`);
 }

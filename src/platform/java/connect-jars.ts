@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
 import { cacheDirectory } from '../optional-package.ts';
-import { foreignFiles, installJars, type JarDirectory } from './jar-directory.ts';
+import { installJars, type JarDirectory } from './jar-directory.ts';
 import { type Dependency, type DownloadOptions, parseCoordinates } from './maven.ts';
 
 const KAFKA_VERSION = '4.3.1';
@@ -109,13 +109,8 @@ export async function installPlugin(
   const title = artifacts.join(',');
   const { groupId, artifactId } = parseCoordinates(artifacts[0]!);
   const path = resolve(parent, `${groupId}.${artifactId}`);
-  const [foreign] = await foreignFiles(path);
-  if (foreign !== undefined) {
-    throw new UserError(
-      `cannot install ${title}: it would delete ${join(path, foreign)}, which Odradek did not install. Move that file away first`,
-    );
-  }
-  const exclusions = SHARING_JACKSON.includes(groupId) ? [...PROVIDED, JACKSON] : PROVIDED;
+  const isSharing = artifacts.some((it) => SHARING_JACKSON.includes(parseCoordinates(it).groupId));
+  const exclusions = isSharing ? [...PROVIDED, JACKSON] : PROVIDED;
   const dependencies = artifacts.map((coordinates) => ({ coordinates, exclusions }));
   await installJars({ title, path, dependencies }, environment, options);
   return path;

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
 import { makeDirectories } from '../files/make-directories.ts';
-import { copyDependencies, type Dependency, type DownloadOptions } from './maven.ts';
+import { copyDependencies, type Dependency, type Download, type DownloadOptions } from './maven.ts';
 
 export type JarDirectory = {
   /** What the jars are called in messages. */
@@ -17,7 +17,11 @@ export type JarDirectory = {
 };
 
 /** `sizes` has the bytes of each file, by its name. */
-type Manifest = { dependencies: readonly Dependency[]; sizes: Record<string, number> };
+type Manifest = {
+  dependencies: readonly Dependency[];
+  isPartial: boolean;
+  sizes: Record<string, number>;
+};
 
 const MANIFEST = 'odradek-install.json';
 /** The contents of such a version change, so Maven is asked each time. */
@@ -44,6 +48,7 @@ export async function installJars(
     return temporary.at(-1)!;
   };
   try {
+    await refuseForeignFiles(path);
     makeDirectories(dirname(path));
     accessSync(dirname(path), constants.W_OK);
     options.onDownload?.(`downloading ${title} with Maven`);
@@ -65,16 +70,25 @@ export async function installJars(
   }
 }
 
-/** Returns the files in the directory that `installJars` did not put there, and that a replacement would delete. */
-export async function foreignFiles(path: string): Promise<string[]> {
+/** A replacement must not delete a file that the user has added. Hidden files, such as `.DS_Store`, do not count. */
+async function refuseForeignFiles(path: string): Promise<void> {
   const names = await readdir(path).catch(() => []);
-  const sizes = readManifest(path)?.sizes ?? {};
-  return names.filter((name) => name !== MANIFEST && !Object.hasOwn(sizes, name));
+  const own = [MANIFEST, ...Object.keys(readManifest(path)?.sizes ?? {})];
+  const foreign = names.find((name) => !name.startsWith('.') && !own.includes(name));
+  if (foreign === undefined) return;
+  throw new UserError(
+    `it would delete ${join(path, foreign)}, which Odradek did not install. Move that file away first`,
+  );
 }
 
 function isComplete({ path, dependencies }: JarDirectory): boolean {
   const manifest = readManifest(path);
-  if (manifest === null || !isDeepStrictEqual(manifest.dependencies, dependencies)) return false;
+  if (
+    !manifest?.sizes ||
+    manifest.isPartial ||
+    !isDeepStrictEqual(manifest.dependencies, dependencies)
+  )
+    return false;
   return Object.entries(manifest.sizes).every(
     ([name, size]) => statSync(join(path, name), { throwIfNoEntry: false })?.size === size,
   );
@@ -90,11 +104,11 @@ function readManifest(path: string): Manifest | null {
 
 /** The copies are readable for the other users of a shared cache. */
 async function copyWithManifest(
-  source: string,
+  { directory: source, isPartial }: Download,
   target: string,
   dependencies: readonly Dependency[],
 ): Promise<void> {
-  const manifest: Manifest = { dependencies, sizes: {} };
+  const manifest: Manifest = { dependencies, isPartial, sizes: {} };
   await mkdir(target);
   for (const name of await readdir(source)) {
     const file = join(target, name);

@@ -31,6 +31,12 @@ export type DownloadOptions = {
   readonly signal?: AbortSignal;
 };
 
+export type Download = {
+  readonly directory: string;
+  /** A POM was missing or invalid. Maven then succeeds without the dependencies of that artifact. */
+  readonly isPartial: boolean;
+};
+
 const GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 const OPTIONS = [
   '--batch-mode',
@@ -68,7 +74,7 @@ export function parseCoordinates(text: string): Artifact {
 }
 
 /**
- * Copies the dependencies, and all that they need at run time, into a new directory, and returns its path.
+ * Copies the dependencies, and all that they need at run time, into a new directory.
  *
  * @param project An empty directory, which will contain the result.
  * @throws {UserError} If Maven is missing or fails. The message has only the reason.
@@ -78,7 +84,7 @@ export async function copyDependencies(
   project: string,
   env: NodeJS.ProcessEnv,
   { onDownload, signal }: DownloadOptions,
-): Promise<string> {
+): Promise<Download> {
   await writeFile(join(project, 'pom.xml'), pomOf(dependencies));
   // Without this directory, Maven would take its options from a `.mvn` in a parent, such as the shared /tmp.
   await mkdir(join(project, '.mvn'));
@@ -108,9 +114,9 @@ export async function copyDependencies(
   });
   output = stripVTControlCharacters(output);
   if (code !== 0) throw new UserError(reasonOf(output, endingSignal ?? `exit code ${code}`));
-  // Maven succeeds without the dependencies of such an artifact.
-  for (const [warning] of output.matchAll(/The POM for .*/g)) onDownload?.(`Maven: ${warning}`);
-  return join(project, 'jars');
+  const warnings = output.match(/The POM for .*/g) ?? [];
+  for (const warning of warnings) onDownload?.(`Maven: ${warning}`);
+  return { directory: join(project, 'jars'), isPartial: warnings.length > 0 };
 }
 
 function pomOf(dependencies: readonly Dependency[]): string {

@@ -140,8 +140,19 @@ it("replaces a damaged plug-in and another version, but deletes no file of the u
   expect(await install('acme:source:2,acme:driver:1')).toEqual(SUCCESS);
   expect(await install('acme:source:3')).toEqual(failure(/Could not find artifact acme:source/));
   writeFileSync(join(plugins, 'acme.source', 'own.jar'), 'own');
+  expect(await install('acme:source:2,acme:driver:1')).toEqual(SUCCESS);
   expect(await install('acme:source:1')).toEqual(failure(/it would delete .*own\.jar/));
   expect(installed()).toEqual(['acme:driver:1', 'acme:source:2', 'own']);
+});
+
+it('warns of a missing POM, and adds the dependencies once the repository has it', async () => {
+  publish('acme:needed:1');
+  published.delete(publish('acme:bare:1').replace(/jar$/, 'pom'));
+  const warning = expect.stringContaining('The POM for acme:bare:jar:1 is missing');
+  expect(await install('acme:bare:1')).toEqual({ hasFailed: false, stderr: warning });
+  publish('acme:bare:1', 'acme:needed:1');
+  expect(await install('acme:bare:1')).toEqual(SUCCESS);
+  expect(installed()).toEqual(['acme:bare:1', 'acme:needed:1']);
 });
 
 it('refuses a jar whose checksum is wrong or missing', async () => {
@@ -161,6 +172,7 @@ it('gives up on a silent repository', async () => {
 });
 
 it('names the missing program, and needs no Maven with a copy of a filled cache', async () => {
+  expect(await install('java-host')).toEqual(SUCCESS);
   const PATH = mkdtempSync(join(home, 'bin-'));
   symlinkSync(findProgram('java')!, join(PATH, 'java'));
   const ODRADEK_CACHE = join(home, 'copy');
@@ -168,6 +180,12 @@ it('names the missing program, and needs no Maven with a copy of a filled cache'
   expect(await install('acme:sink:1', { JAVA_HOME: PATH })).toEqual(failure(/Install Java 17/));
   cpSync(join(home, 'first'), ODRADEK_CACHE, { recursive: true });
   expect(await install('java-host', { PATH, ODRADEK_CACHE })).toEqual(SUCCESS);
+});
+
+it('explains how to install a plug-in from Confluent Hub', async () => {
+  expect(await install('confluentinc/kafka-connect-sftp:latest')).toEqual(
+    failure(/unpack its ZIP/),
+  );
 });
 
 it.each(['acme:sink', 'acme:sink:jar:1', '../acme:sink:1', 'acme:sink:[1,2)', 'acme:sink:1,'])(
