@@ -66,7 +66,7 @@ export async function run(bench) {
     ? [5000, 2000]
     : bench.isFull
       ? [2e6, 2e5]
-      : [5e5, 25_000];
+      : [2e5, 10_000];
   const [filePlugin, mongoPlugin] = ['file-stream', 'mongodb'].map(installPlugin);
   if (bench.includes('FileStream'))
     await measureRounds(bench, report, (it) => javaFileStream(it.directory, filePlugin, lines));
