@@ -13,9 +13,37 @@ env:
   GH_REPO: ${{ github.repository }}
 
 jobs:
+  # Only this job may request the OIDC identity that npm trusts. NPM_TOKEN is for the first release.
+  npm:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+      - run: npm install --global npm@12.2.3
+      - run: npm ci --ignore-scripts
+      - run: gh release download "$GITHUB_REF_NAME" --dir release --pattern '*.tgz' --pattern SHA256SUMS
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: |
+          node config/release/publish/main.js npm --release release --to https://registry.npmjs.org/ \
+            --project-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >>"$GITHUB_STEP_SUMMARY"
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+
   publish:
     name: ${{ matrix.registry }}
-    runs-on: ubuntu-latest
+    # Only staging can be undone, so it goes first.
+    needs: npm
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     environment: release
     permissions:
@@ -24,23 +52,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        registry: [npm, pypi, maven, go, image]
+        registry: [pypi, maven, go, image]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: "24"
       - run: npm ci
       - run: gh release download "$GITHUB_REF_NAME" --dir release
         env:
           GH_TOKEN: ${{ github.token }}
-
-      - if: matrix.registry == 'npm'
-        run: node config/release/publish/main.js npm --release release --to https://registry.npmjs.org/
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
 
       - if: matrix.registry == 'pypi'
         run: pipx install twine==7.0.0
@@ -51,7 +74,7 @@ jobs:
           TWINE_PASSWORD: ${{ secrets.PYPI_TOKEN }}
 
       - if: matrix.registry == 'maven'
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: "17"
@@ -80,10 +103,10 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
       - if: matrix.registry == 'image'
-        uses: docker/setup-qemu-action@v3
+        uses: docker/setup-qemu-action@v4
       - if: matrix.registry == 'image'
         id: buildx
-        uses: docker/setup-buildx-action@v3
+        uses: docker/setup-buildx-action@v4
       - if: matrix.registry == 'image'
         name: Push the image, and the Helm chart that uses it
         run: |

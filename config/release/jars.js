@@ -1,10 +1,11 @@
 // Builds the jars of src/sdk/java. Maven compiles the library once. The jar of a platform is that library together with
 // Node and the npm package, so that a project needs one dependency. The Spring jar is separate, because its presence on
 // the class path is what switches `@EmbeddedKafka` to Odradek.
-import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { below, indexOf, readTree, root, run, version, writeTree, writeZip } from './files.js';
 import { license, notice, writeBill } from './notices.js';
+import { nodeFileName } from './platforms.js';
 
 /** @import { Component } from '../build/bill-of-materials.js' */
 /** @import { Entry } from './files.js' */
@@ -12,6 +13,8 @@ import { license, notice, writeBill } from './notices.js';
 /** @typedef {{ files: string[], entries: Entry[], components: Component[] }} Library */
 
 const NAME = `odradek-junit-${version}`;
+const RUNTIMES = 'odradek/runtime';
+const NODE_LICENSE = 'META-INF/LICENSE-node';
 
 /**
  * Writes the library's jar, its sources jar and the Spring jar to `out`. Resolves to their names and to the content of the
@@ -45,10 +48,8 @@ export async function buildLibrary(out, work) {
     ...(await noticesOf(spring)),
     ...below('odradek/spring', readTree(join(project, 'target/classes/odradek/spring'))),
   ]);
-  const classes = join(work, 'classes');
-  mkdirSync(classes);
-  await run('jar', ['xf', join(out, file)], classes);
-  return { files: [file, sources, spring], entries: readTree(classes), components };
+  const entries = await readJar(join(out, file), work);
+  return { files: [file, sources, spring], entries, components };
 }
 
 /**
@@ -90,7 +91,7 @@ function shadedGson(pom) {
  * @param {string} out
  */
 export async function buildPlatformJar(
-  { platform, node, app, licenses, components },
+  { platform, node, nodeLicense, app, licenses, components },
   library,
   out,
 ) {
@@ -100,10 +101,36 @@ export async function buildPlatformJar(
   const entries = [
     ...library.entries.filter(({ path }) => path !== `META-INF/${bill.path}`),
     ...below('META-INF', [bill]),
-    ...below(`odradek/runtime/${platform.name}`, [indexOf(runtime), ...runtime]),
+    ...below(`${RUNTIMES}/${platform.name}`, [indexOf(runtime), ...runtime]),
+    { path: NODE_LICENSE, content: nodeLicense },
   ];
   await writeJar(join(out, file), entries);
   return file;
+}
+
+/**
+ * Resolves to the entries of a platform's jar in two parts: Node with its licence, and the rest. The library finds its files
+ * on the class path, so it works with either one jar or two.
+ * @param {string} file
+ * @param {import('./platforms.js').Platform} platform
+ * @param {string} work
+ */
+export async function splitPlatformJar(file, platform, work) {
+  const paths = [`${RUNTIMES}/${platform.name}/${nodeFileName(platform)}`, NODE_LICENSE];
+  const entries = await readJar(file, work);
+  const node = entries.filter(({ path }) => paths.includes(path));
+  if (node.length !== paths.length) throw new Error(`${file} lacks ${paths.join(' or ')}`);
+  return { node, rest: entries.filter((entry) => !node.includes(entry)) };
+}
+
+/**
+ * @param {string} file
+ * @param {string} work
+ */
+async function readJar(file, work) {
+  const directory = mkdtempSync(join(work, 'jar-'));
+  await run('jar', ['xf', file], directory);
+  return readTree(directory);
 }
 
 /**
@@ -111,7 +138,7 @@ export async function buildPlatformJar(
  * @param {string} file
  * @param {readonly Entry[]} entries
  */
-function writeJar(file, entries) {
+export function writeJar(file, entries) {
   const isManifest = (/** @type {Entry} */ { path }) => Number(path === 'META-INF/MANIFEST.MF');
   return writeZip(
     file,

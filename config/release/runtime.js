@@ -11,7 +11,7 @@ import { hostPlatform, nodeFileName } from './platforms.js';
 /** @import { Component } from '../build/bill-of-materials.js' */
 /** @import { Entry } from './files.js' */
 /** @import { Platform } from './platforms.js' */
-/** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry, components: Component[] }} Runtime */
+/** @typedef {{ platform: Platform, node: Entry, nodeLicense: Buffer, app: Entry[], licenses: Entry, components: Component[] }} Runtime */
 
 /** Files that the command never loads: type declarations, documents, and the zstd package's builds for other loaders. */
 const UNUSED =
@@ -35,15 +35,17 @@ export async function buildRuntime(platform, packedFile, work) {
   const installed = app
     .filter(({ path }) => /(^|\/)node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
     .map(({ path }) => join(directory, path, '..'));
+  const nodeLicense = readFileSync(join(licensed.directory, 'LICENSE'));
   const texts = [
     `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
-    `Node.js ${platform.nodeVersion} (MIT)\n\n${readFileSync(join(licensed.directory, 'LICENSE'), 'utf8')}`,
+    `Node.js ${platform.nodeVersion} (MIT)\n\n${nodeLicense}`,
     ...installed.map(licenseEntry),
     readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
   ];
   return {
     platform,
     node: { path: nodeFileName(platform), content: node.content, isExecutable: true },
+    nodeLicense,
     app: below('app', app),
     licenses: { path: 'LICENSES.txt', content: Buffer.from(texts.join(`\n${'-'.repeat(80)}\n\n`)) },
     components: [

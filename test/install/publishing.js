@@ -2,50 +2,70 @@
 // Odradek by name, outside the checkout, and runs the first test of the manual.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { version } from '../../config/release/files.js';
 import { hostPlatform } from '../../config/release/platforms.js';
-import { GPG_PLUGIN, JAVADOC_PLUGIN } from '../../config/release/publish/maven.js';
-import { passedTests, QUICK_JVM } from '../sdk/maven.js';
 import { samplesOf } from '../sdk/workspace.js';
 import { root, temporaryDirectory } from '../support/run.js';
-import { releaseFiles, run } from './project.js';
+import { copyOf, edit, pathWithNpm, releaseFiles, run } from './project.js';
+import { rehearseMaven } from './publishing-jars.js';
 import {
+  destination,
   PASSWORD,
+  PROJECT_URL,
   publish,
+  REPOSITORY,
   USER,
   withMavenRepository,
   withNpmRegistry,
+  withNpmStaging,
   withPythonIndex,
 } from './registries.js';
 
-/** The domain is reserved, and Git's settings replace it with a local path. */
-const REPOSITORY = 'example.invalid/odradek.git';
+/** Stages the package with a token and as a trusted publisher, and approves it as the script tells the owner to. */
+function stageAndApprove(registry, token, PATH) {
+  return withNpmStaging(registry, token, async (url, trusted) => {
+    const args = [...(await destination('npm', url)), `--project-url=${PROJECT_URL}`];
+    assert.match(await publish(args, { PATH, NPM_TOKEN: 'wrong' }, 1), /E401/);
+    // GitHub passes a missing secret as an empty string.
+    assert.match(await publish(args, { PATH, NPM_TOKEN: '' }, 1), /ENEEDAUTH/);
+    const untrusted = { ...trusted, NPM_ID_TOKEN: 'not-yet-trusted' };
+    await publish(args, { PATH, NPM_TOKEN: token, ...untrusted });
+    const output = await publish(args, { PATH, NPM_TOKEN: '', ...trusted });
+    const [, approval] = /run: npm (.+)/.exec(output);
+    const cwd = temporaryDirectory('owner');
+    writeFileSync(join(cwd, 'npmrc'), `//${new URL(url).host}/:_authToken=${token}\n`);
+    const login = [`--registry=${url}`, '--userconfig=npmrc'];
+    await run('npm', [...approval.split(' '), ...login], { cwd, env: { PATH } });
+  });
+}
 
-const destination = async (registry, to) => [
-  registry,
-  '--release',
-  await releaseFiles(),
-  '--to',
-  to,
-];
+/** The published package must be the release's, with only the repository added. */
+async function checkPublishedPackage(installed) {
+  const released = temporaryDirectory('released');
+  const packed = join(await releaseFiles(), `odradek-${version}.tgz`);
+  await run('tar', ['xzf', packed, '--strip-components=1'], { cwd: released });
+  const manifestOf = (it) => JSON.parse(readFileSync(join(it, 'package.json'), 'utf8'));
+  const repository = { type: 'git', url: `git+https://${REPOSITORY}` };
+  assert.deepEqual(manifestOf(installed), { ...manifestOf(released), repository });
+  cpSync(join(installed, 'package.json'), join(released, 'package.json'));
+  await run('diff', ['--recursive', '--brief', released, installed]);
+}
 
 function rehearseNpm() {
   return withNpmRegistry(async (url, token) => {
-    const args = await destination('npm', url);
-    assert.match(await publish(args, { NPM_TOKEN: 'wrong' }, 1), /E401/);
-    await publish(args, { NPM_TOKEN: token });
+    const PATH = await pathWithNpm(12);
+    await stageAndApprove(url, token, PATH);
     const cwd = temporaryDirectory('project');
-    const env = { npm_config_registry: url, npm_config_cache: temporaryDirectory('cache') };
+    const env = { PATH, npm_config_registry: url, npm_config_cache: temporaryDirectory('cache') };
     writeFileSync(join(cwd, 'package.json'), '{ "private": true }\n');
     writeFileSync(join(cwd, 'retry.test.mjs'), samplesOf('README.md', 'js')[0]);
     await run('npm', ['install', '--save-dev', 'odradek', 'kafkajs'], { cwd, env });
+    await checkPublishedPackage(join(cwd, 'node_modules/odradek'));
     await startWithNpx({ cwd, env });
     assert.match(await run('node', ['--test', 'retry.test.mjs'], { cwd }), /\bpass 1\n/);
   });
@@ -89,72 +109,6 @@ async function rehearsePip() {
   assert.match(await run(join(bin, 'pytest'), ['test_orders.py'], { cwd }), /\b1 passed/);
 }
 
-async function rehearseMaven() {
-  // A group of its own keeps the jars apart from those in the developer's local repository.
-  const group = `odradek-${randomUUID()}`;
-  const local = join(homedir(), '.m2/repository');
-  process.once('exit', () => rmSync(join(local, group), { recursive: true, force: true }));
-  const mvn = (cwd, ...args) => run('mvn', ['--batch-mode', ...args], { cwd, env: QUICK_JVM });
-  const library = copyOf('src/sdk/java');
-  await mvn(library, `${JAVADOC_PLUGIN}:jar`, `${GPG_PLUGIN}:help`, '-Ddoclint=none');
-  await withMavenRepository((url, files) =>
-    withSigningKey(async (key, verify) => {
-      // Maven ignores the proxy variables. It has its plug-ins now, and this mirror replaces every other repository.
-      const home = temporaryDirectory('home');
-      mkdirSync(join(home, '.m2'));
-      const mirror = `<mirror><id>central</id><mirrorOf>*</mirrorOf><url>${url}</url></mirror>`;
-      const settings = `<localRepository>${local}</localRepository><mirrors>${mirror}</mirrors>`;
-      writeFileSync(join(home, '.m2/settings.xml'), `<settings>${settings}</settings>`);
-      const options = [`--group=${group}`, `--project-url=https://${REPOSITORY}`];
-      await publish([...(await destination('maven', url)), ...options], {
-        ...{ ...QUICK_JVM, JAVA_HOME: process.env['JAVA_HOME'], MAVEN_OPTS: `-Duser.home=${home}` },
-        ...{ MAVEN_USERNAME: USER, MAVEN_PASSWORD: PASSWORD },
-        ...{ MAVEN_GPG_KEY: key, MAVEN_GPG_PASSPHRASE: PASSWORD },
-      });
-      for (const name of ['odradek-junit', 'odradek-spring']) {
-        for (const ending of ['.pom', '.jar', '-sources.jar', '-javadoc.jar']) {
-          const path = `/${group}/${name}/${version}/${name}-${version}${ending}`;
-          await verify(files.get(path), files.get(`${path}.asc`));
-        }
-      }
-      const cwd = copyOf('docs/examples/spring-boot');
-      const repository = `<repository><id>release</id><url>${url}</url></repository>`;
-      const classifier = `<classifier>${hostPlatform().name}</classifier>`;
-      edit(join(cwd, 'pom.xml'), (pom) =>
-        pom
-          .replace('<groupId>odradek</groupId>', `<groupId>${group}</groupId>${classifier}`)
-          .replace('<build>', `<repositories>${repository}</repositories><build>`),
-      );
-      passedTests(await mvn(cwd, 'test', '-Dtest=WithoutContainerTest'));
-    }),
-  );
-}
-
-/** Calls `use` with a new private key, and with a function that rejects unless GnuPG accepts a signature. */
-async function withSigningKey(use) {
-  const cwd = temporaryDirectory('g');
-  const common = [
-    '--homedir',
-    cwd,
-    '--batch',
-    '--pinentry-mode=loopback',
-    '--passphrase',
-    PASSWORD,
-  ];
-  const gpg = (...args) => run('gpg', [...common, ...args], { cwd });
-  try {
-    await gpg('--quick-generate-key', 'Rehearsal <release@localhost>', 'rsa2048', 'sign');
-    await gpg('--armor', '--output=key', '--export-secret-keys');
-    await use(readFileSync(join(cwd, 'key'), 'utf8'), (content, signature) => {
-      writeFileSync(join(cwd, 'file'), content);
-      writeFileSync(join(cwd, 'file.asc'), signature);
-      return gpg('--verify', 'file.asc', 'file');
-    });
-  } finally {
-    await run('gpgconf', ['--homedir', cwd, '--kill', 'gpg-agent']);
-  }
-}
-
 async function rehearseGo() {
   const bare = temporaryDirectory('repository');
   await run('git', ['init', '--quiet', '--bare', bare]);
@@ -168,7 +122,7 @@ async function rehearseGo() {
   const settings = [
     '[protocol]\nallow = never',
     '[protocol "file"]\nallow = always',
-    `[url "${url}"]\ninsteadOf = https://${REPOSITORY.replace(/\.git$/, '')}`,
+    `[url "${url}"]\ninsteadOf = ${PROJECT_URL}`,
   ];
   writeFileSync(git.GIT_CONFIG_GLOBAL, settings.join('\n'));
   await run('go', ['mod', 'download', `${module}@v${version}`], {
@@ -210,16 +164,6 @@ async function checkRefusals() {
     for (const registry of ['npm', 'pypi', 'maven'])
       assert.match(await refusalOf(registry), /--to is required/);
   });
-}
-
-function copyOf(folder) {
-  const directory = temporaryDirectory('project');
-  cpSync(join(root, folder), directory, { recursive: true });
-  return directory;
-}
-
-function edit(path, change) {
-  writeFileSync(path, change(readFileSync(path, 'utf8')));
 }
 
 export const publishingCases = [

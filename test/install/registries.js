@@ -2,7 +2,7 @@
 // Each registry requires credentials for an upload, as the real one does.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -12,11 +12,19 @@ import { freePort } from '../support/free-port.js';
 import { keptPackages } from '../support/kept-packages.js';
 import { root, temporaryDirectory } from '../support/run.js';
 import { until } from '../support/until.js';
-import { run } from './project.js';
+import { releaseFiles, run } from './project.js';
 
 export const USER = 'owner';
 export const PASSWORD = 'only-for-this-rehearsal';
+/** The domain is reserved, and Git's settings replace it with a local path. */
+export const REPOSITORY = 'example.invalid/odradek.git';
+export const PROJECT_URL = 'https://example.invalid/odradek';
 const START_TIMEOUT_MS = 120_000;
+
+/** Resolves to the arguments that the publish script needs for every registry. */
+export async function destination(registry, to) {
+  return [registry, '--release', await releaseFiles(), '--to', to];
+}
 
 /**
  * Runs the publish script with only the PATH, an empty home directory and `env`, so that it finds no real credentials.
@@ -73,6 +81,48 @@ export async function withNpmRegistry(use) {
     });
     return use(url, (await response.json()).token);
   });
+}
+
+/**
+ * Adds what Verdaccio lacks: npm's staging area, and the exchange of a workflow's OIDC identity for a token. Like npm's
+ * registry, it refuses to publish directly. Calls `use` with its URL, and with the variables of a trusted workflow.
+ */
+export function withNpmStaging(registry, token, use) {
+  const [jobToken, identity, shortLived, stageId] = Array.from({ length: 4 }, () => randomUUID());
+  let staged;
+  const stage = (body) => {
+    staged = body;
+    return { stageId };
+  };
+  const approve = async () => {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    return (await fetch(`${registry}/odradek`, { method: 'PUT', headers, body: staged })).json();
+  };
+  /** Each route has the tokens that it accepts, and its handler. */
+  const routes = {
+    'GET /identity': [[jobToken], () => ({ value: identity })],
+    'POST /-/npm/v1/oidc/token/exchange/package/odradek': [
+      [identity],
+      () => ({ token: shortLived }),
+    ],
+    'POST /-/stage/package/odradek': [[token, shortLived], stage],
+    [`POST /-/stage/${stageId}/approve`]: [[token], approve],
+  };
+  const server = createServer(async (request, response) => {
+    const body = await buffer(request);
+    const [tokens, handle] = routes[`${request.method} ${request.url.split('?')[0]}`] ?? [];
+    const given = request.headers.authorization?.replace('Bearer ', '');
+    if (handle === undefined) response.writeHead(request.method === 'GET' ? 404 : 403).end();
+    else if (!tokens.includes(given)) response.writeHead(401).end();
+    else response.end(JSON.stringify(await handle(body)));
+  });
+  return withHttpServer(server, (url) =>
+    use(url, {
+      GITHUB_ACTIONS: 'true',
+      ACTIONS_ID_TOKEN_REQUEST_URL: `${url}/identity`,
+      ACTIONS_ID_TOKEN_REQUEST_TOKEN: jobToken,
+    }),
+  );
 }
 
 /** Calls `use` with the URL of the pypiserver in the directory `bin`. It never redirects to PyPI. */

@@ -1,11 +1,12 @@
 // Publishes the files of `npm run release` to one registry. See `USAGE`. The publish workflow and its rehearsal
 // (test/install/publishing.js) both run this script. It has no default destination.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { run, sha256, version } from '../files.js';
 import { publishJars } from './maven.js';
+import { stagePackage } from './npm.js';
 
 /**
  * @typedef {object} Publication
@@ -16,7 +17,7 @@ import { publishJars } from './maven.js';
 
 const USAGE = `usage: node config/release/publish/main.js REGISTRY --release DIR --to URL [options]
 
-  npm     needs NPM_TOKEN
+  npm     needs npm 11.15, --project-url URL, and a trusted publisher's identity or NPM_TOKEN
   pypi    needs twine, TWINE_USERNAME and TWINE_PASSWORD
   maven   needs --group ID, --project-url URL, MAVEN_USERNAME, MAVEN_PASSWORD, MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE
   go      needs --repository HOST/PATH, the import path of the Git repository at --to`;
@@ -28,7 +29,7 @@ const OPTIONS = /** @type {const} */ ({
   repository: { type: 'string' },
 });
 const REGISTRIES = new Map([
-  ['npm', publishPackage],
+  ['npm', stagePackage],
   ['pypi', publishWheels],
   ['maven', publishJars],
   ['go', publishGoModule],
@@ -49,7 +50,7 @@ try {
     work,
     find: (pattern) => findFiles(resolve(option('release')), pattern),
   });
-  console.log(`published ${version} to ${option('to')}`);
+  console.log(`uploaded ${version} to ${option('to')}`);
 } catch (error) {
   console.error(`publish: ${/** @type {Error} */ (error).message}`);
   process.exitCode = 1;
@@ -77,17 +78,6 @@ function findFiles(release, pattern) {
   }
   if (paths.length === 0) throw new Error(`${release} has no file that matches ${pattern}`);
   return paths;
-}
-
-/** @param {Publication} publication */
-async function publishPackage({ find, option, work }) {
-  const registry = new URL(option('to').replace(/\/?$/, '/'));
-  const npmrc = join(work, 'npmrc');
-  // npm replaces the variable, so the token is never written to disk.
-  writeFileSync(npmrc, `//${registry.host}${registry.pathname}:_authToken=\${NPM_TOKEN}\n`);
-  const tag = version.includes('-') ? 'next' : 'latest';
-  const args = [`--registry=${registry}`, `--userconfig=${npmrc}`, `--tag=${tag}`];
-  await run('npm', ['publish', ...find(/\.tgz$/), ...args], work);
 }
 
 /** @param {Publication} publication */

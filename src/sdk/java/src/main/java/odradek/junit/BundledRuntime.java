@@ -86,6 +86,10 @@ final class BundledRuntime {
 
     private static InputStream open(String name) {
         InputStream content = BundledRuntime.class.getResourceAsStream("/odradek/runtime/" + platform() + "/" + name);
+        if (content == null && name.equals(NODE)) {
+            throw new OdradekException("the class path has no Node for this platform: add odradek-node-" + platform()
+                + ", in the version that the POM of odradek-junit names");
+        }
         if (content == null) {
             throw new OdradekException("the class path has no broker for this platform: add odradek-junit-VERSION-"
                 + platform() + ".jar, or set ODRADEK_EXECUTABLE to the odradek command");
