@@ -44,6 +44,7 @@ class Bench {
   constructor() {
     const ignore = (): void => {};
     const config = {
+      kafkaRelease: null,
       int: value,
       long: value,
       text: (name: string) => String(configs[name]),
