@@ -29,6 +29,8 @@ copy_program() {
 for tool in $TOOLS; do copy_program "/usr/bin/$tool"; done
 copy_program /usr/local/bin/node
 node "$here/strip.js" "$image/usr/local/bin/node"
+# A JRE that users add for Java plug-ins needs this library, besides those of Node.
+copy /usr/lib/*-linux-gnu/librt.so.1
 ln -s dash "$image/usr/bin/sh"
 for file in /etc/nsswitch.conf /usr/local/LICENSE /usr/share/doc/*/copyright; do
   if [ -e "$file" ]; then copy "$file"; fi
