@@ -44,6 +44,7 @@ export class RefusedBatches {
     errorCode: number,
     nowMs: number,
   ): void {
+    this.dropExpired(nowMs);
     // Producers split a batch that is too large, and send its parts with the same sequences.
     if (!isRetriable(errorCode) && errorCode !== ErrorCode.MESSAGE_TOO_LARGE) return;
     if (records === null || !isIdempotent(records) || topic.length > TOPIC_LENGTH_MAX) return;
@@ -80,6 +81,14 @@ export class RefusedBatches {
     }
     this.holds.delete(key);
     return ErrorCode.NONE;
+  }
+
+  /** The holds are ordered by age, because `note` inserts each one at the end. */
+  private dropExpired(nowMs: number): void {
+    for (const [key, { atMs }] of this.holds) {
+      if (nowMs - atMs < KEPT_MS) return;
+      this.holds.delete(key);
+    }
   }
 
   private find(key: string, nowMs: number): Hold | null {
