@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { Client } from '../../src/client/client.ts';
-import { GroupMember } from '../../src/client/group/group-member.ts';
 import { partitionOfKey } from '../../src/client/producer/partitioner.ts';
 import { Consumer } from '../../src/rest/v2/consumer.ts';
 import { startTestCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -224,7 +223,6 @@ if (IS_FULL_TIER) {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     const coordinators = await Promise.all(names.map((name) => client.findGroupCoordinator(name)));
     const groupId = names[coordinators.findIndex((nodeId) => nodeId !== last.nodeId)]!;
-    const joins = vi.spyOn(GroupMember.prototype, 'join');
     const { stderr } = await runCommand([], [], async () => {
       const words = ['consume', 'grouped', '-g', groupId, '--from-beginning', '-n', '7'];
       const format = ['-f', '<staying %p=%s>', '-b', kafka.bootstrapServers];
@@ -233,6 +231,7 @@ if (IS_FULL_TIER) {
       const consuming = newProgram().parseAsync([...words, ...format], { from: 'user' });
       const seen = ['0=a', '1=a', '2=a'];
       await waitForPrinted(['staying'], seen);
+      const rejoins = kafka.faults.add({ api: 'JoinGroup', delayMs: 1 });
       const [topic] = await client.getTopics(['grouped']);
       const led = topic!.partitions.findIndex(({ leaderId }) => leaderId !== last.nodeId);
       await last.kill();
@@ -245,9 +244,8 @@ if (IS_FULL_TIER) {
       const away = topic!.partitions.findIndex(({ leaderId }) => leaderId === last.nodeId);
       await kafka.produce('grouped', { partition: away, value: 'b' });
       await consuming;
+      expect(rejoins.hits).toBe(0);
     });
     expect(stderr).toContain(': waiting');
-    expect(joins).toHaveBeenCalledTimes(1);
-    joins.mockRestore();
   });
 }

@@ -1,7 +1,6 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
-import { Connection } from '../../src/client/connection.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import {
   AbortableTransactionError,
@@ -12,26 +11,32 @@ import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
 
+/** One broker for each transaction version. `open` selects the one of its test. */
+const clusters: { kafka: TestBroker; client: Client }[] = [];
 let kafka: TestBroker;
 let client: Client;
 let nameCount = 0;
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ topics: { input: {} }, timeoutMs: 60_000 });
-  client = new Client(kafka);
+  for (const release of [{ kafkaVersion: '3.9' } as const, {}]) {
+    kafka = await startTestBroker({ ...release, topics: { input: {} }, timeoutMs: 60_000 });
+    client = new Client(kafka);
+    clusters.push({ kafka, client });
+  }
 });
 afterEach(() => {
-  kafka.faults.clear();
-  vi.restoreAllMocks();
+  for (const each of clusters) each.kafka.faults.clear();
 });
 afterAll(async () => {
-  await client.close();
-  await kafka.stop();
+  for (const each of clusters) {
+    await each.client.close();
+    await each.kafka.stop();
+  }
 });
 
 /** The name is the producer's transactional id, its topic and its group. */
 async function open(version: number, name = `t${nameCount++}`, options: ProducerOptions = {}) {
-  vi.spyOn(Connection.prototype, 'featureLevel').mockReturnValue(version);
+  ({ kafka, client } = clusters[version - 1]!);
   await kafka.produce(name, []);
   const producer = new Producer(client, { transactionalId: name, ...options });
   await producer.initTransactions();

@@ -38,6 +38,7 @@ export const FULL_TIER_FILES: readonly string[] = [
   'broker/runtime/memory/memory-budget',
   'broker/server/hostile-requests.memory',
   'broker/storage/open-files',
+  'broker/work-growth.memory',
   'protocol/compression.memory',
   'protocol/wire-budget.memory',
   'protocol/wire-dense-frames.memory',

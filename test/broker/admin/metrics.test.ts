@@ -1,5 +1,5 @@
 /** Tests the metrics and health checks of single nodes and of a cluster in the simulator. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Durations } from '../../../src/base/durations.ts';
 import { MetricsText } from '../../../src/base/text/metrics-text.ts';
 import { detailedSlices, type Sample } from '../../../src/broker/admin/detailed-metrics.ts';
@@ -363,12 +363,12 @@ describe('a broker', () => {
   });
 
   it('a broker counts the replicas in a failed log directory as offline', () => {
-    const sim = new SimBroker();
+    const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
     createSimTopic(sim, sim.connect(), 't', 2);
     const offline = 'kafka_server_replicamanager_offlinereplicacount';
     expect(metricsOf(sim.broker)(offline)).toBe(0);
     const log = sim.broker.partitions.find('t', 1)!.log!;
-    vi.spyOn(log, 'isOffline', 'get').mockReturnValue(true);
+    log.store.fail(log.logDirectory, 'writing', new Error('EIO'));
     expect(metricsOf(sim.broker)(offline)).toBe(1);
   });
 

@@ -38,3 +38,7 @@ export function fieldOf<T>(
 ): string {
   return `${owner.name}.${pick(new Proxy({}, { get: (_, name) => name }) as T)}`;
 }
+
+export function totalOf(sizeByField: ReadonlyMap<string, number>): number {
+  return [...sizeByField.values()].reduce((sum, size) => sum + size, 0);
+}

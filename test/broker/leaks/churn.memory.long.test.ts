@@ -6,13 +6,12 @@ import { writeHeapSnapshot } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
 import { RecentItems } from '../../../src/base/collections/recent-items.ts';
 import { Connection } from '../../../src/broker/connections/connection.ts';
-import { ColdReads } from '../../../src/broker/log/cache/cold-reads.ts';
 import { LogTail } from '../../../src/broker/log/cache/log-tail.ts';
 import { LeaderEpochs } from '../../../src/broker/log/leader-epochs.ts';
 import { LogStore } from '../../../src/broker/log/state/log-store.ts';
 import { PeerConnection } from '../../../src/broker/peers/peer-connection.ts';
 import { RecordMarks } from '../../../src/broker/quorum/record-marks.ts';
-import { fieldOf, takeCensus } from './census.ts';
+import { fieldOf, takeCensus, totalOf } from './census.ts';
 import { Churn, HOUR_MS } from './churn.ts';
 import { measureHeap } from './heap-size.ts';
 
@@ -21,34 +20,37 @@ const DAY_MS = 24 * HOUR_MS;
 /** Caches that a few weeks do not fill, with their limits. */
 const BOUNDED_CACHES: readonly string[] = [
   // `odradek.tail.bytes`
-  fieldOf(LogTail, (it) => it['entries']),
+  LogTail.name,
   // `SPARE_STALE_NAMES`
-  fieldOf(LogStore, (it) => it['staleNames']),
+  fieldOf(LogStore, (it) => it.staleNames),
   // `countMax`
-  fieldOf(RecentItems, (it) => it['byKey']),
+  RecentItems.name,
   // 4,096 batches
-  fieldOf(RecordMarks, (it) => it['batches']),
-  // `odradek.buffer.bytes`
-  fieldOf(ColdReads, (it) => it['kept']),
+  RecordMarks.name,
 ];
 
 /** A compacted log keeps an entry for each election, as in Apache Kafka. Each jump of the clock causes one, and no client does. */
-const LEADER_EPOCHS = fieldOf(LeaderEpochs, (it) => it['entries']);
+const LEADER_EPOCHS = LeaderEpochs.name;
 
 /**
  * Each connection has these, in a fixed size. A node connects to another on first use, so the number of connections depends
  * on who has led the quorum. The collections that hold the connections are still checked.
  */
 const PARTS_OF_CONNECTIONS: readonly string[] = [
-  fieldOf(Connection, (it) => it['requester']),
-  fieldOf(PeerConnection, (it) => it['peerVersions']),
+  fieldOf(Connection, (it) => it.requester),
+  fieldOf(PeerConnection, (it) => it.peerVersions),
 ];
 
+/** Classes that are nothing but a collection, and public fields. */
 const EXCLUDED: ReadonlySet<string> = new Set([
   ...BOUNDED_CACHES,
   LEADER_EPOCHS,
   ...PARTS_OF_CONNECTIONS,
 ]);
+
+function isExcluded(field: string): boolean {
+  return EXCLUDED.has(field) || EXCLUDED.has(field.split('.')[0]!);
+}
 
 /** Room for hash tables that have doubled, and for a few connections between nodes. */
 const HEAP_GROWTH_BYTES_MAX = 32 * 1024;
@@ -63,6 +65,7 @@ function runWeeks(churn: Churn, clientCount: number): void {
   for (let day = 0; day < 16; day += 2) churn.skip(2 * DAY_MS);
   // The meters of quotas expire when the next client comes.
   churn.visit();
+  emptyReadCaches(churn);
 }
 
 function censusOf({ sims }: Churn): Map<string, number> {
@@ -80,11 +83,14 @@ function findGrowth(
   growthMin: number,
 ): Record<string, number> {
   const growth = [...after].map(([it, size]) => [it, size - (before.get(it) ?? 0)] as const);
-  return Object.fromEntries(growth.filter(([it, size]) => size >= growthMin && !EXCLUDED.has(it)));
+  return Object.fromEntries(growth.filter(([it, size]) => size >= growthMin && !isExcluded(it)));
 }
 
-function totalOf(bytesByField: ReadonlyMap<string, number>): number {
-  return [...bytesByField.values()].reduce((sum, bytes) => sum + bytes, 0);
+/** The read cache is emptied instead of excluded, so that a cached read of a deleted log shows as a leak. */
+function emptyReadCaches({ sims }: Churn): void {
+  for (const { broker } of sims) {
+    for (const log of broker.logs.logs()) log.store.coldReads.forget(log);
+  }
 }
 
 it.each([
@@ -103,8 +109,8 @@ it.each([
     const pathAfter = writeHeapSnapshot(join(directory, 'after.heapsnapshot'));
 
     expect.soft(findGrowth(censusBefore, censusOf(churn), clientCount / 3)).toEqual({});
-    const before = measureHeap(pathBefore, Churn.name, EXCLUDED);
-    const after = measureHeap(pathAfter, Churn.name, EXCLUDED);
+    const before = measureHeap(pathBefore, Churn.name, isExcluded);
+    const after = measureHeap(pathAfter, Churn.name, isExcluded);
     expect(totalOf(before)).toBeGreaterThan(10 * HEAP_GROWTH_BYTES_MAX);
     const grown = JSON.stringify(findGrowth(before, after, 1024));
     expect(totalOf(after) - totalOf(before), grown).toBeLessThan(HEAP_GROWTH_BYTES_MAX);

@@ -31,13 +31,13 @@ const SIZED_BY_V8 = /^(system \/ NativeContext|WeakMap$|WeakSet$)/;
 const GENERIC_NAME = /^(Object|Array|Map|Set|Buffer|RingQueue|DeadlineHeap|system .*)$/;
 
 /**
- * Returns the bytes that the instance of `rootClass` reaches, by the `Class.field` that holds them. The `excluded` fields
+ * Returns the bytes that the instance of `rootClass` reaches, by the `Class.field` that holds them. Excluded fields
  * are not followed.
  */
 export function measureHeap(
   snapshotPath: string,
   rootClass: string,
-  excluded: ReadonlySet<string>,
+  isExcluded: (field: string) => boolean,
 ): Map<string, number> {
   const heap = JSON.parse(readFileSync(snapshotPath, 'utf8')) as HeapSnapshot;
   const { nodes, edges, strings } = heap;
@@ -62,7 +62,7 @@ export function measureHeap(
       const [type, target] = [edgeTypes[0][edges[edge]!], edges[edge + 2]!];
       const isField = isInstance && type === 'property';
       const next = isField ? `${nameOf(node)}.${strings[edges[edge + 1]!]}` : place;
-      if (type !== 'weak' && !excluded.has(next) && !placeByNode.has(target))
+      if (type !== 'weak' && !isExcluded(next) && !placeByNode.has(target))
         placeByNode.set(target, next);
     }
   }

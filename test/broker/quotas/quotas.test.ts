@@ -13,6 +13,7 @@ import {
   produceRequest,
 } from '../../simulator/topics.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
+import { takeCensus, totalOf } from '../leaks/census.ts';
 
 type Entity = { entityType: string; entityName: string | null }[];
 
@@ -271,14 +272,11 @@ describe('a client above its request_percentage quota', () => {
     const ops = [{ key: 'request_percentage', value: 50, remove: false }];
     connection.send('AlterClientQuotas', 1, { entries: [{ entity: DEFAULT_USER, ops }] });
     cluster.runUntil(() => sim.broker.quotas.isEnabled, 'the quota');
-    const endMs = cluster.clock.nowMs + 20_000;
-    cluster.runUntil(() => cluster.clock.nowMs >= endMs, 'the time to pass');
-    const { microsByTicket } = sim.broker.quotas.requestTime as unknown as {
-      microsByTicket: Map<number, number>;
-    };
-    for (const ticket of microsByTicket.keys()) {
-      expect(sim.broker.connections.findSlot(ticket)).toBeDefined();
-    }
+    const entryCount = (): number => totalOf(takeCensus(sim.broker.quotas.requestTime, []));
+    cluster.runFor(2000);
+    const before = entryCount();
+    cluster.runFor(18_000);
+    expect(entryCount()).toBeLessThanOrEqual(before);
   });
 
   it('a client is not charged for time measured before the quota was removed and set again', () => {

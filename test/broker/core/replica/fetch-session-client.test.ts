@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { FetchSessionClient } from '../../../../src/broker/core/replica/fetch-session-client.ts';
 import type { FetchPartitionRequest } from '../../../../src/broker/core/replica/follower.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { nextSessionEpoch } from '../../../../src/protocol/session-epochs.ts';
 
 const ask = (fetchOffset: number): FetchPartitionRequest => ({
   currentLeaderEpoch: 1,
@@ -63,11 +64,7 @@ describe('a fetch session', () => {
   });
 
   it('a fetch session wraps from the maximum epoch to 1, because 0 would open a new session', () => {
-    const client = withSession();
-    (client as unknown as { sessionEpoch: number }).sessionEpoch = 0x7fff_ffff;
-    expect(client.takeRequest().sessionEpoch).toBe(0x7fff_ffff);
-    client.onResponse(ErrorCode.NONE, 77);
-    expect(client.takeRequest().sessionEpoch).toBe(1);
+    expect([0x7fff_fffe, 0x7fff_ffff].map(nextSessionEpoch)).toEqual([0x7fff_ffff, 1]);
   });
 
   it('a fetch session removes partitions, except one that is added again', () => {
