@@ -1,12 +1,13 @@
 /** What the REST proxy refuses, and that a refusal skips no record. The registry runs in this thread. */
 import { beforeAll, expect, it } from 'vitest';
-import { startRestServer } from '../../src/rest/rest-server.ts';
+import { type RestServer, startRestServer } from '../../src/rest/rest-server.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { startRegistry } from '../schema-registry/registry-client.ts';
 import { send } from '../services/all-services.ts';
 
 let kafka: TestBroker;
+let startProxy: () => Promise<RestServer>;
 let url: string;
 let records: string;
 
@@ -16,22 +17,37 @@ async function call(route: string, body?: object, headers: Record<string, string
 }
 
 /** Returns the path of a consumer at the start of a topic. */
-async function consumerOf(topic: string, format: string): Promise<string> {
-  await call(`POST /consumers/${topic}`, { name: 'c', format, 'auto.offset.reset': 'earliest' });
-  await call(`POST /consumers/${topic}/instances/c/assignments`, {
-    partitions: [{ topic, partition: 0 }],
-  });
+async function consumerOf(topic: string, format: string, proxy = url): Promise<string> {
+  await send(
+    proxy,
+    `POST /consumers/${topic}`,
+    {},
+    { name: 'c', format, 'auto.offset.reset': 'earliest' },
+  );
+  await send(
+    proxy,
+    `POST /consumers/${topic}/instances/c/assignments`,
+    {},
+    {
+      partitions: [{ topic, partition: 0 }],
+    },
+  );
   return `/consumers/${topic}/instances/c`;
 }
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ topics: { t: {}, mixed: {}, typed: {} }, timeoutMs: 60_000 });
-  const registry = await startRegistry(kafka.bootstrapServers);
-  const server = await startRestServer({
-    ...{ host: '127.0.0.1', port: 0, logIn: false, certificate: null, onFailure() {} },
-    client: { bootstrapServers: kafka.bootstrapServers },
-    openSchemas: async () => new RegistrySchemas(registry),
+  kafka = await startTestBroker({
+    topics: { t: {}, mixed: {}, typed: {}, last: {} },
+    timeoutMs: 60_000,
   });
+  const registry = await startRegistry(kafka.bootstrapServers);
+  startProxy = () =>
+    startRestServer({
+      ...{ host: '127.0.0.1', port: 0, logIn: false, certificate: null, onFailure() {} },
+      client: { bootstrapServers: kafka.bootstrapServers },
+      openSchemas: async () => new RegistrySchemas(registry),
+    });
+  const server = await startProxy();
   url = server.url;
   records = `POST /v3/clusters/${(await call('GET /v3/clusters')).data[0].cluster_id}/topics/t/records`;
   await consumerOf('t', 'binary');
@@ -53,6 +69,8 @@ it('a consumer stops before a record that is not in its format, and commits noth
   expect(await call(`GET ${consumer}/offsets`, { partitions: [partition] })).toMatchObject({
     offsets: [{ offset: 1 }],
   });
+  await call(`POST ${consumer}/positions/beginning`, { partitions: [partition] });
+  expect(await read()).toMatchObject([{ value: 1 }]);
   await call(`POST ${consumer}/positions`, { offsets: [{ ...partition, offset: 2 }] });
   expect(await read()).toMatchObject([{ value: 3 }]);
 });
@@ -88,6 +106,20 @@ it('keys and values keep their own schemas, however a request selects them', asy
   expect(read).toMatchObject([1, null, 2, 2, 2, 2].map((value) => ({ key: 'k', value })));
 });
 
+it("a proxy that shuts down commits its consumers' offsets", async () => {
+  await kafka.produce('last', { value: '1' });
+  const server = await startProxy();
+  await send(
+    server.url,
+    `GET ${await consumerOf('last', 'json', server.url)}/records?timeout=60000`,
+  );
+  await server.close();
+  const partitions = [{ topic: 'last', partition: 0 }];
+  expect(
+    await call(`GET ${await consumerOf('last', 'json')}/offsets`, { partitions }),
+  ).toMatchObject({ offsets: [{ offset: 1 }] });
+});
+
 const CONSUMER = '/consumers/t/instances/c';
 
 it.each<[string, object, number]>([
@@ -118,6 +150,17 @@ it.each<[object, number]>([
   [{ value: { subject_name_strategy: 'OTHER' } }, 400],
 ])('the v3 record %j fails with %i', async (body, code) => {
   expect(await call(records, body)).toMatchObject({ error_code: code });
+});
+
+it('a missing topic has the same error code on every v2 route', async () => {
+  for (const path of ['', '/partitions', '/partitions/0/offsets'])
+    expect(await call(`GET /topics/missing${path}`)).toMatchObject({ error_code: 40401 });
+  const partitions = [{ topic: 'missing', partition: 0 }];
+  const consumer = await consumerOf('missing', 'json');
+  expect([
+    await call(`POST ${consumer}/positions/end`, { partitions }),
+    await call(`POST ${consumer}/offsets`, { offsets: [{ ...partitions[0], offset: 0 }] }),
+  ]).toMatchObject([{ error_code: 40401 }, { error_code: 40401 }]);
 });
 
 it('an unknown media type is refused in both directions', async () => {

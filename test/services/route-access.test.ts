@@ -1,7 +1,7 @@
 /** Calls every route of every service as an anonymous caller, a user without rights and a user with rights. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { FastifyInstance } from 'fastify';
-import { AclOperationTypes } from 'kafkajs';
+import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newLocalCertificate } from '../../src/platform/tls/local-certificate.ts';
 import { openRestApp } from '../../src/rest/rest-routes.ts';
@@ -98,7 +98,7 @@ describe('with one SASL listener from --user', () => {
 
   it("authorizes a schema change by the subject's topic, also through an alias and through REST", async () => {
     const admin = kafkaOf(services, ROOT).admin();
-    const { WRITE, ALTER_CONFIGS } = AclOperationTypes;
+    const { WRITE, ALTER_CONFIGS } = kafkajs.AclOperationTypes;
     await admin.createTopics({ topics: [{ topic: 'own' }] });
     await admin.createAcls({
       acl: [WRITE, ALTER_CONFIGS].map((it) => allow('User:dave', 'TOPIC', 'own', it)),
@@ -126,7 +126,12 @@ describe('with one SASL listener from --user', () => {
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ value: Buffer.from([0, 0, 0, 0, 1]) }] });
     await producer.disconnect();
-    const describeOnly = allow('User:erin', 'TOPIC', '_schemas', AclOperationTypes.DESCRIBE);
+    const describeOnly = allow(
+      'User:erin',
+      'TOPIC',
+      '_schemas',
+      kafkajs.AclOperationTypes.DESCRIBE,
+    );
     await admin.createAcls({ acl: [describeOnly, allow('User:erin', 'TOPIC', 'orders')] });
     await admin.disconnect();
     const pagesOf = async (caller: string): Promise<string[]> => {

@@ -1,17 +1,12 @@
-import {
-  type AclEntry,
-  AclOperationTypes,
-  AclPermissionTypes,
-  AclResourceTypes,
-  Kafka,
-  type KafkaConfig,
-  logLevel,
-  ResourcePatternTypes,
-} from 'kafkajs';
+import kafkajs, { type AclEntry, Kafka, type KafkaConfig } from 'kafkajs';
 import { expect } from 'vitest';
 import { callApi, tokenOf } from '../console/api-client.ts';
 import { type AllServices, type Sent, send } from './all-services.ts';
 import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';
+
+// Node finds only some of the named exports of this CommonJS package.
+const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, logLevel, ResourcePatternTypes } =
+  kafkajs;
 
 const CALLERS = ['anonymous', 'bob', 'root'] as const;
 type Caller = (typeof CALLERS)[number];
@@ -51,7 +46,7 @@ export function allow(
   principal: string,
   type: 'TOPIC' | 'GROUP',
   resourceName: string,
-  operation: AclOperationTypes = AclOperationTypes.ALL,
+  operation: AclEntry['operation'] = AclOperationTypes.ALL,
 ): AclEntry {
   return {
     principal,

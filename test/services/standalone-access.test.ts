@@ -1,5 +1,5 @@
 /** The short form of route-access.test.ts: the registry, the REST proxy and the console, without worker threads. */
-import { AclOperationTypes } from 'kafkajs';
+import kafkajs from 'kafkajs';
 import { beforeAll, expect, it } from 'vitest';
 import { startStandaloneConsole } from '../../src/console/start/standalone-console.ts';
 import { startBroker } from '../../src/index.ts';
@@ -82,11 +82,13 @@ it('the routes that carry records, and every change of a schema, enforce the rou
 it("a schema change needs its own operation on the subject's topic, also through an alias", async () => {
   const admin = kafkaOf(services, ROOT).admin();
   const operations = ['WRITE', 'DELETE', 'ALTER_CONFIGS'] as const;
-  const acl = operations.map((it) => allow('User:dave', 'TOPIC', it, AclOperationTypes[it]));
+  const acl = operations.map((it) =>
+    allow('User:dave', 'TOPIC', it, kafkajs.AclOperationTypes[it]),
+  );
   await admin.createAcls({
     acl: [
       ...acl,
-      allow('User:dave', 'TOPIC', '*', AclOperationTypes.DESCRIBE),
+      allow('User:dave', 'TOPIC', '*', kafkajs.AclOperationTypes.DESCRIBE),
       allow('User:dave', 'TOPIC', 'own'),
       allow('User:dave', 'TOPIC', '__GLOBAL'),
     ],
@@ -111,6 +113,19 @@ it("a schema change needs its own operation on the subject's topic, also through
     expect(await isAllowed(`DELETE /config/${scope}`)).toBe(false);
   expect(await isAllowed('PUT /config/own-key', { alias: 'orders-value' })).toBe(true);
   expect(await isAllowed('POST /subjects/own-key/versions', SCHEMA)).toBe(false);
+});
+
+it('the console changes a schema with the rights of its user', async () => {
+  const statuses = [];
+  for (const user of ['bob', 'root']) {
+    const { console: headers } = await headersOf(services, user);
+    const body = { type: 'AVRO', ...SCHEMA };
+    statuses.push(
+      (await send(services.urls.admin, 'POST /console/api/schema?name=new-value', headers, body))
+        .status,
+    );
+  }
+  expect(statuses).toEqual([403, 200]);
 });
 
 it('a console session needs the right password, and ends with the logout', async () => {

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { STORED_BYTES_MAX } from '../../../src/testing/audit/core/stored-batches.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT, NAME, send } from './core-events.ts';
 
@@ -81,6 +82,18 @@ it.each([
   ['an unconfirmed record in another partition', 'unanswered a 0, write a 0 1', ''],
   ['an unconfirmed record in another topic', 'unanswered a 0, write a 0 0 other', ''],
 ])('the audit judges %s', (_name, script, expected) => expect(play(script)).toBe(expected));
+
+it('a duplicate is compared with a recent first attempt, and one that is too old is a gap', () => {
+  const audit = new Audit();
+  const large = batchOf(['a'.repeat(STORED_BYTES_MAX / 4)], { producerId: 1 });
+  for (let offset = 0; offset < 6; offset++) send(audit, large, { offset });
+  for (const offset of [0, 2])
+    send(audit, batchOf(['b'], { producerId: 1 }), { offset, isDuplicate: true });
+  expect(audit.report(0)).toMatchObject({
+    losses: [{ offsets: [{ first: 2 }] }],
+    gaps: [expect.stringContaining('too old')],
+  });
+});
 
 it('a fix names no library if two share the client id', () => {
   const audit = new Audit();

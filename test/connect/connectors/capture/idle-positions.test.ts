@@ -1,8 +1,9 @@
-/** The offset of a heartbeat must never pass a change that has not been emitted. */
+/** Positions and servers that no recorded conversation has. A heartbeat must never pass a change that was not emitted. */
 import { expect, it } from 'vitest';
 import { streamBatches } from '../../../../src/connect/connectors/debezium/common/stream-batches.ts';
 import type { EventBody } from '../../../../src/connect/connectors/debezium/mysql/binlog/events.ts';
 import { BinlogPosition } from '../../../../src/connect/connectors/debezium/mysql/events/binlog-position.ts';
+import { showWithOldName } from '../../../../src/connect/connectors/debezium/mysql/server.ts';
 import { PostgresEvents } from '../../../../src/connect/connectors/debezium/postgres/events/change-events.ts';
 import { StreamEvents } from '../../../../src/connect/connectors/debezium/postgres/events/stream-events.ts';
 import { postgresConfig } from '../../../../src/connect/connectors/debezium/postgres/postgres-config.ts';
@@ -92,8 +93,8 @@ it.each<[string, run: object, slotLsn: bigint, hasNewCommit: boolean, isFork: bo
 
 function binlogAt(start: Flat) {
   const at = new BinlogPosition({ file: 'log.1', pos: 100, ...start }, null, null);
-  const read = (body: EventBody, end = 0) =>
-    at.advance({ seconds: 0, serverId: 0, end, sizeBytes: 10, decodedBytes: 10, body });
+  const read = (body: EventBody, end = 0, seconds = 0) =>
+    at.advance({ seconds, serverId: 0, end, sizeBytes: 10, decodedBytes: 10, body });
   return { at, read };
 }
 
@@ -109,6 +110,23 @@ it("the binlog's position follows heartbeats only between transactions, and in i
   at.begin(null);
   read({ type: 'ROTATE', file: 'log.2', position: 4 });
   expect([at.isSettled, at.offset()]).toEqual([true, { ts_sec: 0, file: 'log.2', pos: 4 }]);
+});
+
+it('the events of a transaction have its commit time, not their own', () => {
+  const { at, read } = binlogAt({});
+  read({ type: 'GTID', gtid: null, commitMicros: 9_000_001n, begins: false });
+  read({ type: 'OTHER' }, 0, 5);
+  expect(at.place.timeMicros).toBe(9_000_001n);
+});
+
+it('a statement is repeated in its former spelling only after a syntax error', async () => {
+  const serverWith = (errno: number) =>
+    ({
+      run: async (sql: string) =>
+        sql === 'old' ? [['row']] : Promise.reject(new Error('refused', { cause: { errno } })),
+    }) as never;
+  expect(await showWithOldName(serverWith(1064), 'new', 'old')).toEqual([['row']]);
+  await expect(showWithOldName(serverWith(1227), 'new', 'old')).rejects.toThrow('refused');
 });
 
 it.each([

@@ -26,6 +26,8 @@ const config = postgresConfig.parse({
   },
   ...{ 'signal.data.collection': 's.signals', 'incremental.snapshot.chunk.size': '2' },
   ...{ 'skipped.operations': 'none', 'tombstones.on.delete': 'false' },
+  // A snapshot goes by the primary key, because a record key need not be unique.
+  'message.key.columns': 's.b:n',
 });
 const events = new PostgresEvents(config, { taskId: 0, runId: '', wallMs: () => 0, warn() {} });
 const type = { kind: 'scalar', name: 'text', modifier: -1 } as const;

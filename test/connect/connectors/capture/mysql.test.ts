@@ -121,6 +121,15 @@ describe.each(['mysql', 'mysql-files', 'mariadb'] as const)('%s', (flavor) => {
 
     if (flavor !== 'mysql') return;
 
+    it('a snapshot fails if its user may lock neither the server nor the tables', async () => {
+      await server.sql(
+        'create user cdc; grant select, replication slave, replication client on *.* to cdc',
+      );
+      await expect(
+        shop.start(null, { 'database.user': 'cdc', 'database.password': '' }),
+      ).rejects.toThrow('neither RELOAD nor LOCK TABLES');
+    });
+
     it('a lost schema history fails the task, and snapshot.mode=recovery rebuilds it', async () => {
       const offset = await streamedOffset(shop);
       await shop.sql('insert into t values (4, 0)');

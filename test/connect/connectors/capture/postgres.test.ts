@@ -10,7 +10,7 @@ import { startOdradekCapture } from '../../suite/debezium/odradek-capture.ts';
 import { comparable, readRecording } from '../../suite/debezium/recording.ts';
 import { SCENARIOS } from '../../suite/debezium/scenarios.ts';
 import { startPostgres } from '../../suite/servers/postgres.ts';
-import { startSource } from '../databases/tasks.ts';
+import { jsonText, startSource } from '../databases/tasks.ts';
 import { RUNS_ALL, replayedDatabase } from './replayed-database.ts';
 import {
   expectNext,
@@ -89,6 +89,14 @@ describe('with a stored offset', () => {
     const all = ['c 4,', 'c 5,', 'c 6,'];
     const offsets = await expectRun(shop.start(start), all);
     for (const last of [0, 1]) await expectRun(shop.start(offsets[last]!), all.slice(last + 1));
+  });
+
+  it('a change of a table that has since been dropped keeps its key', async () => {
+    const start = await streamedOffset(shop);
+    await shop.sql('insert into t values (4, 0); drop table t');
+    const source = await shop.start(start);
+    const [record] = await source.take(1).finally(source.stop);
+    expect(JSON.parse(jsonText(record!.key)!).payload).toEqual({ id: 4 });
   });
 
   it('the slot advances only to the last complete transaction of a committed offset', async () => {

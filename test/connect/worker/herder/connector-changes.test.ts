@@ -10,7 +10,10 @@ let worker: TestWorker;
 
 beforeAll(async () => {
   kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout });
-  worker = await startWorker(kafka.bootstrapServers, { plugins: [listSource(['x']).plugin] });
+  worker = await startWorker(kafka.bootstrapServers, {
+    mode: { exactlyOnce: 'enabled' },
+    plugins: [listSource(['x']).plugin],
+  });
   return () => worker.close().finally(() => kafka.stop());
 });
 
@@ -36,6 +39,15 @@ it("only a stopped connector's offsets can be reset, and a deleted connector lea
     .toEqual({ a: { topics: [] } });
 });
 
+it('a connector that is created as STOPPED starts no task', async () => {
+  await worker.send('POST', '/connectors', {
+    name: 'b',
+    config: { ...CONFIG, name: 'b' },
+    initial_state: 'STOPPED',
+  });
+  await worker.waitForStates('b', 'STOPPED');
+});
+
 const stage = (type: string, more: object = {}) => ({
   transforms: 't',
   'transforms.t.type': `org.apache.kafka.connect.transforms.${type}`,
@@ -59,6 +71,7 @@ it.each<[object, string[]]>([
     stage('Filter', { 'transforms.t.plugin.version': '[0.1]' }),
     ['transforms.t.plugin.version', 'transforms.t.type'],
   ],
+  [{ 'exactly.once.support': 'required' }, ['exactly.once.support']],
   [{ transforms: 't' }, ['transforms.t.type']],
   [{ 'key.converter': 'SimpleHeaderConverter' }, ['key.converter']],
   [{ 'key.converter': 'Unknown' }, ['key.converter']],
