@@ -32,13 +32,13 @@ export function debeziumSource(uri: string, database: string): object {
 }
 
 /**
- * By default, Camel acknowledges a message when it is in its memory, so a kill loses it in any worker. With `InOut`,
+ * By default, Camel acknowledges a message when it is in its memory, so a kill loses it in any worker. With `replyTo`,
  * the transaction waits for `commitRecord`.
  */
 export function jmsSource(url: string, queue: string, topics: string): object {
   return {
     'connector.class': 'org.apache.camel.kafkaconnector.CamelSourceConnector',
-    'camel.source.url': `sjms2:queue:${queue}?transacted=true&exchangePattern=InOut`,
+    'camel.source.url': `sjms2:queue:${queue}?transacted=true&replyTo=replies`,
     'camel.source.maxBatchPollSize': 1,
     topics,
     ...connectionFactory(url),
