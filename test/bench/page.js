@@ -66,6 +66,12 @@ const LIBRARIES = {
   ],
 };
 
+const JAVA_PLUGINS = Object.fromEntries(
+  ['FileStream', 'MongoDB']
+    .flatMap((it) => [`${it}: time to the first record`, `${it}: peak memory`, `${it}: throughput`])
+    .map((label) => [label, ['connect-java', label]]),
+);
+
 /** The figures of the README. */
 const HEADLINE = {
   'starts in': TIMES['Startup, until the first response'],
@@ -77,7 +83,9 @@ const OLDEST_NODE = 'oldest-node';
 /** The benchmarks that the page shows. `npm run bench -- manual` measures them in one run. */
 export const MANUAL = [
   ...new Set(
-    [TIMES, PREBUILT_LOADS, CLIENT_LOADS, LIBRARIES].flatMap(Object.values).map(([name]) => name),
+    [TIMES, PREBUILT_LOADS, CLIENT_LOADS, LIBRARIES, JAVA_PLUGINS]
+      .flatMap(Object.values)
+      .map(([name]) => name),
   ),
   OLDEST_NODE,
 ];
@@ -174,6 +182,10 @@ export function sectionsOf(reports) {
     libraries: table(
       ['Measurement', 'Odradek', 'The other', 'Ratio'],
       comparisons(reports, LIBRARIES, fallsShort),
+    ),
+    plugins: table(
+      ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio'],
+      comparisons(reports, JAVA_PLUGINS, fallsShort),
     ),
     node: table(['Measurement', 'Node 20', 'Node 24', 'Ratio'], oldestNode(reports)),
   };

@@ -48,7 +48,7 @@ export const PLAN = {
   console: { seconds: [5, 15] },
   connect: { seconds: [5, 45] },
   'connect-mysql': { seconds: [15, 55] },
-  'connect-java': { seconds: [10, 90] },
+  'connect-java': { seconds: [10, 68] },
   stalls: { seconds: [0, 90] },
   'groups-large': { seconds: [0, 12] },
   testcontainers: { seconds: [30, 15] },

@@ -237,6 +237,11 @@ const REASONS = [
       'of the peak is garbage: the records of a poll outlive the young generation while they wait for their acknowledgement. A smaller young ' +
       'generation or smaller batches save only 10 to 15 %. The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
   },
+  {
+    bench: 'connect-java',
+    row: /^MongoDB: throughput$/,
+    reason: 'The difference is within the spread of the rounds.',
+  },
 ];
 
 /** Returns the explanation of a row, with links relative to `folder`, or undefined if there is none. */
