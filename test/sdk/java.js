@@ -82,6 +82,10 @@ export const javaCases = {
     for (const folder of [...FOLDERS, QUARKUS, 'test/sdk/spring'])
       cpSync(join(root, folder, 'src'), join(cwd, 'src'), { recursive: true });
     cpSync(join(root, 'test/bench/hosts/Brokers.java'), join(cwd, 'src/test/java/Brokers.java'));
+    cpSync(
+      join(root, 'test/connect/suite/servers/ActiveMq.java'),
+      join(cwd, 'src/test/java/ActiveMq.java'),
+    );
     await maven(workspace, ['checkstyle:check'], { cwd });
   },
 };
