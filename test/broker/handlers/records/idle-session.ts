@@ -9,8 +9,16 @@ import {
   valuesOf,
 } from '../../../simulator/topics.ts';
 
+type IdleSession = {
+  sim: SimBroker;
+  offsets: number[];
+  send(maxWaitMs: number): void;
+  receive(): FetchedPartition[] | null;
+  append(partition: number): unknown;
+};
+
 /** Returns a consumer whose session has all partitions of a topic, which have become idle. */
-export function idleSession(partitionCount: number) {
+export function idleSession(partitionCount: number): IdleSession {
   const sim = new SimBroker();
   sim.requestOnce('CreateTopics', 7, createTopicsRequest(['t'], partitionCount));
   const [consumer, producer] = [sim.connect(), sim.connect()];
