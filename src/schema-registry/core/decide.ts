@@ -21,8 +21,12 @@ import {
   versionSoftDeleted,
 } from '../../schema/core/registry/registry-error.ts';
 import type { RegistryRecord } from '../../schema/core/registry/registry-record.ts';
-import { type RegistryView, selectsSubject } from '../../schema/core/registry/registry-state.ts';
-import { contextPrefix } from '../../schema/core/subject-name.ts';
+import {
+  idMaxRecord,
+  type RegistryView,
+  selectsSubject,
+} from '../../schema/core/registry/registry-state.ts';
+import { contextOf, contextPrefix } from '../../schema/core/subject-name.ts';
 import {
   findVersion,
   hasSubject,
@@ -164,7 +168,10 @@ function deleteVersion(
   if (!isPermanent) return { records: [recordOf({ ...version, isDeleted: true })], reply };
   if (!version.isDeleted) throw versionNotSoftDeleted(subject, reply);
   const isLast = view.versionsBySubject.get(subject)!.size === 1;
-  const records = [tombstoneOf(version), ...(isLast ? settingTombstones(view, subject) : [])];
+  const records = [
+    ...removalsOf(view, [version]),
+    ...(isLast ? settingTombstones(view, subject) : []),
+  ];
   return { records, reply };
 }
 
@@ -192,13 +199,21 @@ function removeSubject(view: RegistryView, subject: string): Decision {
     if (!version.isDeleted) throw subjectNotSoftDeleted(subject);
   }
   return {
-    records: [...versions.map(tombstoneOf), ...settingTombstones(view, subject)],
+    records: [...removalsOf(view, versions), ...settingTombstones(view, subject)],
     reply: versions.map(({ version }) => version),
   };
 }
 
 function checkNotReferenced(view: RegistryView, { subject, version }: SchemaVersion): void {
   if (referrersOf(view, subject, version).length > 0) throw referenceExists(subject, version);
+}
+
+/** Returns the records that permanently delete versions of one subject. */
+function removalsOf(view: RegistryView, versions: readonly SchemaVersion[]): RegistryRecord[] {
+  const context = contextOf(versions[0]!.subject);
+  const { idMax } = view.idsByContext.get(context)!;
+  const kept = versions.some(({ id }) => id === idMax) ? [idMaxRecord(context, idMax)] : [];
+  return [...kept, ...versions.map(tombstoneOf)];
 }
 
 function tombstoneOf({ subject, version }: SchemaVersion): RegistryRecord {

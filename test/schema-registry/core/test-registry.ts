@@ -68,6 +68,8 @@ export class TestRegistry {
     expect(state.modeBySubject).toEqual(this.state.modeBySubject);
     expect(state.referrersByVersion).toEqual(this.state.referrersByVersion);
     expect(state.contexts).toEqual(this.state.contexts);
+    for (const [context, { idMax }] of this.state.idsByContext)
+      expect(state.idsByContext.get(context)?.idMax).toBe(idMax);
   }
 }
 

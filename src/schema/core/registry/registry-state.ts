@@ -3,9 +3,12 @@
  * Confluent Schema Registry). It is hard state: every node that reads the topic builds identical state.
  */
 
-import { contextOf, parseSubject, resolveSubjectName } from '../subject-name.ts';
+import { contextOf, contextPrefix, parseSubject, resolveSubjectName } from '../subject-name.ts';
 import type { Mode, RegistryConfig, SchemaVersion } from './entities.ts';
 import type { RegistryRecord } from './registry-record.ts';
+
+/** The control character makes the name invalid in a request. */
+const ID_MAX_SUBJECT = '\u007fodradek-max-id';
 
 export type RegistryState = {
   /**
@@ -86,7 +89,8 @@ export function replay(state: RegistryState, record: RegistryRecord): boolean {
       return true;
     }
     case 'config':
-      setOrDelete(state.configBySubject, record.subject, record.value);
+      if (!replayIdMax(state, record))
+        setOrDelete(state.configBySubject, record.subject, record.value);
       return true;
     case 'mode':
       setOrDelete(state.modeBySubject, record.subject, record.value);
@@ -106,6 +110,24 @@ export function replay(state: RegistryState, record: RegistryRecord): boolean {
       clearSubject(state, record.subject);
       return true;
   }
+}
+
+/**
+ * Returns the record that keeps a context's highest id when compaction removes its schema. A reused id would decode old
+ * records with another schema. Confluent's format has no such record, so it is the config of a reserved subject.
+ */
+export function idMaxRecord(context: string, idMax: number): RegistryRecord {
+  const subject = contextPrefix(context) + ID_MAX_SUBJECT;
+  return { kind: 'config', subject, value: { compatibilityGroup: String(idMax) } };
+}
+
+/** Returns false for an ordinary config. */
+function replayIdMax(state: RegistryState, record: RegistryRecord & { kind: 'config' }): boolean {
+  const { context, subject } = parseSubject(record.subject ?? '');
+  if (subject !== ID_MAX_SUBJECT) return false;
+  const ids = entryOf(state.idsByContext, context, newContextIds);
+  ids.idMax = Math.max(ids.idMax, Number(record.value?.compatibilityGroup) | 0);
+  return true;
 }
 
 /** Returns whether `name` selects `subject`: it is the subject itself, its bare context, or null for all subjects. */
