@@ -1,6 +1,7 @@
 /**
  * Runs each connector of `faults/subjects` through refused records, wide records, a peer that is down, slow or
  * silent, and kills. Afterwards each record is in the target, in the dead letter queue, or not yet committed.
+ * Wide records have 900 kB, and meet a heap of 128 MB.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { PluginCatalog } from '../../../src/connect/worker/plugins/catalog.ts';

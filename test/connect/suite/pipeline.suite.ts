@@ -1,4 +1,7 @@
-/** The manual's pipeline example, against PostgreSQL, SeaweedFS and OpenSearch. */
+/**
+ * The manual's pipeline example, against PostgreSQL, SeaweedFS and OpenSearch. It kills workers and the application, and
+ * compares every target with the source table.
+ */
 import { expect, it, onTestFinished } from 'vitest';
 import { PARTITIONS } from './pipeline/example.ts';
 import {
