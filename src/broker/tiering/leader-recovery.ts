@@ -171,6 +171,10 @@ export class LeaderRecovery {
     partitions.touch(partition);
     // Only decided transactions are uploaded, so no coordinator will write these lost markers again.
     const open = [...log.producers.activeProducers()].filter((it) => it.currentTxnFirstOffset >= 0);
+    const ranges = open.map(
+      (it) =>
+        `producer ${it.producerId} at offsets ${it.currentTxnFirstOffset} to ${it.lastDataOffset}`,
+    );
     for (const { coordinatorEpoch, producerId, producerEpoch } of open) {
       const marker = buildEndTxnMarkerBatch(
         false,
@@ -188,7 +192,8 @@ export class LeaderRecovery {
         `tier. The partition continues at offset ${logEndOffset}. Any records that it had from there on are missing, ` +
         'so reset the consumer groups that had read further.' +
         (open.length > 0
-          ? ` ${open.length} transaction(s) lost their markers, and were aborted.`
+          ? ` ${open.length} transaction(s) lost their markers, and were aborted although possibly committed: ` +
+            `${ranges.join(', ')}.`
           : ''),
     );
   }

@@ -100,6 +100,8 @@ describe('a tiered partition that has lost its only directory', () => {
     loseDirectory(bench.untilTiered());
     produceOne(bench);
     expect(readCommitted(sim, sim.connect(), 't', 0)).toEqual(['a', 'new']);
-    expect(bench.findings('recordsMissing')[0]).toContain('1 transaction(s)');
+    expect(bench.findings('recordsMissing')[0]).toMatch(
+      /1 transaction\(s\) .*: producer \d+ at offsets \d+ to \d+\.$/,
+    );
   });
 });

@@ -25,6 +25,9 @@ const ABORTING =
 const FINDING =
   /^Broker \d+ has aborted the transaction of producer (\d+) at offsets \S+ to \S+ of (\S+),/;
 
+/** "A leader whose log ends before the remote tier does [...] aborts the transactions whose markers it has lost." */
+const TIER_FINDING = /^Node \d+ has lost local records of (\S+): .* possibly committed: (.*)/;
+
 export function isCommitted(
   { state, seenAs, reportedIn, isExempt }: Transaction,
   partition: string,
@@ -84,12 +87,17 @@ export class Transactions {
   /** A broker may abort a committed transaction only after a loss, and must say so. */
   onLogged(message: string): void {
     const [, id, partition] = ABORTING.exec(message) ?? FINDING.exec(message) ?? [];
-    if (id === undefined) return;
+    if (id !== undefined) this.onAborted(id, partition!, message);
+    const [, tiered, list = ''] = TIER_FINDING.exec(message) ?? [];
+    for (const it of list.match(/(?<=producer )\d+/g) ?? []) this.onAborted(it, tiered!, message);
+  }
+
+  private onAborted(id: string, partition: string, message: string): void {
     const affected = this.all.filter(
       (it) => it.producerId === Number(id) && (it.hasLoss || it.isExempt),
     );
     for (const it of affected)
-      it.reportedIn.add(partition!.startsWith(OFFSETS) ? OFFSETS : partition!);
+      it.reportedIn.add(partition.startsWith(OFFSETS) ? OFFSETS : partition);
     if (affected.length === 0 && FINDING.test(message))
       throw new Violation(`producer ${id}`, `has lost nothing, but: ${message}`);
   }
