@@ -138,7 +138,7 @@ describe('odradek connect', () => {
       /MaskField is incomplete. Use one of: \S+MaskField\$Key, \S+MaskField\$Value\n/,
     );
     expect(output).toMatch(
-      /com.example.Upper.*connect-distributed.sh.*Load a JavaScript plug-in with --plugin/,
+      /com.example.Upper.*odradek install.*Load a JavaScript plug-in with --plugin/,
     );
     expect(await outputOf(run('connect check --plugin upper.mjs a.properties'))).toEqual([
       1,
