@@ -151,6 +151,12 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
         await serve(line);
         continue;
       }
+      // These tests need only Node. The suite `java-install` runs Maven.
+      if (command === 'install' && line.includes(':')) {
+        const withoutJava = shell(`JAVA_HOME=missing ODRADEK_CACHE="$PWD/empty-cache" ${line}`);
+        await expect(withoutJava).rejects.toThrow('Java plug-ins need Java');
+        continue;
+      }
       if (line.includes('$HMAC')) {
         const token = await shell(`odradek tokens create --json --user alice -b ${secureServers}`);
         env['HMAC'] = /"hmac":"([^"]+)"/.exec(token)![1];
