@@ -32,6 +32,7 @@ import { countOffsets, hasLostWrite, isZeroed } from './broken-batch.ts';
 import { FileWindow } from './file-window.ts';
 import { factsOf, type Hole, type OffsetRange } from './hole.ts';
 import { isLegacyMessage, legacyMessageBytes } from './legacy-message-format.ts';
+import { NO_RUN, type Run, surveyRun } from './moved-run.ts';
 import { type HoleFacts, judge, type Verdict } from './recovery-table.ts';
 
 /** Receives each sound batch, in order. The bytes are valid only during the call. */
@@ -43,8 +44,6 @@ export const UNCONFIRMED_BYTES_MAX: number = 16 * 1024 * 1024;
 const CHAIN_BYTES = 2 * 1024 * 1024;
 /** Bounds the CRCs that the search for a batch's real end computes. */
 const END_CANDIDATES_MAX = 8;
-/** Damage hardly moves more batches in a row than this, all in ascending order, and spares their CRCs. */
-const MOVED_BATCHES_MAX = 8;
 
 export class SegmentScan {
   /** The holes that the scan has passed, in file order, without the gaps that readers may skip. */
@@ -61,6 +60,7 @@ export class SegmentScan {
   private open: Omit<Hole, 'endBytes' | 'endOffset' | 'verdict'> | null = null;
   /** The last result of `offsetAt`, so that a hole of many batches is read once. */
   private counted = { startBytes: 0, startOffset: 0 };
+  private lastRun: Run = NO_RUN;
 
   /** `buffer` is memory for the reads, which scans may share if they run one after another. */
   constructor(
@@ -138,7 +138,7 @@ export class SegmentScan {
   private *step(): Task {
     const { window, order, positionBytes } = this;
     const expected = yield* this.offsetAt(positionBytes);
-    const end = expected < Infinity ? yield* this.surveyRun(expected) : null;
+    const end = yield* this.surveyGap(expected);
     const frameFault = yield* this.loadBatch(positionBytes);
     if (frameFault !== null) {
       const confirmedEnd = yield* this.findConfirmedEnd(positionBytes);
@@ -171,35 +171,35 @@ export class SegmentScan {
     this.accept(window.buffer, window.at(positionBytes));
   }
 
-  /**
-   * Tells what supports the base offset of the next batch, if it may have moved. After offset 3, the batches 20 and 21 may have
-   * moved if 6 follows them, or if they end the log. A checkpoint at 22 then confirms them, and one at 6 refutes them.
-   */
-  private *surveyRun(expected: number): Task<HoleFacts['end'] | null> {
-    const { checkpointedOffsets } = this.bounds.evidence;
-    const countMax = this.order.hasGaps ? 1 : MOVED_BATCHES_MAX;
-    const claimedEnds: number[] = [];
-    for (let at = this.positionBytes; ; ) {
-      const header = yield* this.bytesAt(at, HEADER_SIZE_BYTES);
-      if (header.length === 0 || findHeaderFault(header, 0, Infinity) !== null) break;
-      if (baseOffset(header, 0) === expected) return 'claimed';
-      if (claimedEnds.push(lastOffset(header, 0) + 1) > countMax) return null;
-      expected += lastOffset(header, 0) + 1 - baseOffset(header, 0);
-      at += batchSizeBytes(header, 0);
+  /** Tells what supports the base offset of the next batch, if it may have moved. */
+  private *surveyGap(expected: number): Task<Run['end']> {
+    const { window, bounds, positionBytes } = this;
+    const { hasGaps } = this.order;
+    if (expected === Infinity || (hasGaps && bounds.endOffset < Infinity)) return null;
+    if (this.open !== null && positionBytes < this.lastRun.sharedEndBytes) return this.lastRun.end;
+    if (!hasGaps) {
+      const header = yield* this.bytesAt(positionBytes, HEADER_SIZE_BYTES);
+      const endOffset = header.length === 0 ? expected : baseOffset(header, 0);
+      if (endOffset <= expected) return null;
+      // A gap that the log has recorded is not worth reading the segment twice.
+      if (this.judgeGap({ startOffset: expected, endOffset }, 'refuted') === 'harmless')
+        return null;
     }
-    if (this.bounds.endOffset < Infinity) return null;
-    if (checkpointedOffsets.includes(claimedEnds.at(-1)!)) return 'confirmed';
-    if (Math.max(...checkpointedOffsets) === expected) return 'refuted';
-    return claimedEnds.some((it) => checkpointedOffsets.includes(it)) ? 'confirmed' : 'claimed';
+    this.lastRun = yield* surveyRun(window, bounds, positionBytes, expected, hasGaps);
+    return this.lastRun.end;
+  }
+
+  private judgeGap(gap: OffsetRange, end: HoleFacts['end']): Verdict {
+    const facts = factsOf({ ...gap, bytes: 'none' }, this.bounds.evidence, this.order.hasGaps);
+    return judge({ ...facts, end });
   }
 
   /** A single batch with a wrong base offset overlaps the next batch or segment. Several, or the log's last, only leave gaps. */
-  private doubtGap(at: number, expected: number, end: HoleFacts['end'] | null): OrderFault | null {
+  private doubtGap(at: number, expected: number, end: Run['end']): OrderFault | null {
     const claimed = baseOffset(this.window.buffer, at);
     if (end === null || claimed <= expected) return null;
-    const gap = { startOffset: expected, endOffset: claimed, bytes: 'none' } as const;
-    const facts = factsOf(gap, this.bounds.evidence, this.order.hasGaps);
-    if (this.maySkip(gap, judge({ ...facts, end }))) return null;
+    const gap = { startOffset: expected, endOffset: claimed };
+    if (this.maySkip(gap, this.judgeGap(gap, end))) return null;
     return { reason: `it starts at offset ${claimed}, not at ${expected}`, includesNext: false };
   }
 

@@ -26,7 +26,7 @@ function stamped(batch: Buffer, offset: number, leaderEpoch = 4): Buffer {
 const batchAt = (offset: number): Buffer => stamped(batchOf(['a', 'b']), offset);
 
 /** Returns the base offsets of the sound batches, and the damaged offset ranges. */
-function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: number[][] } {
+function scan(content: Buffer, endOffset: number, checkpointedOffsets: number[] = []) {
   const sound: number[] = [];
   const bounds = {
     baseOffset: 100,
@@ -36,6 +36,7 @@ function scan(content: Buffer, endOffset: number): { sound: number[]; damaged: n
     doubtsEpochs: false,
     evidence: {
       ...ONLY_BYTES,
+      checkpointedOffsets,
       excuseFor: (_: unknown, hasGaps: boolean) =>
         hasGaps ? ('otherGaps' as const) : ('none' as const),
     },
@@ -63,6 +64,23 @@ describe('the scan of a segment', () => {
     const content = Buffer.concat(stored.map(batchAt));
     expect(scan(content, endOffset)).toEqual({ sound, damaged: [range] });
   });
+
+  it.each([
+    ['the next batch', [182], Infinity, []],
+    ['the next batch of a closed segment', [182], 1000, []],
+    ['a checkpoint', [], Infinity, [182]],
+  ])(
+    'a long run of moved batches is damage if %s refutes it',
+    (_, later, endOffset, checkpoints) => {
+      const moved = Array.from({ length: 40 }, (_, index) => 500 + 2 * index);
+      const content = Buffer.concat([100, ...moved, ...later].map(batchAt));
+      const { sound, damaged } = scan(content, endOffset, checkpoints);
+      expect([sound, damaged[0]]).toEqual([
+        [100, ...later],
+        [102, 182],
+      ]);
+    },
+  );
 
   it('a long run of gaps is compaction, although no file says so', () => {
     const sound = Array.from({ length: 12 }, (_, index) => 100 + 5 * index);
