@@ -11,6 +11,7 @@ import type {
   ProduceResponse,
   ProduceResponsePartitionProduceResponse,
 } from '../../../protocol/generated/produce.ts';
+import { hasProducerId } from '../../../protocol/records/record-batch.ts';
 import { findFramingError } from '../../../protocol/records/request-batch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import {
@@ -297,15 +298,22 @@ function refuse(
   return true;
 }
 
-/** Refuses a batch that could overtake an earlier one, with an error that every client retries. */
+/** Refuses a batch that could overtake or repeat an earlier one, with an error that every client retries. */
 function holdBack(
-  { refusedBatches, config, nodeId, nowMs }: RecordPorts,
+  { refusedBatches, repairs, config, nodeId, nowMs }: RecordPorts,
   topic: ProduceRequestTopicProduceData,
   data: ProduceRequestPartitionProduceData,
-  { log, leaderId, leaderEpoch }: Partition,
+  partition: Partition,
   answer: ProduceResponsePartitionProduceResponse,
 ): boolean {
+  const { log, leaderId, leaderEpoch } = partition;
   if (log === null || leaderId !== nodeId) return false;
+  if (repairs.awaitsProducerState(partition, log) && hasProducerId(data.records!, 0)) {
+    answer.errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    answer.errorMessage =
+      'The leader cannot detect duplicates until it has repaired damaged records';
+    return true;
+  }
   const hadOtherLeader = leaderEpoch > 0 && !config.isStandalone;
   const errorCode = refusedBatches.checkOrder(keyOf(topic), data, log, hadOtherLeader, nowMs);
   if (errorCode === ErrorCode.NONE) return false;

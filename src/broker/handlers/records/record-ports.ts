@@ -24,6 +24,7 @@ import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { ProduceCounters } from '../../replication/produce-counters.ts';
 import type { ProduceFetchPurgatory } from '../../replication/produce-fetch-purgatory.ts';
 import type { Redeliveries } from '../../replication/redeliveries.ts';
+import type { ReplicaRepairs } from '../../replication/repair/replica-repairs.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { RemoteTier } from '../../tiering/remote-tier.ts';
@@ -42,6 +43,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly memorySpace: MemorySpace | null;
   readonly partitions: PartitionTable;
   readonly replication: Replication;
+  readonly repairs: ReplicaRepairs;
   readonly waiting: ProduceFetchPurgatory;
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;

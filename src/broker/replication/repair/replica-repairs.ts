@@ -94,6 +94,13 @@ export class ReplicaRepairs {
     return count;
   }
 
+  /** Returns whether the producer state lacks damaged batches that a repair may still supply. It cannot recognize their retries. */
+  awaitsProducerState(partition: Partition, log: Log): boolean {
+    if (!log.hasPeers || log.missing.hasRepairFailed) return false;
+    if (!this.damaged.has(partition) && !log.store.damagedLogs.has(log)) return false;
+    return log.damage.some(({ segment }) => segment.soundness.wasReplayedDamaged);
+  }
+
   nextDeadlineMs(): number {
     const { store, soundness } = this.logs;
     if (store.isClosing) return Infinity;

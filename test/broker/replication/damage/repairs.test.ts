@@ -5,10 +5,13 @@ import { Prng } from '../../../../src/base/prng.ts';
 import { FIRST_PAGE } from '../../../../src/broker/core/why/node-facts.ts';
 import { explainAll } from '../../../../src/broker/core/why/subjects.ts';
 import { verifySegmentSync } from '../../../../src/broker/log/soundness/verify-segment.ts';
+import { reloadProducers } from '../../../../src/broker/log/truncation/log-truncation.ts';
 import { factsPage } from '../../../../src/broker/server/diagnostics/node-facts.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
+import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
 import { damageFile, flipBits, HEADER_FIELDS } from '../../../simulator/file-damage.ts';
+import { requestNode } from '../../../simulator/request-node.ts';
 import type { SimDisk } from '../../../simulator/sim-disk.ts';
 import { createSimClusterTopic } from '../../../support/create-topic.ts';
 import { byTier } from '../../../support/tier.ts';
@@ -223,6 +226,29 @@ describe('a repair', () => {
     cluster.fetchFrom(2, logEndOffset - 2);
     cluster.awaitRepairs(2);
     expect(log.producers.find(9)?.producerEpoch).toBe(0);
+  });
+
+  it.each([
+    ['is recognized as a duplicate after the repair', [1], 0],
+    ['is stored again if no replica has a good copy', [1, 2], 3],
+  ])('the retry of a batch that the producer state has skipped %s', (_, damagedIds, offset) => {
+    const cluster = new DamageCluster(2, { 'odradek.read.trust.ms': '0' });
+    const log = cluster.log(1);
+    const produce = () => {
+      const builder = new RecordBatchBuilder({ producerId: 9, producerEpoch: 0, baseSequence: 0 });
+      builder.append(log.store.wallMs, null, Buffer.alloc(30));
+      const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
+      const { responses } = requestNode(cluster, 1, 'Produce', 9, { acks: 1, topicData });
+      return responses[0]!.partitionResponses[0]!;
+    };
+    produce();
+    cluster.append();
+    cluster.awaitInSync();
+    for (const nodeId of damagedIds) cluster.flipAt(nodeId, 0);
+    reloadProducers(log, log.store.wallMs);
+    expect(produce().errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    cluster.runFor(5000);
+    expect(produce()).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: offset });
   });
 
   it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
