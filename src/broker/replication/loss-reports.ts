@@ -9,7 +9,7 @@ import { formatCount } from '../core/why/formatting.ts';
 import type { Log } from '../log/log.ts';
 import { readTopicIds } from '../log/recovery/topic-id-checkpoint.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { ShortLog } from '../storage/short-logs.ts';
+import { type ShortLog, type StoredLoss, UNKNOWN_END_OFFSET } from '../storage/short-logs.ts';
 import { isDirectoryReplaced, isFormerLog } from './leaderless/replaced-directory.ts';
 import type { Partition } from './partition.ts';
 
@@ -33,6 +33,8 @@ export class LossReports {
   private checkAtMs = 0;
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
+  /** Those of them that have not reported their loss. */
+  private readonly unreported: Set<Partition> = new Set();
   /** The losses that are neither reported nor repaired. */
   private readonly suspicions: Map<Partition, Required<ShortLog>> = new Map();
   private areSuspicionsStored = false;
@@ -73,7 +75,9 @@ export class LossReports {
     this.hasSuspected ||= partition.hasReplicaHere;
     const leaderEpoch = storedEpoch < 0 ? partition.leaderEpoch : storedEpoch;
     const missing = partition.log?.missing;
-    if (missing !== undefined && formerEndOffset >= missing.formerEndOffset) {
+    if (formerEndOffset === UNKNOWN_END_OFFSET) {
+      if (partition.log?.logEndOffset === 0) this.markRecreated(partition);
+    } else if (missing !== undefined && formerEndOffset >= missing.formerEndOffset) {
       missing.formerEndOffset = formerEndOffset;
       this.suspicions.set(partition, { ...loss, topicId: partition.topicId, leaderEpoch });
     }
@@ -81,15 +85,28 @@ export class LossReports {
   }
 
   /** Returns the losses that the next startup must know (`storage/short-logs.ts`), or null if the stored ones will do. */
-  takeUnresolved(): ShortLog[] | null {
+  takeUnresolved(): StoredLoss[] | null {
     if (this.areSuspicionsStored) return null;
     this.areSuspicionsStored = true;
-    return [...this.suspicions.values()];
+    const unknown = { formerEndOffset: UNKNOWN_END_OFFSET, highWatermark: 0 };
+    const lost = [...this.unreported].map(({ topic, partitionIndex, topicId }) => {
+      return { topic, partition: partitionIndex, topicId, ...unknown };
+    });
+    return [...this.suspicions.values(), ...lost];
   }
 
   /** Forgets the loss of a replica that has reported it, has caught up, or was removed. */
   resolve(partition: Partition): void {
     if (this.suspicions.delete(partition)) this.areSuspicionsStored = false;
+    if (!this.unreported.delete(partition)) return;
+    // Startup ignores the entry of a log with records, so a broker that refills its disk need not fsync for each replica.
+    if (this.unreported.size === 0 || !partition.log?.logEndOffset)
+      this.areSuspicionsStored = false;
+  }
+
+  private markRecreated(partition: Partition): void {
+    this.recreated.add(partition);
+    this.unreported.add(partition);
   }
 
   /** A crash just after a topic's deletion leaves its offsets in the checkpoints, and no directory that has its id. */
@@ -124,7 +141,7 @@ export class LossReports {
       const isLost = node.hasStartedBlank
         ? image.leaderEpoch > 0 || image.leader !== node.nodeId
         : isDirectoryReplaced(node, image);
-      if (isLost) this.recreated.add(partition);
+      if (isLost) this.markRecreated(partition);
       if (isLost && isOnlyReplica) this.reportOnlyReplica(partition);
     } else if (isFormerLog(node, image, log)) {
       const sentence =

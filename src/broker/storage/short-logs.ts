@@ -12,6 +12,10 @@ import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
 
 /** `leaderEpoch` is the partition's when the replica first restarted with the loss. Only the metadata tells it. */
 export type ShortLog = SuspectedLoss & { readonly leaderEpoch?: number };
+export type StoredLoss = Omit<ShortLog, 'description'>;
+
+/** The `formerEndOffset` of a replica that was lost with its log directory. */
+export const UNKNOWN_END_OFFSET = -1;
 
 const SHORT_LOG_FILE = 'short-log-checkpoint';
 
@@ -33,9 +37,9 @@ export function recallShortLogs(
 }
 
 /** Replaces the list durably. An empty list has no file. */
-export function saveShortLogs(store: LogStore, losses: readonly ShortLog[]): void {
+export function saveShortLogs(store: LogStore, losses: readonly StoredLoss[]): void {
   const { disk } = store;
-  const lines = losses.filter(({ formerEndOffset }) => formerEndOffset > 0).map(lineOf);
+  const lines = losses.filter(({ formerEndOffset }) => formerEndOffset !== 0).map(lineOf);
   forEachFile(store, (path, directory) => {
     if (lines.length > 0) writeLines(disk, path, lines, true);
     else if (disk.exists(path)) {
@@ -65,13 +69,15 @@ function forEachFile(store: LogStore, action: (path: string, directory: string) 
   }
 }
 
-function lineOf(loss: ShortLog): string {
+function lineOf(loss: StoredLoss): string {
   const { topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch = -1 } = loss;
   return `${topic} ${partition} ${topicId} ${formerEndOffset} ${highWatermark} ${leaderEpoch}`;
 }
 
 function parseLine(line: string): ShortLog {
   const [topic, partition, topicId, formerEndOffset, highWatermark, leaderEpoch] = line.split(' ');
+  const isKnown = Number(formerEndOffset) !== UNKNOWN_END_OFFSET;
+  const which = isKnown ? `below offset ${formerEndOffset}` : 'of its former log directory';
   return {
     topic: topic!,
     partition: Number(partition),
@@ -79,6 +85,6 @@ function parseLine(line: string): ShortLog {
     formerEndOffset: Number(formerEndOffset),
     highWatermark: Number(highWatermark),
     leaderEpoch: Number(leaderEpoch),
-    description: `${topic}-${partition} may still lack records below offset ${formerEndOffset}`,
+    description: `${topic}-${partition} may still lack records ${which}`,
   };
 }

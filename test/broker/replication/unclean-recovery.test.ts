@@ -448,23 +448,45 @@ describe('a replica whose log directory is gone', () => {
     expect(disk.readFile(SEGMENT.replace('/data/t-0', stray))).toEqual(former);
   });
 
+  function emptyLogDirectory(cluster: SimCluster, nodeId: number) {
+    const { disk } = cluster.node(nodeId).sim;
+    disk.rename('/data', '/lost');
+    disk.makeDirectory('/data');
+    disk.rename('/lost/meta.properties', '/data/meta.properties');
+  }
+
   it('is reported after a recovery from one survivor, although the directory ids are the former ones', () => {
     const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
     createSimClusterTopic(cluster, 1, 'single', { replicas: [[3]] });
     createSimClusterTopic(cluster, 1, 'empty', { replicas: [[1, 3, 2]] });
     cluster.runFor(1000);
     killAll(cluster, 'power');
-    for (const nodeId of [1, 3]) {
-      const { disk } = cluster.node(nodeId).sim;
-      disk.rename('/data', '/lost');
-      disk.makeDirectory('/data');
-      disk.rename('/lost/meta.properties', '/data/meta.properties');
-    }
+    for (const nodeId of [1, 3]) emptyLogDirectory(cluster, nodeId);
     start(cluster, 2, 1);
     start(cluster, 3);
     expect(consume(cluster, 2)).toEqual([]);
     const sentences = [1, 2, 3].flatMap((nodeId) => findingsOf(cluster, nodeId, 'recordsMissing'));
     expect(sentences.map((it) => /leads (\S+)/.exec(it)![1]).sort()).toEqual(['single-0', 't-0']);
+  });
+
+  it('is reported once, although its broker restarts before the election', () => {
+    const cluster = clusterWithRecords([1, 3], {}, SEPARATE_METADATA);
+    killAll(cluster, 'power');
+    for (const nodeId of [1, 3]) emptyLogDirectory(cluster, nodeId);
+    start(cluster, 2, 1);
+    cluster.kill(1, 'power');
+    cluster.runFor(20_000);
+    start(cluster, 3);
+    cluster.kill(3, 'power');
+    start(cluster, 1, 3);
+    expect(consume(cluster, 2)).toEqual([]);
+    const findings = () => [1, 3].flatMap((id) => findingsOf(cluster, id, 'recordsMissing'));
+    expect(findings()).toEqual([expect.stringContaining('leads t-0 with an empty log')]);
+    cluster.runFor(5000);
+    killAll(cluster);
+    start(cluster, 1, 2, 3);
+    expect(consume(cluster, 2)).toEqual([]);
+    expect(findings()).toEqual([]);
   });
 
   /** Restarts brokers 1 and 3 on new log directories. They keep their metadata. */
