@@ -26,7 +26,7 @@ import type { TaskDependencies } from './task-dependencies.ts';
 
 /** The shortest interval between polls that return nothing. */
 const IDLE_MS = 50;
-/** How long a stopping task waits for a pending `poll` before it closes the plug-in's task regardless. */
+/** How long a pending `poll` can delay a commit, or the closing of the plug-in's task. */
 const LAST_POLL_MS = 1000;
 /** How often a task whose `poll` is waiting checks whether its producer has failed. */
 const HEALTH_INTERVAL_MS = 1000;
@@ -48,6 +48,12 @@ export class SourceRunner {
   /** Whether the plug-in has returned records that have not been passed to the producer. */
   private hasUnwritten = false;
   private isPolling = false;
+  /** How many polls have returned records. */
+  private batchCount = 0;
+  /** The last poll, and the writing of its records. */
+  private lastStep: Promise<boolean> = Promise.resolve(false);
+  /** The commit for which the next poll waits, or null. */
+  private pausingCommit: Promise<void> | null = null;
   /** When the task last had records. */
   private busyAtMs = nowMs();
 
@@ -95,23 +101,34 @@ export class SourceRunner {
     const { control, delivery } = this;
     while (!control.isStopping) {
       const startedAtMs = nowMs();
-      const records = await control.retry('polling', () => this.poll(task));
-      if (!this.finishesPolls(task)) {
-        await control.untilResumed();
-        if (control.isStopping) return;
-      }
-      if (records.length === 0) {
+      this.lastStep = this.pollAndWrite(task);
+      if (await this.lastStep) {
+        await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
+      } else {
         await control.sleep(
           nowMs() - startedAtMs < IDLE_MS ? this.parts.pace.delayMs(this.busyAtMs, IDLE_MS) : 0,
         );
-      } else {
-        this.busyAtMs = nowMs();
-        await delivery.write((onWritten) => this.writePoll(task, records, onWritten));
-        this.hasUnwritten = false;
-        await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }
-      await control.untilResumed();
+      do {
+        await this.pausingCommit;
+        await control.untilResumed();
+      } while (this.pausingCommit !== null);
     }
+  }
+
+  /** Returns whether it has written records. */
+  private async pollAndWrite(task: HostedSourceTask): Promise<boolean> {
+    const { control } = this;
+    const records = await control.retry('polling', () => this.poll(task));
+    if (!this.finishesPolls(task)) {
+      await control.untilResumed();
+      if (control.isStopping) return false;
+    }
+    if (records.length === 0) return false;
+    this.busyAtMs = nowMs();
+    await this.delivery.write((onWritten) => this.writePoll(task, records, onWritten));
+    this.hasUnwritten = false;
+    return true;
   }
 
   private finishesPolls(task: HostedSourceTask): boolean {
@@ -136,6 +153,7 @@ export class SourceRunner {
         .then((records) => {
           this.isPolling = false;
           this.hasUnwritten = records.length > 0;
+          if (this.hasUnwritten) this.batchCount++;
           resolve(records);
         })
         .catch(reject)
@@ -153,16 +171,27 @@ export class SourceRunner {
       await control.sleep(this.parts.pace.delayMs(this.busyAtMs, waitMs));
       if (writer.producer.isFull) await writer.waitForBufferSpace();
       if (control.isStopping || nowMs() < dueAtMs) continue;
-      await this.commit(task);
+      if (task.afterCommit !== undefined) this.pausingCommit = this.commitBetweenPolls(task);
+      await (this.pausingCommit ?? this.commit(task));
+      this.pausingCommit = null;
       dueAtMs = nowMs() + commitIntervalMs;
     }
   }
 
+  /** Commits while no record is in flight, because the plug-in may then acknowledge all that it has returned. */
+  private async commitBetweenPolls(task: HostedSourceTask): Promise<void> {
+    // An idle `poll` may block, even until that acknowledgement.
+    await waitAtMost(this.lastStep, LAST_POLL_MS);
+    if (this.hasUnwritten) await this.lastStep;
+    if (!this.control.isStopping) await this.commit(task);
+  }
+
   private async commit(task: HostedSourceTask): Promise<void> {
+    const { control, hasUnwritten, batchCount } = this;
     const positions = await this.delivery.commit();
     if (positions === null) return;
-    const { control } = this;
-    const holdsRecords = control.isStopping && (this.hasUnwritten || this.isPolling);
+    const holdsRecords =
+      hasUnwritten || this.batchCount > batchCount || (control.isStopping && this.isPolling);
     // As in Java, a failure of these hooks does not fail the task: the offsets are already stored.
     await control.attempt('notifying the connector of stored offsets', async () => {
       await task.afterCommit?.(holdsRecords).catch((error: unknown) => {

@@ -1,4 +1,5 @@
 /** Tests what the task runners do for Java plug-ins, with JavaScript plug-ins that use the same interface. */
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { HostedSinkContext } from '../../../../src/connect/data/hosted-plugin.ts';
 import {
@@ -14,6 +15,15 @@ import { broker, listSink, numbered, POLL_OPTIONS, valuesIn, worker } from './ta
 
 const NO_PERIODIC_COMMIT = { offsetFlushIntervalMs: 3_600_000 };
 const at = (offset: number) => ({ topic: 'in', partition: 0, offset });
+const sourceRecord = (value: string): SourceRecord => ({
+  topic: 'out',
+  partition: null,
+  timestamp: null,
+  key: NULL_DATA,
+  value: { schema: null, value },
+  headers: [],
+  position: { partition: {}, offset: { next: 1 } },
+});
 
 it.each(['stop', 'pause'] as const)(
   'writes the records of a poll that returns after a %s',
@@ -36,21 +46,64 @@ it.each(['stop', 'pause'] as const)(
     const task = start({ 'connector.class': 'Queue' });
     await expect.poll(() => polls.length, POLL_OPTIONS).toBe(1);
     const acted = task[action]();
-    const empty = { partition: null, timestamp: null, key: NULL_DATA, headers: [] };
-    polls[0]!([
-      {
-        ...empty,
-        topic: 'out',
-        value: { schema: null, value: 'last' },
-        position: { partition: {}, offset: { next: 1 } },
-      },
-    ]);
+    polls[0]!([sourceRecord('last')]);
     await acted;
     await task.stop();
     expect(events).toEqual(['settled', 'commit']);
     expect(await valuesIn(kafka, 'out')).toEqual(['last']);
   },
 );
+
+it('lets a busy source acknowledge its messages only while all polled records are written', async () => {
+  const kafka = await broker();
+  let inFlight = 0;
+  const inFlightAtCommits: number[] = [];
+  const create = async () => ({
+    needsEveryPoll: true,
+    async poll() {
+      inFlight++;
+      await setImmediate();
+      return [sourceRecord('a')];
+    },
+    settled: () => inFlight--,
+    async afterCommit(holdsRecords: boolean) {
+      await setImmediate();
+      if (!holdsRecords) inFlightAtCommits.push(inFlight);
+    },
+    close: async () => {},
+  });
+  const plugin = defineSource({ className: 'Queue', create });
+  const { start } = await worker(kafka, [plugin], { offsetFlushIntervalMs: 10 });
+  start({ 'connector.class': 'Queue' });
+  await expect.poll(() => inFlightAtCommits.length, POLL_OPTIONS).toBeGreaterThan(3);
+  expect(new Set(inFlightAtCommits)).toEqual(new Set([0]));
+});
+
+it('lets a source acknowledge its messages while its poll blocks', async () => {
+  const kafka = await broker();
+  const queued = [sourceRecord('a')];
+  let commitCount = 0;
+  let wasAcknowledged = false;
+  let unblock = (_: SourceRecord[]) => {};
+  const create = async () => ({
+    needsEveryPoll: true,
+    poll: () =>
+      new Promise<SourceRecord[]>((resolve) => {
+        unblock = resolve;
+        if (queued.length > 0 || wasAcknowledged) resolve(queued.splice(0));
+      }),
+    async afterCommit(holdsRecords: boolean) {
+      wasAcknowledged ||= !holdsRecords && ++commitCount > 1;
+      if (wasAcknowledged) unblock([]);
+    },
+    close: async () => {},
+  });
+  const plugin = defineSource({ className: 'Queue', create });
+  const { start } = await worker(kafka, [plugin], { offsetFlushIntervalMs: 10 });
+  start({ 'connector.class': 'Queue' });
+  await expect.poll(() => wasAcknowledged, POLL_OPTIONS).toBe(true);
+  expect(await valuesIn(kafka, 'out')).toEqual(['a']);
+});
 
 /** Returns what a sink receives of three records, if it commits after each and calls `onFlush` with the commit's number. */
 async function receivedWith(onFlush: (count: number, context: HostedSinkContext) => void) {
