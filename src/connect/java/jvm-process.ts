@@ -37,6 +37,8 @@ const START_TIMEOUT_MS = 60_000;
 const HEAP_MEGABYTES_MAX = 2048;
 const HEAP_SHARE = 1 / 4;
 const LINE_LENGTH_MAX = 8192;
+/** A line is redacted before it is truncated, because a part of a password would not be recognized. */
+const READ_LENGTH_MAX = 128 * LINE_LENGTH_MAX;
 const TAIL_LENGTH = 1000;
 /** How long the output of an ended JVM is read. A process that a plug-in has started can keep the pipes open. */
 const DRAIN_TIMEOUT_MS = 1000;
@@ -59,10 +61,10 @@ export async function startJvmProcess(
     let tail = '';
     let memoryError: string | undefined;
     for (const stream of [child.stdout, child.stderr]) {
-      readLog(stream, (level, line) => {
+      readLog(stream, redact, (level, line) => {
         tail = `${tail} ${line}`.slice(-TAIL_LENGTH);
         memoryError ??= /^Terminating due to (java\.lang\.OutOfMemoryError.*)/.exec(line)?.[1];
-        logger[level](`[java] ${redact(line)}`);
+        logger[level](`[java] ${line}`);
       });
     }
     const closed = new Promise((resolve) => child.once('close', resolve));
@@ -153,7 +155,11 @@ async function listenForHost(): Promise<{
 }
 
 /** Joins a line with the stack trace that follows it. Unlike `readline`, it truncates long lines. */
-function readLog(stream: Readable, onEntry: (level: Level, text: string) => void): void {
+function readLog(
+  stream: Readable,
+  redact: (text: string) => string,
+  onEntry: (level: Level, text: string) => void,
+): void {
   let unfinished = '';
   let entry = '';
   let timer: NodeJS.Timeout | undefined;
@@ -162,12 +168,15 @@ function readLog(stream: Readable, onEntry: (level: Level, text: string) => void
     // The JVM has already applied the levels that the user chose, so the worker must not hide its details.
     const level =
       name === 'ERROR' || name === 'SEVERE' ? 'error' : name?.startsWith('WARN') ? 'warn' : 'info';
-    if (entry.trim() !== '') onEntry(level, entry.replace(LOG_LINE, '$1 ').trimEnd());
+    if (entry.trim() !== '') {
+      const lines = redact(entry.replace(LOG_LINE, '$1 ')).trimEnd().split('\n');
+      onEntry(level, lines.map((line) => line.slice(0, LINE_LENGTH_MAX)).join('\n'));
+    }
     entry = '';
   };
   stream.on('end', flush).setEncoding('utf8');
   stream.on('data', (chunk: string) => {
-    const lines = (unfinished + chunk).split(/\r?\n/).map((line) => line.slice(0, LINE_LENGTH_MAX));
+    const lines = (unfinished + chunk).split(/\r?\n/).map((line) => line.slice(0, READ_LENGTH_MAX));
     unfinished = lines.pop()!;
     for (const line of lines) {
       if (!TRACE_LINE.test(line) || entry.length > LINE_LENGTH_MAX) flush();

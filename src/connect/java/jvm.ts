@@ -162,6 +162,10 @@ export class Jvm {
       response = [Kind.result, await peer.handlers![method]!(argument)];
     } catch (error) {
       response = [Kind.error, messageOf(error)];
+      if (id === 0 && peer !== undefined)
+        this.options.logger.error(
+          this.redact(`a Java plug-in's call of ${method} failed: ${response[1]}`),
+        );
     }
     if (id === 0) return;
     const out = new FrameWriter();

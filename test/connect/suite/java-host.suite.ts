@@ -119,6 +119,10 @@ function secrets() {
     await connectorHostOf(plugin)!.validate({ mode: 'log', pin: 'open\nsesame' });
     await expect.poll(() => log.join()).toContain('IOException');
     expect(log.join()).toContain('key [hidden],[java] [hidden]');
+    log.length = 0;
+    await connectorHostOf(plugin)!.validate({ mode: 'log', pin: 'A'.repeat(9000) });
+    await expect.poll(() => log.join()).toContain('IOException');
+    expect(log.join()).not.toContain('AAAA');
   });
 
   it("hides a connector's and a transform's passwords in the console", async () => {
