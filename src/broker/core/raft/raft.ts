@@ -339,6 +339,11 @@ function onRequest(
   }
 }
 
+const REDIRECTS: readonly number[] = [
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+];
+
 type ResponseCommand = Extract<RaftCommand, { readonly kind: 'response' }>;
 
 function onResponse(raft: Raft, command: ResponseCommand, nowMs: number, out: RaftEffect[]): void {
@@ -354,7 +359,11 @@ function onResponse(raft: Raft, command: ResponseCommand, nowMs: number, out: Ra
     return;
   }
   noteResponder(raft, nodeId, response);
-  if (!dispatchResponse(raft, nodeId, request, command, nowMs, out)) backOff(raft, nodeId, nowMs);
+  const { role } = raft;
+  const isHandled = dispatchResponse(raft, nodeId, request, command, nowMs, out);
+  // While the leader is down, its followers would otherwise redirect each other to it in a busy loop.
+  const isFutile = raft.role === role && REDIRECTS.includes(response.errorCode);
+  if (!isHandled || isFutile) backOff(raft, nodeId, nowMs);
 }
 
 /** Dispatches a response to its handler. Returns false if the caller should back off from the node that sent it. */

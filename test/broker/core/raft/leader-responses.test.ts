@@ -46,6 +46,8 @@ describe('a Fetch response', () => {
     ['a batch of an earlier epoch', {}, [batch(3, 3, 0)]],
     ['an error', { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }, [batch(3, 3)]],
     ['a leader that shuts down', { errorCode: ErrorCode.BROKER_NOT_AVAILABLE }, [batch(3, 3)]],
+    ['a redirect to the known leader', { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, []],
+    ['an older epoch', { errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH, leaderEpoch: 0 }, []],
     ['another leader of the epoch', { leaderId: 9 }, [batch(3, 3)]],
     ['a divergence at the log end', { divergingEpoch: { epoch: 1, endOffset: 3 } }, []],
     ['a divergence at a negative offset', { divergingEpoch: { epoch: 1, endOffset: -1 } }, []],
@@ -103,6 +105,7 @@ describe('a FetchSnapshot response', () => {
     ['another epoch', { snapshotId: { ...SNAPSHOT, epoch: 0 } }, 10],
     ['no bytes', {}, 0],
     ['no chunk', {}, null],
+    ['a leader that has resigned', { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, 10],
     ['an error', { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }, 10],
   ])('with %s is not written, and starts a backoff', (_, fields, sizeBytes) => {
     const outcome = chunk(fetchingSnapshot(), fields, sizeBytes);
