@@ -53,6 +53,22 @@ it.each([[[]], [['--brokers', '3']], [['--brokers', '3', '--testing']]])(
   180_000,
 );
 
+it.each([[[]], [['--brokers', '2']]])(
+  'with %j, warns if the topic of --topic exists with other partitions',
+  async (more) => {
+    const warnings = [];
+    for (const topic of ['pay:2', 'pay:5']) {
+      const topics = [topic, 'same:3', 'any'].flatMap((it) => ['--topic', it]);
+      const program = new Program(['start', '--port', '0', ...topics, ...more], { cwd });
+      await program.serving();
+      await program.stop();
+      warnings.push(program.output.match(/topic \w+ keeps.*not \d/g));
+    }
+    expect(warnings).toEqual([null, ['topic pay keeps its 2 partition(s), not 5']]);
+  },
+  180_000,
+);
+
 it('encodes the records with their schema, behind SASL', async () => {
   const schema = '{ "type": "record", "name": "U", "fields": [{ "name": "age", "type": "int" }] }';
   const topics = `"users": { "valueSchema": { "schema": ${schema} }, "records": [{ "value": { "age": 7 } }] }`;

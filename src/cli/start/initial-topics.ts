@@ -19,6 +19,9 @@ import { BROKERS_TIMEOUT_MS, countBrokers, waitForBrokers } from './wait-for-bro
 
 export type InitialTopics = Readonly<Record<string, TopicOptions>>;
 
+/** By topic name. The count is 0 if it is not known. */
+type PartitionCounts = ReadonlyMap<string | null, number>;
+
 type TopicSettings = Partial<
   Pick<SecuredStart, 'certificate' | 'connection' | 'clusterSecurity'>
 > & {
@@ -46,15 +49,30 @@ export async function withTopics(
     const creating =
       process === null
         ? createInCluster(topics, broker.clusterServers!, clusterSecurity, created)
-        : createOnNode(process, topics, created, logger);
-    await creating.catch((error: unknown) => {
+        : createOnNode(process, topics, created, logger).then(() =>
+            countPartitions(process, names),
+          );
+    const partitionCounts = await creating.catch((error: unknown) => {
       throw error instanceof WaitError ? new UserError(error.message) : error;
     });
+    for (const [name, { partitions }] of Object.entries(options.topics ?? {})) {
+      const count = partitionCounts.get(name);
+      if (count && partitions !== undefined && count !== partitions)
+        logger.warn(
+          `the existing topic ${name} keeps its ${count} partition(s), not ${partitions}`,
+        );
+    }
     return { line: `odradek: topics ${names.join(', ')}`, close: async () => {} };
   };
   if (file === undefined) return [create, ...services];
   const { seedTopics } = await import('./seed-topics.ts');
   return [create, ...services, seedTopics(file, created, options)];
+}
+
+function countPartitions({ broker }: BrokerProcess, names: readonly string[]): PartitionCounts {
+  return new Map(
+    names.map((it) => [it, broker?.image.topicsByName.get(it)?.partitions.length ?? 0]),
+  );
 }
 
 /** In a cluster, it waits for enough brokers for the missing topics, and not for the leaders of existing ones. */
@@ -92,7 +110,7 @@ async function createInCluster(
   bootstrapServers: string,
   security: ClusterSecurity | undefined,
   created: Set<string>,
-): Promise<void> {
+): Promise<PartitionCounts> {
   const client = new Client({
     bootstrapServers,
     properties: security?.nodeClient,
@@ -104,6 +122,8 @@ async function createInCluster(
       createTopics(client, topics, deadline, true),
     );
     for (const name of Object.keys(topics)) if (!existing.has(name)) created.add(name);
+    const metadata = await client.fetchMetadata(Object.keys(topics), false);
+    return new Map(metadata.topics.map(({ name, partitions }) => [name, partitions.length]));
   } finally {
     await client.close();
   }
