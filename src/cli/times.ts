@@ -1,4 +1,5 @@
 /** Parses the instants and durations that commands accept. */
+import { parseAnyDate } from '../base/text/iso-instant.ts';
 import { parseDurationMs } from '../base/text/java-duration.ts';
 import { tryParseShortDuration } from '../base/text/short-duration.ts';
 import { UserError } from '../base/user-error.ts';
@@ -9,7 +10,7 @@ export function parseDatetime(text: string): number {
   const isDateAlone = /^[0-9]{4}-[0-9]{2}-[0-9]{2}$/.test(text);
   const timeMs = /^[0-9]{5,}$/.test(text)
     ? Number(text)
-    : Date.parse(hasZone || isDateAlone ? text : `${text}Z`);
+    : parseAnyDate(hasZone || isDateAlone ? text : `${text}Z`);
   if (Number.isNaN(timeMs)) {
     throw new UserError(`invalid time "${text}": use 2026-11-20T12:00:00.000 or milliseconds`);
   }
@@ -31,7 +32,7 @@ export function parseDuration(text: string): number {
 export function parseSince(text: string, nowMs: number): number {
   const agoMs = /^P/i.test(text) ? parseDuration(text) : tryParseShortDuration(text);
   if (agoMs !== undefined) return Math.max(nowMs - agoMs, 0);
-  const timeMs = /^[0-9]+$/.test(text) ? Number(text) : Date.parse(text);
+  const timeMs = /^[0-9]+$/.test(text) ? Number(text) : parseAnyDate(text);
   if (Number.isNaN(timeMs)) {
     throw new UserError(`invalid time "${text}": use 1h30m, 2026-11-20T12:00:00Z or milliseconds`);
   }

@@ -1,8 +1,28 @@
 import { describe, expect, it } from 'vitest';
-import { parseSince } from '../../src/cli/times.ts';
+import { parseDatetime, parseSince } from '../../src/cli/times.ts';
 
 const NOW_MS = Date.UTC(2026, 10, 20, 12);
 const HOUR_MS = 3_600_000;
+
+describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) => {
+  it.each([
+    '2026-02-30T12:00:00Z',
+    '2026-02-29',
+    '2026/4/31 10:30',
+    'Feb 30 2026',
+    '1.5',
+    'last 5',
+  ])('rejects %s, which `Date` would turn into another day', (text) =>
+    expect(() => parse(text, NOW_MS)).toThrow('invalid time'),
+  );
+
+  it.each([
+    ['2024-02-29T00:00:00Z', Date.UTC(2024, 1, 29)],
+    ['2026-02-03T12:30:31.30Z', Date.UTC(2026, 1, 3, 12, 30, 31, 300)],
+    ['2/15/30 00:00 +0000', Date.UTC(2030, 1, 15)],
+    ['31 Jan 2026 23:30 -0500', Date.UTC(2026, 1, 1, 4, 30)],
+  ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
+});
 
 describe('parseSince', () => {
   const ago: readonly (readonly [string, number])[] = [

@@ -86,7 +86,10 @@ function addResetOffsets(groups: Command): void {
     .option('--to-latest', 'reset to the latest offset')
     .option('--to-current', 'reset to the committed offset, or to the latest if there is none')
     .option('--to-offset <offset>', 'reset to this offset', wholeNumber(0))
-    .option('--to-datetime <time>', 'reset to a time, such as 2026-11-20T12:00:00.000')
+    .option(
+      '--to-datetime <time>',
+      'reset to a time, by default in UTC, such as 2026-11-20T12:00:00.000',
+    )
     .option('--by-duration <duration>', 'reset to this long ago, such as 1h30m')
     .option(
       '--shift-by <count>',

@@ -1,6 +1,8 @@
 /** The `/testing` routes for virtual time, snapshots and power cuts. They act on the broker itself, so they run in its thread. */
+
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import { parseAnyDate } from '../../base/text/iso-instant.ts';
 import type { Request, Url } from '../../http/fastify.ts';
 import { BadRequestError, integerParam, NotFoundError, stringParam } from '../../http/query.ts';
 import type { Snapshot } from '../snapshot-type.ts';
@@ -74,9 +76,7 @@ function addTimeRoutes(app: FastifyInstance, { time }: TestTarget): void {
  * error can quote it.
  */
 function timeOf(set: string | number): Date | string | number {
-  // Require four digits, as in a year: `new Date` would accept any string that ends with a small number.
-  if (typeof set === 'string' && !/\d{4}/.test(set)) return set;
-  const time = new Date(set);
+  const time = new Date(typeof set === 'string' ? parseAnyDate(set) : set);
   return Number.isNaN(time.getTime()) ? set : time;
 }
 

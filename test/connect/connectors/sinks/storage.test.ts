@@ -129,9 +129,10 @@ describe('partitioners', () => {
     expect(directoryOf('Hourly', settings, record('2024-01-01T00:30:00+01:00'))).toBe(
       'year=2023/month=12/day=31/hour=23',
     );
-    expect(() => directoryOf('Hourly', settings, record('yesterday'))).toThrow(
-      'does not hold a timestamp',
-    );
+    for (const text of ['yesterday', '2026-02-30T00:00:00Z'])
+      expect(() => directoryOf('Hourly', settings, record(text))).toThrow(
+        'does not hold a timestamp',
+      );
   });
 
   it('counts a schedule from midnight in the zone', () => {
