@@ -181,7 +181,8 @@ function placer(config: Config): (row: Struct) => Placement[] {
       );
 }
 
-function create(config: Config): Transform {
+function create(config: Config, warn?: (message: string) => void): Transform {
+  let [updateCount, nextWarningCount] = [0, 1];
   const toTopic = topicReplacer(config);
   const place = placer(config);
   const {
@@ -197,6 +198,13 @@ function create(config: Config): Transform {
     if (op === 'u' && config['table.op.invalid.behavior'] === 'fatal') {
       throw new DataError(
         'A row of the outbox table was updated, but outbox events must only be inserted',
+      );
+    }
+    // Some applications update every row, to mark it as sent.
+    if (op === 'u' && ++updateCount === nextWarningCount) {
+      nextWarningCount *= 10;
+      warn?.(
+        `EventRouter has dropped ${updateCount} update(s) of ${record.topic}, because outbox events must only be inserted`,
       );
     }
     if (op !== 'c' && op !== 'r') return null;
