@@ -93,11 +93,13 @@ export type WrittenRecord = TopicPartitionOffset & {
 export type HostedSourceTask = SourceTask & {
   /** Whether a poll that returns after a stop or a pause is still written, because the source may be unable to repeat it. */
   readonly needsEveryPoll?: boolean;
+  /** Whether `afterCommit` may acknowledge all polled records at their source. Polling then pauses for each commit. */
+  readonly acknowledgesOnCommit?: boolean;
   /** Whether the last `poll` has returned only a part of the plug-in's batch. The next one continues it. */
   readonly isBatchIncomplete?: boolean;
   /** Called when a record is acknowledged or, with null, dropped or skipped. */
   readonly settled?: ((record: SourceRecord, written: WrittenRecord | null) => void) | undefined;
-  /** Called after each commit, even one without new offsets. `holdsRecords`: some polled records may never be written. */
+  /** Called after each commit, even one without new offsets. `holdsRecords`: some polled records may not be written yet. */
   afterCommit?(holdsRecords: boolean): Promise<void>;
 };
 

@@ -12,6 +12,9 @@ import type { Flat, Position, SourceRecord } from '../data/record.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import type { JavaInstance, NewInstance } from './java-instance.ts';
 
+/** The methods that the task overrides. */
+type Hooks = { readonly hasCommit: boolean; readonly hasCommitRecord: boolean };
+
 export async function startSourceTask(
   newInstance: NewInstance,
   config: RawConfig,
@@ -26,8 +29,8 @@ export async function startSourceTask(
     },
     context,
   );
-  const commitsRecords = (await instance.start({}, context.signal)).json<boolean>();
-  return new JavaSourceTask(instance, commitsRecords, context.isExactlyOnce);
+  const hooks = (await instance.start({}, context.signal)).json<Hooks>();
+  return new JavaSourceTask(instance, hooks, context.isExactlyOnce);
 }
 
 /** Offsets cross as JSON text, which keeps the types of their numbers. */
@@ -54,6 +57,7 @@ class JavaPosition implements Position {
 
 class JavaSourceTask implements HostedSourceTask {
   readonly needsEveryPoll = true;
+  readonly acknowledgesOnCommit: boolean;
   isBatchIncomplete = false;
   /** Undefined if the task has no `commitRecord`, which saves the worker from tracking each record. */
   readonly settled: HostedSourceTask['settled'];
@@ -63,11 +67,13 @@ class JavaSourceTask implements HostedSourceTask {
   private readonly uncommitted: JavaPosition[] = [];
   private committing: Promise<unknown> = Promise.resolve();
   private isScheduled = false;
+  private polledCount = 0;
 
-  constructor(instance: JavaInstance, commitsRecords: boolean, isExactlyOnce: boolean) {
+  constructor(instance: JavaInstance, hooks: Hooks, isExactlyOnce: boolean) {
     this.instance = instance;
     this.isExactlyOnce = isExactlyOnce;
-    if (commitsRecords) this.settled = (record, written) => this.settle(record, written);
+    this.acknowledgesOnCommit = hooks.hasCommit;
+    if (hooks.hasCommitRecord) this.settled = (record, written) => this.settle(record, written);
   }
 
   async poll(): Promise<SourceRecord[]> {
@@ -86,14 +92,16 @@ class JavaSourceTask implements HostedSourceTask {
       if (this.settled !== undefined) this.uncommitted.push(position);
     }
     this.isBatchIncomplete = frame.bool();
+    this.polledCount += records.length;
     return records;
   }
 
   async afterCommit(holdsRecords: boolean): Promise<void> {
+    const writtenCount = this.polledCount;
     this.commitRecords();
     await this.committing;
     // In `commit`, a connector may acknowledge everything that it has returned from `poll`.
-    if (!holdsRecords) await this.instance.call('commit');
+    if (!holdsRecords) await this.instance.call('commit', { writtenCount });
   }
 
   close(): Promise<void> {

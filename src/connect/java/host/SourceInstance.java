@@ -24,6 +24,7 @@ final class SourceInstance extends Instance implements SourceTaskContext {
   /** The records that await commitRecord, in the order in which they were polled. */
   private final Queue<SourceRecord> uncommitted = new ConcurrentLinkedQueue<>();
   private volatile SourceTask task;
+  private volatile long polledCount;
   /** The task's own commitRecord, or null. */
   private volatile Method commitRecord;
 
@@ -44,13 +45,17 @@ final class SourceInstance extends Instance implements SourceTaskContext {
         commitRecord = findCommitRecord(task.getClass());
         task.initialize(this);
         task.start(config);
-        out.json(commitRecord != null);
+        boolean hasCommit = task.getClass().getMethod("commit").getDeclaringClass() != SourceTask.class;
+        out.json(Map.of("hasCommit", hasCommit, "hasCommitRecord", commitRecord != null));
       }
       case "poll" -> poll(out);
       case "commitRecord" -> {
         while (in.hasMore()) commitRecord(uncommitted.remove(), in.bool() ? metadata(in) : null);
       }
-      case "commit" -> task.commit();
+      case "commit" -> {
+        // A blocked poll may have returned since the worker's flush, and the task could acknowledge its records too.
+        if (call.<Long>arg("writtenCount") == polledCount) task.commit();
+      }
       default -> throw call.unknown();
     }
   }
@@ -91,7 +96,9 @@ final class SourceInstance extends Instance implements SourceTaskContext {
   private void pollTask() throws InterruptedException {
     try {
       List<SourceRecord> polled = task.poll();
-      if (polled != null) unsent.addAll(polled);
+      if (polled == null) return;
+      polledCount += polled.size();
+      unsent.addAll(polled);
     } catch (org.apache.kafka.common.errors.RetriableException error) {
       throw new RetriableException(error);
     }

@@ -27,7 +27,7 @@ import type { TaskDependencies } from './task-dependencies.ts';
 /** The shortest interval between polls that return nothing. */
 const IDLE_MS = 50;
 /** How long a pending `poll` can delay a commit, or the closing of the plug-in's task. */
-const LAST_POLL_MS = 1000;
+const PENDING_POLL_MS = 1000;
 /** How often a task whose `poll` is waiting checks whether its producer has failed. */
 const HEALTH_INTERVAL_MS = 1000;
 const PRODUCE_STAGE: Stage = {
@@ -91,7 +91,7 @@ export class SourceRunner {
     await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
     const committing = control.attempt('committing the last offsets', () => this.commit(task));
     await waitAtMost(committing, parts.worker.offsetFlushTimeoutMs);
-    await waitAtMost(this.lastPoll.catch(fail), LAST_POLL_MS);
+    await waitAtMost(this.lastPoll.catch(fail), PENDING_POLL_MS);
     if (this.hasUnwritten && this.finishesPolls(task))
       control.log.warn('the task has stopped before it could write the records of its last poll');
     await control.attempt('closing the task', () => task.close());
@@ -171,19 +171,26 @@ export class SourceRunner {
       await control.sleep(this.parts.pace.delayMs(this.busyAtMs, waitMs));
       if (writer.producer.isFull) await writer.waitForBufferSpace();
       if (control.isStopping || nowMs() < dueAtMs) continue;
-      if (task.afterCommit !== undefined) this.pausingCommit = this.commitBetweenPolls(task);
-      await (this.pausingCommit ?? this.commit(task));
-      this.pausingCommit = null;
+      await (task.acknowledgesOnCommit ? this.commitBetweenPolls(task) : this.commit(task));
       dueAtMs = nowMs() + commitIntervalMs;
     }
   }
 
   /** Commits while no record is in flight, because the plug-in may then acknowledge all that it has returned. */
   private async commitBetweenPolls(task: HostedSourceTask): Promise<void> {
-    // An idle `poll` may block, even until that acknowledgement.
-    await waitAtMost(this.lastStep, LAST_POLL_MS);
-    if (this.hasUnwritten) await this.lastStep;
-    if (!this.control.isStopping) await this.commit(task);
+    let committing = Promise.resolve();
+    const pause = async (): Promise<void> => {
+      // An idle `poll` may block, even until that acknowledgement.
+      await waitAtMost(this.lastStep, PENDING_POLL_MS);
+      if (this.hasUnwritten) await this.lastStep;
+      if (!this.control.isStopping) committing = this.commit(task);
+      // One unavailable partition must not stop the records of the others.
+      await waitAtMost(committing, this.parts.worker.offsetFlushTimeoutMs);
+      this.pausingCommit = null;
+    };
+    this.pausingCommit = pause();
+    await this.pausingCommit;
+    await committing;
   }
 
   private async commit(task: HostedSourceTask): Promise<void> {

@@ -60,6 +60,7 @@ it('lets a busy source acknowledge its messages only while all polled records ar
   const inFlightAtCommits: number[] = [];
   const create = async () => ({
     needsEveryPoll: true,
+    acknowledgesOnCommit: true,
     async poll() {
       inFlight++;
       await setImmediate();
@@ -79,6 +80,24 @@ it('lets a busy source acknowledge its messages only while all polled records ar
   expect(new Set(inFlightAtCommits)).toEqual(new Set([0]));
 });
 
+it('continues to poll during a slow commit, which then acknowledges nothing', async () => {
+  const kafka = await broker({ topics: { out: {} } });
+  kafka.faults.add({ api: 'Produce', topic: 'out', delayMs: 500, times: 1 });
+  const held: boolean[] = [];
+  const create = async () => ({
+    needsEveryPoll: true,
+    acknowledgesOnCommit: true,
+    poll: async () => [sourceRecord('a')],
+    afterCommit: async (holdsRecords: boolean) => void held.push(holdsRecords),
+    close: async () => {},
+  });
+  const plugin = defineSource({ className: 'Queue', create });
+  const settings = { offsetFlushIntervalMs: 10, offsetFlushTimeoutMs: 1 };
+  const { start } = await worker(kafka, [plugin], settings);
+  start({ 'connector.class': 'Queue' });
+  await expect.poll(() => held, POLL_OPTIONS).toContain(true);
+});
+
 it('lets a source acknowledge its messages while its poll blocks', async () => {
   const kafka = await broker();
   const queued = [sourceRecord('a')];
@@ -87,6 +106,7 @@ it('lets a source acknowledge its messages while its poll blocks', async () => {
   let unblock = (_: SourceRecord[]) => {};
   const create = async () => ({
     needsEveryPoll: true,
+    acknowledgesOnCommit: true,
     poll: () =>
       new Promise<SourceRecord[]>((resolve) => {
         unblock = resolve;
