@@ -26,6 +26,8 @@ export const CLEANER_OFFSET_FILE: string = 'cleaner-offset-checkpoint';
 export const OFFSET_GAP_FILE: string = 'offset-gap-checkpoint';
 /** An empty file in the directory of a replica that must copy its leader's log again. Apache Kafka ignores it. */
 export const NEEDS_COPY_FILE: string = 'needs-copy';
+/** Lists the segments whose damaged batches the producer snapshots lack. Apache Kafka ignores it. */
+export const SKIPPED_DAMAGE_FILE: string = 'skipped-damage';
 export const TOPIC_ID_FILE: string = 'topic-id-checkpoint';
 export const CLEAN_SHUTDOWN_FILE: string = '.kafka_cleanshutdown';
 
@@ -50,7 +52,13 @@ export function offsetOfName(name: string): number {
 }
 
 export function isPartitionFile(name: string): boolean {
-  const others = [LEADER_EPOCH_FILE, PARTITION_METADATA_FILE, OFFSET_GAP_FILE, NEEDS_COPY_FILE];
+  const others = [
+    LEADER_EPOCH_FILE,
+    PARTITION_METADATA_FILE,
+    OFFSET_GAP_FILE,
+    NEEDS_COPY_FILE,
+    SKIPPED_DAMAGE_FILE,
+  ];
   return offsetOfName(name) >= 0 || others.includes(name);
 }
 

@@ -153,6 +153,7 @@ class LogLoader {
       ? logEndOffset
       : Math.min(this.recoveryPoint, logEndOffset);
     missing.saveLoaded(localStartOffset, logEndOffset);
+    missing.saveSkipped();
     if (missing.lost.length > 0)
       this.warn(
         `${describeGaps(missing.lost)} are missing; a power loss or disk damage has removed them`,
@@ -244,6 +245,7 @@ class LogLoader {
       const isSane = this.hasSaneIndexes(segment, byName, isActive);
       if (!isSane || (isActive && !this.leadsToBatch(segment)))
         this.rebuildIndexes(segment, endOffset);
+      else if (this.missing.wasSkipped(segment)) this.recoverFlushed(segment, endOffset);
       else if (isActive) this.checkEnd(segment);
       else unread.push(segment);
     }
@@ -344,7 +346,7 @@ class LogLoader {
     const { nextOffset, rest } = this.recover(segment, producers, endOffset, Infinity, () => {});
     const { soundness } = segment;
     // The producer state comes from a later snapshot.
-    soundness.wasReplayedDamaged = false;
+    soundness.wasReplayedDamaged &&= this.missing.wasSkipped(segment);
     // The index files of a damaged segment stay, because they may be the only sign that it has lost its end.
     if (soundness.damage.length === 0) segment.replaceIndexFiles();
     // This creates the file of a lost segment.

@@ -291,8 +291,8 @@ export class SegmentRepair {
     const next = log.segments.after(copy)!;
     if (next.sizeBytes === 0 && next.soundness.damage.length > 0)
       log.snapshots.remove(next.baseOffset);
-    // Startup may have skipped the damaged batches and saved a producer snapshot without them. A second restart loads that
-    // snapshot, and no longer knows of `wasReplayedDamaged`. Such damage lies in one of the last two segments.
+    // An earlier startup may have saved a producer snapshot without the damaged batches, and ended before it wrote
+    // `skipped-damage`. Such damage lies in one of the last two segments.
     const isRecent =
       copy.baseOffset < log.loadedEndOffset &&
       log.segments.floorIndex(copy.baseOffset) >= log.segments.count - 2;

@@ -28,7 +28,7 @@ export const NO_RUN: Run = { end: null, sharedEndBytes: 0 };
 /** Damage hardly moves more batches than this in ascending order, so a longer run is doubted only if it is refuted. */
 const SHORT_RUN_MAX = 8;
 
-/** `expected` is the offset at `positionBytes` without a gap. In a segment that `hasGaps`, only the log's last batch is in doubt. */
+/** `expected` is the offset at `positionBytes` without a gap. With `hasGaps`, only the log's last batch is in doubt. */
 export function* surveyRun(
   window: FileWindow,
   { endOffset, evidence: { checkpointedOffsets } }: SegmentBounds,

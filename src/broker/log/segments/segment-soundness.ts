@@ -1,4 +1,4 @@
-/** What this process knows about the soundness of one segment. Nothing of it is stored: a later startup finds it again. */
+/** What this process knows about the soundness of one segment. A later startup finds it again. */
 
 import { assert } from '../../../base/assert.ts';
 import type { Hole } from '../scan/hole.ts';

@@ -15,7 +15,7 @@ import { assert } from '../../../base/assert.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { parseLines, writeLines } from '../checkpoints.ts';
 import { type Disk, flushFileSync } from '../disk.ts';
-import { NEEDS_COPY_FILE, OFFSET_GAP_FILE } from '../file-names.ts';
+import { NEEDS_COPY_FILE, OFFSET_GAP_FILE, SKIPPED_DAMAGE_FILE } from '../file-names.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { Hole, OffsetRange } from '../scan/hole.ts';
 import type { HoleFacts } from '../scan/recovery-table.ts';
@@ -52,6 +52,8 @@ export class MissingRanges {
   private gaps: Gaps = NO_GAPS;
   private saved: Gaps = NO_GAPS;
   private isMarked = false;
+  /** The base offsets in `skipped-damage`, or null if there is no such file. */
+  private skipped: readonly string[] | null = null;
 
   constructor(disk: Disk, directory: string, segments: Segments) {
     this.disk = disk;
@@ -109,6 +111,12 @@ export class MissingRanges {
 
   load(names: readonly string[], logger: BrokerLogger): void {
     this.isMarked = names.includes(NEEDS_COPY_FILE);
+    if (names.includes(SKIPPED_DAMAGE_FILE)) {
+      const path = `${this.directory}/${SKIPPED_DAMAGE_FILE}`;
+      const lines = parseLines(this.disk.readFile(path) ?? Buffer.of());
+      if (lines === null) logger.warn(`${path} is malformed; treating it as empty.`);
+      this.skipped = lines ?? [];
+    }
     if (!names.includes(OFFSET_GAP_FILE)) return;
     const gaps = readGaps(this.disk, this.directory);
     if (gaps === null)
@@ -156,6 +164,23 @@ export class MissingRanges {
   forgetFrom(offset: number): void {
     const lost = this.lost.filter(({ startOffset }) => startOffset < offset);
     this.save(lost, clipRanges(this.expected, 0, offset));
+  }
+
+  /** Returns whether an earlier run has built the producer state without damaged batches of this segment. */
+  wasSkipped(segment: Segment): boolean {
+    return this.skipped?.includes(String(segment.baseOffset)) ?? false;
+  }
+
+  /** Stores `wasReplayedDamaged`, because the next startup would trust the producer snapshot and not read those segments. */
+  saveSkipped(): void {
+    const path = `${this.directory}/${SKIPPED_DAMAGE_FILE}`;
+    const lines = this.segments.all
+      .filter(({ soundness }) => soundness.wasReplayedDamaged && soundness.damage.length > 0)
+      .map(({ baseOffset }) => String(baseOffset));
+    if (lines.length === 0) {
+      if (this.skipped !== null && this.disk.exists(path)) this.disk.remove(path);
+    } else if (lines.join() !== this.skipped?.join()) writeLines(this.disk, path, lines, true);
+    this.skipped = lines.length === 0 ? null : lines;
   }
 
   setNeedsCopy(isNeeded: boolean): void {

@@ -98,6 +98,7 @@ export function truncateLog(
 export function reloadProducers(log: WritableLog, wallMs: number): void {
   rebuildProducers(log, log.writtenEndOffset, false, wallMs);
   replayUnwritten(log, log.logEndOffset);
+  log.missing.saveSkipped();
   if (log.damage.length > 0) log.store.damagedLogs.add(log);
 }
 

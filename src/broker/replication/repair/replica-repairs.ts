@@ -35,6 +35,10 @@ type DamagedReplica = {
   nextOffset: number;
   /** Why the last attempt failed. */
   obstacles: string[];
+  /** Whether the last attempt could not ask every replica. */
+  hasAbsentPeer: boolean;
+  /** When idempotent producers stop waiting for the repair. Infinity before they wait, and -1 afterwards. */
+  holdUntilMs: number;
 };
 
 type Attempt = {
@@ -55,6 +59,11 @@ const BACKOFF_MS_MAX = 30_000;
 const CHECK_INTERVAL_MS = 1000;
 /** A follower learns of a commit with its next fetch, so the first attempts can fail although it has the records. */
 const FAILURES_BEFORE_ERRORS = 3;
+/** Long enough for a peer's restart, and half of Java's `delivery.timeout.ms`. */
+const HOLD_MS = 60_000;
+const HOLD_BACKOFF_MS_MAX = 2000;
+const IS_DOWN = 'is down';
+const IS_SILENT = 'does not respond';
 const RANGES_NAMED_MAX = 3;
 const SLICES_PER_TICK = 4;
 
@@ -94,11 +103,13 @@ export class ReplicaRepairs {
     return count;
   }
 
-  /** Returns whether the producer state lacks damaged batches that a repair may still supply. It cannot recognize their retries. */
+  /** Returns whether the producer state lacks damaged batches that a repair may still supply. */
   awaitsProducerState(partition: Partition, log: Log): boolean {
-    if (!log.hasPeers || log.missing.hasRepairFailed) return false;
-    if (!this.damaged.has(partition) && !log.store.damagedLogs.has(log)) return false;
-    return log.damage.some(({ segment }) => segment.soundness.wasReplayedDamaged);
+    if (!log.hasPeers) return false;
+    const replica = this.damaged.get(partition);
+    const mayWait =
+      replica === undefined ? log.store.damagedLogs.has(log) : replica.holdUntilMs >= 0;
+    return mayWait && lacksProducerState(log);
   }
 
   nextDeadlineMs(): number {
@@ -129,6 +140,8 @@ export class ReplicaRepairs {
         retryAtMs: 0,
         nextOffset: 0,
         obstacles: [],
+        hasAbsentPeer: false,
+        holdUntilMs: Infinity,
       };
       this.damaged.set(partition, replica);
       this.checkAtMs = 0;
@@ -145,7 +158,7 @@ export class ReplicaRepairs {
     const brokerId = attempt.candidates[0]!;
     const refusal =
       outcome.kind === 'failed'
-        ? 'does not respond'
+        ? IS_SILENT
         : this.take(attempt, brokerId, outcome.response as FetchResponse);
     if (refusal !== null) {
       this.refuse(attempt, refusal);
@@ -187,9 +200,24 @@ export class ReplicaRepairs {
         continue;
       }
       this.report(replica, log);
+      this.limitHold(replica, log);
       if (replica.retryAtMs > nowMs) this.checkAtMs = Math.min(this.checkAtMs, replica.retryAtMs);
       else if (this.attempt === null && !log.isBeingRewritten) this.begin(replica, log);
     }
+  }
+
+  private limitHold(replica: DamagedReplica, log: Log): void {
+    const { nowMs, logger } = this.node;
+    if (!this.awaitsProducerState(replica.partition, log)) return;
+    replica.holdUntilMs = Math.min(replica.holdUntilMs, nowMs + HOLD_MS);
+    replica.retryAtMs = Math.min(replica.retryAtMs, nowMs + HOLD_BACKOFF_MS_MAX);
+    const isHopeless = log.missing.hasRepairFailed && !replica.hasAbsentPeer;
+    if (nowMs < replica.holdUntilMs && !isHopeless) return;
+    replica.holdUntilMs = -1;
+    logger.warn(
+      `The producer state of ${log.topic}-${log.partition} lacks damaged batches. If this replica leads before their ` +
+        'repair, a batch that a producer retries can be stored twice.',
+    );
   }
 
   private forget({ partition }: DamagedReplica): void {
@@ -290,7 +318,7 @@ export class ReplicaRepairs {
     }
     const address = findPeer(node, brokerId);
     if (address === undefined || node.image.brokers.get(brokerId)?.fenced !== false) {
-      this.refuse(attempt, 'is down');
+      this.refuse(attempt, IS_DOWN);
       return;
     }
     const { topicId, partitionIndex } = attempt.replica.partition;
@@ -318,6 +346,7 @@ export class ReplicaRepairs {
     replica.obstacles = [...refusals]
       .sort(([a], [b]) => a - b)
       .map(([id, why]) => `broker ${id} ${why}`);
+    replica.hasAbsentPeer = [...refusals.values()].some((it) => it === IS_DOWN || it === IS_SILENT);
     if (obstacle !== null) replica.obstacles = [obstacle];
     if (repaired.length === 0) return;
     replica.obstacles = [];
@@ -367,6 +396,10 @@ export class ReplicaRepairs {
       'error',
     );
   }
+}
+
+function lacksProducerState(log: Log): boolean {
+  return log.damage.some(({ segment }) => segment.soundness.wasReplayedDamaged);
 }
 
 /** Omits the offsets of a removed file that lie below the log start offset. No reader misses them, and no repair fetches them. */

@@ -228,29 +228,6 @@ describe('a repair', () => {
     expect(log.producers.find(9)?.producerEpoch).toBe(0);
   });
 
-  it.each([
-    ['is recognized as a duplicate after the repair', [1], 0],
-    ['is stored again if no replica has a good copy', [1, 2], 3],
-  ])('the retry of a batch that the producer state has skipped %s', (_, damagedIds, offset) => {
-    const cluster = new DamageCluster(2, { 'odradek.read.trust.ms': '0' });
-    const log = cluster.log(1);
-    const produce = () => {
-      const builder = new RecordBatchBuilder({ producerId: 9, producerEpoch: 0, baseSequence: 0 });
-      builder.append(log.store.wallMs, null, Buffer.alloc(30));
-      const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
-      const { responses } = requestNode(cluster, 1, 'Produce', 9, { acks: 1, topicData });
-      return responses[0]!.partitionResponses[0]!;
-    };
-    produce();
-    cluster.append();
-    cluster.awaitInSync();
-    for (const nodeId of damagedIds) cluster.flipAt(nodeId, 0);
-    reloadProducers(log, log.store.wallMs);
-    expect(produce().errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    cluster.runFor(5000);
-    expect(produce()).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: offset });
-  });
-
   it('a power loss at any step of a repair leaves a log that is repaired afterwards', () => {
     for (let changeCount = 0; ; changeCount += byTier(4, 1)) {
       const cluster = filled(3, SCRUBBING, changeCount + 1);
@@ -276,6 +253,66 @@ describe('a repair', () => {
       expect(changeCount).toBeGreaterThan(8);
       return;
     }
+  });
+});
+
+describe('the retry of a damaged batch that the producer state has skipped', () => {
+  const HELD = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
+  const DUPLICATE = { errorCode: ErrorCode.NONE, baseOffset: 0 };
+  const STORED_AGAIN = { errorCode: ErrorCode.NONE, baseOffset: 3 };
+  const warningsOf = (cluster: DamageCluster) => cluster.node(1).sim.linesWith('stored twice');
+
+  function produce(cluster: DamageCluster) {
+    const builder = new RecordBatchBuilder({ producerId: 9, producerEpoch: 0, baseSequence: 0 });
+    builder.append(cluster.clock.wallMs, null, Buffer.alloc(30));
+    const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
+    const { responses } = requestNode(cluster, 1, 'Produce', 9, { acks: 1, topicData });
+    return responses[0]!.partitionResponses[0]!;
+  }
+
+  function skipped(damagedIds: number[], stoppedIds: number[] = []): DamageCluster {
+    const cluster = new DamageCluster(3, { 'odradek.read.trust.ms': '0' });
+    produce(cluster);
+    cluster.append();
+    cluster.awaitInSync();
+    for (const nodeId of stoppedIds) cluster.stopCleanly(nodeId);
+    for (const nodeId of damagedIds) cluster.flipAt(nodeId, 0);
+    reloadProducers(cluster.log(1), cluster.clock.wallMs);
+    expect(produce(cluster)).toMatchObject(HELD);
+    cluster.runFor(5000);
+    return cluster;
+  }
+
+  it('is a duplicate after the repair', () => {
+    const cluster = skipped([1]);
+    expect(produce(cluster)).toMatchObject(DUPLICATE);
+    expect(warningsOf(cluster)).toEqual([]);
+  });
+
+  it('is stored again, after a warning, if no replica has a good copy', () => {
+    const cluster = skipped([1, 2, 3]);
+    expect(produce(cluster)).toMatchObject(STORED_AGAIN);
+    expect(warningsOf(cluster)).toHaveLength(1);
+  });
+
+  it('waits a minute for a replica that is down', () => {
+    const cluster = skipped([1, 2], [3]);
+    expect(produce(cluster)).toMatchObject(HELD);
+    cluster.runFor(60_000);
+    expect(produce(cluster)).toMatchObject(STORED_AGAIN);
+  });
+
+  it('is still a duplicate if the leader restarts before the repair', () => {
+    const cluster = skipped([1, 2], [3]);
+    // Startup reads only the last segment.
+    cluster.fill(6);
+    cluster.stopCleanly(1);
+    for (const nodeId of [1, 3]) cluster.restart(nodeId);
+    cluster.start().awaitInSync();
+    cluster.electPreferred();
+    cluster.runFor(5000);
+    expect(produce(cluster)).toMatchObject(DUPLICATE);
+    expect(cluster.disk(1).exists(`${DIRECTORY}/skipped-damage`)).toBe(false);
   });
 });
 
