@@ -143,6 +143,7 @@ it.each<[string, object, number]>([
 it.each<[object, number]>([
   [{ partition_id: -1 }, 40402],
   [{ timestamp: 'yesterday' }, 400],
+  [{ timestamp: '2026-02-30T12:00:00Z' }, 400],
   [{ value: { type: 'XML' } }, 400],
   [{ value: { type: 'JSON', subject: 's' } }, 400],
   [{ value: { subject: 's', subject_name_strategy: 'TOPIC_NAME' } }, 400],
