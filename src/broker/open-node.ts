@@ -100,7 +100,7 @@ export function openNode(
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
   const cleanBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
   logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
-  const losses = recallShortLogs(logs.store);
+  const losses = recallShortLogs(logs);
   saveShortLogs(logs.store, losses);
   const previousBrokerEpoch = epochToClaim(cleanBrokerEpoch, losses, logger);
   const metadataDirectory = logs.directories.find(({ path }) => path === storage.metadataLogDir);

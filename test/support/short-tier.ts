@@ -160,6 +160,7 @@ export const ROW_STRIDES: Readonly<Record<string, number>> = {
   'broker/dynamic-configs': 3,
   'broker/quorum/rolled-back-disks': 3,
   'broker/replication/damage/removed-segments': 5,
+  'broker/replication/lost-directories': 5,
   'broker/replication/lost-files': 3,
   'broker/replication/unclean-recovery': 5,
   'cli/produce-csv': 3,

@@ -408,6 +408,7 @@ export class ReplicaManager {
       this.follower.forget(partition);
       if (partition.log !== null) this.logs.deleteLogOfDeletedTopic(partition.log);
       partition.log = null;
+      this.losses.resolve(partition);
     }
   }
 }

@@ -8,6 +8,7 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { parseLines, writeLines } from '../log/checkpoints.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
 import type { LogStore, SuspectedLoss } from '../log/state/log-store.ts';
 
 /** `leaderEpoch` is the partition's when the replica first restarted with the loss. Only the metadata tells it. */
@@ -21,9 +22,10 @@ const SHORT_LOG_FILE = 'short-log-checkpoint';
 
 /** Adds the unresolved losses of earlier runs to those that loading the logs has found, and returns them all. */
 export function recallShortLogs(
-  store: LogStore,
+  logs: LogManager,
   isWanted: (loss: ShortLog) => boolean = () => true,
 ): readonly ShortLog[] {
+  const { store } = logs;
   const lines = new Set<string>();
   forEachFile(store, (path) => {
     const content = store.disk.readFile(path);
@@ -32,7 +34,11 @@ export function recallShortLogs(
     for (const line of stored ?? []) lines.add(line);
   });
   for (const loss of store.suspectedLosses) lines.delete(lineOf(loss));
-  for (const loss of [...lines].map(parseLine).filter(isWanted)) store.suspectedLosses.push(loss);
+  for (const loss of [...lines].map(parseLine).filter(isWanted)) {
+    const hasRecords = (logs.findLog(loss.topic, loss.partition)?.logEndOffset ?? 0) > 0;
+    if (loss.formerEndOffset !== UNKNOWN_END_OFFSET || !hasRecords)
+      store.suspectedLosses.push(loss);
+  }
   return store.suspectedLosses;
 }
 

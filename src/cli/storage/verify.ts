@@ -117,7 +117,7 @@ export function verifyDirectory(path: string): VerificationResult {
   const { manager } = loadLogs(disk, directory, logger);
   // The stored list also names the logs of the broker's other directories.
   const losses = recallShortLogs(
-    manager.store,
+    manager,
     (it) => manager.findLog(it.topic, it.partition) !== undefined,
   );
   epochToClaim(cleanEpoch, losses, logger);
