@@ -346,7 +346,9 @@ class LogLoader {
     const { nextOffset, rest } = this.recover(segment, producers, endOffset, Infinity, () => {});
     const { soundness } = segment;
     // The producer state comes from a later snapshot.
-    soundness.wasReplayedDamaged &&= this.missing.wasSkipped(segment);
+    if (!this.missing.wasSkipped(segment)) soundness.wasReplayedDamaged = false;
+    // The file has been repaired or restored, and those snapshots lack its batches.
+    else if (soundness.damage.length === 0) this.snapshots.removeOutside(-1, segment.baseOffset);
     // The index files of a damaged segment stay, because they may be the only sign that it has lost its end.
     if (soundness.damage.length === 0) segment.replaceIndexFiles();
     // This creates the file of a lost segment.

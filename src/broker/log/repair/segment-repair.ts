@@ -304,6 +304,7 @@ export class SegmentRepair {
     const damaged = log.missing.damageFrom(report.bounds.endOffset).at(-1)?.segment;
     if (wasSkipped || damaged === undefined) reloadProducers(log, log.store.wallMs);
     else damaged.soundness.wasReplayedDamaged = true;
+    log.missing.saveSkipped();
     log.producers.onHighWatermark(log.highWatermark);
     for (const later of log.segments.between(report.bounds.endOffset, Infinity)) {
       if (later.soundness.hasTransactions) later.soundness.isChecked = false;

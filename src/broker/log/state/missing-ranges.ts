@@ -177,10 +177,13 @@ export class MissingRanges {
     const lines = this.segments.all
       .filter(({ soundness }) => soundness.wasReplayedDamaged && soundness.damage.length > 0)
       .map(({ baseOffset }) => String(baseOffset));
-    if (lines.length === 0) {
-      if (this.skipped !== null && this.disk.exists(path)) this.disk.remove(path);
-    } else if (lines.join() !== this.skipped?.join()) writeLines(this.disk, path, lines, true);
-    this.skipped = lines.length === 0 ? null : lines;
+    const skipped = lines.length === 0 ? null : lines;
+    if (skipped?.join() === this.skipped?.join()) return;
+    // The incomplete snapshots must not return after a power loss.
+    this.disk.flushDirectorySync(this.directory);
+    if (skipped !== null) writeLines(this.disk, path, lines, true);
+    else if (this.disk.exists(path)) this.disk.remove(path);
+    this.skipped = skipped;
   }
 
   setNeedsCopy(isNeeded: boolean): void {

@@ -64,6 +64,13 @@ const HOLD_MS = 60_000;
 const HOLD_BACKOFF_MS_MAX = 2000;
 const IS_DOWN = 'is down';
 const IS_SILENT = 'does not respond';
+/** The refusals of a replica that may supply the records soon. */
+const TEMPORARY_REFUSALS = [
+  IS_DOWN,
+  IS_SILENT,
+  'returns NOT_LEADER_OR_FOLLOWER',
+  'returns UNKNOWN_TOPIC_ID',
+];
 const RANGES_NAMED_MAX = 3;
 const SLICES_PER_TICK = 4;
 
@@ -215,8 +222,8 @@ export class ReplicaRepairs {
     if (nowMs < replica.holdUntilMs && !isHopeless) return;
     replica.holdUntilMs = -1;
     logger.warn(
-      `The producer state of ${log.topic}-${log.partition} lacks damaged batches. If this replica leads before their ` +
-        'repair, a batch that a producer retries can be stored twice.',
+      `The producer state of ${log.topic}-${log.partition} was rebuilt without the damaged batches. ` +
+        'If this replica leads before their repair, a batch that a producer retries can be stored twice.',
     );
   }
 
@@ -346,7 +353,7 @@ export class ReplicaRepairs {
     replica.obstacles = [...refusals]
       .sort(([a], [b]) => a - b)
       .map(([id, why]) => `broker ${id} ${why}`);
-    replica.hasAbsentPeer = [...refusals.values()].some((it) => it === IS_DOWN || it === IS_SILENT);
+    replica.hasAbsentPeer = [...refusals.values()].some((it) => TEMPORARY_REFUSALS.includes(it));
     if (obstacle !== null) replica.obstacles = [obstacle];
     if (repaired.length === 0) return;
     replica.obstacles = [];

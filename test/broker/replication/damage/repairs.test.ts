@@ -302,11 +302,13 @@ describe('the retry of a damaged batch that the producer state has skipped', () 
     expect(produce(cluster)).toMatchObject(STORED_AGAIN);
   });
 
-  it('is still a duplicate if the leader restarts before the repair', () => {
+  it.each(['damaged', 'restored'])('is a duplicate after a restart with the %s file', (state) => {
     const cluster = skipped([1, 2], [3]);
     // Startup reads only the last segment.
     cluster.fill(6);
     cluster.stopCleanly(1);
+    expect(cluster.disk(1).exists(`${DIRECTORY}/skipped-damage`)).toBe(true);
+    if (state === 'restored') cluster.flipAt(1, 0);
     for (const nodeId of [1, 3]) cluster.restart(nodeId);
     cluster.start().awaitInSync();
     cluster.electPreferred();
