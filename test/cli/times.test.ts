@@ -12,6 +12,8 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     'Feb 30 2026',
     '1.5',
     'last 5',
+    'Fri Nov 20',
+    'Nov 20 12:00 +0100',
   ])('rejects %s, which `Date` would turn into another day', (text) =>
     expect(() => parse(text, NOW_MS)).toThrow('invalid time'),
   );
@@ -20,6 +22,8 @@ describe.each(Object.entries({ parseDatetime, parseSince }))('%s', (_, parse) =>
     ['2024-02-29T00:00:00Z', Date.UTC(2024, 1, 29)],
     ['2026-02-03T12:30:31.30Z', Date.UTC(2026, 1, 3, 12, 30, 31, 300)],
     ['2/15/30 00:00 +0000', Date.UTC(2030, 1, 15)],
+    ['20Nov26 00:00 +0000', Date.UTC(2026, 10, 20)],
+    ['2001-11-20', Date.UTC(2001, 10, 20)],
     ['31 Jan 2026 23:30 -0500', Date.UTC(2026, 1, 1, 4, 30)],
   ])('accepts %s', (text, timeMs) => expect(parse(text, NOW_MS)).toBe(timeMs));
 });

@@ -11,8 +11,6 @@ export function hasImpossibleDate(text: string): boolean {
   return date !== undefined && new Date(date).getUTCDate() !== Number(date.slice(-2));
 }
 
-/** A year has four digits, or is the last of three parts, as in `11/20/26`. */
-const YEAR = /\d{4}|\w[ ,./-]+\w+[ ,./-]+\d\d(?![\d:])/;
 const LATE_DAY = /(?<!\d)(?:29|30|31)(?!\d)/g;
 const MIDDLE_DAY = 15;
 const DAY_MS = 86_400_000;
@@ -20,8 +18,8 @@ const DATE_LENGTH_MAX = 200;
 
 /** Like `Date.parse`, but returns NaN for a day that does not exist, and for text without a year, such as `1.5`. */
 export function parseAnyDate(text: string): number {
-  if (text.length > DATE_LENGTH_MAX || !YEAR.test(text)) return Number.NaN;
   const timeMs = Date.parse(text);
+  if (text.length > DATE_LENGTH_MAX || !hasYear(text, timeMs)) return Number.NaN;
   for (const { 0: digits, index } of text.matchAll(LATE_DAY)) {
     // Replacing the number shows whether it is the day, and gives a time in the intended month, whatever the zone.
     const date = new Date(`${text.slice(0, index)}${MIDDLE_DAY}${text.slice(index + 2)}`);
@@ -31,4 +29,11 @@ export function parseAnyDate(text: string): number {
     if (date.getUTCDate() !== day) return Number.NaN;
   }
   return timeMs;
+}
+
+/** A year has four digits, or is one of three parts, as in `11/20/26`. V8 puts a date without one into 2001. */
+function hasYear(text: string, timeMs: number): boolean {
+  const isNear2001 = timeMs >= Date.UTC(2000, 11, 31) && timeMs < Date.UTC(2002, 0, 2);
+  if (isNear2001) return /200[012]|\d\/\d+\/0[012]/.test(text);
+  return /\d{4}/.test(text) || (text.match(/\d+|[a-z]{3,}/gi) ?? []).length >= 3;
 }

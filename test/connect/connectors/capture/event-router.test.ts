@@ -27,7 +27,7 @@ it('warns about dropped updates, but not about deletions', () => {
   expect(warnings.map((it) => /dropped (\d+) update/.exec(it)?.[1])).toEqual(['1', '10']);
 });
 
-it('rejects an event whose time is no record timestamp', () => {
+it('rejects an event whose time is not a valid record timestamp', () => {
   const route = eventRouter.create(
     eventRouter.config.parse({ 'table.field.event.timestamp': 'at' }),
   );

@@ -120,7 +120,7 @@ function timestampOf({ schema, value }: Data): number {
     const timeMs = parseAnyDate(value);
     if (!Number.isNaN(timeMs)) return timeMs;
     throw new DataError(
-      `table.field.event.timestamp has the value ${value}, which is no record timestamp`,
+      `table.field.event.timestamp has the value ${value}, which is not a valid record timestamp`,
     );
   }
   throw new DataError('table.field.event.timestamp must name a timestamp column that is not null');
