@@ -122,8 +122,8 @@ async function createInCluster(
       createTopics(client, topics, deadline, true),
     );
     for (const name of Object.keys(topics)) if (!existing.has(name)) created.add(name);
-    const metadata = await client.fetchMetadata(Object.keys(topics), false);
-    return new Map(metadata.topics.map(({ name, partitions }) => [name, partitions.length]));
+    const metadata = await client.fetchMetadata(Object.keys(topics), false).catch(() => null);
+    return new Map(metadata?.topics.map(({ name, partitions }) => [name, partitions.length]));
   } finally {
     await client.close();
   }
