@@ -411,6 +411,18 @@ function exactlyOnce() {
       .toBe(`${count - 1} large-0@${count - 1}`);
   });
 
+  it('does not call commit if a blocked poll has returned records meanwhile', async () => {
+    await using fixture = await startFixture(directory, {
+      'exactly.once.source.support': 'enabled',
+    });
+    const probe = fixture.probe('race');
+    const boundary = { 'transaction.boundary': 'interval', 'transaction.boundary.interval.ms': 50 };
+    await probe.source({ count: 4, mode: 'race', ...boundary });
+    await expect.poll(() => probe.events('record')).toHaveLength(4);
+    await expect.poll(() => probe.events('unwritten')).toContain('0');
+    expect(probe.events('unwritten')).not.toContain('1');
+  });
+
   it('commits no record of an aborted transaction', async () => {
     await using fixture = await startFixture(directory, {
       'exactly.once.source.support': 'enabled',

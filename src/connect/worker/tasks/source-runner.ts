@@ -54,6 +54,8 @@ export class SourceRunner {
   private lastStep: Promise<boolean> = Promise.resolve(false);
   /** The commit for which the next poll waits, or null. */
   private pausingCommit: Promise<void> | null = null;
+  /** Lengthens the pause after one that was too short, so that the plug-in's acknowledgements continue. */
+  private pauseFactor = 1;
   /** When the task last had records. */
   private busyAtMs = nowMs();
 
@@ -185,8 +187,14 @@ export class SourceRunner {
       if (this.hasUnwritten) await this.lastStep;
       if (!this.control.isStopping) committing = this.commit(task);
       // One unavailable partition must not stop the records of the others.
-      await waitAtMost(committing, this.parts.worker.offsetFlushTimeoutMs);
+      const pauseMs = Math.max(1, this.parts.worker.offsetFlushTimeoutMs) * this.pauseFactor;
+      const isInTime = await waitAtMost(committing, pauseMs);
       this.pausingCommit = null;
+      this.pauseFactor = isInTime ? 1 : 2 * this.pauseFactor;
+      if (!isInTime)
+        this.control.log.warn(
+          `the commit takes over ${pauseMs} ms, so the connector may be notified only of a later one`,
+        );
     };
     this.pausingCommit = pause();
     await this.pausingCommit;

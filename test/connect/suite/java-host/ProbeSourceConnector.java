@@ -112,7 +112,10 @@ public final class ProbeSourceConnector extends SourceConnector {
 
   public static final class Reader extends SourceTask {
     private Script script;
-    private int next;
+    private volatile int next;
+    private volatile int committedCount;
+    private volatile int awaitedCount;
+    private volatile Thread poller;
 
     @Override
     public void start(Map<String, String> config) {
@@ -128,6 +131,13 @@ public final class ProbeSourceConnector extends SourceConnector {
       if (script.take("retry-poll")) throw new RetriableException("later");
       List<SchemaAndValue> samples = script.is("json") ? Samples.JSON : script.is("samples") ? Samples.ALL : null;
       int count = samples != null ? samples.size() : Integer.parseInt(script.config().get("count"));
+      if (script.is("race") && next < count) {
+        // Each poll returns one record, once the commit of the previous one has begun.
+        poller = Thread.currentThread();
+        awaitedCount = next;
+        while (committedCount < next) LockSupport.parkNanos(1_000_000);
+        count = next + 1;
+      }
       List<SourceRecord> records = new ArrayList<>();
       for (; next < count; next++) {
         SchemaAndValue data = samples != null ? samples.get(next) : numbered();
@@ -152,11 +162,14 @@ public final class ProbeSourceConnector extends SourceConnector {
     @Override
     public void commitRecord(SourceRecord record, RecordMetadata metadata) {
       script.log("record " + record.key() + " " + metadata);
+      if (++committedCount != awaitedCount) return;
+      while (next == committedCount || poller.getState() == Thread.State.RUNNABLE) LockSupport.parkNanos(1_000_000);
     }
 
     @Override
     public void commit() {
       script.log("commit");
+      if (script.is("race")) script.log("unwritten " + (next - committedCount));
     }
 
     @Override

@@ -1,5 +1,5 @@
 /** Tests what the task runners do for Java plug-ins, with JavaScript plug-ins that use the same interface. */
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { HostedSinkContext } from '../../../../src/connect/data/hosted-plugin.ts';
 import {
@@ -80,22 +80,22 @@ it('lets a busy source acknowledge its messages only while all polled records ar
   expect(new Set(inFlightAtCommits)).toEqual(new Set([0]));
 });
 
-it('continues to poll during a slow commit, which then acknowledges nothing', async () => {
+it('continues to poll during a slow commit, and pauses longer until it can acknowledge', async () => {
   const kafka = await broker({ topics: { out: {} } });
-  kafka.faults.add({ api: 'Produce', topic: 'out', delayMs: 500, times: 1 });
+  kafka.faults.add({ api: 'Produce', topic: 'out', delayMs: 100 });
   const held: boolean[] = [];
   const create = async () => ({
     needsEveryPoll: true,
     acknowledgesOnCommit: true,
-    poll: async () => [sourceRecord('a')],
+    poll: () => setTimeout(5, [sourceRecord('a')]),
     afterCommit: async (holdsRecords: boolean) => void held.push(holdsRecords),
     close: async () => {},
   });
   const plugin = defineSource({ className: 'Queue', create });
-  const settings = { offsetFlushIntervalMs: 10, offsetFlushTimeoutMs: 1 };
+  const settings = { offsetFlushIntervalMs: 10, offsetFlushTimeoutMs: 20 };
   const { start } = await worker(kafka, [plugin], settings);
   start({ 'connector.class': 'Queue' });
-  await expect.poll(() => held, POLL_OPTIONS).toContain(true);
+  await expect.poll(() => held.join(), POLL_OPTIONS).toContain('true,false');
 });
 
 it('lets a source acknowledge its messages while its poll blocks', async () => {
