@@ -36,20 +36,25 @@ function loadNative(): NativeCrc | null {
   }
 }
 
-/** Returns the unsigned CRC-32C of the bytes in [start, end). */
-export function crc32c(buffer: Uint8Array, start: number, end: number): number {
+/** Returns the unsigned CRC-32C of the bytes in [start, end). `previous` is that of the bytes before them. */
+export function crc32c(buffer: Uint8Array, start: number, end: number, previous?: number): number {
   if (end - start >= NATIVE_SIZE_BYTES_MIN) {
     if (native === undefined) {
       seenBytes += end - start;
       if (seenBytes >= NATIVE_AFTER_BYTES) native = loadNative();
     }
-    if (native) return native.crc32c(buffer.subarray(start, end));
+    if (native) return native.crc32c(buffer.subarray(start, end), previous);
   }
-  return crc32cScript(buffer, start, end);
+  return crc32cScript(buffer, start, end, previous);
 }
 
 /** Like `crc32c`, but always uses the JavaScript implementation. */
-export function crc32cScript(buffer: Uint8Array, start: number, end: number): number {
+export function crc32cScript(
+  buffer: Uint8Array,
+  start: number,
+  end: number,
+  previous?: number,
+): number {
   if (script === null) script = loadPackage('crc-32/crc32c.js') as ScriptCrc;
-  return script.buf(buffer.subarray(start, end)) >>> 0;
+  return script.buf(buffer.subarray(start, end), previous) >>> 0;
 }

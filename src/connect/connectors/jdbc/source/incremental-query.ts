@@ -1,6 +1,4 @@
 /** The incrementing and timestamp modes: the query for new rows, and the offset of each row. */
-import { crc32c } from '../../../../base/crc32c.ts';
-import { toBuffer } from '../../../../base/to-buffer.ts';
 import { ConnectError, DataError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
 import { matchesAny } from '../../sql/name-patterns.ts';
@@ -25,15 +23,6 @@ export function checkOffset(offset: Flat): void {
       throw new ConnectError(`The offset's ${key} must be an integer`);
     }
   }
-}
-
-/** Returns a checksum of a row's values, with which an offset tells its row from another one with the same id. */
-export function checksumOf(row: Row): number {
-  const texts = row.map((cell) =>
-    cell instanceof Uint8Array ? toBuffer(cell).toString('hex') : cell?.toString(),
-  );
-  const bytes = Buffer.from(JSON.stringify(texts));
-  return crc32c(bytes, 0, bytes.length);
 }
 
 export function timestampOffset(instant: SecondsAndMicros): Flat {

@@ -13,11 +13,11 @@ import { type Connection, redacted } from '../databases/connection.ts';
 import type { Cursor, Database, Row } from '../databases/database.ts';
 import {
   checkOffset,
-  checksumOf,
   findOffsetColumns,
   IncrementalQuery,
   timestampOffset,
 } from './incremental-query.ts';
+import { checksumOf } from './row-checksum.ts';
 import { mapRows, type RowMapping, readInstant } from './row-mapping.ts';
 import { queryOf, type SourceConfig } from './source-config.ts';
 import { customQuerySource, type QuerySource, TableSelection } from './tables.ts';
@@ -39,7 +39,7 @@ type Scan = {
   readonly state: QuerySourceState;
   readonly cursor: Cursor;
   readonly offsetOf: (row: Row) => Flat | null;
-  /** The last fetched row. It is held back, because its offset can depend on the row that follows. */
+  /** In the timestamp mode, the last fetched row is held back, because its offset depends on the row that follows. */
   held: readonly Row[];
 };
 
@@ -234,11 +234,11 @@ export class JdbcSourceTask implements SourceTask {
     const isLast = fetched.length === 0;
     const rows = [...scan.held, ...fetched];
     const offsets = rows.map(scan.offsetOf);
-    scan.held = isLast ? [] : rows.splice(-1);
+    const isUnique = this.config.mode !== 'timestamp';
+    scan.held = isLast || isUnique ? [] : rows.splice(-1);
 
     const { topic, partitions } = state.feed;
     const { schema, toStruct } = state.mapping!;
-    const isUnique = this.config.mode !== 'timestamp';
     let { offset } = state;
     const records = rows.map((row, index): SourceRecord => {
       // Several rows can share a timestamp. Only the last of them may store it, or a restart would skip the others.
