@@ -26,7 +26,7 @@ export function findTransactionObstacle(
     const isOwn = startOffset >= log.loadedEndOffset && segment === segments.active;
     if (!soundness.isChecked && !isOwn)
       return { kind: 'pending', readId: log.requestCheck(segment, false) };
-    if (soundness.mayHideMarker(startOffset, endOffset)) return damagedRead(log);
+    if (soundness.mayHideAbort(startOffset, endOffset)) return damagedRead(log);
     if (txnIndex.collect(startOffset, endOffset, found) || isDecidedBy(log, i, endOffset)) break;
   }
   return null;

@@ -49,12 +49,15 @@ export class SegmentSoundness {
     this.undecidedOffsets = undecidedOffsets;
   }
 
-  /** Returns whether damage may have held the marker of a transaction that has records in [startOffset, endOffset). */
-  mayHideMarker(startOffset: number, endOffset: number): boolean {
+  /**
+   * Returns whether the transaction index may lack an abort of records in [startOffset, endOffset). The damage may have held
+   * its marker, or those very records, which the tail cache can still serve.
+   */
+  mayHideAbort(startOffset: number, endOffset: number): boolean {
     return this.holes.some(
       (it, i) =>
         it.endOffset > Math.max(it.startOffset, startOffset) &&
-        (this.undecidedOffsets?.[i] ?? -1) < endOffset,
+        Math.min(it.startOffset, this.undecidedOffsets?.[i] ?? -1) < endOffset,
     );
   }
 

@@ -121,6 +121,17 @@ describe('a repair', () => {
     expect(cluster.fetchFrom(1, 0, 1).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
   });
 
+  it('an aborted batch that is damaged on disk is not shown from memory to a read_committed consumer', () => {
+    const cluster = new DamageCluster(1);
+    cluster.append(7);
+    cluster.end(7, false);
+    cluster.awaitInSync();
+    const log = cluster.log(1);
+    flipBits(cluster.disk(1), log.segments.active.file.path, 70, 1);
+    verifySegmentSync(log, log.segments.active);
+    expect(cluster.consume(1, true)).toEqual({ values: new Map(), failed: [0, 1] });
+  });
+
   it("a later segment's wrong transaction index hides no committed record", () => {
     const cluster = new DamageCluster(1);
     for (const isCommit of [true, false]) {
