@@ -20,6 +20,8 @@ const CONSEQUENCES: Partial<Record<Ending, string>> = {
   abortInDoubt:
     'Its outcome cannot be proved, so these records were possibly committed. ' +
     'Read them with odradek dump-log, and produce them again if they were',
+  commitUnconfirmed:
+    'The coordinator has recorded the commit, but no receipt. After a power loss, its last records may be missing',
   commitPartial:
     'Its later records in this partition were lost too, so consumers get only a part of it',
 };
@@ -53,7 +55,7 @@ export class LostMarkers {
       log.hasPeers &&
       log.segments.between(firstOffset, Infinity).some((it) => it.soundness.damage.length > 0);
     if (awaitsRepair && ending in CONSEQUENCES) return;
-    const isCommit = ending === 'commit' || ending === 'commitPartial';
+    const isCommit = ending !== 'abort' && ending !== 'abortInDoubt';
     const markerOffset = log.logEndOffset;
     // Higher epochs would fence the coordinator's later markers.
     const coordinatorEpoch = Math.max(entry.coordinatorEpoch, 0);

@@ -26,6 +26,7 @@ import {
   type TransactionHard,
   type TransactionMetadata,
   type TransactionRecord,
+  TransactionStatus,
 } from '../../core/transaction/transaction-hard.ts';
 import {
   decodeTransactionRecord,
@@ -100,6 +101,8 @@ export class TransactionCore
     if (expired) this.receipts.forget(expired.producerId);
     replay(this.hard, record);
     for (const receipt of record.receipts ?? []) this.receipts.add(receipt);
+    if (record.value?.status === TransactionStatus.COMPLETE_COMMIT && !record.receipts?.length)
+      this.receipts.unconfirmed.add(record.value);
   }
 
   revertSoftState(records: readonly TransactionRecord[], nowMs: number): boolean {

@@ -35,6 +35,8 @@ type Generation = Map<number, Map<string, MarkerReceipt>>;
 
 /** The latest receipt of each producer and partition. A missing receipt proves nothing. */
 export class MarkerReceipts {
+  /** The `TransactionMetadata` of the CompleteCommit records that have no receipts, such as Apache Kafka's. */
+  readonly unconfirmed: WeakSet<object> = new WeakSet();
   private newer: Generation = new Map();
   private older: Generation | null = null;
   private newerCount = 0;

@@ -44,7 +44,7 @@ export function lookUpProducers(
   const facts = new Map<number, CoordinatorFacts>();
   for (const [position, subject] of subjects.entries()) {
     const id = ids.get(subject.producerId);
-    const latest = id === undefined ? null : latestOf(id, metadataById.get(id)!, subject);
+    const latest = id === undefined ? null : latestOf(id, metadataById.get(id)!, subject, receipts);
     const receipt = receipts.find(subject) ?? null;
     if (latest !== null || receipt !== null) facts.set(position, { latest, receipt });
   }
@@ -55,12 +55,13 @@ function latestOf(
   transactionalId: string,
   metadata: TransactionMetadata,
   { topic, partitionIndex }: LookupSubject,
+  { unconfirmed }: MarkerReceipts,
 ): CoordinatedTransaction {
   return {
     transactionalId,
     status: metadata.status,
     producerEpoch: metadata.producerEpoch,
-    hasPartition: hasPartition(metadata, topic, partitionIndex),
+    hasPartition: hasPartition(metadata, topic, partitionIndex) || unconfirmed.has(metadata),
     bumpsEpoch: metadata.clientTransactionVersion >= TransactionVersion.EPOCH_BUMP,
     updatedAtMs: metadata.lastUpdateTimestampMs,
   };

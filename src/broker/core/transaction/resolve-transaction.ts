@@ -21,6 +21,7 @@ export type CoordinatedTransaction = {
   readonly transactionalId: string;
   readonly status: TransactionStatus;
   readonly producerEpoch: number;
+  /** A completion lists no partitions. One without receipts may have skipped any of them, and so counts as having all. */
   readonly hasPartition: boolean;
   /** Whether the end of the transaction bumps the epoch (transaction version 2), or null if that is unknown. */
   readonly bumpsEpoch: boolean | null;
@@ -44,6 +45,8 @@ export type Resolution =
   | 'commit'
   | 'commitPartial'
   | 'abort'
+  /** The epoch identifies the commit, but no receipt tells whether the log has all its records. */
+  | 'commitUnconfirmed'
   /** The transaction has ended, and may have been committed. */
   | 'abortInDoubt';
 
@@ -65,6 +68,9 @@ export function resolveTransaction(open: OpenTransaction, facts: CoordinatorFact
     case TransactionStatus.PREPARE_ABORT:
     case TransactionStatus.PREPARE_EPOCH_FENCE:
       return isUnbumped || bumps === 1 ? 'awaitAbort' : 'abortInDoubt';
+    // Apache Kafka 4.3 and 4.4 take a leaderless partition for a deleted one, and skip its marker.
+    case TransactionStatus.COMPLETE_COMMIT:
+      return bumps === 1 && latest.bumpsEpoch === true ? 'commitUnconfirmed' : 'abortInDoubt';
     default:
       return 'abortInDoubt';
   }

@@ -356,6 +356,30 @@ it.each(['continues', 'restarts'])(
   },
 );
 
+it('a commit that was completed without its markers, as by Apache Kafka at shutdown, is kept', () => {
+  const bench = new Bench(2, REMOTE);
+  bench.write('a');
+  // A leader that acknowledges the marker without a receipt, and then lacks it, leaves the same logs.
+  onTestFinished(
+    replace<'send', PeerTransactionChannel['send']>(
+      PeerTransactionChannel.prototype,
+      'send',
+      (send) =>
+        function (this: PeerTransactionChannel, api, request, tag) {
+          const plain = 'markers' in request ? { ...request, extension: undefined } : request;
+          return send.call(this, api, plain, tag);
+        },
+    ),
+  );
+  bench.end(true);
+  bench.cluster.runFor(1000);
+  bench.crash(3);
+  bench.crash(2, { t: 1 });
+  bench.start(2, 3);
+  expect(bench.read()).toEqual(['a']);
+  expect(bench.doubts()).toEqual([expect.stringMatching('has committed .* no receipt')]);
+});
+
 it('a rolled-back coordinator completes a transaction that its partition has left behind', () => {
   const bench = new Bench(2, REMOTE);
   bench.transact('a', true);
