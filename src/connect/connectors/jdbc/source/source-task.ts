@@ -39,7 +39,7 @@ type Scan = {
   readonly state: QuerySourceState;
   readonly cursor: Cursor;
   readonly offsetOf: (row: Row) => Flat | null;
-  /** In the timestamp mode, the last fetched row is held back, because its offset depends on the row that follows. */
+  /** The last fetched row. Its offset can depend on the next row, and the query must end before its last record. */
   held: readonly Row[];
 };
 
@@ -234,11 +234,11 @@ export class JdbcSourceTask implements SourceTask {
     const isLast = fetched.length === 0;
     const rows = [...scan.held, ...fetched];
     const offsets = rows.map(scan.offsetOf);
-    const isUnique = this.config.mode !== 'timestamp';
-    scan.held = isLast || isUnique ? [] : rows.splice(-1);
+    scan.held = isLast ? [] : rows.splice(-1);
 
     const { topic, partitions } = state.feed;
     const { schema, toStruct } = state.mapping!;
+    const isUnique = this.config.mode !== 'timestamp';
     let { offset } = state;
     const records = rows.map((row, index): SourceRecord => {
       // Several rows can share a timestamp. Only the last of them may store it, or a restart would skip the others.
