@@ -33,7 +33,7 @@ export class LossReports {
   private checkAtMs = 0;
   /** The replicas that were lost with their log directory, until they lead or have caught up. */
   private readonly recreated: WeakSet<Partition> = new WeakSet();
-  /** Those of them that have not reported their loss. */
+  /** The recreated replicas that have not reported their loss. */
   private readonly unreported: Set<Partition> = new Set();
   /** The losses that are neither reported nor repaired. */
   private readonly suspicions: Map<Partition, Required<ShortLog>> = new Map();
