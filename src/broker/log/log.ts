@@ -251,6 +251,12 @@ export class Log extends LogState {
     return obstacle;
   }
 
+  /** Returns where damage begins within a read, if it does. Only a read from the tail cache can pass damage. */
+  findDamageAfter(startOffset: number, endOffset: number): number | undefined {
+    const offsets = this.damage.map(({ range }) => range.startOffset);
+    return offsets.find((it) => startOffset < it && it < endOffset);
+  }
+
   /**
    * Returns the aborted transactions that overlap the range. Returns null if an index could not be read; the caller
    * must then not treat the records as committed.

@@ -243,7 +243,11 @@ function readRecords(
     return withoutRecords(plan, item.asked, partition);
   }
   if (read.kind === 'outOfRange') return failedPartition(index, ErrorCode.OFFSET_OUT_OF_RANGE);
-  if (read.kind === 'failed') return failedPartition(index, read.errorCode);
+  if (read.kind === 'failed') {
+    const soundEnd = needsAborted ? log.findDamageAfter(fetchOffset, found.nextOffset) : undefined;
+    if (soundEnd === undefined) return failedPartition(index, read.errorCode);
+    return readRecords(plan, item, partition, log, soundEnd, sizeBytesMax, result);
+  }
   const hasMore = read.nextOffset < endOffset;
   if (hasMore) result.isAtEnd = false;
   result.readableBytes += hasMore ? Math.max(read.sizeBytes, sizeBytesMax) : read.sizeBytes;

@@ -262,7 +262,10 @@ function readLocal(
   const { chunks, sizeBytes, nextOffset } = read;
   const needsAborted = request.isReadCommitted && sizeBytes > 0;
   const obstacle = needsAborted ? log.findTransactionObstacle(offset, nextOffset) : null;
-  if (obstacle !== null) return obstacle;
+  if (obstacle !== null) {
+    const soundEnd = log.findDamageAfter(offset, nextOffset);
+    return soundEnd === undefined ? obstacle : readLocal(log, { ...request, endOffset: soundEnd });
+  }
   const aborted = needsAborted ? log.findAbortedTransactions(offset, nextOffset) : [];
   if (aborted === null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };

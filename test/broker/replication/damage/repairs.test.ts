@@ -132,6 +132,22 @@ describe('a repair', () => {
     expect(cluster.consume(1, true)).toEqual({ values: new Map(), failed: [0, 1] });
   });
 
+  it('a read_committed consumer gets the cached records before a damaged batch', () => {
+    const cluster = new DamageCluster(1);
+    cluster.append(7);
+    cluster.end(7, true);
+    cluster.awaitInSync();
+    const log = cluster.log(1);
+    const { active } = log.segments;
+    const soundBytes = active.sizeBytes;
+    cluster.append(7);
+    cluster.end(7, false);
+    cluster.awaitInSync();
+    flipBits(cluster.disk(1), active.file.path, soundBytes + 70, 1);
+    verifySegmentSync(log, active);
+    expect(cluster.consume(1, true)).toEqual({ values: cluster.expected(true), failed: [3, 4] });
+  });
+
   it("a later segment's wrong transaction index hides no committed record", () => {
     const cluster = new DamageCluster(1);
     for (const isCommit of [true, false]) {
