@@ -250,6 +250,31 @@ it("decodes keys and values with Kafka's serdes, and hints at them", async () =>
   );
 });
 
+it('matches --key with the key that a serde has decoded', async () => {
+  const odradek = (...words: string[]) => runCommand([...words, '-b', broker.bootstrapServers]);
+  await odradek('produce', 'counts', '-e', 'hex', '-k', '0000002a', '61');
+  await odradek('produce', 'counts', '-e', 'hex', '-k', '0000002b', '62');
+  const { stdout } = await odradek('consume', 'counts', '-x', '--key-serde', 'int32', '-k', '42');
+  expect(stdout.toString()).toBe('a\n');
+});
+
+it.each([
+  ['string', ['"bob"', '"eve"'], ['bob', '"bob"']],
+  [order, ['{"id":9007199254740993}', '{"id":9007199254740992}'], ['{ "id": 9007199254740993 }']],
+])('matches --key with the key that a schema has decoded: %j', async (schema, keys, spellings) => {
+  const options = ['--schema', '--registry', registry.url, '-b', broker.bootstrapServers];
+  writeFileSync(file, JSON.stringify(schema));
+  await run('register', 'users-key', file);
+  writeFileSync(file, '"int"');
+  await run('register', 'users-value', file);
+  for (const [at, key] of keys.entries())
+    await runCommand(['produce', 'users', String(at), '-k', key, ...options]);
+  for (const key of spellings) {
+    const { stdout } = await runCommand(['consume', 'users', '-x', '-k', key, ...options]);
+    expect(stdout.toString()).toBe('0\n');
+  }
+});
+
 it('prints an unknown token of --format, with a warning', async () => {
   await runCommand(['produce', 'plain', 'a', 'b', '-b', broker.bootstrapServers]);
   const { stdout, stderr } = await runCommand([

@@ -31,8 +31,8 @@ export type ConsumePlan = {
   /** Stops when no record has arrived for this long. */
   readonly idleMsMax: number;
   readonly isCommittedOnly: boolean;
-  /** Prints only the records with this key, or all records if it is null. */
-  readonly key: Buffer | null;
+  /** Selects the records to print, after `prepare`. The default is all records. */
+  readonly isWanted?: (record: FetchedRecord) => boolean;
   /** Loads what `print` needs for these records, such as their schemas. */
   readonly prepare?: (records: readonly FetchedRecord[]) => Promise<void>;
   readonly print: RecordPrinter;
@@ -309,7 +309,7 @@ class ConsumeLoop {
   }
 
   private async print(records: readonly FetchedRecord[]): Promise<void> {
-    const { key, print, maxRecords, endsAtEnd, group } = this.plan;
+    const { isWanted, print, maxRecords, endsAtEnd, group } = this.plan;
     await this.plan.prepare?.(records);
     let text = '';
     const reached: Position[] = [];
@@ -325,7 +325,7 @@ class ConsumeLoop {
       }
       if (offset >= endOffset) continue;
       current.nextOffset = offset + 1;
-      if (key !== null && record.key?.equals(key) !== true) continue;
+      if (isWanted?.(record) === false) continue;
       this.recordCount++;
       text += print(record);
     }

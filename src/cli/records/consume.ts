@@ -9,8 +9,8 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { parseTopics } from '../topics/topic-selection.ts';
 import { consume } from './consume-loop.ts';
 import { parseStart, type StartOptions } from './consume-start.ts';
+import { type KeyDecoder, keyFilter } from './key-filter.ts';
 import { type PrintOptions, type RecordPrinter, recordPrinter } from './record-printer.ts';
-import { decodeText } from './record-text.ts';
 import { decodingHinter, serdeDecoder } from './serde-records.ts';
 
 export type ConsumeOptions = PrintOptions &
@@ -46,6 +46,7 @@ export async function consumeRecords(
       '--partition cannot be combined with --group: the group assigns the partitions',
     );
   }
+  const { decodeKey, ...printer } = await consumedPrinter(options);
   await consume(client, {
     topics: parseTopics(topics),
     waitsForTopics: false,
@@ -56,8 +57,8 @@ export async function consumeRecords(
     maxRecords: options.maxRecords ?? Infinity,
     idleMsMax: Infinity,
     isCommittedOnly: options.readCommitted === true,
-    key: typeof key === 'string' ? decodeText(key, encoding) : null,
-    ...(await consumedPrinter(options)),
+    ...(typeof key === 'string' && { isWanted: keyFilter(key, encoding, decodeKey) }),
+    ...printer,
   });
 }
 
@@ -65,6 +66,8 @@ export async function consumeRecords(
 export type ConsumedPrinter = {
   readonly prepare?: (records: readonly FetchedRecord[]) => Promise<void>;
   readonly print: RecordPrinter;
+  /** Returns a key as `print` shows it, if an option decodes keys. */
+  readonly decodeKey?: KeyDecoder | undefined;
 };
 
 export async function consumedPrinter(options: ConsumeOptions): Promise<ConsumedPrinter> {
@@ -77,19 +80,25 @@ export async function consumedPrinter(options: ConsumeOptions): Promise<Consumed
     const printDecoded = print;
     print = (record) => printDecoded(decode(record));
   };
-  if (keySerde !== undefined) decodeFirst(serdeDecoder('key', keySerde));
+  let decodeKey: KeyDecoder | undefined;
+  if (keySerde !== undefined) {
+    const decode = serdeDecoder('key', keySerde);
+    decodeFirst(decode);
+    decodeKey = (record) => decode(record).key;
+  }
   if (valueSerde !== undefined) decodeFirst(serdeDecoder('value', valueSerde));
   else if (schema !== true && encoding === 'utf8') decodeFirst(decodingHinter());
-  if (schema !== true) return { print };
+  if (schema !== true) return { print, decodeKey };
   const { SchemaRecords } = await import('./schema-records.ts');
   const parts = (['key', 'value'] as const).filter((part) => options[`${part}Serde`] === undefined);
   const schemas = new SchemaRecords(options, viewOf(options), parts);
   decodeFirst((record) => schemas.decode(record));
+  decodeKey ??= (record) => schemas.decodePart(record, 'key');
   if ((options.view ?? options.logicalTypes) === undefined) {
     const hint = 'add --view natural to print decimals, dates and times as people write them';
     decodeFirst(decodingHinter((record) => (schemas.hasLogicalValue(record) ? hint : null)));
   }
-  return { prepare: (records) => schemas.load(records), print };
+  return { prepare: (records) => schemas.load(records), print, decodeKey };
 }
 
 function checkDecodingOptions(options: ConsumeOptions): void {

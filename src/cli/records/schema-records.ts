@@ -73,7 +73,7 @@ export class SchemaRecords {
     return this.types.get(name);
   }
 
-  private decodePart(record: FetchedRecord, part: RecordPart): Buffer | null {
+  decodePart(record: FetchedRecord, part: RecordPart): Buffer | null {
     const bytes = record[part];
     if (bytes === null || !this.parts.includes(part)) return bytes;
     const framed = framedPart(record, part);

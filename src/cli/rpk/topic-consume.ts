@@ -82,7 +82,6 @@ export async function consumeAsRpk(words: readonly string[]): Promise<void> {
     maxRecords: num === 0 ? Infinity : num,
     idleMsMax: Infinity,
     isCommittedOnly: options['readCommitted'] === true,
-    key: null,
     print: options['format'] === 'json' ? jsonPrinter(options) : textPrinter(options['format']),
   };
   await useSuggestingClient(options, async (client) => {

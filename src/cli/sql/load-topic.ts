@@ -54,7 +54,6 @@ export async function loadTopic(
     maxRecords: Infinity,
     idleMsMax: Infinity,
     isCommittedOnly,
-    key: null,
     sliceRecords: SLICE_RECORDS,
     prepare: async (records) => schemas?.load(records),
     print(record) {

@@ -111,7 +111,6 @@ function readPlan(options: ToolOptions): ConsumePlan {
     maxRecords: maxMessages < 0 ? Infinity : maxMessages,
     idleMsMax: timeoutMs < 0 ? Infinity : timeoutMs,
     isCommittedOnly: isolation === 'read_committed',
-    key: null,
     print: newPrinter(options),
   };
 }
