@@ -30,6 +30,13 @@ it('reads the euro sign and the quotes of a file that Windows has saved as ANSI'
   expect(read(bytes)).toMatchObject({ a: { records: [{ value: '“café” 5 €' }] } });
 });
 
+it('keeps each value of a repeated header, and accepts a field that is repeated unchanged', () => {
+  const record = '{ "value": "x", "value": "x", "headers": { "h": "1", "h": ["2", null] } }';
+  expect(read(`{ "a": { "records": [${record}] } }`)).toMatchObject({
+    a: { records: [{ value: 'x', headers: { h: ['1', '2', null] } }] },
+  });
+});
+
 it('keeps every digit of a config', () => {
   const { orders } = read('{ "orders": { "config": { "retention.ms": 9223372036854775807 } } }');
   expect(orders!.config).toEqual({ 'retention.ms': '9223372036854775807' });
@@ -45,6 +52,10 @@ it.each([
   ['{ "a": { "replicationFactor": 65537 } }', 'replicationFactor must be an integer from 1'],
   ['[{ "name": "orders" }]', 'expected an object of topics'],
   ['{ "a": {}, "a": {} }', 'topic a is listed twice'],
+  ['{ "a": { "records": [{ "value": "x" }], "records": [] } }', 'field records occurs more'],
+  ['{ "a": { "records": [{ "value": "x", "value": "y" }] } }', 'field value occurs more'],
+  ['{ "a": { "records": [{ "value": "\\ud800" }] } }', 'value has a lone surrogate'],
+  ['{ "a": { "records": [{ "value": "", "headers": { "h": "\\udc00" } }] } }', 'lone surrogate'],
   ['{ "a": 3 }', 'topic a must be an object'],
   ['{ "a": { "partition": 3 } }', 'partition'],
   ['{ "a": { "config": { "cleanup.policy": ["compact"] } } }', 'topic a: cleanup.policy must be'],

@@ -280,7 +280,9 @@ function lineParser(options: ProduceOptions): LineParser {
   return (line) => {
     const end = line.indexOf(separator);
     if (end < 0)
-      throw new UserError(`no key separator in ${line.toString('utf8', 0, SHOWN_BYTES)}`);
+      throw new UserError(
+        `no key separator in ${line.toString('utf8', 0, SHOWN_BYTES) || 'an empty line'}`,
+      );
     const key = decodeBytes(line.subarray(0, end), options.encoding);
     const value = toValue(line.subarray(end + separator.length));
     return { ...common, key, value, timestampMs: now() };

@@ -7,6 +7,7 @@ import { isObject } from '../../base/json/is-object.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { excerpt } from '../../base/text/excerpt.ts';
 import { hasImpossibleDate } from '../../base/text/iso-instant.ts';
+import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
@@ -98,7 +99,11 @@ function readFields(json: string): Map<string, string> {
  */
 function bytesOf(json: string, encoding: Encoding): Buffer | null {
   if (json === 'null') return null;
-  return json.startsWith('"') ? decodeText(JSON.parse(json), encoding) : Buffer.from(json);
+  if (!json.startsWith('"')) return Buffer.from(json);
+  const text: string = JSON.parse(json);
+  if (hasLoneSurrogate(text))
+    throw new UserError(`${excerpt(json)} has a lone surrogate, which UTF-8 cannot represent`);
+  return decodeText(text, encoding);
 }
 
 /**

@@ -7,6 +7,7 @@ import { JsonText, parseExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
 import { parseJson, printJson } from '../../base/json/lossless-json.ts';
+import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
 import type { NewRecord } from '../topics/record-types.ts';
 import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
@@ -23,9 +24,21 @@ function memberTexts(json: string): Map<string, string> {
   return new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
 }
 
+/** Like `memberTexts`, but refuses a repeated name whose earlier value would be lost. */
+function fieldTexts(json: string): Map<string, string> {
+  const texts = new Map<string, string>();
+  for (const { name, text } of jsonMembers(json)) {
+    const earlier = texts.get(name);
+    if (earlier !== undefined && compactJson(earlier) !== compactJson(text))
+      throw new TypeError(`field ${name} occurs more than once`);
+    texts.set(name, text);
+  }
+  return texts;
+}
+
 /** Replaces the parts of a topic whose digits matter with their source text. `json` is the topic's source text. */
 export function topicFromJson(topic: TestTopic, json: string): TestTopic {
-  const texts = memberTexts(json);
+  const texts = fieldTexts(json);
   const exact = { ...topic };
   const { records, config } = topic;
   if (isObject(config)) {
@@ -59,18 +72,29 @@ export function recordFromJson(record: unknown, json: string): NewRecord {
   const given = record as Fields;
   const { keyBase64: _key, valueBase64: _value, ...rest } = given;
   const { keySchemaId: _keyId, valueSchemaId: _valueId, ...fields } = rest;
-  const texts = memberTexts(json);
+  const texts = fieldTexts(json);
   fields['key'] = partOf(given, 'key', texts.get('key'));
   fields['value'] = partOf(given, 'value', texts.get('value'));
-  const { headers } = given;
-  if (isObject(headers)) {
-    const entries = Object.entries(headers).map(([name, value]) => {
-      const convert = (one: unknown): unknown => bytesIn(one, `header ${name}`) ?? one;
-      return [name, Array.isArray(value) ? value.map(convert) : convert(value)];
-    });
-    fields['headers'] = Object.fromEntries(entries);
-  }
+  if (isObject(given['headers'])) fields['headers'] = headersFromJson(texts.get('headers')!);
   return fields as NewRecord;
+}
+
+/** A header has several values if it is given as an array, or if its name is repeated. */
+function headersFromJson(json: string): Fields {
+  const headers = new Map<string, unknown[]>();
+  for (const { name, text } of jsonMembers(json)) {
+    const values = headers.get(name) ?? [];
+    const what = `header ${name}`;
+    for (const one of [JSON.parse(text)].flat())
+      values.push(bytesIn(one, what) ?? encodable(one, what));
+    headers.set(name, values);
+  }
+  return Object.fromEntries(headers);
+}
+
+function encodable(data: unknown, what: string): unknown {
+  if (typeof data !== 'string' || !hasLoneSurrogate(data)) return data;
+  throw new TypeError(`${what} has a lone surrogate, which UTF-8 cannot represent`);
 }
 
 /** Returns a record as JSON text. */
@@ -105,7 +129,7 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
     }
   }
   if (json === undefined) return record[`${part}Base64`];
-  if (data === null || typeof data === 'string') return data;
+  if (data === null || typeof data === 'string') return encodable(data, part);
   return new JsonText(printJson(parseJson(json)));
 }
 

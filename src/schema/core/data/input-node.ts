@@ -5,6 +5,7 @@
 import { significantDigits } from '../../../base/json/exact-json.ts';
 import { JsonNumber } from '../../../base/json/lossless-json.ts';
 import { excerpt } from '../../../base/text/excerpt.ts';
+import { hasLoneSurrogate } from '../../../base/text/lone-surrogate.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 
 export type InputNode = InputScalar | readonly unknown[] | InputObject;
@@ -14,7 +15,6 @@ export type InputObject = ReadonlyMap<string, unknown>;
 /** The number of significant digits that every double keeps. */
 const DOUBLE_DIGITS = 15;
 const SHOWN_CHARS_MAX = 60;
-const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** A number that came from a JavaScript `number`, and not from text or a `bigint`. */
 class Double extends JsonNumber {}
@@ -59,7 +59,7 @@ export function checkExact(node: InputNode, path: string): void {
 
 /** Returns the text, or throws if UTF-8 cannot represent it. */
 export function wellFormed(text: string, path: string): string {
-  if (!LONE_SURROGATE.test(text)) return text;
+  if (!hasLoneSurrogate(text)) return text;
   throw unexpected('a string without lone surrogates', text, path);
 }
 
