@@ -1,5 +1,5 @@
 /** Parses a v3 produce record, whose key and value each declare their own format. */
-import { parseAnyDate } from '../../base/text/iso-instant.ts';
+import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 import type { ProducerRecord, SentRecord } from '../../client/producer/producer-types.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import {
@@ -72,7 +72,7 @@ export function reportOf(
 
 function readTimestamp(text: string | null): number {
   if (text === null) return wallMs();
-  const timestampMs = ISO_TIME.test(text) ? parseAnyDate(text) : Number.NaN;
+  const timestampMs = ISO_TIME.test(text) ? parseIsoInstant(text) : Number.NaN;
   if (Number.isFinite(timestampMs)) return timestampMs;
   throw badRequest(
     `timestamp=${text.slice(0, 100)} is not valid: expected a time such as 2021-02-05T19:14:42Z`,

@@ -1,5 +1,5 @@
 /** Confluent's storage partitioners, which choose the directory of a record below its topic's. */
-import { parseAnyDate } from '../../../base/text/iso-instant.ts';
+import { parseIsoInstant } from '../../../base/text/iso-instant.ts';
 import { invalidValue } from '../../data/config.ts';
 import { fieldIndex, isMap, Struct, typeNameOf, type Value } from '../../data/data.ts';
 import { ConnectConfigError, DataError } from '../../data/errors.ts';
@@ -125,7 +125,7 @@ function timeOf(value: Value): number | null {
   if (number !== null) return Number(castNumber(number, 'int64'));
   const [, date, time = '00:00', offset = 'Z'] =
     (typeof value === 'string' && ISO_TIME.exec(value)) || [];
-  return date === undefined ? null : parseAnyDate(`${date}T${time}${offset}`);
+  return date === undefined ? null : parseIsoInstant(`${date}T${time}${offset}`);
 }
 
 function invalid(key: string, value: string, reason: string): ConnectConfigError {

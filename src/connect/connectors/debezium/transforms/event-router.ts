@@ -1,5 +1,5 @@
 /** Debezium's outbox `EventRouter`: turns a row that was inserted into an outbox table into the event that it describes. */
-import { parseAnyDate } from '../../../../base/text/iso-instant.ts';
+import { hasImpossibleDate } from '../../../../base/text/iso-instant.ts';
 import { JavaRegex, JavaRegexError } from '../../../../base/text/java-regex/java-regex.ts';
 import { type ConfigOf, defineConfig, setting, tuning, unsupported } from '../../../data/config.ts';
 import { type Data, fieldIndex, NULL_DATA, Struct } from '../../../data/data.ts';
@@ -117,8 +117,8 @@ function timestampOf({ schema, value }: Data): number {
   if (value instanceof Date) return value.getTime();
   if (typeof value === 'bigint' && divisor !== undefined) return Number(value / divisor);
   if (typeof value === 'string' && schema?.name === 'io.debezium.time.ZonedTimestamp') {
-    const timeMs = parseAnyDate(value);
-    if (!Number.isNaN(timeMs)) return timeMs;
+    const timeMs = Date.parse(value);
+    if (!Number.isNaN(timeMs) && !hasImpossibleDate(value)) return timeMs;
     throw new DataError(
       `table.field.event.timestamp has the value ${value}, which is not a valid record timestamp`,
     );
