@@ -1,7 +1,7 @@
 /**
  * Tests Avro, JSON Schema and Protobuf records against a real registry, with the examples of Confluent's API reference.
  */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { decodeEmbedded } from '../../src/rest/embedded-format.ts';
 import type { SchemaFormat, SchemaPort } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
@@ -18,9 +18,11 @@ const SCHEMAS: { readonly [format in SchemaFormat]: string } = {
 
 let proxy: RestProxy;
 let root = '';
+const warnings: string[] = [];
 
 beforeAll(async () => {
-  proxy = await RestProxy.start({}, (url) => new RegistrySchemas({ url }));
+  const warn = (message: string) => warnings.push(message);
+  proxy = await RestProxy.start({}, (url) => new RegistrySchemas({ url, warn }));
   root = `/v3/clusters/${(await proxy.cluster()).clusterId}/topics`;
 });
 afterAll(() => proxy.stop());
@@ -179,4 +181,32 @@ it('refuses the text of an Avro decimal if its bytes exceed the precision', asyn
   }
   // These are the bytes of 123.45.
   expect((await send('09')).status).toBe(200);
+});
+
+describe('an Avro decimal whose bytes also spell a number', () => {
+  const decimal = { type: 'bytes', logicalType: 'decimal', precision: 18, scale: 2 };
+  const send = (topic: string, schema: object, values: unknown[]) =>
+    produce(topic, 'avro', {
+      value_schema: JSON.stringify(schema),
+      records: values.map((value) => ({ value })),
+    });
+  beforeEach(() => {
+    warnings.length = 0;
+  });
+
+  it('is stored as bytes, with one warning for its schema', async () => {
+    const fields = [{ name: 'sum', type: ['null', decimal] }];
+    const values = ['19.99', '20.00'].map((bytes) => ({ sum: { bytes } }));
+    expect((await send('sums', { type: 'record', name: 'Sum', fields }, values)).status).toBe(200);
+    expect(warnings).toEqual([
+      expect.stringMatching(/sums-value.* sum: "19.99" is encoded as 2114127281.21, because/),
+    ]);
+  });
+
+  it('is the only kind of decimal that causes a warning', async () => {
+    expect((await send('rates', decimal, ['\u0007Ï'])).status).toBe(200);
+    expect(warnings).toEqual([]);
+    await send('rates', decimal, ['12']);
+    expect(warnings).toEqual([expect.stringContaining('"12" is encoded as 125.94')]);
+  });
 });

@@ -63,11 +63,12 @@ function schemasOf(
     throw new UserError(`${origin}: invalid URL ${url}: expected http://host:port`);
   }
   const ca = tlsCa === undefined ? undefined : readUserText(tlsCa);
+  const warn = (message: string): void => printNote(`odradek: ${message}`);
   // All callers share one registry client with the proxy's credentials. Their own passwords are meant for the brokers.
   let opened: Promise<SchemaPort> | null = null;
   return () => {
     opened ??= import('../../rest/schemas/registry-schemas.ts').then(
-      ({ RegistrySchemas }) => new RegistrySchemas({ url, login, ca }),
+      ({ RegistrySchemas }) => new RegistrySchemas({ url, login, ca, warn }),
     );
     return opened;
   };

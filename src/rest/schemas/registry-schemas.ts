@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { digest } from '../../base/hash.ts';
 import { UserError } from '../../base/user-error.ts';
+import type { Warn } from '../../schema/core/data/codec.ts';
 import {
   InvalidRecordError,
   InvalidSchemaError,
@@ -56,6 +57,9 @@ const REJECTIONS: readonly number[] = [400, 404, 409, 413, 422];
 
 export class RegistrySchemas implements SchemaPort {
   private readonly serde: Serde;
+  private readonly warn: Warn | undefined;
+  /** Valid data can cause a warning, so each schema gets only one. */
+  private readonly warned: WeakSet<RegisteredSchema> = new WeakSet();
   /** The result for each `SchemaReference` that has a schema id or text, keyed by its hash. */
   private readonly selections: SchemaCache<{
     readonly textChars: 0;
@@ -66,7 +70,11 @@ export class RegistrySchemas implements SchemaPort {
   });
 
   /** Creates the serializer for one caller. Callers with the same permission to read schemas may share `cache`. */
-  constructor(options: RegistryOptions, cache?: SchemaCache<RegisteredSchema>) {
+  constructor(
+    { warn, ...options }: RegistryOptions & { readonly warn?: Warn },
+    cache?: SchemaCache<RegisteredSchema>,
+  ) {
+    this.warn = warn;
     const loginHint =
       'set schema.registry.basic.auth.user.info, or put user:password@ into its URL';
     this.serde = new Serde(new RegistryClient({ ...options, loginHint }), { cache });
@@ -85,7 +93,12 @@ export class RegistrySchemas implements SchemaPort {
 
   async encode({ schemaId, subject }: SelectedSchema, json: string): Promise<Buffer> {
     const schema = await this.open(schemaId, subject);
-    return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded'));
+    const warn = (message: string): void => {
+      if (this.warned.has(schema)) return;
+      this.warned.add(schema);
+      this.warn?.(`a record of subject ${subject} may have an unintended value: ${message}`);
+    };
+    return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded', warn));
   }
 
   async decode(format: SchemaFormat, framed: Framed, subject: string): Promise<string> {

@@ -30,7 +30,8 @@ export function openRestService(
       registry &&
       (async (login) => {
         const { RegistrySchemas } = await import('../../rest/schemas/registry-schemas.ts');
-        return new RegistrySchemas({ ...registry, login: login ?? undefined }, cache);
+        const warn = (message: string): void => logger.warn(message);
+        return new RegistrySchemas({ ...registry, login: login ?? undefined, warn }, cache);
       }),
     onFailure: (error) => logger.error('the REST proxy failed', { stack: (error as Error).stack }),
   });

@@ -1,5 +1,5 @@
 /** A schema of a registry, which converts between values and whole keys or values in Confluent's wire format. */
-import type { DataCodec } from './data/codec.ts';
+import type { DataCodec, Warn } from './data/codec.ts';
 import { openDataCodec } from './data/data-codec.ts';
 import type { NaturalView, View } from './data/view.ts';
 import {
@@ -95,8 +95,8 @@ export class RegisteredSchema {
   }
 
   /** Serializes JSON text. */
-  serialize(json: string, view: View): Buffer {
-    return this.frame(this.codec.encode(json, view));
+  serialize(json: string, view: View, warn?: Warn): Buffer {
+    return this.frame(this.codec.encode(json, view, warn));
   }
 
   /** Serializes a JavaScript value. */

@@ -15,7 +15,7 @@ import { fromNatural } from './avro-input.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
 import { AvroTextBuilder } from './avro-text.ts';
 import { AvroValueBuilder } from './avro-values.ts';
-import { type DataCodec, parseData, withNestingLimit } from './codec.ts';
+import { type DataCodec, parseData, type Warn, withNestingLimit } from './codec.ts';
 import { ANY, type ValueType } from './value-type.ts';
 import type { NaturalView, View } from './view.ts';
 
@@ -41,9 +41,9 @@ export class AvroCodec implements DataCodec {
     this.recordName = 'name' in this.type ? this.type.name.fullName : null;
   }
 
-  encode(json: string, view: View = 'encoded'): Buffer {
+  encode(json: string, view: View = 'encoded', warn?: Warn): Buffer {
     const value = parseData(json);
-    return view === 'encoded' ? encodeAvro(this.type, value) : this.encodeValue(value, view);
+    return view === 'encoded' ? encodeAvro(this.type, value, warn) : this.encodeValue(value, view);
   }
 
   decode(payload: Buffer, view: View = 'encoded'): string {

@@ -10,23 +10,33 @@ import { type AvroDefinition, type AvroType, branchName, definitionOf } from '..
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
 import { ByteWriter } from './byte-writer.ts';
+import type { Warn } from './codec.ts';
 import { fieldPath, unexpected, wellFormed } from './input-node.ts';
 
 const INT_BITS = 32;
 const LONG_BITS = 64;
 
+class AvroWriter extends ByteWriter {
+  readonly warn: Warn | undefined;
+
+  constructor(warn: Warn | undefined) {
+    super();
+    this.warn = warn;
+  }
+}
+
 /**
  * Encodes a JSON value as Avro binary. A schema of type `bytes` has no length prefix, as in Confluent's serializers.
  */
-export function encodeAvro(type: AvroType, json: Json): Buffer {
+export function encodeAvro(type: AvroType, json: Json, warn?: Warn): Buffer {
   const defined = definitionOf(type);
-  if (defined.kind === 'bytes') return binaryOf(defined, json, '');
-  const out = new ByteWriter();
+  if (defined.kind === 'bytes') return binaryOf(defined, json, '', warn);
+  const out = new AvroWriter(warn);
   write(type, json, '', out);
   return out.toBuffer();
 }
 
-function write(type: AvroType, json: Json, path: string, out: ByteWriter): void {
+function write(type: AvroType, json: Json, path: string, out: AvroWriter): void {
   const defined = definitionOf(type);
   switch (defined.kind) {
     case 'null':
@@ -52,7 +62,7 @@ function write(type: AvroType, json: Json, path: string, out: ByteWriter): void 
       out.sized(Buffer.from(wellFormed(textOf(json, path), path)));
       return;
     case 'bytes':
-      out.sized(binaryOf(defined, json, path));
+      out.sized(binaryOf(defined, json, path, out.warn));
       return;
     default:
       writeNested(defined, json, path, out);
@@ -64,10 +74,10 @@ type Nested = Exclude<
   { readonly kind: 'null' | 'boolean' | 'int' | 'long' | 'float' | 'double' | 'bytes' | 'string' }
 >;
 
-function writeNested(type: Nested, json: Json, path: string, out: ByteWriter): void {
+function writeNested(type: Nested, json: Json, path: string, out: AvroWriter): void {
   switch (type.kind) {
     case 'fixed': {
-      const bytes = binaryOf(type, json, path);
+      const bytes = binaryOf(type, json, path, out.warn);
       if (bytes.length !== type.sizeBytes) throw unexpected(`${type.sizeBytes} bytes`, json, path);
       out.bytes(bytes);
       return;
@@ -118,16 +128,22 @@ function writeNested(type: Nested, json: Json, path: string, out: ByteWriter): v
 }
 
 /** Returns the bytes of a `bytes` or `fixed` value. */
-function binaryOf(type: AvroDefinition, json: Json, path: string): Buffer {
+function binaryOf(type: AvroDefinition, json: Json, path: string, warn?: Warn): Buffer {
   const logical = logicalTypeOf(type);
-  const isMistaken = typeof json === 'string' && logical?.isMistakenText?.(json) === true;
-  if (logical === null || (typeof json === 'string' && !isMistaken)) return bytesOf(json, path);
+  if (logical === null) return bytesOf(json, path);
   const form = "as a string of its bytes, which is Avro's JSON encoding";
-  throw unexpected(`${logical.expected} ${form}`, json, path);
+  if (typeof json !== 'string' || logical.isMistakenText?.(json))
+    throw unexpected(`${logical.expected} ${form}`, json, path);
+  const bytes = bytesOf(json, path);
+  if (warn !== undefined && logical.spellsValue?.(json)) {
+    const result = `"${json}" is encoded as ${logical.format(bytes)}`;
+    warn(`${path && `${path}: `}${result}, because a decimal is read ${form}`);
+  }
+  return bytes;
 }
 
 /** Writes all items as one block, followed by the empty block that ends an array or map. */
-function writeBlock(count: number, out: ByteWriter, writeItems: () => void): void {
+function writeBlock(count: number, out: AvroWriter, writeItems: () => void): void {
   if (count > 0) {
     out.zigzag(BigInt(count));
     writeItems();
@@ -140,7 +156,7 @@ function writeBranch(
   branches: readonly AvroType[],
   json: Json,
   path: string,
-  out: ByteWriter,
+  out: AvroWriter,
 ): void {
   const [name, value] = isJsonObject(json) && json.size === 1 ? [...json][0]! : ['null', json];
   const index = branches.findIndex((branch) => branchName(branch) === name);

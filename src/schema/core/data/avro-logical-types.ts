@@ -25,6 +25,8 @@ export type LogicalType = {
   parse(input: InputNode): Json | undefined;
   /** Returns whether a string of Avro's JSON encoding spells a value, and cannot be the bytes of a valid one. */
   isMistakenText?(encoded: string): boolean;
+  /** Returns whether such a string spells a value, which its sender may have meant instead of its bytes. */
+  spellsValue?(encoded: string): boolean;
 };
 
 /**
@@ -166,6 +168,7 @@ function findLogicalType(type: Exclude<AvroDefinition, { kind: 'union' }>): Logi
     isMistakenText: (encoded) =>
       DECIMAL.test(encoded) &&
       (formatDecimal(Buffer.from(encoded, 'latin1'), 0)?.length ?? Infinity) > precision,
+    spellsValue: (encoded) => DECIMAL.test(encoded),
   };
 }
 

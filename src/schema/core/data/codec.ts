@@ -4,6 +4,9 @@ import { InvalidRecordError } from '../parsed-schema.ts';
 import type { ValueType } from './value-type.ts';
 import type { NaturalView, View } from './view.ts';
 
+/** Receives a message about valid input that its sender may have meant otherwise. */
+export type Warn = (message: string) => void;
+
 /**
  * Converts between a payload, the bytes that follow the schema id in a record, and either JSON text or a JavaScript
  * value. No method changes a value silently: each throws `InvalidRecordError` for data that does not fit the schema.
@@ -12,7 +15,7 @@ export type DataCodec = {
   /** The name that RecordNameStrategy uses for the subject, or null if the schema has none. */
   readonly recordName: string | null;
   /** Encodes JSON text. The default view is `encoded`. */
-  encode(json: string, view?: View): Buffer;
+  encode(json: string, view?: View, warn?: Warn): Buffer;
   /** Returns JSON on one line, in which numbers keep all their digits. The default view is `encoded`. */
   decode(payload: Buffer, view?: View): string;
   /** Encodes a JavaScript value, which may contain `bigint`s, `Date`s, `Map`s and `Uint8Array`s. */
