@@ -19,7 +19,7 @@ import { BROKERS_TIMEOUT_MS, countBrokers, waitForBrokers } from './wait-for-bro
 
 export type InitialTopics = Readonly<Record<string, TopicOptions>>;
 
-/** By topic name. The count is 0 if it is not known. */
+/** By topic name. A new topic may be missing, or have the count 0. */
 type PartitionCounts = ReadonlyMap<string | null, number>;
 
 type TopicSettings = Partial<
@@ -117,13 +117,14 @@ async function createInCluster(
     clientId: CLIENT_ID,
   });
   try {
-    const existing = new Set(await new Admin(client).topics.names());
+    const existing = new Map<string | null, number>();
+    for await (const { name, partitions } of new Admin(client).topics.iterate())
+      existing.set(name, partitions.length);
     await withinTimeout('the topics of --topic', SEED_TIMEOUT_MS, (deadline) =>
       createTopics(client, topics, deadline, true),
     );
     for (const name of Object.keys(topics)) if (!existing.has(name)) created.add(name);
-    const metadata = await client.fetchMetadata(Object.keys(topics), false).catch(() => null);
-    return new Map(metadata?.topics.map(({ name, partitions }) => [name, partitions.length]));
+    return existing;
   } finally {
     await client.close();
   }
