@@ -127,4 +127,11 @@ it('explains a group without members, and the offset where the next member resum
     ': the next member resumes according to auto.offset.reset, ' +
       'because orders-0 now starts at offset 3 and the committed offset is 1',
   );
+  sim.request(admin, 'DeleteRecords', 2, {
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 4 }] }],
+    timeoutMs: 1000,
+  });
+  expect(why(sim, 'billing').sentence).toBe(
+    'billing has no members and nothing to read: deletion has removed 3 unread records',
+  );
 });

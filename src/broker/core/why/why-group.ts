@@ -91,6 +91,8 @@ type Progress = {
    */
   readonly unknownCount: number;
   readonly elsewhereCount: number;
+  /** The offsets between the group's positions and the log start offsets. Kafka's tools count them as lag. */
+  readonly deletedCount: number;
 };
 
 /**
@@ -110,18 +112,20 @@ function progressOf(
     });
   });
   const all = places.length > 0 || protocol === 'share' ? places : offsets;
-  let [sum, unknownCount, elsewhereCount] = [0, 0, 0];
+  let [sum, unknownCount, elsewhereCount, deletedCount] = [0, 0, 0, 0];
   let most: Progress['most'] = null;
   for (const { topic, partition, offset } of all) {
-    if ((view.findPartition(topic, partition)?.led ?? null) === null) elsewhereCount++;
+    const led = view.findPartition(topic, partition)?.led ?? null;
+    if (led === null) elsewhereCount++;
     else if (offset === null) unknownCount++;
     else {
       const unread = lagOf(view, { topic, partition }, offset);
       sum += unread;
+      if (offset >= 0) deletedCount += Math.max(0, led.startOffset - offset);
       if (unread > (most?.unread ?? 0)) most = { topic, partition, offset, unread };
     }
   }
-  return { unread: sum, most, unknownCount, elsewhereCount };
+  return { unread: sum, most, unknownCount, elsewhereCount, deletedCount };
 }
 
 /** Returns the records at which the group is stuck: its committed offsets, or a member's position if it has none. */
@@ -182,13 +186,17 @@ function statusText(
   progress: Progress,
 ): string {
   const who = formatName(groupId);
-  const { unread, most, unknownCount, elsewhereCount } = progress;
+  const { unread, most, unknownCount, elsewhereCount, deletedCount } = progress;
   const count = formatCount(members.length, 'member');
   if (members.length === 0) {
     // A share group has start offsets instead of committed offsets.
     if (protocol === 'share') return `${who} has no members`;
     if (offsets.length === 0) return `${who} has no members and no committed offsets`;
-    if (elsewhereCount === 0) return `${who} has no members and no lag`;
+    if (elsewhereCount === 0) {
+      if (deletedCount === 0) return `${who} has no members and no lag`;
+      const deleted = formatCount(deletedCount, 'unread record');
+      return `${who} has no members and nothing to read: deletion has removed ${deleted}`;
+    }
     const places = formatCount(elsewhereCount, 'partition');
     return `${who} has no members; its lag on ${places} is known only to another broker`;
   }
