@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
@@ -223,4 +223,41 @@ it('runs a query that uses dates as text, with the text as it was written', asyn
   await expect(mistyped).rejects.toThrow(/~~\(DATE.*fails too: .*sum\(VARCHAR\)/s);
   const both = "select year(day) as y from days where day::varchar like '2026%'";
   expect(await sql(both, '--json')).toBe('{"y":2026}\n');
+});
+
+describe('times with a UTC offset', () => {
+  const [ELEVEN, NOON] = ['2026-12-31T11:00:00+01:00', '2026-12-31T12:00:00+01:00'];
+  beforeAll(async () => {
+    const records = [NOON, ELEVEN].map((ts, at) => ({
+      value: { id: 12 - at, ts, ns: `2026-12-31T${11 - at}:00:00.123456789Z` },
+      key: ts,
+      timestamp: Date.parse(ts.replace('2026', '2025')),
+    }));
+    await kafka.produce('zoned', records);
+  });
+
+  it.each([
+    `ts = '${ELEVEN}'`,
+    `ts in ('2026-12-31 04:30:00-0530', '2027-01-01 00:00:00+01')`,
+    `ts = timestamp '${ELEVEN}'`,
+    `ts = timestamptz '${ELEVEN}' and ts = '${ELEVEN}'::timestamptz`,
+    `ns = '2026-12-31T11:00:00.123456789+01:00'`,
+    `timestamp between '2025-12-31T10:30:00+01:00' and '2025-12-31T11:30:00+01:00'`,
+    `key = '${ELEVEN}' /* it's text */ and ts = '${ELEVEN}' and key <> 'a ''${NOON}'''`,
+  ])('compares them as instants, and text as text: %s', async (condition) => {
+    const query = `create table t as from zoned where ${condition}; select id from t`;
+    expect(await odradek('sql', query, '--json')).toEqual({ out: '{"id":11}\n', notes: '' });
+  });
+
+  it.each([
+    `select date_diff('hour', ts, '${NOON}') from zoned`,
+    `create view v as from zoned where ts = '${NOON}'; from v`,
+  ])('warns if their type is unknown: %s', async (query) => {
+    expect((await odradek('sql', query)).notes).toContain(`write TIMESTAMPTZ '${NOON}'`);
+  });
+
+  it('--since omits an older record that follows a newer one', async () => {
+    const since = ['--since', '2025-12-31T11:30:00+01:00'];
+    expect(await sql('select id from zoned', '--json', ...since)).toBe('{"id":12}\n');
+  });
 });

@@ -54,6 +54,10 @@ export async function loadTopic(
     maxRecords: Infinity,
     idleMsMax: Infinity,
     isCommittedOnly,
+    // Producers set the timestamps, so older records can follow the first one of `--since`.
+    ...(start.kind === 'time' && {
+      isWanted: ({ timestamp }) => timestamp >= start.timestampMs || timestamp < 0,
+    }),
     sliceRecords: SLICE_RECORDS,
     prepare: async (records) => schemas?.load(records),
     print(record) {

@@ -22,6 +22,7 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { type LoadedTopic, type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
+import { applyOffsets } from './zoned-literals.ts';
 
 type SqlOptions = OutputOptions &
   RegistryOptions & {
@@ -122,7 +123,7 @@ async function topicListQuery(client: Client): Promise<string> {
  * failure, it resumes at the statement that failed.
  */
 function queryRunner(
-  { StatementType }: typeof DuckDb,
+  duckDb: typeof DuckDb,
   connection: DuckDb.DuckDBConnection,
   query: string,
   format: ResultFormat,
@@ -133,10 +134,15 @@ function queryRunner(
     // An extracted statement can be prepared only once, even if that fails.
     const statements = await connection.extractStatements(query);
     for (; next < statements.count; next++) {
-      const statement = await statements.prepare(next);
-      if (/LOAD|EXTENSION/.test(StatementType[statement.statementType])) {
+      let statement = await statements.prepare(next);
+      if (/LOAD|EXTENSION/.test(duckDb.StatementType[statement.statementType])) {
         throw new UserError('odradek sql does not install or load extensions');
       }
+      const zoned = await applyOffsets(duckDb, connection, query, next);
+      if (zoned.query !== query)
+        statement = await (await connection.extractStatements(zoned.query)).prepare(next);
+      if (zoned.doubted !== undefined)
+        printNote(`DuckDB may ignore the UTC offset of a time: write TIMESTAMPTZ ${zoned.doubted}`);
       await withProgress(connection, async () => {
         if (next < statements.count - 1) await statement.run();
         else await printResult(await statement.stream(), format, () => (hasPrinted = true));
