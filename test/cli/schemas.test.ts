@@ -314,3 +314,14 @@ it('reports an unreachable registry and invalid arguments', async () => {
   await expect(run('show')).rejects.toThrow('specify either a subject or --id');
   await expect(run('register', 'orders', 'order.txt')).rejects.toThrow('specify --type');
 });
+
+it('warns if a schema is compatible only because its subject does not exist', async () => {
+  writeFileSync(file, JSON.stringify(order));
+  await run('register', 'orders', file);
+  const check = (subject: string) =>
+    runCommand(['schemas', 'check', subject, file, '--registry', registry.url]);
+  expect((await check('orders')).stderr).toBe('');
+  const { stdout, stderr } = await check('odrers');
+  expect(stdout.toString()).toBe('compatible\n');
+  expect(stderr).toContain('subject odrers does not exist');
+});

@@ -1,7 +1,8 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
-import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
+import { isSubjectMissing } from '../../schema/schema-source.ts';
+import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
 import { type RegistryOptions as Registry, registryOf } from './registry-client.ts';
 
 export type RegistryOptions = OutputOptions & Registry;
@@ -101,6 +102,16 @@ export async function checkSchema(
   if (options.json === true) printJson({ subject, isCompatible, messages });
   else for (const line of isCompatible ? ['compatible'] : messages) printLine(line);
   if (!isCompatible) process.exitCode = 1;
+  else if (await lacksSubject(subject, options))
+    printNote(`odradek: warning: subject ${subject} does not exist, so any schema is compatible`);
+}
+
+/** Another error is no evidence: a user may be allowed to check a subject, but not to list its versions. */
+function lacksSubject(subject: string, options: RegistryOptions): Promise<boolean> {
+  const path = `/subjects/${encodeURIComponent(subject)}/versions`;
+  return registryOf(options)
+    .request('GET', path)
+    .then(() => false, isSubjectMissing);
 }
 
 export async function deleteSchema(
