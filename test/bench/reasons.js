@@ -220,7 +220,7 @@ const REASONS = [
     bench: 'stalls',
     row: /longest stall$/,
     reason:
-      'The [manual](/docs/internals/long-work.md#measured-stalls) has the cause of each long turn.',
+      'The [README](/test/bench/README.md#measured-stalls) has the cause of each long turn.',
   },
   {
     bench: 'connect',
