@@ -12,7 +12,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printNote, writeOut } from '../output.ts';
 import { Progress } from '../progress.ts';
 import type { TopicSelection } from '../topics/topic-selection.ts';
-import { findBounds, type Start } from './consume-start.ts';
+import { findBounds, findStableBounds, type Start } from './consume-start.ts';
 import { ConsumeTopics } from './consume-topics.ts';
 import type { RecordPrinter } from './record-printer.ts';
 
@@ -231,14 +231,17 @@ class ConsumeLoop {
       const some = partitions.filter((it) => this.topics.isInitial(it) === isInitial);
       if (some.length === 0) continue;
       const start = isInitial ? this.plan.start : ({ kind: 'earliest' } as const);
-      const bounds = await findBounds(this.client, some, start, this.plan.isCommittedOnly);
+      const { endsAtEnd, isCommittedOnly } = this.plan;
+      const bounds = await (endsAtEnd && isCommittedOnly
+        ? findStableBounds(this.client, some, start)
+        : findBounds(this.client, some, start, isCommittedOnly));
       for (const { topic, partition } of some) {
         const name = topicPartitionKey({ topic, partition });
         const found = bounds.get(name);
         if (found === undefined) continue;
         const resumed = this.uncommitted.get(name)?.nextOffset ?? committed.get(name)?.offset;
         positions.push({ topic, partition, nextOffset: resumed ?? found.start });
-        if (this.plan.endsAtEnd) this.endByPartition.set(name, found.end);
+        if (endsAtEnd) this.endByPartition.set(name, found.end);
       }
     }
     if (positions.length > 0) this.hasBegun = true;

@@ -10,6 +10,7 @@ import {
 import { isRetriable } from '../../protocol/error-codes.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { parseWholeNumber } from '../key-values.ts';
+import { printNote } from '../output.ts';
 import { parseSince } from '../times.ts';
 
 export type Start =
@@ -111,4 +112,25 @@ export async function findBounds(
       return [place, { start: startOf(partition), end: endOf(place) }];
     }),
   );
+}
+
+/** Like `findBounds` for a read_committed reader that stops at the end. Prints a note if that leaves records unread. */
+export async function findStableBounds(
+  client: Client,
+  partitions: readonly PartitionWithLeader[],
+  start: Start,
+): Promise<Map<string, Bounds>> {
+  // The high watermarks come first, so that a new record does not look like a hidden one.
+  const all = await findBounds(client, partitions, { kind: 'latest' }, false);
+  const stable = await findBounds(client, partitions, start, true);
+  const [first, ...others] = [...stable].filter(
+    ([name, { end }]) => end < (all.get(name)?.end ?? 0),
+  );
+  if (first === undefined) return stable;
+  const [name, { end }] = first;
+  const more = others.length === 0 ? '' : `; ${others.length} more partition(s) have one too`;
+  printNote(
+    `${name} is read only up to offset ${end} of ${all.get(name)!.end}, where an open transaction begins${more}`,
+  );
+  return stable;
 }
