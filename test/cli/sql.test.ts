@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
@@ -125,6 +125,28 @@ it('reads every record once if a poll is decoded in several slices', async () =>
   expect(await sql(query, '--json')).toBe('{"rows":2500,"numbers":2500}\n');
 });
 
+it('says that an open transaction hides the end of a partition, as consume --exit does', async () => {
+  const client = new Client(kafka);
+  onTestFinished(() => client.close());
+  await odradek('produce', 'open', 'before');
+  const consume = () => odradek('consume', 'open', '--exit', '--read-committed');
+  expect((await consume()).notes).toBe('');
+  const producer = new Producer(client, { transactionalId: 'open' });
+  await producer.initTransactions();
+  producer.beginTransaction();
+  await producer.send('open', {
+    key: null,
+    value: null,
+    headers: [],
+    timestampMs: 1,
+    partition: 0,
+  });
+  await odradek('produce', 'open', 'behind');
+  const note = 'open-0 is read only up to offset 1 of 3, where an open transaction begins';
+  expect(await consume()).toEqual({ out: 'before\n', notes: expect.stringContaining(note) });
+  expect((await odradek('sql', 'select value from open')).notes).toContain(note);
+});
+
 it('omits aborted transactions and records before --since', async () => {
   const client = new Client(kafka);
   const producer = new Producer(client, { transactionalId: 'sql', allowAutoTopicCreation: true });
@@ -239,7 +261,8 @@ describe('times with a UTC offset', () => {
   it.each([
     `ts = '${ELEVEN}'`,
     `ts in ('2026-12-31 04:30:00-0530', '2027-01-01 00:00:00+01')`,
-    `ts = timestamp '${ELEVEN}'`,
+    `ts = '2026-12-31 9:00:00-01:00' and ts = $$${ELEVEN}$$`,
+    `ts = '2026-12-31 11:00:00 Europe/Berlin' and ts = timestamp with time zone '${ELEVEN}'`,
     `ts = timestamptz '${ELEVEN}' and ts = '${ELEVEN}'::timestamptz`,
     `ns = '2026-12-31T11:00:00.123456789+01:00'`,
     `timestamp between '2025-12-31T10:30:00+01:00' and '2025-12-31T11:30:00+01:00'`,
@@ -252,9 +275,20 @@ describe('times with a UTC offset', () => {
   it.each([
     `select date_diff('hour', ts, '${NOON}') from zoned`,
     `create view v as from zoned where ts = '${NOON}'; from v`,
-  ])('warns if their type is unknown: %s', async (query) => {
+    `from zoned where ts = timestamp '${NOON}'`,
+    `from zoned where ts = timestamp without time zone '${NOON}'`,
+  ])('warns if their offset may be ignored: %s', async (query) => {
     expect((await odradek('sql', query)).notes).toContain(`write TIMESTAMPTZ '${NOON}'`);
   });
+
+  it.each(['key::timestamp =', `try_cast(value->>'ts' as timestamp) =`, 'key = timestamp'])(
+    'shifts no literal if a cast drops the offsets of the data too: %s',
+    async (left) => {
+      const { out, notes } = await odradek('sql', `select id from zoned where ${left} '${ELEVEN}'`);
+      expect(out).toBe('id\n11\n');
+      expect(notes).toContain('may ignore');
+    },
+  );
 
   it('--since omits an older record that follows a newer one', async () => {
     const since = ['--since', '2025-12-31T11:30:00+01:00'];

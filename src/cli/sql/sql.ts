@@ -108,7 +108,9 @@ async function runWithTextTimes(
       `${cause.message.trimEnd()}\nWith dates and timestamps as VARCHAR, the query fails too: ${reason}`,
     );
   });
-  printNote('the query uses a date or timestamp as text, so all such fields were read as VARCHAR');
+  printNote(
+    'the query uses a date or timestamp as text, so all such fields were read as VARCHAR, which ignores time zones',
+  );
 }
 
 /** Returns the replacement for `show tables`, which in DuckDB would list only the topics that are already loaded. */
@@ -130,6 +132,7 @@ function queryRunner(
 ): { run(): Promise<void>; hasPrinted(): boolean } {
   let next = 0;
   let hasPrinted = false;
+  let hasWarned = false;
   const run = async (): Promise<void> => {
     // An extracted statement can be prepared only once, even if that fails.
     const statements = await connection.extractStatements(query);
@@ -141,8 +144,12 @@ function queryRunner(
       const zoned = await applyOffsets(duckDb, connection, query, next);
       if (zoned.query !== query)
         statement = await (await connection.extractStatements(zoned.query)).prepare(next);
-      if (zoned.doubted !== undefined)
-        printNote(`DuckDB may ignore the UTC offset of a time: write TIMESTAMPTZ ${zoned.doubted}`);
+      if (zoned.doubted !== undefined && !hasWarned) {
+        hasWarned = true;
+        printNote(
+          `DuckDB may ignore a time zone: write TIMESTAMPTZ ${zoned.doubted}, and cast text to that type`,
+        );
+      }
       await withProgress(connection, async () => {
         if (next < statements.count - 1) await statement.run();
         else await printResult(await statement.stream(), format, () => (hasPrinted = true));

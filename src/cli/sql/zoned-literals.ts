@@ -6,23 +6,18 @@
 import type * as DuckDb from '@duckdb/node-api';
 import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 
-/** Matches comments and quoted names, to pass over their apostrophes, and a string with the type name before it. */
+/** Matches comments and quoted names, to pass over their apostrophes, and a string with a type that needs no help. */
 const TOKEN =
-  /--[^\n]*|\/\*.*?\*\/|"[^"]*"|\$\$.*?\$\$|(\b(?:timestamp\w*|datetime|date|zone)\s*)?((?:'[^']*')+)/gis;
-const ZONED = /^'(\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d)?)(\.\d+)?([+-]\d\d):?(\d\d)?'$/;
-const WITHOUT_ZONE = /^(?:timestamp(?:_[mn]?s)?|datetime)\s*$/i;
-
-type Literal = {
-  readonly text: string;
-  readonly utcText: string;
-  /** The type name before the literal, or ''. */
-  readonly prefix: string;
-  readonly parameter: string;
-};
+  /--[^\n]*|\/\*.*?\*\/|"[^"]*"|(\b(?:timestamptz|date|with\s+time\s+zone)\s*)?((?:'[^']*')+|\$\$.*?\$\$)/gis;
+/** Matches a string with a time and an offset other than zero, or the name of a zone. */
+const ZONED = /^['$]+\s*\d{4}-\d\d?-\d\d?[T ]\d\d?:[\d:.]+ ?(?:[+-][0:]*[1-9]|(?!UTC')[a-z]{3})/i;
+const ISO_PARTS = /^'(.{16}(?::\d\d)?)(\.\d+)?([+-]\d\d):?(\d\d)?'$/;
+/** Such a cast also drops the offsets of text in the records, so shifting only the literal would break a comparison. */
+const EXPLICIT_CAST = /(?:::\s*|\bas\s+)(?:timestamp(?:_[mn]?s)?|datetime)\b(?!\s+with\b)/i;
 
 export type ZonedQuery = {
   readonly query: string;
-  /** A literal whose offset may be ignored, because its type is unknown. */
+  /** A literal whose offset may be ignored. */
   readonly doubted: string | undefined;
 };
 
@@ -33,19 +28,21 @@ export async function applyOffsets(
   query: string,
   index: number,
 ): Promise<ZonedQuery> {
-  const probe = replaceLiterals(query, (it) => (it.prefix === '' ? ` $${it.parameter} ` : it.text));
-  const types = probe === query ? null : await parameterTypes(connection, probe, index);
+  const probe = replaceLiterals(query, (_, parameter) => ` $${parameter} `);
+  if (probe === query) return { query, doubted: undefined };
+  const types = EXPLICIT_CAST.test(query) ? null : await parameterTypes(connection, probe, index);
   let doubted: string | undefined;
-  const converted = replaceLiterals(query, ({ text, utcText, prefix, parameter }) => {
-    const typeId = types === null ? DuckDBTypeId.INVALID : types.get(parameter);
-    const type = prefix || (typeId === undefined ? '' : DuckDBTypeId[typeId]);
-    if (type === 'INVALID') doubted ??= text;
-    return WITHOUT_ZONE.test(type) ? utcText : text;
+  const converted = replaceLiterals(query, (text, parameter) => {
+    const type = types === null ? DuckDBTypeId.INVALID : types.get(parameter);
+    if (type === DuckDBTypeId.INVALID) doubted ??= text;
+    return type === DuckDBTypeId.TIMESTAMP || type === DuckDBTypeId.TIMESTAMP_NS
+      ? inUtc(text)
+      : text;
   });
   return { query: converted, doubted };
 }
 
-/** Returns null for a statement that cannot have parameters, such as CREATE VIEW. */
+/** Returns null for a statement that cannot have parameters, such as CREATE VIEW, or one with `TIMESTAMP '…'`. */
 async function parameterTypes(
   connection: DuckDb.DuckDBConnection,
   query: string,
@@ -62,12 +59,21 @@ async function parameterTypes(
   }
 }
 
-function replaceLiterals(query: string, replace: (literal: Literal) => string): string {
-  return query.replace(TOKEN, (token, prefix: string = '', text: string = '', at: number = 0) => {
-    const [, local, fraction = '', hours, minutes = '00'] = ZONED.exec(text) ?? [];
-    const timeMs = parseIsoInstant(`${local}${hours}:${minutes}`);
-    if (Number.isNaN(timeMs) || Number(`${hours}${minutes}`) === 0) return token;
-    const utcText = `'${new Date(timeMs).toISOString().replace('.000Z', fraction)}'`;
-    return prefix + replace({ text, utcText, prefix, parameter: `at${at}` });
-  });
+function replaceLiterals(
+  query: string,
+  replace: (text: string, parameter: string) => string,
+): string {
+  return query.replace(
+    TOKEN,
+    (token, type: string | undefined, text: string | undefined, at: number) =>
+      type === undefined && ZONED.test(text ?? '') ? replace(token, `at${at}`) : token,
+  );
+}
+
+/** DuckDB converts only the rarer forms, because TIMESTAMPTZ has no nanoseconds. */
+function inUtc(text: string): string {
+  const [, local, fraction = '', hours, minutes = '00'] = ISO_PARTS.exec(text) ?? [];
+  const timeMs = parseIsoInstant(`${local}${hours}:${minutes}`);
+  if (Number.isNaN(timeMs)) return `${text}::TIMESTAMPTZ::TIMESTAMP`;
+  return `'${new Date(timeMs).toISOString().replace('.000Z', fraction)}'`;
 }
