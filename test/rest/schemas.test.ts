@@ -194,7 +194,7 @@ describe('an Avro decimal whose bytes also spell a number', () => {
     warnings.length = 0;
   });
 
-  it('is stored as bytes, with one warning for its schema', async () => {
+  it('is stored as bytes, with one warning for its field', async () => {
     const fields = [{ name: 'sum', type: ['null', decimal] }];
     const values = ['19.99', '20.00'].map((bytes) => ({ sum: { bytes } }));
     expect((await send('sums', { type: 'record', name: 'Sum', fields }, values)).status).toBe(200);
@@ -208,5 +208,8 @@ describe('an Avro decimal whose bytes also spell a number', () => {
     expect(warnings).toEqual([]);
     await send('rates', decimal, ['12']);
     expect(warnings).toEqual([expect.stringContaining('"12" is encoded as 125.94')]);
+    // The first warning may have been about valid data.
+    await send('rates', decimal, ['13', '1.5']);
+    expect(warnings.slice(1)).toEqual([expect.stringContaining('"1.5"')]);
   });
 });

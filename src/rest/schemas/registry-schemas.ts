@@ -46,6 +46,7 @@ const STRATEGY_BY_NAME: { readonly [name: string]: SubjectStrategy } = {
   RECORD_NAME: 'RecordNameStrategy',
   TOPIC_RECORD_NAME: 'TopicRecordNameStrategy',
 };
+const WARNINGS_PER_SCHEMA_MAX = 100;
 const SELECTIONS_BYTES_MAX = 4 * 1024 * 1024;
 /** The `error_code` for a registry that is unreachable or has failed. A retry may succeed. */
 const LOOK_UP_FAILED = 40801;
@@ -58,8 +59,8 @@ const REJECTIONS: readonly number[] = [400, 404, 409, 413, 422];
 export class RegistrySchemas implements SchemaPort {
   private readonly serde: Serde;
   private readonly warn: Warn | undefined;
-  /** Valid data can cause a warning, so each schema gets only one. */
-  private readonly warned: WeakSet<RegisteredSchema> = new WeakSet();
+  /** The hashes of the warnings so far, without their numbers. Valid data can cause one, which must not hide other kinds. */
+  private readonly warned: WeakMap<RegisteredSchema, Set<string>> = new WeakMap();
   /** The result for each `SchemaReference` that has a schema id or text, keyed by its hash. */
   private readonly selections: SchemaCache<{
     readonly textChars: 0;
@@ -94,8 +95,12 @@ export class RegistrySchemas implements SchemaPort {
   async encode({ schemaId, subject }: SelectedSchema, json: string): Promise<Buffer> {
     const schema = await this.open(schemaId, subject);
     const warn = (message: string): void => {
-      if (this.warned.has(schema)) return;
-      this.warned.add(schema);
+      const kinds = this.warned.get(schema) ?? new Set();
+      const kind = digest('sha256', Buffer.from(message.replace(/-?\b\d+/g, ''))).toString(
+        'base64',
+      );
+      if (kinds.has(kind) || kinds.size === WARNINGS_PER_SCHEMA_MAX) return;
+      this.warned.set(schema, kinds.add(kind));
       this.warn?.(`a record of subject ${subject} may have an unintended value: ${message}`);
     };
     return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded', warn));
