@@ -7,6 +7,7 @@ import { compactJson } from '../base/json/json-members.ts';
 import { excerpt } from '../base/text/excerpt.ts';
 import { framedPart, type RecordPart, type RecordParts } from '../schema/core/schema-id.ts';
 import { topicSubject } from '../schema/core/subject-strategy.ts';
+import { parseText } from './json-body.ts';
 import { badRequest, KAFKA_ERROR, RestError } from './rest-error.ts';
 import type { SchemaFormat, SchemaPort } from './schema-port.ts';
 
@@ -31,7 +32,7 @@ export function encodePlain(format: 'binary' | 'json' | 'string', json: string):
 
 function encodeText(json: string): Buffer {
   if (!json.startsWith('"')) throw badRequest(`data=${excerpt(json)} is not a string.`);
-  return Buffer.from(JSON.parse(json));
+  return Buffer.from(parseText(json, 'data'));
 }
 
 export function decodeBase64(json: string): Buffer {

@@ -4,7 +4,9 @@
  */
 
 import { jsonMembers } from '../base/json/json-members.ts';
+import { findLostField } from '../base/json/lost-field.ts';
 import { decodeText } from '../base/text/decode-text.ts';
+import { hasLoneSurrogate } from '../base/text/lone-surrogate.ts';
 import { badRequest, unprocessable } from './rest-error.ts';
 
 /** The fields of a JSON object, each as its source text. */
@@ -34,10 +36,13 @@ export function fieldsOf(
   const fields = new Map<string, string>();
   if (typeof json !== 'string' || json === '') return fields;
   if (!json.startsWith('{')) throw unprocessable(`${what} must be a JSON object`);
-  for (const { name, text } of jsonMembers(json)) {
+  const members = jsonMembers(json);
+  for (const { name, text } of members) {
     if (!names.includes(name)) throw unprocessable(`Unrecognized field: ${name}`);
     fields.set(name, text);
   }
+  const problem = fields.size < members.length ? findLostField(members) : null;
+  if (problem !== null) throw unprocessable(problem);
   return fields;
 }
 
@@ -60,7 +65,14 @@ export function findText(fields: Fields, name: string): string | null {
   if (json === 'null') return null;
   // Like Confluent REST Proxy, treat true and "true", or 1 and "1", as the same value.
   if (json.startsWith('{') || json.startsWith('[')) throw unprocessable(`${name} must be a string`);
-  return String(JSON.parse(json));
+  return parseText(json, name);
+}
+
+/** Parses a JSON scalar as text that can be stored unchanged. */
+export function parseText(json: string, name: string): string {
+  const text = String(JSON.parse(json));
+  if (!hasLoneSurrogate(text)) return text;
+  throw badRequest(`${name} has a lone surrogate, which UTF-8 cannot represent`);
 }
 
 export function getText(fields: Fields, name: string): string {

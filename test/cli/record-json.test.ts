@@ -96,6 +96,7 @@ describe('records as JSON', () => {
       'unknown field valeu: expected one of value, key, headers, partition, timestamp',
     ],
     ['{"value":"\\ud800"}', 'has a lone surrogate'],
+    ['{"value":1,"headers":{"\\ud800":""}}', 'has a lone surrogate'],
     ['{"value":1,"Value":2}', 'field value occurs more than once'],
     ['{"value":1,"headers":"a=b"}', 'headers must be {"name": "value"}'],
     ['{"value":1,"headers":["a","b"]}', 'headers must be {"name": "value"}'],

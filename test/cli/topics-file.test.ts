@@ -37,6 +37,15 @@ it('keeps each value of a repeated header, and accepts a field that is repeated 
   });
 });
 
+it('keeps a name that a value repeats, and takes the last of a repeated setting', () => {
+  const value = String.raw`{ "n": "\u00e9\ud83d\ude00\/", "n": "\\u0041\u000a" }`;
+  const { a } = read(
+    `{ "a": { "partitions": 1, "partitions": 3, "records": [{ "value": ${value} }] } }`,
+  );
+  const text = String.raw`{"n":"é😀/","n":"\\u0041\n"}`;
+  expect(a).toMatchObject({ partitions: 3, records: [{ value: { text } }] });
+});
+
 it('keeps every digit of a config', () => {
   const { orders } = read('{ "orders": { "config": { "retention.ms": 9223372036854775807 } } }');
   expect(orders!.config).toEqual({ 'retention.ms': '9223372036854775807' });
@@ -56,6 +65,7 @@ it.each([
   ['{ "a": { "records": [{ "value": "x", "value": "y" }] } }', 'field value occurs more'],
   ['{ "a": { "records": [{ "value": "\\ud800" }] } }', 'value has a lone surrogate'],
   ['{ "a": { "records": [{ "value": "", "headers": { "h": "\\udc00" } }] } }', 'lone surrogate'],
+  ['{ "a": { "records": [{ "value": "", "headers": { "\\udc00": "" } }] } }', 'lone surrogate'],
   ['{ "a": 3 }', 'topic a must be an object'],
   ['{ "a": { "partition": 3 } }', 'partition'],
   ['{ "a": { "config": { "cleanup.policy": ["compact"] } } }', 'topic a: cleanup.policy must be'],

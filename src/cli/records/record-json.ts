@@ -99,11 +99,15 @@ function readFields(json: string): Map<string, string> {
  */
 function bytesOf(json: string, encoding: Encoding): Buffer | null {
   if (json === 'null') return null;
-  if (!json.startsWith('"')) return Buffer.from(json);
-  const text: string = JSON.parse(json);
-  if (hasLoneSurrogate(text))
-    throw new UserError(`${excerpt(json)} has a lone surrogate, which UTF-8 cannot represent`);
-  return decodeText(text, encoding);
+  return json.startsWith('"')
+    ? decodeText(encodable(JSON.parse(json)), encoding)
+    : Buffer.from(json);
+}
+
+function encodable(text: string): string {
+  if (!hasLoneSurrogate(text)) return text;
+  const shown = excerpt(JSON.stringify(text));
+  throw new UserError(`${shown} has a lone surrogate, which UTF-8 cannot represent`);
 }
 
 /**
@@ -122,12 +126,15 @@ function headersOf(json: string, encoding: Encoding): RecordHeader[] {
     if (members.length !== 2 || value === undefined || !/^["\d-]/.test(key ?? '')) {
       throw headersError(text);
     }
-    return [{ key: String(JSON.parse(key!)), value: bytesOf(value, encoding) }];
+    return [{ key: encodable(String(JSON.parse(key!))), value: bytesOf(value, encoding) }];
   });
 }
 
 function namedHeaders(json: string, encoding: Encoding): RecordHeader[] {
-  return jsonMembers(json).map(({ name, text }) => ({ key: name, value: bytesOf(text, encoding) }));
+  return jsonMembers(json).map(({ name, text }) => ({
+    key: encodable(name),
+    value: bytesOf(text, encoding),
+  }));
 }
 
 function headersError(json: string): UserError {

@@ -6,7 +6,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { JsonText, parseExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
-import { parseJson, printJson } from '../../base/json/lossless-json.ts';
+import { findLostField } from '../../base/json/lost-field.ts';
 import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
 import type { NewRecord } from '../topics/record-types.ts';
 import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
@@ -19,26 +19,20 @@ export const SCHEMA_FIELDS = ['keySchema', 'valueSchema'] as const;
 /** Matches base64 in the standard or the URL-safe alphabet. Node's decoder would skip other characters silently. */
 const BASE64 = /^[\w+/-]*={0,2}$/;
 
-/** Returns the source text of each member of a JSON object. As in `JSON.parse`, the last of duplicate names counts. */
-function memberTexts(json: string): Map<string, string> {
-  return new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
-}
+/** Matches one escaped character of a JSON string. */
+const ESCAPE = /\\ud[89ab]..\\ud[c-f]..|\\u....|\\./gi;
 
-/** Like `memberTexts`, but refuses a repeated name whose earlier value would be lost. */
-function fieldTexts(json: string): Map<string, string> {
-  const texts = new Map<string, string>();
-  for (const { name, text } of jsonMembers(json)) {
-    const earlier = texts.get(name);
-    if (earlier !== undefined && compactJson(earlier) !== compactJson(text))
-      throw new TypeError(`field ${name} occurs more than once`);
-    texts.set(name, text);
-  }
-  return texts;
+/** Returns the source text of each member of a JSON object. As in `JSON.parse`, the last of repeated settings counts. */
+function memberTexts(json: string): Map<string, string> {
+  const members = jsonMembers(json);
+  const problem = findLostField(members);
+  if (problem !== null) throw new TypeError(problem);
+  return new Map(members.map(({ name, text }) => [name, text]));
 }
 
 /** Replaces the parts of a topic whose digits matter with their source text. `json` is the topic's source text. */
 export function topicFromJson(topic: TestTopic, json: string): TestTopic {
-  const texts = fieldTexts(json);
+  const texts = memberTexts(json);
   const exact = { ...topic };
   const { records, config } = topic;
   if (isObject(config)) {
@@ -72,7 +66,7 @@ export function recordFromJson(record: unknown, json: string): NewRecord {
   const given = record as Fields;
   const { keyBase64: _key, valueBase64: _value, ...rest } = given;
   const { keySchemaId: _keyId, valueSchemaId: _valueId, ...fields } = rest;
-  const texts = fieldTexts(json);
+  const texts = memberTexts(json);
   fields['key'] = partOf(given, 'key', texts.get('key'));
   fields['value'] = partOf(given, 'value', texts.get('value'));
   if (isObject(given['headers'])) fields['headers'] = headersFromJson(texts.get('headers')!);
@@ -87,12 +81,12 @@ function headersFromJson(json: string): Fields {
     const what = `header ${name}`;
     for (const one of [JSON.parse(text)].flat())
       values.push(bytesIn(one, what) ?? encodable(one, what));
-    headers.set(name, values);
+    headers.set(encodable(name, what), values);
   }
   return Object.fromEntries(headers);
 }
 
-function encodable(data: unknown, what: string): unknown {
+function encodable<Data>(data: Data, what: string): Data {
   if (typeof data !== 'string' || !hasLoneSurrogate(data)) return data;
   throw new TypeError(`${what} has a lone surrogate, which UTF-8 cannot represent`);
 }
@@ -130,7 +124,10 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
   }
   if (json === undefined) return record[`${part}Base64`];
   if (data === null || typeof data === 'string') return encodable(data, part);
-  return new JsonText(printJson(parseJson(json)));
+  // Languages escape different characters, and must all store the same bytes.
+  const normalize = (escaped: string): string =>
+    JSON.stringify(JSON.parse(`"${escaped}"`)).slice(1, -1);
+  return new JsonText(compactJson(json).replace(ESCAPE, normalize));
 }
 
 /**

@@ -1,0 +1,20 @@
+import { compactJson, type JsonMember } from './json-members.ts';
+
+/** The fields that hold the data of records, in the REST proxy, the testing API and topics files. */
+const DATA_FIELD = /^(?:records|headers|data|(?:key|value)(?:Base64)?)$/;
+
+/** Describes a field whose data a later one of the same name would replace, or returns null. */
+export function findLostField(members: readonly JsonMember[]): string | null {
+  const texts = new Map<string, string>();
+  for (const { name, text } of members) {
+    const earlier = texts.get(name);
+    if (
+      earlier !== undefined &&
+      DATA_FIELD.test(name) &&
+      compactJson(earlier) !== compactJson(text)
+    )
+      return `field ${name} occurs more than once`;
+    texts.set(name, text);
+  }
+  return null;
+}
