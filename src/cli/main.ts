@@ -13,7 +13,8 @@ const EXIT_CODE_UNSETTLED = 13;
 /** EPIPE means that the reader has closed the pipe, as `head` does. That is not an error. */
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(0);
-  throw error;
+  process.stderr.write(`odradek: cannot write to standard output: ${error.message}\n`);
+  process.exit(1);
 });
 
 /**

@@ -326,14 +326,14 @@ export class Connection {
 
   private onFailure(error: Error): void {
     if (this.failure !== null) return;
+    const reason =
+      (error as NodeJS.ErrnoException).code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
+        ? 'client certificate required: set ssl.keystore.location'
+        : error.message;
     this.failure =
       error instanceof KafkaError
         ? error
-        : new UnavailableError(
-            `the connection to ${this.address} failed: ${error.message}`,
-            null,
-            error,
-          );
+        : new UnavailableError(`the connection to ${this.address} failed: ${reason}`, null, error);
     for (const waiting of this.waiting.splice(0)) waiting.fail(this.failure);
   }
 

@@ -93,6 +93,17 @@ describe('a broker keeps running', () => {
   );
 });
 
+it.runIf(process.platform === 'linux')(
+  'a command reports that its output disk is full',
+  async () => {
+    const program = new Program(['random-uuid'], {
+      stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
+    });
+    expect(await program.ended).toBe(1);
+    expect(program.output).toMatch(/^odradek: cannot write to standard output: ENOSPC[^\n]*\n$/);
+  },
+);
+
 describe('a --data-dir that --memory ignores', () => {
   it.each([
     ['one broker', []],

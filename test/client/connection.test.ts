@@ -135,3 +135,15 @@ it('applies backpressure to requests without a response', async () => {
   await sent;
   expect(events).toEqual(['read', 'sent']);
 });
+
+it('names the setting for a client certificate, which TLS 1.3 demands after the handshake', async () => {
+  const alert = Object.assign(new Error('800C:error:0A00045C:SSL routines'), {
+    code: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED',
+  });
+  let client: Socket;
+  const port = await serve(() => client.destroy(alert));
+  const opening = Connection.open(HOST, port, undefined, undefined, (socket) => {
+    client = socket;
+  });
+  await expect(opening).rejects.toThrow('client certificate required: set ssl.keystore.location');
+});
