@@ -1,9 +1,11 @@
 /** The effects of a share group's configs, and the requests that a share session refuses. */
 import { describe, expect, it } from 'vitest';
 import { errorOf } from '../../../../src/broker/coordinators/share-partitions/share-partition-entry.ts';
+import { verifySegmentSync } from '../../../../src/broker/log/soundness/verify-segment.ts';
 import { AcknowledgeType } from '../../../../src/protocol/acknowledge-type.ts';
 import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { flipBits } from '../../../simulator/file-damage.ts';
 import { batchOf, produce } from '../../../simulator/topics.ts';
 import {
   endTransaction,
@@ -65,6 +67,24 @@ it.each([
   expect(records()).toEqual(first);
   end(b, true);
   expect(records()).toEqual(second);
+});
+
+it('a read_committed group gets the cached records before a damaged batch', () => {
+  const bench = new Bench(TRANSACTION_PROPERTIES);
+  const { sim } = bench;
+  configure(bench, 'share.isolation.level', 'read_committed');
+  bench.produce('sound');
+  const log = sim.broker.partitions.find('t', 0)!.log!;
+  const { active } = log.segments;
+  const soundBytes = active.sizeBytes;
+  const connection = sim.connect();
+  const producer = initProducer(sim, connection, 'a');
+  expect(produceInTransaction(sim, connection, producer, 't', 0, ['v'])).toBe(0);
+  expect(endTransaction(sim, connection, producer, false)).toBe(0);
+  sim.runUntil(() => log.lastStableOffset === 3, 'the marker');
+  flipBits(sim.disk, active.file.path, soundBytes + 65, 1);
+  verifySegmentSync(log, active);
+  expect(offsetsOf(new Member(bench, 'm'))).toEqual([0]);
 });
 
 describe('a group without a start offset', () => {
