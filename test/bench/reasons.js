@@ -219,8 +219,7 @@ const REASONS = [
   {
     bench: 'stalls',
     row: /longest stall$/,
-    reason:
-      'The [README](/test/bench/README.md#measured-stalls) has the cause of each long turn.',
+    reason: 'The [README](/test/bench/README.md#measured-stalls) has the cause of each long turn.',
   },
   {
     bench: 'connect',
