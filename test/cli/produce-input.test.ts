@@ -130,3 +130,17 @@ describe('produce', () => {
     expect(stdout).toEqual(keyed);
   });
 });
+
+it("--repartition sends a JSON record to its key's partition instead of the one that it names", async () => {
+  const server = ['-b', broker.bootstrapServers];
+  await runCommand(['topics', 'create', 'replayed', '--partitions', '3', ...server]);
+  const partitionOf = async (...words: string[]) => {
+    const { stdout } = await runCommand(['produce', 'replayed', '--json', ...words, ...server]);
+    return JSON.parse(stdout.toString())[0].partition;
+  };
+  const line = ['{"key": "alice", "value": "x", "partition": 2}', '--json-input'];
+  expect(await partitionOf('x', '--key', 'alice')).toBe(0);
+  expect(await partitionOf(...line)).toBe(2);
+  expect(await partitionOf(...line, '--repartition')).toBe(0);
+  await expect(partitionOf('x', '--repartition')).rejects.toThrow('requires --json-input');
+});

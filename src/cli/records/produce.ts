@@ -38,6 +38,7 @@ export type ProduceOptions = OutputOptions &
     /** A file whose whole content is produced as one value. */
     readonly file?: string | undefined;
     readonly jsonInput?: boolean | undefined;
+    readonly repartition?: boolean | undefined;
     readonly csv?: boolean | undefined;
     /** Whether keys and values are JSON that is encoded with the topic's registered schemas. */
     readonly schema?: boolean | undefined;
@@ -209,6 +210,8 @@ function checkOptions(topic: string, values: readonly string[], options: Produce
     refuse('--json-input cannot be combined with --key-separator: use the "key" field');
   if (jsonInput === true && nullValue !== undefined)
     refuse('--json-input cannot be combined with --null-value: use "value": null');
+  if (options.repartition === true && (jsonInput !== true || options.partition !== undefined))
+    refuse('--repartition requires --json-input, and cannot be combined with --partition');
   if (schema !== true && registry !== undefined) refuse('--registry requires --schema');
   if (schema !== true && options.view !== undefined) refuse('--view requires --schema');
   if (schema !== true && options.timeZone !== undefined) refuse('--time-zone requires --schema');
@@ -265,7 +268,7 @@ function lineParser(options: ProduceOptions): LineParser {
       if (record === null) return null;
       return {
         ...record,
-        partition: common.partition ?? record.partition,
+        partition: options.repartition === true ? null : (common.partition ?? record.partition),
         headers: [...record.headers, ...common.headers],
       };
     };

@@ -100,6 +100,7 @@ export function addProduce(program: Command): void {
       '--json-input',
       'read each line as JSON: {"key", "value", "headers", "partition", "timestamp"}',
     )
+    .option('--repartition', 'with --json-input: ignore "partition", and choose it by the key')
     .option(
       '--schema',
       "read keys and values as JSON and encode them with the latest schemas of the topic's subjects",
