@@ -144,3 +144,23 @@ it("--repartition sends a JSON record to its key's partition instead of the one 
   expect(await partitionOf(...line, '--repartition')).toBe(0);
   await expect(partitionOf('x', '--repartition')).rejects.toThrow('requires --json-input');
 });
+
+it.each([
+  [['x', '--timestamp', '1798675200'], '1970-01-21'],
+  [
+    ['--json-input', '{"value": 1}', '{"value": 2, "timestamp": "2020-01-01T00:00:00Z"}'],
+    '2020-01-01',
+  ],
+])('warns only if retention can delete what %j has produced', async (words, day) => {
+  const server = ['-b', broker.bootstrapServers];
+  const notesWith = async (config: string) => {
+    const topic = `input-${topicCount++}`;
+    await runCommand(['topics', 'create', topic, '--config', config, ...server]);
+    return (await runCommand(['produce', topic, '--quiet', ...words, ...server])).stderr;
+  };
+  expect(await notesWith('retention.ms=60000')).toMatch(
+    new RegExp(`from ${day}.*retention.ms=60000`),
+  );
+  expect(await notesWith('retention.ms=-1')).toBe('');
+  expect(await notesWith('message.timestamp.type=LogAppendTime')).toBe('');
+});

@@ -6,6 +6,7 @@ import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerOptions, ProducerRecord } from '../../client/producer/producer-types.ts';
+import { findExpiry } from '../../client/record-expiry.ts';
 import { readUserFile, readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { CompressionType, findCompressionType } from '../../protocol/compression/compression.ts';
@@ -66,11 +67,20 @@ export async function produceRecords(
     options.quiet === true
       ? openProducer(client, topicName, producerOptions)
       : notingCreation(client, topicName, () => openProducer(client, topicName, producerOptions));
+  const startMs = Date.now();
+  let oldestMs = options.jsonInput === true ? startMs : (options.timestamp ?? startMs);
+  const onRecord = ({ timestampMs }: ProducerRecord): void => {
+    oldestMs = Math.min(oldestMs, timestampMs);
+  };
   const producer = await (options.csv === true
     ? appendRows(client, topicName, values, options, open)
-    : appendValues(topicName, values, options, open));
+    : appendValues(topicName, values, options, open, onRecord));
   await producer.flush();
   report(producer, topicName, options);
+  // The records are written, so a failed check must not make a script send them again.
+  const expiry = await findExpiry(client, topicName, oldestMs, startMs).catch(() => null);
+  if (expiry !== null)
+    printNote(`odradek: warning: topic ${topicName} has a record ${expiry.text}`);
 }
 
 /** Says so if `open` creates the topic, because its name may be misspelled. */
@@ -126,11 +136,17 @@ async function appendValues(
   values: readonly string[],
   options: ProduceOptions,
   open: () => Promise<Producer>,
+  onRecord: (record: ProducerRecord) => void,
 ): Promise<Producer> {
   const file = options.file === undefined ? null : readValue(options.file, options);
   warnOfFileName(values);
   const encoder = await loadEncoder(topicName, options);
-  const parse = encoder === null ? lineParser(options) : encodingParser(options, encoder);
+  const parseLine = encoder === null ? lineParser(options) : encodingParser(options, encoder);
+  const parse: LineParser = (line, lineNumber) => {
+    const record = parseLine(line, lineNumber);
+    if (record !== null) onRecord(record);
+    return record;
+  };
   const producer = await open();
   if (file !== null) {
     const record = { ...recordOf(options), value: file };
