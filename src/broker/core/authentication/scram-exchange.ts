@@ -122,7 +122,9 @@ export class ScramExchange implements SaslExchange {
     const parts = CLIENT_FINAL.exec(message)?.groups;
     if (parts === undefined) return failedSilently('invalid SCRAM client final message');
     if (parts['nonce'] !== nonce)
-      return failedSilently('the nonce in the client final message does not match');
+      return failedSilently(
+        'the nonce in the client final message does not match: librdkafka before 2.6.1 must use PLAIN',
+      );
     const { hash } = this.mechanism;
     const { storedKey, serverKey } = login.credential;
     const signed = Buffer.from(`${firstMessages},${parts['withoutProof']}`);
