@@ -260,6 +260,9 @@ describe('times with a UTC offset', () => {
 
   it.each([
     `ts = '${ELEVEN}'`,
+    `ts = '2026/12/31  11:00:00+01:00' and key not like '2026-12-31 11:00:00 ERROR%'`,
+    `ns = '2026-12-31 11:00:00.123456789 Europe/Berlin'`,
+    `ts = '${ELEVEN}' and exists (select 1 as timestamp from zoned) /* ::timestamp */`,
     `ts in ('2026-12-31 04:30:00-0530', '2027-01-01 00:00:00+01')`,
     `ts = '2026-12-31 9:00:00-01:00' and ts = $$${ELEVEN}$$`,
     `ts = '2026-12-31 11:00:00 Europe/Berlin' and ts = timestamp with time zone '${ELEVEN}'`,
@@ -289,6 +292,16 @@ describe('times with a UTC offset', () => {
       expect(notes).toContain('may ignore');
     },
   );
+
+  it('converts them for a column of milliseconds', async () => {
+    const table = `create table t(a timestamp_ms); insert into t values ('2026-12-31 10:00:00')`;
+    expect(await sql(`${table}; select count(*) n from t where a = '${ELEVEN}'`)).toBe('n\n1\n');
+  });
+
+  it('says that a field with nanoseconds and an offset is text', async () => {
+    await odradek('produce', 'nanos', '{"by": [{"at": "2026-12-31T11:00:00.123456789+01:00"}]}');
+    expect((await odradek('sql', 'from nanos')).notes).toContain('cast them to TIMESTAMPTZ');
+  });
 
   it('--since omits an older record that follows a newer one', async () => {
     const since = ['--since', '2025-12-31T11:30:00+01:00'];

@@ -82,6 +82,10 @@ export class RecordFile {
     if (this.objectCount > 0 && this.otherCount > 0) {
       notes.push(`${this.otherCount} of the values are not JSON objects, so their fields are NULL`);
     }
+    if (this.shape.hasOffsetsAsText)
+      notes.push(
+        'times with nanoseconds and a UTC offset are VARCHAR: to compare them, cast them to TIMESTAMPTZ',
+      );
     if (this.shape.isJson)
       notes.push(
         `the values have too many different fields for columns: select one with value->>'name'`,

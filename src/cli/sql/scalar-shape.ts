@@ -59,6 +59,11 @@ export class ScalarShape {
     return isTime;
   }
 
+  /** Whether these are timestamps with offsets that no timestamp type holds exactly. */
+  get hasOffsetsAsText(): boolean {
+    return this.kind === 'UTC' && this.hasOffsets && this.sqlType === 'VARCHAR';
+  }
+
   get isText(): boolean {
     return this.kind === 'VARCHAR';
   }

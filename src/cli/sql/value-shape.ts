@@ -56,8 +56,19 @@ export class ValueShape {
 
   /** Gives the dates and timestamps of all levels the type VARCHAR. Returns false if there are none. */
   keepTimesAsText(): boolean {
-    const below = [...this.fields.values(), ...(this.element === null ? [] : [this.element])];
-    return [this.scalars, ...below].map((it) => it.keepTimesAsText()).includes(true);
+    return this.parts.map((it) => it.keepTimesAsText()).includes(true);
+  }
+
+  get hasOffsetsAsText(): boolean {
+    return this.parts.some((it) => it.hasOffsetsAsText);
+  }
+
+  private get parts(): (ScalarShape | ValueShape)[] {
+    return [
+      this.scalars,
+      ...this.fields.values(),
+      ...(this.element === null ? [] : [this.element]),
+    ];
   }
 
   /** The structure as which the values are extracted from JSON. */

@@ -4,16 +4,16 @@
  * is first prepared with parameters in place of the literals, whose types DuckDB then reports.
  */
 import type * as DuckDb from '@duckdb/node-api';
-import { parseIsoInstant } from '../../base/text/iso-instant.ts';
 
-/** Matches comments and quoted names, to pass over their apostrophes, and a string with a type that needs no help. */
+/** Matches comments and quoted names, to pass over their apostrophes, and strings. A type that needs no help is included. */
 const TOKEN =
-  /--[^\n]*|\/\*.*?\*\/|"[^"]*"|(\b(?:timestamptz|date|with\s+time\s+zone)\s*)?((?:'[^']*')+|\$\$.*?\$\$)/gis;
-/** Matches a string with a time and an offset other than zero, or the name of a zone. */
-const ZONED = /^['$]+\s*\d{4}-\d\d?-\d\d?[T ]\d\d?:[\d:.]+ ?(?:[+-][0:]*[1-9]|(?!UTC')[a-z]{3})/i;
-const ISO_PARTS = /^'(.{16}(?::\d\d)?)(\.\d+)?([+-]\d\d):?(\d\d)?'$/;
+  /--[^\n]*|\/\*.*?\*\/|"[^"]*"|(?:\b(?:timestamptz|date|with\s+time\s+zone)\s*)?(?:(?:'[^']*')+|\$\$.*?\$\$)/gis;
+/** Matches a string with a date, a time and something more, which DuckDB may take for a zone. */
+const MAYBE_ZONED = /^['$]+\s*\d{4}\D\d\d?\D\d\d?[T\s]+\d\d?:[\d:]+(\.\d+)?\s*(?:[+-]\d|[a-z]{2})/i;
 /** Such a cast also drops the offsets of text in the records, so shifting only the literal would break a comparison. */
-const EXPLICIT_CAST = /(?:::\s*|\bas\s+)(?:timestamp(?:_[mn]?s)?|datetime)\b(?!\s+with\b)/i;
+const EXPLICIT_CAST =
+  /(?:::\s*|\bas\s+(?=\w+\s*(?:[()[]|without\b)))(?:timestamp(?:_[mn]?s)?|datetime)\b(?!\s+with\b)/i;
+const WITHOUT_ZONE = /^TIMESTAMP(?:_[MN]?S)?$/;
 
 export type ZonedQuery = {
   readonly query: string;
@@ -28,16 +28,20 @@ export async function applyOffsets(
   query: string,
   index: number,
 ): Promise<ZonedQuery> {
-  const probe = replaceLiterals(query, (_, parameter) => ` $${parameter} `);
-  if (probe === query) return { query, doubted: undefined };
-  const types = EXPLICIT_CAST.test(query) ? null : await parameterTypes(connection, probe, index);
+  const utcTexts = await findZoned(connection, query);
+  if (utcTexts.size === 0) return { query, doubted: undefined };
+  const replaceZoned = (replace: (text: string, parameter: string) => string): string =>
+    query.replace(TOKEN, (token: string, at: number) =>
+      utcTexts.has(token) ? replace(token, `at${at}`) : token,
+    );
+  const probe = replaceZoned((_, parameter) => ` $${parameter} `);
+  const hasCast = EXPLICIT_CAST.test(query.replace(TOKEN, ' '));
+  const types = hasCast ? null : await parameterTypes(connection, probe, index);
   let doubted: string | undefined;
-  const converted = replaceLiterals(query, (text, parameter) => {
+  const converted = replaceZoned((text, parameter) => {
     const type = types === null ? DuckDBTypeId.INVALID : types.get(parameter);
     if (type === DuckDBTypeId.INVALID) doubted ??= text;
-    return type === DuckDBTypeId.TIMESTAMP || type === DuckDBTypeId.TIMESTAMP_NS
-      ? inUtc(text)
-      : text;
+    return type !== undefined && WITHOUT_ZONE.test(DuckDBTypeId[type]) ? utcTexts.get(text)! : text;
   });
   return { query: converted, doubted };
 }
@@ -59,21 +63,22 @@ async function parameterTypes(
   }
 }
 
-function replaceLiterals(
+/** Maps each literal whose zone matters to a literal in UTC. TIMESTAMPTZ has no nanoseconds, so the fraction is set aside. */
+async function findZoned(
+  connection: DuckDb.DuckDBConnection,
   query: string,
-  replace: (text: string, parameter: string) => string,
-): string {
-  return query.replace(
-    TOKEN,
-    (token, type: string | undefined, text: string | undefined, at: number) =>
-      type === undefined && ZONED.test(text ?? '') ? replace(token, `at${at}`) : token,
-  );
-}
-
-/** DuckDB converts only the rarer forms, because TIMESTAMPTZ has no nanoseconds. */
-function inUtc(text: string): string {
-  const [, local, fraction = '', hours, minutes = '00'] = ISO_PARTS.exec(text) ?? [];
-  const timeMs = parseIsoInstant(`${local}${hours}:${minutes}`);
-  if (Number.isNaN(timeMs)) return `${text}::TIMESTAMPTZ::TIMESTAMP`;
-  return `'${new Date(timeMs).toISOString().replace('.000Z', fraction)}'`;
+): Promise<Map<string, string>> {
+  const utcTexts = new Map<string, string>();
+  for (const token of new Set(query.match(TOKEN))) {
+    const [start, fraction = ''] = MAYBE_ZONED.exec(token) ?? [];
+    if (start === undefined) continue;
+    const whole = token.replace(fraction, '');
+    const utc = `TRY_CAST(${whole} AS TIMESTAMPTZ)::TIMESTAMP`;
+    const result = await connection.runAndReadAll(
+      `SELECT nullif(${utc}, TRY_CAST(${whole} AS TIMESTAMP))::VARCHAR`,
+    );
+    const text = result.getRows()[0]![0];
+    if (text !== null) utcTexts.set(token, `'${text}${fraction}'`);
+  }
+  return utcTexts;
 }
