@@ -41,7 +41,10 @@ export function fieldsOf(
     if (!names.includes(name)) throw unprocessable(`Unrecognized field: ${name}`);
     fields.set(name, text);
   }
-  const problem = fields.size < members.length ? findLostField(members) : null;
+  if (fields.size === members.length) return fields;
+  // The `value` of a config is a setting, and not a record's data.
+  const isRecord = ['records', 'key', 'data'].some((it) => names.includes(it));
+  const problem = isRecord ? findLostField(members) : null;
   if (problem !== null) throw unprocessable(problem);
   return fields;
 }

@@ -5,7 +5,8 @@ import { fieldsOf, getText } from '../../src/rest/json-body.ts';
 it.each(['records', 'value', 'data'])(
   'refuses a second field %s that would replace the first',
   (name) => {
-    const read = (second: string) => fieldsOf(`{"${name}": [1], "${name}": ${second}}`, [name]);
+    const read = (second: string) =>
+      fieldsOf(`{"${name}": [1], "${name}": ${second}}`, [name, 'key']);
     expect(() => read('[2]')).toThrow(`field ${name} occurs more than once`);
     expect(read('[ 1 ]').size).toBe(1);
   },
@@ -13,6 +14,12 @@ it.each(['records', 'value', 'data'])(
 
 it('takes the last of a repeated setting, as Confluent REST Proxy does', () => {
   expect(getText(fieldsOf('{"name": "a", "name": "b"}', ['name']), 'name')).toBe('b');
+  expect(getText(fieldsOf('{"value": "a", "value": "b"}', ['value']), 'value')).toBe('b');
+});
+
+it.each(['null', '[ ]'])('lets a second field replace %s', (empty) => {
+  const fields = fieldsOf(`{"records": ${empty}, "records": [1]}`, ['records']);
+  expect(fields.get('records')).toBe('[1]');
 });
 
 it('refuses text that UTF-8 cannot represent', () => {

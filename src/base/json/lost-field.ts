@@ -7,13 +7,9 @@ const DATA_FIELD = /^(?:records|headers|data|(?:key|value)(?:Base64)?)$/;
 export function findLostField(members: readonly JsonMember[]): string | null {
   const texts = new Map<string, string>();
   for (const { name, text } of members) {
-    const earlier = texts.get(name);
-    if (
-      earlier !== undefined &&
-      DATA_FIELD.test(name) &&
-      compactJson(earlier) !== compactJson(text)
-    )
-      return `field ${name} occurs more than once`;
+    const earlier = compactJson(texts.get(name) ?? 'null');
+    const hadData = earlier !== 'null' && earlier !== '[]' && DATA_FIELD.test(name);
+    if (hadData && earlier !== compactJson(text)) return `field ${name} occurs more than once`;
     texts.set(name, text);
   }
   return null;
