@@ -10,6 +10,8 @@ import { withRetries } from './retries.ts';
 export type Expiry = {
   /** Whether nobody has chosen the retention time. */
   readonly isDefault: boolean;
+  /** Whether the default is only assumed, because the principal may not describe the topic's configs. */
+  readonly isAssumed: boolean;
   /** Continues "topic orders has a record" with the cause and the remedy. */
   readonly text: string;
 };
@@ -40,7 +42,7 @@ export async function findExpiry(
   const text =
     `from ${new Date(oldestMs).toISOString()}, which ${RETENTION}=${retentionMs} ` +
     `can delete at the next retention check: to keep it, set the topic's ${RETENTION} to -1`;
-  return { isDefault, text };
+  return { isDefault, isAssumed: retention === undefined, text };
 }
 
 /** Returns no configs if the principal may not describe them. A broker may not know a new topic yet. */

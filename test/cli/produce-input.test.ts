@@ -1,7 +1,8 @@
 // Sends real-world input through `produce` and reads it back with `consume`.
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { startTestBroker } from '../../src/testing/index.ts';
 import { POSTPONED_RETENTION } from '../support/retention.ts';
 import { runCommand } from './run-command.ts';
 
@@ -163,4 +164,14 @@ it.each([
   );
   expect(await notesWith('retention.ms=-1')).toBe('');
   expect(await notesWith('message.timestamp.type=LogAppendTime')).toBe('');
+});
+
+it('does not warn of retention without a record, or without knowing the config', async () => {
+  const kafka = await startTestBroker({ topics: { old: {} } });
+  onTestFinished(() => kafka.stop());
+  const command = ['produce', 'old', '--quiet', '--timestamp', '1', '-b', kafka.bootstrapServers];
+  expect((await runCommand(command, [])).stderr).toBe('');
+  const denial = kafka.faults.add({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect((await runCommand([...command, 'x'])).stderr).toBe('');
+  expect(denial.hits).toBe(1);
 });

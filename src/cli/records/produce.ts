@@ -9,6 +9,7 @@ import type { ProducerOptions, ProducerRecord } from '../../client/producer/prod
 import { findExpiry } from '../../client/record-expiry.ts';
 import { readUserFile, readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 import { CompressionType, findCompressionType } from '../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
@@ -47,6 +48,7 @@ export type ProduceOptions = OutputOptions &
   };
 
 const TIMEOUT_MS = 30_000;
+const EXPIRY_CHECK_MS = 3000;
 /** How many bytes of an invalid line its error message shows. */
 const SHOWN_BYTES = 100;
 
@@ -77,10 +79,22 @@ export async function produceRecords(
     : appendValues(topicName, values, options, open, onRecord));
   await producer.flush();
   report(producer, topicName, options);
-  // The records are written, so a failed check must not make a script send them again.
-  const expiry = await findExpiry(client, topicName, oldestMs, startMs).catch(() => null);
-  if (expiry !== null)
-    printNote(`odradek: warning: topic ${topicName} has a record ${expiry.text}`);
+  if (producer.deliveries(topicName).size > 0)
+    await warnOfExpiry(client, topicName, oldestMs, startMs);
+}
+
+/** The records are written, so a check that fails or takes long must not make a script send them again. */
+async function warnOfExpiry(
+  client: Client,
+  topic: string,
+  oldestMs: number,
+  wallMs: number,
+): Promise<void> {
+  const check = findExpiry(client, topic, oldestMs, wallMs).then((expiry) => {
+    if (expiry?.isAssumed === false)
+      printNote(`odradek: warning: topic ${topic} has a record ${expiry.text}`);
+  });
+  await waitAtMost(check, EXPIRY_CHECK_MS).catch(() => {});
 }
 
 /** Says so if `open` creates the topic, because its name may be misspelled. */
