@@ -25,6 +25,8 @@ export async function startMysql({
   const inDirectory = (name: string): string => join(server.directory, name);
   const common = [
     ...['--no-defaults', `--datadir=${inDirectory('data')}`, ...(isRoot ? ['--user=root'] : [])],
+    // A starting server deletes the temporary tables in this directory, so servers must not share it.
+    `--tmpdir=${server.directory}`,
     ...['--performance-schema=OFF', '--innodb-doublewrite=OFF', ...(mariadb?.args ?? [])],
   ];
   const charset = isMariadb ? ' charset utf8mb4' : '';
