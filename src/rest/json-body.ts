@@ -32,6 +32,7 @@ export function fieldsOf(
   json: unknown,
   names: readonly string[],
   what: string = 'the body',
+  isRecord: boolean = false,
 ): Fields {
   const fields = new Map<string, string>();
   if (typeof json !== 'string' || json === '') return fields;
@@ -41,12 +42,14 @@ export function fieldsOf(
     if (!names.includes(name)) throw unprocessable(`Unrecognized field: ${name}`);
     fields.set(name, text);
   }
-  if (fields.size === members.length) return fields;
-  // The `value` of a config is a setting, and not a record's data.
-  const isRecord = ['records', 'key', 'data'].some((it) => names.includes(it));
-  const problem = isRecord ? findLostField(members) : null;
+  const problem = isRecord && fields.size < members.length ? findLostField(members) : null;
   if (problem !== null) throw unprocessable(problem);
   return fields;
+}
+
+/** Like `fieldsOf`, but also rejects a repeated field that would replace a record's data. */
+export function recordFieldsOf(json: unknown, names: readonly string[], what?: string): Fields {
+  return fieldsOf(json, names, what, true);
 }
 
 /** Returns the elements of an array field, or null if the field is absent. */

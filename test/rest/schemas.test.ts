@@ -213,3 +213,13 @@ describe('an Avro decimal whose bytes also spell a number', () => {
     expect(warnings.slice(1)).toEqual([expect.stringContaining('"1.5"')]);
   });
 });
+
+it.each([
+  '{"value": {"type": "STRING", "data": "a"}, "value": {"type": "STRING", "data": "b"}}',
+  '{"value": {"type": "STRING", "data": "a", "data": "b"}}',
+  '{"headers": [{"name": "h", "value": "YQ==", "value": "Yg=="}]}',
+])('refuses a v3 record that would lose a repeated field: %s', async (record) => {
+  await produce('repeated', 'avro', { value_schema: '"int"', records: [{ value: 1 }] });
+  const { body } = await proxy.request('POST', `${root}/repeated/records`, record);
+  expect(body).toMatchObject({ message: expect.stringContaining('occurs more than once') });
+});

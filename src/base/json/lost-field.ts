@@ -1,7 +1,7 @@
 import { compactJson, type JsonMember } from './json-members.ts';
 
 /** The fields that hold the data of records, in the REST proxy, the testing API and topics files. */
-const DATA_FIELD = /^(?:records|headers|data|(?:key|value)(?:Base64)?)$/;
+const DATA_FIELD = /^(?:records|entries|headers|data|(?:key|value)(?:Base64)?)$/;
 
 /** Describes a field whose data a later one of the same name would replace, or returns null. */
 export function findLostField(members: readonly JsonMember[]): string | null {

@@ -7,7 +7,7 @@ import { wallMs } from '../../platform/real-time.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Caller } from '../callers.ts';
 import { type EmbeddedFormat, encodePlain, needsSchema, schemasOf } from '../embedded-format.ts';
-import { type Fields, fieldsOf, findInteger, findText, getItems } from '../json-body.ts';
+import { type Fields, findInteger, findText, getItems, recordFieldsOf } from '../json-body.ts';
 import { formatOfBody } from '../media-type.ts';
 import type { Handler } from '../rest-app.ts';
 import {
@@ -39,12 +39,12 @@ export async function produceToTopic([
 ]: Parameters<Handler>): Promise<object> {
   const topic = params['topic']!;
   const format = formatOfBody(headers);
-  const fields = fieldsOf(body, FIELDS);
+  const fields = recordFieldsOf(body, FIELDS);
   const items = getItems(fields, 'records');
   if (items.length === 0) throw unprocessable('records may not be empty');
   if (items.length > RECORDS_MAX)
     throw unprocessable(`records must have at most ${RECORDS_MAX} entries`);
-  const records = items.map((json) => fieldsOf(json, RECORD_FIELDS, 'a record'));
+  const records = items.map((json) => recordFieldsOf(json, RECORD_FIELDS, 'a record'));
   const sides = await findSchemas(topic, format, fields, records, caller.schemas);
   // Encode all records first, so that nothing is sent if one of them is invalid.
   const encoded: NewRecord[] = [];

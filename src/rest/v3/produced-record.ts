@@ -9,7 +9,14 @@ import {
   needsSchema,
   schemasOf,
 } from '../embedded-format.ts';
-import { type Fields, fieldsOf, findInteger, findItems, findText, getText } from '../json-body.ts';
+import {
+  type Fields,
+  findInteger,
+  findItems,
+  findText,
+  getText,
+  recordFieldsOf,
+} from '../json-body.ts';
 import { badRequest, partitionNotFound } from '../rest-error.ts';
 import type { SchemaPort, SelectedSchema } from '../schema-port.ts';
 
@@ -42,7 +49,7 @@ export async function readRecord(
   const partition = findInteger(fields, 'partition_id');
   if (partition !== null && partition < 0) throw partitionNotFound();
   const headers = (findItems(fields, 'headers') ?? []).map((json) => {
-    const header = fieldsOf(json, ['name', 'value'], 'a header');
+    const header = recordFieldsOf(json, ['name', 'value'], 'a header');
     const text = header.get('value') ?? 'null';
     return { key: getText(header, 'name'), value: text === 'null' ? null : decodeBase64(text) };
   });
@@ -87,7 +94,7 @@ async function readKeyOrValue(
 ): Promise<EncodedPart | null> {
   const json = record.get(side) ?? 'null';
   if (json === 'null') return null;
-  const fields = fieldsOf(json, DATA_FIELDS, side);
+  const fields = recordFieldsOf(json, DATA_FIELDS, side);
   const type = findText(fields, 'type');
   const format = type === null ? null : formatNamed(type);
   if (format === undefined) throw badRequest(`type=${type} is not a valid format`);

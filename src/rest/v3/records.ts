@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
-import { checkJson, type Fields, fieldsOf, getItems, getText } from '../json-body.ts';
+import { checkJson, type Fields, getItems, getText, recordFieldsOf } from '../json-body.ts';
 import { invalidBatch, restErrorOf, unprocessable } from '../rest-error.ts';
 import { JsonSplitter } from './json-splitter.ts';
 import { RECORD_FIELDS, readRecord, reportOf } from './produced-record.ts';
@@ -105,7 +105,7 @@ class Reports {
 async function produceOne(asked: HandlerContext, json: string): Promise<object> {
   try {
     checkJson(json);
-    return { error_code: 200, ...(await send(asked, fieldsOf(json, RECORD_FIELDS))) };
+    return { error_code: 200, ...(await send(asked, recordFieldsOf(json, RECORD_FIELDS))) };
   } catch (error) {
     return errorReport(error);
   }
@@ -124,12 +124,12 @@ async function send({ caller, cluster, params }: HandlerContext, fields: Fields)
 }
 
 export async function produceBatch(asked: HandlerContext): Promise<object> {
-  const items = getItems(fieldsOf(asked.request.body, ['entries']), 'entries');
+  const items = getItems(recordFieldsOf(asked.request.body, ['entries']), 'entries');
   if (items.length === 0) throw invalidBatch('Batch must not be empty');
   if (items.length > BATCH_RECORDS_MAX) {
     throw invalidBatch(`A batch must have at most ${BATCH_RECORDS_MAX} entries`);
   }
-  const entries = items.map((json) => fieldsOf(json, ['id', ...RECORD_FIELDS], 'an entry'));
+  const entries = items.map((json) => recordFieldsOf(json, ['id', ...RECORD_FIELDS], 'an entry'));
   const ids = entries.map((entry) => getText(entry, 'id'));
   if (new Set(ids).size < ids.length) throw invalidBatch('Entry IDs must be distinct');
   if (!ids.every((id) => id.length > 0 && id.length <= ID_CHARS_MAX)) {
