@@ -46,6 +46,11 @@ it('keeps a name that a value repeats, and takes the last of a repeated setting'
   expect(a).toMatchObject({ partitions: 3, records: [{ value: { text } }] });
 });
 
+it('refuses a value that is nested too deeply', () => {
+  const value = '['.repeat(600) + ']'.repeat(600);
+  expect(() => read(`{ "a": { "records": [{ "value": ${value} }] } }`)).toThrow('500 levels');
+});
+
 it('keeps every digit of a config', () => {
   const { orders } = read('{ "orders": { "config": { "retention.ms": 9223372036854775807 } } }');
   expect(orders!.config).toEqual({ 'retention.ms': '9223372036854775807' });

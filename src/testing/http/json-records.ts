@@ -6,6 +6,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { JsonText, parseExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
+import { findJsonError } from '../../base/json/lossless-json.ts';
 import { findLostField } from '../../base/json/lost-field.ts';
 import { hasLoneSurrogate } from '../../base/text/lone-surrogate.ts';
 import type { NewRecord } from '../topics/record-types.ts';
@@ -124,6 +125,8 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
   }
   if (json === undefined) return record[`${part}Base64`];
   if (data === null || typeof data === 'string') return encodable(data, part);
+  const tooDeep = findJsonError(json);
+  if (tooDeep !== null) throw new TypeError(tooDeep);
   // Languages escape different characters, and must all store the same bytes.
   const normalize = (escaped: string): string =>
     JSON.stringify(JSON.parse(`"${escaped}"`)).slice(1, -1);
