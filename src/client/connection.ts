@@ -324,12 +324,12 @@ export class Connection {
     if (this.isClosing && this.waiting.length === 0) this.close();
   }
 
-  private onFailure(error: Error): void {
+  private onFailure(error: Error & { code?: unknown; reason?: string }): void {
     if (this.failure !== null) return;
     const reason =
-      (error as NodeJS.ErrnoException).code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
+      error.code === 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED'
         ? 'client certificate required: set ssl.keystore.location'
-        : error.message;
+        : (error.reason ?? error.message);
     this.failure =
       error instanceof KafkaError
         ? error

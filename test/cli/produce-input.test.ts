@@ -175,3 +175,22 @@ it('does not warn of retention without a record, or without knowing the config',
   expect((await runCommand([...command, 'x'])).stderr).toBe('');
   expect(denial.hits).toBe(1);
 });
+
+it.each([{ error: 'UNKNOWN_SERVER_ERROR' }, { connection: 'silent' }] as const)(
+  'succeeds with a warning if the retention check meets %j',
+  async (fault) => {
+    const kafka = await startTestBroker({ topics: { old: {} } });
+    onTestFinished(() => kafka.stop());
+    kafka.faults.add({ api: 'DescribeConfigs', ...fault });
+    const { stderr } = await runCommand([
+      'produce',
+      'old',
+      'x',
+      '-t',
+      '1',
+      '-b',
+      kafka.bootstrapServers,
+    ]);
+    expect(stderr).toContain('cannot check whether retention');
+  },
+);

@@ -136,14 +136,19 @@ it('applies backpressure to requests without a response', async () => {
   expect(events).toEqual(['read', 'sent']);
 });
 
-it('names the setting for a client certificate, which TLS 1.3 demands after the handshake', async () => {
-  const alert = Object.assign(new Error('800C:error:0A00045C:SSL routines'), {
-    code: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED',
-  });
+it.each([
+  [
+    'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED',
+    'tlsv13 alert certificate required',
+    'client certificate required: set ssl.keystore.location',
+  ],
+  ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', 'tlsv1 alert unknown ca', 'failed: tlsv1 alert unknown ca'],
+])('explains %s, which TLS 1.3 sends after the handshake', async (code, reason, message) => {
+  const alert = Object.assign(new Error('800C:error:0A00045C:SSL routines'), { code, reason });
   let client: Socket;
   const port = await serve(() => client.destroy(alert));
   const opening = Connection.open(HOST, port, undefined, undefined, (socket) => {
     client = socket;
   });
-  await expect(opening).rejects.toThrow('client certificate required: set ssl.keystore.location');
+  await expect(opening).rejects.toThrow(message);
 });

@@ -1,6 +1,7 @@
 /** `odradek produce`: produces records from the arguments, from a file, or from the lines of standard input. */
 
 import { statSync } from 'node:fs';
+import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
@@ -94,7 +95,12 @@ async function warnOfExpiry(
     if (expiry?.isAssumed === false)
       printNote(`odradek: warning: topic ${topic} has a record ${expiry.text}`);
   });
-  await waitAtMost(check, EXPIRY_CHECK_MS).catch(() => {});
+  const failure = await waitAtMost(check, EXPIRY_CHECK_MS).then(
+    (isDone) => (isDone ? null : 'DescribeConfigs timed out'),
+    messageOf,
+  );
+  if (failure !== null)
+    printNote(`odradek: warning: cannot check whether retention keeps the records: ${failure}`);
 }
 
 /** Says so if `open` creates the topic, because its name may be misspelled. */

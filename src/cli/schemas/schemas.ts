@@ -106,7 +106,7 @@ export async function checkSchema(
     printNote(`odradek: warning: subject ${subject} does not exist, so any schema is compatible`);
 }
 
-/** Another error is no evidence: a user may be allowed to check a subject, but not to list its versions. */
+/** Returns true only for "subject not found". The registry may authorize the check, but deny listing the versions. */
 function lacksSubject(subject: string, options: RegistryOptions): Promise<boolean> {
   const path = `/subjects/${encodeURIComponent(subject)}/versions`;
   return registryOf(options)
