@@ -22,7 +22,7 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { type LoadedTopic, type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
-import { applyOffsets } from './zoned-literals.ts';
+import { applyOffsets, findZoned } from './zoned-literals.ts';
 
 type SqlOptions = OutputOptions &
   RegistryOptions & {
@@ -133,15 +133,17 @@ function queryRunner(
   let next = 0;
   let hasPrinted = false;
   let hasWarned = false;
+  let utcTexts: ReadonlyMap<string, string> | undefined;
   const run = async (): Promise<void> => {
     // An extracted statement can be prepared only once, even if that fails.
     const statements = await connection.extractStatements(query);
+    utcTexts ??= await findZoned(connection, query);
     for (; next < statements.count; next++) {
       let statement = await statements.prepare(next);
       if (/LOAD|EXTENSION/.test(duckDb.StatementType[statement.statementType])) {
         throw new UserError('odradek sql does not install or load extensions');
       }
-      const zoned = await applyOffsets(duckDb, connection, query, next);
+      const zoned = await applyOffsets(duckDb, connection, query, next, utcTexts);
       if (zoned.query !== query)
         statement = await (await connection.extractStatements(zoned.query)).prepare(next);
       if (zoned.doubted !== undefined && !hasWarned) {

@@ -27,8 +27,8 @@ export async function applyOffsets(
   connection: DuckDb.DuckDBConnection,
   query: string,
   index: number,
+  utcTexts: ReadonlyMap<string, string>,
 ): Promise<ZonedQuery> {
-  const utcTexts = await findZoned(connection, query);
   if (utcTexts.size === 0) return { query, doubted: undefined };
   const replaceZoned = (replace: (text: string, parameter: string) => string): string =>
     query.replace(TOKEN, (token: string, at: number) =>
@@ -64,7 +64,7 @@ async function parameterTypes(
 }
 
 /** Maps each literal whose zone matters to a literal in UTC. TIMESTAMPTZ has no nanoseconds, so the fraction is set aside. */
-async function findZoned(
+export async function findZoned(
   connection: DuckDb.DuckDBConnection,
   query: string,
 ): Promise<Map<string, string>> {

@@ -263,7 +263,8 @@ function readLocal(
   const needsAborted = request.isReadCommitted && sizeBytes > 0;
   const obstacle = needsAborted ? log.findTransactionObstacle(offset, nextOffset) : null;
   if (obstacle !== null) {
-    const soundEnd = log.findDamageAfter(offset, nextOffset);
+    const soundEnd =
+      obstacle.kind === 'failed' ? log.findDamageAfter(offset, nextOffset) : undefined;
     return soundEnd === undefined ? obstacle : readLocal(log, { ...request, endOffset: soundEnd });
   }
   const aborted = needsAborted ? log.findAbortedTransactions(offset, nextOffset) : [];

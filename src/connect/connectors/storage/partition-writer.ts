@@ -3,6 +3,7 @@
  * of a rotation hold a contiguous range of offsets. Unless a rule reads the wall clock, the files depend only on the
  * records: a task that resumes at the start of a rotation writes the same files again.
  */
+import { hasLoneSurrogate } from '../../../base/text/lone-surrogate.ts';
 import { DataError } from '../../data/errors.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import type { FileFormat } from './file-format.ts';
@@ -109,7 +110,7 @@ export class PartitionWriter {
   #start(directory: string, record: SinkRecord): PendingFile {
     const data = record.value;
     // A record's field or topic must not lead out of the topic's directory.
-    if (/(^|\/)\.\.?(\/|$)/.test(directory) || /\p{Surrogate}/u.test(directory)) {
+    if (/(^|\/)\.\.?(\/|$)/.test(directory) || hasLoneSurrogate(directory)) {
       throw new DataError(`${JSON.stringify(directory)} is not a valid directory`);
     }
     this.#rules.checkDirectory(directory);
