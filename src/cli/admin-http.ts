@@ -1,5 +1,6 @@
 /** Sends HTTP requests to the admin server of a broker. */
 import { UserError } from '../base/user-error.ts';
+import { realFetch } from '../http/real-fetch.ts';
 import { httpUrl } from './option-values.ts';
 
 export type AdminResponse = { readonly status: number; readonly text: string };
@@ -20,7 +21,7 @@ export async function fetchFromAdmin(
   if (url === null || !url.protocol.startsWith('http')) {
     throw new UserError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
   }
-  return fetch(url, request).catch((error: Error) => {
+  return realFetch(url, request).catch((error: Error) => {
     const { message } = (error.cause ?? error) as Error;
     throw new AdminUnreachableError(`cannot reach the admin server at ${admin}: ${message}`);
   });

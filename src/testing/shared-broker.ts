@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { Admin } from '../client/admin/admin.ts';
 import { Client } from '../client/client.ts';
 import { checkResponse } from '../client/kafka-error.ts';
+import { realFetch } from '../http/real-fetch.ts';
 import { wallMs } from '../platform/real-time.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
@@ -96,8 +97,6 @@ const OWN_OPTION_TYPES: OptionTypes<OwnTopicsOptions> = { topics: 'object', time
  * which can take seconds on a busy machine.
  */
 const REPORT_TIMEOUT_MS = 30_000;
-/** The real `fetch`, captured at load time because a test may mock the global one. */
-const { fetch } = globalThis;
 
 export async function startSharedBroker(options: SharedBrokerOptions): Promise<SharedBroker> {
   checkOptions('sharedBroker', options, { ...SHARED_OPTION_TYPES, connect: 'any' });
@@ -198,7 +197,7 @@ async function deleteOwnTopics(client: Client, ending: string): Promise<void> {
 async function reportOf(adminUrl: string, ending: string): Promise<string> {
   const ask = async (path: string): Promise<unknown> => {
     const signal = AbortSignal.timeout(REPORT_TIMEOUT_MS);
-    return (await fetch(`${adminUrl}${path}`, { signal })).json();
+    return (await realFetch(`${adminUrl}${path}`, { signal })).json();
   };
   const isOwn = (request: object): boolean => JSON.stringify(request).includes(ending);
   try {

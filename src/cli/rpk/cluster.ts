@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { HealthOverview } from '../../broker/admin/redpanda-health.ts';
 import { Admin } from '../../client/admin/admin.ts';
+import { realFetch } from '../../http/real-fetch.ts';
 import { sleep } from '../../platform/timers.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
@@ -61,12 +62,12 @@ async function askAdmin(hosts: string): Promise<HealthOverview> {
     const address = /:\d+\/?$/.test(host) ? host.replace(/\/$/, '') : `${host}:9644`;
     const url = `${address.includes('://') ? '' : 'http://'}${address}/v1/cluster/health_overview`;
     try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+      const response = await realFetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       if (response.ok) return (await response.json()) as HealthOverview;
       failures.push(`${address}: HTTP status ${response.status}`);
     } catch (error) {
       const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
-      failures.push(`${address}: ${cause?.code ?? message}`);
+      failures.push(`${address}: ${cause?.code ?? cause?.message ?? message}`);
     }
   }
   throw new UserError(`cannot reach the admin API at ${failures.join(', ')}`);

@@ -1,10 +1,10 @@
 /** Reads the audit of a broker in another process, through its admin server. */
+
+import { realFetch } from '../../http/real-fetch.ts';
 import { isApplication } from '../chaos/application-clients.ts';
 import { acceptedOf } from './audit-options.ts';
 import type { AuditFinding, AuditOptions, AuditReport } from './core/report-types.ts';
 
-/** The real `fetch`, captured at load time because a test may mock the global one. */
-const { fetch } = globalThis;
 const TIMEOUT_MS = 60_000;
 
 export async function fetchAudit(adminUrl: string, options: AuditOptions): Promise<AuditReport> {
@@ -22,7 +22,7 @@ export async function requestTesting(
   authorization?: string,
 ): Promise<unknown> {
   const headers = { 'content-type': 'application/json', ...(authorization && { authorization }) };
-  const response = await fetch(`${adminUrl}/testing/${path}`, {
+  const response = await realFetch(`${adminUrl}/testing/${path}`, {
     signal: AbortSignal.timeout(TIMEOUT_MS),
     ...(body && { method: 'POST', headers, body: JSON.stringify(body) }),
   });

@@ -6,6 +6,7 @@ import {
   explanationsAbout,
   localFacts,
 } from '../../broker/inspect/why.ts';
+import { realFetch } from '../../http/real-fetch.ts';
 import { CLIENT_ID } from '../client-id.ts';
 
 /** Returns the explanations for a group and for its related clients, topics and transactions. */
@@ -13,8 +14,6 @@ export type ExplainGroup = (groupId: string) => Promise<readonly Explanation[]>;
 
 const SENTENCES_MAX = 3;
 const RESPONSE_TIMEOUT_MS = 2000;
-/** The real `fetch`, captured at load time because a test may mock the global one. */
-const { fetch } = globalThis;
 
 /** Returns a function that asks the brokers in this process why a group is stuck. */
 export function localGroupExplainer(processes: () => Iterable<ProcessView>): ExplainGroup {
@@ -30,7 +29,7 @@ export function localGroupExplainer(processes: () => Iterable<ProcessView>): Exp
 export function remoteGroupExplainer(adminUrl: string): ExplainGroup {
   return async (groupId) => {
     const url = `${adminUrl}/inspect/why?name=${encodeURIComponent(groupId)}`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
+    const response = await realFetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     if (!response.ok) return [];
     return ((await response.json()) as { explanations: Explanation[] }).explanations;
   };

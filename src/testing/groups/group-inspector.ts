@@ -1,6 +1,7 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import { realFetch } from '../../http/real-fetch.ts';
 import { type ExplainGroup, localGroupExplainer, remoteGroupExplainer } from './explain-group.ts';
 import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
@@ -19,9 +20,6 @@ export type GroupInspector = {
   /** Tells the brokers that `ready` returns, so that they warn if a member still skips a later record. */
   readonly noteReady: (groupId: string) => Promise<void>;
 };
-
-/** The real `fetch`, captured at load time because a test may mock the global one. */
-const { fetch } = globalThis;
 
 /** Returns the insight of the brokers in this process. */
 export function localGroupInspector(
@@ -60,7 +58,7 @@ function endOffsetOf(processes: readonly ProcessView[], partitionKey: string): n
 export function remoteGroupInspector(adminUrl: string): GroupInspector {
   const request = async (method: string, groupId: string): Promise<Response> => {
     const query = new URLSearchParams({ group: groupId });
-    const response = await fetch(`${adminUrl}/testing/positions?${query}`, { method });
+    const response = await realFetch(`${adminUrl}/testing/positions?${query}`, { method });
     if (response.ok) return response;
     throw new Error(`cannot read the positions of group ${groupId}: ${await response.text()}`);
   };
