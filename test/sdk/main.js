@@ -28,23 +28,21 @@ let workspace;
 
 /** The cases of one package share a project, so each waits for the one before it. */
 function casesOf(packageName, cases) {
-  let previous = Promise.resolve();
   return Object.entries({ ...cases, ...LONG_CASES[packageName] }).map(
     ([name, runCase], position) => ({
       name: `${packageName}: ${name}`,
       position,
+      lock: packageName,
       isLong: !(name in cases),
       async run(totals) {
-        const result = previous.then(() => runCase(workspace));
-        previous = result.catch(() => {});
-        const count = await result;
+        const count = await runCase(workspace);
         if (typeof count === 'number') totals.passed += count;
       },
     }),
   );
 }
 
-// The packages take turns, so that the two jobs rarely wait for each other.
+// The packages take turns, so that both jobs have work until the end.
 const cases = Object.entries(CASES)
   .flatMap(([packageName, own]) => casesOf(packageName, own))
   .sort((a, b) => a.position - b.position);

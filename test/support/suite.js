@@ -112,6 +112,8 @@ export function addTotalsLine(totals, line) {
 async function runCases(cases, jobs, results) {
   const waiting = [...cases];
   const running = new Map();
+  // Each running case listens for `beforeExit`.
+  process.setMaxListeners(process.getMaxListeners() + jobs);
   const isFree = ({ lock = null, after = [] }) =>
     ![...running.keys()].some((it) => it.lock === lock || after.includes(it.name));
   while (waiting.length > 0) {
@@ -137,7 +139,7 @@ async function runCase({ name, run, countsTests = false }) {
   const totals = { passed: 0, failed: 0 };
   let reason = null;
   try {
-    await run(totals);
+    await unlessStalled(run(totals));
     if (totals.failed > 0) reason = `${totals.failed} of its tests failed`;
     else if (!countsTests) totals.passed ||= 1;
   } catch (error) {
@@ -148,6 +150,18 @@ async function runCase({ name, run, countsTests = false }) {
   const title = `${name} (${Math.round(seconds)} s)`;
   console.log(reason === null ? `ok ${title}` : `FAILED ${title}: ${reason}`);
   return { name, seconds, ...totals };
+}
+
+/** Rejects if nothing is left that could settle `work`. Node would exit with code 13, and name no case. */
+function unlessStalled(work) {
+  let onEmpty;
+  const stalled = new Promise((_, reject) => {
+    const message = 'the event loop is empty, but the case still waits for a promise';
+    // The immediate revives the loop, so that `beforeExit` is emitted again if the next case stalls too.
+    onEmpty = () => setImmediate(reject, new Error(message));
+    process.once('beforeExit', onEmpty);
+  });
+  return Promise.race([work, stalled]).finally(() => process.off('beforeExit', onEmpty));
 }
 
 function exitWithUsageError(message) {

@@ -51,6 +51,15 @@ it('a suite exits although a failed case has left something running', () => {
   expect(runSuite(suite).status).toBe(1);
 });
 
+it('a suite names each case that waits for nothing, and continues', () => {
+  const suite = `{ cases: [...'ABc'].map((name) => ({ name, run: () => name === 'c' || new Promise(() => {}) })) }`;
+  const reason = 'Error: the event loop is empty, but the case still waits for a promise';
+  expect(runSuite(suite)).toEqual({
+    status: 1,
+    lines: [`FAILED A: ${reason}`, `FAILED B: ${reason}`, 'ok c', '1 passed, 2 failed'],
+  });
+});
+
 it('a suite continues after a failure, and counts a case that throws after its tests have passed', () => {
   const suite = `{ cases: [
     { name: 'a', run(totals) { totals.passed += 3; throw new Error('crashed'); } },
