@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
-import { accepts, buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
+import { accepts } from '../support/accepts.js';
+import { buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
 
 /** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
 const PLUGIN = `

@@ -14,7 +14,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
-import { accepts, buildProgram, Program } from './program-process.ts';
+import { accepts } from '../support/accepts.js';
+import { buildProgram, Program } from './program-process.ts';
 
 const ODRADEK = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));
 const DETACH = ['start', '--detach', '--port', '0'];

@@ -1,6 +1,5 @@
 /** Runs `odradek` as a child process, as users do. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
-import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -86,17 +85,4 @@ export async function killAll(): Promise<void> {
     child.kill('SIGKILL');
     await ended;
   }
-}
-
-/** Returns whether the address accepts TCP connections. */
-export function accepts(address: string): Promise<boolean> {
-  const colon = address.lastIndexOf(':');
-  return new Promise((resolve) => {
-    const socket = connect(Number(address.slice(colon + 1)), address.slice(0, colon));
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(false));
-  });
 }

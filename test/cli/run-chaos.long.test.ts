@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runInForeground } from '../../src/cli/run/foreground-command.ts';
+import { accepts } from '../support/accepts.js';
 import { until } from '../support/until.js';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { buildProgram, killAll, Program } from './program-process.ts';
 
 const PROGRAMS = fileURLToPath(new URL('../clients/node/chaos-programs.js', import.meta.url));
 const DOUBLES = [process.execPath, PROGRAMS, 'retry-without-idempotence', 'buggy'];

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { accepts } from '../support/accepts.js';
+import { buildProgram, killAll, Program } from './program-process.ts';
 
 const KAFKAJS = JSON.stringify(
   fileURLToPath(new URL('../../node_modules/kafkajs', import.meta.url)),

@@ -8,7 +8,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isForegroundScript } from '../../src/cli/start/parent-exit.ts';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { accepts } from '../support/accepts.js';
+import { buildProgram, killAll, Program } from './program-process.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const project = mkdtempSync(join(tmpdir(), 'odradek launchers '));

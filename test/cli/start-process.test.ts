@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { accepts } from '../support/accepts.js';
 import { TcpClient } from '../support/tcp-client.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';
 beforeAll(buildProgram);

@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { accepts } from '../support/accepts.js';
+import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
 const ONE = ['start', '--port', '0', '--memory', '--testing'];

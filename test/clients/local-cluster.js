@@ -2,10 +2,10 @@
 // stops all brokers, and a restart keeps the data. The cluster outlives one broker, and exits with 1 after the last.
 import { execFile, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import { accepts } from '../support/accepts.js';
 import { until } from '../support/until.js';
 import { expectEqual, runCase } from './quorum.js';
 import { launcher, startTimeoutMs } from './target.js';
@@ -80,15 +80,6 @@ class LocalCluster {
     for (const signal of ['SIGINT', 'SIGTERM']) this.child.kill(signal);
     return this.exited;
   }
-}
-
-function accepts(address) {
-  const [host, port] = address.split(':');
-  return new Promise((resolve) => {
-    const socket = connect(Number(port), host);
-    socket.on('connect', () => resolve(true) || socket.destroy());
-    socket.on('error', () => resolve(false));
-  });
 }
 
 async function checkValues(cluster) {

@@ -10,9 +10,9 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { accepts } from '../support/accepts.js';
 import { freePort } from '../support/free-port.js';
 import { run } from '../support/run.js';
 import { until } from '../support/until.js';
@@ -46,14 +46,6 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 process.on('exit', () => {
   for (const server of running) server.process.kill('SIGKILL');
 });
-
-function accepts(port) {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1');
-    socket.on('connect', () => resolve(true) || socket.destroy());
-    socket.on('error', () => resolve(false));
-  });
-}
 
 /** Returns the PLAINTEXT listener and the additional ones, each of which is named after its security protocol. */
 function listenerTexts(port, listeners) {
@@ -212,7 +204,7 @@ export async function startTarget(
   try {
     await until('the broker to serve', startTimeoutMs, async () => {
       if (!server.isRunning) throw new Error(`the broker ended (${server.exitCode})`);
-      return findPort() !== 0 && (await accepts(findPort()));
+      return findPort() !== 0 && (await accepts(`127.0.0.1:${findPort()}`));
     });
   } catch (error) {
     if (server.isRunning) await server.kill();

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { accepts } from '../cli/program-process.ts';
+import { accepts } from '../support/accepts.js';
 import { freePort } from '../support/free-port.js';
 import { CONNECT_KAFKA } from '../support/kafka-releases.js';
 import { until } from '../support/until.js';

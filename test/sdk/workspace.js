@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync }
 import { delimiter, join } from 'node:path';
 import { root, version } from '../../config/release/files.js';
 import { hostPlatform } from '../../config/release/platforms.js';
+import { refuses } from '../support/accepts.js';
 import { run, temporaryDirectory } from '../support/run.js';
 import { until } from '../support/until.js';
 
@@ -82,7 +83,6 @@ export async function checkRun(workspace, odradek) {
 
 /** Resolves when nothing listens at the admin URL of a broker any more. */
 export async function untilStopped(adminUrl) {
-  const isRefused = (error) => error.cause?.code === 'ECONNREFUSED';
-  const isStopped = () => fetch(adminUrl, { method: 'HEAD' }).then(() => false, isRefused);
-  await until(`the broker at ${adminUrl} to stop`, 60_000, isStopped);
+  // On Node 20, `fetch` may never settle if the server closes the connection at once.
+  await until(`the broker at ${adminUrl} to stop`, 60_000, () => refuses(new URL(adminUrl).host));
 }

@@ -1,8 +1,8 @@
 // Runs MIT's KDC (Debian's krb5-kdc and krb5-admin-server) for throwaway realms, on loopback and from one directory.
 import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
+import { accepts } from './accepts.js';
 import { freePort } from './free-port.js';
 import { run } from './run.js';
 import { until } from './until.js';
@@ -14,14 +14,6 @@ export const ENCRYPTION_TYPES = [
   'aes256-cts-hmac-sha384-192',
   'aes128-cts-hmac-sha256-128',
 ];
-
-function accepts(port) {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1');
-    socket.on('connect', () => resolve(true) || socket.destroy());
-    socket.on('error', () => resolve(false));
-  });
-}
 
 export class Kdc {
   /** Creates the realms, of which the first is the default one, and starts the KDC. */
@@ -101,7 +93,7 @@ ${ofRealms.join('')}[domain_realm]
       kill();
       await exited;
     };
-    await until('the KDC to listen', 60_000, () => accepts(this.port));
+    await until('the KDC to listen', 60_000, () => accepts(`127.0.0.1:${this.port}`));
   }
 
   run(command, ...args) {

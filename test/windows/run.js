@@ -3,24 +3,13 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { accepts } from '../support/accepts.js';
 import { until } from '../support/until.js';
 import { odradek } from './broker-process.js';
 
 const LAUNCHER = resolve('node_modules/odradek/bin/odradek.js');
-
-function accepts(address) {
-  const [host, port] = address.split(':');
-  const socket = connect(Number(port), host);
-  return once(socket, 'connect')
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
-}
 
 /** The command is a batch file that is found on the PATH, as `npm` and `mvn` are. */
 export async function runBatchFile(directory) {

@@ -7,9 +7,9 @@ import type { Broker } from '../../../src/broker/broker.ts';
 import { SharedLimit } from '../../../src/broker/runtime/memory/memory-disk-limit.ts';
 import { BrokerHost } from '../../../src/cli/host/broker-host.ts';
 import { serveHost } from '../../../src/cli/host/host-server.ts';
+import { accepts } from '../../support/accepts.js';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { until } from '../../support/until.js';
-import { accepts } from '../program-process.ts';
 
 const MIB = 1024 * 1024;
 let host: BrokerHost;

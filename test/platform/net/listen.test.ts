@@ -5,7 +5,7 @@ import { afterEach, expect, it } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { listenOn } from '../../../src/platform/net/listen.ts';
-import { accepts } from '../../cli/program-process.ts';
+import { accepts } from '../../support/accepts.js';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const hasIpv6 = Object.values(networkInterfaces())
