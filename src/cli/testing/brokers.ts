@@ -1,7 +1,8 @@
 /** Implements `odradek testing brokers`: lists, stops, kills and restarts the brokers of a local cluster. */
 import type { ClusterBroker } from '../../start/cluster-options.ts';
 import { printJson, printLine, printTable } from '../output.ts';
-import { requestJson, type TestingOptions } from './testing.ts';
+import type { TestingOptions } from './testing.ts';
+import { requestAction, requestItems } from './testing-api.ts';
 
 export type BrokerAction = 'stop' | 'kill' | 'restart';
 
@@ -21,7 +22,8 @@ export async function controlBroker(
   nodeId: number,
   options: TestingOptions,
 ): Promise<void> {
-  await requestJson(options, 'POST', `brokers/${nodeId}/${action}`);
+  const path = `brokers/${nodeId}/${action}`;
+  await requestAction(options.admin, { method: 'POST', path, isSlow: true });
   const broker = (await fetchBrokers(options)).find((it) => it.nodeId === nodeId)!;
   if (options.json === true) printJson(broker);
   else if (action === 'restart' && !broker.isRunning) {
@@ -29,8 +31,8 @@ export async function controlBroker(
   } else printLine(`broker ${nodeId} is ${stateOf(broker)}`);
 }
 
-async function fetchBrokers(options: TestingOptions): Promise<ListedBroker[]> {
-  return ((await requestJson(options, 'GET', 'brokers')) as { items: ListedBroker[] }).items;
+function fetchBrokers(options: TestingOptions): Promise<ListedBroker[]> {
+  return requestItems(options.admin, 'brokers');
 }
 
 function stateOf({ isRunning }: ListedBroker): string {

@@ -2,17 +2,18 @@
 import { createWriteStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { UserError } from '../../base/user-error.ts';
 import { makeEmptyDirectory } from '../../testing/empty-directory.ts';
 import {
   MANIFEST_FILE,
+  type SnapshotFile,
   type SnapshotManifest,
   writeManifest,
 } from '../../testing/snapshot-manifest.ts';
 import { printJson, printLine } from '../output.ts';
-import { request, requestJson, type TestingOptions } from './testing.ts';
+import type { TestingOptions } from './testing.ts';
+import { request, requestAction, requestJson } from './testing-api.ts';
 
 /**
  * Matches a relative path without `.` or `..` segments. The server is not trusted: no file may be written outside the
@@ -24,25 +25,39 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
   await makeEmptyDirectory(directory).catch((error: Error) => {
     throw new UserError(error.message);
   });
-  const { id } = (await requestJson(options, 'POST', 'snapshots')) as { id: number };
-  try {
-    const contents = (await requestJson(options, 'GET', `snapshots/${id}`)) as SnapshotManifest;
-    const { files } = contents;
-    // Brokers of earlier releases do not list the manifest among the files.
-    if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE)))
-      await writeManifest(directory, contents);
-    for (const { path } of files) {
-      if (!PATH.test(path))
-        throw new UserError(`the snapshot contains an invalid file path: ${path}`);
-      const content = await request(options, 'GET', `snapshots/${id}/files?path=${path}`);
-      const target = join(directory, path);
-      await mkdir(dirname(target), { recursive: true });
-      await pipeline(Readable.from(content.body ?? []), createWriteStream(target));
-    }
-    const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
-    if (options.json === true) printJson({ directory, files: files.length, sizeBytes });
-    else printLine(`saved ${files.length} files to ${directory}`);
-  } finally {
-    await requestJson(options, 'DELETE', `snapshots/${id}`);
+  const { admin } = options;
+  const creation = { method: 'POST', path: 'snapshots', isSlow: true };
+  const { id } = await requestJson<{ id: number }>(admin, creation, 'id');
+  const route = `snapshots/${id}`;
+  const deletion = { method: 'DELETE', path: route, isSlow: true };
+  const files = await download(admin, route, directory).catch(async (error: unknown) => {
+    // The download's error names the cause, so a failed deletion must not replace it.
+    await requestAction(admin, deletion).catch(() => {});
+    throw error;
+  });
+  const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
+  if (options.json === true) printJson({ directory, files: files.length, sizeBytes });
+  else printLine(`saved ${files.length} files to ${directory}`);
+  await requestAction(admin, deletion);
+}
+
+async function download(
+  admin: string,
+  route: string,
+  directory: string,
+): Promise<readonly SnapshotFile[]> {
+  const contents = await requestJson<SnapshotManifest>(admin, { path: route }, 'files');
+  const { files } = contents;
+  // Brokers of earlier releases do not list the manifest among the files.
+  if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE)))
+    await writeManifest(directory, contents);
+  for (const { path } of files) {
+    if (!PATH.test(path))
+      throw new UserError(`the snapshot contains an invalid file path: ${path}`);
+    const content = await request(admin, { path: `${route}/files?path=${path}`, isSlow: true });
+    const target = join(directory, path);
+    await mkdir(dirname(target), { recursive: true });
+    await pipeline(content.chunks(), createWriteStream(target));
   }
+  return files;
 }

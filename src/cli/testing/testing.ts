@@ -3,14 +3,14 @@ import { UserError } from '../../base/user-error.ts';
 import { FAULT_FIELDS, FaultError, fieldsFromText } from '../../testing/faults/fault-fields.ts';
 import type { ListedFault } from '../../testing/faults/faults.ts';
 import type { SentRequest } from '../../testing/faults/types.ts';
-import { adminErrorOf, fetchFromAdmin } from '../admin-http.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printJson, printLine, printTable } from '../output.ts';
+import { requestAction, requestItems, requestJson } from './testing-api.ts';
 
 export type TestingOptions = { readonly admin: string; readonly json?: boolean };
 
 export async function listFaults(options: TestingOptions): Promise<void> {
-  const { items } = (await requestJson(options, 'GET', 'faults')) as { items: ListedFault[] };
+  const items = await requestItems<ListedFault>(options.admin, 'faults');
   if (options.json === true) {
     printJson(items);
     return;
@@ -20,8 +20,8 @@ export async function listFaults(options: TestingOptions): Promise<void> {
 }
 
 export async function addFault(fields: readonly string[], options: TestingOptions): Promise<void> {
-  const fault = readFault(fields);
-  const added = (await requestJson(options, 'POST', 'faults', fault)) as ListedFault;
+  const call = { method: 'POST', path: 'faults', body: readFault(fields) };
+  const added = await requestJson<ListedFault>(options.admin, call, 'id');
   if (options.json === true) printJson(added);
   else printLine(`added fault ${added.id}`);
 }
@@ -33,7 +33,8 @@ export async function removeFaults(
   if ((id === undefined) !== (options.all === true)) {
     throw new UserError('specify either a fault id or --all');
   }
-  await requestJson(options, 'DELETE', id === undefined ? 'faults' : `faults/${id}`);
+  const path = id === undefined ? 'faults' : `faults/${id}`;
+  await requestAction(options.admin, { method: 'DELETE', path });
   if (options.json !== true) printLine(id === undefined ? 'removed all faults' : `removed ${id}`);
 }
 
@@ -42,9 +43,7 @@ export async function listRequests(
   options: TestingOptions,
 ): Promise<void> {
   const query = new URLSearchParams(fields.map(splitKeyValue));
-  const { items } = (await requestJson(options, 'GET', `requests?${query}`)) as {
-    items: SentRequest[];
-  };
+  const items = await requestItems<SentRequest>(options.admin, `requests?${query}`);
   if (options.json === true) {
     printJson(items);
     return;
@@ -78,35 +77,4 @@ function readFault(fields: readonly string[]): object {
   } catch (error) {
     throw error instanceof FaultError ? new UserError(error.message) : error;
   }
-}
-
-export async function requestJson(
-  options: TestingOptions,
-  method: string,
-  path: string,
-  body?: object,
-): Promise<unknown> {
-  const text = await (await request(options, method, path, body)).text();
-  return text === '' ? null : JSON.parse(text);
-}
-
-/** Sends a request to the testing API. Throws a `UserError` with the broker's message for an error response. */
-export async function request(
-  { admin }: TestingOptions,
-  method: string,
-  path: string,
-  body?: object,
-): Promise<Response> {
-  const content =
-    body === undefined
-      ? { method }
-      : { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-  const answer = await fetchFromAdmin(admin, `/testing/${path}`, content);
-  if (answer.ok) return answer;
-  const { status } = answer;
-  const text = await answer.text();
-  if (status === 404 && !/no (?:fault|broker)/.test(text)) {
-    throw new UserError(`the broker at ${admin} was not started with --testing`);
-  }
-  throw new UserError(adminErrorOf({ status, text }));
 }

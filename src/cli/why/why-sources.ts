@@ -9,7 +9,13 @@ import { Client } from '../../client/client.ts';
 import { DIAGNOSTICS_CLIENT_ID } from '../../protocol/describe-diagnostics.ts';
 import { gatherFacts, NOT_ODRADEK, readQuorum } from '../../services/cluster-facts.ts';
 import { parseUser } from '../access/user-argument.ts';
-import { AdminUnreachableError, adminErrorOf, fetchFromAdmin } from '../admin-http.ts';
+import {
+  AdminUnreachableError,
+  adminErrorOf,
+  fetchFromAdmin,
+  NOT_AN_ADMIN_SERVER,
+  parseAdminBody,
+} from '../admin-http.ts';
 import { type ConnectionOptions, clientOptions } from '../client-options.ts';
 
 export type WhyAnswer = {
@@ -20,8 +26,9 @@ export type WhyAnswer = {
   readonly unasked: readonly string[];
 };
 
-/** The response of `/inspect/why`. If the name is unknown, it has no explanations. */
+/** The response of `/inspect/why`. If the name is unknown, it has an error instead of explanations. */
 type WhyResponse = {
+  readonly error?: string;
   readonly count?: number;
   readonly explanations?: readonly Explanation[];
   readonly unasked?: readonly UnaskedBroker[];
@@ -138,8 +145,11 @@ async function askAdminServer(
     const { status } = response;
     const text = await response.text();
     const isUnknownName = status === 404 && text.includes('or transaction named');
-    if (status === 200 || isUnknownName) return JSON.parse(text);
-    const error = `${admin}: ${adminErrorOf({ status, text })}`;
+    if (status === 200 || isUnknownName) {
+      const body = parseAdminBody<WhyResponse>(text, isUnknownName ? 'error' : 'explanations');
+      return body ?? `${admin}: ${NOT_AN_ADMIN_SERVER}`;
+    }
+    const error = `${admin}: ${adminErrorOf(status, text)}`;
     if (status === 503) return error;
     throw new UserError(error);
   } catch (error) {

@@ -18,7 +18,9 @@ afterEach(() => {
 });
 
 async function startHttpServer(): Promise<string> {
-  const server = createServer((_, response) => response.end('[]')).listen(0, '127.0.0.1');
+  const server = createServer(({ url }, response) =>
+    response.end(url!.startsWith('/inspect/why') ? '{"count":0,"explanations":[]}' : '[]'),
+  ).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close().closeAllConnections());
   await once(server, 'listening');
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
