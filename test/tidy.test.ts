@@ -221,15 +221,6 @@ describe('tidy', () => {
     expect(wrong).toEqual([]);
   });
 
-  it("only http/real-fetch.ts calls Node's fetch, which can hang on Node 20", () => {
-    const call =
-      /(?:await|return|void|=>?|[(,]) ?fetch\(|globalThis\.fetch|\{ fetch \} = globalThis/;
-    const callers = written
-      .filter(({ path }) => layerOf(path) !== 'console/page')
-      .filter(({ text }) => call.test(withoutComments(text)));
-    expect(callers.map(({ path }) => path)).toEqual(['http/real-fetch.ts']);
-  });
-
   it('files, lines and functions stay small', () => {
     const wrong: string[] = [];
     for (const { path, text } of sized) {

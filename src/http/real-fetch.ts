@@ -13,8 +13,8 @@ const { fetch } = globalThis;
 const CONNECTED_CHANNEL = 'undici:client:connected';
 
 /**
- * Calls `fetch`, and also rejects if the server has closed the connection before `fetch` began to use it. Node 20 compiles
- * its HTTP parser during the first request and misses a close in that time, so that the request would never settle.
+ * Calls `fetch`, and also rejects if the server has closed the connection before `fetch` began to use it. Node 20 and 22
+ * compile their HTTP parser during the first request, and miss a close in that time: the request would never settle.
  */
 export function realFetch(url: string | URL, request: RequestInit): Promise<Response> {
   const { subscribe, unsubscribe } = loadPackage('node:diagnostics_channel') as typeof Diagnostics;

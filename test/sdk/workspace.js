@@ -83,6 +83,6 @@ export async function checkRun(workspace, odradek) {
 
 /** Resolves when nothing listens at the admin URL of a broker any more. */
 export async function untilStopped(adminUrl) {
-  // On Node 20, `fetch` may never settle if the server closes the connection at once.
+  // Before Node 24, `fetch` may never settle if the server closes the connection at once.
   await until(`the broker at ${adminUrl} to stop`, 60_000, () => refuses(new URL(adminUrl).host));
 }

@@ -51,7 +51,7 @@ it('a suite exits although a failed case has left something running', () => {
   expect(runSuite(suite).status).toBe(1);
 });
 
-it('a suite names each case that waits for nothing, and continues', () => {
+it('a suite names each case that waits for a promise that cannot settle, and continues', () => {
   const suite = `{ cases: [...'ABc'].map((name) => ({ name, run: () => name === 'c' || new Promise(() => {}) })) }`;
   const reason = 'Error: the event loop is empty, but the case still waits for a promise';
   expect(runSuite(suite)).toEqual({
