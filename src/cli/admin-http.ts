@@ -4,8 +4,6 @@ import { UserError } from '../base/user-error.ts';
 import { realFetch } from '../http/real-fetch.ts';
 import { httpUrl } from './option-values.ts';
 
-export const NOT_AN_ADMIN_SERVER = "the response is not that of a broker's admin server";
-
 export class AdminUnreachableError extends UserError {}
 
 /** A response whose body is unread. Reading it throws an `AdminUnreachableError` if the connection fails. */
@@ -27,8 +25,9 @@ export async function fetchFromAdmin(
     throw new UserError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
   }
   const fail = (error: Error): never => {
-    const { message } = (error.cause ?? error) as Error;
-    throw new AdminUnreachableError(`cannot reach the admin server at ${admin}: ${message}`);
+    const { name, message } = (error.cause ?? error) as Error;
+    const reason = name === 'TimeoutError' ? 'the request timed out' : message;
+    throw new AdminUnreachableError(`cannot reach the admin server at ${admin}: ${reason}`);
   };
   const response = await realFetch(url, request).catch(fail);
   return {
@@ -51,14 +50,20 @@ export async function fetchFromAdmin(
 export function parseAdminBody<T>(text: string, field: keyof T & string): T | null {
   try {
     const body: unknown = JSON.parse(text);
-    return isObject(body) && field in body ? (body as T) : null;
+    return isObject(body) && (body[field] ?? null) !== null ? (body as T) : null;
   } catch {
     return null;
   }
 }
 
-/** Returns the `error` field of an error response, or else its status and body. */
-export function adminErrorOf(status: number, text: string): string {
+/** Returns the message of an admin server's error response, or null if the response is another server's. */
+export function adminErrorOf(text: string): string | null {
   const error = parseAdminBody<{ error: unknown }>(text, 'error')?.error;
-  return typeof error === 'string' ? error : `HTTP status ${status} ${text}`.trimEnd();
+  return typeof error === 'string' ? error : null;
+}
+
+/** Describes a response that is not an admin server's. A status such as 502 can be that of a proxy in front of one. */
+export function describeForeignResponse(admin: string, status: number): string {
+  if (status >= 300 && status !== 404) return `${admin}: HTTP status ${status}`;
+  return `${admin}: the response is not that of a broker's admin server`;
 }

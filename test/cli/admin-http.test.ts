@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
+import { startBroker } from '../../src/index.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
 
@@ -26,7 +27,7 @@ async function startServer(respond: RequestListener, closedCount = 0) {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Starts a new process, because Node 20 misses the close of only the first connection that `fetch` opens. */
+/** Starts a new process, because Node 20 and 22 miss the close of only the first connection that `fetch` opens. */
 async function run(command: string) {
   const preload = fileURLToPath(new URL('late-http-parser.cjs', import.meta.url));
   const NODE_OPTIONS = `--require ${JSON.stringify(preload)}`;
@@ -87,7 +88,7 @@ it.each([
   'testing faults remove --all --admin',
   'rpk cluster health --api-urls',
 ])('%s refuses the response of another kind of server', async (command) => {
-  for (const body of ['<html>', '{}', 'null', '']) {
+  for (const body of ['<html>', '{}', 'null', '', '{"items":null,"is_healthy":true}']) {
     const url = await startServer((_, response) => response.end(body));
     await expect(
       runCommand([...command.split(' '), url], [], runCommandLine),
@@ -96,15 +97,38 @@ it.each([
   }
 });
 
+it.each(['why', 'testing requests'])(
+  '%s does not print the error page of another server',
+  async (command) => {
+    for (const [status, reason] of [
+      [404, "the response is not that of a broker's admin server"],
+      [502, 'HTTP status 502'],
+    ] as const) {
+      const url = await startServer((_, response) => response.writeHead(status).end('<html>'));
+      await expect(runCommand([...command.split(' '), '--admin', url])).rejects.toThrow(
+        new RegExp(`^${url}: ${reason}$`, 'm'),
+      );
+    }
+  },
+);
+
+it('testing names the option that a broker lacks', async () => {
+  await using broker = await startBroker({ port: 0, adminPort: 0 });
+  await expect(runCommand(['testing', 'requests', '--admin', broker.adminUrl!])).rejects.toThrow(
+    'was not started with --testing',
+  );
+});
+
 it('testing gives up on a server that does not respond', async () => {
   const controller = new AbortController();
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(controller.signal);
   onTestFinished(() => timeout.mockRestore());
   const url = await startServer((_, response) => {
-    controller.abort(new Error('timed out'));
+    controller.abort(new DOMException('aborted', 'TimeoutError'));
     response.destroy();
   });
   await expect(runCommand(['testing', 'requests', '--admin', url])).rejects.toThrow(
-    `cannot reach the admin server at ${url}: timed out`,
+    `cannot reach the admin server at ${url}: the request timed out`,
   );
+  expect(timeout).toHaveBeenCalledWith(30_000);
 });

@@ -93,11 +93,12 @@ async function createFolder(commit) {
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   write('package.json', JSON.stringify({ ...manifest, name: undefined }));
   rmSync(join(folder, 'bin'), { recursive: true });
-  for (const path of ['bin', 'dist/bundle'])
+  for (const path of ['bin', 'dist/bundle', 'dist/types'])
     symlinkSync(join(project, 'node_modules/odradek', path), join(folder, path));
-  // One test requires it by its path.
+  // Tests refer to these packages by their paths.
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(join(root, 'node_modules/kafkajs'), join(folder, 'node_modules/kafkajs'));
+  for (const name of ['kafkajs', 'typescript', '@types'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   // Tests that start the launcher run the build first.
   for (const path of ['config/build.js', 'config/build/build.js'])
     if (existsSync(join(folder, path))) write(path, '');

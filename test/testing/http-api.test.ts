@@ -371,6 +371,13 @@ describe('odradek testing', () => {
     await expect(run('requests', 'api=Prodce')).rejects.toThrow('did you mean Produce?');
     await expect(run('faults', 'remove', '99')).rejects.toThrow('there is no fault 99');
   });
+
+  it('warns about a repeated field of a fault', async () => {
+    const words = ['testing', 'faults', 'add', 'topic=a', 'topic=b', 'delayMs=1'];
+    const { stderr } = await runCommand([...words, '--admin', broker.adminUrl!]);
+    await run('faults', 'remove', '--all');
+    expect(stderr).toContain('topic=b replaces topic=a');
+  });
 });
 
 describe('odradek snapshot', () => {

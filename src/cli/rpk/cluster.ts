@@ -4,7 +4,7 @@ import type { HealthOverview } from '../../broker/admin/redpanda-health.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { realFetch } from '../../http/real-fetch.ts';
 import { sleep } from '../../platform/timers.ts';
-import { NOT_AN_ADMIN_SERVER, parseAdminBody } from '../admin-http.ts';
+import { describeForeignResponse, parseAdminBody } from '../admin-http.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
 
@@ -64,13 +64,12 @@ async function askAdmin(hosts: string): Promise<HealthOverview> {
     const url = `${address.includes('://') ? '' : 'http://'}${address}/v1/cluster/health_overview`;
     try {
       const response = await realFetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-      const overview = parseAdminBody<HealthOverview>(await response.text(), 'is_healthy');
+      const overview = parseAdminBody<HealthOverview>(await response.text(), 'all_nodes');
       if (response.ok && overview !== null) return overview;
-      const reason = response.ok ? NOT_AN_ADMIN_SERVER : `HTTP status ${response.status}`;
-      failures.push(`${address}: ${reason}`);
+      failures.push(describeForeignResponse(address, response.status));
     } catch (error) {
       const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
-      failures.push(`${address}: ${cause?.code ?? cause?.message ?? message}`);
+      failures.push(`${address}: ${cause?.message || cause?.code || message}`);
     }
   }
   throw new UserError(`cannot reach the admin API at ${failures.join(', ')}`);

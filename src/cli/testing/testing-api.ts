@@ -3,8 +3,8 @@ import { UserError } from '../../base/user-error.ts';
 import {
   type AdminResponse,
   adminErrorOf,
+  describeForeignResponse,
   fetchFromAdmin,
-  NOT_AN_ADMIN_SERVER,
   parseAdminBody,
 } from '../admin-http.ts';
 
@@ -30,15 +30,16 @@ export async function requestJson<T>(
   call: Call,
   field: keyof T & string,
 ): Promise<T> {
-  const body = parseAdminBody<T>(await (await request(admin, call)).text(), field);
-  if (body === null) throw new UserError(`${admin}: ${NOT_AN_ADMIN_SERVER}`);
+  const response = await request(admin, call);
+  const body = parseAdminBody<T>(await response.text(), field);
+  if (body === null) throw new UserError(describeForeignResponse(admin, response.status));
   return body;
 }
 
 /** Calls a route that returns 204 No Content. */
 export async function requestAction(admin: string, call: Call): Promise<void> {
   const { status } = await request(admin, call);
-  if (status !== 204) throw new UserError(`${admin}: ${NOT_AN_ADMIN_SERVER}`);
+  if (status !== 204) throw new UserError(describeForeignResponse(admin, status));
 }
 
 /** Returns a successful response. Throws the broker's message for an error response. */
@@ -51,9 +52,9 @@ export async function request(admin: string, call: Call): Promise<AdminResponse>
   });
   const { status } = response;
   if (status < 300) return response;
-  const text = await response.text();
-  if (status === 404 && !/no (?:fault|broker)/.test(text)) {
+  const message = adminErrorOf(await response.text());
+  if (status === 404 && message?.startsWith('there is nothing at')) {
     throw new UserError(`the broker at ${admin} was not started with --testing`);
   }
-  throw new UserError(adminErrorOf(status, text));
+  throw new UserError(message ?? describeForeignResponse(admin, status));
 }

@@ -4,7 +4,7 @@ import { FAULT_FIELDS, FaultError, fieldsFromText } from '../../testing/faults/f
 import type { ListedFault } from '../../testing/faults/faults.ts';
 import type { SentRequest } from '../../testing/faults/types.ts';
 import { splitKeyValue } from '../key-values.ts';
-import { printJson, printLine, printTable } from '../output.ts';
+import { printJson, printLine, printNote, printTable } from '../output.ts';
 import { requestAction, requestItems, requestJson } from './testing-api.ts';
 
 export type TestingOptions = { readonly admin: string; readonly json?: boolean };
@@ -72,8 +72,17 @@ function fieldsText(fields: object): string {
 }
 
 function readFault(fields: readonly string[]): object {
+  const texts = new Map<string, string>();
+  for (const [name, text] of fields.map(splitKeyValue)) {
+    const earlier = texts.get(name) ?? text;
+    if (earlier !== text)
+      printNote(
+        `odradek: ${name}=${text} replaces ${name}=${earlier}: add one fault for each value`,
+      );
+    texts.set(name, text);
+  }
   try {
-    return fieldsFromText('a fault', Object.fromEntries(fields.map(splitKeyValue)), FAULT_FIELDS);
+    return fieldsFromText('a fault', Object.fromEntries(texts), FAULT_FIELDS);
   } catch (error) {
     throw error instanceof FaultError ? new UserError(error.message) : error;
   }

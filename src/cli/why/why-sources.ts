@@ -12,8 +12,8 @@ import { parseUser } from '../access/user-argument.ts';
 import {
   AdminUnreachableError,
   adminErrorOf,
+  describeForeignResponse,
   fetchFromAdmin,
-  NOT_AN_ADMIN_SERVER,
   parseAdminBody,
 } from '../admin-http.ts';
 import { type ConnectionOptions, clientOptions } from '../client-options.ts';
@@ -147,9 +147,11 @@ async function askAdminServer(
     const isUnknownName = status === 404 && text.includes('or transaction named');
     if (status === 200 || isUnknownName) {
       const body = parseAdminBody<WhyResponse>(text, isUnknownName ? 'error' : 'explanations');
-      return body ?? `${admin}: ${NOT_AN_ADMIN_SERVER}`;
+      return body ?? describeForeignResponse(admin, status);
     }
-    const error = `${admin}: ${adminErrorOf(status, text)}`;
+    const message = adminErrorOf(text);
+    if (message === null) return describeForeignResponse(admin, status);
+    const error = `${admin}: ${message}`;
     if (status === 503) return error;
     throw new UserError(error);
   } catch (error) {
