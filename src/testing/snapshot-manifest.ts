@@ -2,7 +2,7 @@
  * The manifest of a saved snapshot, which detects incomplete copies. Without it, records would be lost silently: a
  * broker treats a truncated log as the result of a crash, and an empty metadata log as a new cluster.
  */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../base/internal-topics.ts';
@@ -10,6 +10,10 @@ import { decodeText } from '../base/text/decode-text.ts';
 
 /** A file of a snapshot. `path` is relative to the data directory, with `/` as the separator. */
 export type SnapshotFile = { readonly path: string; readonly sizeBytes: number };
+
+export type SavedFile = SnapshotFile & {
+  readonly content: () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+};
 
 /**
  * The timing of a snapshot. `takenAtMs` is when it was taken, by its broker's clock. `standstills` are the time ranges
@@ -36,14 +40,11 @@ export const MANIFEST_FILE = 'odradek-snapshot.json';
 const RECORDS = /\.(log|checkpoint)$/;
 const METADATA_RECORDS = new RegExp(`^${CLUSTER_METADATA_TOPIC_NAME}-0/.*${RECORDS.source}`);
 
-/** Returns the text of the manifest. `files` lists all files of the snapshot. */
-export function manifestText({ files, ...age }: SnapshotManifest): string {
+/** Returns the manifest as a file. `files` lists all other files of the snapshot. */
+export function manifestFile({ files, ...age }: SnapshotManifest): SavedFile {
   const contents = { ...age, files: files.filter(({ path }) => RECORDS.test(path)) };
-  return `${JSON.stringify(contents, null, 2)}\n`;
-}
-
-export async function writeManifest(directory: string, contents: SnapshotManifest): Promise<void> {
-  await writeFile(join(directory, MANIFEST_FILE), manifestText(contents));
+  const bytes = Buffer.from(`${JSON.stringify(contents, null, 2)}\n`);
+  return { path: MANIFEST_FILE, sizeBytes: bytes.length, content: () => [bytes] };
 }
 
 /** Throws if a file is missing or shorter than the manifest says. `present` lists the files that exist now. */

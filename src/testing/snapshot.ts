@@ -1,26 +1,25 @@
 /** The snapshot of one in-memory broker. When saved, it is an Apache Kafka data directory. */
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { readMetaProperties } from '../broker/storage/storage-format.ts';
-import { GITIGNORE_FILE, makeEmptyDirectory } from './empty-directory.ts';
 import {
   checkManifest,
   MANIFEST_FILE,
+  manifestFile,
   readManifest,
+  type SavedFile,
   type SnapshotAge,
   type SnapshotFile,
   UNKNOWN_AGE,
-  writeManifest,
 } from './snapshot-manifest.ts';
 import type { Snapshot } from './snapshot-type.ts';
+import { writeSnapshot } from './snapshot-writer.ts';
 
 /** Files that belong to the directory itself and not to the broker's state. */
 const NOT_COPIED: readonly string[] = ['.lock', MANIFEST_FILE];
@@ -101,35 +100,17 @@ export class MemorySnapshot implements Snapshot {
     }
   }
 
-  async save(directory: string): Promise<void> {
-    await makeEmptyDirectory(directory);
-    await this.checkCase(directory);
+  /** The manifest comes first, so that a client's interrupted download is detected as incomplete. */
+  savedFiles(): SavedFile[] {
     const files = this.files();
-    await writeManifest(directory, { ...this.age, files });
-    for (const file of files) {
-      const path = join(directory, file.path);
-      await mkdir(dirname(path), { recursive: true });
-      await writeFile(path, this.contentOf(file));
-    }
+    return [
+      manifestFile({ ...this.age, files }),
+      ...files.map((file) => ({ ...file, content: () => this.contentOf(file) })),
+    ];
   }
 
-  /**
-   * Throws if `directory` is on a case-insensitive file system and two partition names differ only in case. In that
-   * case `directory` is left empty.
-   */
-  private async checkCase(directory: string): Promise<void> {
-    if (!existsSync(join(directory, GITIGNORE_FILE.toUpperCase()))) return;
-    const names = new NamesByCase();
-    for (const { name } of this.disk.list(this.logDir)) {
-      const other = names.findVariant(name);
-      names.add(name);
-      if (other === undefined) continue;
-      await rm(join(directory, GITIGNORE_FILE));
-      throw new Error(
-        `cannot save the snapshot: partitions ${other} and ${name} differ only in case, ` +
-          `and ${directory} is on a case-insensitive file system`,
-      );
-    }
+  save(directory: string): Promise<void> {
+    return writeSnapshot(directory, this.savedFiles());
   }
 }
 
@@ -154,7 +135,10 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   const disk = new MemoryDisk();
   const names: string[] = await readdir(directory).catch(() => []);
   if (!names.includes(META_PROPERTIES_FILE)) {
-    throw new Error(`${directory} is not a data directory: it has no ${META_PROPERTIES_FILE}`);
+    const hint = names.includes(MANIFEST_FILE) ? ', so the snapshot is incomplete' : '';
+    throw new Error(
+      `${directory} is not a data directory: it has no ${META_PROPERTIES_FILE}${hint}`,
+    );
   }
   await readBelow(disk, directory, directory);
   withPendingChanges(disk, [directory]).finish();

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { loadSnapshot } from '../../src/cli/start/from-snapshot.ts';
 import { startCluster } from '../../src/index.ts';
 import { runCommand } from './run-command.ts';
@@ -84,6 +84,15 @@ it('dump-log prints the files of each node, and warns about a directory without 
 it('--from refuses a cluster that lacks a node', async () => {
   rmSync(node(2), { recursive: true });
   await expect(loadSnapshot(data, undefined)).rejects.toThrow('it has no broker-2');
+});
+
+it('--from warns about the missing directory of the last broker', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  await loadSnapshot(data, undefined);
+  rmSync(node(3), { recursive: true });
+  await loadSnapshot(data, undefined);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('has no broker-3'), 'OdradekWarning']]);
 });
 
 it('verify reports a node without meta.properties', async () => {

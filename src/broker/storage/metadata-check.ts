@@ -309,3 +309,13 @@ export function problemsOf(check: MetadataCheck): FileProblem[] {
     ...(lostVotes ? [lostVotes] : []),
   ].map(({ path, problem }) => ({ path, problem }));
 }
+
+/** Returns the brokers that a node's metadata log registers, or none if the log is unreadable. */
+export function registeredBrokerIds(disk: Disk, directory: string): number[] {
+  try {
+    return [...(checkMetadata(disk, directory, false)?.support.brokerIds ?? [])];
+  } catch {
+    // The caller reports an unreadable directory when it opens that node.
+    return [];
+  }
+}

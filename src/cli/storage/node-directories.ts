@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
-import { checkMetadata } from '../../broker/storage/metadata-check.ts';
+import { registeredBrokerIds } from '../../broker/storage/metadata-check.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
 import { storedNodeIds } from '../../start/cluster-directories.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
@@ -27,18 +27,10 @@ export function nestedNodeDirectories(path: string): string[] {
   // Higher ids are not those of a local cluster, and need not be consecutive.
   const lastId = Math.max(...ids);
   if (lastId <= BROKERS_MAX) for (let id = 1; id < lastId; id++) names.add(`broker-${id}`);
-  for (const id of ids.flatMap((it) => registeredBrokerIds(join(path, `broker-${it}`))))
+  const disk = new ReadOnlyDisk();
+  for (const id of ids.flatMap((it) => registeredBrokerIds(disk, join(path, `broker-${it}`))))
     if (id <= BROKERS_MAX) names.add(`broker-${id}`);
   return [...names]
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
     .map((name) => join(path, name));
-}
-
-function registeredBrokerIds(directory: string): number[] {
-  try {
-    return [...(checkMetadata(new ReadOnlyDisk(), directory, false)?.support.brokerIds ?? [])];
-  } catch {
-    // The command reports an unreadable directory when it reads that node.
-    return [];
-  }
 }

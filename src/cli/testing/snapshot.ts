@@ -1,16 +1,13 @@
 /** `odradek snapshot`: downloads the current data of a test broker into a local data directory. */
-import { createWriteStream } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { UserError } from '../../base/user-error.ts';
-import { makeEmptyDirectory } from '../../testing/empty-directory.ts';
 import {
   MANIFEST_FILE,
+  manifestFile,
+  type SavedFile,
   type SnapshotFile,
   type SnapshotManifest,
-  writeManifest,
 } from '../../testing/snapshot-manifest.ts';
+import { writeSnapshot } from '../../testing/snapshot-writer.ts';
 import { printJson, printLine } from '../output.ts';
 import type { TestingOptions } from './testing.ts';
 import { request, requestAction, requestJson } from './testing-api.ts';
@@ -22,9 +19,6 @@ import { request, requestAction, requestJson } from './testing-api.ts';
 const PATH = /^(?!\.{1,2}(?:\/|$))[\w.-]+(?:\/(?!\.{1,2}(?:\/|$))[\w.-]+)*$/;
 
 export async function saveSnapshot(directory: string, options: TestingOptions): Promise<void> {
-  await makeEmptyDirectory(directory).catch((error: Error) => {
-    throw new UserError(error.message);
-  });
   const { admin } = options;
   const creation = { method: 'POST', path: 'snapshots', isSlow: true };
   const { id } = await requestJson<{ id: number }>(admin, creation, 'id');
@@ -48,16 +42,19 @@ async function download(
 ): Promise<readonly SnapshotFile[]> {
   const contents = await requestJson<SnapshotManifest>(admin, { path: route }, 'files');
   const { files } = contents;
-  // Brokers of earlier releases do not list the manifest among the files.
-  if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE)))
-    await writeManifest(directory, contents);
-  for (const { path } of files) {
+  const saved = files.map(({ path, sizeBytes }): SavedFile => {
     if (!PATH.test(path))
       throw new UserError(`the snapshot contains an invalid file path: ${path}`);
-    const content = await request(admin, { path: `${route}/files?path=${path}`, isSlow: true });
-    const target = join(directory, path);
-    await mkdir(dirname(target), { recursive: true });
-    await pipeline(content.chunks(), createWriteStream(target));
-  }
+    return { path, sizeBytes, content: () => chunksOf(admin, `${route}/files?path=${path}`) };
+  });
+  // Brokers of earlier releases do not list the manifest among the files.
+  if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE))) saved.push(manifestFile(contents));
+  await writeSnapshot(directory, saved).catch((error: Error) => {
+    throw new UserError(error.message);
+  });
   return files;
+}
+
+async function* chunksOf(admin: string, path: string): AsyncIterable<Uint8Array> {
+  yield* (await request(admin, { path, isSlow: true })).chunks();
 }

@@ -5,10 +5,13 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
+import { registeredBrokerIds } from '../../broker/storage/metadata-check.ts';
 import { storedNodeIds } from '../../start/cluster-directories.ts';
-import { makeEmptyDirectory } from '../empty-directory.ts';
 import { type MemorySnapshot, readSnapshot } from '../snapshot.ts';
+import type { SavedFile } from '../snapshot-manifest.ts';
 import type { Snapshot } from '../snapshot-type.ts';
+import { writeSnapshot } from '../snapshot-writer.ts';
 
 export class ClusterSnapshot implements Snapshot {
   private readonly byNode: ReadonlyMap<number, MemorySnapshot>;
@@ -44,11 +47,14 @@ export class ClusterSnapshot implements Snapshot {
     );
   }
 
-  async save(directory: string): Promise<void> {
-    await makeEmptyDirectory(directory);
-    for (const [nodeId, snapshot] of this.byNode) {
-      await snapshot.save(directoryOf(directory, nodeId));
-    }
+  savedFiles(): SavedFile[] {
+    return [...this.byNode].flatMap(([nodeId, snapshot]) =>
+      snapshot.savedFiles().map((it) => ({ ...it, path: `${memberDirectory(nodeId)}/${it.path}` })),
+    );
+  }
+
+  save(directory: string): Promise<void> {
+    return writeSnapshot(directory, this.savedFiles());
   }
 }
 
@@ -64,10 +70,16 @@ export async function findClusterSnapshot(from: Snapshot | string): Promise<Clus
   for (let nodeId = firstNodeId; names.includes(memberDirectory(nodeId)); nodeId++) {
     byNode.set(nodeId, await readSnapshot(directoryOf(from, nodeId)));
   }
-  if (byNode.size > 0 && byNode.size === storedNodeIds(from).length)
-    return new ClusterSnapshot(byNode);
-  const missing = memberDirectory(firstNodeId + byNode.size);
-  throw new Error(`${from} is not the data directory of a cluster: it has no ${missing}`);
+  const nextId = firstNodeId + byNode.size;
+  const missing = memberDirectory(nextId);
+  if (byNode.size === 0 || byNode.size !== storedNodeIds(from).length)
+    throw new Error(`${from} is not the data directory of a cluster: it has no ${missing}`);
+  // This is no error, because a broker that keeps its data elsewhere may have joined the cluster.
+  if (registeredBrokerIds(new ReadOnlyDisk(), directoryOf(from, firstNodeId)).includes(nextId)) {
+    const message = `${from} has no ${missing}, although broker ${nextId} is registered: its replicas stay offline`;
+    process.emitWarning(message, 'OdradekWarning');
+  }
+  return new ClusterSnapshot(byNode);
 }
 
 /** Returns the name of one broker's directory in a saved snapshot. */
