@@ -59,7 +59,8 @@ export function parseAdminBody<T>(text: string, field: keyof T & string): T | nu
 /** Returns the message of an admin server's error response, or null if the response is another server's. */
 export function adminErrorOf(text: string): string | null {
   const error = parseAdminBody<{ error: unknown }>(text, 'error')?.error;
-  return typeof error === 'string' ? error : null;
+  // Many web frameworks have this field too, but an admin server names what it has not found.
+  return typeof error === 'string' && error !== 'Not Found' ? error : null;
 }
 
 /** Describes a response that is not an admin server's. A status such as 502 can be that of a proxy in front of one. */

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../base/internal-topics.ts';
 import { decodeText } from '../base/text/decode-text.ts';
+import { SNAPSHOT_MANIFEST_FILE } from '../broker/storage/meta-properties.ts';
 
 /** A file of a snapshot. `path` is relative to the data directory, with `/` as the separator. */
 export type SnapshotFile = { readonly path: string; readonly sizeBytes: number };
@@ -32,7 +33,7 @@ export type SnapshotManifest = Partial<SnapshotAge> & { readonly files: readonly
  */
 export const UNKNOWN_AGE: SnapshotAge = { takenAtMs: 0, standstills: [] };
 /** The name of the manifest. Snapshots from earlier releases have none, and are loaded unchecked. */
-export const MANIFEST_FILE = 'odradek-snapshot.json';
+export const MANIFEST_FILE: string = SNAPSHOT_MANIFEST_FILE;
 /**
  * Matches the files that hold records. Only these files are checked against the manifest: git may change the line
  * endings of text files, and the remaining files can be rebuilt.

@@ -6,8 +6,12 @@ import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
+import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
-import { readMetaProperties } from '../broker/storage/storage-format.ts';
+import {
+  describeIncompleteSnapshot,
+  readMetaProperties,
+} from '../broker/storage/storage-format.ts';
 import {
   checkManifest,
   MANIFEST_FILE,
@@ -135,9 +139,9 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   const disk = new MemoryDisk();
   const names: string[] = await readdir(directory).catch(() => []);
   if (!names.includes(META_PROPERTIES_FILE)) {
-    const hint = names.includes(MANIFEST_FILE) ? ', so the snapshot is incomplete' : '';
     throw new Error(
-      `${directory} is not a data directory: it has no ${META_PROPERTIES_FILE}${hint}`,
+      describeIncompleteSnapshot(new ReadOnlyDisk(), directory) ??
+        `${directory} is not a data directory: it has no ${META_PROPERTIES_FILE}`,
     );
   }
   await readBelow(disk, directory, directory);

@@ -100,11 +100,12 @@ it.each([
 it.each(['why', 'testing requests'])(
   '%s does not print the error page of another server',
   async (command) => {
-    for (const [status, reason] of [
-      [404, "the response is not that of a broker's admin server"],
-      [502, 'HTTP status 502'],
+    for (const [status, body, reason] of [
+      [404, '{"error":"Not Found"}', "the response is not that of a broker's admin server"],
+      [404, '<html>', "the response is not that of a broker's admin server"],
+      [502, '<html>', 'HTTP status 502'],
     ] as const) {
-      const url = await startServer((_, response) => response.writeHead(status).end('<html>'));
+      const url = await startServer((_, response) => response.writeHead(status).end(body));
       await expect(runCommand([...command.split(' '), '--admin', url])).rejects.toThrow(
         new RegExp(`^${url}: ${reason}$`, 'm'),
       );

@@ -1,7 +1,7 @@
 /** `odradek snapshot`, through a proxy that disturbs the download. */
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { createServer, type ServerResponse } from 'node:http';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,42 +32,75 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-/** Saves a snapshot. `sendSegment` responds to the request for the segment of `orders`. */
-async function save(
-  directory: string,
-  sendSegment: (response: ServerResponse, body: Buffer) => void,
-) {
-  const proxy = createServer(async ({ url, method }, response) => {
+/** Returns the address of a proxy. `onFile` returns the content to send for a file, or null to send no response. */
+async function startProxy(onFile: (url: string, body: Buffer) => Buffer | null) {
+  const proxy = createServer(async ({ url = '', method }, response) => {
     const original = await fetch(`${adminUrl}${url}`, { method: method! });
     const body = Buffer.from(await original.arrayBuffer());
-    if (url!.endsWith(SEGMENT)) sendSegment(response, body);
-    else response.writeHead(original.status).end(body);
+    const sent = url.includes('/files') ? onFile(url, body) : body;
+    if (sent !== null) response.writeHead(original.status).end(sent);
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void proxy.close().closeAllConnections());
-  const { port } = proxy.address() as AddressInfo;
-  return runCommand(['snapshot', directory, '--admin', `127.0.0.1:${port}`]);
+  return `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
 }
+
+const save = (directory: string, admin: string) =>
+  runCommand(['snapshot', directory, '--admin', admin]);
 
 it('refuses a file that is shorter than listed, and leaves the directory empty for a retry', async () => {
   const directory = join(root, 'retried');
-  await expect(
-    save(directory, (response, body) => response.end(body.subarray(0, 3))),
-  ).rejects.toThrow(`${SEGMENT} has 3 bytes instead of `);
+  const proxy = await startProxy((url, body) =>
+    url.endsWith(SEGMENT) ? body.subarray(0, 3) : body,
+  );
+  await expect(save(directory, proxy)).rejects.toThrow(`${SEGMENT} has 3 bytes instead of `);
   expect(readdirSync(directory)).toEqual([]);
-  await save(directory, (response, body) => response.end(body));
+  await save(directory, adminUrl);
   await using kafka = await startTestBroker({ from: directory });
   expect(await kafka.records('orders')).toMatchObject([{ value: 'first' }]);
 });
 
-it('no broker starts from the files that a killed download leaves', async () => {
-  const [directory, left] = [join(root, 'complete'), join(root, 'left')];
-  await save(directory, (response, body) => {
-    cpSync(directory, left, { recursive: true });
-    response.end(body);
+it('startup and verify refuse what a download leaves if it is killed at any file', async () => {
+  const directory = join(root, 'complete');
+  const copies: string[] = [];
+  const proxy = await startProxy((_, body) => {
+    copies.push(join(root, `left-${copies.length}`));
+    cpSync(directory, copies.at(-1)!, { recursive: true });
+    return body;
   });
-  await expect(startTestBroker({ from: left })).rejects.toThrow('the snapshot is incomplete');
-  await expect(startBroker({ port: 0, dataDir: left }).then((it) => it.stop())).rejects.toThrow(
-    'meta.properties is missing',
-  );
+  await save(directory, proxy);
+  expect(copies.length).toBeGreaterThan(5);
+  const message = 'the snapshot is incomplete';
+  for (const left of copies) {
+    await expect(startTestBroker({ from: left }), left).rejects.toThrow(message);
+    await expect(
+      startBroker({ port: 0, dataDir: left }).then((it) => it.stop()),
+      left,
+    ).rejects.toThrow(message);
+    await expect(runCommand(['verify', left]), left).rejects.toThrow(message);
+  }
+});
+
+it("Ctrl-C removes the files and the broker's snapshot", async () => {
+  const directory = join(root, 'interrupted');
+  let route = '';
+  const proxy = await startProxy((url, body) => {
+    if (!url.endsWith(SEGMENT)) return body;
+    route = url.slice(0, url.indexOf('/files'));
+    program.signal('SIGINT');
+    return null;
+  });
+  const program = new Program(['snapshot', directory, '--admin', proxy]);
+  expect(await program.ended).toBe(process.platform === 'win32' ? 1 : 'SIGINT');
+  expect(readdirSync(directory)).toEqual([]);
+  expect((await fetch(`${adminUrl}${route}`)).status).toBe(404);
+});
+
+it("a snapshot does not inherit the .gitignore of its broker's directory", async () => {
+  const [first, second] = [join(root, 'first'), join(root, 'second')];
+  await save(first, adminUrl);
+  writeFileSync(join(first, '.gitignore'), '*\n');
+  await using kafka = await startTestBroker({ from: first });
+  await (await kafka.snapshot()).save(second);
+  expect(readFileSync(join(second, '.gitignore'), 'utf8')).toBe('!*\n');
 });

@@ -28,6 +28,7 @@ import {
   type MetaProperties,
   matchesChecksum,
   parseMetaProperties,
+  SNAPSHOT_MANIFEST_FILE,
 } from './meta-properties.ts';
 import {
   decodeSnapshot,
@@ -296,6 +297,13 @@ export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number):
   return `${path} is damaged in one bit; correcting it from its checksum.`;
 }
 
+/** Returns an error message if the directory is what an interrupted save of a snapshot has left, or null. */
+export function describeIncompleteSnapshot(disk: Disk, logDir: string): string | null {
+  const has = (name: string): boolean => disk.exists(`${logDir}/${name}`);
+  if (!has(SNAPSHOT_MANIFEST_FILE) || has(META_PROPERTIES_FILE)) return null;
+  return `${logDir} has no ${META_PROPERTIES_FILE}: the snapshot is incomplete. Delete it, and save it again`;
+}
+
 /** Checks that all directories have this node's id, the same cluster id, and distinct directory ids. */
 function verifyEach(
   options: Pick<StorageOptions, 'nodeId' | 'clusterId'>,
@@ -339,6 +347,8 @@ function verify(
         'check that metadata.log.dir is the directory that this node used before',
     );
   }
+  const incomplete = found.size === 0 ? describeIncompleteSnapshot(disk, metadataLogDir) : null;
+  if (incomplete !== null) throw new StorageError(incomplete);
   const metadataPartition = `${metadataLogDir}/${METADATA_PARTITION_DIRECTORY}`;
   if (found.size === 0 && disk.exists(metadataPartition)) {
     const hasLog = disk.list(metadataPartition).some((file) => file.name.endsWith('.log'));

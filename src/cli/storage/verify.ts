@@ -28,6 +28,7 @@ import { epochToClaim, recallShortLogs } from '../../broker/storage/short-logs.t
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
   BOOTSTRAP_CHECKPOINT_FILE,
+  describeIncompleteSnapshot,
   METADATA_PARTITION_DIRECTORY,
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
@@ -58,6 +59,10 @@ export async function verifyDirectories(
   if (options.execute && !options.repair) throw new UserError('--execute needs --repair');
   const results = paths.flatMap((path) => {
     const nodes = nestedNodeDirectories(path);
+    for (const directory of [path, ...nodes]) {
+      const incomplete = describeIncompleteSnapshot(new ReadOnlyDisk(), directory);
+      if (incomplete !== null) throw new UserError(incomplete);
+    }
     if (nodes.length === 0) return verifyDirectory(path);
     return nodes.map((node) => (hasNode(node) ? verifyDirectory(node) : lostNode(node)));
   });

@@ -23,7 +23,7 @@ export async function controlBroker(
   options: TestingOptions,
 ): Promise<void> {
   const path = `brokers/${nodeId}/${action}`;
-  await requestAction(options.admin, { method: 'POST', path, isSlow: true });
+  await requestAction(options.admin, { method: 'POST', path, signal: null });
   const broker = (await fetchBrokers(options)).find((it) => it.nodeId === nodeId)!;
   if (options.json === true) printJson(broker);
   else if (action === 'restart' && !broker.isRunning) {

@@ -13,8 +13,8 @@ type Call = {
   readonly method?: string;
   readonly path: string;
   readonly body?: object;
-  /** The duration depends on the broker's data, so only the limit of `fetch` applies: 5 minutes of silence. */
-  readonly isSlow?: boolean;
+  /** Replaces the default timeout. With null, only the limit of `fetch` applies: 5 minutes of silence. */
+  readonly signal?: AbortSignal | null;
 };
 
 /** The admin server loads its routes at the first request, which can take seconds on a busy machine. */
@@ -44,10 +44,10 @@ export async function requestAction(admin: string, call: Call): Promise<void> {
 
 /** Returns a successful response. Throws the broker's message for an error response. */
 export async function request(admin: string, call: Call): Promise<AdminResponse> {
-  const { method = 'GET', path, body, isSlow = false } = call;
+  const { method = 'GET', path, body, signal = AbortSignal.timeout(TIMEOUT_MS) } = call;
   const response = await fetchFromAdmin(admin, `/testing/${path}`, {
     method,
-    signal: isSlow ? null : AbortSignal.timeout(TIMEOUT_MS),
+    signal,
     ...(body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
   });
   const { status } = response;
