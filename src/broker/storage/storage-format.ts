@@ -301,7 +301,10 @@ export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number):
 export function describeIncompleteSnapshot(disk: Disk, logDir: string): string | null {
   const has = (name: string): boolean => disk.exists(`${logDir}/${name}`);
   if (!has(SNAPSHOT_MANIFEST_FILE) || has(META_PROPERTIES_FILE)) return null;
-  return `${logDir} has no ${META_PROPERTIES_FILE}: the snapshot is incomplete. Delete it, and save it again`;
+  return (
+    `${logDir} has no ${META_PROPERTIES_FILE}: the snapshot is incomplete. ` +
+    'Save it again, or restore the file from a backup if a broker has run in this directory'
+  );
 }
 
 /** Checks that all directories have this node's id, the same cluster id, and distinct directory ids. */

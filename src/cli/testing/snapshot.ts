@@ -25,9 +25,12 @@ const CLEANUP_TIMEOUT_MS = 10_000;
 /** A stop signal ends the process only after the partial files have been removed. A second one ends it at once. */
 export async function saveSnapshot(directory: string, options: TestingOptions): Promise<void> {
   const interruption = new AbortController();
+  // Windows cannot raise its other stop signals.
+  let finalSignal: NodeJS.Signals = 'SIGTERM';
   const stopListening = onStopSignal((name) => {
     stopListening();
-    interruption.abort(name);
+    interruption.abort(new Error(`interrupted by ${name}`));
+    if (name === 'SIGINT') finalSignal = name;
   });
   const { signal } = interruption;
   // Each request adds a listener, which only garbage collection removes.
@@ -36,8 +39,7 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
     await takeAndSave(directory, options, signal);
   } finally {
     stopListening();
-    if (signal.aborted)
-      process.kill(process.pid, signal.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
+    if (signal.aborted) process.kill(process.pid, finalSignal);
   }
 }
 
