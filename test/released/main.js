@@ -25,7 +25,7 @@ const cases = RELEASES.flatMap((commit) => [
 
 async function prepare(selected) {
   await checkHistory();
-  if (selected.some(({ name }) => name.endsWith('examples'))) await installTools();
+  if (selected.some(({ isLong }) => isLong)) await installTools();
 }
 
 await runSuite({ cases: selectByPattern(cases, options), prepare }, options);

@@ -97,8 +97,9 @@ async function createFolder(commit) {
     symlinkSync(join(project, 'node_modules/odradek', path), join(folder, path));
   // Tests refer to these packages by their paths.
   mkdirSync(join(folder, 'node_modules'));
-  for (const name of ['kafkajs', 'typescript', '@types'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  symlinkSync(join(root, 'node_modules/kafkajs'), join(folder, 'node_modules/kafkajs'));
+  for (const name of ['typescript', '@types'])
+    symlinkSync(join(project, 'node_modules', name), join(folder, 'node_modules', name));
   // Tests that start the launcher run the build first.
   for (const path of ['config/build.js', 'config/build/build.js'])
     if (existsSync(join(folder, path))) write(path, '');
