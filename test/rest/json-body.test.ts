@@ -26,3 +26,7 @@ it('refuses text that UTF-8 cannot represent', () => {
   expect(() => encodePlain('string', '"\\ud800"')).toThrow('lone surrogate');
   expect(() => getText(new Map([['name', '"\\ud800"']]), 'name')).toThrow('lone surrogate');
 });
+
+it.each(['key', 'value', 'data'])('refuses to replace an empty list that is a %s', (name) => {
+  expect(() => recordFieldsOf(`{"${name}": [], "${name}": 1}`, [name])).toThrow('more than once');
+});
