@@ -1,7 +1,7 @@
 /** Sends HTTP requests to the admin server of a broker. */
 import { isObject } from '../base/json/is-object.ts';
 import { UserError } from '../base/user-error.ts';
-import { realFetch } from '../http/real-fetch.ts';
+import { describeFetchError, realFetch } from '../http/real-fetch.ts';
 import { httpUrl } from './option-values.ts';
 
 export class AdminUnreachableError extends UserError {}
@@ -24,9 +24,8 @@ export async function fetchFromAdmin(
   if (url === null || !url.protocol.startsWith('http')) {
     throw new UserError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
   }
-  const fail = (error: Error): never => {
-    const { name, message } = (error.cause ?? error) as Error;
-    const reason = name === 'TimeoutError' ? 'the request timed out' : message;
+  const fail = (error: unknown): never => {
+    const reason = describeFetchError(error);
     throw new AdminUnreachableError(`cannot reach the admin server at ${admin}: ${reason}`);
   };
   const response = await realFetch(url, request).catch(fail);
@@ -37,7 +36,7 @@ export async function fetchFromAdmin(
       try {
         yield* response.body ?? [];
       } catch (error) {
-        fail(error as Error);
+        fail(error);
       }
     },
   };

@@ -30,3 +30,9 @@ export function realFetch(url: string | URL, request: RequestInit): Promise<Resp
     fetch(url, request).then(resolve, reject);
   }).finally(() => unsubscribe(CONNECTED_CHANNEL, onConnected));
 }
+
+/** Returns the cause of a failed request. If a host has several addresses, the cause has a code but no message. */
+export function describeFetchError(error: unknown): string {
+  const { name, message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+  return name === 'TimeoutError' ? 'the request timed out' : message || code || name;
+}

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { Admin } from '../client/admin/admin.ts';
 import { Client } from '../client/client.ts';
 import { checkResponse } from '../client/kafka-error.ts';
-import { realFetch } from '../http/real-fetch.ts';
+import { describeFetchError, realFetch } from '../http/real-fetch.ts';
 import { wallMs } from '../platform/real-time.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
@@ -205,7 +205,6 @@ async function reportOf(adminUrl: string, ending: string): Promise<string> {
     const { tickets } = (await ask('/inspect/tickets?limit=1000')) as { tickets: PendingRequest[] };
     return reportText(items.filter(isOwn), tickets.filter(isOwn));
   } catch (error) {
-    const { message } = ((error as Error).cause ?? error) as Error;
-    return `Cannot fetch the request log from the broker: ${message}`;
+    return `Cannot fetch the request log from the broker: ${describeFetchError(error)}`;
   }
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
+import { describeFetchError } from '../../src/http/real-fetch.ts';
 import { startBroker } from '../../src/index.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 import { runCommand } from './run-command.ts';
@@ -132,4 +133,9 @@ it('testing gives up on a server that does not respond', async () => {
     `cannot reach the admin server at ${url}: the request timed out`,
   );
   expect(timeout).toHaveBeenCalledWith(30_000);
+});
+
+it('names the cause if every address of a host refuses the connection', () => {
+  const cause = Object.assign(new AggregateError([]), { code: 'ECONNREFUSED' });
+  expect(describeFetchError(new TypeError('fetch failed', { cause }))).toBe('ECONNREFUSED');
 });

@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { HealthOverview } from '../../broker/admin/redpanda-health.ts';
 import { Admin } from '../../client/admin/admin.ts';
-import { realFetch } from '../../http/real-fetch.ts';
+import { describeFetchError, realFetch } from '../../http/real-fetch.ts';
 import { sleep } from '../../platform/timers.ts';
 import { describeForeignResponse, parseAdminBody } from '../admin-http.ts';
 import { printLine, printNote } from '../output.ts';
@@ -68,8 +68,7 @@ async function askAdmin(hosts: string): Promise<HealthOverview> {
       if (response.ok && overview !== null) return overview;
       failures.push(describeForeignResponse(address, response.status));
     } catch (error) {
-      const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
-      failures.push(`${address}: ${cause?.message || cause?.code || message}`);
+      failures.push(`${address}: ${describeFetchError(error)}`);
     }
   }
   throw new UserError(`cannot reach the admin API at ${failures.join(', ')}`);
