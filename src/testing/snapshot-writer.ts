@@ -4,7 +4,8 @@ import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
-import { MANIFEST_FILE, type SavedFile } from './snapshot-manifest.ts';
+import { MANIFEST_FILE } from '../broker/storage/saved-snapshot.ts';
+import type { SavedFile } from './snapshot-manifest.ts';
 
 const GITIGNORE_FILE = '.gitignore';
 const TEMPORARY_FILE = `${META_PROPERTIES_FILE}.tmp`;

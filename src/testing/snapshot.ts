@@ -10,16 +10,17 @@ import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import {
   describeIncompleteSnapshot,
-  readMetaProperties,
-} from '../broker/storage/storage-format.ts';
-import {
-  checkManifest,
+  findShortFile,
+  listFiles,
   MANIFEST_FILE,
+  type SnapshotFile,
+} from '../broker/storage/saved-snapshot.ts';
+import { readMetaProperties } from '../broker/storage/storage-format.ts';
+import {
   manifestFile,
   readManifest,
   type SavedFile,
   type SnapshotAge,
-  type SnapshotFile,
   UNKNOWN_AGE,
 } from './snapshot-manifest.ts';
 import type { Snapshot } from './snapshot-type.ts';
@@ -82,12 +83,8 @@ export class MemorySnapshot implements Snapshot {
     return error;
   }
 
-  files(folder: string = ''): SnapshotFile[] {
-    const below = folder === '' ? this.logDir : `${this.logDir}/${folder}`;
-    return this.disk.list(below).flatMap((entry) => {
-      const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
-      return entry.isDirectory ? this.files(path) : [{ path, sizeBytes: entry.sizeBytes }];
-    });
+  files(): SnapshotFile[] {
+    return listFiles(this.disk, this.logDir);
   }
 
   /** Yields the content of a file in chunks, because a segment can be a gigabyte large. */
@@ -148,9 +145,9 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   withPendingChanges(disk, [directory]).finish();
   if (!names.includes(MANIFEST_FILE)) return new MemorySnapshot(disk, directory, UNKNOWN_AGE);
   const { files, ...age } = await readManifest(directory);
-  const snapshot = new MemorySnapshot(disk, directory, { ...UNKNOWN_AGE, ...age });
-  checkManifest(directory, files, snapshot.files());
-  return snapshot;
+  const short = findShortFile(disk, directory, files);
+  if (short !== null) throw new Error(`${join(directory, short.path)} ${short.problem}`);
+  return new MemorySnapshot(disk, directory, { ...UNKNOWN_AGE, ...age });
 }
 
 async function readBelow(disk: MemoryDisk, from: string, to: string): Promise<void> {

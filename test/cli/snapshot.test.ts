@@ -81,6 +81,36 @@ it('startup and verify refuse what a download leaves if it is killed at any file
   }
 });
 
+it('startup and verify refuse a partial download that has meta.properties, until its manifest is deleted', async () => {
+  const dataDir = join(root, 'partial');
+  const start = () => startBroker({ port: 0, dataDir }).then((it) => it.stop());
+  await save(dataDir, adminUrl);
+  // Earlier releases wrote the files in alphabetical order.
+  for (const name of readdirSync(dataDir).filter((it) => it >= 'orders-0'))
+    rmSync(join(dataDir, name), { recursive: true });
+  const message = /has 0 of its \d+ bytes: the snapshot is incomplete/;
+  onTestFinished(() => {
+    process.exitCode = undefined;
+  });
+  expect(String((await runCommand(['verify', dataDir])).stdout)).toMatch(message);
+  expect(process.exitCode).toBe(1);
+  await expect(start()).rejects.toThrow(message);
+  await expect(start()).rejects.toThrow(message);
+  rmSync(join(dataDir, 'odradek-snapshot.json'));
+  await start();
+});
+
+it('the manifest no longer applies after a broker has run in the directory', async () => {
+  const dataDir = join(root, 'used');
+  await save(dataDir, adminUrl);
+  const first = await startBroker({ port: 0, dataDir });
+  await runCommand(['topics', 'delete', 'orders', '-b', first.bootstrapServers]);
+  await first.stop();
+  await using second = await startBroker({ port: 0, dataDir });
+  const { stdout } = await runCommand(['topics', 'list', '-b', second.bootstrapServers]);
+  expect(String(stdout)).not.toContain('orders');
+});
+
 it("Ctrl-C removes the files and the broker's snapshot", async () => {
   const directory = join(root, 'interrupted');
   let route = '';

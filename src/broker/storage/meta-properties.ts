@@ -8,8 +8,6 @@ import type { Uuid } from '../../base/uuid.ts';
 import { textChecksum } from '../log/checkpoints.ts';
 
 export const META_PROPERTIES_FILE = 'meta.properties';
-/** The first file that is written for a test broker's saved snapshot. `meta.properties` is the last. */
-export const SNAPSHOT_MANIFEST_FILE = 'odradek-snapshot.json';
 /** More than the size of a file that no operator has extended. */
 const CORRECTED_BYTES_MAX = 256;
 

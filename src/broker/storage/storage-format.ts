@@ -28,8 +28,8 @@ import {
   type MetaProperties,
   matchesChecksum,
   parseMetaProperties,
-  SNAPSHOT_MANIFEST_FILE,
 } from './meta-properties.ts';
+import { describeIncompleteSnapshot, findShortFile } from './saved-snapshot.ts';
 import {
   decodeSnapshot,
   encodeBootstrapCheckpoint,
@@ -297,16 +297,6 @@ export function checkMetaProperties(disk: Disk, logDir: string, nodeId: number):
   return `${path} is damaged in one bit; correcting it from its checksum.`;
 }
 
-/** Returns an error message if the directory is what an interrupted save of a snapshot has left, or null. */
-export function describeIncompleteSnapshot(disk: Disk, logDir: string): string | null {
-  const has = (name: string): boolean => disk.exists(`${logDir}/${name}`);
-  if (!has(SNAPSHOT_MANIFEST_FILE) || has(META_PROPERTIES_FILE)) return null;
-  return (
-    `${logDir} has no ${META_PROPERTIES_FILE}: the snapshot is incomplete. ` +
-    'Save it again, or restore the file from a backup if a broker has run in this directory'
-  );
-}
-
 /** Checks that all directories have this node's id, the same cluster id, and distinct directory ids. */
 function verifyEach(
   options: Pick<StorageOptions, 'nodeId' | 'clusterId'>,
@@ -352,6 +342,8 @@ function verify(
   }
   const incomplete = found.size === 0 ? describeIncompleteSnapshot(disk, metadataLogDir) : null;
   if (incomplete !== null) throw new StorageError(incomplete);
+  const short = findShortFile(disk, metadataLogDir);
+  if (short !== null) throw new StorageError(`${metadataLogDir}/${short.path} ${short.problem}`);
   const metadataPartition = `${metadataLogDir}/${METADATA_PARTITION_DIRECTORY}`;
   if (found.size === 0 && disk.exists(metadataPartition)) {
     const hasLog = disk.list(metadataPartition).some((file) => file.name.endsWith('.log'));

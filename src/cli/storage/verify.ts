@@ -24,11 +24,11 @@ import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
 import { checkMetadata, findUnsupported, problemsOf } from '../../broker/storage/metadata-check.ts';
 import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
+import { describeIncompleteSnapshot, findShortFile } from '../../broker/storage/saved-snapshot.ts';
 import { epochToClaim, recallShortLogs } from '../../broker/storage/short-logs.ts';
 import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
 import {
   BOOTSTRAP_CHECKPOINT_FILE,
-  describeIncompleteSnapshot,
   METADATA_PARTITION_DIRECTORY,
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
@@ -178,6 +178,9 @@ function checkNodeFiles(disk: Disk, directory: string, isClean: boolean): Proble
     problems.push({ path: properties, problem: 'it does not match its checksum' });
   if (!disk.exists(properties) && hasSegment(join(directory, METADATA_PARTITION_DIRECTORY)))
     problems.push({ path: properties, problem: 'startup would fail: it is missing' });
+  const short = findShortFile(disk, directory);
+  if (short !== null)
+    problems.push({ path: join(directory, short.path), problem: `it ${short.problem}` });
   const bootstrap = join(directory, BOOTSTRAP_CHECKPOINT_FILE);
   if (disk.exists(bootstrap) && !isSoundSnapshot(disk.readFile(bootstrap)))
     problems.push({ path: bootstrap, problem: 'it is incomplete or has a wrong CRC' });

@@ -1,11 +1,10 @@
 /** `odradek snapshot`: downloads the current data of a test broker into a local data directory. */
 import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/user-error.ts';
+import { MANIFEST_FILE, type SnapshotFile } from '../../broker/storage/saved-snapshot.ts';
 import {
-  MANIFEST_FILE,
   manifestFile,
   type SavedFile,
-  type SnapshotFile,
   type SnapshotManifest,
 } from '../../testing/snapshot-manifest.ts';
 import { writeSnapshot } from '../../testing/snapshot-writer.ts';
