@@ -3,12 +3,15 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtCommit, isBuildCurrent, markBuilt } from './build-state.js';
 import { findCommit, writeCommit } from './commit.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const bundler = join(root, 'node_modules', 'rolldown');
+/** File times come from a coarse clock, which lags by up to 10 ms on Linux and 16 ms on Windows. */
+const FILE_CLOCK_LAG_MS = 50;
 
 // An interrupted pack leaves package.json in its published form, without the `prepare` script. Restore it.
 if (readFileSync(join(root, 'package.json'), 'utf8').includes('"prepare-clone":')) {
@@ -31,6 +34,8 @@ if (!isBuildCurrent() || hasOtherCommit()) {
 async function build() {
   console.error('odradek: building');
   const startedAt = new Date();
+  // A file that is saved after the build has read it must get a later time than `startedAt`.
+  await sleep(FILE_CLOCK_LAG_MS);
   const commit = findCommit(root);
   rmSync(join(root, 'dist'), { recursive: true, force: true });
   (await import('./compile.js')).compileSources(root);
