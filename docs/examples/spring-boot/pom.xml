@@ -12,7 +12,7 @@
   <version>1</version>
 
   <properties>
-    <odradek.version>1.0.0-rc.2</odradek.version>
+    <odradek.version>1.0.0-rc.3</odradek.version>
   </properties>
 
   <dependencies>
