@@ -9,6 +9,7 @@ import { TimestampType } from '../../protocol/records/record-batch.ts';
 import { decompressedBytesMaxFor } from '../../protocol/records/record-cursor.ts';
 import type { ValidationOptions } from '../../protocol/records/validation-result.ts';
 import type { TopicConfig } from '../core/config/topic-config.ts';
+import type { PartitionImage } from '../core/metadata/image.ts';
 import type { PartitionLeader } from '../core/replica/leader.ts';
 import type { Log } from '../log/log.ts';
 import type { Traffic } from '../node/broker-counters.ts';
@@ -43,6 +44,8 @@ export class Partition {
   readonly traffic: Traffic;
   leaderId: number;
   leaderEpoch: number;
+  /** On the leader, the last time at which another broker may have led the partition. */
+  otherLeaderUntilMs: number = -Infinity;
   isrCount: number;
   replicaCount: number;
   /** Whether this broker is one of the replicas, even if it has no log at the moment. */
@@ -114,6 +117,15 @@ export class Partition {
     this.leader = null;
     this.hasReplicaHere = false;
     this.log = null;
+  }
+
+  setLeader({ leader, leaderEpoch, replicas }: PartitionImage, nowMs: number): void {
+    const hadOtherLeader = this.leaderId >= 0 && this.leaderId !== this.nodeId;
+    // The metadata does not say who has led in the epochs that this broker has missed, as before its startup.
+    const hasMissedEpochs = leaderEpoch > this.leaderEpoch + 1;
+    if (hadOtherLeader || (hasMissedEpochs && replicas.length > 1)) this.otherLeaderUntilMs = nowMs;
+    this.leaderId = leader;
+    this.leaderEpoch = leaderEpoch;
   }
 
   configure(config: TopicConfig): void {

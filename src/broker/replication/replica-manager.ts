@@ -321,8 +321,7 @@ export class ReplicaManager {
     // End parked requests if this broker was the leader or the leader epoch changed. The latter affects consumers that
     // fetch from a follower (KIP-392).
     const isOver = wasLeader || partition.leaderEpoch !== image.leaderEpoch;
-    partition.leaderId = image.leader;
-    partition.leaderEpoch = image.leaderEpoch;
+    partition.setLeader(image, this.node.nowMs);
     partition.isrCount = image.isr.length;
     const hasShrunk = image.replicas.length < partition.replicaCount;
     partition.replicaCount = image.replicas.length;

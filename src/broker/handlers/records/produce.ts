@@ -204,7 +204,7 @@ function produce(
       const isGood =
         isOneBatch(context, data, answer) &&
         !refuse(context, partition, refused, answer) &&
-        !holdBack(broker, topic, data, partition, answer);
+        !holdBack(broker, context, topic, data, partition, answer);
       const requiredOffset = isGood
         ? appendRecords(broker, context, request.acks, partition, records!, verifications, answer)
         : -1;
@@ -300,13 +300,14 @@ function refuse(
 
 /** Refuses a batch that could overtake or repeat an earlier one, with an error that every client retries. */
 function holdBack(
-  { refusedBatches, repairs, config, nodeId, nowMs }: RecordPorts,
+  { refusedBatches, repairs, nodeId, nowMs }: RecordPorts,
+  { apiVersion }: RequestContext,
   topic: ProduceRequestTopicProduceData,
   data: ProduceRequestPartitionProduceData,
   partition: Partition,
   answer: ProduceResponsePartitionProduceResponse,
 ): boolean {
-  const { log, leaderId, leaderEpoch } = partition;
+  const { log, leaderId } = partition;
   if (log === null || leaderId !== nodeId) return false;
   if (repairs.awaitsProducerState(partition, log) && hasProducerId(data.records!, 0)) {
     answer.errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -314,8 +315,7 @@ function holdBack(
       'The leader cannot detect duplicates until it has repaired damaged records';
     return true;
   }
-  const hadOtherLeader = leaderEpoch > 0 && !config.isStandalone;
-  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, log, hadOtherLeader, nowMs);
+  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, partition, apiVersion, nowMs);
   if (errorCode === ErrorCode.NONE) return false;
   answer.errorCode = errorCode;
   answer.errorMessage = 'Any earlier batch of this producer must be retried first';

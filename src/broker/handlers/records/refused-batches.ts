@@ -5,6 +5,8 @@
  * Kafka requires sequence 0 in an empty log instead. That misses logs with records, and fails producers that continue
  * their sequence in a recreated topic. This class relies on the order in which clients retry: a batch that arrives for the
  * second time has no unresolved predecessor at another broker. Transactional batches are ordered by their verification.
+ *
+ * A needless refusal is harmful: at a retry, KafkaJS assigns records without keys to partitions again, and so loses some.
  */
 import { ErrorCode, isRetriable } from '../../../protocol/error-codes.ts';
 import type { ProduceRequestPartitionProduceData } from '../../../protocol/generated/produce.ts';
@@ -15,13 +17,20 @@ import {
   isTransactional,
   producerEpoch,
   producerId,
+  recordCount,
 } from '../../../protocol/records/record-batch.ts';
-import type { Log } from '../../log/log.ts';
+import type { Partition } from '../../replication/partition.ts';
 
 /** How long the retries of a later batch are refused. The hold must end, because a producer may give up the earlier batch. */
 const HOLD_MS = 5000;
 /** The longest default delivery timeout, which is librdkafka's. */
 const KEPT_MS = 300_000;
+/** How long a producer may still send to a former leader: the default of `metadata.max.age.ms`. */
+const STALE_METADATA_MS = 300_000;
+/** If another broker has led for this long after a refusal, the producer may have completed its retry there. */
+const REDIRECT_MS = 1000;
+/** The last Produce version of KafkaJS. The Java producer has sent later ones since 2.4. */
+const KAFKAJS_PRODUCE_VERSION = 7;
 const ENTRIES_MAX = 10_000;
 const TOPIC_LENGTH_MAX = 249;
 
@@ -45,9 +54,10 @@ export class RefusedBatches {
     nowMs: number,
   ): void {
     this.dropExpired(nowMs);
-    // Producers split a batch that is too large, and send its parts with the same sequences.
-    if (!isRetriable(errorCode) && errorCode !== ErrorCode.MESSAGE_TOO_LARGE) return;
     if (records === null || !isIdempotent(records) || topic.length > TOPIC_LENGTH_MAX) return;
+    // Some producers split a batch that is too large, and send its parts with the same sequences.
+    const canSplit = errorCode === ErrorCode.MESSAGE_TOO_LARGE && recordCount(records, 0) > 1;
+    if (!isRetriable(errorCode) && !canSplit) return;
     const key = keyOf(topic, index, records);
     const sequence = baseSequence(records, 0);
     if (sequence > (this.find(key, nowMs)?.sequence ?? Infinity)) return;
@@ -58,22 +68,27 @@ export class RefusedBatches {
 
   /**
    * Returns a retriable error, which the caller must `note`, if the batch could overtake another one in the leader's log.
-   * `hadOtherLeader` says whether an earlier batch may have gone to another broker.
    */
   checkOrder(
     topic: string,
     { index, records }: ProduceRequestPartitionProduceData,
-    log: Log,
-    hadOtherLeader: boolean,
+    partition: Partition,
+    apiVersion: number,
     nowMs: number,
   ): ErrorCode {
     if (records === null || !isIdempotent(records)) return ErrorCode.NONE;
-    if (log.producers.find(producerId(records, 0))) return ErrorCode.NONE;
+    if (partition.log!.producers.find(producerId(records, 0))) {
+      // The log checks the order now. A hold that remained would take effect when the producer's state expires.
+      if (this.holds.size > 0) this.release(keyOf(topic, index, records), baseSequence(records, 0));
+      return ErrorCode.NONE;
+    }
     const key = keyOf(topic, index, records);
     const sequence = baseSequence(records, 0);
     const hold = this.find(key, nowMs);
-    if (hold === null || sequence < hold.sequence) {
-      if (hadOtherLeader && sequence > 0) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (hold === null || sequence < hold.sequence || isRedirected(hold, sequence, partition)) {
+      this.holds.delete(key);
+      if (mayFollowBatchElsewhere(partition, sequence, apiVersion, nowMs))
+        return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } else if (sequence > hold.sequence && holdLater(hold, sequence, nowMs)) {
       return hold.errorCode === ErrorCode.NOT_ENOUGH_REPLICAS
         ? ErrorCode.NOT_ENOUGH_REPLICAS
@@ -81,6 +96,10 @@ export class RefusedBatches {
     }
     this.holds.delete(key);
     return ErrorCode.NONE;
+  }
+
+  private release(key: string, sequence: number): void {
+    if (this.holds.get(key)?.sequence === sequence) this.holds.delete(key);
   }
 
   /** The holds are ordered by age, because `note` inserts each one at the end. */
@@ -97,12 +116,32 @@ export class RefusedBatches {
   }
 }
 
-/** Records the arrival of a later batch. Returns false if it is the lowest one, and has been retried for `HOLD_MS`. */
+/** Returns whether the producer may have reached `sequence` at another leader since the refusal. */
+function isRedirected(hold: Hold, sequence: number, { otherLeaderUntilMs }: Partition): boolean {
+  return sequence > hold.sequence && otherLeaderUntilMs - hold.atMs >= REDIRECT_MS;
+}
+
+/**
+ * Returns whether an unknown producer may have an earlier batch in flight to a former leader. Its state may also just have
+ * expired. A client that could be KafkaJS gets the benefit of that doubt, unless the log has never had that many records.
+ */
+function mayFollowBatchElsewhere(
+  { log, otherLeaderUntilMs }: Partition,
+  sequence: number,
+  apiVersion: number,
+  nowMs: number,
+): boolean {
+  if (sequence <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
+  return apiVersion > KAFKAJS_PRODUCE_VERSION || sequence > log!.logEndOffset;
+}
+
+/** Records the arrival of a later batch. Returns false if it is the lowest one, and the refused one was given up. */
 function holdLater(hold: Hold, sequence: number, nowMs: number): boolean {
   const { next } = hold;
   if (sequence === next?.sequence) {
     next.lastAtMs = nowMs;
-    return nowMs - next.firstAtMs < HOLD_MS;
+    // A producer that splits a batch sends the parts before it retries a later batch.
+    return hold.errorCode !== ErrorCode.MESSAGE_TOO_LARGE && nowMs - next.firstAtMs < HOLD_MS;
   }
   if (next === null || sequence < next.sequence || nowMs - next.lastAtMs >= HOLD_MS)
     hold.next = { sequence, firstAtMs: nowMs, lastAtMs: nowMs };
