@@ -12,9 +12,10 @@ const { NONE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 /** Sends the sequences 0 and 1 just before their topic exists. */
 function afterRefusal() {
   const sim = new SimBroker();
-  const produce = (baseSequence: number, producerId = 7, sizeBytes = 0) => {
+  const produce = (baseSequence: number, producerId = 7, recordSizes = [0]) => {
     const builder = new RecordBatchBuilder({ producerId, producerEpoch: 0, baseSequence });
-    builder.append(sim.broker.wallMs, null, Buffer.alloc(sizeBytes));
+    for (const sizeBytes of recordSizes)
+      builder.append(sim.broker.wallMs, null, Buffer.alloc(sizeBytes));
     const topicData = [{ name: 't', partitionData: [{ records: builder.build() }] }];
     return sim.requestOnce('Produce', 9, { acks: 1, topicData }).responses[0]!
       .partitionResponses[0]!.errorCode;
@@ -53,9 +54,9 @@ it('a batch that was delayed for a minute cannot overtake the refused one', () =
 
 it('a batch cannot overtake a first batch that its producer has to split', () => {
   const { produce } = afterRefusal();
-  expect(produce(0, 8, 2_000_000)).toBe(ErrorCode.MESSAGE_TOO_LARGE);
-  expect(produce(1, 8)).toBe(NOT_LEADER_OR_FOLLOWER);
-  expect([produce(0, 8), produce(1, 8)]).toEqual([NONE, NONE]);
+  expect(produce(0, 8, [600_000, 600_000])).toBe(ErrorCode.MESSAGE_TOO_LARGE);
+  for (const sequence of [2, 3]) expect(produce(sequence, 8)).toBe(NOT_LEADER_OR_FOLLOWER);
+  expect([0, 1, 2, 3].map((it) => produce(it, 8))).toEqual([NONE, NONE, NONE, NONE]);
 });
 
 it("a new leader accepts an unknown producer's later batch only as a retry", () => {
@@ -74,6 +75,32 @@ it("a new leader accepts an unknown producer's later batch only as a retry", () 
   // This producer's state has expired.
   expect(produce(8, [50, 51, 50, 51])).toEqual([-1, -1, 5, 6]);
 });
+
+it.each([7, 9])(
+  'a broker that leads from its startup holds a later batch of Produce v%i',
+  (version) => {
+    const cluster = new SimCluster().start();
+    const configs = { 'unclean.leader.election.enable': 'true' };
+    createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 2]], configs });
+    cluster.stopCleanly(1);
+    cluster.stopCleanly(2);
+    cluster.restart(1);
+    const { partitions } = cluster.node(1).sim.broker;
+    cluster.runUntil(() => partitions.find('t', 0)?.leaderId === 1, 'the leadership');
+    const offsets = [1, 0, 1].map((baseSequence) => {
+      const batch = batchOf(['a'], { producerId: 7, producerEpoch: 0, baseSequence });
+      const { responses } = requestNode(
+        cluster,
+        1,
+        'Produce',
+        version,
+        produceRequest('t', 0, batch),
+      );
+      return responses[0]!.partitionResponses[0]!.baseOffset;
+    });
+    expect(offsets).toEqual([-1, 0, 1]);
+  },
+);
 
 it('the end of a hold lets no batch overtake another held one', () => {
   const { sim, produce } = afterRefusal();

@@ -1,0 +1,106 @@
+/** The holds of `refused-batches.ts` refuse no producer whose batches are in order. */
+import { expect, it } from 'vitest';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { requestNode } from '../../simulator/request-node.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { batchOf, produceRequest } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
+
+const { MESSAGE_TOO_LARGE, NONE, NOT_ENOUGH_REPLICAS, NOT_LEADER_OR_FOLLOWER } = ErrorCode;
+const KAFKAJS = 7;
+const JAVA = 12;
+const OVERSIZED = 'x'.repeat(2000);
+
+function start(replicas: number[], apiVersion = JAVA, minIsr = 1) {
+  const properties = {
+    'producer.id.expiration.ms': '2000',
+    'producer.id.expiration.check.interval.ms': '500',
+    'message.max.bytes': '1000',
+    'auto.leader.rebalance.enable': 'false',
+  };
+  const cluster = new SimCluster({ nodes: replicas.length, properties }).start();
+  const configs = { 'min.insync.replicas': String(minIsr) };
+  createSimClusterTopic(cluster, 1, 't', { replicas: [replicas], configs });
+  const replica = (nodeId: number) => cluster.node(nodeId).sim.broker.partitions.find('t', 0)!;
+  const produce = (nodeId: number, baseSequence: number, values = ['a']) => {
+    const producer = { producerId: 7, producerEpoch: 0, baseSequence };
+    const request = produceRequest('t', 0, batchOf(values, producer, cluster.clock.wallMs));
+    const { responses } = requestNode(cluster, nodeId, 'Produce', apiVersion, request);
+    return responses[0]!.partitionResponses[0]!.errorCode;
+  };
+  const expire = (nodeId: number) =>
+    cluster.runUntil(() => replica(nodeId).log!.producers.count === 0, 'the expiry');
+  return { cluster, replica, produce, expire };
+}
+
+it('an expired producer continues after a restart of the only replica', () => {
+  const { cluster, produce, expire } = start([1]);
+  expect(produce(1, 0)).toBe(NONE);
+  cluster.stopCleanly(1);
+  cluster.restart(1);
+  cluster.start();
+  expire(1);
+  expect(produce(1, 1)).toBe(NONE);
+});
+
+it('an expired producer continues in a new epoch of the same leader', () => {
+  const { cluster, replica, produce, expire } = start([1, 2, 3]);
+  expect(produce(1, 0)).toBe(NONE);
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { topics, timeoutMs: 5000 });
+  expire(1);
+  expect(replica(1).leaderEpoch).toBe(1);
+  expect(produce(1, 1)).toBe(NONE);
+});
+
+it.each([
+  ['Java producer continues five minutes', JAVA, 300_000],
+  ['KafkaJS producer continues right', KAFKAJS, 0],
+])('an expired %s after a leader change', (_, apiVersion, waitMs) => {
+  const { cluster, produce, expire } = start([1, 2, 3], apiVersion);
+  expect(produce(1, 0)).toBe(NONE);
+  cluster.stopCleanly(1);
+  expire(2);
+  // Long steps make the wait cheap.
+  for (let ms = 0; ms < waitMs; ms += 200) {
+    cluster.clock.nowMs += 200;
+    cluster.step();
+  }
+  expect(produce(2, 1)).toBe(NONE);
+});
+
+it('an expired producer is not held behind a batch that it has retried', () => {
+  const { cluster, replica, produce, expire } = start([1, 2, 3], JAVA, 3);
+  cluster.node(1).sim.broker.logs.updateProducerExpiration(20_000);
+  expect(produce(1, 0)).toBe(NONE);
+  cluster.stopCleanly(3);
+  expect(produce(1, 1)).toBe(NOT_ENOUGH_REPLICAS);
+  cluster.restart(3);
+  cluster.runUntil(() => replica(1).isrCount === 3, 'the full ISR');
+  expect(produce(1, 1)).toBe(NONE);
+  expire(1);
+  expect(produce(1, 2)).toBe(NONE);
+});
+
+it('an expired producer is not held behind a batch that it has retried at another leader', () => {
+  const { cluster, produce, expire } = start([1, 2, 3], KAFKAJS);
+  expect([produce(1, 0), produce(2, 1), produce(1, 1)]).toEqual([
+    NONE,
+    NOT_LEADER_OR_FOLLOWER,
+    NONE,
+  ]);
+  expire(2);
+  cluster.stopCleanly(1);
+  expect(produce(2, 2)).toBe(NONE);
+});
+
+it('a producer continues at once after an oversized first record', () => {
+  const { produce } = start([1]);
+  expect([produce(1, 0, [OVERSIZED]), produce(1, 1)]).toEqual([MESSAGE_TOO_LARGE, NONE]);
+});
+
+it('a producer that does not split its oversized first batch continues with one retry', () => {
+  const { produce } = start([1]);
+  expect(produce(1, 0, [OVERSIZED, 'a'])).toBe(MESSAGE_TOO_LARGE);
+  expect([produce(1, 2), produce(1, 2)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE]);
+});
