@@ -94,7 +94,9 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
   if (ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) <= retentionMs)
     return false;
-  if (!log.isVerified || isMaxTimestampRight(segment)) return true;
+  // Only a check of all batches tells a zeroed time index from that of records with timestamp 0.
+  const mayBeZeroed = segment.maxTimestamp === 0 && !segment.soundness.isChecked;
+  if (!log.isVerified || (!mayBeZeroed && isMaxTimestampRight(segment))) return true;
   // A damaged time index must not delete the segment early.
   log.requestCheck(segment, false);
   log.store.retentionWaits = true;

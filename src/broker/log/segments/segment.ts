@@ -11,6 +11,8 @@ import {
   batchSizeBytes,
   HEADER_SIZE_BYTES,
   lastOffset,
+  MAGIC_V2,
+  magic,
   maxTimestamp,
 } from '../../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
@@ -391,7 +393,11 @@ export class Segment {
   /** Loads the indexes and returns whether they are consistent with this segment. */
   areIndexesSane(): boolean {
     const isWhole = !this.offsetIndex.entries.fileIsStale && !this.timeIndex.entries.fileIsStale;
-    return isWhole && hasTime(this.timeIndex) && this.txnIndex.isSane(this.baseOffset);
+    return (
+      isWhole &&
+      this.isTimePlausible(this.timeIndex, this.offsetIndex) &&
+      this.txnIndex.isSane(this.baseOffset)
+    );
   }
 
   /**
@@ -407,7 +413,7 @@ export class Segment {
     const isSane =
       offsets.orderedCount(this.sizeBytes) === offsets.count &&
       times.orderedCount() === times.count &&
-      hasTime(times) &&
+      this.isTimePlausible(times, offsets) &&
       this.txnIndex.isSane(baseOffset);
     this.aborted = null;
     return isSane;
@@ -447,6 +453,21 @@ export class Segment {
     this.offsets = null;
     this.times = null;
     this.aborted = null;
+  }
+
+  /**
+   * Records without timestamps leave an empty time index, and timestamp 0 leaves zeros. A power loss can do the same, so the
+   * first batch and those from the last offset index entry on must agree. Retention checks the others before it trusts a 0.
+   */
+  private isTimePlausible(times: TimeIndex, offsets: OffsetIndex): boolean {
+    if (hasTime(times)) return true;
+    const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+    for (let at = 0; at < this.sizeBytes; ) {
+      if (!this.readHeaderSync(at, header) || magic(header, 0) !== MAGIC_V2) return false;
+      if (maxTimestamp(header, 0) > times.lastTimestamp) return false;
+      at = Math.max(at + batchSizeBytes(header, 0), offsets.lastPositionBytes);
+    }
+    return true;
   }
 
   /** Reads the last two entries of an index file. */
@@ -538,10 +559,7 @@ export function findPositionSync(
   return Math.min(at, endBytes);
 }
 
-/**
- * Returns whether the time index ends with a positive timestamp. A power loss can leave zeros in the file, and a
- * timestamp of 0 would make retention delete the segment.
- */
+/** Returns whether the time index ends with a positive timestamp, which the zeros of a power loss do not. */
 function hasTime(times: TimeIndex): boolean {
   return times.count > 0 && times.lastTimestamp > 0;
 }
