@@ -28,6 +28,8 @@ export const OFFSET_GAP_FILE: string = 'offset-gap-checkpoint';
 export const NEEDS_COPY_FILE: string = 'needs-copy';
 /** Lists the segments whose damaged batches the producer snapshots lack. Apache Kafka ignores it. */
 export const SKIPPED_DAMAGE_FILE: string = 'skipped-damage';
+/** Holds the offset up to which a log may lack tombstones. `state/removed-tombstones.ts` explains the suffix. */
+export const REMOVED_TOMBSTONES_FILE: string = 'tombstones.deleted';
 export const TOPIC_ID_FILE: string = 'topic-id-checkpoint';
 export const CLEAN_SHUTDOWN_FILE: string = '.kafka_cleanshutdown';
 
@@ -58,6 +60,7 @@ export function isPartitionFile(name: string): boolean {
     OFFSET_GAP_FILE,
     NEEDS_COPY_FILE,
     SKIPPED_DAMAGE_FILE,
+    REMOVED_TOMBSTONES_FILE,
   ];
   return offsetOfName(name) >= 0 || others.includes(name);
 }

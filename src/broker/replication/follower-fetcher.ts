@@ -14,6 +14,7 @@ import type { FetchResponse, FetchResponsePartitionData } from '../../protocol/g
 import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
 import { baseOffset, lastOffset } from '../../protocol/records/record-batch.ts';
 import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
+import { decodeCompactionFacts } from '../core/replica/compaction-facts.ts';
 import { FetchSessionClient, isSessionError } from '../core/replica/fetch-session-client.ts';
 import {
   type FetchPartitionRequest,
@@ -137,6 +138,7 @@ export class FollowerFetcher {
       delay: newDeadline(partition),
       isRepositioning: false,
       leaderHighWatermark: Infinity,
+      compaction: null,
       continuity: new CopyContinuity(),
     };
     this.byPartition.set(partition, following);
@@ -218,6 +220,10 @@ export class FollowerFetcher {
 
   private takeAnswers(source: Source, response: FetchResponse): void {
     const { partitions } = this;
+    const facts = decodeCompactionFacts(response.extension ?? EMPTY_BYTES);
+    const factsOf = new Map(
+      facts.map((it) => [partitions.findById(it.topicId, it.partitionIndex), it]),
+    );
     for (const topic of response.responses) {
       for (const answer of topic.partitions) {
         const partition = partitions.findById(topic.topicId, answer.partitionIndex);
@@ -227,6 +233,7 @@ export class FollowerFetcher {
         // A new leader epoch began while the request was in flight, so this result is stale.
         if (asked === undefined) continue;
         source.dirty.add(following);
+        following.compaction = factsOf.get(partition) ?? null;
         this.take(following, asked, answer);
       }
     }
@@ -522,6 +529,7 @@ export class FollowerFetcher {
       return false;
     }
     if (!hasRecords) return true;
+    if (!this.copies.prepareAppend(following, log, known)) return false;
     const errorCode =
       known.length === 0 ? ErrorCode.CORRUPT_MESSAGE : this.appendBatches(log, known);
     if (errorCode === ErrorCode.NONE) {

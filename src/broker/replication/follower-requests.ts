@@ -12,6 +12,7 @@ import {
 import { type FetchRequest, fetch } from '../../protocol/generated/fetch.ts';
 import { listOffsets } from '../../protocol/generated/list-offsets.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import type { CompactionFacts } from '../core/replica/compaction-facts.ts';
 import type { SessionRequest } from '../core/replica/fetch-session-client.ts';
 import type { CopyContinuity } from '../core/replica/tombstone-hold.ts';
 import { findPeer } from '../node/metadata-view.ts';
@@ -43,6 +44,8 @@ export type FollowedPartition = {
   isRepositioning: boolean;
   /** The leader's last reported high watermark. A follower that has reached it counts as in sync. */
   leaderHighWatermark: number;
+  /** The facts in the response that is being applied, or null. They hold only for the records of that response. */
+  compaction: CompactionFacts | null;
   readonly continuity: CopyContinuity;
 };
 

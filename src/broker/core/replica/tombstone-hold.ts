@@ -2,7 +2,8 @@
  * Decides when a follower may append records from which compaction has removed some. A removed record can be the tombstone of a
  * key, or the marker of a transaction, that the follower already has. The follower would never remove those records.
  *
- * Only a follower that copies the log from its start is safe, and only while its leader's cleaner keeps tombstones and markers.
+ * The follower is safe if its leader states that it has removed none of those ahead of it (`compaction-facts.ts`). Otherwise it
+ * must copy the log from its start, while its leader's cleaner keeps tombstones and markers.
  * Both sides derive that hold from the fetches, so they need no message and no common clock:
  *
  * - `TombstoneHold`, on the leader, begins when an empty follower fetches below the high watermark. It ends when that follower

@@ -12,6 +12,10 @@ import type {
 import { writeFetchResponse } from '../../../protocol/generated/fetch.ts';
 import { recordsSizeBytes, WireWriter } from '../../../protocol/wire-writer.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import {
+  type CompactionFacts,
+  encodeCompactionFacts,
+} from '../../core/replica/compaction-facts.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
@@ -84,10 +88,35 @@ export function respondToFetch(
     noteInSession(broker, plan, answers, response);
     count(broker, ticket, plan, read);
     if (plan.replicaId < 0 && read.sizeBytes > 0) noteDelivered(broker, ticket, plan, answers);
+    if (plan.replicaId >= 0 && read.sizeBytes > 0) addCompactionFacts(plan, answers, response);
     if (plan.replicaId >= 0 && broker.quotas.asLeader.isEnabled)
       noteReplicated(broker, plan, answers);
   }
   broker.reply(ticket, response);
+}
+
+/** Tells a follower whether the offsets that its records skip can have held tombstones or markers. */
+function addCompactionFacts(
+  { items }: FetchPlan,
+  answers: PartitionResponses,
+  response: FetchResponse,
+): void {
+  const entries: CompactionFacts[] = [];
+  for (let i = 0; i < answers.length; i++) {
+    if ((answers[i]?.records ?? NO_RECORDS) === NO_RECORDS) continue;
+    const { partition, fetchOffset } = items[i]!;
+    const log = partition?.log;
+    if (!log?.missing.mayBeCompacted(log, 0)) continue;
+    const removedEndOffset = log.missing.tombstones.endOffset;
+    const sizeBytes = fetchOffset < removedEndOffset ? log.sizeBytes : -1;
+    entries.push({
+      topicId: log.topicId,
+      partitionIndex: log.partition,
+      removedEndOffset,
+      sizeBytes,
+    });
+  }
+  if (entries.length > 0) response.extension = encodeCompactionFacts(entries);
 }
 
 function noteDelivered(

@@ -64,6 +64,8 @@ export type FilterOptions = {
 type Kept = { count: number; hasTombstone: boolean };
 
 export class BatchFilter {
+  /** The offset after the last marker that was removed, or tombstone that no later record supersedes. 0 if there is none. */
+  removedEndOffset = 0;
   private readonly options: FilterOptions;
   private readonly pacer: SlicePacer;
   private readonly cursor: RecordCursor;
@@ -91,6 +93,7 @@ export class BatchFilter {
       : transactions.onBatch(buffer, at);
     const isDiscarded = canDiscard && (!isControl || this.isDue(horizonMs));
     const mustStay = this.mustStay(buffer, at, isControl);
+    if (isDiscarded && isControl) this.removedEndOffset = lastOffset(buffer, at) + 1;
     if (isDiscarded) return mustStay ? emptied(buffer, at) : null;
     const kept: Kept = { count: 0, hasTombstone: false };
     if (recordCount(buffer, at) > 0) yield* this.choose(buffer, at, isControl, horizonMs, kept);
@@ -163,8 +166,11 @@ export class BatchFilter {
     const { map } = this.options;
     if (cursor.offset > map.latestOffset) return true;
     if (cursor.keySizeBytes < 0) return false;
-    if (cursor.valueSizeBytes < 0 && areTombstonesDue) return false;
-    return map.isNewest(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset);
+    if (!map.isNewest(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset))
+      return false;
+    if (cursor.valueSizeBytes >= 0 || !areTombstonesDue) return true;
+    this.removedEndOffset = cursor.offset + 1;
+    return false;
   }
 
   private *rebuild(buffer: Buffer, at: number, horizonMs: number, keptCount: number): Task<Buffer> {

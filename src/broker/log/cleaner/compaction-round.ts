@@ -56,6 +56,8 @@ export class CompactionRound {
   private outputBytes = 0;
   /** The offset after the last batch that the round has kept. */
   private keptEndOffset = 0;
+  /** The offset after the last tombstone or marker that the round has removed. */
+  private removedEndOffset = 0;
   private readonly lastMappedOffsets: Map<number, number> = new Map();
 
   constructor(
@@ -213,6 +215,8 @@ export class CompactionRound {
       if (this.keptEndOffset < endOffset) {
         log.missing.expect(0, this.work.firstUncleanableOffset);
       }
+      log.missing.tombstones.extendTo(this.removedEndOffset);
+      if (log.hasPeers) log.missing.tombstones.ensureStored(true);
       const isStale = (): boolean => this.isStale;
       isIn = yield* swapIn(log, cleaned, group, endOffset, pacer, isStale, () => {
         isIn = true;
@@ -272,6 +276,7 @@ export class CompactionRound {
       position += batchBytes;
       yield* pacer.spend(0);
     }
+    this.removedEndOffset = Math.max(this.removedEndOffset, filter.removedEndOffset);
   }
 
   private *append(batch: Buffer, cleaned: Segment): Task {

@@ -321,6 +321,8 @@ export class LogMoves {
     // A copy would not know that the log's offset gap is unresolved.
     if (log.gapStartOffset >= 0) return 'waits';
     this.align(move);
+    const { endOffset } = log.missing.tombstones;
+    future.attempt('writing to', () => future.missing.tombstones.extendTo(endOffset));
     if (log.isOffline || future.isOffline) return 'more';
     if (future.logEndOffset < log.writtenEndOffset) return this.copy(move);
     future.updateHighWatermark(log.highWatermark);

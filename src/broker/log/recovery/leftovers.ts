@@ -10,6 +10,7 @@ import {
   LOG_SUFFIX,
   offsetName,
   offsetOfName,
+  REMOVED_TOMBSTONES_FILE,
   SWAP_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
@@ -33,6 +34,7 @@ export function removeLeftovers(
   let cleanedMin = Infinity;
   let hasLeftovers = false;
   for (const { name } of files) {
+    if (name === REMOVED_TOMBSTONES_FILE) continue;
     if (name.endsWith(DELETED_SUFFIX) && !name.endsWith(`.checkpoint${DELETED_SUFFIX}`)) {
       if (isHalfDeleted(name, names)) {
         disk.rename(pathOf(name), pathOf(name.slice(0, -DELETED_SUFFIX.length)));

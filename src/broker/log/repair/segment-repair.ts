@@ -163,6 +163,7 @@ export class SegmentRepair {
     const fits =
       !allowsGaps || fetch.wasEmpty || isUncompacted || (hasSameSize && endBytes > startBytes);
     if (batches !== null && fits) {
+      if (!fetch.isDense) log.missing.tombstones.extendTo(fetch.endOffset);
       this.copiedBytes = endBytes;
       if (fetch.endOffset < endOffset) {
         addLostSegment(log, fetch.endOffset);
@@ -200,6 +201,7 @@ export class SegmentRepair {
     copy.adoptIndexes(report.rebuilt);
     yield* flushCleaned(log, copy);
     log.missing.expect(0, endOffset);
+    log.missing.tombstones.extendTo(endOffset);
     // The other replica may have records that this log's cleaner had removed. They must go again before their tombstones do.
     log.markUncleanedFrom(copy.baseOffset);
     if (log.isOffline) return;

@@ -15,12 +15,18 @@ import { assert } from '../../../base/assert.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { parseLines, writeLines } from '../checkpoints.ts';
 import { type Disk, flushFileSync } from '../disk.ts';
-import { NEEDS_COPY_FILE, OFFSET_GAP_FILE, SKIPPED_DAMAGE_FILE } from '../file-names.ts';
+import {
+  NEEDS_COPY_FILE,
+  OFFSET_GAP_FILE,
+  REMOVED_TOMBSTONES_FILE,
+  SKIPPED_DAMAGE_FILE,
+} from '../file-names.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { Hole, OffsetRange } from '../scan/hole.ts';
 import type { HoleFacts } from '../scan/recovery-table.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Segments } from '../segments/segments.ts';
+import { RemovedTombstones } from './removed-tombstones.ts';
 
 /** The state of a log that can excuse a gap. */
 export type GapContext = {
@@ -47,6 +53,7 @@ export class MissingRanges {
   hadDamagedEnd = false;
   /** Whether the last attempt to repair the damage has found no good copy. */
   hasRepairFailed = false;
+  readonly tombstones: RemovedTombstones;
   private readonly disk: Disk;
   private readonly segments: Segments;
   private gaps: Gaps = NO_GAPS;
@@ -59,6 +66,7 @@ export class MissingRanges {
     this.disk = disk;
     this.directory = directory;
     this.segments = segments;
+    this.tombstones = new RemovedTombstones(disk, this);
   }
 
   get lost(): readonly OffsetRange[] {
@@ -111,6 +119,7 @@ export class MissingRanges {
 
   load(names: readonly string[], logger: BrokerLogger): void {
     this.isMarked = names.includes(NEEDS_COPY_FILE);
+    if (names.includes(REMOVED_TOMBSTONES_FILE)) this.tombstones.load();
     if (names.includes(SKIPPED_DAMAGE_FILE)) {
       const path = `${this.directory}/${SKIPPED_DAMAGE_FILE}`;
       const lines = parseLines(this.disk.readFile(path) ?? Buffer.of());
@@ -132,6 +141,7 @@ export class MissingRanges {
   /** Stores the gaps of the loaded log, because a later startup may not recover these segments. */
   saveLoaded(startOffset: number, endOffset: number): void {
     const { segments, saved } = this;
+    this.tombstones.onLogLoaded(endOffset);
     if (this.gaps === NO_GAPS) return;
     // An interrupted truncation may have removed the segment after a gap.
     const lost = clipRanges(this.lost, startOffset, endOffset).filter((gap) =>
@@ -157,6 +167,7 @@ export class MissingRanges {
 
   /** Resolves the lost ranges by keeping the records after them. Startup will not report them again. */
   accept(): void {
+    this.tombstones.extendTo(this.lost.at(-1)?.endOffset ?? 0);
     this.save([], [...this.expected, ...this.lost]);
   }
 

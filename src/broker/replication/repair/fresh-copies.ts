@@ -19,7 +19,7 @@ import type { Log } from '../../log/log.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import { markedPath, removeLogDirectory } from '../../log/manager/log-removal.ts';
-import { hasEveryOffset } from '../fetched-batches.ts';
+import { endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 import type { PartitionTable } from '../partition-table.ts';
 
@@ -93,20 +93,37 @@ export class FreshCopies {
     // The replica may also have copied what another replica's cleaner has left of its committed records.
     const copiedEndOffset = log.config.cleanupCompact ? log.highWatermark : 0;
     if (endOffset === 0 || endOffset >= Math.max(log.cleanedEndOffset, copiedEndOffset)) return;
-    log.attempt('writing to', () => log.missing.setNeedsCopy(true));
+    log.attempt('writing to', () => {
+      // If this replica has to lead, a follower with the older record must not keep it.
+      log.missing.tombstones.extendTo(endOffset);
+      log.missing.setNeedsCopy(true);
+    });
   }
 
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
-  isNeeded({ continuity }: FollowedPartition, target: Log, batches: Buffer): boolean {
+  isNeeded(following: FollowedPartition, target: Log, batches: Buffer): boolean {
     const { config, producers } = target;
     if (this.isMarked(target)) return true;
-    if (continuity.isUnbroken || config.remoteStorageEnable) return false;
+    if (following.continuity.isUnbroken || config.remoteStorageEnable) return false;
     // The topic may have been compacted while this replica was behind, whatever its policy is now.
     const dependsOnLater =
       config.cleanupCompact ||
       target.cleanedEndOffset > target.logStartOffset ||
       producers.firstUndecidedOffset >= 0;
-    return dependsOnLater && !hasEveryOffset(batches, target.logEndOffset);
+    return dependsOnLater && maySkipTombstone(following, target, batches);
+  }
+
+  /** Records that `target` will lack the tombstones that its leader lacks. Returns false if it must not append the batches. */
+  prepareAppend(following: FollowedPartition, target: Log, batches: Buffer): boolean {
+    const { tombstones } = target.missing;
+    if (!maySkipTombstone(following, target, batches)) return true;
+    const endOffset = endOffsetOf(batches);
+    if (endOffset <= tombstones.endOffset) return true;
+    // The offset also covers the next responses, so that they need no fsync.
+    const { compaction, leaderHighWatermark } = following;
+    const removedEndOffset =
+      compaction?.removedEndOffset ?? Math.max(endOffset, leaderHighWatermark);
+    return target.attempt('writing to', () => tombstones.extendTo(removedEndOffset));
   }
 
   /** Begins the copy, or begins it again. Returns why that is not possible now, or null. */
@@ -210,4 +227,14 @@ export class FreshCopies {
     });
     return usableBytes < 0 || usableBytes >= neededBytes;
   }
+}
+
+/** Returns whether the batches skip an offset at which the leader may have removed a tombstone or a marker. */
+function maySkipTombstone(
+  { compaction }: FollowedPartition,
+  target: Log,
+  batches: Buffer,
+): boolean {
+  if (compaction !== null && compaction.removedEndOffset <= target.logEndOffset) return false;
+  return !hasEveryOffset(batches, target.logEndOffset);
 }

@@ -1,0 +1,45 @@
+/**
+ * What a leader tells a follower about each compacted log from which it returns records. A tagged field of the Fetch response
+ * carries the facts. Apache Kafka and earlier releases skip that field and do not send it, so its absence proves nothing.
+ */
+import type { Uuid } from '../../../base/uuid.ts';
+import { WireReader } from '../../../protocol/wire-reader.ts';
+import { WireWriter } from '../../../protocol/wire-writer.ts';
+
+export type CompactionFacts = {
+  readonly topicId: Uuid;
+  readonly partitionIndex: number;
+  /** The offset after the last tombstone or transaction marker that the leader's log may lack. */
+  readonly removedEndOffset: number;
+  /** The size of the leader's log if the fetch offset is below `removedEndOffset`, and otherwise -1. */
+  readonly sizeBytes: number;
+};
+
+const COUNT_BYTES = 4;
+const ENTRY_BYTES = 36;
+
+export function encodeCompactionFacts(entries: readonly CompactionFacts[]): Buffer {
+  const w = new WireWriter(COUNT_BYTES + entries.length * ENTRY_BYTES);
+  w.int32(entries.length);
+  for (const { topicId, partitionIndex, removedEndOffset, sizeBytes } of entries) {
+    w.uuid(topicId);
+    w.int32(partitionIndex);
+    w.int64(removedEndOffset);
+    w.int64(sizeBytes);
+  }
+  return w.toBuffer();
+}
+
+/** Returns no entries for a truncated field. Further bytes are ignored, so that a later release can add to it. */
+export function decodeCompactionFacts(bytes: Buffer): CompactionFacts[] {
+  if (bytes.length < COUNT_BYTES) return [];
+  const r = new WireReader(bytes);
+  const length = r.int32();
+  if (bytes.length < COUNT_BYTES + length * ENTRY_BYTES) return [];
+  return Array.from({ length }, () => ({
+    topicId: r.uuid(),
+    partitionIndex: r.int32(),
+    removedEndOffset: r.int64(),
+    sizeBytes: r.int64(),
+  }));
+}

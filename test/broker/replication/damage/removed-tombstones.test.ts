@@ -1,0 +1,167 @@
+/** A follower copies a compacted log again only if its leader cannot rule out that it has missed a tombstone or a marker. */
+import { describe, expect, it, vi } from 'vitest';
+import {
+  CLEANING,
+  COMPACTED,
+  copyCount,
+  offsetsBelow,
+  outliveTombstones,
+  withDeletedKey,
+} from './compacted-cluster.ts';
+import { DamageCluster, DIRECTORY } from './damage-cluster.ts';
+
+const FILE = `${DIRECTORY}/tombstones.deleted`;
+
+/** Broker 3 is stopped, and has the key `changed` at offset 1 and `kept` at 3. */
+function withStoppedFollower(configs = {}, before = (_: DamageCluster): void => {}): DamageCluster {
+  const cluster = new DamageCluster(3, CLEANING, { ...COMPACTED, ...configs });
+  cluster.append(-1, 'changed');
+  cluster.append(-1, 'kept');
+  before(cluster);
+  cluster.awaitInSync();
+  cluster.stopCleanly(3);
+  cluster.awaitInSync();
+  return cluster;
+}
+
+function restartOthers(
+  cluster: DamageCluster,
+  nodeIds: number[],
+  how: 'graceful' | 'power',
+  meanwhile = (_: number): void => {},
+): void {
+  for (const nodeId of nodeIds) {
+    if (how === 'graceful') cluster.stopCleanly(nodeId);
+    else cluster.kill(nodeId, 'power');
+    meanwhile(nodeId);
+  }
+  for (const nodeId of nodeIds) cluster.restart(nodeId);
+}
+
+function expectRejoin(cluster: DamageCluster, nodeId: number, copies: number): void {
+  cluster.restart(nodeId);
+  cluster.awaitInSync();
+  expect(copyCount(cluster, nodeId)).toBe(copies);
+  outliveTombstones(cluster);
+  expect(offsetsBelow(cluster, nodeId, 4)).toEqual([3]);
+  expect(cluster.findings(nodeId)).toEqual([]);
+}
+
+describe('a follower that restarts while its leader cleans rejoins without a copy', () => {
+  it('if keys were only updated', () => {
+    const cluster = withStoppedFollower();
+    cluster.append(-1, 'changed');
+    outliveTombstones(cluster);
+    expectRejoin(cluster, 3, 0);
+  });
+
+  it('if the leader still has the tombstones and markers', () => {
+    const cluster = withStoppedFollower({ 'delete.retention.ms': '86400000' }, (it) =>
+      it.append(7, 'kept'),
+    );
+    cluster.end(7, false);
+    cluster.append(-1, 'changed', true);
+    outliveTombstones(cluster);
+    expectRejoin(cluster, 3, 0);
+  });
+
+  it('if the removed tombstone is its own last record', () => {
+    const cluster = withStoppedFollower({}, (it) => it.append(-1, 'changed', true));
+    outliveTombstones(cluster);
+    expect(offsetsBelow(cluster, 1, 6)).toEqual([3]);
+    expectRejoin(cluster, 3, 0);
+  });
+
+  it('if a later value has superseded the tombstone', () => {
+    const cluster = withStoppedFollower();
+    cluster.append(-1, 'changed', true);
+    cluster.append(-1, 'changed');
+    outliveTombstones(cluster);
+    expectRejoin(cluster, 3, 0);
+  });
+
+  it.each(['graceful', 'power'] as const)('after a restart of the others (%s)', (how) => {
+    const cluster = withStoppedFollower();
+    cluster.append(-1, 'changed');
+    outliveTombstones(cluster);
+    restartOthers(cluster, [1, 2], how);
+    expectRejoin(cluster, 3, 0);
+  });
+
+  it('if the others restart before their first cleaning', () => {
+    const cluster = withStoppedFollower();
+    cluster.append(-1, 'changed');
+    cluster.awaitInSync();
+    restartOthers(cluster, [2, 1], 'graceful');
+    cluster.awaitInSync();
+    outliveTombstones(cluster);
+    expectRejoin(cluster, 3, 0);
+  });
+});
+
+describe('a follower that has missed a removed tombstone copies the log', () => {
+  it.each(['graceful', 'power'] as const)('after a restart of the others (%s)', (how) => {
+    const cluster = withDeletedKey();
+    restartOthers(cluster, [3, 2], how);
+    expectRejoin(cluster, 1, 1);
+  });
+
+  it('if another release has loaded their logs, and thereby removed the file', () => {
+    const cluster = withDeletedKey();
+    restartOthers(cluster, [3, 2], 'graceful', (nodeId) => cluster.disk(nodeId).remove(FILE));
+    expectRejoin(cluster, 1, 1);
+  });
+
+  it('if the file is damaged', () => {
+    const cluster = withDeletedKey();
+    restartOthers(cluster, [3, 2], 'graceful', (nodeId) => {
+      const text = String(cluster.disk(nodeId).readFile(FILE));
+      expect(text).toContain('\n6\n');
+      cluster.disk(nodeId).writeFileAtomic(FILE, Buffer.from(text.replace('\n6\n', '\n4\n')), true);
+    });
+    expectRejoin(cluster, 1, 1);
+  });
+
+  it('from a leader that states nothing, like Apache Kafka', () => {
+    const cluster = withDeletedKey();
+    vi.spyOn(cluster.log(2).missing, 'mayBeCompacted').mockReturnValue(false);
+    expectRejoin(cluster, 1, 1);
+  });
+
+  it.each([true, false])(
+    'from a leader that has itself copied the log (its source stated the offset: %s)',
+    (isStated) => {
+      const cluster = new DamageCluster(5, CLEANING, COMPACTED);
+      cluster.stopCleanly(1);
+      cluster.awaitInSync();
+      cluster.append(-1, 'gone');
+      cluster.append(-1, 'kept');
+      cluster.awaitInSync();
+      cluster.stopCleanly(3);
+      cluster.append(-1, 'gone', true);
+      outliveTombstones(cluster);
+      vi.spyOn(cluster.log(2).missing, 'mayBeCompacted').mockReturnValue(isStated);
+      cluster.restart(1);
+      cluster.awaitInSync();
+      cluster.electPreferred();
+      expectRejoin(cluster, 3, 1);
+    },
+  );
+});
+
+it('a follower copies the log if its next offset held a marker that is removed', () => {
+  const cluster = withStoppedFollower({}, (it) => it.append(7, 'kept'));
+  cluster.end(7, false);
+  cluster.append(7, 'changed');
+  cluster.end(7, true);
+  outliveTombstones(cluster);
+  expectRejoin(cluster, 3, 1);
+});
+
+it('a log without other replicas gets no file of removed tombstones', () => {
+  const cluster = new DamageCluster(1, CLEANING, COMPACTED);
+  cluster.append(-1, 'gone', true);
+  outliveTombstones(cluster);
+  cluster.stopCleanly(1);
+  expect(cluster.disk(1).exists(FILE)).toBe(false);
+});
