@@ -56,6 +56,7 @@ import { CoordinatorLookups, type LookupResponse } from './coordinator-lookups.t
 import { LostMarkers } from './lost-markers.ts';
 import { type MarkerPorts, MarkerSender } from './marker-sender.ts';
 import { MarkerWriter, type StartedMarkers } from './marker-writer.ts';
+import { ParkedWrites } from './parked-writes.ts';
 import { PeerTransactionChannel, type TransactionTag } from './peer-transaction-channel.ts';
 import { ProducerIdBlocks, type ProducerIdFollowUp } from './producer-id-blocks.ts';
 import { TransactionResolver } from './transaction-resolver.ts';
@@ -103,6 +104,7 @@ export class TransactionHost implements Coordinator {
   readonly markerWriter: MarkerWriter;
   readonly verifier: TransactionVerifier;
   readonly resolver: TransactionResolver;
+  readonly parkedWrites: ParkedWrites;
   private readonly markers: MarkerSender;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
@@ -149,6 +151,7 @@ export class TransactionHost implements Coordinator {
       ),
       lookUpLocally: (subjects) => this.lookUp(subjects),
     });
+    this.parkedWrites = new ParkedWrites(node, answers, this.resolver);
     this.shards = this.newShards();
     this.sends = [];
     this.timers = new DeadlineHeap();
@@ -265,6 +268,7 @@ export class TransactionHost implements Coordinator {
     this.topic.notePlaces(note);
     this.markerWriter.notePlaces(note);
     this.verifier.notePlaces(note);
+    this.parkedWrites.notePlaces(note);
     this.producerIds.notePlaces(note);
     this.timers.forEach((action) => {
       if (action.kind !== 'verify') return;
@@ -299,6 +303,7 @@ export class TransactionHost implements Coordinator {
 
   advance(nowMs: number, wallMs: number): boolean {
     let hasMoved = this.advanceResolver();
+    if (this.parkedWrites.advance()) hasMoved = true;
     if (this.markerWriter.advance()) hasMoved = true;
     for (const {
       send,

@@ -4,8 +4,8 @@
  *
  * Every new leader checks the transactions that it inherits, so a loss needs no record that would have to survive restarts and
  * follow the leadership. Until the coordinator has responded, the partition refuses that producer's records and markers with a
- * retriable error. A transaction that continues is checked again until it ends. A log has no transactional ids, so the first
- * lookup goes to every coordinator.
+ * retriable error, but a Produce request waits first (`parked-writes.ts`). A transaction that continues is checked again until
+ * it ends. A log has no transactional ids, so the first lookup goes to every coordinator.
  */
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -107,6 +107,12 @@ export class TransactionResolver {
     if (this.suspects.size === 0) return;
     this.nextDeadlineMs = this.node.nowMs;
     this.retryMs = RETRY_MS_MIN;
+  }
+
+  /** Returns the producer's open transaction, if no coordinator has responded about it yet. */
+  findUnchecked(partition: Partition, producerId: number): Suspect | undefined {
+    const suspect = this.find(partition, producerId);
+    return suspect?.resolution === null ? suspect : undefined;
   }
 
   /** Returns whether the producer must retry a transactional write that the coordinator has verified, or need not verify. */
@@ -279,7 +285,8 @@ export class TransactionResolver {
     return config.int('transaction.max.timeout.ms') + ABORT_DELAY_MS;
   }
 
-  private checkSoon(): void {
+  /** Skips the backoff, because a producer is waiting. */
+  checkSoon(): void {
     this.nextDeadlineMs = Math.min(
       this.nextDeadlineMs,
       Math.max(this.node.nowMs, this.checkedAtMs + RETRY_MS_MIN),

@@ -21,6 +21,7 @@ import {
   producerId,
 } from '../../../protocol/records/record-batch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { Suspect } from '../../coordinators/transactions/transaction-resolver.ts';
 import {
   type Verifications,
   verificationKey,
@@ -30,6 +31,7 @@ import type { TransactionTopic } from '../../core/transaction/transaction-hard.t
 import type { Log } from '../../log/log.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
 import type { Partition } from '../../replication/partition.ts';
+import { deferProduce } from './defer-produce.ts';
 import type { RecordPorts } from './record-ports.ts';
 import { resolveProducePartition, resolveProduceTopicName } from './resolve-produce-topic.ts';
 
@@ -128,6 +130,38 @@ export function isOutsideTransaction(
   if (isOld || (entry?.findDuplicate(epoch, first, last) ?? null) !== null) return false;
   const verification = verifications.get(verificationKey(topic, partition));
   return !producers.isInTransaction(id, epoch, verification);
+}
+
+/** Parks a request that continues a transaction which this leader is still checking. Returns whether it has done so. */
+export function deferUntilChecked(
+  broker: RecordPorts,
+  context: RequestContext,
+  request: ProduceRequest,
+): boolean {
+  if (request.transactionalId === null) return false;
+  const { resolver, parkedWrites } = broker.transactions;
+  const suspects: Suspect[] = [];
+  for (const topic of request.topicData) {
+    for (const { index, records } of topic.partitionData) {
+      if (records === null || !hasTransactionalBatch(records)) continue;
+      const partition = resolveProducePartition(broker, context.apiVersion, topic, index);
+      const suspect = partition && resolver.findUnchecked(partition, producerId(records, 0));
+      if (suspect !== undefined) suspects.push(suspect);
+    }
+  }
+  if (
+    suspects.length === 0 ||
+    !isAuthorizedForTransaction(broker, context, request.transactionalId)
+  )
+    return false;
+  deferProduce(broker, context, request);
+  const ticket = broker.tickets.open(context.ticket, {
+    kind: 'transactionChecked',
+    context,
+    request,
+  });
+  parkedWrites.park(ticket, suspects, request.timeoutMs);
+  return true;
 }
 
 /** Returns whether a batch must be retried, because it could join a transaction whose marker is lost. */

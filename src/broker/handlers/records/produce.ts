@@ -28,6 +28,7 @@ import { ACKS_ALL, appendRecords, isOneBatch } from './append-records.ts';
 import { deferUntilSchemasLoaded } from './check-schemas.ts';
 import { deferProduce } from './defer-produce.ts';
 import {
+  deferUntilChecked,
   findProduceTransaction,
   isAuthorizedToProduce,
   type ProduceTransaction,
@@ -54,7 +55,7 @@ export function handleProduce(
   request.topicData = withoutDuplicates(request.topicData);
   if (broker.config.isStrict && rejectIfMalformed(broker, context, request)) return;
   if (broker.schemas.isEnabled && deferUntilSchemasLoaded(broker, context, request)) return;
-  produceInTransaction(broker, context, request);
+  if (!deferUntilChecked(broker, context, request)) produceInTransaction(broker, context, request);
 }
 
 /**
@@ -91,8 +92,17 @@ export function produceWithSchemas(
   { context, request }: FollowUpOf<RecordFollowUp, 'schemas'>,
   { errorCode }: SchemasRead,
 ): void {
-  if (errorCode === ErrorCode.NONE) produceInTransaction(broker, context, request);
-  else produce(broker, context, request, errorCode);
+  if (errorCode !== ErrorCode.NONE) produce(broker, context, request, errorCode);
+  else if (!deferUntilChecked(broker, context, request))
+    produceInTransaction(broker, context, request);
+}
+
+/** Resumes a request that waited for the check of its open transaction. */
+export function produceChecked(
+  broker: RecordPorts,
+  { context, request }: FollowUpOf<RecordFollowUp, 'transactionChecked'>,
+): void {
+  produceInTransaction(broker, context, request);
 }
 
 /** Verifies the transaction if the request needs it, then appends. Most requests are not transactional. */

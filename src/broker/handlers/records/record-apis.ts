@@ -17,7 +17,7 @@ import { handleFetch } from './fetch.ts';
 import { handleLegacyListOffsets } from './legacy/legacy-list-offsets.ts';
 import { handleListOffsets, onRemoteOffsets } from './list-offsets.ts';
 import { handleOffsetForLeaderEpoch } from './offset-for-leader-epoch.ts';
-import { handleProduce, produceVerified, produceWithSchemas } from './produce.ts';
+import { handleProduce, produceChecked, produceVerified, produceWithSchemas } from './produce.ts';
 import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
 
 export const recordApis: readonly ServedApi<RecordPorts>[] = [
@@ -38,6 +38,7 @@ export const recordApis: readonly ServedApi<RecordPorts>[] = [
 
 export const recordFollowUps: FollowUps<RecordPorts, RecordFollowUp> = {
   produce: produceVerified,
+  transactionChecked: produceChecked,
   schemas: produceWithSchemas,
   remoteOffsets: onRemoteOffsets,
 };

@@ -87,6 +87,12 @@ export type RecordFollowUp =
       readonly request: ProduceRequest;
       readonly verifications: Verifications;
     }
+  /** Resumes a Produce request that has waited for a new leader's check of its open transaction. */
+  | {
+      readonly kind: 'transactionChecked';
+      readonly context: RequestContext;
+      readonly request: ProduceRequest;
+    }
   /** Resumes a Produce request after `_schemas` has been read up to the request's arrival, or reading has timed out. */
   | {
       readonly kind: 'schemas';
