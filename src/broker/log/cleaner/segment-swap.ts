@@ -14,6 +14,7 @@
  */
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
 import type { Log } from '../log.ts';
+import { addEndEntry } from '../segments/end-entry.ts';
 import { Segment } from '../segments/segment.ts';
 import { DIRECTORY, flushOf, type Task } from '../tasks/task.ts';
 import { deleteSegmentFiles, removeSegmentFiles } from '../writing/log-deletion.ts';
@@ -40,6 +41,7 @@ export function newCleanedSegment(log: Log, baseOffset: number, createdAtMs: num
 /** Writes the indexes of the new segment and flushes all its files. The `.log` file must already be written. */
 export function* flushCleaned(log: Log, segment: Segment): Task {
   segment.onBecomeInactive();
+  addEndEntry(segment, log.config);
   segment.persistIndexesSync(false);
   segment.completeIndexFiles();
   yield flushOf(log, segment.file, ...segment.indexNames);

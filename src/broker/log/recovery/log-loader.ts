@@ -316,7 +316,7 @@ class LogLoader {
     if (times.sizeBytes % TIME_ENTRY_BYTES !== 0) return false;
     const abortedBytes = byName.get(name + TXN_INDEX_SUFFIX)?.sizeBytes ?? 0;
     if (abortedBytes % ABORTED_ENTRY_BYTES !== 0) return false;
-    if (segment.sizeBytes === 0) return isActive || times.sizeBytes === 0;
+    if (segment.sizeBytes === 0) return isActive || times.sizeBytes + offsets.sizeBytes === 0;
     return isActive ? segment.areIndexesSane() : segment.areIndexEndsSane();
   }
 
@@ -433,6 +433,19 @@ class LogLoader {
     };
   }
 
+  /** The cleaner works only on flushed segments, so no power loss has shortened one, even above the recovery point. */
+  private isCutAfterCleaning(segment: Segment, endOffset: number): boolean {
+    const { cleanedEndOffset } = this.request;
+    if (segment.sizeBytes === 0 && endOffset <= cleanedEndOffset) return true;
+    // The cleaner records this range before a round's first gap, and its checkpoint only after the round.
+    const isExpected = this.missing.expected.some(
+      (it) => it.startOffset === 0 && endOffset <= it.endOffset,
+    );
+    if (endOffset > cleanedEndOffset && !isExpected) return false;
+    const { nextOffset: startOffset, isWhole } = readSegmentEnd(segment);
+    return isWhole && segment.indexesRecordsIn({ startOffset, endOffset });
+  }
+
   /** Recovers the unflushed segments. Returns null if there are none. */
   private recoverLog(): RecoveredLog | null {
     const { store, request, segments } = this;
@@ -451,9 +464,9 @@ class LogLoader {
         unflushed.length = i + 1;
       };
       const bound = unflushed[i + 1]?.baseOffset ?? Infinity;
-      // The cleaner rewrites only flushed segments, so no power loss has emptied one below its checkpoint.
-      const isEmptied = segment.sizeBytes === 0 && bound <= request.cleanedEndOffset;
-      const flushedEndOffset = isEmptied ? bound : request.recoveryPoint;
+      const flushedEndOffset = this.isCutAfterCleaning(segment, bound)
+        ? bound
+        : request.recoveryPoint;
       const result = this.recover(segment, producers, bound, flushedEndOffset, beforeCut);
       unflushed.splice(i + 1, 0, ...result.rest);
       endOffset = result.nextOffset;

@@ -55,11 +55,13 @@ export function findLostSegments(
   files: readonly FileInfo[],
   logStartOffset: number,
 ): FileInfo[] {
-  const names = new Set(files.map(({ name }) => name));
+  const sizes = new Map(files.map(({ name, sizeBytes }) => [name, sizeBytes]));
   const orphans = files.filter(({ name, sizeBytes }) => {
-    if (!name.endsWith(TIME_INDEX_SUFFIX) || sizeBytes === 0) return false;
+    if (!name.endsWith(TIME_INDEX_SUFFIX)) return false;
     const stem = name.slice(0, -TIME_INDEX_SUFFIX.length);
-    return names.has(stem + INDEX_SUFFIX) && !names.has(stem + LOG_SUFFIX);
+    const indexBytes = sizes.get(stem + INDEX_SUFFIX);
+    // Records without timestamps leave entries only in the offset index.
+    return indexBytes !== undefined && sizeBytes + indexBytes > 0 && !sizes.has(stem + LOG_SUFFIX);
   });
   const logOffsets = (): number[] =>
     files.filter(({ name }) => name.endsWith(LOG_SUFFIX)).map(({ name }) => offsetOfName(name));

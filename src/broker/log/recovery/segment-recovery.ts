@@ -28,6 +28,7 @@ import { WINDOW_BYTES } from '../scan/file-window.ts';
 import type { Evidence, Hole, OffsetRange } from '../scan/hole.ts';
 import { refuseOldFormat } from '../scan/legacy-message-format.ts';
 import { SegmentScan } from '../scan/segment-scan.ts';
+import { addEndEntry } from '../segments/end-entry.ts';
 import { Segment } from '../segments/segment.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { replayBatch } from '../state/producer-rebuild.ts';
@@ -111,6 +112,9 @@ export class SegmentRecovery {
     store.recoveredBytes += segment.sizeBytes;
     // Append the largest timestamp to the time index, as a clean close of the segment would.
     segment.onBecomeInactive();
+    const { endOffset, evidence, config } = this.request;
+    const isClosed = endOffset < Infinity || rest.length > 0;
+    if (isClosed && evidence.log === 'partition') addEndEntry(segment, config);
     segment.bytesSinceLastIndexEntry = 0;
     const { soundness } = segment;
     soundness.hasGaps = scan.order.hasGaps;

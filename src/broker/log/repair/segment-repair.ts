@@ -278,6 +278,8 @@ export class SegmentRepair {
     log.segments.add(copy);
     disk.flushDirectorySync(log.directory);
     copy.adoptIndexes(report.rebuilt);
+    // If the end is still missing, the index files must say so.
+    copy.soundness.setDamage(report.damage, report.undecidedOffsets);
     copy.replaceIndexFiles();
     copy.isFlushedWhole = segment.isFlushedWhole;
     log.tail.forgetBefore(report.bounds.endOffset);

@@ -32,6 +32,11 @@ export class OffsetIndex {
     return this.count === 0 ? 0 : this.positionAt(this.count - 1);
   }
 
+  /** Where the last index interval begins. The last entry does not tell, because it may be the end entry (`end-entry.ts`). */
+  get tailPositionBytes(): number {
+    return this.count < 2 ? 0 : this.positionAt(this.count - 2);
+  }
+
   offsetAt(entry: number): number {
     return this.baseOffset + this.entries.buffer.readInt32BE(entry * OFFSET_ENTRY_BYTES);
   }
@@ -40,7 +45,13 @@ export class OffsetIndex {
     return this.entries.buffer.readInt32BE(entry * OFFSET_ENTRY_BYTES + 4);
   }
 
+  canAppend(offset: number, positionBytes: number): boolean {
+    return this.count === 0 || (offset > this.lastOffset && positionBytes > this.lastPositionBytes);
+  }
+
   append(offset: number, positionBytes: number): void {
+    // A segment with one batch was closed, and has become active again.
+    if (this.count === 1 && this.positionAt(0) === 0) this.entries.truncate(0);
     const at = this.entries.grow();
     this.entries.buffer.writeInt32BE(offset - this.baseOffset, at);
     this.entries.buffer.writeInt32BE(positionBytes, at + 4);
@@ -103,7 +114,8 @@ export class OffsetIndex {
    */
   orderedCount(logSizeBytes: number): number {
     let offset = this.baseOffset - 1;
-    let positionBytes = 0;
+    // Only the end entry of a segment with one batch has position 0.
+    let positionBytes = this.count === 1 ? -1 : 0;
     for (let entry = 0; entry < this.count; entry++) {
       const isNext = this.offsetAt(entry) > offset && this.positionAt(entry) > positionBytes;
       if (!isNext || this.positionAt(entry) >= logSizeBytes) return entry;

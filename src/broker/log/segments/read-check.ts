@@ -102,9 +102,7 @@ export function isMaxTimestampRight(segment: Segment): boolean {
   if (soundness.isChecked || soundness.isMaxTimestampChecked || writtenBytes < segment.sizeBytes)
     return true;
   let isRight = timestamp < 0 || isTimeEntryRight(segment, timestamp, segment.offsetOfMaxTimestamp);
-  findPositionSync(segment, Infinity, (_, other) => {
-    isRight &&= other <= timestamp;
-  });
+  isRight &&= segment.readTailTimestamp() <= timestamp;
   soundness.isMaxTimestampChecked = isRight;
   return isRight;
 }

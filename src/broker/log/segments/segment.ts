@@ -58,6 +58,9 @@ export class Segment {
   sizeBytes: number;
   writtenBytes: number;
   bytesSinceLastIndexEntry = 0;
+  /** The last offset and the position of the last batch, for `end-entry.ts`. The offset is -1 if they are not known. */
+  lastBatchOffset = -1;
+  lastBatchPositionBytes = 0;
   /**
    * Whether an fsync of both the `.log` file and the index files has started or completed. It is false for the active
    * segment, whose flushes cover only the `.log` file.
@@ -65,7 +68,7 @@ export class Segment {
   isFlushedWhole = false;
   /** Whether a background fsync has made the name of the `.log` file durable. */
   isNameFlushed = false;
-  /** Whether `prepareRoll` has written index entries of this active segment, and their fsync has not completed. */
+  /** Whether a roll or `prepareRoll` has written index entries, and their fsync may not have completed. */
   hasUnflushedIndexes = false;
   readonly soundness: SegmentSoundness = new SegmentSoundness();
   /** The checksum of the transaction index when it was unloaded, or -1. */
@@ -106,6 +109,7 @@ export class Segment {
     this.times = new TimeIndex(this.baseOffset, null);
     this.startWithoutAborted();
     this.soundness.isChecked = true;
+    this.lastBatchOffset = -1;
     this.maxTimestampSoFar = -1;
     this.offsetOfMaxTimestampSoFar = this.baseOffset;
     this.bytesSinceLastIndexEntry = 0;
@@ -255,6 +259,8 @@ export class Segment {
       this.bytesSinceLastIndexEntry = 0;
     }
     this.bytesSinceLastIndexEntry += sizeBytes;
+    this.lastBatchOffset = batchLastOffset;
+    this.lastBatchPositionBytes = positionBytes;
   }
 
   /** Appends the largest timestamp as the last entry of the time index. */
@@ -290,6 +296,7 @@ export class Segment {
     this.txnIndex.truncateTo(offset);
     this.sizeBytes = Math.min(this.sizeBytes, positionBytes);
     this.soundness.truncateTo(positionBytes);
+    this.lastBatchOffset = -1;
     this.bytesSinceLastIndexEntry = 0;
     this.maxTimestampSoFar = NOT_LOADED;
     if (positionBytes === 0) this.firstTimestamp = NOT_LOADED;
@@ -352,6 +359,7 @@ export class Segment {
 
   /** Writes the index entries that are not yet in the files. Throws on an I/O error. */
   persistIndexesSync(flush: boolean): void {
+    this.indexLostEnd();
     this.persistSync(this.offsets?.entries, INDEX_SUFFIX, flush);
     this.persistSync(this.times?.entries, TIME_INDEX_SUFFIX, flush);
     this.persistSync(this.aborted?.entries, TXN_INDEX_SUFFIX, flush);
@@ -365,6 +373,7 @@ export class Segment {
    * files. The offset index is written last: if a crash leaves it missing, the next startup rebuilds all indexes again.
    */
   replaceIndexFiles(): void {
+    this.indexLostEnd();
     this.replaceIndexFile(this.txnIndex.entries, TXN_INDEX_SUFFIX);
     this.replaceIndexFile(this.timeIndex.entries, TIME_INDEX_SUFFIX);
     this.replaceIndexFile(this.offsetIndex.entries, INDEX_SUFFIX);
@@ -432,11 +441,17 @@ export class Segment {
     if (isPastEnd && isInRange(offsets.lastOffset)) return true;
     const times = new TimeIndex(this.baseOffset, read(TIME_INDEX_SUFFIX, TIME_ENTRY_BYTES));
     if (!hasTime(times) || !isInRange(times.lastOffset)) return false;
-    let isLater = true;
-    findPositionSync(this, endOffset, (_, timestamp) => {
-      isLater &&= timestamp < times.lastTimestamp;
-    });
-    return isLater;
+    return this.readTailTimestamp() < times.lastTimestamp;
+  }
+
+  /** Returns the largest timestamp of the last index interval, or -1. Throws on an I/O error. */
+  readTailTimestamp(): number {
+    const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+    let timestamp = -1;
+    let at = this.skipDamage(this.findStartSync(this.offsetIndex.lastOffset - 1));
+    for (; this.readHeaderSync(at, header); at = this.skipDamage(at + batchSizeBytes(header, 0)))
+      timestamp = Math.max(timestamp, maxTimestamp(header, 0));
+    return timestamp;
   }
 
   /** Loads the active segment's indexes, so that appends need no reads. Returns the total number of entries. */
@@ -457,17 +472,29 @@ export class Segment {
 
   /**
    * Records without timestamps leave an empty time index, and timestamp 0 leaves zeros. A power loss can do the same, so the
-   * first batch and those from the last offset index entry on must agree. Retention checks the others before it trusts a 0.
+   * first batch and those of the last index interval must agree. Retention checks the others before it trusts a 0.
    */
   private isTimePlausible(times: TimeIndex, offsets: OffsetIndex): boolean {
-    if (hasTime(times)) return true;
+    // With timestamps, an offset index entry for position 0 is no end entry, but zeros.
+    if (hasTime(times)) return offsets.count === 0 || offsets.lastPositionBytes > 0;
     const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
     for (let at = 0; at < this.sizeBytes; ) {
       if (!this.readHeaderSync(at, header) || magic(header, 0) !== MAGIC_V2) return false;
       if (maxTimestamp(header, 0) > times.lastTimestamp) return false;
-      at = Math.max(at + batchSizeBytes(header, 0), offsets.lastPositionBytes);
+      at = Math.max(at + batchSizeBytes(header, 0), offsets.tailPositionBytes);
     }
     return true;
+  }
+
+  /** Rebuilt indexes have only the sound batches. An entry for the first missing offset lets the next startup find the loss. */
+  private indexLostEnd(): void {
+    const hole = this.soundness.damage.at(-1);
+    if (hole?.endBytes !== this.sizeBytes || (hole.bytes !== 'none' && hole.bytes !== 'torn'))
+      return;
+    const { startOffset, endOffset, startBytes } = hole;
+    const isNamed = startOffset < endOffset && this.canHoldOffset(startOffset);
+    if (isNamed && this.offsets?.canAppend(startOffset, startBytes))
+      this.offsets.append(startOffset, startBytes);
   }
 
   /** Reads the last two entries of an index file. */

@@ -15,6 +15,7 @@ import { parseProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { SegmentBounds } from '../scan/batch-order.ts';
 import { type Hole, ONLY_BYTES } from '../scan/hole.ts';
 import { SegmentScan } from '../scan/segment-scan.ts';
+import { addEndEntry } from '../segments/end-entry.ts';
 import { Segment } from '../segments/segment.ts';
 import {
   ABORTED_ENTRY_BYTES,
@@ -70,7 +71,10 @@ export function boundsOf(log: LogState, segment: Segment): SegmentBounds {
       excuseFor: (range, hasGaps) =>
         isClosed ? log.missing.excuseFor(log, range, hasGaps) : 'deleted',
       // Until the segment is flushed, its index files may still describe what recovery has removed.
-      isIndexed: (range) => segment.isFlushedWhole && segment.indexesRecordsIn(range),
+      // They stay valid for the damage that startup has found by them.
+      isIndexed: (range) =>
+        (segment.isFlushedWhole || segment.soundness.damageAt(range.startOffset) !== undefined) &&
+        segment.indexesRecordsIn(range),
     },
   };
 }
@@ -117,6 +121,7 @@ export function* checkSegment(
   const damage = yield* scan.run();
   noteDamage();
   rebuilt.onBecomeInactive();
+  if (segment !== log.segments.active && log.isVerified) addEndEntry(rebuilt, config);
   const { hasGaps, hasWrongEpochs } = scan.order;
   const abortFault = stored.findAbortFault(rebuilt.txnIndex);
   // The cleaner keeps the index entry of an aborted transaction whose first records it has removed.

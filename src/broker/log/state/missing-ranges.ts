@@ -153,6 +153,12 @@ export class MissingRanges {
     // Another power loss must not leave the log ending in a gap.
     for (const { file } of lost.length > 0 ? segments.between(lost[0]!.startOffset, Infinity) : [])
       flushFileSync(this.disk, file.path);
+    // Once a gap is accepted, an index file that still names its offsets would turn it into damage.
+    for (const gap of lost) {
+      const segment = segments.at(segments.floorIndex(gap.startOffset))!;
+      if (!segment.areIndexesPersisted && segment.indexesRecordsIn(gap))
+        segment.replaceIndexFiles();
+    }
     this.save(lost, clipRanges(this.expected, 0, endOffset));
   }
 

@@ -1,5 +1,6 @@
 /** Rolls a log to a new segment (Kafka's UnifiedLog.roll). */
 import type { LogConfig } from '../log-config.ts';
+import { addEndEntry, findLastBatch } from '../segments/end-entry.ts';
 import { findPositionSync, Segment } from '../segments/segment.ts';
 import type { LogState } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -92,6 +93,7 @@ export function* prepareRoll(log: WritableLog, targets: FlushTarget[]): Task<() 
   const { active } = log.segments;
   log.attempt('rolling', () => {
     active.onBecomeInactive();
+    recordEnd(log);
     active.hasUnflushedIndexes = true;
     active.persistIndexesSync(false);
     store.files.use(active.file);
@@ -116,9 +118,15 @@ export function rollAt(
   const rolled = log.attempt('rolling', () => {
     const { active } = log.segments;
     active.onBecomeInactive();
+    const { entries } = active.offsetIndex;
+    const wasPersisted = active.areIndexesPersisted && !active.hasUnflushedIndexes;
+    recordEnd(log);
     // Recovery will not rebuild the indexes of a segment below the recovery point, so fsync them before rolling.
     if (!isPrepared && log.flush.nextRecoveryPoint >= newBaseOffset) {
-      active.persistIndexesSync(true);
+      // The end entry alone can wait for the next flush, because a segment without one is sound.
+      const mayWait = wasPersisted && !entries.fileIsStale;
+      active.persistIndexesSync(!mayWait);
+      active.hasUnflushedIndexes = mayWait;
       log.store.disk.flushDirectorySync(log.directory);
     }
     if (needsNameFlush(log)) {
@@ -127,12 +135,24 @@ export function rollAt(
     }
     // A follower copies the gaps that compaction has left in its leader's log.
     const batchEndOffset = findBatchEndOffset(log);
-    if (newBaseOffset > batchEndOffset) log.missing.expect(batchEndOffset, newBaseOffset);
+    if (newBaseOffset > batchEndOffset) {
+      // After a truncation or a recovery, the index files may still name offsets of the gap, which would look lost.
+      const gap = { startOffset: batchEndOffset, endOffset: newBaseOffset };
+      if (log.dirty.truncation && (active.hasUnflushedIndexes || active.indexesRecordsIn(gap)))
+        active.persistIndexesSync(true);
+      log.missing.expect(batchEndOffset, newBaseOffset);
+    }
     log.producers.mapEndOffset = newBaseOffset;
     log.snapshots.take(log.producers);
     addSegment(log, newBaseOffset, wallMs);
   });
   if (rolled) log.flush.request(newBaseOffset);
+}
+
+function recordEnd({ segments, writes, config, isVerified }: WritableLog): void {
+  if (!isVerified) return;
+  if (writes.isIdle) findLastBatch(segments.active);
+  addEndEntry(segments.active, config);
 }
 
 /** Returns the offset after the last batch. A truncation into a gap leaves it below the log end offset. */
