@@ -311,7 +311,7 @@ function refuse(
 /** Refuses a batch that could overtake or repeat an earlier one, with an error that every client retries. */
 function holdBack(
   { refusedBatches, repairs, nodeId, nowMs }: RecordPorts,
-  { apiVersion }: RequestContext,
+  context: RequestContext,
   topic: ProduceRequestTopicProduceData,
   data: ProduceRequestPartitionProduceData,
   partition: Partition,
@@ -325,7 +325,7 @@ function holdBack(
       'The leader cannot detect duplicates until it has repaired damaged records';
     return true;
   }
-  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, partition, apiVersion, nowMs);
+  const errorCode = refusedBatches.checkOrder(keyOf(topic), data, partition, context, nowMs);
   if (errorCode === ErrorCode.NONE) return false;
   answer.errorCode = errorCode;
   answer.errorMessage = 'Any earlier batch of this producer must be retried first';

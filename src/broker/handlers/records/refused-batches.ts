@@ -19,6 +19,8 @@ import {
   producerId,
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
+import type { RequestContext } from '../../connections/request-context.ts';
+import type { Log } from '../../log/log.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 /** How long the retries of a later batch are refused. The hold must end, because a producer may give up the earlier batch. */
@@ -29,7 +31,7 @@ const KEPT_MS = 300_000;
 const STALE_METADATA_MS = 300_000;
 /** If another broker has led for this long after a refusal, the producer may have completed its retry there. */
 const REDIRECT_MS = 1000;
-/** The last Produce version of KafkaJS. The Java producer has sent later ones since 2.4. */
+/** The last Produce version of KafkaJS. */
 const KAFKAJS_PRODUCE_VERSION = 7;
 const ENTRIES_MAX = 10_000;
 const TOPIC_LENGTH_MAX = 249;
@@ -73,7 +75,7 @@ export class RefusedBatches {
     topic: string,
     { index, records }: ProduceRequestPartitionProduceData,
     partition: Partition,
-    apiVersion: number,
+    context: RequestContext,
     nowMs: number,
   ): ErrorCode {
     if (records === null || !isIdempotent(records)) return ErrorCode.NONE;
@@ -87,7 +89,7 @@ export class RefusedBatches {
     const hold = this.find(key, nowMs);
     if (hold === null || sequence < hold.sequence || isRedirected(hold, sequence, partition)) {
       this.holds.delete(key);
-      if (mayFollowBatchElsewhere(partition, sequence, apiVersion, nowMs))
+      if (mayFollowBatchElsewhere(partition, records, context, nowMs))
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } else if (sequence > hold.sequence && holdLater(hold, sequence, nowMs)) {
       return hold.errorCode === ErrorCode.NOT_ENOUGH_REPLICAS
@@ -123,16 +125,25 @@ function isRedirected(hold: Hold, sequence: number, { otherLeaderUntilMs }: Part
 
 /**
  * Returns whether an unknown producer may have an earlier batch in flight to a former leader. Its state may also just have
- * expired. A client that could be KafkaJS gets the benefit of that doubt, unless the log has never had that many records.
+ * expired. Only a client that could be KafkaJS gets the benefit of that doubt, because a retry does not harm the others.
  */
 function mayFollowBatchElsewhere(
   { log, otherLeaderUntilMs }: Partition,
-  sequence: number,
-  apiVersion: number,
+  batch: Buffer,
+  { apiVersion, requester }: RequestContext,
   nowMs: number,
 ): boolean {
-  if (sequence <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
-  return apiVersion > KAFKAJS_PRODUCE_VERSION || sequence > log!.logEndOffset;
+  if (baseSequence(batch, 0) <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
+  // KafkaJS does not name its software (KIP-511).
+  const mayBeKafkaJs = apiVersion <= KAFKAJS_PRODUCE_VERSION && requester.clientSoftwareName === '';
+  return !mayBeKafkaJs || !mayHaveExpired(log!, batch);
+}
+
+/** Returns false if this replica would still know the producer, had it stored the earlier sequences. */
+function mayHaveExpired(log: Log, batch: Buffer): boolean {
+  if (producerId(batch, 0) <= log.producers.highestExpiredId) return true;
+  // No file records an expiry, so any producer may have written the records that this process has not seen.
+  return baseSequence(batch, 0) <= Math.max(log.loadedEndOffset, log.localLogStartOffset);
 }
 
 /** Records the arrival of a later batch. Returns false if it is the lowest one, and the refused one was given up. */
