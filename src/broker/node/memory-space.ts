@@ -34,7 +34,10 @@ export class MemorySpace {
 
   /** Returns whether a producer may append records. */
   hasRoom(nowMs: number): boolean {
-    return this.check(nowMs) < 1;
+    const fraction = this.check(nowMs);
+    // A producer can fill the rest before the next interval, and would not retry its error.
+    if (fraction >= NEARLY_FULL) this.logs.removeDeleted(nowMs);
+    return fraction < 1;
   }
 
   /** Starts to reclaim memory if it is nearly full. Returns the used fraction. */
