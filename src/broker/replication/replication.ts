@@ -213,8 +213,10 @@ export class Replication {
       leader.onProposalAccepted(proposed, answer.partitionEpoch);
       return;
     }
-    // The controller has changed the partition meanwhile, as it does when a replica gets a new log directory.
-    const isOutdated = errorCode === ErrorCode.INVALID_UPDATE_VERSION;
+    // The controller has changed the partition meanwhile, as it does when a replica gets a new log directory,
+    // or when this ISR completes a reassignment that removes the leader.
+    const isOutdated =
+      errorCode === ErrorCode.INVALID_UPDATE_VERSION || errorCode === ErrorCode.NEW_LEADER_ELECTED;
     this.node.logger[isOutdated ? 'debug' : 'warn']('the controller rejected an ISR change', {
       partition: `${partition.topic}-${partition.partitionIndex}`,
       error: errorName(errorCode),

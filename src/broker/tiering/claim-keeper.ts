@@ -32,6 +32,7 @@ export class ClaimKeeper {
   private ownership: Ownership;
   private topicId: Uuid | undefined;
   private request: { readonly id: number; readonly isRead: boolean } | null = null;
+  private failedToken: Uuid | undefined;
   private readAtMs = 0;
   private nextReadAtMs = 0;
   private published: { readonly token: Uuid; readonly deadlineMs: number } | null = null;
@@ -147,8 +148,11 @@ export class ClaimKeeper {
 
   private onPublishResult(error: string | null): void {
     if (error === null) return;
+    const token = this.published?.token;
     this.published = null;
-    this.warn(`writing its metadata: ${error}`);
+    // One attempt can fail whenever the metadata topic changes its leader.
+    if (token === this.failedToken) this.warn(`writing its metadata: ${error}`);
+    this.failedToken = token;
   }
 
   private warn(error: string): void {
