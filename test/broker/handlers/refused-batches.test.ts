@@ -102,6 +102,45 @@ it.each([7, 9])(
   },
 );
 
+it.each([
+  ['names its software', 5, 'librdkafka'],
+  ['is newer than every expired producer', 7, null],
+])(
+  'a new leader holds a later batch of Produce v7 if the client %s',
+  (_, producerId, clientSoftwareName) => {
+    const properties = {
+      'producer.id.expiration.ms': '500',
+      'producer.id.expiration.check.interval.ms': '100',
+    };
+    const cluster = new SimCluster({ properties }).start();
+    createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 2, 3]] });
+    const requestOf = (id: number, baseSequence: number) =>
+      produceRequest(
+        't',
+        0,
+        batchOf(['a'], { producerId: id, producerEpoch: 0, baseSequence }, cluster.clock.wallMs),
+      );
+    requestNode(cluster, 1, 'Produce', 7, requestOf(6, 0));
+    const { sim } = cluster.node(2);
+    cluster.runUntil(() => sim.broker.logs.findLog('t', 0)!.producers.count === 0, 'the expiry');
+    cluster.stopCleanly(1);
+    const connection = sim.connect();
+    if (clientSoftwareName !== null)
+      sim.request(connection, 'ApiVersions', 3, {
+        clientSoftwareName,
+        clientSoftwareVersion: '1.9.2',
+      });
+    const errorCodes = [1, 0, 1].map((sequence) => {
+      const { responses } = sim.request(connection, 'Produce', 7, {
+        ...requestOf(producerId, sequence),
+        acks: 1,
+      });
+      return responses[0]!.partitionResponses[0]!.errorCode;
+    });
+    expect(errorCodes).toEqual([NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
+  },
+);
+
 it('the end of a hold lets no batch overtake another held one', () => {
   const { sim, produce } = afterRefusal();
   for (const sequence of [2, 2, 3]) {

@@ -69,6 +69,17 @@ it.each([
   expect(produce(2, 1)).toBe(NONE);
 });
 
+it('a KafkaJS producer continues at a new leader that has restarted since the expiry', () => {
+  const { cluster, replica, produce, expire } = start([1, 2, 3], KAFKAJS);
+  expect(produce(1, 0)).toBe(NONE);
+  expire(2);
+  cluster.stopCleanly(2);
+  cluster.restart(2);
+  cluster.runUntil(() => replica(1).isrCount === 3, 'the full ISR');
+  cluster.stopCleanly(1);
+  expect(produce(2, 1)).toBe(NONE);
+});
+
 it('an expired producer is not held behind a batch that it has retried', () => {
   const { cluster, replica, produce, expire } = start([1, 2, 3], JAVA, 3);
   cluster.node(1).sim.broker.logs.updateProducerExpiration(20_000);

@@ -103,3 +103,13 @@ describe('pipelined writes that wait for a stopped coordinator', () => {
     expect(results()[0]).toMatchObject({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS });
   });
 });
+
+it('a coordinator with a full ISR responds to a read without waiting for a timer', () => {
+  const bench = new Bench(2, { coordinatorId: 1, replicas: [1, 2] });
+  const connection = bench.cluster.node(1).sim.connect();
+  const topics = [{ name: 't', partitions: [{ committedOffset: 7 }] }];
+  connection.send('OffsetCommit', 8, { groupId: 'g', generationIdOrMemberEpoch: -1, topics });
+  connection.send('OffsetFetch', 7, { groupId: 'g', topics: null });
+  bench.cluster.runFor(100);
+  expect(connection.replies[1]?.body).toMatchObject({ topics });
+});

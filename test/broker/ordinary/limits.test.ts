@@ -1,0 +1,73 @@
+/** The limits that Apache Kafka does not have admit the requests of large, well-behaved clients. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { expect, it, onTestFinished } from 'vitest';
+import type { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { startBroker } from '../../../src/index.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { SimBroker } from '../../simulator/sim-broker.ts';
+import { batchOf, createTopicsRequest, produce } from '../../simulator/topics.ts';
+import { authenticateClient } from '../../support/authenticate.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
+import { TcpClient } from '../../support/tcp-client.ts';
+
+const { NONE } = ErrorCode;
+const KEYSTORES = join(import.meta.dirname, '../../fixtures/keystores');
+
+it('a request with 10,000 short topic names fits in the allocation budget', () => {
+  const topics = Array.from({ length: 10_000 }, (_, i) => ({ name: `t${i}` }));
+  const response = new SimBroker().requestOnce('Metadata', 4, {
+    topics,
+    allowAutoTopicCreation: false,
+  });
+  expect(response.topics).toHaveLength(topics.length);
+});
+
+it('topic names may differ only in case on a case-sensitive disk', () => {
+  const { topics } = new SimBroker().requestOnce(
+    'CreateTopics',
+    7,
+    createTopicsRequest(['t', 'T'], 1),
+  );
+  expect(topics.map(({ errorCode }) => errorCode)).toEqual([NONE, NONE]);
+});
+
+it('a broker in memory accepts several times its limit if each topic is deleted after its use', () => {
+  const sim = new SimBroker();
+  sim.stop();
+  (sim.disk as MemoryDisk).handOver(() => {}, 4 * 2 ** 20);
+  sim.revive();
+  const connection = sim.connect();
+  const batch = batchOf(['x'.repeat(100_000)]);
+  for (let round = 0; round < 8; round++) {
+    createSimTopic(sim, connection, 't');
+    for (let count = 0; count < 15; count++)
+      expect(produce(sim, connection, 't', 0, batch).errorCode).toBe(NONE);
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    sim.runFor(100);
+  }
+});
+
+it('fifty clients complete TLS and SASL handshakes at the same time', async () => {
+  await using broker = await startBroker({
+    config: {
+      listeners: 'SASL_SSL://127.0.0.1:0',
+      'security.inter.broker.protocol': 'SASL_SSL',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'listener.name.sasl_ssl.plain.sasl.jaas.config':
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="secret" user_a="secret";',
+      'ssl.keystore.location': join(KEYSTORES, 'broker.p12'),
+      'ssl.keystore.password': 'store-secret',
+    },
+  });
+  const { host, port } = broker.listeners[0]!;
+  const ca = readFileSync(join(KEYSTORES, 'ca.pem'));
+  const greet = async (): Promise<void> => {
+    const client = await TcpClient.over(connect({ host, port, ca }), 'secureConnect');
+    onTestFinished(() => client.close());
+    expect((await authenticateClient(client, 'PLAIN', 'a', 'secret')).errorCode).toBe(NONE);
+  };
+  await Promise.all(Array.from({ length: 50 }, greet));
+});
