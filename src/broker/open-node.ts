@@ -22,6 +22,7 @@ import type { Log } from './log/log.ts';
 import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
+import { freeDeletedLogs } from './log/recovery/deleted-logs.ts';
 import type { ScrubOptions } from './log/repair/scrubber.ts';
 import { COMMITTED_OFFSET_FILE } from './quorum/committed-offset-file.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
@@ -73,6 +74,7 @@ export function openNode(
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
   let check = checkSupportedMetadata(disk, config);
+  for (const logDir of config.logDirs) freeDeletedLogs(disk, logDir);
   checkIds(disk, config, logger);
   const storage = openStorage(
     disk,

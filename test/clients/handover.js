@@ -5,11 +5,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import {
   accessSync,
   closeSync,
+  existsSync,
   ftruncateSync,
   openSync,
   readdirSync,
   readFileSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { CURRENT_KAFKA } from '../support/kafka-releases.js';
@@ -88,10 +90,14 @@ export async function runHandoverSuite(context, javaProgram, formatter, stayCoun
     await formatTarget(formatter, dataDir, context.kafkaVersion);
   for (const [stay, kind] of stays.entries()) {
     if (stay === STAY_AFTER_KILL) leaveLock(dataDir);
+    // Apache Kafka compacts a log without updating this file, so Odradek relies on its removal.
+    const tombstoneFile = join(dataDir, '__transaction_state-0', 'tombstones.deleted');
+    if (kind === other && stay > 0) writeFileSync(tombstoneFile, '');
     const environment = kind === other ? { KAFKA_VERSION: context.kafkaVersion } : {};
     const server = await startTarget(kind, dataDir, { configs, environment });
     context.server = server;
     if (kind === other) checkRefused(dataDir);
+    if (existsSync(tombstoneFile)) throw new Error(`Apache Kafka has kept ${tombstoneFile}`);
     const isLast = stay === stays.length - 1;
     const more = isLast ? ['last'] : [];
     try {

@@ -73,6 +73,25 @@ export type LogDirectoryName = {
   readonly kind: DirectoryKind;
 };
 
+/**
+ * Why a log's directory has the suffix `-delete`. An `unneeded` log belongs to a deleted topic, or is a spare copy. A `moved`
+ * one now lives on another broker or disk, and keeps its delay because it may be the only durable copy for that long.
+ */
+export type Removal = 'unneeded' | 'moved';
+
+/** The first digits of the unique part of a `-delete` name. Unlike a file, they take no space and need no fsync. */
+export const REMOVAL_DIGITS: Readonly<Record<Removal, string>> = {
+  unneeded: 'dddddddddd',
+  moved: 'aaaaaaaaaa',
+};
+
+/** Returns null for a `-delete` directory of Apache Kafka or an earlier release. */
+export function removalOf(name: string): Removal | null {
+  const unique = name.slice(name.lastIndexOf('.') + 1);
+  if (unique.startsWith(REMOVAL_DIGITS.unneeded)) return 'unneeded';
+  return unique.startsWith(REMOVAL_DIGITS.moved) ? 'moved' : null;
+}
+
 const MARKED = /^(.+)-(\d+)\.[0-9a-z]{32}-(delete|future|stray)$/;
 const PLAIN = /^(.+)-(\d+)$/;
 

@@ -16,4 +16,15 @@ export type LogDirectory = {
   isCordoned: boolean;
   /** The error that took the directory offline, or null while it is online. */
   error: string | null;
+  /** Set only in a scratch area: the log directory in which it lies. */
+  readonly parent?: LogDirectory;
 };
+
+/** Returns a view of a log directory for one expendable log. A full disk takes only this view offline. */
+export function newScratchArea(parent: LogDirectory): LogDirectory {
+  return { ...parent, parent };
+}
+
+export function realDirectory(directory: LogDirectory): LogDirectory {
+  return directory.parent ?? directory;
+}

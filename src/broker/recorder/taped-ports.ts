@@ -2,7 +2,7 @@
  * Wraps a broker's I/O interfaces (ports) for record and replay. Calls go through a `Tape`, which records their results
  * or plays them back. In a replay, the underlying ports are stubs that do no I/O. The disk wrapper is in `taped-disk.ts`.
  */
-import { mapBuffers } from '../../base/map-buffers.ts';
+import { mapBuffers } from '../../base/bytes/map-buffers.ts';
 import { isSensitiveResponse, type ReplySlot } from '../../broker/connections/connection.ts';
 import type { MemoryPressure } from '../../broker/connections/memory-limits.ts';
 import type { Transport, TransportMemory } from '../../broker/connections/transport.ts';

@@ -173,7 +173,11 @@ export class FollowerFetcher {
 
   /** Advances truncations and copies. It runs before the tick's writes, which start their fsyncs and update future logs. */
   advanceTruncations(nowMs: number): void {
-    this.copies.advance();
+    for (const following of this.copies.advance()) {
+      // A response that is in flight belongs to the copy.
+      this.getSource(following.leaderId).session.forget(following.partition);
+      this.mark(following);
+    }
     if (this.truncations.nextDeadlineMs() > nowMs) return;
     for (const partition of this.truncations.advance(nowMs)) {
       this.fail(
@@ -541,6 +545,8 @@ export class FollowerFetcher {
       }
       return true;
     }
+    // The disk's error has its own message.
+    if (log.isOffline) return false;
     const { topic, partitionIndex } = following.partition;
     this.node.logger.error('cannot append a batch fetched from the leader', {
       partition: `${topic}-${partitionIndex}`,

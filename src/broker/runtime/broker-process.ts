@@ -7,7 +7,7 @@ import { Durations, type DurationsView } from '../../base/durations.ts';
 import { HaltError } from '../../base/halt.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
-import { type DirectoryLocks, lockDirectories } from '../../platform/files/directory-lock.ts';
+import type { DirectoryLocks } from '../../platform/files/directory-lock.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { noteClient } from '../../platform/process/first-client.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
@@ -39,7 +39,8 @@ import { FileDisk } from './disk/file-disk.ts';
 import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
-import { type KillEvidence, LockFileEvidence } from './kill-evidence.ts';
+import type { KillEvidence } from './kill-evidence.ts';
+import { allLogDirs, lockLogDirs } from './lock-log-dirs.ts';
 import { logDirError } from './log-dir-error.ts';
 import { type LimitAt, memoryDiskLimit } from './memory/memory-disk-limit.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
@@ -336,17 +337,11 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   private async lockLogDirs(): Promise<void> {
-    const { config } = this;
-    const metadataLogDir = resolve(config.metadataLogDir);
-    const directories = allLogDirs(config).map((path) => resolve(path));
-    this.locks = await lockDirectories(directories, {
-      waitMs: config.int('odradek.lock.timeout.ms'),
-      isOptional: (directory) => directory !== metadataLogDir,
-      onWait: (message) => this.logger.warn(message),
-      checkWait: () => this.checkNotStopped(),
-    });
-    this.locks.keep((error) => this.fail(error));
-    this.evidence = new LockFileEvidence(this.locks, directories);
+    const checkWait = (): void => this.checkNotStopped();
+    const { locks, evidence } = await lockLogDirs(this.config, this.disk, this.logger, checkWait);
+    this.locks = locks;
+    this.evidence = evidence;
+    locks.keep((error) => this.fail(error));
   }
 
   /** Withdraws the kill evidence at a shutdown or a halt. A broker that never registered wrote no record, and keeps it. */
@@ -592,8 +587,4 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
 function absolutePaths(paths: readonly string[]): Map<string, string> {
   return new Map(paths.map((path) => [path, resolve(path)]));
-}
-
-function allLogDirs(config: KafkaConfig): string[] {
-  return [...new Set([config.metadataLogDir, ...config.logDirs])];
 }

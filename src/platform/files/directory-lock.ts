@@ -10,6 +10,7 @@
 import { closeSync, readFileSync, unlinkSync, writeSync } from 'node:fs';
 import { readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isFullDiskError } from '../../base/full-disk.ts';
 import { HaltError } from '../../base/halt.ts';
 import { clearTimeout, nowMs, setTimeout, wallMs } from '../real-time.ts';
 import { sleep } from '../timers.ts';
@@ -70,6 +71,8 @@ export type LockOptions = {
   readonly onWait?: (message: string) => void;
   /** Called repeatedly while waiting. It may throw to abort the wait. */
   readonly checkWait?: () => void;
+  /** Called if a disk is too full for the lock file and no directory has another holder. Locking is then tried again. */
+  readonly freeSpace?: () => void;
 };
 
 /** Locks the directories. Throws DirectoryInUseError if another broker is using one of them. */
@@ -79,9 +82,16 @@ export async function lockDirectories(
 ): Promise<DirectoryLocks> {
   const locks = new DirectoryLocks();
   try {
-    for (const directory of directories) {
+    for (const [index, directory] of directories.entries()) {
+      const take = (): Promise<HeldLock> => retrySharingViolations(() => lock(directory, options));
+      const takeAfterFreeing = (error: unknown): Promise<HeldLock> => {
+        if (options.freeSpace === undefined || !isFullDiskError(error)) throw error;
+        for (const unlocked of directories.slice(index)) checkNotInUse(unlocked);
+        options.freeSpace();
+        return take();
+      };
       try {
-        locks.held.push(await retrySharingViolations(() => lock(directory, options)));
+        locks.held.push(await take().catch(takeAfterFreeing));
       } catch (error) {
         if (error instanceof DirectoryInUseError || options.isOptional?.(directory) !== true) {
           throw error;

@@ -2,7 +2,7 @@
  * Fault injection for one broker (its `FaultPort`). It finds the fault that matches a request, plans the change to the
  * response, and applies that change. At most one fault applies to a request: the oldest that matches.
  */
-import { mapBuffers } from '../../base/map-buffers.ts';
+import { mapBuffers } from '../../base/bytes/map-buffers.ts';
 import type { ReplySlot } from '../../broker/connections/connection.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
 import type {

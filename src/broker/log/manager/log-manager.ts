@@ -13,7 +13,7 @@ import type { ReadLog } from '../cache/cold-reads.ts';
 import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
-import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts';
+import { CLEAN_SHUTDOWN_FILE, type Removal } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import { defaultLogConfig, type LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -249,14 +249,17 @@ export class LogManager {
     return this.logsByName.values();
   }
 
-  /** Deletes a log. Its directory is renamed now and removed after `file.delete.delay.ms`. */
+  /** Deletes a replica that was reassigned. Its directory is renamed now and removed after `file.delete.delay.ms`. */
   deleteLog(log: Log): void {
-    this.removeLog(log, 'delete');
+    this.removeLog(log, 'moved');
   }
 
-  /** Like `deleteLog` for a log of a deleted topic, but the rename may wait for a later tick. A crash then leaves it stray. */
+  /**
+   * Like `deleteLog` for a log of a deleted topic, but a restart ends the delay. The rename may wait for a later tick, and a
+   * crash then leaves the log stray.
+   */
   deleteLogOfDeletedTopic(log: Log): void {
-    this.removeLog(log, 'delete', true);
+    this.removeLog(log, 'unneeded', true);
   }
 
   /** Marks a log that belongs to no topic as stray. Its directory is renamed and kept for the operator. */
@@ -489,7 +492,7 @@ export class LogManager {
     return named ?? emptiestDirectory(this.directories, this.logsByName.counts);
   }
 
-  private removeLog(log: Log, kind: 'delete' | 'stray', mayWait = false): void {
+  private removeLog(log: Log, kind: Removal | 'stray', mayWait = false): void {
     const name = `${log.topic}-${log.partition}`;
     this.logsByName.delete(name);
     this.caseVariants.delete(name);

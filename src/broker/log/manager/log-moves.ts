@@ -115,7 +115,7 @@ export class LogMoves {
     const move = this.find(log);
     if (move === undefined) return;
     this.end(move);
-    removeLogDirectory(this.store, move.future, 'delete');
+    removeLogDirectory(this.store, move.future, 'unneeded');
   }
 
   /** Replaces a log with a flushed copy in the same log directory, and restarts its move. Returns false on an I/O error. */
@@ -178,7 +178,7 @@ export class LogMoves {
   /** Gives up a future log found at startup. If it has records, it is kept as stray, because it may be their only copy. */
   private discard(future: Log): void {
     const isEmpty = future.sizeBytes === 0;
-    removeLogDirectory(this.store, future, isEmpty ? 'delete' : 'stray');
+    removeLogDirectory(this.store, future, isEmpty ? 'unneeded' : 'stray');
     // The next future log in this directory must not inherit the checkpointed recovery point.
     this.store.checkpointsAreAhead = true;
     if (isEmpty) return;
@@ -303,8 +303,7 @@ export class LogMoves {
     this.end(move);
     const mark = (): void => future.missing.setNeedsCopy(true);
     if (log.missing.needsCopy && !future.attempt('writing to', mark)) return;
-    const target = markedPath(this.store, log.logDirectory, log.topic, log.partition, 'delete');
-    if (!replaceLog(this.store, log, future, target) && !log.isDeleted) return;
+    if (!replaceLog(this.store, log, future, 'moved') && !log.isDeleted) return;
     future.updateConfig(log.config);
     future.setRole(log);
     future.onCleaned(log.cleanedEndOffset);

@@ -1,7 +1,12 @@
 /** Removes a log's directory: it is renamed, and deleted after a delay. */
 
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import { type DirectoryKind, markedDirectoryName, PARTITION_METADATA_FILE } from '../file-names.ts';
+import {
+  markedDirectoryName,
+  PARTITION_METADATA_FILE,
+  REMOVAL_DIGITS,
+  type Removal,
+} from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { reportRebuilt } from '../soundness/verify-segment.ts';
@@ -15,10 +20,13 @@ export function markedPath(
   { path }: LogDirectory,
   topic: string,
   partition: number,
-  kind: Exclude<DirectoryKind, 'log'>,
+  kind: Removal | 'future' | 'stray',
 ): string {
   const uniqueHex = store.prng.bytes(16).toString('hex');
-  return `${path}/${markedDirectoryName(topic, partition, uniqueHex, kind)}`;
+  if (kind === 'future' || kind === 'stray')
+    return `${path}/${markedDirectoryName(topic, partition, uniqueHex, kind)}`;
+  const hex = REMOVAL_DIGITS[kind].padEnd(uniqueHex.length, uniqueHex);
+  return `${path}/${markedDirectoryName(topic, partition, hex, 'delete')}`;
 }
 
 /** Restores a topic id that differs from the right one in a single character, which no other random id does. */
@@ -63,7 +71,7 @@ export function setUnloadableAside(store: LogStore, topic: string, partition: nu
 export function removeLogDirectory(
   store: LogStore,
   log: Log,
-  kind: 'delete' | 'stray',
+  kind: Removal | 'stray',
   mayWait = false,
 ): void {
   const target = markedPath(store, log.logDirectory, log.topic, log.partition, kind);

@@ -183,7 +183,7 @@ type FoundLog = {
   readonly isFuture: boolean;
 };
 
-/** Lists the logs to load. Schedules `-delete` directories for deletion and skips `-stray` ones. */
+/** Lists the logs to load. Schedules the `-delete` directories that `deleted-logs.ts` has left, and skips `-stray` ones. */
 function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
   const found: FoundLog[] = [];
   for (const entry of store.disk.list(logDirectory.path)) {

@@ -17,7 +17,7 @@ import { formatEpochs, formatPartitionMetadata } from '../checkpoints.ts';
 import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
 import { type LogConfig, NEVER } from '../log-config.ts';
-import type { LogDirectory } from '../log-directory.ts';
+import { type LogDirectory, realDirectory } from '../log-directory.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import type { OffsetRange } from '../scan/hole.ts';
@@ -271,7 +271,7 @@ export class LogState {
   ensureDurableTopicId(): void {
     if (!this.dirty.identity || !this.dirty.topicIdEntry) return;
     if (this.topicId === ZERO_UUID || this.isMetadataLog) return;
-    this.store.checkpoints.saveTopicIds(this.logDirectory);
+    this.store.checkpoints.saveTopicIds(realDirectory(this.logDirectory));
     // The checkpoint omits a future log, which is fsynced before it replaces its source.
     this.markFlushed('topicIdEntry');
   }
@@ -426,6 +426,12 @@ export class LogState {
     this.own.config = config;
     if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
     if (!config.remoteStorageEnable) this.own.uploadedEndOffset = -1;
+  }
+
+  /** Makes an expendable log an ordinary one, whose errors take its log directory offline. */
+  leaveScratchArea(): void {
+    assert(!this.isOffline, 'a log that has failed stays in its scratch area');
+    this.own.logDirectory = realDirectory(this.logDirectory);
   }
 
   setMoving(isMoving: boolean): void {

@@ -1,11 +1,13 @@
 /**
  * State shared by all logs of a broker: the disk, the pool of open files, the in-memory cache of the newest records
  * (`Tail`), reads of older records from disk (`ColdReads`), and the queues of pending work and events. The store
- * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
+ * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112). The
+ * exception is a full disk in a scratch area, which fails only that area's log.
  */
 
 import { AssertionError } from '../../../base/assert.ts';
 import type { SnapshotPeriod } from '../../../base/data-age.ts';
+import { isFullDiskError } from '../../../base/full-disk.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { Uuid } from '../../../base/uuid.ts';
@@ -14,7 +16,7 @@ import { LentFiles } from '../cache/lent-files.ts';
 import { Tail } from '../cache/tail.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
 import { FilePool } from '../file-pool.ts';
-import type { IsHeld, LogDirectory } from '../log-directory.ts';
+import { type IsHeld, type LogDirectory, realDirectory } from '../log-directory.ts';
 import { ProducerAppend } from '../producers/producer-append.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Sendfile } from '../sendfile.ts';
@@ -248,9 +250,13 @@ export class LogStore {
   fail(directory: LogDirectory, doing: string, error: unknown): void {
     if (error instanceof AssertionError) throw error;
     if (directory.error !== null) return;
-    const code = (error as { code?: string }).code;
+    const isFull = isFullDiskError(error);
     const text = error instanceof Error ? error.message : String(error);
-    directory.error = code === 'ENOSPC' ? `the disk is full (${text})` : text;
+    directory.error = isFull ? `the disk is full (${text})` : text;
+    if (directory.parent !== undefined) {
+      if (!isFull) this.fail(directory.parent, doing, error);
+      return;
+    }
     this.failedDirectories.push(directory);
     this.logger.error(
       `Log directory ${directory.path} is offline: ${doing} failed: ${directory.error}. ` +
@@ -288,6 +294,6 @@ export class LogStore {
   }
 
   deleteLater(directory: LogDirectory, path: string, isDirectory: boolean, delayMs: number): void {
-    this.deletions.add(directory, path, isDirectory, this.nowMs + delayMs);
+    this.deletions.add(realDirectory(directory), path, isDirectory, this.nowMs + delayMs);
   }
 }

@@ -88,24 +88,41 @@ export class Deletions {
     const links = new Set(
       entries.filter((it) => it.linksToDirectory).map(({ name }) => `${root.path}/${name}`),
     );
+    const { disk } = this;
     for (const { path, isDirectory } of due) {
-      // A link's target may hold a user's own files too, which stay.
-      for (const { name, sizeBytes } of links.has(path) ? this.disk.list(path) : [])
-        if (isPartitionFile(name)) yield* this.remove(`${path}/${name}`, false, sizeBytes);
-      // The size is unknown and the file may be a segment, so treat it as large.
-      yield* this.remove(path, isDirectory && !links.has(path), Infinity);
+      // The size of a single file is unknown, and it may be a segment.
+      const steps = isDirectory
+        ? removalSteps(disk, path, links.has(path))
+        : [{ path, isDirectory, sizeBytes: Infinity }];
+      for (const step of steps) {
+        if (++this.stepCount >= STEPS_PER_TICK_MAX) yield 'slice';
+        if (!disk.exists(step.path)) continue;
+        if (step.isDirectory) disk.removeDirectory(step.path);
+        else if (step.sizeBytes <= SMALL_BYTES_MAX) disk.remove(step.path);
+        else yield { kind: 'remove', path: step.path };
+      }
     }
   }
+}
 
-  private *remove(path: string, isDirectory: boolean, sizeBytes: number): Task {
-    const { disk } = this;
-    if (++this.stepCount >= STEPS_PER_TICK_MAX) yield 'slice';
-    if (!disk.exists(path)) return;
-    if (isDirectory) {
-      for (const it of disk.list(path))
-        yield* this.remove(`${path}/${it.name}`, it.isDirectory, it.sizeBytes);
-      if (disk.exists(path)) disk.removeDirectory(path);
-    } else if (sizeBytes <= SMALL_BYTES_MAX) disk.remove(path);
-    else yield { kind: 'remove', path };
+type RemovalStep = {
+  readonly path: string;
+  readonly isDirectory: boolean;
+  readonly sizeBytes: number;
+};
+
+/** Lists what must be removed with a log's directory, contents first. A link's target may hold a user's own files, which stay. */
+export function* removalSteps(
+  disk: Disk,
+  directory: string,
+  isLink: boolean,
+): Generator<RemovalStep> {
+  if (!disk.exists(directory)) return;
+  for (const { name, isDirectory, sizeBytes } of disk.list(directory)) {
+    const path = `${directory}/${name}`;
+    if (isLink && (isDirectory || !isPartitionFile(name))) continue;
+    if (isDirectory) yield* removalSteps(disk, path, false);
+    else yield { path, isDirectory, sizeBytes };
   }
+  yield { path: directory, isDirectory: !isLink, sizeBytes: Infinity };
 }

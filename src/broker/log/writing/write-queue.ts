@@ -5,6 +5,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { Slab, TailEntry } from '../cache/tail.ts';
+import { realDirectory } from '../log-directory.ts';
 import type { Segment } from '../segments/segment.ts';
 import { firstUnflushed, type LogState } from '../state/log-state.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -41,7 +42,7 @@ export class WriteQueue {
   constructor(store: LogStore, log: LogState) {
     this.store = store;
     this.log = log;
-    this.slots = store.writeSlots.get(log.logDirectory)!;
+    this.slots = store.writeSlots.get(realDirectory(log.logDirectory))!;
     this.operations = [];
     this.inFlight = null;
     this.isListed = false;

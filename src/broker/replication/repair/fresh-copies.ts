@@ -4,7 +4,8 @@
  * remove it.
  *
  * Invariants: the old log, which is outdated but consistent, stays the replica until the copy is as long and durable. The copy
- * replaces it before a fetch that can bring the follower into the ISR.
+ * replaces it before a fetch that can bring the follower into the ISR. A copy gives way before the disk is full, and a full
+ * disk in the copy's own writes fails nothing else.
  */
 import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -16,16 +17,21 @@ import {
   onFetchResponse,
 } from '../../core/replica/follower.ts';
 import type { Log } from '../../log/log.ts';
+import { newScratchArea, realDirectory } from '../../log/log-directory.ts';
 import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
-import { markedPath, removeLogDirectory } from '../../log/manager/log-removal.ts';
+import { markedPath } from '../../log/manager/log-removal.ts';
+import { completeCopy } from '../../log/manager/log-replacement.ts';
 import { endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 import type { PartitionTable } from '../partition-table.ts';
+import { CopySpace } from './copy-space.ts';
 
 /** A fetch at this offset returns only where its `lastFetchedEpoch` ends on the leader, and does not count as progress. */
 const PROBE_OFFSET = Number.MAX_SAFE_INTEGER;
 const REPOSITIONING_STEPS: readonly FollowerStep['kind'][] = ['truncate', 'askRange', 'bootstrap'];
+const SPACE_CHECK_INTERVAL_MS = 20;
+const NONE: readonly FollowedPartition[] = [];
 
 export class FreshCopies {
   private readonly logs: LogManager;
@@ -33,6 +39,8 @@ export class FreshCopies {
   private readonly copies: Map<FollowedPartition, Log> = new Map();
   /** Where the leader's epoch begins. A new leader's high watermark can lag behind its compacted part, but this cannot. */
   private readonly epochStartOffsets: WeakMap<FollowedPartition, number> = new WeakMap();
+  private readonly space: CopySpace = new CopySpace();
+  private spaceCheckAtMs = 0;
 
   constructor(logs: LogManager, partitions: PartitionTable) {
     this.logs = logs;
@@ -76,7 +84,7 @@ export class FreshCopies {
       this.epochStartOffsets.set(following, end?.endOffset ?? 0);
       return null;
     }
-    // The probe belongs to a copy that a shutdown has discarded.
+    // The probe belongs to a copy that has been discarded.
     if (end !== null && asked.lastFetchedEpoch !== target.latestEpoch) return null;
     // Go on as if the fetch had been at the log end, and had returned no records.
     const fetchOffset = target.logEndOffset;
@@ -113,8 +121,12 @@ export class FreshCopies {
     return dependsOnLater && maySkipTombstone(following, target, batches);
   }
 
-  /** Records that `target` will lack the tombstones that its leader lacks. Returns false if it must not append the batches. */
+  /** Returns whether `target` may append the batches, and records that it will lack the tombstones that its leader lacks. */
   prepareAppend(following: FollowedPartition, target: Log, batches: Buffer): boolean {
+    if (this.copies.has(following) && !this.space.fits(target, batches.length)) {
+      this.abandon(following, target);
+      return false;
+    }
     const { tombstones } = target.missing;
     if (!maySkipTombstone(following, target, batches)) return true;
     const endOffset = endOffsetOf(batches);
@@ -132,19 +144,18 @@ export class FreshCopies {
     const { store } = this.logs;
     const log = following.partition.log!;
     const { logDirectory, topic, partition } = log;
-    if (!this.hasSpace(log)) {
-      return (
-        `the compacted log must be copied again, which needs ${log.sizeBytes} bytes of free space: free some, or ` +
-        `stop the broker and remove ${log.directory}`
-      );
-    }
+    const obstacle = this.space.admit(following, this.copies);
+    if (obstacle !== null) return obstacle;
     store.logger.info(
       `Copying ${topic}-${partition} again from broker ${following.leaderId}, because one of the two logs was ` +
         `compacted beyond offset ${log.logEndOffset}. Appending there could revive deleted keys or lose live ones.`,
     );
-    const path = markedPath(store, logDirectory, topic, partition, 'delete');
+    const path = markedPath(store, logDirectory, topic, partition, 'unneeded');
     const startOffset = Math.max(log.logStartOffset, leaderStartOffset);
-    this.copies.set(following, makeEmptyLog(store, logDirectory, path, log, startOffset));
+    this.copies.set(
+      following,
+      makeEmptyLog(store, newScratchArea(logDirectory), path, log, startOffset),
+    );
     return null;
   }
 
@@ -154,7 +165,10 @@ export class FreshCopies {
     if (copy === undefined) return false;
     this.copies.delete(following);
     following.continuity.isUnbroken = false;
-    removeLogDirectory(this.logs.store, copy, 'delete');
+    const { store } = this.logs;
+    copy.markDeleted();
+    if (!store.uncreatedLogs.delete(copy))
+      store.deleteLater(copy.logDirectory, copy.directory, true, 0);
     return true;
   }
 
@@ -172,16 +186,28 @@ export class FreshCopies {
 
   get isDue(): boolean {
     if (this.copies.size === 0) return false;
-    return [...this.copies].some(([following, copy]) => this.mayFinish(following, copy));
+    return [...this.copies].some(
+      ([following, copy]) => copy.isOffline || this.mayFinish(following, copy),
+    );
   }
 
-  /** Flushes the complete copies, and lets the flushed ones replace their logs. */
-  advance(): void {
-    if (this.copies.size === 0) return;
-    for (const [following, copy] of this.copies) {
-      if (this.logs.store.isClosing) this.discard(following);
+  /**
+   * Flushes the complete copies, lets the flushed ones replace their logs, and discards those whose space the other logs need.
+   * Returns the partitions whose copy has ended, and whose next fetch therefore changes.
+   */
+  advance(): readonly FollowedPartition[] {
+    if (this.copies.size === 0) return NONE;
+    const before = [...this.copies];
+    const { isClosing, nowMs } = this.logs.store;
+    const checksSpace = nowMs >= this.spaceCheckAtMs;
+    if (checksSpace) this.spaceCheckAtMs = nowMs + SPACE_CHECK_INTERVAL_MS;
+    for (const [following, copy] of before) {
+      if (isClosing || following.partition.log!.isOffline) this.discard(following);
+      else if (copy.isOffline) this.abandon(following, copy);
       else if (this.mayFinish(following, copy)) this.finish(following, copy);
+      else if (checksSpace && !this.space.fits(copy, 0)) this.abandon(following, copy);
     }
+    return before.map(([following]) => following).filter((it) => !this.copies.has(it));
   }
 
   private isMarked(log: Log): boolean {
@@ -198,10 +224,12 @@ export class FreshCopies {
     const { partition } = following;
     const log = partition.log!;
     // The replica may have moved to another log directory meanwhile.
-    if (log.isOffline || log.logDirectory !== copy.logDirectory) {
+    if (log.logDirectory !== realDirectory(copy.logDirectory)) {
       this.discard(following);
     } else if (copy.flushedEndOffset < copy.logEndOffset) {
       copy.requestFlush();
+    } else if (!completeCopy(this.logs.store, log, copy)) {
+      this.abandon(following, copy);
     } else {
       assert(log.isFollower, "only a follower's log is replaced with a copy");
       this.copies.delete(following);
@@ -214,18 +242,16 @@ export class FreshCopies {
     }
   }
 
-  /** The size of each old log estimates that of its copy. */
-  private hasSpace({ logDirectory, sizeBytes, store }: Log): boolean {
-    let neededBytes = sizeBytes;
-    for (const [{ partition }, copy] of this.copies) {
-      if (copy.logDirectory === logDirectory)
-        neededBytes += Math.max(0, partition.log!.sizeBytes - copy.sizeBytes);
-    }
-    let usableBytes = -1;
-    store.attempt(logDirectory, `reading ${logDirectory.path}`, () => {
-      usableBytes = store.disk.usableSpaceBytes(logDirectory.path);
-    });
-    return usableBytes < 0 || usableBytes >= neededBytes;
+  /** Discards a copy that the disk has no room for. The replica keeps its old log, and stays out of the ISR. */
+  private abandon(following: FollowedPartition, copy: Log): void {
+    this.space.onFull(following, copy);
+    this.discard(following);
+    // Any other I/O error has been reported with its log directory.
+    if (realDirectory(copy.logDirectory).error !== null) return;
+    copy.store.logger.warn(
+      `Discarded the copy of ${copy.topic}-${copy.partition} after ${copy.sizeBytes} bytes, because ` +
+        `${copy.logDirectory.path} is nearly full. The replica stays out of the ISR until there is more space.`,
+    );
   }
 }
 

@@ -1,0 +1,42 @@
+/** A real broker starts on a disk that has no room even for its lock file, if a deleted topic holds the space. */
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { startBroker } from '../../../../src/index.ts';
+import { runCommand } from '../../../cli/run-command.ts';
+
+/** The disk is full while this file exists. */
+const hog = vi.hoisted(() => ({ path: '' }));
+
+vi.mock('node:fs', async (importOriginal) => {
+  const real = await importOriginal<typeof import('node:fs')>();
+  const writeSync = (...args: Parameters<typeof real.writeSync>): number => {
+    if (real.existsSync(hog.path))
+      throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+    return real.writeSync(...args);
+  };
+  return { ...real, writeSync };
+});
+
+it('startup on a full disk frees a deleted topic, but not the other files behind its symbolic link', async () => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'odradek-full-'));
+  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const [dataDir, target] = [join(root, 'data'), join(root, 'elsewhere')];
+  const findDeleted = (): string[] =>
+    fs.readdirSync(dataDir).filter((it) => it.endsWith('-delete'));
+  {
+    await using broker = await startBroker({ port: 0, dataDir });
+    await runCommand(['produce', 't', '-b', broker.bootstrapServers], [Buffer.from('a\n')]);
+    await runCommand(['topics', 'delete', 't', '-b', broker.bootstrapServers]);
+  }
+  const link = join(dataDir, findDeleted()[0]!);
+  fs.renameSync(link, target);
+  fs.symlinkSync(target, link, 'junction');
+  fs.writeFileSync(join(target, 'notes.txt'), 'not ours');
+  hog.path = join(target, '00000000000000000000.log');
+  expect(fs.existsSync(hog.path)).toBe(true);
+  await using _ = await startBroker({ port: 0, dataDir });
+  expect(findDeleted()).toEqual([]);
+  expect(fs.readdirSync(target)).toEqual(['notes.txt']);
+});
