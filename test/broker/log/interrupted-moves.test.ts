@@ -79,6 +79,14 @@ describe('a move that has caught up', () => {
     expect([directory, missing.needsCopy]).toEqual(['/b/t-0', true]);
   });
 
+  it('keeps the offset up to which the log lacks tombstones', () => {
+    const { manager, log, finishMove } = caughtUp();
+    log.missing.tombstones.extendTo(2);
+    finishMove();
+    const { directory, missing } = manager.findLog('t', 0)!;
+    expect([directory, missing.tombstones.endOffset]).toEqual(['/b/t-0', 2]);
+  });
+
   it('lets the cleaner have the log again when it is cancelled', () => {
     const { disk, manager, log, run } = caughtUp();
     log.updateConfig({ ...log.config, cleanupCompact: true });

@@ -68,7 +68,8 @@ describe('a copy of a compacted log', () => {
   it("begins if the leader's log fits, although the old log would not", () => {
     const cluster = withLargeLog('follower');
     const space = new LimitedSpace(cluster.disk(1), 300_000);
-    cluster.restart(1);
+    // The cleaner would shrink the old log.
+    cluster.restart(1, { 'log.cleaner.threads': '0' });
     expectRejoin(cluster);
     expect(space.refusedCount).toBe(0);
   });

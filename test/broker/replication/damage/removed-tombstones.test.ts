@@ -158,6 +158,32 @@ it('a follower copies the log if its next offset held a marker that is removed',
   expectRejoin(cluster, 3, 1);
 });
 
+it('a follower copies the log from a leader that has lost a tombstone through a repair', () => {
+  const cluster = new DamageCluster(3, CLEANING, COMPACTED);
+  cluster.stopCleanly(1);
+  cluster.restart(1, { 'log.cleaner.threads': '0' });
+  cluster.awaitInSync();
+  for (const key of ['gone', 'kept']) cluster.append(-1, key);
+  cluster.awaitInSync();
+  cluster.stopCleanly(3);
+  cluster.append(-1, 'gone', true);
+  outliveTombstones(cluster);
+  cluster.flipAt(1, 5);
+  cluster.log(1).requestCheck(cluster.log(1).segments.first, true);
+  cluster.runUntil(() => cluster.node(1).sim.linesWith('Repaired').length > 0, 'the repair');
+  cluster.electPreferred();
+  cluster.restart(3);
+  cluster.awaitInSync();
+  expect(offsetsBelow(cluster, 3, 6)).toEqual([3]);
+});
+
+it('a leader that accepts an offset gap no longer states that it has the tombstones there', () => {
+  const log = withStoppedFollower().log(1);
+  log.missing.recordLost([{ startOffset: 0, endOffset: 2 }]);
+  log.acceptGaps();
+  expect(log.missing.tombstones.endOffset).toBe(2);
+});
+
 it('a log without other replicas gets no file of removed tombstones', () => {
   const cluster = new DamageCluster(1, CLEANING, COMPACTED);
   cluster.append(-1, 'gone', true);
