@@ -208,6 +208,7 @@ export class CompactionRound {
       for (const segment of group) yield* this.copySegment(segment, cleaned, transactions);
       yield* this.writeOutput(cleaned);
       yield* flushCleaned(log, cleaned);
+      yield* log.missing.tombstones.extendForCleaner(log, this.removedEndOffset);
       cleaned.soundness.hasGaps = true;
       cleaned.soundness.hasTransactions = group.some((it) => it.soundness.hasTransactions);
       cleaned.soundness.trust(0, cleaned.sizeBytes, store.nowMs, store.options.trustMs);
@@ -215,8 +216,6 @@ export class CompactionRound {
       if (this.keptEndOffset < endOffset) {
         log.missing.expect(0, this.work.firstUncleanableOffset);
       }
-      log.missing.tombstones.extendTo(this.removedEndOffset);
-      if (log.hasPeers) log.missing.tombstones.ensureStored(true);
       const isStale = (): boolean => this.isStale;
       isIn = yield* swapIn(log, cleaned, group, endOffset, pacer, isStale, () => {
         isIn = true;

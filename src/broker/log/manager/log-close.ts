@@ -48,9 +48,7 @@ function closeLog(store: LogStore, log: Log): void {
   // Most empty logs have no segment file yet.
   const hasFile = log.logEndOffset > 0 || store.disk.exists(log.segments.active.file.path);
   if (hasFile) completeFiles(store, log);
-  // Losing this file only costs a follower a copy, which is not worth an fsync for each partition.
-  if (hasFile && log.hasPeers && log.config.cleanupCompact)
-    log.missing.tombstones.ensureStored(false);
+  if (hasFile && log.hasPeers && log.config.cleanupCompact) log.missing.tombstones.ensureStored();
   // Skip the fsync for an empty log: if a power loss removes it, the broker creates it again from the metadata.
   if (hasFile && (log.logEndOffset > 0 || log.dirty.truncation)) flushDirtyFiles(store, log);
   if (!log.hasWriteInFlight) {

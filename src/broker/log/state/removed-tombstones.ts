@@ -11,6 +11,7 @@
 import { parseLines, writeLines } from '../checkpoints.ts';
 import type { Disk } from '../disk.ts';
 import { REMOVED_TOMBSTONES_FILE } from '../file-names.ts';
+import { DIRECTORY, type FileOwner, flushOf, type Task } from '../tasks/task.ts';
 
 type Owner = { readonly directory: string };
 
@@ -18,6 +19,8 @@ export class RemovedTombstones {
   private readonly disk: Disk;
   private readonly owner: Owner;
   private offset = 0;
+  /** The highest offset that this process has fsynced. The file that it has loaded may only be in the page cache. */
+  private flushedOffset = 0;
   private isStored = false;
 
   constructor(disk: Disk, owner: Owner) {
@@ -30,7 +33,7 @@ export class RemovedTombstones {
     return this.offset;
   }
 
-  /** Reads the file. A malformed one counts as missing, because a power loss can tear its first version. */
+  /** Reads the file. A malformed one counts as missing, because a power loss can tear it. */
   load(): void {
     const content = this.disk.readFile(this.path) ?? Buffer.of();
     const text = parseLines(content)?.join('\n') ?? '';
@@ -42,16 +45,37 @@ export class RemovedTombstones {
     if (!this.isStored) this.offset = logEndOffset;
   }
 
-  /** Must be called before the log loses, or skips, a tombstone or a marker below `endOffset`. */
-  extendTo(endOffset: number): void {
-    if (endOffset <= this.offset) return;
-    if (this.isStored) writeLines(this.disk, this.path, [String(endOffset)], true);
-    this.offset = endOffset;
+  /** Returns whether the log may already lose tombstones and markers below `endOffset`. */
+  covers(endOffset: number): boolean {
+    return endOffset <= (this.isStored ? this.flushedOffset : this.offset);
   }
 
-  /** Creates the file, unless it exists. Only a compacted log with other replicas needs it. */
-  ensureStored(isDurable: boolean): void {
-    if (!this.isStored) writeLines(this.disk, this.path, [String(this.offset)], isDurable);
+  /** Must be called before the log loses, or skips, a tombstone or a marker below `endOffset`. It can block on an fsync. */
+  extendTo(endOffset: number): void {
+    if (this.covers(endOffset)) return;
+    this.offset = Math.max(this.offset, endOffset);
+    if (!this.isStored) return;
+    this.write(true);
+    this.flushedOffset = this.offset;
+  }
+
+  /** Like `extendTo`, but fsyncs in the background. It also creates the file if the log has other replicas. */
+  *extendForCleaner(log: FileOwner & { readonly hasPeers: boolean }, endOffset: number): Task {
+    const offset = Math.max(this.offset, endOffset);
+    this.offset = offset;
+    if (this.isStored ? this.covers(endOffset) : !log.hasPeers) return;
+    this.write(false);
+    yield flushOf(log, REMOVED_TOMBSTONES_FILE, DIRECTORY);
+    this.flushedOffset = Math.max(this.flushedOffset, offset);
+  }
+
+  /** Creates the file without an fsync, unless it exists. Its loss only costs a follower a copy. */
+  ensureStored(): void {
+    if (!this.isStored) this.write(false);
+  }
+
+  private write(isDurable: boolean): void {
+    writeLines(this.disk, this.path, [String(this.offset)], isDurable);
     this.isStored = true;
   }
 

@@ -130,7 +130,7 @@ export class FreshCopies {
     const { tombstones } = target.missing;
     if (!maySkipTombstone(following, target, batches)) return true;
     const endOffset = endOffsetOf(batches);
-    if (endOffset <= tombstones.endOffset) return true;
+    if (tombstones.covers(endOffset)) return true;
     // The offset also covers the next responses, so that they need no fsync.
     const { compaction, leaderHighWatermark } = following;
     const removedEndOffset =
