@@ -1,6 +1,9 @@
 /**
  * Runs the truncations of this broker's followers. Each sets aside what it removes, whatever the high watermark says:
  * a follower learns of it one fetch late, and restarts from a checkpoint.
+ *
+ * The exception is a former leader under its direct successor, as after a controlled shutdown or a preferred election. It knows
+ * what it has committed and acknowledged, and the successor cannot have committed records that it lacks.
  */
 import type { Log } from '../log/log.ts';
 import type { LogStore } from '../log/state/log-store.ts';
@@ -41,6 +44,8 @@ export class FollowerTruncations {
       Math.max(offset, log.logStartOffset) < log.highWatermark ||
       log.epochForOffset(log.logEndOffset - 1) >= leaderEpoch;
     const truncation = this.prepare(log, offset, isCommitted);
+    if (!isCommitted && leaderEpoch === partition.ledEpoch + 1)
+      truncation.unacknowledgedOffset = Math.max(partition.awaitsCommitOffset, log.highWatermark);
     const lane = this.store.runner.newLane(this.share).add(truncation.run(), truncation.scope);
     this.running.set(partition, { truncation, lane });
   }

@@ -46,6 +46,10 @@ export class Partition {
   leaderEpoch: number;
   /** On the leader, the last time at which another broker may have led the partition. */
   otherLeaderUntilMs: number = -Infinity;
+  /** The last leader epoch in which this process has led the partition. */
+  ledEpoch: number = -Infinity;
+  /** This process has appended the records of `ledEpoch` from this offset on, and acknowledges none before its commit. */
+  awaitsCommitOffset: number = Infinity;
   isrCount: number;
   replicaCount: number;
   /** Whether this broker is one of the replicas, even if it has no log at the moment. */
@@ -126,6 +130,13 @@ export class Partition {
     if (hadOtherLeader || (hasMissedEpochs && replicas.length > 1)) this.otherLeaderUntilMs = nowMs;
     this.leaderId = leader;
     this.leaderEpoch = leaderEpoch;
+  }
+
+  onLeading(log: Log): void {
+    log.onLeaderEpoch(this.leaderEpoch);
+    if (this.ledEpoch === this.leaderEpoch) return;
+    this.ledEpoch = this.leaderEpoch;
+    this.awaitsCommitOffset = log.logEndOffset;
   }
 
   configure(config: TopicConfig): void {

@@ -1,7 +1,7 @@
 /** A follower sets aside what it truncates, and reports it if the records were committed. */
 import { expect, it } from 'vitest';
 import { requestNode } from '../../simulator/request-node.ts';
-import { batchOf } from '../../simulator/topics.ts';
+import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 import { logFilesIn, ReplicaCluster } from './replica-cluster.ts';
 
 const BATCH_BYTES = batchOf(['a']).length;
@@ -55,6 +55,50 @@ it('a truncation after a failover is set aside and logged, without a finding', (
   expect(sim.linesWith('Set aside offsets 4 to 5 of t-0')).toMatchObject([{ level: 'info' }]);
   expect(findingsOf(cluster, 1)).toEqual([]);
   expect(sim.broker.follower.truncations.committedCount).toBe(0);
+});
+
+/** Cuts leader 1 off while it appends `x` with these acks, and then `y` with `acks=all`. Returns once 2 leads. */
+function depose(acks: number): ReplicaCluster {
+  const cluster = committed();
+  cluster.partition([1]);
+  const connection = cluster.node(1).sim.connect();
+  connection.sendAny('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(['x']), acks));
+  connection.sendAny('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(['y']), -1));
+  cluster.runUntil(() => cluster.replica(2)!.leaderId === 2, 'the failover');
+  expect(cluster.stored(1)).toBe('abcdxy');
+  return cluster;
+}
+
+function rejoin(cluster: ReplicaCluster): void {
+  cluster.heal();
+  cluster.runUntil(() => cluster.replica(2)!.isrCount === 2, 'the full ISR');
+  expect(cluster.stored(1)).toBe('abcd');
+}
+
+it('a former leader sets nothing aside that it has neither committed nor acknowledged, and needs no space', () => {
+  const cluster = depose(-1);
+  const { sim } = cluster.node(1);
+  sim.disk.usableSpaceBytes = () => 10;
+  rejoin(cluster);
+  expect([cluster.setAside(1), sim.linesWith(' aside')]).toEqual(['', []]);
+});
+
+it.each([0, 1])('a former leader sets aside what it has accepted with acks=%i', (acks) => {
+  const cluster = depose(acks);
+  rejoin(cluster);
+  expect(cluster.setAside(1)).toBe('xy');
+});
+
+it('a former leader sets aside what its successor may have committed and lost in a restart', () => {
+  const cluster = depose(-1);
+  const { leaderEpoch } = cluster.replica(2)!;
+  cluster.kill(2, 'process');
+  cluster.restart(2);
+  const leadsAgain = () =>
+    cluster.replica(2)?.leaderId === 2 && cluster.replica(2)!.leaderEpoch > leaderEpoch;
+  cluster.runUntil(leadsAgain, 'another leader epoch');
+  rejoin(cluster);
+  expect(cluster.setAside(1)).toBe('xy');
 });
 
 it('records that a rolled-back disk lacks are set aside and reported until the files are moved away', () => {

@@ -78,6 +78,8 @@ export function appendRecords(
   answer: ProduceResponsePartitionProduceResponse,
 ): number {
   const endOffset = append(broker, context, acks, partition, records, verifications, answer);
+  if (endOffset >= 0 && acks !== ACKS_ALL)
+    partition.awaitsCommitOffset = Math.max(partition.awaitsCommitOffset, endOffset);
   if (endOffset < 0 && !WITHOUT_LOG_START.has(answer.errorCode as ErrorCode)) {
     answer.logStartOffset = partition.log?.logStartOffset ?? -1;
   }

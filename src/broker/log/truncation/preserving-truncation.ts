@@ -40,6 +40,8 @@ export class PreservingTruncation {
   outcome: TruncationOutcome = 'abandoned';
   /** Set it once the leader that asked for the truncation has been replaced. */
   isCancelled = false;
+  /** No client was told of the records from this offset on. A truncation that removes only those sets nothing aside. */
+  unacknowledgedOffset: number = Infinity;
   readonly scope: TaskScope;
   private readonly wantedOffset: number;
   private readonly fileBytesMax: number;
@@ -90,6 +92,7 @@ export class PreservingTruncation {
     const offset = Math.min(wantedOffset, this.startOffset);
     const isFull = offset < log.localLogStartOffset || offset === log.logStartOffset;
     const firstRenamed = isFull && positionBytes === 0 ? cut.baseOffset : cut.baseOffset + 1;
+    if (offset >= this.unacknowledgedOffset) return this.shorten(offset, isFull);
     const copyBytes = firstRenamed > cut.baseOffset ? cut.sizeBytes - positionBytes : 0;
     if (this.admits(copyBytes)) {
       const usableBytes = store.disk.usableSpaceBytes(log.logDirectory.path);
@@ -105,6 +108,12 @@ export class PreservingTruncation {
     const keep = (segment: Segment): void => {
       if (segment.baseOffset >= firstRenamed && this.admits(segment.sizeBytes)) this.move(segment);
     };
+    return this.shorten(offset, isFull, keep);
+  }
+
+  private shorten(offset: number, isFull: boolean, keep?: (segment: Segment) => void): 'truncated' {
+    const { log } = this;
+    const { store } = log;
     // Truncating into the remote part would drop the older leader epochs. An empty log bootstraps them again.
     if (isFull) truncateFully(log, Math.min(offset, log.logStartOffset), store.wallMs, keep);
     else truncateLog(log, offset, store.wallMs, keep);
