@@ -3,6 +3,7 @@
 /** Each row has a name, a test file, the title of its seeded test, and the number of seeds in a batch. */
 export const SIMULATORS = [
   ['cluster', 'simulator/cluster/seeds', 'keeps the durability promise', 200],
+  ['calm cluster', 'simulator/cluster/calm/seeds', 'keeps its defences silent', 100],
   ['broker', 'simulator/simulation', 'upholds its guarantees', 100],
   ['quorum', 'simulator/quorum', 'is safe', 20],
   ['hostile quorum', 'broker/core/raft/hostile-messages', 'survives hostile', 30],

@@ -53,7 +53,7 @@ export class Machines extends SimCluster {
       nodes: world.nodeIds.length,
       objectStore: store,
       delayMsMax: choices.pick([0, 3, 3, 40]),
-      lossProbability: choices.pick([0, 0, 0.002]),
+      lossProbability: world.faults.length === 0 ? 0 : choices.pick([0, 0, 0.002]),
       selectsNearReplicas: true,
       hasSendfile: prng.chance(0.5),
       // With so small a budget, every job is interrupted after each of its steps.

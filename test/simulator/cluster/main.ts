@@ -1,16 +1,20 @@
 /** `npm run suite -- simulate`: runs seeds of the cluster simulation, one after another in this process. */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
+import { simulateCalm } from './calm/simulation.ts';
+import { CALM_SITUATIONS } from './calm/situations.ts';
 import { simulateCluster } from './simulation.ts';
 import { SITUATIONS } from './situations.ts';
 
-/** A run of this many seeds must reach every situation. */
-const COVERING_SEEDS = 1000;
+/** A run of `coveringSeeds` seeds must reach every situation. */
+const WITH_FAULTS = { simulate: simulateCluster, situations: SITUATIONS, coveringSeeds: 1000 };
+const CALM = { simulate: simulateCalm, situations: CALM_SITUATIONS, coveringSeeds: 300 };
 
 const USAGE = `Usage: npm run suite -- simulate [options]
 
+  --calm        simulate ordinary operation without faults, in which the defences must stay silent
   --seed N      the first seed. Default: a fresh one
-  --seeds N     the number of seeds. Default: 1 with --seed, and otherwise ${COVERING_SEEDS}
+  --seeds N     the number of seeds. Default: 1 with --seed, and otherwise ${WITH_FAULTS.coveringSeeds}, or ${CALM.coveringSeeds} with --calm
   --minutes N   start no seed after this time
   --history     print everything that happens`;
 
@@ -23,6 +27,7 @@ function parseOptions() {
   try {
     return parseArgs({
       options: {
+        calm: { type: 'boolean', default: false },
         seed: { type: 'string' },
         seeds: { type: 'string' },
         minutes: { type: 'string', default: 'Infinity' },
@@ -35,17 +40,18 @@ function parseOptions() {
 }
 
 const values = parseOptions();
+const { simulate, situations, coveringSeeds } = values.calm ? CALM : WITH_FAULTS;
 const firstSeed = Number(values.seed ?? randomInt(1000, 2 ** 31));
-const seedsMax = Number(values.seeds ?? (values.seed === undefined ? COVERING_SEEDS : 1));
+const seedsMax = Number(values.seeds ?? (values.seed === undefined ? coveringSeeds : 1));
 const endMs = Number(values.minutes) * 60_000;
 if (!(Number.isInteger(firstSeed) && seedsMax > 0 && endMs > 0))
   refuse('--seed takes an integer, and --seeds and --minutes take positive numbers');
 
-const counts = new Map(SITUATIONS.map((situation) => [situation, 0]));
+const counts = new Map(situations.map((situation) => [situation, 0]));
 let [passed, failed] = [0, 0];
 for (let seed = firstSeed; seed < firstSeed + seedsMax && performance.now() < endMs; seed++) {
   try {
-    for (const it of simulateCluster(seed, values.history ? console.log : undefined))
+    for (const it of simulate(seed, values.history ? console.log : undefined))
       counts.set(it, counts.get(it)! + 1);
     passed++;
   } catch (error) {
@@ -59,7 +65,7 @@ const seeds = passed + failed;
 const { user, system } = process.cpuUsage();
 if (seeds > 1) console.log(' SEEDS  SITUATION');
 for (const [situation, count] of seeds > 1 ? counts : []) {
-  const isMissed = count === 0 && seeds >= COVERING_SEEDS;
+  const isMissed = count === 0 && seeds >= coveringSeeds;
   console.log(
     isMissed ? `FAILED never reached: ${situation}` : `${String(count).padStart(6)}  ${situation}`,
   );

@@ -15,9 +15,21 @@ import { describeWorld } from './world.ts';
 /** Runs a seed, and returns the rare situations that it has reached. `print` receives its whole history. */
 export function simulateCluster(seed: number, print?: (text: string) => void): string[] {
   const stage = new Stage(seed);
+  runSeed(stage, { seed, flags: '', print }, () => run(stage));
+  return [...stage.logged, ...stage.reached];
+}
+
+type SeedOptions = {
+  readonly seed: number;
+  /** The options that select the mode on the command line, each after a space. */
+  readonly flags: string;
+  readonly print: ((text: string) => void) | undefined;
+};
+
+/** Adds the world, the relevant history and the command that repeats it to a failure of `play`. */
+export function runSeed(stage: Stage, { seed, flags, print }: SeedOptions, play: () => void): void {
   try {
-    run(stage);
-    return [...stage.logged, ...stage.reached];
+    play();
   } catch (cause) {
     const { message } = cause as Error;
     const subject = cause instanceof Violation ? cause.subject : /\w+-\d+/.exec(message)?.[0];
@@ -25,7 +37,7 @@ export function simulateCluster(seed: number, print?: (text: string) => void): s
       `seed ${seed}: ${message}`,
       describeWorld(stage.world),
       stage.history.format(subject ?? LOGGED),
-      `Repeat it with: npm run suite -- simulate --seed ${seed} --history`,
+      `Repeat it with: npm run suite -- simulate${flags} --seed ${seed} --history`,
     ];
     throw new Error(lines.join('\n'), { cause });
   } finally {

@@ -3,6 +3,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import { checkStateInvariants } from '../checkers/state-invariants.ts';
 import { Choices } from '../choices.ts';
+import type { ApiName } from '../messages.ts';
 import type { SimNode } from '../sim-cluster.ts';
 import { filesOf, hasPendingChanges, readTree, settledTree } from './files.ts';
 import { EVERYTHING, History, LOGGED } from './history.ts';
@@ -22,6 +23,13 @@ const RECENT_MS = 1500;
 const TICKS_BETWEEN_CHECKS = 7;
 /** A node that is not cut off learns of its successor within this time. */
 const HANDOVER_MS = 1000;
+
+export type Exchange = {
+  readonly nodeId: number;
+  readonly apiName: ApiName;
+  readonly request: unknown;
+  readonly response: unknown;
+};
 
 export class Stage extends Choices {
   declare readonly prng: Prng;
@@ -43,6 +51,8 @@ export class Stage extends Choices {
   burstAtMs = 0;
   /** Until this time, a client that pauses does not continue. */
   quietUntilMs = 0;
+  /** Until this time, an admin client that rests does not continue. */
+  restUntilMs = 0;
   private readonly leaderships: Leaderships = new Leaderships();
   /** The last log line of each kind. The kind of a line is its beginning, without digits. */
   private readonly lastLogged: Map<string, { nodeId: number; atMs: number }> = new Map();
@@ -52,9 +62,9 @@ export class Stage extends Choices {
   private metadataOffset = -1;
   private lastId = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, draw: (prng: Prng) => World = drawWorld) {
     super(new Prng(seed).split());
-    const world = drawWorld(this.prng);
+    const world = draw(this.prng);
     this.world = world;
     this.machines = new Machines(seed, world, {
       onTicked: (node) => this.onTicked(node),
@@ -99,6 +109,9 @@ export class Stage extends Choices {
   freshUpToMs(nodeId: number): number {
     return this.isolated.has(nodeId) ? -Infinity : this.wallMs - HANDOVER_MS;
   }
+
+  /** Receives each response to a client, even one that the client then loses. */
+  onResponse(_exchange: Exchange): void {}
 
   runFor(ms: number): void {
     const { machines } = this;
@@ -157,7 +170,7 @@ export class Stage extends Choices {
   }
 
   /** With `isFlushed`, returns only what a power loss is certain to leave. */
-  private readPartition(name: string, isFlushed = false): Disks {
+  protected readPartition(name: string, isFlushed = false): Disks {
     const roots = this.world.logDirs.map((logDir) => `${logDir}/${name}`);
     const byNode = this.world.brokerIds.map((nodeId): [number, Files] => {
       const disk = this.machines.disk(nodeId);
@@ -201,7 +214,7 @@ export class Stage extends Choices {
     this.judge.onRestored(backupAtMs);
   }
 
-  private onTicked(node: SimNode): void {
+  protected onTicked(node: SimNode): void {
     const { nodeId, sim } = node;
     for (const { level, message, fields } of sim.lines.splice(0)) {
       if (message.includes(' is denied ')) continue;
@@ -232,7 +245,7 @@ export class Stage extends Choices {
     }
   }
 
-  private onCommitted({ metadataOffset, topicsById }: MetadataImageView): void {
+  protected onCommitted({ metadataOffset, topicsById }: MetadataImageView): void {
     this.metadataOffset = metadataOffset;
     for (const { name, partitions } of topicsById.values()) {
       for (const [index, { replicas }] of partitions.entries()) {
@@ -243,7 +256,7 @@ export class Stage extends Choices {
     }
   }
 
-  private onHalted(nodeId: number, reason: string): void {
+  protected onHalted(nodeId: number, reason: string): void {
     this.note(`node ${nodeId} halts: ${reason}`);
     // A broker gives up after a minute without a controller, and a supervisor starts it again.
     if (reason.includes('initial.broker.registration.timeout.ms')) return;

@@ -15,8 +15,8 @@ export function readBack(stage: Stage, workload: Workload, operator: Operator): 
   const { world, judge } = stage;
   const existing = () => world.topics.filter(({ name }) => operator.image.topicsByName.has(name));
   const onEachPartition = (script: (agent: Agent, route: Route) => Script) =>
-    existing().flatMap(({ name, partitionCount }) =>
-      Array.from({ length: partitionCount }, (_, index) => (agent: Agent) => {
+    existing().flatMap(({ name }) =>
+      operator.image.topicsByName.get(name)!.partitions.map((_, index) => (agent: Agent) => {
         return script(agent, new Route(agent, name, index));
       }),
     );

@@ -15,7 +15,7 @@ import { Agent, type Script } from './clients/agent.ts';
 import { Consumer } from './clients/consumer.ts';
 import { beClassicMember, beConsumerMember, commitAlone } from './clients/group-members.ts';
 import { moveReplicas } from './clients/movers.ts';
-import { produce, produceWithAcksOne } from './clients/producer.ts';
+import { produce, produceWithAcksOne, produceWithoutTimestamps } from './clients/producer.ts';
 import { CoordinatorRoute, KeyType, Route } from './clients/routing.ts';
 import { SHARE_GROUP, ShareMember } from './clients/share-member.ts';
 import { transact } from './clients/transactor.ts';
@@ -144,10 +144,10 @@ export class Workload {
     }, RECOVERY_MS);
   }
 
-  private startClientsOf(topic: Topic): void {
+  startClientsOf(topic: Topic, firstIndex = 0): void {
     const { stage } = this;
     const { name, partitionCount } = topic;
-    for (let index = 0; index < partitionCount; index++) {
+    for (let index = firstIndex; index < partitionCount; index++) {
       const spawn = (
         role: string,
         script: (agent: Agent, route: Route) => Script,
@@ -160,7 +160,8 @@ export class Workload {
         );
       const hasTransactions =
         stage.world.work.has('transactions') && TRANSACTIONAL_TOPICS.includes(name);
-      if (!hasTransactions || stage.prng.chance(0.5)) spawn('producer', produce);
+      if (topic.lacksTimestamps === true) spawn('producer', produceWithoutTimestamps);
+      else if (!hasTransactions || stage.prng.chance(0.5)) spawn('producer', produce);
       if (stage.prng.chance(0.2)) spawn('acks=1 producer', produceWithAcksOne);
       const options = {
         isReadCommitted: stage.prng.chance(0.7),

@@ -54,6 +54,8 @@ type Properties = Readonly<Record<string, string>>;
 export type Topic = JudgedTopic & {
   readonly partitionCount: number;
   readonly configs: Properties;
+  /** Whether a producer writes records with the timestamp -1, as clients of message format 0 do. */
+  readonly lacksTimestamps?: boolean;
 };
 
 export type World = {
@@ -68,7 +70,10 @@ export type World = {
   readonly hasTier: boolean;
   readonly hasTinySegments: boolean;
   readonly work: ReadonlySet<Work>;
+  /** Empty in the calm mode. */
   readonly faults: readonly Fault[];
+  /** How long an idempotent producer retries a batch. */
+  readonly deliveryTimeoutMs: number;
   readonly topics: readonly Topic[];
   readonly properties: Properties;
 };
@@ -147,6 +152,15 @@ const AUTHORIZER: Properties = {
 };
 
 export function drawWorld(prng: Prng): World {
+  const outline = drawOutline(prng);
+  return {
+    ...outline,
+    topics: drawTopics(prng, outline),
+    properties: drawProperties(prng, outline),
+  };
+}
+
+export function drawOutline(prng: Prng): Outline {
   const choices = new Choices(prng);
   const roles = choices.pick(TOPOLOGIES);
   const nodeIds = roles.map((_, i) => i + 1);
@@ -159,7 +173,7 @@ export function drawWorld(prng: Prng): World {
     .some(FAULTS)
     .filter((it) => !NEED_PEERS.includes(it) || replicationFactor > 1);
   const logDirs = ['/data', '/data2', '/data3'].slice(0, choices.pick([1, 1, 2, 3]));
-  const world = {
+  return {
     nodeIds,
     brokerIds,
     controllerIds,
@@ -172,30 +186,36 @@ export function drawWorld(prng: Prng): World {
     hasTinySegments: prng.chance(0.85),
     work,
     faults: faults.length > 0 ? faults : ['outage' as const],
+    deliveryTimeoutMs: Infinity,
   };
-  return { ...world, topics: drawTopics(prng, world), properties: drawProperties(prng, world) };
 }
 
-type Outline = Omit<World, 'topics' | 'properties'>;
+export type Outline = Omit<World, 'topics' | 'properties'>;
 
-function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): Topic[] {
-  const topic = (rules: JudgedTopic, partitionCount = 1): Topic => {
-    const { isCompacted = false, retentionMs = -1, retentionBytes = -1 } = rules;
-    const configs = {
-      'cleanup.policy': isCompacted ? 'compact' : 'delete',
-      'retention.ms': String(retentionMs),
-      'retention.bytes': String(retentionBytes),
-      'unclean.leader.election.enable': String(rules.allowsUncleanElection === true),
-      ...(rules.removesTombstones === true
-        ? { 'delete.retention.ms': String(DELETE_RETENTION_MS) }
-        : {}),
-      ...(hasTinySegments
-        ? { 'internal.segment.bytes': String(200 + prng.below(prng.chance(0.5) ? 200 : 1000)) }
-        : {}),
-      ...(hasTier && !isCompacted && prng.chance(0.7) ? TIERED_TOPIC : {}),
-    };
-    return { ...rules, partitionCount, configs };
+export function drawTopic(
+  prng: Prng,
+  { hasTier, hasTinySegments }: Outline,
+  rules: JudgedTopic,
+  partitionCount = 1,
+): Topic {
+  const { isCompacted = false, retentionMs = -1, retentionBytes = -1 } = rules;
+  const configs = {
+    'cleanup.policy': isCompacted ? 'compact' : 'delete',
+    'retention.ms': String(retentionMs),
+    'retention.bytes': String(retentionBytes),
+    'unclean.leader.election.enable': String(rules.allowsUncleanElection === true),
+    ...(rules.removesTombstones === true
+      ? { 'delete.retention.ms': String(DELETE_RETENTION_MS) }
+      : {}),
+    ...(hasTinySegments
+      ? { 'internal.segment.bytes': String(200 + prng.below(prng.chance(0.5) ? 200 : 1000)) }
+      : {}),
+    ...(hasTier && !isCompacted && prng.chance(0.7) ? TIERED_TOPIC : {}),
   };
+  return { ...rules, partitionCount, configs };
+}
+
+export function drawTopics(prng: Prng, world: Outline): Topic[] {
   const [byTime, bySize] = [{ retentionMs: 4000 }, { retentionBytes: 2000 }];
   const expiry = new Choices(prng).pick([byTime, bySize, { ...byTime, ...bySize }]);
   const byWork: Partial<Record<Work, JudgedTopic>> = {
@@ -207,12 +227,12 @@ function drawTopics(prng: Prng, { work, hasTier, hasTinySegments }: Outline): To
     shareGroup: { name: 'queue', hasShareGroup: true },
   };
   return [
-    topic({ name: 'plain', retentionMs: LONG_RETENTION_MS }, 1 + prng.below(2)),
-    ...[...work].flatMap((it) => byWork[it] ?? []).map((it) => topic(it)),
+    drawTopic(prng, world, { name: 'plain', retentionMs: LONG_RETENTION_MS }, 1 + prng.below(2)),
+    ...[...world.work].flatMap((it) => byWork[it] ?? []).map((it) => drawTopic(prng, world, it)),
   ];
 }
 
-function drawProperties(prng: Prng, world: Outline): Properties {
+export function drawProperties(prng: Prng, world: Outline): Properties {
   const sometimes = (probability: number, properties: Properties): Properties =>
     prng.chance(probability) ? properties : {};
   const [replicas, minIsr] = [String(world.replicationFactor), String(world.minIsr)];
@@ -255,6 +275,6 @@ export function describeWorld(world: World): string {
   return (
     `brokers ${brokerIds}; ${isDynamicQuorum ? 'dynamic' : 'static'} quorum ${controllerIds}; ${logDirs}; ` +
     `${replicationFactor} replicas, min.insync.replicas=${minIsr}${world.hasTier ? '; tier' : ''}\n` +
-    `work: ${[...world.work].join(', ')}\nfaults: ${world.faults.join(', ')}`
+    `work: ${[...world.work].join(', ')}\nfaults: ${world.faults.join(', ') || 'none'}`
   );
 }

@@ -24,7 +24,8 @@ export function askAny<A extends ApiName>(
 /** Sleeps for a long time, because these operations are expensive. A burst ends only the current sleep. */
 export function* rest(agent: Agent): Script {
   agent.successes++;
-  yield { sleepMs: agent.stage.prng.below(PAUSE_MS_MAX), isPause: true };
+  const { prng, nowMs, restUntilMs } = agent.stage;
+  yield { sleepMs: Math.max(0, restUntilMs - nowMs) + prng.below(PAUSE_MS_MAX), isPause: true };
 }
 
 export function* createTopic(agent: Agent, { name, partitionCount, configs }: Topic): Script {
@@ -60,24 +61,29 @@ export function* alterConfig(
   }
 }
 
-/** Deletes the topic and creates it again. It deletes by id, so a late request cannot hit the successor. */
+/** Deletes the topic and creates it again. */
 export function* recreate(agent: Agent, topic: Topic): Script {
-  const { judge, reached } = agent.stage;
   for (;;) {
     yield* createTopic(agent, topic);
     yield* rest(agent);
-    const { topicId } = yield* findTopic(agent, topic.name);
-    const subject = `topic ${topic.name} ${topicId}`;
-    judge.metadata.set(subject, 'unknown');
-    judge.ledger(topic.name, topicId, 0).isDeleted = true;
-    const request = { topics: [{ name: null, topicId }], timeoutMs: TIMEOUT_MS };
-    for (; ; yield agent.backoff()) {
-      const errorCode = (yield* askAny(agent, 'DeleteTopics', 6, request))?.responses[0]?.errorCode;
-      if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_TOPIC_ID) break;
-    }
-    judge.metadata.set(subject, 'absent');
-    reached.add('a topic is recreated');
+    yield* deleteTopic(agent, topic);
+    agent.stage.reached.add('a topic is recreated');
   }
+}
+
+/** Deletes a topic with one partition. It deletes by id, so a late request cannot hit the successor. */
+export function* deleteTopic(agent: Agent, topic: Topic): Script {
+  const { judge } = agent.stage;
+  const { topicId } = yield* findTopic(agent, topic.name);
+  const subject = `topic ${topic.name} ${topicId}`;
+  judge.metadata.set(subject, 'unknown');
+  judge.ledger(topic.name, topicId, 0).isDeleted = true;
+  const request = { topics: [{ name: null, topicId }], timeoutMs: TIMEOUT_MS };
+  for (; ; yield agent.backoff()) {
+    const errorCode = (yield* askAny(agent, 'DeleteTopics', 6, request))?.responses[0]?.errorCode;
+    if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_TOPIC_ID) break;
+  }
+  judge.metadata.set(subject, 'absent');
 }
 
 /** Returns whether the deletion was acknowledged. */

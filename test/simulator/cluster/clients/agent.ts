@@ -185,8 +185,12 @@ export class Agent {
     this.after(0, wish, () => this.take(wish, link));
   }
 
-  private take({ nodeId, bodies, onResponse }: Request, link: Link): void {
+  private take({ nodeId, apiName, bodies, onResponse }: Request, link: Link): void {
     const { machines, prng } = this.stage;
+    for (const [i, { body: response }] of link.replies.entries()) {
+      const request = bodies[this.responses.length + i];
+      this.stage.onResponse({ nodeId, apiName, request, response });
+    }
     for (const { body } of link.replies.splice(0)) {
       const isLost = this.homeId !== 0 && prng.chance(0.005);
       if (isLost || machines.cuts.has(`${nodeId}:${this.homeId}`)) {

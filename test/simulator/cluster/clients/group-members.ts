@@ -5,7 +5,7 @@ import type { Agent, Script } from './agent.ts';
 import { type CoordinatorRoute, checkErrorCode, findTopic } from './routing.ts';
 
 const TOPIC = 'plain';
-const SESSION_TIMEOUT_MS = 3000;
+export const SESSION_TIMEOUT_MS = 3000;
 const REBALANCE_TIMEOUT_MS = 3000;
 const CRASH_PROBABILITY = 0.02;
 /** A member that paused for much longer would lose its session or its locks every time. */

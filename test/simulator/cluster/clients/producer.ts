@@ -40,7 +40,7 @@ function drawKey(stage: Stage, ledger: Ledger): { key: string; isTombstone: bool
 export function newBatch(
   stage: Stage,
   ledger: Ledger,
-  options: RecordBatchOptions,
+  options: RecordBatchOptions & { readonly timestamp?: number },
   session: object,
   transaction: Transaction | null = null,
 ): SentBatch {
@@ -50,7 +50,12 @@ export function newBatch(
     const id = stage.unique('r');
     const { key, isTombstone } = drawKey(stage, ledger);
     const headers = [{ key: 'id', value: Buffer.from(id) }];
-    builder.append(timestamp, Buffer.from(key), isTombstone ? null : Buffer.from(id), headers);
+    builder.append(
+      options.timestamp ?? timestamp,
+      Buffer.from(key),
+      isTombstone ? null : Buffer.from(id),
+      headers,
+    );
     return { id, key, isTombstone, timestamp, session, transaction };
   });
   const bytes = builder.build();
@@ -85,11 +90,15 @@ export function* produce(agent: Agent, route: Route): Script {
   for (;;) yield* produceWithOneId(agent, route);
 }
 
-type Pending = SentBatch & { attempts: number; errorCode: number | null };
+type Pending = SentBatch & {
+  readonly builtAtMs: number;
+  attempts: number;
+  errorCode: number | null;
+};
 
 /**
  * Pipelines batches, and retries the unacknowledged ones in order. No batch is more than five ahead of the oldest
- * unacknowledged one. After an error that is not retriable, the producer abandons its batches and its id.
+ * unacknowledged one. After an error that is not retriable, or its delivery timeout, the producer abandons its batches and its id.
  */
 function* produceWithOneId(agent: Agent, route: Route): Script {
   const { stage } = agent;
@@ -103,9 +112,10 @@ function* produceWithOneId(agent: Agent, route: Route): Script {
     for (const count = stage.usually(1, [2, 3, IN_FLIGHT_MAX], 0.3); inFlight.length < count; ) {
       const batch = newBatch(stage, ledger, { producerId, producerEpoch, baseSequence }, session);
       baseSequence += batch.ids.length;
-      inFlight.push({ ...batch, attempts: 0, errorCode: null });
+      inFlight.push({ ...batch, builtAtMs: stage.nowMs, attempts: 0, errorCode: null });
     }
     const [oldest] = inFlight as [Pending];
+    if (stage.nowMs - oldest.builtAtMs > stage.world.deliveryTimeoutMs) return;
     yield* sendAll(agent, route, leader, inFlight);
     if (isFatal(stage, leader, oldest, session.startedAtMs)) return;
     while (inFlight[0]?.errorCode === ErrorCode.NONE) inFlight.shift();
@@ -152,6 +162,18 @@ function* initProducer(agent: Agent): Script<ResponseOf<'InitProducerId'>> {
     const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
     const response = yield* agent.ask(anyBroker(agent), 'InitProducerId', 4, request);
     if (response?.errorCode === ErrorCode.NONE) return response;
+  }
+}
+
+/** Writes records without timestamps with `acks=all`. It has no producer id, so it never retries. */
+export function* produceWithoutTimestamps(agent: Agent, route: Route): Script {
+  for (; ; yield agent.pause()) {
+    const leader = yield* route.find();
+    const batch = newBatch(agent.stage, leader.ledger, { timestamp: -1 }, {});
+    const request = produceRequest(route, leader, batch);
+    const reply = yield* agent.ask(leader.nodeId, 'Produce', PRODUCE_BY_ID, request);
+    if (reply !== null && onProduced(leader, batch, reply) === ErrorCode.NONE) agent.successes++;
+    else yield* route.retry();
   }
 }
 

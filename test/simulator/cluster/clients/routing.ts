@@ -54,7 +54,9 @@ export class Route {
     const { agent, topic, index } = this;
     while (this.isStale) {
       const { topicId, partitions } = yield* findTopic(agent, topic);
-      const { leaderId, leaderEpoch } = partitions.find((it) => it.partitionIndex === index)!;
+      // The broker may not know a new partition yet.
+      const { leaderId = -1, leaderEpoch = -1 } =
+        partitions.find((it) => it.partitionIndex === index) ?? {};
       const knownEpoch = this.leader?.topicId === topicId ? this.leader.leaderEpoch : -1;
       this.isStale = leaderId < 0 || leaderEpoch < knownEpoch;
       const ledger = agent.stage.judge.ledger(topic, topicId, index);

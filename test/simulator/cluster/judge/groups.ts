@@ -28,11 +28,14 @@ export const tagOf = (offset: number): string => `<commit ${offset}>`;
 export class Groups {
   /** False once every replica has lost records of `__consumer_offsets`. */
   isWhole = true;
+  /** Set if the coordinators look for expired offsets and groups within a seed. */
+  expiry: { readonly retentionMs: number; readonly sessionTimeoutMs: number } | null = null;
   private readonly context: JudgeContext;
   private readonly transactions: Transactions;
   /** By group and partition. */
   private readonly commits: Map<string, Commit[]> = new Map();
   private readonly owners: Map<string, string> = new Map();
+  private readonly assignedAtMs: Map<string, number> = new Map();
   private lastOffset = 0;
 
   constructor(context: JudgeContext, transactions: Transactions) {
@@ -81,12 +84,16 @@ export class Groups {
         it.endedAtMs < (it.nodeId === nodeId ? startedAtMs : freshUpToMs),
     );
     if (newer === undefined) return;
+    if (offset === -1 && this.mayHaveExpired(newer)) return;
     throw new Violation(subject, `node ${nodeId} returned ${offset}, after ${newer.offset}`);
   }
 
   /** A partition has one owner in each generation of a classic group, and each member epoch of a consumer group. */
   onAssigned(groupId: string, epoch: number, partition: number, memberId: string): void {
     const key = `${groupId} ${epoch} ${partition}`;
+    if (this.mayHaveBeenDeleted(groupId))
+      for (const it of this.owners.keys()) if (it.startsWith(`${groupId} `)) this.owners.delete(it);
+    this.assignedAtMs.set(groupId, this.context.nowMs());
     const owner = this.owners.get(key) ?? memberId;
     this.owners.set(key, owner);
     if (owner === memberId) return;
@@ -118,5 +125,18 @@ export class Groups {
     for (const commit of [...this.commits.values()].flat())
       commit.isAcknowledged &&= commit.endedAtMs <= backupAtMs;
     this.owners.clear();
+  }
+
+  private mayHaveExpired({ startedAtMs }: Commit): boolean {
+    return this.context.nowMs() - startedAtMs >= (this.expiry?.retentionMs ?? Infinity);
+  }
+
+  /** As in Apache Kafka, a group without members and offsets is deleted, and then begins its epochs again. */
+  private mayHaveBeenDeleted(groupId: string): boolean {
+    const silentMs = this.context.nowMs() - (this.assignedAtMs.get(groupId) ?? Infinity);
+    if (silentMs < (this.expiry?.sessionTimeoutMs ?? Infinity)) return false;
+    return [...this.commits]
+      .flatMap(([subject, commits]) => (subject.startsWith(`${groupId} `) ? commits : []))
+      .every((it) => !it.isAcknowledged || this.mayHaveExpired(it));
   }
 }

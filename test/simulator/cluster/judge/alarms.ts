@@ -1,0 +1,23 @@
+/** In the calm mode, a node must report no loss or damage. Any warning or error that is not listed here is a false alarm. */
+import { Violation } from './violation.ts';
+
+const ORDINARY_WARNINGS: readonly RegExp[] = [
+  // Another node is away.
+  /^Node \d+ is waiting for the metadata quorum/,
+  /^heartbeat to the controller failed/,
+  /^voter \d+ does not count .* it does not fetch the metadata log/,
+  /^controlled shutdown timed out waiting for the controller/,
+  /^cannot .* error=writing its metadata: (LEADER_NOT_AVAILABLE|NOT_ENOUGH_REPLICAS|NOT_LEADER_OR_FOLLOWER)/,
+  // A virus scanner on Windows has a file open.
+  /^Cannot \w+ \S+: another program may have it open/,
+  // `SetAside` judges the directory.
+  /belongs to (a deleted topic|no partition here); marking it as stray|is not loaded: it is marked as stray/,
+];
+
+/** Judges a line of a node's log. A node logs each finding as a warning or an error. */
+export function checkLogLine(nodeId: number, level: string, text: string): void {
+  if (level === 'info') return;
+  if (level === 'warn' && ORDINARY_WARNINGS.some((it) => it.test(text))) return;
+  const subject = /\w+-\d+/.exec(text)?.[0] ?? `node ${nodeId}`;
+  throw new Violation(subject, `node ${nodeId} raises a false alarm: ${text}`);
+}

@@ -1,0 +1,91 @@
+/**
+ * In the calm mode, a broker may refuse a request for a partition only for one of Apache Kafka's reasons, or shortly after
+ * the partition has moved to another broker, or behind a refused batch of the same producer.
+ */
+import { Violation } from './violation.ts';
+
+export type PartitionState = {
+  /** -1 without a leader. */
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+  readonly isUnderMinIsr: boolean;
+};
+
+export type Outcome = {
+  readonly nodeId: number;
+  /** The name of the error code, or `NONE`. */
+  readonly error: string;
+  readonly message: string | null;
+  /** Set for a batch with a producer id. `producer` is unique for an id and an epoch. */
+  readonly batch?: { readonly producer: string; readonly sequence: number } | undefined;
+};
+
+/** How long a change of the leading broker counts as recent: the default of a producer's `metadata.max.age.ms`. */
+export const RECENT_CHANGE_MS = 300_000;
+/** Every running broker has applied committed metadata after this time. */
+export const PROPAGATION_MS = 2000;
+
+/** Apache Kafka returns these only while the broker does not lead, or leads anew or with too few replicas. */
+const UNAVAILABLE =
+  /^(NOT_LEADER_OR_FOLLOWER|NOT_ENOUGH_REPLICAS|(LEADER|REPLICA|OFFSET)_NOT_AVAILABLE)$/;
+/** Apache Kafka passes on the error of a transaction's coordinator with this message, and gives the others none. */
+const KAFKA_MESSAGE = /^Unable to verify the partition has been added to the transaction/;
+
+/** Judges the responses for one partition. */
+export class Refusals {
+  private readonly name: string;
+  private readonly nowMs: () => number;
+  private state: PartitionState = { leaderId: -1, leaderEpoch: -1, isUnderMinIsr: false };
+  private changedAtMs: number = -Infinity;
+  /** The last broker that has led. A restart or a new leader epoch does not change it. */
+  private leadingId = -1;
+  private movedAtMs: number = -Infinity;
+  /** The sequences of each producer that were refused, and not accepted since. */
+  private readonly refused: Map<string, Set<number>> = new Map();
+
+  constructor(name: string, nowMs: () => number) {
+    this.name = name;
+    this.nowMs = nowMs;
+  }
+
+  onCommitted(state: PartitionState): void {
+    const { leaderId, leaderEpoch, isUnderMinIsr } = state;
+    const nowMs = this.nowMs();
+    if (leaderEpoch !== this.state.leaderEpoch || isUnderMinIsr !== this.state.isUnderMinIsr)
+      this.changedAtMs = nowMs;
+    this.state = state;
+    if (leaderId < 0) return;
+    if (this.leadingId >= 0 && leaderId !== this.leadingId) this.movedAtMs = nowMs;
+    this.leadingId = leaderId;
+  }
+
+  /** Returns whether a defence has refused the request, for a reason that the calm mode allows. */
+  onResponse(outcome: Outcome): boolean {
+    const { nodeId, error, message, batch } = outcome;
+    const refused = [...(this.refused.get(batch?.producer ?? '') ?? [])];
+    if (batch !== undefined) {
+      const left =
+        error === 'NONE'
+          ? refused.filter((it) => it > batch.sequence)
+          : [...refused, batch.sequence];
+      this.refused.set(batch.producer, new Set(left));
+    }
+    if (!this.isByDefence(outcome)) return false;
+    if (this.nowMs() - this.movedAtMs <= RECENT_CHANGE_MS + PROPAGATION_MS) return true;
+    if (refused.some((it) => it < batch!.sequence)) return true;
+    throw new Violation(
+      this.name,
+      `node ${nodeId} refuses a request after neither a change of leader nor a refused batch: ${error}, ${message ?? 'without a message'}`,
+    );
+  }
+
+  private isByDefence({ nodeId, error, message }: Outcome): boolean {
+    if (error === 'KAFKA_STORAGE_ERROR') return true;
+    if (!UNAVAILABLE.test(error)) return false;
+    if (message !== null) return !KAFKA_MESSAGE.test(message);
+    const { leaderId, isUnderMinIsr } = this.state;
+    return (
+      nodeId === leaderId && !isUnderMinIsr && this.nowMs() - this.changedAtMs > PROPAGATION_MS
+    );
+  }
+}
