@@ -17,6 +17,8 @@ import { tickBroker } from './tick.ts';
 
 /** Upper bound for controlled shutdown. `KafkaBroker.shutdown` waits 5 min. */
 const CONTROLLED_SHUTDOWN_TIMEOUT_MS = 10_000;
+/** How long a former leader waits for its successors. It covers a fetch in flight and a default backoff. */
+const HANDOVER_TIMEOUT_MS = 2000;
 /** How long a quorum leader that shuts down waits for a successor to be elected. */
 const QUORUM_SHUTDOWN_TIMEOUT_MS = 2000;
 
@@ -73,7 +75,12 @@ export class Broker extends Parts implements TransportEvents {
 
   /** Whether controlled shutdown has ended: the controller approved it, it timed out, or it was not needed. */
   get isControlledShutdownDone(): boolean {
-    return this.lifecycle === null || this.lifecycle.phase === 'stopped';
+    const { lifecycle } = this;
+    if (lifecycle === null) return true;
+    if (lifecycle.phase !== 'stopped') return false;
+    return (
+      this.nowMs >= lifecycle.approvedAtMs + HANDOVER_TIMEOUT_MS || !this.follower.isHandingOver
+    );
   }
 
   /**

@@ -70,6 +70,8 @@ export class BrokerLifecycle {
   intactEpochs: readonly number[];
   /** Whether controlled shutdown timed out. In that case the node exits without waiting for a new quorum leader. */
   hasGivenUp: boolean;
+  /** When the controller approved the controlled shutdown. */
+  approvedAtMs: number = -Infinity;
   /** Whether the last heartbeat timed out. An election alone does not last that long. */
   isControllerSilent: boolean;
   private readonly node: NodeView;
@@ -316,8 +318,12 @@ export class BrokerLifecycle {
     this.nextActionAtMs = node.nowMs + (this.isHeartbeatUrgent ? 0 : intervalMs);
     if (this.phase === 'stopping') {
       this.awaitController();
-      if (response.shouldShutDown) this.phase = 'stopped';
-      else this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
+      if (response.shouldShutDown) {
+        this.phase = 'stopped';
+        this.approvedAtMs = node.nowMs;
+      } else {
+        this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;
+      }
     } else if (this.phase === 'fenced') {
       if (!response.isFenced) this.phase = 'running';
       else this.nextActionAtMs = node.nowMs + RETRY_BACKOFF_MS;

@@ -283,6 +283,23 @@ export class FollowerFetcher {
     return this.byPartition.get(following.partition) === following;
   }
 
+  /**
+   * Whether this broker has uncommitted records from its leadership that it has yet to compare with its successor's log. After
+   * a restart, it would no longer know that it can truncate them without setting them aside.
+   */
+  get isHandingOver(): boolean {
+    for (const partition of this.partitions.values()) {
+      const { log, leaderEpoch, ledEpoch, isrCount } = partition;
+      if (log === null || log.isOffline || log.highWatermark >= log.logEndOffset) continue;
+      // The controller's approval of a shutdown can arrive before the metadata that names the successor.
+      if (leaderEpoch === ledEpoch && isrCount > 1) return true;
+      if (leaderEpoch !== ledEpoch + 1) continue;
+      const hasNoResponse = this.byPartition.get(partition)?.leaderHighWatermark === Infinity;
+      if (hasNoResponse || this.truncations.isRunning(partition)) return true;
+    }
+    return false;
+  }
+
   private get backoffMs(): number {
     return this.node.config.int('replica.fetch.backoff.ms');
   }
