@@ -103,6 +103,11 @@ export const ON_DEMAND = [
   },
   { name: 'soak', main: 'test/soak/main.js', summary: 'fresh seeds of every simulator' },
   {
+    name: 'ordinary-day',
+    main: 'test/clients/ordinary-day/main.js',
+    summary: 'five clients through a day without faults, beside Apache Kafka',
+  },
+  {
     name: 'coverage',
     main: 'test/soak/coverage.js',
     summary: "the branches of the broker's cores that the simulators reach",

@@ -2,6 +2,7 @@
 // the incorrect ones.
 import { checkCopied } from './copy-history.js';
 import { GroupHistory } from './group-history.js';
+import { dayComparisons } from './ordinary-day/examples.js';
 
 /**
  * Returns a function that checks the history of one partition with the offsets 0, 1 and 2. The steps are in time order.
@@ -104,7 +105,11 @@ function accepts(check) {
 }
 
 export function runCheckersSuite(context) {
-  const histories = { 'group-history': groupHistories, 'copy-history': copyHistories };
+  const histories = {
+    'group-history': groupHistories,
+    'copy-history': copyHistories,
+    'ordinary-day': dayComparisons,
+  };
   for (const [checker, examples] of Object.entries(histories)) {
     for (const [name, isRight, check] of examples) {
       const result = accepts(check) === isRight ? 'ok' : 'FAILED';

@@ -5,7 +5,7 @@ import { createWriteStream, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
-import { Program } from './program.js';
+import { CommandProgram } from './command-program.js';
 import { launcher, startTimeoutMs } from './target.js';
 
 const CLUSTER_ID = 'clienttestsclienttestg';
@@ -20,59 +20,15 @@ const configs = {
   'initial.broker.registration.timeout.ms': String(startTimeoutMs),
 };
 
-/** Longer than any timeout of the tools' clients. The longest is `delivery.timeout.ms`, two minutes. */
-const REPLY_TIMEOUT_MS = 150_000;
-
 const running = new Set();
 process.on('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-export class Tools {
+export class Tools extends CommandProgram {
   /** `onLine(words)` receives the progress lines of the background loads. */
   constructor(javaProgram, onLine = () => {}) {
-    this.replies = new Map();
-    this.count = 0;
-    this.program = new Program('QuorumTools', javaProgram('QuorumTools'), {}, (words) => {
-      if (words[0] === 'reply') this.onReply(words);
-      else if (words[0] === 'acked' || words[0] === 'retried') onLine(words);
-      else return false;
-      return true;
-    });
-    this.program.ended.then(() => {
-      for (const { reject } of this.replies.values()) reject(new Error(this.endText()));
-    });
-  }
-
-  onReply([, number, how, text]) {
-    const answer = decodeURIComponent(text.replaceAll('+', ' '));
-    const { resolve, reject } = this.replies.get(number);
-    this.replies.delete(number);
-    if (how === 'ok') resolve(answer);
-    else reject(new Error(answer));
-  }
-
-  async run(...words) {
-    if (!this.program.isRunning) throw new Error(this.endText());
-    this.count += 1;
-    const number = String(this.count);
-    const reply = new Promise((resolve, reject) => {
-      this.replies.set(number, { resolve, reject });
-      this.program.command([number, ...words].map((word) => encodeURIComponent(word)).join(' '));
-    });
-    const timer = setTimeout(() => {
-      const text = `nothing came of '${words.join(' ')}' in ${REPLY_TIMEOUT_MS} ms`;
-      this.replies.get(number).reject(new Error(text));
-    }, REPLY_TIMEOUT_MS);
-    return reply.finally(() => clearTimeout(timer));
-  }
-
-  endText() {
-    return `the tools have ended: ${this.program.said.slice(-5).join(' ')}`;
-  }
-
-  stop() {
-    return this.program.kill();
+    super('QuorumTools', javaProgram('QuorumTools'), { acked: onLine, retried: onLine });
   }
 }
 

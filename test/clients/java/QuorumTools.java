@@ -260,6 +260,7 @@ public final class QuorumTools {
             case "produce" -> produce(args.get(0), args.get(1), Integer.parseInt(args.get(2)),
                 Integer.parseInt(args.get(3)), Integer.parseInt(args.get(4)));
             case "consume" -> consume(args.get(0), args.get(1), Integer.parseInt(args.get(2)));
+            case "day" -> DayTools.run(args.get(0), args.get(1), args.subList(2, args.size()));
             case "load" -> {
                 LOADS.put(args.get(0), start(() -> load(args.get(0), args.get(1))));
                 yield "";
@@ -294,12 +295,16 @@ public final class QuorumTools {
         return thread;
     }
 
-    static void answer(String line) {
+    interface Commands {
+        String run(String command, List<String> args) throws Exception;
+    }
+
+    static void answer(Commands commands, String line) {
         List<String> words = Arrays.stream(line.split(" "))
             .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8)).toList();
         String number = words.get(0);
         try {
-            String text = run(words.get(1), words.subList(2, words.size()));
+            String text = commands.run(words.get(1), words.subList(2, words.size()));
             say("reply " + number + " ok " + encode(text));
         } catch (Throwable error) {
             Throwable cause = error instanceof ExecutionException ? error.getCause() : error;
@@ -321,10 +326,14 @@ public final class QuorumTools {
 
     public static void main(String[] args) throws Exception {
         keepRunning();
+        serve(QuorumTools::run);
+    }
+
+    static void serve(Commands commands) throws Exception {
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String command = line;
-            start(() -> answer(command));
+            start(() -> answer(commands, command));
         }
     }
 }
