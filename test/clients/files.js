@@ -202,6 +202,7 @@ const GOLDEN = [
   ['odradek-bff616b-clean-stop', 'odradek-bff616b-records'],
   ['odradek-f5cf254-after-kill', 'odradek-f5cf254-records'],
   ['odradek-d55860c-after-kill', 'odradek-d55860c-records'],
+  ['odradek-4edff11-after-kill', 'odradek-4edff11-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {

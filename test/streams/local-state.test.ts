@@ -123,14 +123,17 @@ describe('the state of an earlier release', () => {
     return { broker, file: join(directory, 'state/released/data.mdb'), warnings, expectWhole };
   }
 
-  it('opens whole from sorted runs, without its changelogs', async () => {
-    const { broker, warnings, expectWhole } = await openReleased(
-      'odradek-d55860c-streams-connect.tar.gz',
-    );
-    await deleteAllRecords(broker, 'released-hourly-changelog');
-    await expectWhole();
-    expect(warnings).toEqual([]);
-  });
+  it.each(['d55860c', '4edff11'])(
+    'opens whole from the sorted runs of %s, without its changelogs',
+    async (commit) => {
+      const { broker, warnings, expectWhole } = await openReleased(
+        `odradek-${commit}-streams-connect.tar.gz`,
+      );
+      await deleteAllRecords(broker, 'released-hourly-changelog');
+      await expectWhole();
+      expect(warnings).toEqual([]);
+    },
+  );
 
   it('opens whole from LMDB, also if retention has emptied a changelog', async () => {
     const { broker, file, warnings, expectWhole } = await openReleased();

@@ -19,7 +19,7 @@ function unpack(name: string): string {
   return path;
 }
 
-// The counts are those that release d55860c prints.
+// The counts are those that release d55860c prints, or the later release that recorded.
 it.each([
   ['format-1', 13],
   ['empty-partitions', 6],
@@ -28,6 +28,7 @@ it.each([
   ['unverified-compaction', 45],
   ['unverified-recovery', 13],
   ['d55860c', 7],
+  ['4edff11', 7],
 ])(
   '--print requests succeeds for the recording %s, and prints each of its %i requests',
   async (name, count) => {
