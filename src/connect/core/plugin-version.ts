@@ -2,15 +2,23 @@
 
 const RANGE = /^([[(])([^,[\]()]*)(?:(,)([^,[\]()]*))?([\])])$/;
 
+type VersionedPlugin = {
+  readonly className: string;
+  readonly version: string;
+  readonly formerVersions?: readonly string[];
+};
+
 /** Returns why the plug-in does not have the wanted version, or undefined if it does. */
 export function checkPluginVersion(
-  { className, version }: { readonly className: string; readonly version: string },
+  { className, version, formerVersions = [] }: VersionedPlugin,
   wanted: string,
 ): string | undefined {
   const text = wanted.trim();
   if (text === '' || text === 'latest') return undefined;
   const range = /^[[(]/.test(text) ? text : `[${text},${text}]`;
-  const matches = range.split(/(?<=[\])])\s*,\s*/).map((part) => isInRange(version, part));
+  const matches = range
+    .split(/(?<=[\])])\s*,\s*/)
+    .flatMap((part) => [version, ...formerVersions].map((it) => isInRange(it, part)));
   if (matches.includes(null)) return `Invalid version specification: ${text}`;
   if (matches.includes(true)) return undefined;
   return `Plugin ${className} not found that matches the version range ${range}, available versions: [${version}]`;

@@ -20,6 +20,8 @@ type PluginBase<Kind, Config> = {
   /** The name by which configs refer to the plug-in, such as a Java class name. */
   readonly className: string;
   readonly version: string;
+  /** The earlier versions that this one replaces. A config that pins one of them in `plugin.version` stays valid. */
+  readonly formerVersions?: readonly string[];
   readonly config: ConfigDefinition<Config>;
 };
 

@@ -12,6 +12,7 @@ import {
   toMillis,
 } from '../../../../src/connect/connectors/sql/temporal.ts';
 import { TimeZone } from '../../../../src/connect/connectors/time-zone.ts';
+import { checkPluginVersion } from '../../../../src/connect/core/plugin-version.ts';
 import type { ConnectorPlugin } from '../../../../src/connect/data/plugin.ts';
 
 /** The names of the properties of pgJDBC 42.7.13, Connector/J 9.6.0 and sqlite-jdbc 3.50.3, by URL. */
@@ -181,3 +182,13 @@ describe('dates and times', () => {
     );
   });
 });
+
+it.each([jdbcSource, confluentJdbcSink])(
+  '$className accepts a stored config that pins the version of an earlier release',
+  (plugin) => {
+    const pins = ['10.8.0', '[10.8,10.9)', plugin.version, '10.8.1', '(,10.8.0)'];
+    expect(pins.filter((pin) => checkPluginVersion(plugin, pin) === undefined)).toEqual(
+      pins.slice(0, 3),
+    );
+  },
+);

@@ -17,6 +17,7 @@ import {
   CONFLUENT_VERSION,
   connectRetriesOf,
   credentialsOf,
+  FORMER_CONFLUENT_VERSIONS,
 } from '../confluent-settings.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
 import { filesOfJdbcUrl, parseJdbcUrl } from '../url/jdbc-url.ts';
@@ -163,6 +164,7 @@ const plugin: SinkPlugin<Config> = {
   className: 'io.confluent.connect.jdbc.JdbcSinkConnector',
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   version: CONFLUENT_VERSION,
+  formerVersions: FORMER_CONFLUENT_VERSIONS,
   files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: definition,
   validate: async (config) => [

@@ -1,5 +1,10 @@
 import type { SourcePlugin } from '../../../data/plugin.ts';
-import { CONFLUENT_VERSION, connectRetriesOf, credentialsOf } from '../confluent-settings.ts';
+import {
+  CONFLUENT_VERSION,
+  connectRetriesOf,
+  credentialsOf,
+  FORMER_CONFLUENT_VERSIONS,
+} from '../confluent-settings.ts';
 import { Connection, checkConnectionUrl } from '../databases/connection.ts';
 import { filesOfJdbcUrl, parseJdbcUrl } from '../url/jdbc-url.ts';
 import { checkOffset } from './incremental-query.ts';
@@ -12,6 +17,7 @@ const plugin: SourcePlugin<SourceConfig> = {
   className: 'io.confluent.connect.jdbc.JdbcSourceConnector',
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
   version: CONFLUENT_VERSION,
+  formerVersions: FORMER_CONFLUENT_VERSIONS,
   files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: sourceConfig,
   // Only these modes give every row an offset of its own.
