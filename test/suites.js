@@ -86,6 +86,7 @@ export const SUITES = [
     name: 'released',
     main: 'test/released/main.js',
     summary: "the examples and tests of released commits, against today's build",
+    needsRelease: true,
     isExclusiveInFull: true,
     isLong: true,
   },

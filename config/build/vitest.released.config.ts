@@ -1,16 +1,38 @@
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { posix } from 'node:path';
+import { defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
 import { compiledModules } from './compiled-modules.ts';
 
-const { include = [], setupFiles = [] } = JSON.parse(process.env['RELEASED_TESTS'] ?? '{}') as {
+const {
+  include = [],
+  setupFiles = [],
+  replaced = {},
+} = JSON.parse(process.env['RELEASED_TESTS'] ?? '{}') as {
   include?: string[];
   setupFiles?: string[];
+  replaced?: Record<string, string>;
 };
 
-/** These files count the sockets or measure the memory of their process, where other files can leave some behind. */
-const isAlone = (path: string): boolean => /\/(broker-in-tests|test-cluster)\.test\.ts$/.test(path);
+/** Makes the tests import a file of today's build where they name one of the `replaced` sources of their release. */
+const replacedModules = (): Plugin => ({
+  name: 'replaced-modules',
+  enforce: 'pre',
+  config: () => ({ test: { server: { deps: { external: [/\/dist\/.+\.js$/] } } } }),
+  resolveId(source, importer = '') {
+    // Vitest resolves a computed import against the project's root first.
+    const path = source.startsWith('.') ? posix.join(importer, '..', source) : source;
+    return replaced[path.replace(process.cwd(), '').slice(1)];
+  },
+});
+
+/**
+ * These files count the sockets or measure the memory of their process, where other files can leave some behind. A
+ * suite changes the working directory.
+ */
+const isAlone = (path: string): boolean =>
+  /\/(broker-in-tests|test-cluster)\.test\.ts$|\.suite\.ts$/.test(path);
 
 const project = (name: string, isolate: boolean) => ({
-  plugins: [compiledModules(process.cwd())],
+  plugins: [replacedModules(), compiledModules(process.cwd())],
   test: {
     ...{ name, isolate, setupFiles },
     include: include.filter((path) => isAlone(path) === isolate),

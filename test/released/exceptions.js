@@ -31,6 +31,16 @@ export function readExceptions(
   return exceptions;
 }
 
+/** Prints the problems of a release's outcomes, and adds them and the passed tests to a case's totals. */
+export function judge(commit, outcomes, exceptions, totals) {
+  const problems = findProblems(outcomes, exceptions);
+  for (const problem of problems) console.log(`FAILED ${commit} ${problem}`);
+  const passed = outcomes.filter(({ failure }) => failure === null).length;
+  if (outcomes.length > 0) console.log(`${commit}: ${passed} of ${outcomes.length} tests pass`);
+  totals.passed += passed;
+  totals.failed += problems.length;
+}
+
 /**
  * Returns a message for each outcome that the exceptions do not explain, and for each exception without an outcome.
  *

@@ -2,9 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { root, run, temporaryDirectory } from '../support/run.js';
-import { findProblems, readExceptions } from './exceptions.js';
-import { releaseFolder } from './project.js';
-import { changedPaths, REWORDED_RELEASES } from './releases.js';
+import { judge, readExceptions } from './exceptions.js';
+import { REWORDED_RELEASES } from './releases.js';
 import { selectTests } from './selection.js';
 
 const VITEST = join(root, 'node_modules/vitest/vitest.mjs');
@@ -19,14 +18,15 @@ const ARGS_BY_EXAMPLE = {
   mocha: [MOCHA, '*.test.js'],
   vitest: [VITEST, 'run'],
   'vitest-shared': [VITEST, 'run'],
+  'vitest-hosted': [VITEST, 'run'],
   jest: JEST,
+  'jest-hosted': JEST,
   'jest-shared': JEST,
   'ts-jest': JEST,
 };
 
 /** Runs the examples that the next release has changed. The install suite runs today's. */
-export async function runExamples(commit, totals) {
-  const [folder, changed] = await Promise.all([releaseFolder(commit), changedPaths(commit)]);
+export async function runExamples({ folder, changed }, totals) {
   for (const parent of EXAMPLE_FOLDERS) {
     for (const [name, args] of Object.entries(ARGS_BY_EXAMPLE)) {
       if (!changed.some((path) => path.startsWith(`${parent}/${name}/`))) continue;
@@ -36,27 +36,29 @@ export async function runExamples(commit, totals) {
   }
 }
 
-/** Runs the selected test files whose paths match `pattern`, and judges them by exceptions.txt. */
-export async function runTests(commit, pattern, totals) {
-  const [folder, changed] = await Promise.all([releaseFolder(commit), changedPaths(commit)]);
-  const exceptions = readExceptions(commit).filter(({ file }) => pattern.test(file));
+/**
+ * Runs the selected test files of a scope whose paths match `pattern`, and judges them by exceptions.txt.
+ *
+ * @param {import('./project.js').Release} release
+ * @param {import('./selection.js').Scope} scope
+ */
+export async function runTests({ commit, folder, changed }, scope, pattern, totals) {
+  const exceptions = readExceptions(commit).filter(
+    ({ file }) => scope.tests.test(file) && pattern.test(file),
+  );
   const omitted = exceptions.filter(({ isRun }) => !isRun);
-  const files = selectTests(folder, changed)
+  const files = selectTests(folder, changed, scope)
     .filter((file) => pattern.test(file))
     .filter((file) => !omitted.some((it) => it.file === file && it.title === undefined));
   const titles = omitted.flatMap(({ title }) => title ?? []);
   const anyWording = join(import.meta.dirname, 'any-wording.js');
   const test = {
     include: files,
+    replaced: scope.replaced,
     setupFiles: REWORDED_RELEASES.includes(commit) ? [anyWording] : [],
   };
   const outcomes = files.length === 0 ? [] : await runVitest(folder, test, titles);
-  const problems = findProblems(outcomes, exceptions);
-  for (const problem of problems) console.log(`FAILED ${commit} ${problem}`);
-  const passed = outcomes.filter(({ failure }) => failure === null).length;
-  console.log(`${commit}: ${passed} of ${outcomes.length} tests in ${files.length} files pass`);
-  totals.passed += passed;
-  totals.failed += problems.length;
+  judge(commit, outcomes, exceptions, totals);
 }
 
 /** @returns {Promise<import('./exceptions.js').Outcome[]>} */

@@ -15,7 +15,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transformSync } from 'rolldown/utils';
 import { root, temporaryDirectory } from '../support/run.js';
-import { extract } from './releases.js';
+import { allPaths, changedPaths, extract, nextVersionOf } from './releases.js';
 
 /** The sources of the package's entry points, and their specifiers. */
 export const LIBRARIES = new Map([
@@ -49,6 +49,29 @@ export function releaseFolder(commit) {
   project ??= createProject();
   if (!folderByCommit.has(commit)) folderByCommit.set(commit, createFolder(commit));
   return folderByCommit.get(commit);
+}
+
+/**
+ * @typedef {object} Release
+ * @property {string} commit
+ * @property {string} folder
+ * @property {string[]} changed The paths that no later release has in the same form.
+ * @property {(page: string, code: string) => Promise<boolean>} isChangedSample The same for a code sample of the manual.
+ */
+
+/**
+ * @param {string} commit
+ * @param {boolean} includesUnchanged Counts every file and sample as changed.
+ * @returns {Promise<Release>}
+ */
+export async function openRelease(commit, includesUnchanged) {
+  return {
+    commit,
+    folder: await releaseFolder(commit),
+    changed: await (includesUnchanged ? allPaths : changedPaths)(commit),
+    isChangedSample: async (page, code) =>
+      includesUnchanged || !(await nextVersionOf(commit, page)).includes(`\n${code}\`\`\``),
+  };
 }
 
 /** Returns the URL of the release's own version of an entry point. */
@@ -106,6 +129,6 @@ async function createFolder(commit) {
   return folder;
 }
 
-function compiledPath(source, ending = '.js') {
+export function compiledPath(source, ending = '.js') {
   return source.replace(/^src\/(.*)\.ts$/, `dist/$1${ending}`);
 }

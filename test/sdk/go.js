@@ -9,6 +9,14 @@ import { samplesOf, untilStopped } from './workspace.js';
 /** The user's project, which the third case creates and the later ones use. */
 let cwd;
 
+/** Unpacks the released module into the folder `odradektest` of a project, and makes the project use it. */
+export async function installModule(workspace, project) {
+  const archive = join(workspace.release, `odradektest-${workspace.version}.tar.gz`);
+  await workspace.run('tar', ['-xzf', archive], { cwd: project });
+  const replace = '-replace=odradek/odradektest=./odradektest';
+  await workspace.run('go', ['mod', 'edit', replace], { cwd: project });
+}
+
 function goTest(workspace, options, env, exitCode = 0) {
   return workspace.run('go', ['test', '-count=1', '-v', ...options], { cwd, env, exitCode });
 }
@@ -39,10 +47,7 @@ export const goCases = {
 
   async 'the tests pass with odradek on the PATH'(workspace) {
     cwd = workspace.copy('docs/examples/go', 'test/sdk/go');
-    const archive = join(workspace.release, `odradektest-${workspace.version}.tar.gz`);
-    await workspace.run('tar', ['-xzf', archive], { cwd });
-    const replace = '-replace=odradek/odradektest=./odradektest';
-    await workspace.run('go', ['mod', 'edit', replace], { cwd });
+    await installModule(workspace, cwd);
     await workspace.run('go', ['vet'], { cwd });
     const bin = temporaryDirectory('bin');
     symlinkSync(workspace.executable, join(bin, 'odradek'));

@@ -9,12 +9,12 @@ import { checkRun, samplesOf, untilStopped } from './workspace.js';
 const SOURCES = join(root, 'src/sdk/python');
 const FOLDERS = ['docs/examples/python', 'test/sdk/python'];
 /** Python code that is linted here, and run by other suites. */
-const LINTED_ONLY = ['test/connect/suite', 'test/bench/hosts'];
+const LINTED_ONLY = ['test/connect/suite', 'test/bench/hosts', 'test/released/libraries'];
 const LINTED_FILES = ['test/clients/python/relay.py'];
 let environment;
 
 /** Installs the wheel and the tools into a virtual environment once. Resolves to a function that runs its commands. */
-function python(workspace) {
+export function python(workspace) {
   environment ??= (async () => {
     const directory = temporaryDirectory('venv');
     const run = (command, args, options) =>

@@ -7,7 +7,7 @@ import { installFromCondaForge } from '../connect/suite/servers/install.js';
 import { installJar, maven, passedTests, platformJar, QUICK_JVM, springJar } from './maven.js';
 
 /** The version of docs/examples/spring-boot, whose downloads the short form shares. */
-const BOOT = '3.5.16';
+export const BOOT = '3.5.16';
 const OTHER_BOOTS = ['3.0.0', '3.1.12', '3.2.12', '3.3.13', '3.4.13', '4.0.10', '4.1.3', '4.2.0'];
 const IS_ODRADEK = /^\s*odradek: the embedded Kafka broker at \S+ is Odradek/gm;
 /** The brokers of BillingTest and WithoutContextTest, and the global one. */
@@ -18,10 +18,10 @@ function starterOf(boot) {
   return Number.parseInt(boot, 10) < 4 ? 'spring-boot-starter' : 'spring-boot-starter-kafka';
 }
 
-/** Returns the directory of a new project for this version of Spring Boot. */
-function project(workspace, boot) {
-  const cwd = workspace.copy('test/sdk/spring');
-  cpSync(join(root, 'docs/examples/spring-boot/src/main'), join(cwd, 'src/main'), {
+/** Returns the directory of a new project for this version of Spring Boot, with the files of `checkout`. */
+export function project(workspace, boot, checkout = root) {
+  const cwd = workspace.copy(join(checkout, 'test/sdk/spring'));
+  cpSync(join(checkout, 'docs/examples/spring-boot/src/main'), join(cwd, 'src/main'), {
     recursive: true,
   });
   const pom = readFileSync(join(cwd, 'pom.xml'), 'utf8');
@@ -32,7 +32,7 @@ function project(workspace, boot) {
   return cwd;
 }
 
-async function mavenIn(workspace, cwd, args) {
+export async function mavenIn(workspace, cwd, args) {
   await installJar(workspace, 'odradek-junit', platformJar(workspace));
   await installJar(workspace, 'odradek-spring', springJar(workspace));
   return maven(workspace, args, { cwd });

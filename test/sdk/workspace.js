@@ -1,7 +1,7 @@
 // A user's machine for the suites: the release files, a PATH without Node, and directories outside the checkout.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { root, version } from '../../config/release/files.js';
 import { hostPlatform } from '../../config/release/platforms.js';
 import { refuses } from '../support/accepts.js';
@@ -28,11 +28,11 @@ export class Workspace {
     };
   }
 
-  /** Copies folders of the repository into one new directory, and returns it. */
+  /** Copies folders into one new directory, and returns it. A relative path is one of the repository. */
   copy(...folders) {
     // Users' paths often contain a space.
     const directory = temporaryDirectory('my project');
-    for (const folder of folders) cpSync(join(root, folder), directory, { recursive: true });
+    for (const folder of folders) cpSync(resolve(root, folder), directory, { recursive: true });
     return directory;
   }
 
@@ -58,7 +58,7 @@ export class Workspace {
 
 /** Returns the code samples in one language on a page of the manual. */
 export function samplesOf(page, language) {
-  const text = readFileSync(join(root, page), 'utf8');
+  const text = readFileSync(resolve(root, page), 'utf8');
   const samples = [...text.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}`, 'gms'))];
   if (samples.length === 0) throw new Error(`${page} has no ${language} samples`);
   return samples.map(([, code]) => code);

@@ -17,8 +17,12 @@ const WORKER_COUNT = 3;
 type State = { state: string; worker_id: string; trace?: string };
 type Status = { connector: State; tasks: State[] };
 
-const exampleFile = (name: string): string =>
-  fileURLToPath(new URL(`../../../../docs/examples/connect/${name}`, import.meta.url));
+/** The suite `released` sets the variable to the example of an earlier release. */
+const FOLDER =
+  process.env['PIPELINE_EXAMPLE'] ??
+  fileURLToPath(new URL('../../../../docs/examples/connect', import.meta.url));
+
+const exampleFile = (name: string): string => join(FOLDER, name);
 
 export class Example {
   bootstrapServers = '';
