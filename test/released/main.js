@@ -1,8 +1,8 @@
 // Keeps the promise that programs keep working: it takes each released commit from the git history, and checks it against
 // today's build. The short form compares the names that the release's npm package and Connect worker offer. `--all` also
-// compares the APIs of its Python, Java and Go libraries, and runs its examples and its tests of the public API, except for
-// those that the next release or today's tree still has unchanged. A test that fails is a break to repair, unless
-// exceptions.txt gives its reason. test/support/suite.js has the options, besides:
+// compares the worker's responses and the APIs of the Python, Java and Go libraries. It runs the release's examples and its
+// tests of the public API, except for those that the next release or today's tree still has unchanged. A test that fails is
+// a break to repair, unless exceptions.txt gives its reason. test/support/suite.js has the options, besides:
 //
 //   --file PATTERN   run only the old vitest files whose paths match
 //   --unchanged      also run the unchanged tests and examples. exceptions.txt does not cover them
@@ -14,6 +14,7 @@ import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { runPipelineExample, runPluginSamples } from './connect/examples.js';
 import { prepareConnectScope } from './connect/modules.js';
 import { checkConnectNames } from './connect/names.js';
+import { checkResponses } from './connect/responses.js';
 import { goLibrary } from './libraries/go.js';
 import { javaLibrary } from './libraries/java.js';
 import { checkLibraryApi, runLibraryTests } from './libraries/library.js';
@@ -46,6 +47,7 @@ const PACKAGE_PARTS = {
 const ALL_PARTS = {
   ...PACKAGE_PARTS,
   'connect names': checkConnectNames,
+  'connect responses': checkResponses,
   'connect plug-ins': runPluginSamples,
   'connect pipeline': runPipelineExample,
   'connect tests': (release, totals) =>

@@ -2,6 +2,7 @@
 // such as `Struct` and `RetriableError`, so these tests import all of Connect from today's compiled modules.
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { sqliteDriverProject } from '../../connect/suite/servers/install.js';
 import { root } from '../../support/run.js';
 import { compiledPath } from '../project.js';
@@ -16,7 +17,7 @@ const MOVES = [
 ];
 
 /** Returns today's path for each of Connect's sources in a release or in today's tree. */
-export function connectSources(folder) {
+function connectSources(folder) {
   const sources = readdirSync(join(folder, 'src'), { recursive: true })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => {
@@ -25,6 +26,14 @@ export function connectSources(folder) {
       return [path, move === undefined ? path : path.replace(...move)];
     });
   return new Map(sources.filter(([, today]) => today.startsWith('src/connect/')));
+}
+
+/** Resolves to the exports of a release's own modules, or of today's. `pattern` selects them by today's paths. */
+export async function loadConnect(folder, pattern) {
+  const modules = [...connectSources(folder)]
+    .filter(([, today]) => pattern.test(today))
+    .map(([path]) => import(pathToFileURL(join(folder, compiledPath(path))).href));
+  return Object.assign({}, ...(await Promise.all(modules)));
 }
 
 /**

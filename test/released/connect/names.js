@@ -1,12 +1,9 @@
 // Compares what a release's Connect worker accepts with today's: REST routes, worker settings, the class names, aliases and
 // versions of its plug-ins, and their settings.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { root } from '../../support/run.js';
 import { judge, readExceptions } from '../exceptions.js';
-import { compiledPath } from '../project.js';
-import { connectSources } from './modules.js';
+import { loadConnect } from './modules.js';
 
 const MODULES =
   /^src\/connect\/(?:http\/\w+-routes|worker\/plugins\/catalog|core\/(?:framework-config|plugin-version)|start\/worker-properties|data\/(?:config|setting-support))\.ts$/;
@@ -14,7 +11,7 @@ const MODULES =
 const FILE = 'test/connect-names';
 
 export async function checkConnectNames({ commit, folder }, totals) {
-  const [before, now] = await Promise.all([loadConnect(folder), loadConnect(root)]);
+  const [before, now] = await Promise.all([folder, root].map((it) => loadConnect(it, MODULES)));
   const outcomes = [];
   const add = (title, failure) => outcomes.push({ file: FILE, title, failure });
   for (const namesOf of [routesOf, workerSettingsOf]) {
@@ -44,14 +41,6 @@ export async function checkConnectNames({ commit, folder }, totals) {
   }
   const exceptions = readExceptions(commit).filter(({ file }) => file === FILE);
   judge(commit, outcomes, exceptions, totals);
-}
-
-/** Resolves to the exports of `MODULES` in a release or in today's build. */
-async function loadConnect(folder) {
-  const modules = [...connectSources(folder)]
-    .filter(([, today]) => MODULES.test(today))
-    .map(([path]) => import(pathToFileURL(join(folder, compiledPath(path))).href));
-  return Object.assign({}, ...(await Promise.all(modules)));
 }
 
 function routesOf(connect) {
@@ -133,7 +122,7 @@ function findBreak(former, current) {
   const refused = sampleValuesOf(former.definition).filter(
     (it) => former.accepts(it) && !current.accepts(it),
   );
-  if (refused.length > 0) return `now refuses ${JSON.stringify(refused)}`;
+  if (refused.length > 0) return `now refuses ${[...new Set(refused)].join(', ')}`;
   const [before, now] = [former, current].map((it) => it.definition?.default);
   const hadEffect =
     former.status === 'implemented' || (former.status === 'unsupported' && before !== null);
