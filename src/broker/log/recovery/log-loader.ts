@@ -382,7 +382,8 @@ class LogLoader {
     const checked =
       flushedEndOffset === Infinity ? undefined : this.checked?.get(offsetName(base) + LOG_SUFFIX);
     const log = { config, directory, epochs, hasEpochFile, producers };
-    const request = { ...log, endOffset, evidence, checked, beforeCut };
+    const previous = this.segments.all[this.segments.floorIndex(base - 1)];
+    const request = { ...log, previous, endOffset, evidence, checked, beforeCut };
     const result = new SegmentRecovery(this.store, segment, request).run();
     const { removed, rest } = result;
     for (const part of rest) this.segments.add(part);

@@ -33,6 +33,7 @@ import { Segment } from '../segments/segment.ts';
 import type { LogStore } from '../state/log-store.ts';
 import { replayBatch } from '../state/producer-rebuild.ts';
 import { runBlocking } from '../tasks/task.ts';
+import { readSegmentEnd } from './log-end.ts';
 
 export type RecoveryRequest = {
   readonly config: LogConfig;
@@ -44,6 +45,8 @@ export type RecoveryRequest = {
   readonly evidence: Evidence;
   /** Whether `epochs` was loaded from its file, and so is a second witness of the flushed batches' epochs. */
   readonly hasEpochFile: boolean;
+  /** The segment before this one, whose last batch is a third witness. */
+  readonly previous: Segment | undefined;
   /** The headers that a worker thread has validated. */
   readonly checked?: Buffer | undefined;
   /** Runs before the file changes, with the holes that are removed. */
@@ -221,6 +224,16 @@ export class SegmentRecovery {
     if (leaderEpoch > cached && epochs.list().some((it) => it.leaderEpoch === leaderEpoch))
       return false;
     // Damage to the text file can turn 3 into 9, but not into 19.
-    return this.previousEpoch === cached || String(leaderEpoch).length !== String(cached).length;
+    return this.epochBefore() === cached || String(leaderEpoch).length !== String(cached).length;
+  }
+
+  /** Returns the epoch of the preceding batch, or -1. If that batch is damaged too, the cache speaks for it. */
+  private epochBefore(): number {
+    const { previous, epochs } = this.request;
+    if (this.previousEpoch >= 0 || previous === undefined) return this.previousEpoch;
+    const { isWhole, lastEpoch } = readSegmentEnd(previous);
+    return isWhole && lastEpoch >= 0
+      ? lastEpoch
+      : epochs.epochForOffset(this.segment.baseOffset - 1);
   }
 }
