@@ -34,6 +34,8 @@ export class Findings {
   private readonly shortened: Set<string> = new Set();
   /** The disks after each fault that has replaced or emptied directories of a node. */
   private replacements: { readonly nodeId: number; readonly disks: Disks }[] = [];
+  /** The replicas that were ahead of another one before their files were damaged, with the end offset of the shortest. */
+  private readonly replicatedEnds: Map<string, number> = new Map();
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
 
@@ -44,6 +46,15 @@ export class Findings {
 
   onDamaged(nodeId: number, name: string): void {
     this.damaged.add(`${nodeId} ${name}`);
+  }
+
+  beforeDamage(nodeId: number, disks: Disks): void {
+    for (const name of disks.names()) {
+      const { copies } = disks.of(name);
+      const endOffset = Math.min(...copies.map((it) => it.endOffset));
+      if (copies.some((it) => it.nodeId === nodeId && it.endOffset > endOffset))
+        this.replicatedEnds.set(`${nodeId} ${name}`, endOffset);
+    }
   }
 
   onShortened(name: string): void {
@@ -106,7 +117,7 @@ export class Findings {
         `no finding reports the loss of ${told.record.id} at ${told.offset}, which the disk of node ${witnessIds} showed`,
       );
     }
-    for (const it of [this.damaged, this.shortened, this.reported]) it.clear();
+    for (const it of [this.damaged, this.shortened, this.reported, this.replicatedEnds]) it.clear();
     this.replacements = [];
     this.losses = [];
   }
@@ -114,6 +125,10 @@ export class Findings {
   private isFounded(nodeId: number, name: string, { cause, topic, sentence }: Finding): boolean {
     const isDamaged = this.damaged.has(`${nodeId} ${name}`);
     if (cause === 'recordsDamaged') return isDamaged;
+    // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
+    const [, truncatedOffset] = /after an offset gap, up to offset (\d+)/.exec(sentence) ?? [];
+    const replicatedEnd = this.replicatedEnds.get(`${nodeId} ${name}`) ?? Infinity;
+    if (isDamaged && Number(truncatedOffset) >= replicatedEnd) return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
     const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
