@@ -1,4 +1,4 @@
-/** Damages the files of one node, in the ways that the manual promises to detect (docs/internals/recovery.md). */
+/** Damages the files of one node, in the ways that the manual promises to detect (docs/internals/damage.md). */
 import { type BatchPart, DAMAGE_KINDS, damageFile, HEADER_FIELDS } from '../file-damage.ts';
 import { filesOf, readTree, removeTree, settledTree, writeTree } from './files.ts';
 import type { Stage } from './stage.ts';
