@@ -27,11 +27,10 @@ export class Rounds {
     const { prng, world } = stage;
     const restarts = [() => this.restart(stage.pick(world.nodeIds)), () => this.restartAll()];
     if (world.nodeIds.length > 1) restarts.push(() => this.roll());
-    if (world.replicationFactor > 1)
-      restarts.push(
-        () => this.maintain(),
-        () => this.maintain(),
-      );
+    if (world.replicationFactor > 1) restarts.push(() => this.maintain());
+    const compactsWithoutOne =
+      world.work.has('compaction') && world.replicationFactor > world.minIsr;
+    if (compactsWithoutOne && prng.chance(0.6)) this.maintain();
     // A large cluster gets fewer rounds, because each costs more.
     const count = 1 + prng.below(Math.ceil(4 / world.nodeIds.length));
     const idleAfter = prng.below(count);
@@ -92,7 +91,7 @@ export class Rounds {
   private maintain(): void {
     const { stage } = this;
     this.shutDown([stage.pick(stage.world.brokerIds)]);
-    for (let count = stage.pick([1, 2, 4]); count > 0; count--) {
+    for (let count = stage.pick([1, 2, 5, 5]); count > 0; count--) {
       this.workload.burst(BURST_MS, 0.7);
       stage.runFor(DELETE_RETENTION_MS * 0.7);
     }

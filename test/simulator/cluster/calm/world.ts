@@ -38,7 +38,9 @@ export function drawCalmWorld(prng: Prng): World {
   if (prng.chance(0.25)) work.add('transactions');
   // An unclean election loses records by design, and the calm mode has idle periods of its own.
   for (const it of ['uncleanElections', 'lulls', 'voterChanges'] as const) work.delete(it);
-  const outline = { ...drawn, work, faults: [], deliveryTimeoutMs: DELIVERY_TIMEOUT_MS };
+  // Most clusters accept writes while a broker is away.
+  const minIsr = drawn.replicationFactor === 2 && prng.chance(0.5) ? 1 : drawn.minIsr;
+  const outline = { ...drawn, work, minIsr, faults: [], deliveryTimeoutMs: DELIVERY_TIMEOUT_MS };
   const policy = choices.pick([
     { retentionMs: LONG_RETENTION_MS },
     { retentionMs: 4000 },
