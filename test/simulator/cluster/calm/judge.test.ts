@@ -83,15 +83,30 @@ describe('the judge of refusals', () => {
 
   it('acquits a hold only while the change of the leading broker is recent', () => {
     const { clock, hold } = ledBy(2, -1, 1);
-    expect(hold(5)).toBe(true);
+    expect(hold(5)).toBe('a change of leader');
     clock.nowMs = RECENT_CHANGE_MS + PROPAGATION_MS + 1;
     expect(() => hold(5)).toThrow(NEEDLESS);
+  });
+
+  it('acquits one hold of a batch after the startup of a leader, if the partition has other replicas', () => {
+    const { refusals, respond, hold } = ledBy(1);
+    const doubt = () =>
+      respond(NOT_LEADER, 5, 'Any earlier batch of this producer must be retried first');
+    refusals.onRestarted(1);
+    expect(doubt).toThrow(NEEDLESS);
+    refusals.onCommitted({ leaderId: 1, leaderEpoch: 2, isUnderMinIsr: false, isReplicated: true });
+    refusals.onRestarted(2);
+    expect(doubt).toThrow(NEEDLESS);
+    refusals.onRestarted(1);
+    expect(() => hold(5)).toThrow(NEEDLESS);
+    expect(doubt()).toBe("its leader's startup");
+    expect(doubt).toThrow(NEEDLESS);
   });
 
   it('acquits a hold behind a refused batch of the same producer, until that batch is accepted', () => {
     const { respond, hold } = ledBy(1);
     respond('MESSAGE_TOO_LARGE', 3);
-    expect(hold(5)).toBe(true);
+    expect(hold(5)).toBe('a refused batch');
     expect(() => hold(5, 'another')).toThrow(NEEDLESS);
     respond('NONE', 3);
     expect(() => hold(5)).toThrow(NEEDLESS);
@@ -99,14 +114,14 @@ describe('the judge of refusals', () => {
 
   it("convicts a refusal without a message, unless it has one of Apache Kafka's reasons", () => {
     const { clock, refusals, respond } = ledBy(1);
-    expect(respond(NOT_LEADER)).toBe(false);
+    expect(respond(NOT_LEADER)).toBeNull();
     expect(() => respond('KAFKA_STORAGE_ERROR')).toThrow(NEEDLESS);
     clock.nowMs += PROPAGATION_MS + 1;
     expect(() => respond(NOT_LEADER)).toThrow(NEEDLESS);
-    expect(refusals.onResponse({ nodeId: 2, error: NOT_LEADER, message: null })).toBe(false);
+    expect(refusals.onResponse({ nodeId: 2, error: NOT_LEADER, message: null })).toBeNull();
     refusals.onCommitted({ leaderId: 1, leaderEpoch: 0, isUnderMinIsr: true });
     clock.nowMs += PROPAGATION_MS + 1;
-    expect(respond('NOT_ENOUGH_REPLICAS')).toBe(false);
+    expect(respond('NOT_ENOUGH_REPLICAS')).toBeNull();
   });
 });
 

@@ -75,7 +75,8 @@ export class CalmStage extends Stage {
     if (earlyOffset >= 0)
       this.setAside.onAcknowledgedEarly(nodeId, `${topic} ${index}`, earlyOffset);
     const refusals = this.refusals.get(`${this.topicIds.get(topic) ?? topic} ${index}`);
-    if (refusals?.onResponse(outcome)) this.situations.add('a batch is held back for a reason');
+    const reason = refusals?.onResponse(outcome);
+    if (reason) this.situations.add(`a batch is held back after ${reason}`);
     if (error !== 'NONE' || batch === undefined) return;
     const idleMs = this.nowMs - (this.acceptedAtMs.get(batch.producer) ?? Infinity);
     this.acceptedAtMs.set(batch.producer, this.nowMs);
@@ -125,7 +126,12 @@ export class CalmStage extends Stage {
         if (!refusals.has(key)) refusals.set(key, new Refusals(name, () => this.nowMs));
         refusals
           .get(key)!
-          .onCommitted({ leaderId, leaderEpoch, isUnderMinIsr: isr.length < world.minIsr });
+          .onCommitted({
+            leaderId,
+            leaderEpoch,
+            isUnderMinIsr: isr.length < world.minIsr,
+            isReplicated: replicas.length > 1,
+          });
       }
     }
     for (const key of refusals.keys()) if (!placements.has(key)) refusals.delete(key);
@@ -137,6 +143,7 @@ export class CalmStage extends Stage {
   }
 
   private onRestarted(nodeId: number): void {
+    for (const it of this.refusals.values()) it.onRestarted(nodeId);
     const ownOf = ({ copies }: Stored) =>
       copies.find((it) => it.nodeId === nodeId && it.endOffset > 0);
     if (ownOf(this.readSettled('untimed-0')))

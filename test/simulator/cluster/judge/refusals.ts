@@ -1,6 +1,7 @@
 /**
  * In the calm mode, a broker may refuse a request for a partition only for one of Apache Kafka's reasons, or shortly after
- * the partition has moved to another broker, or behind a refused batch of the same producer.
+ * the partition has moved to another broker, or behind a refused batch of the same producer. A broker that has
+ * just started cannot know whether a replicated partition has moved, so it may refuse an unknown producer's batch once.
  */
 import { Violation } from './violation.ts';
 
@@ -9,6 +10,7 @@ export type PartitionState = {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly isUnderMinIsr: boolean;
+  readonly isReplicated?: boolean;
 };
 
 export type Outcome = {
@@ -31,6 +33,10 @@ const UNAVAILABLE =
 /** Apache Kafka passes on the error of a transaction's coordinator with this message, and gives the others none. */
 const KAFKA_MESSAGE = /^Unable to verify the partition has been added to the transaction/;
 
+const ORDER_MESSAGE = /^Any earlier batch of this producer must be retried first/;
+
+export type Reason = 'a change of leader' | 'a refused batch' | "its leader's startup";
+
 /** Judges the responses for one partition. */
 export class Refusals {
   private readonly name: string;
@@ -40,6 +46,9 @@ export class Refusals {
   /** The last broker that has led. A restart or a new leader epoch does not change it. */
   private leadingId = -1;
   private movedAtMs: number = -Infinity;
+  private startedAtMs: number = -Infinity;
+  /** The batches that were refused because of that startup. */
+  private readonly doubted: Set<string> = new Set();
   /** The sequences of each producer that were refused, and not accepted since. */
   private readonly refused: Map<string, Set<number>> = new Map();
 
@@ -59,8 +68,14 @@ export class Refusals {
     this.leadingId = leaderId;
   }
 
-  /** Returns whether a defence has refused the request, for a reason that the calm mode allows. */
-  onResponse(outcome: Outcome): boolean {
+  onRestarted(nodeId: number): void {
+    if (nodeId !== this.leadingId || !this.state.isReplicated) return;
+    this.startedAtMs = this.nowMs();
+    this.doubted.clear();
+  }
+
+  /** Returns why a defence was allowed to refuse the request, or null if none has. */
+  onResponse(outcome: Outcome): Reason | null {
     const { nodeId, error, message, batch } = outcome;
     const refused = [...(this.refused.get(batch?.producer ?? '') ?? [])];
     if (batch !== undefined) {
@@ -70,9 +85,16 @@ export class Refusals {
           : [...refused, batch.sequence];
       this.refused.set(batch.producer, new Set(left));
     }
-    if (!this.isByDefence(outcome)) return false;
-    if (this.nowMs() - this.movedAtMs <= RECENT_CHANGE_MS + PROPAGATION_MS) return true;
-    if (refused.some((it) => it < batch!.sequence)) return true;
+    if (!this.isByDefence(outcome)) return null;
+    if (this.nowMs() - this.movedAtMs <= RECENT_CHANGE_MS + PROPAGATION_MS)
+      return 'a change of leader';
+    if (refused.some((it) => it < batch!.sequence)) return 'a refused batch';
+    const identity = `${batch?.producer} ${batch?.sequence}`;
+    const isNew = this.nowMs() - this.startedAtMs <= RECENT_CHANGE_MS;
+    if (isNew && ORDER_MESSAGE.test(message ?? '') && !this.doubted.has(identity)) {
+      this.doubted.add(identity);
+      return "its leader's startup";
+    }
     throw new Violation(
       this.name,
       `node ${nodeId} refuses a request after neither a change of leader nor a refused batch: ${error}, ${message ?? 'without a message'}`,
