@@ -30,6 +30,8 @@ export class Findings {
   private readonly knownSentences: Set<string> = new Set();
   /** The replicas with a damaged file, such as `2 orders-0`. */
   private readonly damaged: Set<string> = new Set();
+  /** The replicas that were damaged at any time. No broker repairs deleted records, which a crash can make readable again. */
+  private readonly everDamaged: Set<string> = new Set();
   /** The partitions that have lost the last complete copy of a batch. */
   private readonly shortened: Set<string> = new Set();
   /** The disks after each fault that has replaced or emptied directories of a node. */
@@ -45,7 +47,7 @@ export class Findings {
   }
 
   onDamaged(nodeId: number, name: string): void {
-    this.damaged.add(`${nodeId} ${name}`);
+    for (const it of [this.damaged, this.everDamaged]) it.add(`${nodeId} ${name}`);
   }
 
   beforeDamage(nodeId: number, disks: Disks): void {
@@ -124,16 +126,21 @@ export class Findings {
 
   private isFounded(nodeId: number, name: string, { cause, topic, sentence }: Finding): boolean {
     const isDamaged = this.damaged.has(`${nodeId} ${name}`);
-    if (cause === 'recordsDamaged') return isDamaged;
+    const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
+    const isDeletedUpTo = (offset: number): boolean =>
+      ledger !== undefined && [...ledger.promised()].every(([it]) => it > offset);
+    if (cause === 'recordsDamaged') {
+      const lastOffset = Number([...sentence.matchAll(/offsets \d+ to (\d+)/g)].at(-1)?.[1]);
+      return isDamaged || (this.everDamaged.has(`${nodeId} ${name}`) && isDeletedUpTo(lastOffset));
+    }
     // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
     const [, truncatedOffset] = /after an offset gap, up to offset (\d+)/.exec(sentence) ?? [];
     const replicatedEnd = this.replicatedEnds.get(`${nodeId} ${name}`) ?? Infinity;
     if (isDamaged && Number(truncatedOffset) >= replicatedEnd) return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
-    const ledger = [...this.ledgers.values()].find((it) => it.name === name && !it.isDeleted);
     if (isDamaged && lastOffset !== undefined && ledger !== undefined)
-      return [...ledger.promised()].every(([it]) => it > Number(lastOffset));
+      return isDeletedUpTo(Number(lastOffset));
     if (this.shortened.has(name) || this.uncleanTopics.includes(topic ?? '')) return true;
     // A node without its former files, and without a peer's, cannot know that they had no further records.
     const hasPeerRecords = ({ topicIds }: Stored): boolean =>
