@@ -56,6 +56,7 @@ function expire(cluster: QuietCluster): void {
 
 function compactForAWhile(cluster: QuietCluster): void {
   const { sizeBytes } = cluster.log(1);
+  configure(cluster, 'min.compaction.lag.ms', '100');
   configure(cluster, 'cleanup.policy', 'compact');
   cluster.runUntil(
     () => idsOf(cluster).every((it) => cluster.log(it).sizeBytes < sizeBytes),
@@ -155,7 +156,8 @@ it('a voter that has missed the first election counts once it has started', () =
   cluster.create([1, 2]).restart(3);
   // The leader has rightly warned about the absent voter.
   for (const { sim } of cluster.start().nodes) sim.lines.length = 0;
-  cluster.stopCleanly(cluster.findController()!.nodeId);
+  // A leader that stops gracefully would still vote.
+  cluster.kill(cluster.findController()!.nodeId);
   cluster.runUntil(() => cluster.findController() !== undefined, 'the next controller');
   expectQuiet(cluster, 0);
 });
