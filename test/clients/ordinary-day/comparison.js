@@ -32,7 +32,10 @@ function judge(row, rows) {
   if ((isRestart(row) || phase.endsWith('rebalance')) && kind === 'redelivered')
     return 'at least once';
   // At a retry, KafkaJS assigns keyless records to partitions again. A restart forces retries with either broker.
-  const isRetry = phase === 'restart under load' && client === 'kafkajs' && workload === 'events';
+  const isRetry =
+    phase === 'restart under load' &&
+    client === 'kafkajs' &&
+    ['events', 'imports'].includes(workload);
   if (isRetry && (kind === 'lost' || kind === 'duplicated')) return "KafkaJS's retry";
   return 'WORSE';
 }

@@ -9,7 +9,7 @@ import { javaProgram } from '../suites.js';
 import { startTimeoutMs } from '../target.js';
 import { Application, CLIENTS, GROUP_TIMEOUT_MS, parseRecord } from './application.js';
 import { undelivered } from './outcomes.js';
-import { EXPIRY_MS, MESSAGE_BYTES_MAX, PERMANENT, WORKLOADS } from './workloads.js';
+import { EXPIRY_MS, MESSAGE_BYTES_MAX, PERMANENT, TEMPORARY, WORKLOADS } from './workloads.js';
 
 const POLL_MS = 500;
 const CALLS_PER_PHASE = 8;
@@ -60,7 +60,7 @@ const PHASES = {
   },
   // The first oversized record is the first record of its producer.
   async 'new topic and oversized records'(day) {
-    await day.create(['uploads']);
+    await day.create(TEMPORARY);
     for (const letter of 'xy') {
       await day.each((it) => it.call('uploads', [`_${letter.repeat(2 * MESSAGE_BYTES_MAX)}`]));
       await day.load();
@@ -79,9 +79,9 @@ const PHASES = {
     await day.load();
   },
   async 'recreated topic'(day) {
-    await day.read(['uploads']);
-    await day.operate('delete', ...day.topics(['uploads']));
-    await day.create(['uploads']);
+    await day.read(TEMPORARY);
+    await day.operate('delete', ...day.topics(TEMPORARY));
+    await day.create(TEMPORARY);
     await day.load();
   },
   async 'restart while idle'(day) {

@@ -36,7 +36,8 @@ export const WORKLOADS = {
     configs: ['segment.ms=4000', `retention.ms=${EXPIRY_MS}`],
     records: (n) => keyless([n]),
   },
-  // This topic is created and recreated during the day. The group does not subscribe to it.
+  // These topics are created and recreated during the day. The group does not subscribe to them.
+  imports: { partitions: 3, isTemporary: true, records: (n) => keyless([2 * n, 2 * n + 1]) },
   uploads: {
     partitions: 1,
     isTemporary: true,
@@ -45,4 +46,5 @@ export const WORKLOADS = {
   },
 };
 
+export const TEMPORARY = Object.keys(WORKLOADS).filter((name) => WORKLOADS[name].isTemporary);
 export const PERMANENT = Object.keys(WORKLOADS).filter((name) => !WORKLOADS[name].isTemporary);
