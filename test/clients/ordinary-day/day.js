@@ -1,6 +1,7 @@
 // Runs the day against one cluster, and returns what the applications did and saw. outcomes.js judges that.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { accepts } from '../../support/accepts.js';
 import { freePort } from '../../support/free-port.js';
 import { until, untilSucceeds } from '../../support/until.js';
@@ -12,6 +13,11 @@ import { undelivered } from './outcomes.js';
 import { EXPIRY_MS, MESSAGE_BYTES_MAX, PERMANENT, TEMPORARY, WORKLOADS } from './workloads.js';
 
 const POLL_MS = 500;
+/**
+ * The shortest time between two shutdowns, which gives both sides a similar pace. Odradek could restart two nodes during
+ * one fetch of KafkaJS (5 s), whose consumer would then forget every broker.
+ */
+const RESTART_INTERVAL_MS = 10_000;
 const CALLS_PER_PHASE = 8;
 
 const brokerConfigs = (size) => ({
@@ -166,7 +172,10 @@ class Day {
   }
 
   async restart() {
+    let interval;
     for (const node of this.nodes) {
+      await interval;
+      interval = sleep(RESTART_INTERVAL_MS);
       await node.stop();
       await startNode(node);
       await this.settled();
