@@ -11,6 +11,7 @@ import { TcpClient } from '../../support/tcp-client.ts';
 import { until } from '../../support/until.js';
 
 const WAIT_MS = 60_000;
+const VALUES = Array.from({ length: 24 }, (_, i) => String(10 + i));
 
 beforeAll(buildProgram);
 afterEach(killAll);
@@ -58,41 +59,75 @@ async function waitForExpiry(port: number): Promise<void> {
   await client.close();
 }
 
-it.each([1, 3])(
-  'an idle KafkaJS producer stores each record once after a rolling restart of %i node(s)',
-  async (count) => {
-    const nodes = await planNodes(count);
-    const programs = nodes.map(({ args }) => new Program(args));
-    const brokers = (await Promise.all(programs.map((it) => it.serving()))).flat();
-    const run = async (line: string) =>
-      String((await runCommand([...line.split(' '), '-b', brokers.join()])).stdout);
-    await run(`topics create t --partitions 3 --replication-factor ${count}`);
+/** Starts the nodes and a producer, and creates the topic. */
+async function start(count: number) {
+  const nodes = await planNodes(count);
+  const programs = nodes.map(({ args }) => new Program(args));
+  const brokers = (await Promise.all(programs.map((it) => it.serving()))).flat();
+  const run = async (line: string) =>
+    String((await runCommand([...line.split(' '), '-b', brokers.join()])).stdout);
+  const create = () => run(`topics create t --partitions 3 --replication-factor ${count}`);
+  await create();
+  const restart = async () => {
     for (const [i, { args, port }] of nodes.entries()) {
       expect(await programs[i]!.stop()).toBe(0);
       await new Program(args).serving();
       await waitForFullIsr(port);
     }
-    const errors: string[] = [];
-    const kafka = new Kafka({
-      brokers,
-      connectionTimeout: WAIT_MS,
-      logLevel: logLevel.ERROR,
-      logCreator: () => (entry) => errors.push(entry.log.message),
-    });
-    const producer = kafka.producer({ idempotent: true });
-    await producer.connect();
-    const values = Array.from({ length: 24 }, (_, i) => String(10 + i));
-    for (let i = 0; i < values.length; i += 2) {
-      if (i === 12) for (const { port } of nodes) await waitForExpiry(port);
+  };
+  const errors: string[] = [];
+  const kafka = new Kafka({
+    brokers,
+    connectionTimeout: WAIT_MS,
+    logLevel: logLevel.ERROR,
+    logCreator: () => (entry) => errors.push(entry.log.message),
+  });
+  // Outdated leaders would cause retries with any broker.
+  const producer = kafka.producer({ idempotent: true, metadataMaxAge: 1 });
+  const send = async (values: string[]) => {
+    for (let i = 0; i < values.length; i += 2)
       await producer.send({
         topic: 't',
         messages: values.slice(i, i + 2).map((value) => ({ value })),
       });
-    }
+  };
+  const expectStored = async (values: string[]) => {
     await producer.disconnect();
     const stored = await run('consume t --from-beginning --exit --format %s');
     expect(stored.match(/../g)!.sort()).toEqual(values);
     expect(errors.filter((it) => it.includes('Produce('))).toEqual([]);
+  };
+  return { nodes, producer, create, restart, send, expectStored };
+}
+
+it.each([1, 3])(
+  'an idle KafkaJS producer stores each record once after a rolling restart of %i node(s)',
+  async (count) => {
+    const { nodes, producer, restart, send, expectStored } = await start(count);
+    await restart();
+    await producer.connect();
+    await send(VALUES.slice(0, 12));
+    for (const { port } of nodes) await waitForExpiry(port);
+    await send(VALUES.slice(12));
+    await expectStored(VALUES);
+  },
+  3 * WAIT_MS,
+);
+
+it(
+  'a KafkaJS producer stores each record once in a recreated topic after a rolling restart',
+  async () => {
+    const { nodes, producer, create, restart, send, expectStored } = await start(3);
+    for (const { port } of nodes) await waitForFullIsr(port);
+    await producer.connect();
+    await send(VALUES.slice(0, 12));
+    const client = await TcpClient.open(nodes[0]!.port);
+    await client.request('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: WAIT_MS });
+    await client.close();
+    await create();
+    await restart();
+    await send(VALUES.slice(12));
+    await expectStored(VALUES.slice(12));
   },
   3 * WAIT_MS,
 );

@@ -15,6 +15,7 @@ import {
   HEADER_SIZE_BYTES,
   hasProducerId,
   isTransactional,
+  partitionLeaderEpoch,
   producerEpoch,
   producerId,
   recordCount,
@@ -136,7 +137,10 @@ function mayFollowBatchElsewhere(
   if (baseSequence(batch, 0) <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
   // KafkaJS does not name its software (KIP-511).
   const mayBeKafkaJs = apiVersion <= KAFKAJS_PRODUCE_VERSION && requester.clientSoftwareName === '';
-  return !mayBeKafkaJs || !mayHaveExpired(log!, batch);
+  if (!mayBeKafkaJs) return true;
+  // KafkaJS also continues its sequence in a recreated topic, of which the log knows nothing. It writes 0 as a batch's
+  // leader epoch, where Java writes -1.
+  return partitionLeaderEpoch(batch, 0) !== 0 && !mayHaveExpired(log!, batch);
 }
 
 /** Returns false if this replica would still know the producer, had it stored the earlier sequences. */
