@@ -3,8 +3,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { withFile } from '../../../../src/broker/log/disk.ts';
 import type { LogConfig } from '../../../../src/broker/log/log-config.ts';
+import { SegmentRepair } from '../../../../src/broker/log/repair/segment-repair.ts';
 import { verifySegmentSync } from '../../../../src/broker/log/soundness/verify-segment.ts';
-import { batchPositions } from '../../../simulator/file-damage.ts';
+import { batchPositions, flipBits } from '../../../simulator/file-damage.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
 import { batchOf, newManager, openLog, settle, smallConfig, WALL_MS } from '../store.ts';
 
@@ -176,4 +177,25 @@ it('the record costs a roll no blocking fsync, and survives a kill', () => {
   replica.rollWith(3);
   expect(flush).not.toHaveBeenCalled();
   expect(replica.restart('process', replica.cutLastBatch).scrub()).toEqual([2]);
+});
+
+it('a repair that gets only an earlier range does not forget the missing end', () => {
+  const replica = new Replica().copy(0, 1, 2, 3).rollWith(4);
+  const { disk } = replica;
+  const sound = Buffer.from(disk.readFile(`${STEM}.log`)!);
+  flipBits(disk, `${STEM}.log`, batchPositions(sound)[1]! - 2, 1);
+  expect(replica.restart('clean', replica.cutLastBatch).scrub()).toEqual([0, 3]);
+  const { log } = replica;
+  const repair = new SegmentRepair(log, log.segments.first);
+  const lane = log.store.runner.newLane().add(
+    repair.run(),
+    log.scopeOf('repairing', () => false),
+  );
+  for (let i = 0; i < 100 && !lane.isEmpty; i++) {
+    lane.advance();
+    settle(disk, replica.run.manager);
+    const { fetch } = repair;
+    if (fetch?.isWaiting && !fetch.offer({ records: sound, isInSync: true })) fetch.giveUp();
+  }
+  expect(replica.restart('clean').scrub()).toEqual([3]);
 });
