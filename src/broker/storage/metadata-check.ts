@@ -170,7 +170,15 @@ function scanLog(
   for (const file of segments.slice(Math.max(0, first))) {
     const path = file.path.slice(0, -LOG_SUFFIX.length) + INDEX_SUFFIX;
     const content = (hasIndexes ? disk.readFile(path) : null) ?? Buffer.alloc(0);
-    const wholeBytes = content.length - (content.length % OFFSET_ENTRY_BYTES);
+    let wholeBytes = content.length - (content.length % OFFSET_ENTRY_BYTES);
+    // Apache Kafka can leave the active segment's index preallocated, even at a graceful shutdown.
+    if (file === segments.at(-1))
+      while (
+        wholeBytes > 0 &&
+        content.readInt32BE(wholeBytes - 8) === 0 &&
+        content.readInt32BE(wholeBytes - 4) === 0
+      )
+        wholeBytes -= OFFSET_ENTRY_BYTES;
     const whole = new OffsetIndex(file.baseOffset, content.subarray(0, wholeBytes));
     const entry = skipsStart ? whole.floorEntry(endOffset - 1) : -1;
     const rest = content.subarray(Math.max(0, entry) * OFFSET_ENTRY_BYTES, wholeBytes);

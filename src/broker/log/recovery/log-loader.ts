@@ -336,7 +336,11 @@ class LogLoader {
 
   private rebuildIndexes(segment: Segment, endOffset: number): void {
     const indexes = `the indexes of segment ${segment.baseOffset}`;
-    if (segment.sizeBytes > 0) this.warn(`${indexes} are missing or corrupt; rebuilding them`);
+    const { kind, writer } = this.request;
+    // Apache Kafka can leave the metadata log's last indexes preallocated, even at a graceful shutdown.
+    const isExpected = kind === 'metadata' && writer === 'foreign' && endOffset === Infinity;
+    if (segment.sizeBytes > 0 && !isExpected)
+      this.warn(`${indexes} are missing or corrupt; rebuilding them`);
     this.recoverFlushed(segment, endOffset);
   }
 
