@@ -4,7 +4,13 @@
 import { join } from 'node:path';
 import { startTarget } from './target.js';
 
-export async function runShareHandoverSuite(context, javaProgram, configs) {
+export const shareHandoverSuite = (javaProgram, configs) => ({
+  name: 'share-handover',
+  needs: ['java'],
+  run: (context) => runShareHandoverSuite(context, javaProgram, configs),
+});
+
+async function runShareHandoverSuite(context, javaProgram, configs) {
   const dataDir = join(context.directory, 'data');
   for (const [stay, kind] of [context.target, 'kafka', context.target].entries()) {
     const server = await startTarget(kind, dataDir, { configs });

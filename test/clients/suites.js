@@ -33,8 +33,9 @@ import { runRestSuite } from './rest.js';
 import { runSchemaRegistrySuite } from './schema-registry.js';
 import { runKerberosClusterSuite, runSecureClusterSuite } from './secure-cluster.js';
 import { runSecuritySuite } from './security.js';
+import { segmentEndSuites } from './segment-ends.js';
 import { runSendfileSuite } from './sendfile.js';
-import { runShareHandoverSuite } from './share-handover.js';
+import { shareHandoverSuite } from './share-handover.js';
 import { runStreamsSuite } from './streams.js';
 import { runStreamsGroupsSuite } from './streams-groups.js';
 import { runTestingSuite } from './testing.js';
@@ -297,6 +298,7 @@ const all = [
     needs: ['java'],
     run: (context) => runGoldenSuite(context, javaProgram),
   },
+  ...segmentEndSuites(javaProgram),
   ...tieredSuites,
   ...quorumSuites,
   ...withAndWithoutSendfile('cluster-kill', runClusterKillSuite),
@@ -512,11 +514,7 @@ const all = [
     },
     program: () => javaProgram('Acls'),
   },
-  {
-    name: 'share-handover',
-    needs: ['java'],
-    run: (context) => runShareHandoverSuite(context, javaProgram, shareConfigs),
-  },
+  shareHandoverSuite(javaProgram, shareConfigs),
   shareSuite('java', 'java', () => javaProgram('ShareClient')),
   shareSuite('confluent', 'python', () => [python(), ['python/share.py']]),
   shareSuite('franz-go', 'go', () => [go('franz-go'), ['share']]),
