@@ -8,7 +8,10 @@ import { Deletions } from '../judge/needless-copies.ts';
 import { PROPAGATION_MS, RECENT_CHANGE_MS, Refusals } from '../judge/refusals.ts';
 import { SetAside } from '../judge/set-aside.ts';
 
-/** Returns a segment. `v` is a value, `V` one of the next leader epoch, `t` a tombstone, `+` a marker, and `_` a gap. */
+/**
+ * Returns a segment. `v` is a value, `V` one of the next leader epoch, `+` a marker, and `_` a gap. The tombstone `t`
+ * has reached its delete horizon, `y` has not, and `u` has none.
+ */
 function segment(text: string): Buffer {
   const batches = [...text].flatMap((kind, baseOffset) => {
     if (kind === '_') return [];
@@ -17,9 +20,10 @@ function segment(text: string): Buffer {
     const builder = new RecordBatchBuilder({
       baseOffset,
       partitionLeaderEpoch,
+      ...('ty'.includes(kind) ? { deleteHorizonMs: kind === 't' ? 100 : 101 } : {}),
       ...(kind === '+' ? marker : {}),
     });
-    builder.append(0, Buffer.of(0, 0, 0, 1), kind === 't' ? null : Buffer.from(kind), []);
+    builder.append(0, Buffer.of(0, 0, 0, 1), 'tuy'.includes(kind) ? null : Buffer.from(kind), []);
     return builder.build();
   });
   return Buffer.concat(batches);
@@ -37,7 +41,7 @@ function stored(...logs: string[]): Stored {
 
 describe('the judge of copies', () => {
   const copy = (earlier: string, leader: string, follower: string) => () => {
-    const deletions = new Deletions('t-0');
+    const deletions = new Deletions('t-0', () => 100);
     deletions.onInspected(stored(earlier));
     deletions.onCopy(stored(leader, follower), 2, 1);
   };
@@ -46,6 +50,7 @@ describe('the judge of copies', () => {
     ['has removed only values', 'vvvv', '___v', 'v'],
     ['still has the tombstone and the marker', 'vvt+v', '__t+v', 'v'],
     ['has removed a tombstone that the follower has', 'vtvv', '___v', 'vt'],
+    ['has removed only superseded or aborted tombstones', 'vuyv', '___v', 'v'],
     ['has truncated the marker', 'v+', '_V_V', 'v'],
   ])('convicts a copy from a leader that %s', (_, earlier, leader, follower) => {
     expect(copy(earlier, leader, follower)).toThrow('node 2 copies the log needlessly');
@@ -60,7 +65,8 @@ describe('the judge of copies', () => {
 });
 
 describe('the judge of refusals', () => {
-  const NEEDLESS = 'neither a change of leader nor a refused batch';
+  const NEEDLESS = 'refuses a request needlessly';
+  const IN_ORDER = 'Any earlier batch of this producer must be retried first';
   const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER';
 
   /** Returns a partition that has had these leaders. Node 1 sends the responses. */
@@ -72,7 +78,7 @@ describe('the judge of refusals', () => {
     const respond = (error: string, sequence = 0, message: string | null = null, producer = 'p') =>
       refusals.onResponse({ nodeId: 1, error, message, batch: { producer, sequence } });
     const hold = (sequence: number, producer?: string) =>
-      respond(NOT_LEADER, sequence, 'held', producer);
+      respond(NOT_LEADER, sequence, IN_ORDER, producer);
     return { clock, refusals, respond, hold };
   }
 
@@ -85,20 +91,30 @@ describe('the judge of refusals', () => {
     const { clock, hold } = ledBy(2, -1, 1);
     expect(hold(5)).toBe('a change of leader');
     clock.nowMs = RECENT_CHANGE_MS + PROPAGATION_MS + 1;
+    expect(() => hold(5, 'another')).toThrow(NEEDLESS);
+  });
+
+  it('convicts a repeated hold, and any other refusal, even after a change of leader', () => {
+    const { clock, refusals, respond, hold } = ledBy(2, 1);
+    clock.nowMs = PROPAGATION_MS + 1;
+    hold(5);
     expect(() => hold(5)).toThrow(NEEDLESS);
+    expect(() => respond('KAFKA_STORAGE_ERROR', 6)).toThrow(NEEDLESS);
+    expect(() => respond(NOT_LEADER, 7, 'The leader cannot detect duplicates')).toThrow(NEEDLESS);
+    expect(() => refusals.onResponse({ nodeId: 1, error: NOT_LEADER, message: null })).toThrow(
+      NEEDLESS,
+    );
   });
 
   it('acquits one hold of a batch after the startup of a leader, if the partition has other replicas', () => {
-    const { refusals, respond, hold } = ledBy(1);
-    const doubt = () =>
-      respond(NOT_LEADER, 5, 'Any earlier batch of this producer must be retried first');
+    const { refusals, respond } = ledBy(1);
+    const doubt = () => respond(NOT_LEADER, 5, IN_ORDER);
     refusals.onRestarted(1);
     expect(doubt).toThrow(NEEDLESS);
     refusals.onCommitted({ leaderId: 1, leaderEpoch: 2, isUnderMinIsr: false, isReplicated: true });
     refusals.onRestarted(2);
     expect(doubt).toThrow(NEEDLESS);
     refusals.onRestarted(1);
-    expect(() => hold(5)).toThrow(NEEDLESS);
     expect(doubt()).toBe("its leader's startup");
     expect(doubt).toThrow(NEEDLESS);
   });

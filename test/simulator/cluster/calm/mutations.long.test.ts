@@ -24,7 +24,7 @@ const MUTATIONS: (Mutation & { appliesTo(world: World): boolean; symptom: RegExp
           },
       ),
     appliesTo: ({ nodeIds }) => nodeIds.length === 1,
-    symptom: /^seed \d+: .*after neither a change of leader nor a refused batch/,
+    symptom: /^seed \d+: .*refuses a request needlessly: .*Any earlier batch/,
   },
   {
     bug: 'a follower copies a compacted log at any gap',

@@ -103,7 +103,7 @@ export class CalmStage extends Stage {
         this.situations.add('retention deletes a segment');
       const [, name, leaderId] = COPYING.exec(message) ?? [];
       if (name === undefined) continue;
-      const deletions = this.deletions.get(name) ?? new Deletions(name);
+      const deletions = this.deletions.get(name) ?? this.newDeletions(name);
       deletions.onCopy(this.readSettled(name), nodeId, Number(leaderId));
     }
   }
@@ -122,16 +122,14 @@ export class CalmStage extends Stage {
       ] of partitions.entries()) {
         const [name, key] = [`${topic}-${index}`, `${topicId} ${index}`];
         placements.set(key, { leaderId, leaderEpoch, replicas });
-        if (isCompacted && !deletions.has(name)) deletions.set(name, new Deletions(name));
+        if (isCompacted && !deletions.has(name)) deletions.set(name, this.newDeletions(name));
         if (!refusals.has(key)) refusals.set(key, new Refusals(name, () => this.nowMs));
-        refusals
-          .get(key)!
-          .onCommitted({
-            leaderId,
-            leaderEpoch,
-            isUnderMinIsr: isr.length < world.minIsr,
-            isReplicated: replicas.length > 1,
-          });
+        refusals.get(key)!.onCommitted({
+          leaderId,
+          leaderEpoch,
+          isUnderMinIsr: isr.length < world.minIsr,
+          isReplicated: replicas.length > 1,
+        });
       }
     }
     for (const key of refusals.keys()) if (!placements.has(key)) refusals.delete(key);
@@ -140,6 +138,10 @@ export class CalmStage extends Stage {
 
   protected override onHalted(nodeId: number, reason: string): void {
     throw new Error(`node ${nodeId} has halted: ${reason}`);
+  }
+
+  private newDeletions(name: string): Deletions {
+    return new Deletions(name, () => this.wallMs + INSPECTION_INTERVAL_MS);
   }
 
   private onRestarted(nodeId: number): void {

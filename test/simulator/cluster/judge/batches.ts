@@ -17,6 +17,8 @@ export type Batch = {
   readonly producerId: number;
   readonly isTransactional: boolean;
   readonly marker: 'commit' | 'abort' | null;
+  /** The time from which compaction may remove the batch's tombstones. Infinity until a compaction has kept one. */
+  readonly deleteHorizonMs: number;
   /** Empty for a control batch. */
   readonly records: readonly StoredRecord[];
 };
@@ -27,6 +29,7 @@ const CRC_END = 21;
 const HEADER_BYTES = 61;
 const TRANSACTIONAL = 0x10;
 const CONTROL = 0x20;
+const DELETE_HORIZON = 0x40;
 
 const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
@@ -88,6 +91,8 @@ function readBatch(bytes: Buffer, start: number): Batch {
     producerId: Number(bytes.readBigInt64BE(start + 43)),
     isTransactional: (attributes & TRANSACTIONAL) !== 0,
     marker: type === undefined ? null : type === 1 ? 'commit' : 'abort',
+    deleteHorizonMs:
+      attributes & DELETE_HORIZON ? Number(bytes.readBigInt64BE(start + 27)) : Infinity,
     records: isControl ? [] : records,
   };
 }

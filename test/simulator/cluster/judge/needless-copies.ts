@@ -1,5 +1,5 @@
 /**
- * In the calm mode, a follower may copy a log again only if its leader has removed a tombstone or a transaction marker
+ * In the calm mode, a follower may copy a log again only if its leader has removed an expired tombstone or a transaction marker
  * that the follower had not got. The evidence is what the disks have held, and no record that a broker keeps about it.
  */
 import type { Batch } from './batches.ts';
@@ -15,7 +15,11 @@ export class Deletions {
   private readonly name: string;
   private readonly byOffset: Map<number, Sighting> = new Map();
 
-  constructor(name: string) {
+  private readonly nextInspectionMs: () => number;
+
+  /** `nextInspectionMs` returns the wall clock time by which `onInspected` will have run again. */
+  constructor(name: string, nextInspectionMs: () => number) {
+    this.nextInspectionMs = nextInspectionMs;
     this.name = name;
   }
 
@@ -53,13 +57,22 @@ export class Deletions {
     );
   }
 
-  private onSeen({ baseOffset, lastOffset, leaderEpoch, marker, records }: Batch): void {
+  private onSeen({
+    baseOffset,
+    lastOffset,
+    leaderEpoch,
+    marker,
+    records,
+    deleteHorizonMs,
+  }: Batch): void {
     const { byOffset } = this;
     // A later leader has assigned these offsets again, so their earlier content was truncated and not compacted.
     for (let offset = baseOffset; offset <= lastOffset; offset++)
       if ((byOffset.get(offset)?.leaderEpoch ?? Infinity) < leaderEpoch) byOffset.delete(offset);
     if (marker !== null)
       byOffset.set(baseOffset, { kind: 'marker', offset: baseOffset, leaderEpoch });
+    // A tombstone that disappears before its delete horizon was superseded or aborted, so no follower needs it.
+    if (deleteHorizonMs > this.nextInspectionMs()) return;
     for (const { offset, value } of records)
       if (value === null) byOffset.set(offset, { kind: 'tombstone', offset, leaderEpoch });
   }

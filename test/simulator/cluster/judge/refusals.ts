@@ -1,7 +1,7 @@
 /**
- * In the calm mode, a broker may refuse a request for a partition only for one of Apache Kafka's reasons, or shortly after
- * the partition has moved to another broker, or behind a refused batch of the same producer. A broker that has
- * just started cannot know whether a replicated partition has moved, so it may refuse an unknown producer's batch once.
+ * In the calm mode, a broker may refuse a request for a partition only for one of Apache Kafka's reasons, or to keep a producer's
+ * batches in order: behind a refused batch, or once after the partition has moved to another broker. A broker that has just
+ * started cannot know whether a replicated partition has moved.
  */
 import { Violation } from './violation.ts';
 
@@ -47,7 +47,7 @@ export class Refusals {
   private leadingId = -1;
   private movedAtMs: number = -Infinity;
   private startedAtMs: number = -Infinity;
-  /** The batches that were refused because of that startup. */
+  /** The batches that were refused although no earlier one was. */
   private readonly doubted: Set<string> = new Set();
   /** The sequences of each producer that were refused, and not accepted since. */
   private readonly refused: Map<string, Set<number>> = new Map();
@@ -86,18 +86,18 @@ export class Refusals {
       this.refused.set(batch.producer, new Set(left));
     }
     if (!this.isByDefence(outcome)) return null;
-    if (this.nowMs() - this.movedAtMs <= RECENT_CHANGE_MS + PROPAGATION_MS)
-      return 'a change of leader';
-    if (refused.some((it) => it < batch!.sequence)) return 'a refused batch';
-    const identity = `${batch?.producer} ${batch?.sequence}`;
-    const isNew = this.nowMs() - this.startedAtMs <= RECENT_CHANGE_MS;
-    if (isNew && ORDER_MESSAGE.test(message ?? '') && !this.doubted.has(identity)) {
+    if (batch !== undefined && UNAVAILABLE.test(error) && ORDER_MESSAGE.test(message ?? '')) {
+      if (refused.some((it) => it < batch.sequence)) return 'a refused batch';
+      const identity = `${nodeId} ${this.state.leaderEpoch} ${batch.producer} ${batch.sequence}`;
+      const isFirst = !this.doubted.has(identity);
       this.doubted.add(identity);
-      return "its leader's startup";
+      const recentMs = this.nowMs() - RECENT_CHANGE_MS - PROPAGATION_MS;
+      if (isFirst && this.movedAtMs >= recentMs) return 'a change of leader';
+      if (isFirst && this.startedAtMs >= recentMs) return "its leader's startup";
     }
     throw new Violation(
       this.name,
-      `node ${nodeId} refuses a request after neither a change of leader nor a refused batch: ${error}, ${message ?? 'without a message'}`,
+      `node ${nodeId} refuses a request needlessly: ${error}, ${message ?? 'without a message'}`,
     );
   }
 
