@@ -74,7 +74,7 @@ export function openNode(
   const controllerEndpoint = controllerEndpointOf(config);
   const isDynamic = config.quorumVoters.length === 0;
   let check = checkSupportedMetadata(disk, config);
-  for (const logDir of config.logDirs) freeDeletedLogs(disk, logDir);
+  for (const logDir of config.logDirs) freeDeletedLogs(disk, logDir, logger);
   checkIds(disk, config, logger);
   const storage = openStorage(
     disk,

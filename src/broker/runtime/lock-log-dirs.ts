@@ -27,7 +27,7 @@ export async function lockLogDirs(
     isOptional: (directory) => directory !== metadataLogDir,
     onWait: (message) => logger.warn(message),
     freeSpace: () => {
-      for (const logDir of config.logDirs) freeDeletedLogs(disk, logDir);
+      for (const logDir of config.logDirs) freeDeletedLogs(disk, logDir, logger, true);
     },
     checkWait,
   });

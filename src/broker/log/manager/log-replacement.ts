@@ -68,7 +68,7 @@ export function replaceLog(store: LogStore, log: Log, future: Log, removal: Remo
     future.onDirectoryRenamed(directory);
     disk.flushDirectorySync(future.logDirectory.path);
   });
-  // If the rename failed, keep the old data so that an operator can recover it.
+  // If the rename failed, the next startup promotes the future log. The old data stays until then.
   if (!isInPlace) return false;
   const delayMs = removal === 'moved' ? log.config.fileDeleteDelayMs : 0;
   store.deleteLater(log.logDirectory, deletedDirectory, true, delayMs);

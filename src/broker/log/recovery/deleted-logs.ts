@@ -1,37 +1,70 @@
 /**
- * Frees the space of deleted logs before a startup writes anything. If they waited for `file.delete.delay.ms` again, a
- * broker on a full disk would fail at every start before their turn came.
+ * Frees the space of deleted logs and segments before a startup writes anything. If they waited for `file.delete.delay.ms`
+ * again, a broker on a full disk would fail at every start before their turn came.
  */
-import { type Disk, isDiskError } from '../disk.ts';
+import type { BrokerLogger } from '../../../base/logger.ts';
+import { type Disk, type FileInfo, isDiskError } from '../disk.ts';
 import { spareSpaceBytes } from '../disk-space.ts';
-import { parseLogDirectoryName, removalOf } from '../file-names.ts';
+import {
+  CLEANED_SUFFIX,
+  DELETED_SUFFIX,
+  type DirectoryKind,
+  LOG_SUFFIX,
+  offsetOfName,
+  parseLogDirectoryName,
+  removalOf,
+} from '../file-names.ts';
 import { removalSteps } from '../tasks/deletions.ts';
 
 /**
  * Removes the `-delete` directories that nothing needs. Those of Apache Kafka and earlier releases do not show why they were
  * deleted, so they keep their delay unless the disk is nearly full. An I/O error is left to the loader, which reports it.
  */
-export function freeDeletedLogs(disk: Disk, root: string): void {
+export function freeDeletedLogs(
+  disk: Disk,
+  root: string,
+  logger: BrokerLogger,
+  hasFailedWrite = false,
+): void {
   try {
     if (!disk.exists(root)) return;
-    const due = disk.list(root, isDeletedLog).filter(({ name, isDirectory, linksToDirectory }) => {
-      if (!isDeletedLog(name) || !(isDirectory || linksToDirectory)) return false;
-      const removal = removalOf(name);
-      return removal === null ? spareSpaceBytes(disk, root) <= 0 : removal === 'unneeded';
-    });
+    const isFull = hasFailedWrite || spareSpaceBytes(disk, root) <= 0;
+    const due = listLogs(disk, root, 'delete').filter(
+      ({ name }) => removalOf(name) === 'unneeded' || (isFull && removalOf(name) === null),
+    );
     // The previous process may not have fsynced the renames, and a power loss must not restore a partly deleted log.
     if (due.length > 0) disk.flushDirectorySync(root);
     for (const { name, isDirectory } of due) {
+      if (removalOf(name) === null)
+        logger.info(`Removing ${root}/${name} without a delay, because the disk is nearly full.`);
       for (const step of removalSteps(disk, `${root}/${name}`, !isDirectory)) {
         if (step.isDirectory) disk.removeDirectory(step.path);
         else disk.remove(step.path);
       }
     }
+    for (const { name } of isFull ? listLogs(disk, root, 'log') : [])
+      emptyLeftovers(disk, `${root}/${name}`);
   } catch (error) {
     if (!isDiskError(error)) throw error;
   }
 }
 
-function isDeletedLog(name: string): boolean {
-  return name.endsWith('-delete') && parseLogDirectoryName(name) !== null;
+function listLogs(disk: Disk, root: string, kind: DirectoryKind): FileInfo[] {
+  const isWanted = (name: string): boolean => parseLogDirectoryName(name)?.kind === kind;
+  return disk
+    .list(root, isWanted)
+    .filter((it) => (it.isDirectory || it.linksToDirectory) && isWanted(it.name));
+}
+
+/** Empties the segments that the loader will remove. Their names stay, because they tell it what a crash has interrupted. */
+function emptyLeftovers(disk: Disk, directory: string): void {
+  const isLeftover = (name: string): boolean =>
+    offsetOfName(name) >= 0 &&
+    [DELETED_SUFFIX, CLEANED_SUFFIX].some((it) => name.endsWith(LOG_SUFFIX + it));
+  const files = disk
+    .list(directory, isLeftover)
+    .filter((it) => isLeftover(it.name) && it.sizeBytes > 0);
+  if (files.length > 0) disk.flushDirectorySync(directory);
+  // A truncation would also empty a backup that was made with hard links.
+  for (const { name } of files) disk.writeFileAtomic(`${directory}/${name}`, Buffer.of(), false);
 }

@@ -6,13 +6,13 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { startBroker } from '../../../../src/index.ts';
 import { runCommand } from '../../../cli/run-command.ts';
 
-/** The disk is full while this file exists. */
+/** The disk is full while this file has content. */
 const hog = vi.hoisted(() => ({ path: '' }));
 
 vi.mock('node:fs', async (importOriginal) => {
   const real = await importOriginal<typeof import('node:fs')>();
   const writeSync = (...args: Parameters<typeof real.writeSync>): number => {
-    if (real.existsSync(hog.path))
+    if (real.existsSync(hog.path) && real.statSync(hog.path).size > 0)
       throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
     return real.writeSync(...args);
   };
@@ -39,4 +39,20 @@ it('startup on a full disk frees a deleted topic, but not the other files behind
   await using _ = await startBroker({ port: 0, dataDir });
   expect(findDeleted()).toEqual([]);
   expect(fs.readdirSync(target)).toEqual(['notes.txt']);
+});
+
+it('startup on a full disk frees the segments that retention has deleted', async () => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'odradek-full-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  {
+    await using broker = await startBroker({ port: 0, dataDir });
+    await runCommand(['produce', 't', '-b', broker.bootstrapServers], [Buffer.from('a\n')]);
+  }
+  hog.path = join(dataDir, 't-0', '00000000000000000000.log.deleted');
+  fs.writeFileSync(hog.path, 'old records');
+  await using broker = await startBroker({ port: 0, dataDir });
+  const words = `consume t --from-beginning --exit --format %s -b ${broker.bootstrapServers}`.split(
+    ' ',
+  );
+  expect(String((await runCommand(words)).stdout)).toBe('a');
 });
