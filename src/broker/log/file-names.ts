@@ -30,6 +30,8 @@ export const NEEDS_COPY_FILE: string = 'needs-copy';
 export const SKIPPED_DAMAGE_FILE: string = 'skipped-damage';
 /** Holds the offset up to which a log may lack tombstones. `state/removed-tombstones.ts` explains the suffix. */
 export const REMOVED_TOMBSTONES_FILE: string = 'tombstones.deleted';
+/** Holds the offset that a follower must reach after it has skipped compacted records. Apache Kafka ignores it. */
+export const CATCH_UP_FILE: string = 'catch-up-checkpoint';
 export const TOPIC_ID_FILE: string = 'topic-id-checkpoint';
 export const CLEAN_SHUTDOWN_FILE: string = '.kafka_cleanshutdown';
 
@@ -60,6 +62,7 @@ export function isPartitionFile(name: string): boolean {
     OFFSET_GAP_FILE,
     NEEDS_COPY_FILE,
     SKIPPED_DAMAGE_FILE,
+    CATCH_UP_FILE,
     REMOVED_TOMBSTONES_FILE,
   ];
   return offsetOfName(name) >= 0 || others.includes(name);

@@ -5,6 +5,9 @@
  * An empty header is retained for a producer's last batch, to preserve its sequence and epoch, and for the last batch
  * of the round, to preserve the end offset. A tombstone, or a marker whose transaction has no records left, gets a
  * delete horizon when the cleaner first sees it and is removed after that time (KIP-534).
+ *
+ * Unlike in Kafka, a horizon that came from another replica's cleaner begins again. This log may still have the records that
+ * the tombstone or marker decides, and a consumer that has just read them needs the whole time to reach it.
  */
 import { crc32c } from '../../../base/crc32c.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
@@ -52,6 +55,8 @@ export type FilterOptions = {
   readonly durableEndOffset: number;
   /** The last offset of each producer's last data batch in the range of the offset map, by producer id. */
   readonly lastMappedOffsets: ReadonlyMap<number, number>;
+  /** The first offset that this replica's cleaner has not processed before. */
+  readonly firstDirtyOffset: number;
   /** End offset (exclusive) of the range that this compaction round may clean. */
   readonly endOffset: number;
   readonly wallMs: number;
@@ -87,7 +92,9 @@ export class BatchFilter {
   *filter(buffer: Buffer, at: number): Task<Buffer | null> {
     const { transactions, wallMs, deleteRetentionMs } = this.options;
     const isControl = isControlBatch(buffer, at);
-    const horizonMs = hasDeleteHorizon(buffer, at) ? baseTimestamp(buffer, at) : -1;
+    const hasHorizon = hasDeleteHorizon(buffer, at);
+    const isInherited = hasHorizon && lastOffset(buffer, at) >= this.options.firstDirtyOffset;
+    const horizonMs = hasHorizon && !isInherited ? baseTimestamp(buffer, at) : -1;
     const canDiscard = isControl
       ? transactions.onControlBatch(buffer, at)
       : transactions.onBatch(buffer, at);
@@ -107,7 +114,7 @@ export class BatchFilter {
     const isForGood = wallMs + deleteRetentionMs > Number.MAX_SAFE_INTEGER;
     const needsHorizon = horizonMs < 0 && !isForGood && (kept.hasTombstone || isMarkerOfNothing);
     const sizeBytes = batchSizeBytes(buffer, at);
-    if (kept.count === recordCount(buffer, at) && !needsHorizon) {
+    if (kept.count === recordCount(buffer, at) && !needsHorizon && !isInherited) {
       this.cursor.clear();
       return buffer.subarray(at, at + sizeBytes);
     }

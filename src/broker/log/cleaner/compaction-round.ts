@@ -256,6 +256,7 @@ export class CompactionRound {
         producers: log.producers,
         durableEndOffset: Math.min(log.recoveryPoint, log.highWatermark),
         lastMappedOffsets: this.lastMappedOffsets,
+        firstDirtyOffset: this.work.firstDirtyOffset,
         endOffset: this.work.firstUncleanableOffset,
         wallMs: this.wallMs,
         deleteRetentionMs: log.config.deleteRetentionMs + this.clockLeadMs,

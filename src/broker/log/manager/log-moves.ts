@@ -320,8 +320,11 @@ export class LogMoves {
     // A copy would not know that the log's offset gap is unresolved.
     if (log.gapStartOffset >= 0) return 'waits';
     this.align(move);
-    const { endOffset } = log.missing.tombstones;
-    future.attempt('writing to', () => future.missing.tombstones.extendTo(endOffset));
+    const { tombstones, catchUp } = log.missing;
+    future.attempt('writing to', () => {
+      future.missing.tombstones.extendTo(tombstones.endOffset);
+      future.missing.catchUp.extendTo(catchUp.target, log.logEndOffset);
+    });
     if (log.isOffline || future.isOffline) return 'more';
     if (future.logEndOffset < log.writtenEndOffset) return this.copy(move);
     future.updateHighWatermark(log.highWatermark);

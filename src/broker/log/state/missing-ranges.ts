@@ -16,6 +16,7 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import { parseLines, writeLines } from '../checkpoints.ts';
 import { type Disk, flushFileSync } from '../disk.ts';
 import {
+  CATCH_UP_FILE,
   NEEDS_COPY_FILE,
   OFFSET_GAP_FILE,
   REMOVED_TOMBSTONES_FILE,
@@ -26,6 +27,7 @@ import type { Hole, OffsetRange } from '../scan/hole.ts';
 import type { HoleFacts } from '../scan/recovery-table.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { Segments } from '../segments/segments.ts';
+import { CatchUp } from './catch-up.ts';
 import { RemovedTombstones } from './removed-tombstones.ts';
 
 /** The state of a log that can excuse a gap. */
@@ -53,6 +55,7 @@ export class MissingRanges {
   hadDamagedEnd = false;
   /** Whether the last attempt to repair the damage has found no good copy. */
   hasRepairFailed = false;
+  readonly catchUp: CatchUp;
   readonly tombstones: RemovedTombstones;
   private readonly disk: Disk;
   private readonly segments: Segments;
@@ -66,6 +69,7 @@ export class MissingRanges {
     this.disk = disk;
     this.directory = directory;
     this.segments = segments;
+    this.catchUp = new CatchUp(disk, this);
     this.tombstones = new RemovedTombstones(disk, this);
   }
 
@@ -77,7 +81,7 @@ export class MissingRanges {
     return this.gaps.expected;
   }
 
-  /** Whether a truncation may have removed the only value of a key, whose older values the cleaner had removed. */
+  /** Whether an unclean election may have taken the newest value of a key, whose older values a cleaner had removed. */
   get needsCopy(): boolean {
     return this.isMarked;
   }
@@ -120,6 +124,8 @@ export class MissingRanges {
   load(names: readonly string[], logger: BrokerLogger): void {
     this.isMarked = names.includes(NEEDS_COPY_FILE);
     if (names.includes(REMOVED_TOMBSTONES_FILE)) this.tombstones.load();
+    if (names.includes(CATCH_UP_FILE) && !this.catchUp.load())
+      logger.warn(`${this.directory}/${CATCH_UP_FILE} is malformed; treating it as empty.`);
     if (names.includes(SKIPPED_DAMAGE_FILE)) {
       const path = `${this.directory}/${SKIPPED_DAMAGE_FILE}`;
       const lines = parseLines(this.disk.readFile(path) ?? Buffer.of());

@@ -4,8 +4,8 @@
  * remove it.
  *
  * Invariants: the old log, which is outdated but consistent, stays the replica until the copy is as long and durable. The copy
- * replaces it before a fetch that can bring the follower into the ISR. A copy gives way before the disk is full, and a full
- * disk in the copy's own writes fails nothing else.
+ * replaces it before a fetch that can bring the follower into the ISR. A copy gives way before the disk reports that it is
+ * full, and a full disk in the copy's own writes fails nothing else.
  */
 import { assert } from '../../../base/assert.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -22,10 +22,10 @@ import { makeEmptyLog } from '../../log/manager/log-creation.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import { markedPath } from '../../log/manager/log-removal.ts';
 import { completeCopy } from '../../log/manager/log-replacement.ts';
-import { endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 import type { PartitionTable } from '../partition-table.ts';
 import { CopySpace } from './copy-space.ts';
+import { recordSkipped, wouldDiverge } from './skipped-records.ts';
 
 /** A fetch at this offset returns only where its `lastFetchedEpoch` ends on the leader, and does not count as progress. */
 const PROBE_OFFSET = Number.MAX_SAFE_INTEGER;
@@ -110,32 +110,16 @@ export class FreshCopies {
 
   /** Returns whether `target` could differ from the leader's state after it has appended these batches. */
   isNeeded(following: FollowedPartition, target: Log, batches: Buffer): boolean {
-    const { config, producers } = target;
-    if (this.isMarked(target)) return true;
-    if (following.continuity.isUnbroken || config.remoteStorageEnable) return false;
-    // The topic may have been compacted while this replica was behind, whatever its policy is now.
-    const dependsOnLater =
-      config.cleanupCompact ||
-      target.cleanedEndOffset > target.logStartOffset ||
-      producers.firstUndecidedOffset >= 0;
-    return dependsOnLater && maySkipTombstone(following, target, batches);
+    return this.isMarked(target) || wouldDiverge(following, target, batches);
   }
 
-  /** Returns whether `target` may append the batches, and records that it will lack the tombstones that its leader lacks. */
+  /** Returns whether `target` may append the batches, and records what they skip. */
   prepareAppend(following: FollowedPartition, target: Log, batches: Buffer): boolean {
     if (this.copies.has(following) && !this.space.fits(target, batches.length)) {
       this.abandon(following, target);
       return false;
     }
-    const { tombstones } = target.missing;
-    if (!maySkipTombstone(following, target, batches)) return true;
-    const endOffset = endOffsetOf(batches);
-    if (tombstones.covers(endOffset)) return true;
-    // The offset also covers the next responses, so that they need no fsync.
-    const { compaction, leaderHighWatermark } = following;
-    const removedEndOffset =
-      compaction?.removedEndOffset ?? Math.max(endOffset, leaderHighWatermark);
-    return target.attempt('writing to', () => tombstones.extendTo(removedEndOffset));
+    return recordSkipped(following, target, batches);
   }
 
   /** Begins the copy, or begins it again. Returns why that is not possible now, or null. */
@@ -253,14 +237,4 @@ export class FreshCopies {
         `${copy.logDirectory.path} is nearly full. The replica stays out of the ISR until there is more space.`,
     );
   }
-}
-
-/** Returns whether the batches skip an offset at which the leader may have removed a tombstone or a marker. */
-function maySkipTombstone(
-  { compaction }: FollowedPartition,
-  target: Log,
-  batches: Buffer,
-): boolean {
-  if (compaction !== null && compaction.removedEndOffset <= target.logEndOffset) return false;
-  return !hasEveryOffset(batches, target.logEndOffset);
 }

@@ -8,6 +8,7 @@
  * | a lost range           | truncates to it, and copies the rest     | keeps what it has, and reports the loss         |
  * | a lost end             | copies it                                | reports it                                      |
  * | the mark `needs-copy`  | copies the whole log (`fresh-copies.ts`) | reports that keys may be missing                |
+ * | an unfinished catch-up | continues it (`skipped-records.ts`)      | sets the mark `needs-copy`                      |
  *
  * A follower truncates nothing until its leader has responded. After a power loss of all nodes, the metadata still names a
  * leader that is down, and this log may be the best copy.
@@ -90,14 +91,22 @@ export class MissingRecords {
       this.accept(partition, log);
     }
     if (isr.includes(nodeId)) this.losses.onInSync(partition, log);
-    if (leaderId === nodeId && log.missing.needsCopy) this.reportUncopied(partition, log);
+    if (leaderId !== nodeId) return;
+    const { missing } = log;
+    if (log.logEndOffset < missing.catchUp.target.endOffset) {
+      log.attempt('writing to', () => {
+        missing.setNeedsCopy(true);
+        missing.catchUp.clear();
+      });
+    }
+    if (missing.needsCopy) this.reportUncopied(partition, log);
   }
 
   /** The mark stays while there are other replicas, so that this one copies the log once it follows one of them. */
   private reportUncopied(partition: Partition, log: Log): void {
     const sentence =
       `Broker ${this.node.nodeId} leads ${log.topic}-${log.partition} with a compacted log that an unclean election has ` +
-      'truncated. A key whose newest record was truncated may lack its older value too. Produce such keys again.';
+      'truncated. A key whose newest record was truncated may be missing or outdated. Produce such keys again.';
     this.losses.raise(partition, 'truncated compaction', 'recordsMissing', sentence);
     if (partition.replicaCount === 1)
       log.attempt('writing to', () => log.missing.setNeedsCopy(false));

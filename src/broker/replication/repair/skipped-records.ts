@@ -1,0 +1,50 @@
+/** Decides whether a follower may append batches from which compaction has removed records, and records what it then lacks. */
+
+import { baseOffset } from '../../../protocol/records/record-batch.ts';
+import type { Log } from '../../log/log.ts';
+import { batchesUpToEpoch, endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
+import type { FollowedPartition } from '../follower-requests.ts';
+
+/** Returns whether the log could differ from the leader's state permanently, once it has appended these batches. */
+export function wouldDiverge(following: FollowedPartition, log: Log, batches: Buffer): boolean {
+  if (log.config.remoteStorageEnable) return false;
+  if (hasLostTarget(log, batches)) return true;
+  if (following.continuity.isUnbroken || !maySkipTombstone(following, log)) return false;
+  // The topic may have been compacted while this replica was behind, whatever its policy is now.
+  const dependsOnLater =
+    log.config.cleanupCompact ||
+    log.cleanedEndOffset > log.logStartOffset ||
+    log.producers.firstUndecidedOffset >= 0;
+  return dependsOnLater && !hasEveryOffset(batches, log.logEndOffset);
+}
+
+/** Must be called before the log appends the batches. Returns false on an I/O error. */
+export function recordSkipped(following: FollowedPartition, log: Log, batches: Buffer): boolean {
+  if (hasEveryOffset(batches, log.logEndOffset)) return true;
+  const { compaction, leaderHighWatermark, leaderEpoch, partition } = following;
+  const { tombstones, catchUp } = log.missing;
+  const appendedEndOffset = endOffsetOf(batches);
+  // The leader's offsets also cover the next responses, so that those need no fsync.
+  const endOffset = Math.max(appendedEndOffset, leaderHighWatermark);
+  log.ensureDirectory();
+  return log.attempt('writing to', () => {
+    if (maySkipTombstone(following, log) && !tombstones.covers(appendedEndOffset))
+      tombstones.extendTo(compaction?.removedEndOffset ?? endOffset);
+    // A copy replaces the log only when it is complete.
+    if (log === partition.log && log.config.cleanupCompact)
+      catchUp.extendTo({ endOffset: leaderHighWatermark, leaderEpoch }, appendedEndOffset);
+  });
+}
+
+/** Returns whether the leader may have removed a tombstone or a marker that the log has not reached. */
+function maySkipTombstone({ compaction }: FollowedPartition, log: Log): boolean {
+  return compaction === null || compaction.removedEndOffset > log.logEndOffset;
+}
+
+/** Returns whether a later leader has reused offsets that the log was catching up to (`log/state/catch-up.ts`). */
+function hasLostTarget({ missing, logEndOffset }: Log, batches: Buffer): boolean {
+  const { endOffset, leaderEpoch } = missing.catchUp.target;
+  if (logEndOffset >= endOffset) return false;
+  const laterAt = batchesUpToEpoch(batches, leaderEpoch).length;
+  return laterAt < batches.length && baseOffset(batches, laterAt) < endOffset;
+}
