@@ -6,6 +6,7 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, produceRequest } from '../../simulator/topics.ts';
 import { createSimClusterTopic } from '../../support/create-topic.ts';
+import { QuietCluster } from '../ordinary/quiet-cluster.ts';
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -103,41 +104,38 @@ it.each([7, 9])(
 );
 
 it.each([
-  ['names its software', 5, 'librdkafka'],
-  ['is newer than every expired producer', 7, null],
+  ['names its software', 0, 'librdkafka', false],
+  ['writes no leader epoch, like Java', -1, null, false],
+  ['looks like KafkaJS, but was refused here before', 0, null, true],
 ])(
   'a new leader holds a later batch of Produce v7 if the client %s',
-  (_, producerId, clientSoftwareName) => {
-    const properties = {
-      'producer.id.expiration.ms': '500',
-      'producer.id.expiration.check.interval.ms': '100',
-    };
-    const cluster = new SimCluster({ properties }).start();
-    createSimClusterTopic(cluster, 1, 't', { replicas: [[1, 2, 3]] });
-    const requestOf = (id: number, baseSequence: number) =>
-      produceRequest(
-        't',
-        0,
-        batchOf(['a'], { producerId: id, producerEpoch: 0, baseSequence }, cluster.clock.wallMs),
-      );
-    requestNode(cluster, 1, 'Produce', 7, requestOf(6, 0));
+  (_, leaderEpoch, clientSoftwareName, wasRefused) => {
+    const cluster = new QuietCluster().create([1, 2, 3]);
+    cluster.write('abc');
+    cluster.stopCleanly(2);
+    cluster.restart(2);
+    cluster.settle();
     const { sim } = cluster.node(2);
-    cluster.runUntil(() => sim.broker.logs.findLog('t', 0)!.producers.count === 0, 'the expiry');
-    cluster.stopCleanly(1);
     const connection = sim.connect();
     if (clientSoftwareName !== null)
       sim.request(connection, 'ApiVersions', 3, {
         clientSoftwareName,
         clientSoftwareVersion: '1.9.2',
       });
-    const errorCodes = [1, 0, 1].map((sequence) => {
-      const { responses } = sim.request(connection, 'Produce', 7, {
-        ...requestOf(producerId, sequence),
-        acks: 1,
+    const produce = (baseSequence: number) => {
+      const batch = batchOf(['a'], {
+        producerId: 7,
+        producerEpoch: 0,
+        baseSequence,
+        partitionLeaderEpoch: leaderEpoch,
       });
+      const { responses } = sim.request(connection, 'Produce', 7, produceRequest('t', 0, batch, 1));
       return responses[0]!.partitionResponses[0]!.errorCode;
-    });
-    expect(errorCodes).toEqual([NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
+    };
+    if (wasRefused) expect(produce(0)).toBe(NOT_LEADER_OR_FOLLOWER);
+    cluster.runFor(1100);
+    cluster.stopCleanly(1);
+    expect([1, 0, 1].map(produce)).toEqual([NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
   },
 );
 

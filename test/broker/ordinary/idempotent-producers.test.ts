@@ -23,7 +23,8 @@ function start(replicas: number[], apiVersion = JAVA, minIsr = 1) {
   createSimClusterTopic(cluster, 1, 't', { replicas: [replicas], configs });
   const replica = (nodeId: number) => cluster.node(nodeId).sim.broker.partitions.find('t', 0)!;
   const produce = (nodeId: number, baseSequence: number, values = ['a']) => {
-    const producer = { producerId: 7, producerEpoch: 0, baseSequence };
+    const partitionLeaderEpoch = apiVersion === KAFKAJS ? 0 : -1;
+    const producer = { producerId: 7, producerEpoch: 0, baseSequence, partitionLeaderEpoch };
     const request = produceRequest('t', 0, batchOf(values, producer, cluster.clock.wallMs));
     const { responses } = requestNode(cluster, nodeId, 'Produce', apiVersion, request);
     return responses[0]!.partitionResponses[0]!.errorCode;

@@ -222,7 +222,8 @@ function produce(
         hasFailed = true;
         broker.counters.refusedPartitions++;
         partition.traffic.refusedPartitions++;
-        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs);
+        const endOffset = partition.log?.logEndOffset;
+        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs, endOffset);
         addLeaderHint(broker, context, partition, answer, response);
         continue;
       }

@@ -21,7 +21,6 @@ import {
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Log } from '../../log/log.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 /** How long the retries of a later batch are refused. The hold must end, because a producer may give up the earlier batch. */
@@ -41,6 +40,8 @@ const TOPIC_LENGTH_MAX = 249;
 type Hold = {
   readonly sequence: number;
   readonly atMs: number;
+  /** The end of this broker's replica at the refusal, or 0 if that is unknown. */
+  readonly logEndOffset: number;
   readonly errorCode: number;
   /** The lowest batch that the producer still sends behind it, and when that has arrived. */
   next: { readonly sequence: number; readonly firstAtMs: number; lastAtMs: number } | null;
@@ -55,6 +56,7 @@ export class RefusedBatches {
     { index, records }: ProduceRequestPartitionProduceData,
     errorCode: number,
     nowMs: number,
+    logEndOffset = 0,
   ): void {
     this.dropExpired(nowMs);
     if (records === null || !isIdempotent(records) || topic.length > TOPIC_LENGTH_MAX) return;
@@ -65,7 +67,7 @@ export class RefusedBatches {
     const sequence = baseSequence(records, 0);
     if (sequence > (this.find(key, nowMs)?.sequence ?? Infinity)) return;
     this.holds.delete(key);
-    this.holds.set(key, { sequence, atMs: nowMs, errorCode, next: null });
+    this.holds.set(key, { sequence, atMs: nowMs, logEndOffset, errorCode, next: null });
     if (this.holds.size > ENTRIES_MAX) this.holds.delete(this.holds.keys().next().value!);
   }
 
@@ -120,8 +122,14 @@ export class RefusedBatches {
 }
 
 /** Returns whether the producer may have reached `sequence` at another leader since the refusal. */
-function isRedirected(hold: Hold, sequence: number, { otherLeaderUntilMs }: Partition): boolean {
-  return sequence > hold.sequence && otherLeaderUntilMs - hold.atMs >= REDIRECT_MS;
+function isRedirected(
+  hold: Hold,
+  sequence: number,
+  { log, otherLeaderUntilMs }: Partition,
+): boolean {
+  const skippedCount = sequence - hold.sequence;
+  const hasGrown = log!.logEndOffset - hold.logEndOffset >= skippedCount;
+  return skippedCount > 0 && hasGrown && otherLeaderUntilMs - hold.atMs >= REDIRECT_MS;
 }
 
 /**
@@ -129,25 +137,18 @@ function isRedirected(hold: Hold, sequence: number, { otherLeaderUntilMs }: Part
  * expired. Only a client that could be KafkaJS gets the benefit of that doubt, because a retry does not harm the others.
  */
 function mayFollowBatchElsewhere(
-  { log, otherLeaderUntilMs }: Partition,
+  { otherLeaderUntilMs }: Partition,
   batch: Buffer,
   { apiVersion, requester }: RequestContext,
   nowMs: number,
 ): boolean {
   if (baseSequence(batch, 0) <= 0 || nowMs - otherLeaderUntilMs >= STALE_METADATA_MS) return false;
-  // KafkaJS does not name its software (KIP-511).
-  const mayBeKafkaJs = apiVersion <= KAFKAJS_PRODUCE_VERSION && requester.clientSoftwareName === '';
-  if (!mayBeKafkaJs) return true;
-  // KafkaJS also continues its sequence in a recreated topic, of which the log knows nothing. It writes 0 as a batch's
-  // leader epoch, where Java writes -1.
-  return partitionLeaderEpoch(batch, 0) !== 0 && !mayHaveExpired(log!, batch);
-}
-
-/** Returns false if this replica would still know the producer, had it stored the earlier sequences. */
-function mayHaveExpired(log: Log, batch: Buffer): boolean {
-  if (producerId(batch, 0) <= log.producers.highestExpiredId) return true;
-  // No file records an expiry, so any producer may have written the records that this process has not seen.
-  return baseSequence(batch, 0) <= Math.max(log.loadedEndOffset, log.localLogStartOffset);
+  // KafkaJS does not name its software (KIP-511). It writes 0 as a batch's leader epoch, where Java writes -1.
+  const mayBeKafkaJs =
+    apiVersion <= KAFKAJS_PRODUCE_VERSION &&
+    requester.clientSoftwareName === '' &&
+    partitionLeaderEpoch(batch, 0) === 0;
+  return !mayBeKafkaJs;
 }
 
 /** Records the arrival of a later batch. Returns false if it is the lowest one, and the refused one was given up. */

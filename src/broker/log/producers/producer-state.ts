@@ -43,8 +43,6 @@ export class ProducerState {
   recalledFromOffset = 0;
   /** Bytes of this log that may still be scanned for batches that producers may retry (`duplicate-search.ts`). */
   recallBytesLeft = 0;
-  /** The highest producer id whose state has expired since the log was opened, or -1. */
-  highestExpiredId = -1;
   private readonly producers: Map<number, ProducerEntry> = new Map();
   /**
    * Transactions that are being verified with the coordinator (KIP-890), by producer id. This map, `ongoing` and
@@ -224,10 +222,7 @@ export class ProducerState {
     this.recallBytesLeft = RECALL_BYTES_MAX;
     const open: ProducerEntry[] = [];
     for (const entry of entries) {
-      if (this.isExpired(entry, wallMs)) {
-        this.expire(entry);
-        continue;
-      }
+      if (this.isExpired(entry, wallMs)) continue;
       this.producers.set(entry.producerId, entry);
       if (entry.currentTxnFirstOffset >= 0) open.push(entry);
     }
@@ -242,17 +237,12 @@ export class ProducerState {
   /** Removes expired producers and verifications. A producer with an open transaction never expires. */
   removeExpired(wallMs: number): void {
     for (const entry of this.producers.values()) {
-      if (this.isExpired(entry, wallMs)) this.expire(entry);
+      if (this.isExpired(entry, wallMs)) this.producers.delete(entry.producerId);
     }
     if (this.verifications === null) return;
     for (const [producerId, { startedAtMs }] of this.verifications) {
       if (wallMs - startedAtMs >= this.expirationMs) this.verifications.delete(producerId);
     }
-  }
-
-  private expire({ producerId }: ProducerEntry): void {
-    this.producers.delete(producerId);
-    this.highestExpiredId = Math.max(this.highestExpiredId, producerId);
   }
 
   private isExpired(entry: ProducerEntry, wallMs: number): boolean {
