@@ -1,5 +1,6 @@
 /** The limits that Apache Kafka does not have admit the requests of large, well-behaved clients. */
 import { readFileSync } from 'node:fs';
+import { createConnection, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
@@ -64,10 +65,14 @@ it('fifty clients complete TLS and SASL handshakes at the same time', async () =
   });
   const { host, port } = broker.listeners[0]!;
   const ca = readFileSync(join(KEYSTORES, 'ca.pem'));
-  const greet = async (): Promise<void> => {
-    const client = await TcpClient.over(connect({ host, port, ca }), 'secureConnect');
+  const greet = async (socket: Socket): Promise<void> => {
+    const client = await TcpClient.over(connect({ host, socket, ca }), 'secureConnect');
     onTestFinished(() => client.close());
     expect((await authenticateClient(client, 'PLAIN', 'a', 'secret')).errorCode).toBe(NONE);
   };
-  await Promise.all(Array.from({ length: 50 }, greet));
+  const sockets = Array.from({ length: 50 }, () => createConnection({ host, port }));
+  // Once the last client is served, the broker has accepted all the others.
+  await greet(sockets.pop()!);
+  expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(0);
+  await Promise.all(sockets.map(greet));
 });
