@@ -23,9 +23,12 @@ async function write(topic, records, command) {
     .map((record) => record.split('_'))
     .map(([key, value]) => ({ key: key || null, value: value || null }));
   const producer = producers.get(topic);
-  const sender = command === 'send' ? producer : await producer.transaction();
-  await sender.send({ topic, messages });
-  if (command !== 'send') await sender[command]();
+  if (command === 'send') return producer.send({ topic, messages });
+  const transaction = await producer.transaction();
+  // With either broker, one send to two leaders can duplicate a record: after CONCURRENT_TRANSACTIONS for one part,
+  // KafkaJS also repeats the part that is still in flight.
+  for (const message of messages) await transaction.send({ topic, messages: [message] });
+  return transaction[command]();
 }
 
 async function join(member, topics) {
