@@ -16,7 +16,7 @@
 
 import { ageMs } from '../../../base/data-age.ts';
 import type { Log } from '../log.ts';
-import { isMaxTimestampRight } from '../segments/read-check.ts';
+import { isMaxTimestampRight, mayHaveLostTimes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
 
 /** The most uploaded segments of a log that one run deletes, because each waits for an fsync. */
@@ -94,9 +94,7 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
   if (ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) <= retentionMs)
     return false;
-  // Only a check of all batches tells a zeroed time index from that of records with timestamp 0.
-  const mayBeZeroed = segment.maxTimestamp === 0 && !segment.soundness.isChecked;
-  if (!log.isVerified || (!mayBeZeroed && isMaxTimestampRight(segment))) return true;
+  if (!log.isVerified || (!mayHaveLostTimes(segment) && isMaxTimestampRight(segment))) return true;
   // A damaged time index must not delete the segment early.
   log.requestCheck(segment, false);
   log.store.retentionWaits = true;

@@ -26,7 +26,7 @@ import {
 } from '../../../protocol/records/timestamp-search.ts';
 import { findFrameFault } from '../scan/batch-frame.ts';
 import { describeDamage } from '../scan/hole.ts';
-import { isMaxTimestampRight, isTimeEntryRight } from '../segments/read-check.ts';
+import { isMaxTimestampRight, isTimeEntryRight, mayHaveLostTimes } from '../segments/read-check.ts';
 import type { Segment } from '../segments/segment.ts';
 import { endOffsetOf } from '../soundness/segment-check.ts';
 import { verifySegmentSync } from '../soundness/verify-segment.ts';
@@ -40,6 +40,8 @@ export type FoundOffset = {
 
 const TAIL_WINDOW_BYTES = 256 * 1024;
 const FILE_WINDOW_BYTES = 16 * 1024;
+/** How much one search verifies at once, for segments without timestamps. A check takes about a millisecond for each MiB. */
+const BLOCKING_CHECK_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Thrown at a sign of damage. */
 class Suspicion extends ProtocolError {
@@ -66,6 +68,7 @@ export function findOffsetOfMaxTimestamp(log: LogState): FoundOffset | null {
 
 function verifying(log: LogState, search: () => FoundOffset | null): FoundOffset | null {
   const verified = new Set<Segment>();
+  if (log.isVerified) checkUntimedSegments(log);
   while (!log.isOffline) {
     try {
       return search();
@@ -77,6 +80,18 @@ function verifying(log: LogState, search: () => FoundOffset | null): FoundOffset
     }
   }
   return null;
+}
+
+/** Verifies, once, the segments that a search would skip for their empty time index. Large ones follow in the background. */
+function checkUntimedSegments(log: LogState): void {
+  let bytesLeft = BLOCKING_CHECK_BYTES_MAX;
+  log.attempt('reading', () => {
+    for (const segment of log.isDeleted ? [] : log.segments.all.filter(mayHaveLostTimes)) {
+      bytesLeft -= segment.sizeBytes;
+      if (bytesLeft >= 0) verifySegmentSync(log, segment);
+      else log.requestCheck(segment, false);
+    }
+  });
 }
 
 /** Throws unless `isRight` confirms an index entry of the segment. */

@@ -49,9 +49,13 @@ export class OffsetIndex {
     return this.count === 0 || (offset > this.lastOffset && positionBytes > this.lastPositionBytes);
   }
 
-  append(offset: number, positionBytes: number): void {
-    // A segment with one batch was closed, and has become active again.
+  /** Removes the end entry of a segment that had only one batch, and now gets another. */
+  dropEntryAtStart(): void {
     if (this.count === 1 && this.positionAt(0) === 0) this.entries.truncate(0);
+  }
+
+  append(offset: number, positionBytes: number): void {
+    this.dropEntryAtStart();
     const at = this.entries.grow();
     this.entries.buffer.writeInt32BE(offset - this.baseOffset, at);
     this.entries.buffer.writeInt32BE(positionBytes, at + 4);

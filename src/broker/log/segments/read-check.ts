@@ -124,3 +124,10 @@ export function leadsToOffset(segment: Segment, offset: number): boolean {
     nextOffset === offset && segment.readHeaderSync(at, header) && baseOffset(header, 0) === offset
   );
 }
+
+/** Only a check of all batches tells an emptied or zeroed time index from that of records without a positive timestamp. */
+export function mayHaveLostTimes(segment: Segment): boolean {
+  if (segment.soundness.isChecked || segment.maxTimestamp > 0) return false;
+  // Startup has compared every batch of a segment that is no longer than its last index interval.
+  return segment.offsetIndex.tailPositionBytes > 0;
+}

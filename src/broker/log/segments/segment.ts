@@ -259,6 +259,7 @@ export class Segment {
       this.bytesSinceLastIndexEntry = 0;
     }
     this.bytesSinceLastIndexEntry += sizeBytes;
+    this.offsetIndex.dropEntryAtStart();
     this.lastBatchOffset = batchLastOffset;
     this.lastBatchPositionBytes = positionBytes;
   }
@@ -472,7 +473,7 @@ export class Segment {
 
   /**
    * Records without timestamps leave an empty time index, and timestamp 0 leaves zeros. A power loss can do the same, so the
-   * first batch and those of the last index interval must agree. Retention checks the others before it trusts a 0.
+   * first batch and those of the last index interval must agree. `mayHaveLostTimes` covers the others.
    */
   private isTimePlausible(times: TimeIndex, offsets: OffsetIndex): boolean {
     // With timestamps, an offset index entry for position 0 is no end entry, but zeros.

@@ -56,8 +56,9 @@ it.each([
   const clean = start(disk);
   expect(clean.warnings()).toEqual([]);
   expect(clean.manager.store.recoveredBytes).toBe(0);
-  clean.log.findOffsetByTimestamp(FUTURE_MS);
   expect(mock.results.reduce((sum, { value }) => sum + value, 0)).toBeLessThan(5000);
+  expect(clean.log.findOffsetByTimestamp(FUTURE_MS)).toBeNull();
+  expect(clean.warnings()).toEqual([]);
   for (const segment of clean.log.segments.all)
     expect(checkSegmentSync(clean.log, segment)).toMatchObject({ damage: [], indexFaults: [] });
   const killed = start(disk);
@@ -67,16 +68,15 @@ it.each([
 });
 
 it.each([
-  ['every batch', repeated(FUTURE_MS), [0, 12, 24]],
-  ['the first batch', [FUTURE_MS, ...repeated(-1)], [0, 12, 24]],
-  ['the last batch', [...repeated(-1), FUTURE_MS], [0, 12, 24]],
-  // With an empty index, this segment expires by the time of its last write.
-  ['a batch among none', [...repeated(-1), FUTURE_MS, ...repeated(-1)], [12, 24]],
-  ['a batch among zeros', [...repeated(0), FUTURE_MS, ...repeated(0)], [0, 12, 24]],
+  ['every batch', repeated(FUTURE_MS)],
+  ['the first batch', [FUTURE_MS, ...repeated(-1)]],
+  ['the last batch', [...repeated(-1), FUTURE_MS]],
+  ['a batch among none', [...repeated(-1), FUTURE_MS, ...repeated(-1)]],
+  ['a batch among zeros', [...repeated(0), FUTURE_MS, ...repeated(0)]],
 ])(
   'retention respects the timestamp of %s if the time index is empty or zeroed',
-  (_, timestamps, indexSizes) => {
-    for (const sizeBytes of indexSizes) {
+  (_, timestamps) => {
+    for (const sizeBytes of [0, 12, 24]) {
       const disk = written(timestamps);
       disk.writeFileAtomic(TIME_INDEX, Buffer.alloc(sizeBytes), true);
       const { log, expire, warnings } = start(disk);
@@ -87,3 +87,25 @@ it.each([
     }
   },
 );
+
+it.each(['findOffsetByTimestamp', 'findOffsetOfMaxTimestamp'] as const)(
+  '%s finds the only timestamp of a segment whose time index is emptied',
+  (search) => {
+    const disk = written([...repeated(-1), WALL_MS, ...repeated(-1)]);
+    disk.writeFileAtomic(TIME_INDEX, Buffer.of(), true);
+    expect(start(disk).log[search](WALL_MS)?.offset).toBe(20);
+  },
+);
+
+it('a closed segment with one batch and no timestamp can become active again without a warning', () => {
+  const disk = written([-1]);
+  for (const { name } of disk.list('/data/topic-0'))
+    if (/^0+[12]\./.test(name)) disk.remove(`/data/topic-0/${name}`);
+  disk.remove('/data/recovery-point-offset-checkpoint');
+  const { manager, log } = start(disk);
+  log.updateConfig({ ...config, indexIntervalBytes: 4096 });
+  log.appendAsLeader(batchOf(['a'], {}, WALL_MS), 0, WALL_MS);
+  settle(disk, manager);
+  manager.closeCleanly();
+  expect(start(disk).warnings()).toEqual([]);
+});
