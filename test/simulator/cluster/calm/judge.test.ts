@@ -135,6 +135,8 @@ describe('the judge of refusals', () => {
     clock.nowMs += PROPAGATION_MS + 1;
     expect(() => respond(NOT_LEADER)).toThrow(NEEDLESS);
     expect(refusals.onResponse({ nodeId: 2, error: NOT_LEADER, message: null })).toBeNull();
+    const stale = { nodeId: 1, error: NOT_LEADER, message: null, hasOldMetadata: true };
+    expect(refusals.onResponse(stale)).toBeNull();
     refusals.onCommitted({ leaderId: 1, leaderEpoch: 0, isUnderMinIsr: true });
     clock.nowMs += PROPAGATION_MS + 1;
     expect(respond('NOT_ENOUGH_REPLICAS')).toBeNull();

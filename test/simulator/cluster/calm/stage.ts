@@ -74,8 +74,13 @@ export class CalmStage extends Stage {
     const { nodeId, topic, index, error, batch, earlyOffset = -1 } = outcome;
     if (earlyOffset >= 0)
       this.setAside.onAcknowledgedEarly(nodeId, `${topic} ${index}`, earlyOffset);
-    const refusals = this.refusals.get(`${this.topicIds.get(topic) ?? topic} ${index}`);
-    const reason = refusals?.onResponse(outcome);
+    const topicId = this.topicIds.get(topic) ?? topic;
+    const epochOn = ({ sim }: SimNode): number =>
+      sim.broker.image.topicsById.get(topicId)?.partitions[index]?.partitionEpoch ?? -1;
+    const hasOldMetadata =
+      epochOn(this.machines.node(nodeId)) < Math.max(...this.machines.nodes.map(epochOn));
+    const refusals = this.refusals.get(`${topicId} ${index}`);
+    const reason = refusals?.onResponse({ ...outcome, hasOldMetadata });
     if (reason) this.situations.add(`a batch is held back after ${reason}`);
     if (error !== 'NONE' || batch === undefined) return;
     const idleMs = this.nowMs - (this.acceptedAtMs.get(batch.producer) ?? Infinity);

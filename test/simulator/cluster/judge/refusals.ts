@@ -18,13 +18,15 @@ export type Outcome = {
   /** The name of the error code, or `NONE`. */
   readonly error: string;
   readonly message: string | null;
+  /** Whether the partition's latest change has yet to reach the node's metadata. Apache Kafka acts on the old state too. */
+  readonly hasOldMetadata?: boolean;
   /** Set for a batch with a producer id. `producer` is unique for an id and an epoch. */
   readonly batch?: { readonly producer: string; readonly sequence: number } | undefined;
 };
 
 /** How long a change of the leading broker counts as recent: the default of a producer's `metadata.max.age.ms`. */
 export const RECENT_CHANGE_MS = 300_000;
-/** Every running broker has applied committed metadata after this time. */
+/** How long a broker may take to act on a change of a partition. */
 export const PROPAGATION_MS = 2000;
 
 /** Apache Kafka returns these only while the broker does not lead, or leads anew or with too few replicas. */
@@ -101,10 +103,11 @@ export class Refusals {
     );
   }
 
-  private isByDefence({ nodeId, error, message }: Outcome): boolean {
+  private isByDefence({ nodeId, error, message, hasOldMetadata }: Outcome): boolean {
     if (error === 'KAFKA_STORAGE_ERROR') return true;
     if (!UNAVAILABLE.test(error)) return false;
     if (message !== null) return !KAFKA_MESSAGE.test(message);
+    if (hasOldMetadata === true && nodeId === this.state.leaderId) this.changedAtMs = this.nowMs();
     const { leaderId, isUnderMinIsr } = this.state;
     return (
       nodeId === leaderId && !isUnderMinIsr && this.nowMs() - this.changedAtMs > PROPAGATION_MS
