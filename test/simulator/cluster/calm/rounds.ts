@@ -30,7 +30,11 @@ export class Rounds {
     if (world.replicationFactor > 1) restarts.push(() => this.maintain());
     const compactsWithoutOne =
       world.work.has('compaction') && world.replicationFactor > world.minIsr;
-    if (compactsWithoutOne && prng.chance(0.6)) this.maintain();
+    if (compactsWithoutOne) {
+      const { replicas } = this.operator.image.topicsByName.get('compacted')!.partitions[0]!;
+      const { removesTombstones } = world.topics.find(({ name }) => name === 'compacted')!;
+      this.maintain(replicas, removesTombstones === true ? 6 : 2);
+    }
     // A large cluster gets fewer rounds, because each costs more.
     const count = 1 + prng.below(Math.ceil(4 / world.nodeIds.length));
     const idleAfter = prng.below(count);
@@ -88,10 +92,13 @@ export class Rounds {
   }
 
   /** Keeps a broker away while the others write and compact, sometimes for longer than they keep tombstones. */
-  private maintain(): void {
+  private maintain(
+    nodeIds = this.stage.world.brokerIds,
+    bursts = this.stage.pick([1, 2, 5]),
+  ): void {
     const { stage } = this;
-    this.shutDown([stage.pick(stage.world.brokerIds)]);
-    for (let count = stage.pick([1, 2, 5, 5]); count > 0; count--) {
+    this.shutDown([stage.pick(nodeIds)]);
+    for (let count = bursts; count > 0; count--) {
       this.workload.burst(BURST_MS, 0.7);
       stage.runFor(DELETE_RETENTION_MS * 0.7);
     }
