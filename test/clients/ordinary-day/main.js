@@ -1,5 +1,5 @@
 // Runs one day without faults, compressed to minutes, against Odradek and against Apache Kafka, and compares the two.
-// docs/reference/compatibility.md describes the method.
+// docs/internals/defences.md describes the method.
 //
 //   npm run suite -- ordinary-day [OPTION...]
 //

@@ -1,5 +1,6 @@
 /** Adapts the group coordinator's core to `ShardCore`: its state, record encoding and error responses. */
 
+import { takeAll } from '../../../base/collections/take-all.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
@@ -76,6 +77,13 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   decide(command: GroupCommand, nowMs: number, wallMs: number, out: GroupOutbox): void {
     this.soft.config = this.config();
     decide(this.hard, this.soft, command, nowMs, wallMs, out);
+    for (const fields of takeAll(this.soft.truncatedRegexes)) {
+      this.warnings?.warn(
+        nowMs,
+        'a subscribed regex matches over 1 MB of topic names, so its group does not consume the last ones. Narrow the regex',
+        fields,
+      );
+    }
     if (command.kind === 'offsetFetch' && this.unverifiedGroupIds.delete(command.groupId))
       this.warnOfUnverifiedOffsets(command.groupId, nowMs);
   }

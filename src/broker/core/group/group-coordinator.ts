@@ -96,6 +96,7 @@ export function newGroupSoft(
     },
     lastTimer: null,
     groupIdsByConnection: new Map(),
+    truncatedRegexes: [],
   };
 }
 

@@ -300,6 +300,8 @@ export type GroupSoft = {
   lastTimer: GroupDeadline | null;
   /** The groups in which each connection has members. Populated only if `evictOnDisconnect` is set. */
   readonly groupIdsByConnection: Map<number, Set<string>>;
+  /** The regex subscriptions that have matched more topics than their record holds, until the host has logged them. */
+  readonly truncatedRegexes: { groupId: string; pattern: string; omittedCount: number }[];
 };
 
 /**

@@ -90,7 +90,7 @@ export type LoggedRecord = EncodedRecord & {
 
 const TIMERS_AT_ONCE_MAX = 10_000;
 
-function newGroupOutbox(): GroupOutbox {
+export function newGroupOutbox(): GroupOutbox {
   return { records: [], replies: [], continuations: [] };
 }
 

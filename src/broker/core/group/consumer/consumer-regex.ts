@@ -162,6 +162,8 @@ function storeTopics(work: ConsumerWorkingState, matching: RegexMatching): boole
   const { d, groupId } = work;
   const { pattern, version } = matching;
   const topics = matchedTopics(matching);
+  const omittedCount = matching.matched.length - topics.length;
+  if (omittedCount > 0) d.soft.truncatedRegexes.push({ groupId, pattern, omittedCount });
   const before = work.group.regexByPattern.get(pattern)?.topics ?? [];
   const value = { topics, version, timestampMs: d.wallMs };
   emit(work, { kind: 'consumerRegex', groupId, pattern, value });
