@@ -7,6 +7,7 @@
  * sent when it is committed. Only a classic leader's assignment needs further processing after the commit
  * (`committed`), because members must not act on an assignment that a failover could lose.
  */
+
 import { unreachable } from '../../../base/assert.ts';
 import { DeadlineHeap, newDeadline } from '../../../base/collections/deadline-heap.ts';
 import type { Prng } from '../../../base/prng.ts';
@@ -30,6 +31,7 @@ import {
 import { type ClusterView, EMPTY_CLUSTER } from './cluster-view.ts';
 import { describeConsumerGroups } from './consumer/consumer-describe.ts';
 import { onConsumerTimer } from './consumer/consumer-fence.ts';
+import { isDisplaced } from './consumer/consumer-hard.ts';
 import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
 import { onRegexWriteFailed, resolveRegexes } from './consumer/consumer-regex.ts';
 import { continuePurge, onTopicsDeleted, resumePurge, revertPurge } from './deleted-topics.ts';
@@ -322,13 +324,18 @@ function activate(d: Decision): void {
   soft.timers.schedule(soft.expirationTimer, d.nowMs + soft.config.offsetsRetentionCheckIntervalMs);
 }
 
+/** It is above 0, so that a failed write and the reload after it do not repeat within one tick. */
+const DISPLACED_SESSION_MS = 1;
+
 /** Starts the timers of consumer group members. Everything else about these groups is in the log. */
 function activateConsumerGroups(d: Decision): void {
   for (const [groupId, group] of d.hard.consumerGroupById) {
     const { sessionTimeoutMs } = groupTimeouts(d, groupId, 'consumer');
     for (const [memberId, member] of group.memberById) {
       const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs;
-      scheduleMember(d, groupId, memberId, 'consumerSession', timeoutMs);
+      // A member whose removal was in an offset gap would share its partitions with their next owner.
+      const sessionMs = isDisplaced(group, member) ? DISPLACED_SESSION_MS : timeoutMs;
+      scheduleMember(d, groupId, memberId, 'consumerSession', sessionMs);
       const isRevoking =
         member.state === MemberState.UNREVOKED_PARTITIONS && member.classic === null;
       if (!isRevoking) continue;

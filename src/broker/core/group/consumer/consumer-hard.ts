@@ -260,6 +260,16 @@ export function hasRegex(member: ConsumerMemberMetadata): boolean {
   return member.subscribedTopicRegex !== null && member.subscribedTopicRegex !== '';
 }
 
+/** Returns whether a later record has given one of the member's partitions to another member. Only a lost record causes that. */
+export function isDisplaced(group: ConsumerGroupView, member: ConsumerMember): boolean {
+  return [...member.assigned].some(([topicId, epochs]) => {
+    const owners = group.ownerByPartition.get(topicId);
+    return [...epochs.keys()].some(
+      (it) => (owners?.get(it) ?? member.memberId) !== member.memberId,
+    );
+  });
+}
+
 function releaseAll(group: ConsumerGroup, member: ConsumerMember): void {
   for (const partitions of [member.assigned, member.pendingRevocation]) {
     for (const [topicId, epochs] of partitions) {
