@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
+import { freeSharedDisk } from '../broker/runtime/free-shared-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { describeRemovedLogs, findRemovedLogs } from '../broker/storage/removed-metadata.ts';
 import { readMetaProperties, StorageError } from '../broker/storage/storage-format.ts';
@@ -91,6 +92,7 @@ export function makeClusterDirectories({ dataDirs }: ClusterDirectories): void {
       throw directoryError('log.dirs', [directory], error);
     }
   }
+  freeSharedDisk(dataDirs, (message) => process.emitWarning(message, 'OdradekWarning'));
   // No single node can know that its peers have no records either, so they would wait for each other.
   const outdated = findRemovedLogs(new ReadOnlyDisk(), dataDirs);
   if (outdated.length > 0) process.emitWarning(describeRemovedLogs(dataDirs), 'OdradekWarning');

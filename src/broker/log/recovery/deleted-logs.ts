@@ -23,7 +23,7 @@ import { removalSteps } from '../tasks/deletions.ts';
 export function freeDeletedLogs(
   disk: Disk,
   root: string,
-  logger: BrokerLogger,
+  logger: Pick<BrokerLogger, 'info'>,
   hasFailedWrite = false,
 ): void {
   try {

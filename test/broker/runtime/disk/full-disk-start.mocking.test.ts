@@ -3,7 +3,13 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { REMOVAL_DIGITS } from '../../../../src/broker/log/file-names.ts';
 import { startBroker } from '../../../../src/index.ts';
+import { lockDirectories } from '../../../../src/platform/files/directory-lock.ts';
+import {
+  findClusterDirectories,
+  makeClusterDirectories,
+} from '../../../../src/start/cluster-directories.ts';
 import { runCommand } from '../../../cli/run-command.ts';
 
 /** The disk is full while this file has content. */
@@ -55,4 +61,23 @@ it('startup on a full disk frees the segments that retention has deleted', async
     ' ',
   );
   expect(String((await runCommand(words)).stdout)).toBe('a');
+});
+
+it("a local cluster frees every broker's deleted topics before the first broker writes", async () => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'odradek-full-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  const directories = findClusterDirectories(dataDir, 3);
+  const deleted = join(
+    dataDir,
+    'broker-3',
+    `t-0.${REMOVAL_DIGITS.unneeded.padEnd(32, '0')}-delete`,
+  );
+  fs.mkdirSync(deleted, { recursive: true });
+  // A running broker's directory of this kind may be a copy in progress.
+  const locks = await lockDirectories([join(dataDir, 'broker-3')]);
+  makeClusterDirectories(directories);
+  locks.release();
+  expect(fs.existsSync(deleted)).toBe(true);
+  makeClusterDirectories(directories);
+  expect(fs.existsSync(deleted)).toBe(false);
 });
