@@ -295,6 +295,9 @@ describe('a gap in the offsets of a log', () => {
         offset === COMPACTED ? [] : [bytes.subarray(n * batchBytes, (n + 1) * batchBytes)],
       );
       sim.disk.writeFileAtomic(path, Buffer.concat(kept), true);
+      // A cleaner also replaces the index, whose last entry would show that batches are lost.
+      if (segments[i]!.includes(COMPACTED))
+        sim.disk.writeFileAtomic(path.replace(/log$/, 'index'), Buffer.of(), true);
     }
     if (segments.flat().includes(COMPACTED)) {
       const checkpoint = `0\n1\nt 0 ${log.segments.active.baseOffset}\n`;
