@@ -213,10 +213,8 @@ export class Replication {
       leader.onProposalAccepted(proposed, answer.partitionEpoch);
       return;
     }
-    // The controller has changed the partition meanwhile, as it does when a replica gets a new log directory,
-    // or when this ISR completes a reassignment that removes the leader.
-    const isOutdated =
-      errorCode === ErrorCode.INVALID_UPDATE_VERSION || errorCode === ErrorCode.NEW_LEADER_ELECTED;
+    // The controller has changed the partition meanwhile, for example at an election, a reassignment or a deletion.
+    const isOutdated = STALE_STATE_ERRORS.has(errorCode) && errorCode !== ErrorCode.INVALID_REQUEST;
     this.node.logger[isOutdated ? 'debug' : 'warn']('the controller rejected an ISR change', {
       partition: `${partition.topic}-${partition.partitionIndex}`,
       error: errorName(errorCode),

@@ -42,6 +42,8 @@ export class Stage extends Choices {
   readonly logged: Set<string> = new Set();
   /** The nodes that a fault may have cut off or paused since the cluster was last whole. */
   readonly isolated: Set<number> = new Set();
+  /** The ids of the records that were sent with `acks=1`. */
+  readonly acksOneIds: Set<string> = new Set();
   /** The nodes whose disks have returned an error since they started. Only these may halt. */
   readonly failing: Set<number> = new Set();
   /** Whether a node has damaged files that it may not have repaired yet. */

@@ -168,13 +168,13 @@ describe('the judge of data that is set aside', () => {
 
   it('convicts a former leader that knows that no client was told of the records', () => {
     const { judge, check } = ledBy(1, 2);
-    judge.onAcknowledgedEarly(1, 'id 0', 0);
+    judge.onAppendedWithAcksOne(1, 'id 0', 0);
     expect(check(1, TAIL)).toThrow('needlessly');
   });
 
   it('acquits a node that has acknowledged the records, or cannot know who has', () => {
     const [early, restarted] = [ledBy(1, 2), ledBy(1, 2)];
-    early.judge.onAcknowledgedEarly(1, 'id 0', 2);
+    early.judge.onAppendedWithAcksOne(1, 'id 0', 2);
     restarted.judge.onStopped(1, 1);
     for (const { check } of [early, restarted, ledBy(1, 2, 3)])
       expect(check(1, TAIL)).not.toThrow();

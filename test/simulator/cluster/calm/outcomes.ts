@@ -16,8 +16,6 @@ import type { Exchange } from '../stage.ts';
 type PartitionOutcome = Outcome & {
   readonly topic: string;
   readonly index: number;
-  /** The base offset in the response to `acks=1`. */
-  readonly earlyOffset?: number;
 };
 
 export function outcomeOf({
@@ -44,13 +42,12 @@ export function outcomeOf({
   }
   if (apiName !== 'Produce') return null;
   const { topicId, partitionData } = (request as ProduceRequest).topicData[0]!;
-  const { index, errorCode, errorMessage, baseOffset } = (response as ResponseOf<'Produce'>)
-    .responses[0]!.partitionResponses[0]!;
+  const { index, errorCode, errorMessage } = (response as ResponseOf<'Produce'>).responses[0]!
+    .partitionResponses[0]!;
   const records = partitionData[0]!.records!;
   const producer = `${producerId(records, 0)} ${producerEpoch(records, 0)}`;
   const batch = hasProducerId(records, 0)
     ? { producer, sequence: baseSequence(records, 0) }
     : undefined;
-  const earlyOffset = (request as ProduceRequest).acks === 1 ? baseOffset : -1;
-  return { ...of(topicId, index, errorCode), message: errorMessage, batch, earlyOffset };
+  return { ...of(topicId, index, errorCode), message: errorMessage, batch };
 }

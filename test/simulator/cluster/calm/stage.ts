@@ -4,10 +4,11 @@ import type { SimNode } from '../../sim-cluster.ts';
 import { SESSION_TIMEOUT_MS } from '../clients/group-members.ts';
 import { hasPendingChanges } from '../files.ts';
 import { checkLogLine } from '../judge/alarms.ts';
+import { readBatches } from '../judge/batches.ts';
 import type { Stored } from '../judge/disks.ts';
 import { Deletions } from '../judge/needless-copies.ts';
 import { Refusals } from '../judge/refusals.ts';
-import { type Placement, SetAside } from '../judge/set-aside.ts';
+import { type Placement, SetAside, TRUNCATED } from '../judge/set-aside.ts';
 import { type Exchange, Stage } from '../stage.ts';
 import { DELETE_RETENTION_MS } from '../world.ts';
 import { outcomeOf } from './outcomes.ts';
@@ -71,9 +72,7 @@ export class CalmStage extends Stage {
   override onResponse(exchange: Exchange): void {
     const outcome = outcomeOf(exchange);
     if (outcome === null) return;
-    const { nodeId, topic, index, error, batch, earlyOffset = -1 } = outcome;
-    if (earlyOffset >= 0)
-      this.setAside.onAcknowledgedEarly(nodeId, `${topic} ${index}`, earlyOffset);
+    const { nodeId, topic, index, error, batch } = outcome;
     const topicId = this.topicIds.get(topic) ?? topic;
     const epochOn = ({ sim }: SimNode): number =>
       sim.broker.image.topicsById.get(topicId)?.partitions[index]?.partitionEpoch ?? -1;
@@ -169,8 +168,20 @@ export class CalmStage extends Stage {
   private inspectLogDirectories(nodeId: number): void {
     const disk = this.machines.disk(nodeId);
     for (const root of this.world.logDirs) {
+      for (const { name } of disk.list(root)) this.noteAcksOne(nodeId, root, name);
       for (const { name } of disk.list(root))
         this.setAside.check(nodeId, name, (path) => disk.readFile(`${root}/${path}`));
+    }
+  }
+
+  /** The response to `acks=1` may still be on its way when the node truncates, so the records themselves must tell. */
+  private noteAcksOne(nodeId: number, root: string, name: string): void {
+    const [, , , index, topicId] = TRUNCATED.exec(name) ?? [];
+    if (index === undefined) return;
+    const { batches } = readBatches(this.machines.disk(nodeId).readFile(`${root}/${name}`)!);
+    for (const { baseOffset, records } of batches) {
+      if (records.some(({ id }) => this.acksOneIds.has(id)))
+        this.setAside.onAppendedWithAcksOne(nodeId, `${topicId} ${index}`, baseOffset);
     }
   }
 

@@ -181,7 +181,9 @@ export function* produceWithoutTimestamps(agent: Agent, route: Route): Script {
 export function* produceWithAcksOne(agent: Agent, route: Route): Script {
   for (;;) {
     const leader = yield* route.find();
-    const request = produceRequest(route, leader, newBatch(agent.stage, leader.ledger, {}, {}));
+    const batch = newBatch(agent.stage, leader.ledger, {}, {});
+    for (const id of batch.ids) agent.stage.acksOneIds.add(id);
+    const request = produceRequest(route, leader, batch);
     const reply = yield* agent.ask(leader.nodeId, 'Produce', PRODUCE_BY_ID, {
       ...request,
       acks: 1,

@@ -12,10 +12,10 @@ export type Placement = {
   readonly replicas: readonly number[];
 };
 
-/** The last leader epoch of a running node, and the base offset of the last batch that it has acknowledged with `acks=1`. */
+/** The last leader epoch of a running node, and the base offset of the last batch that it has appended with `acks=1`. */
 type Term = { readonly leaderEpoch: number; earlyOffset: number };
 
-const TRUNCATED = /^\d+\.((.+?-(\d+))\.([\w-]+)\.\d+\.(\w+))\.log$/;
+export const TRUNCATED = /^\d+\.((.+?-(\d+))\.([\w-]+)\.\d+\.(\w+))\.log$/;
 const STRAY = /^(.+-(\d+))\.\w+-stray$/;
 
 export class SetAside {
@@ -46,9 +46,9 @@ export class SetAside {
     for (const it of this.terms.keys()) if (it.startsWith(`${nodeId} `)) this.terms.delete(it);
   }
 
-  onAcknowledgedEarly(nodeId: number, key: string, baseOffset: number): void {
+  onAppendedWithAcksOne(nodeId: number, key: string, baseOffset: number): void {
     const term = this.terms.get(`${nodeId} ${key}`);
-    if (term !== undefined) term.earlyOffset = baseOffset;
+    if (term !== undefined) term.earlyOffset = Math.max(term.earlyOffset, baseOffset);
   }
 
   /** Judges an entry of a log directory. The entries must come in order. `read` takes a path within that directory. */
