@@ -23,7 +23,7 @@ const CHUNK_BYTES = 1024 * 1024;
 /** The size of a read for one batch. The reader enlarges it for a batch that does not fit. */
 export const BATCH_READ_BYTES: number = 16 * 1024;
 
-/** Yields the batches from the one that contains `startOffset` to the end of the log. */
+/** Yields the batches from the one that contains `startOffset` to the last one that is written. */
 export function* readMetadataLogSync(
   log: Log,
   startOffset: number,
@@ -43,8 +43,8 @@ function* readSegmentSync(
 ): Generator<MetadataBatch> {
   let positionBytes = findPositionSync(segment, startOffset, null);
   let pieceBytes = chunkBytes;
-  while (positionBytes < segment.sizeBytes) {
-    const sizeBytes = Math.min(pieceBytes, segment.sizeBytes - positionBytes);
+  while (positionBytes < segment.writtenBytes) {
+    const sizeBytes = Math.min(pieceBytes, segment.writtenBytes - positionBytes);
     // Each chunk gets a new buffer, because the records of an open metadata transaction are views of it.
     const piece = Buffer.allocUnsafeSlow(sizeBytes);
     const file = log.store.files.use(segment.file);
@@ -65,7 +65,7 @@ function* readSegmentSync(
     if (at === 0) {
       if (sizeBytes < HEADER_SIZE_BYTES) throw damaged(segment, positionBytes);
       pieceBytes = batchSizeBytes(piece, 0);
-      if (positionBytes + pieceBytes > segment.sizeBytes) throw damaged(segment, positionBytes);
+      if (positionBytes + pieceBytes > segment.writtenBytes) throw damaged(segment, positionBytes);
     } else {
       pieceBytes = chunkBytes;
     }

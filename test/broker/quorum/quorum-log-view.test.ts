@@ -125,3 +125,17 @@ it.each([
     `${path} is damaged at byte ${lastBatchAt}`,
   );
 });
+
+it('a written batch can be read while a later one waits for its write', () => {
+  const disk = new MemoryDisk();
+  disk.makeDirectory(DIRECTORY);
+  const { logs, log } = open(disk);
+  for (const baseOffset of [0, 1]) {
+    logs.writeQueued();
+    const header = { baseOffset, leaderEpoch: 1, isControl: false, wallMs: 0 };
+    const value = encodeMetadataRecord({ kind: 'NoOpRecord' }, 0);
+    const batch = encodeMetadataBatch(header, [{ key: null, value }]);
+    log.appendAsLeader(batch, 1, 0, 'replication');
+  }
+  expect([...readMetadataLogSync(log, 0)].map(({ baseOffset }) => baseOffset)).toEqual([0]);
+});
