@@ -22,6 +22,7 @@ import type { Segment } from '../segments/segment.ts';
 import type { Sendfile } from '../sendfile.ts';
 import type { SetAsideFile } from '../set-aside-file.ts';
 import { Deletions } from '../tasks/deletions.ts';
+import type { FileOwner } from '../tasks/task.ts';
 import { type Lane, TaskRunner } from '../tasks/task-runner.ts';
 import { type BudgetShare, Cost, TickBudget } from '../tasks/tick-budget.ts';
 import { WriteSlots } from './write-slots.ts';
@@ -293,7 +294,13 @@ export class LogStore {
     this.creations.spend(2 * Cost.file);
   }
 
-  deleteLater(directory: LogDirectory, path: string, isDirectory: boolean, delayMs: number): void {
-    this.deletions.add(realDirectory(directory), path, isDirectory, this.nowMs + delayMs);
+  deleteLater(
+    directory: LogDirectory,
+    path: string,
+    isDirectory: boolean,
+    delayMs: number,
+    owner?: FileOwner,
+  ): void {
+    this.deletions.add(realDirectory(directory), path, isDirectory, this.nowMs + delayMs, owner);
   }
 }

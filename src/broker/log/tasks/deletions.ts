@@ -12,7 +12,7 @@
 import type { Disk } from '../disk.ts';
 import { isPartitionFile } from '../file-names.ts';
 import type { LogDirectory } from '../log-directory.ts';
-import { DIRECTORY, flushOf, rootOf, type Task } from './task.ts';
+import { DIRECTORY, type FileOwner, flushOf, rootOf, type Task } from './task.ts';
 import type { Lane, TaskRunner } from './task-runner.ts';
 
 type Waiting = {
@@ -20,6 +20,8 @@ type Waiting = {
   readonly directory: LogDirectory;
   readonly path: string;
   readonly isDirectory: boolean;
+  /** The log whose directory must be fsynced before the file is removed. */
+  readonly owner: FileOwner | undefined;
 };
 
 const SMALL_BYTES_MAX = 256 * 1024;
@@ -44,8 +46,14 @@ export class Deletions {
    * Schedules `path` for deletion at `deadlineMs`. The delay lets in-flight reads finish and lets an operator rescue
    * the files.
    */
-  add(directory: LogDirectory, path: string, isDirectory: boolean, deadlineMs: number): void {
-    this.waiting.push({ deadlineMs, directory, path, isDirectory });
+  add(
+    directory: LogDirectory,
+    path: string,
+    isDirectory: boolean,
+    deadlineMs: number,
+    owner?: FileOwner,
+  ): void {
+    this.waiting.push({ deadlineMs, directory, path, isDirectory, owner });
     this.nextDueAtMs = Math.min(this.nextDueAtMs, deadlineMs);
   }
 
@@ -82,6 +90,8 @@ export class Deletions {
   private *removeAll(due: readonly Waiting[]): Task {
     const root = due[0]!.directory;
     if (due.some(({ isDirectory }) => isDirectory)) yield flushOf(rootOf(root), DIRECTORY);
+    for (const owner of new Set(due.flatMap((it) => it.owner ?? [])))
+      yield flushOf(owner, DIRECTORY);
     const entries = this.hasLinks
       ? this.disk.list(root.path, (name) => name.endsWith('-delete'))
       : [];

@@ -34,11 +34,13 @@ export function deleteSegmentFiles(
     if (at >= 0) log.snapshots.offsets.splice(at, 1);
     paths.push(log.snapshots.pathOf(segment.baseOffset));
   }
+  // No log start offset hides an uploaded segment. If a power loss restored only its indexes, it would look lost.
+  const owner = log.config.remoteStorageEnable ? log : undefined;
   for (const path of paths) {
     if (!disk.exists(path)) continue;
     const deleted = path + DELETED_SUFFIX;
     disk.rename(path, deleted);
-    log.store.deleteLater(log.logDirectory, deleted, false, delayMs);
+    log.store.deleteLater(log.logDirectory, deleted, false, delayMs, owner);
   }
 }
 
