@@ -296,7 +296,7 @@ export class Faults {
       (['running', 'kill', 'shutdown'] as const).slice(fault === 'damage' ? 0 : 1),
     );
     if (moment !== 'running') this.stop(nodeId, moment);
-    if (moment === 'kill') stage.judge.findings.beforeDamage(nodeId, stage.readDisks());
+    if (moment === 'kill') stage.judge.findings.beforeFault(stage.readDisks());
     stage.isDamaged = true;
     if (fault === 'removedSegments') removeOldestSegments(stage, nodeId);
     else damageFiles(stage, nodeId, { moment, mayLoseMetadata: this.mayLoseMetadataOf(nodeId) });

@@ -162,14 +162,13 @@ describe('the judge', () => {
     expect(raise('recordsMissing')).toThrow('has lost nothing');
   });
 
-  it('accepts the report of records after a damaged gap only if they were not replicated', () => {
+  it('accepts the report of records after a gap only if they were not replicated', () => {
     const { findings } = judgeOf('ab').judge;
     const raise = (offset: number) => () => {
       const sentence = `records of t-0 after an offset gap, up to offset ${offset}`;
       findings.onRaised(1, { cause: 'recordsSetAside', sentence, topic: 't' });
     };
-    findings.beforeDamage(1, disks('abc', 'ab'));
-    findings.onDamaged(1, 't-0');
+    findings.beforeFault(disks('abc', 'ab'));
     expect(raise(1)).toThrow('has lost nothing');
     expect(raise(2)).not.toThrow();
   });

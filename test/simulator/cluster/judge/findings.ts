@@ -36,7 +36,7 @@ export class Findings {
   private readonly shortened: Set<string> = new Set();
   /** The disks after each fault that has replaced or emptied directories of a node. */
   private replacements: { readonly nodeId: number; readonly disks: Disks }[] = [];
-  /** The replicas that were ahead of another one before their files were damaged, with the end offset of the shortest. */
+  /** The replicas that were ahead of another one before a fault, with the end offset of the shortest. */
   private readonly replicatedEnds: Map<string, number> = new Map();
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
@@ -50,11 +50,11 @@ export class Findings {
     for (const it of [this.damaged, this.everDamaged]) it.add(`${nodeId} ${name}`);
   }
 
-  beforeDamage(nodeId: number, disks: Disks): void {
+  beforeFault(disks: Disks): void {
     for (const name of disks.names()) {
       const { copies } = disks.of(name);
       const endOffset = Math.min(...copies.map((it) => it.endOffset));
-      if (copies.some((it) => it.nodeId === nodeId && it.endOffset > endOffset))
+      for (const { nodeId } of copies.filter((it) => it.endOffset > endOffset))
         this.replicatedEnds.set(`${nodeId} ${name}`, endOffset);
     }
   }
@@ -65,6 +65,7 @@ export class Findings {
 
   /** Must run before `onLost`. A fault may destroy the evidence of an earlier loss before a broker has acted on it. */
   onFault(before: Disks, after: Disks, wipedId: number | null): void {
+    this.beforeFault(before);
     // "A broker that had no partition before a power failure cannot tell its directory from an emptied one."
     for (const nodeId of wipedId === null ? after.nodesWithoutPartitions() : [wipedId])
       this.replacements.push({ nodeId, disks: after });
@@ -88,8 +89,16 @@ export class Findings {
         (it) =>
           !after.hasLogDirectoryOf(it) || told.offset < (stored.recoveryPoints.get(it.nodeId) ?? 0),
       );
+      // A replica with a record of an earlier leader at that offset sees no gap.
+      const hasDiverged = (id: number): boolean =>
+        stored.copies.some(
+          (it) =>
+            it.nodeId === id &&
+            it.records.has(told.offset) &&
+            !it.holds(told.offset, told.record.id),
+        );
       const witnessIds = nodeIds.filter(
-        (id) => isShortEverywhere || provesLoss(stored, id, told.offset),
+        (id) => isShortEverywhere || (provesLoss(stored, id, told.offset) && !hasDiverged(id)),
       );
       if (witnessIds.length > 0) this.losses.push({ ledger, told, witnessIds });
     }
@@ -136,7 +145,7 @@ export class Findings {
     // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
     const [, truncatedOffset] = /after an offset gap, up to offset (\d+)/.exec(sentence) ?? [];
     const replicatedEnd = this.replicatedEnds.get(`${nodeId} ${name}`) ?? Infinity;
-    if (isDamaged && Number(truncatedOffset) >= replicatedEnd) return true;
+    if (Number(truncatedOffset) >= replicatedEnd) return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
     if (isDamaged && lastOffset !== undefined && ledger !== undefined)

@@ -64,8 +64,8 @@ export class Refusals {
     const nowMs = this.nowMs();
     if (leaderEpoch !== this.state.leaderEpoch || isUnderMinIsr !== this.state.isUnderMinIsr)
       this.changedAtMs = nowMs;
-    // One commit of the metadata can create a partition and move it.
-    if (this.state.leaderEpoch < 0 && leaderEpoch > 0 && state.isReplicated) this.movedAtMs = nowMs;
+    // One commit of the metadata can hold several elections, whose leaders no image shows.
+    if (leaderEpoch > this.state.leaderEpoch + 1 && state.isReplicated) this.movedAtMs = nowMs;
     this.state = state;
     if (leaderId < 0) return;
     if (this.leadingId >= 0 && leaderId !== this.leadingId) this.movedAtMs = nowMs;
