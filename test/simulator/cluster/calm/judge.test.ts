@@ -111,6 +111,7 @@ describe('the judge of refusals', () => {
     const doubt = () => respond(NOT_LEADER, 5, IN_ORDER);
     refusals.onRestarted(1);
     expect(doubt).toThrow(NEEDLESS);
+    refusals.onCommitted({ leaderId: -1, leaderEpoch: 1, isUnderMinIsr: true, isReplicated: true });
     refusals.onCommitted({ leaderId: 1, leaderEpoch: 2, isUnderMinIsr: false, isReplicated: true });
     refusals.onRestarted(2);
     expect(doubt).toThrow(NEEDLESS);
