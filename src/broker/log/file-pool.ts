@@ -14,7 +14,7 @@ const CLOSED = -1;
  * threads in Node's thread pool a few requests, enough to keep the pool busy until the next tick.
  */
 const IN_FLIGHT_MAX = 16;
-/** File descriptors reserved for tasks, such as the cleaner, and for files that a synchronous step opens briefly. */
+/** File descriptors reserved for tasks, for the metadata log's fsync, and for files that a synchronous step opens briefly. */
 const OTHER_FILES = 8;
 
 function inFlightMaxOf(openFilesMax: number): number {

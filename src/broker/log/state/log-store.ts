@@ -38,7 +38,7 @@ const NEW_DIRECTORIES_PER_TICK_MAX = 100;
 export type QueuedWrites = { run(): void; onWritten(error: Error | null): void };
 
 /** The part of a log's `LogFlush` that the store calls. `start` returns false while the flush waits for a write. */
-export type QueuedFlush = { start(): boolean };
+export type QueuedFlush = { readonly isUrgent: boolean; start(): boolean };
 
 /** The part of `LogState` that the store calls to create a new log's directory. */
 type UncreatedLog = { ensureDirectory(): void };
@@ -216,11 +216,14 @@ export class LogStore {
   /** Starts requested flushes up to the in-flight limit. A flush that must wait for a write stays in `wantFlush`. */
   startFlushes(): void {
     const { wantFlush, runner } = this;
+    const urgent = wantFlush[0]?.isUrgent ? wantFlush.shift() : undefined;
+    const isUrgentWaiting = urgent?.start() === false;
     for (let left = wantFlush.length; left > 0; left--) {
-      if (runner.flushCounts.log >= this.files.inFlightMax) return;
+      if (runner.flushCounts.log >= this.files.inFlightMax) break;
       const flush = wantFlush.shift()!;
       if (!flush.start()) wantFlush.push(flush);
     }
+    if (isUrgentWaiting) wantFlush.unshift(urgent);
   }
 
   /** Passes a completion to the write, flush, removal or read that waits for it. Unknown ids are ignored. */

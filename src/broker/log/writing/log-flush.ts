@@ -54,10 +54,13 @@ export class LogFlush {
     this.noteStableOffset();
     if (this.isListed || this.isRunning) return;
     this.isListed = true;
-    const { wantFlush, files } = this.store;
-    // Queue the metadata log's fsync first, so that the Raft quorum does not wait behind thousands of partitions.
-    if (this.log.isMetadataLog && wantFlush.length >= files.inFlightMax) wantFlush.unshift(this);
-    else wantFlush.push(this);
+    if (this.isUrgent) this.store.wantFlush.unshift(this);
+    else this.store.wantFlush.push(this);
+  }
+
+  /** The metadata log's flush goes first and ignores the in-flight limit, or slow partitions would cause Raft timeouts. */
+  get isUrgent(): boolean {
+    return this.log.isMetadataLog;
   }
 
   requestIfOverdue(wallMs: number): void {
