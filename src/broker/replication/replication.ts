@@ -214,7 +214,10 @@ export class Replication {
       return;
     }
     // The controller has changed the partition meanwhile, for example at an election, a reassignment or a deletion.
-    const isOutdated = STALE_STATE_ERRORS.has(errorCode) && errorCode !== ErrorCode.INVALID_REQUEST;
+    // A replica is ineligible once it has begun to shut down.
+    const isOutdated =
+      errorCode === ErrorCode.INELIGIBLE_REPLICA ||
+      (STALE_STATE_ERRORS.has(errorCode) && errorCode !== ErrorCode.INVALID_REQUEST);
     this.node.logger[isOutdated ? 'debug' : 'warn']('the controller rejected an ISR change', {
       partition: `${partition.topic}-${partition.partitionIndex}`,
       error: errorName(errorCode),

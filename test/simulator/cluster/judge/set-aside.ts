@@ -15,7 +15,7 @@ export type Placement = {
 /** The last leader epoch of a running node, and the base offset of the last batch that it has appended with `acks=1`. */
 type Term = { readonly leaderEpoch: number; earlyOffset: number };
 
-export const TRUNCATED = /^\d+\.((.+?-(\d+))\.([\w-]+)\.\d+\.(\w+))\.log$/;
+export const TRUNCATED: RegExp = /^\d+\.((.+?-(\d+))\.([\w-]+)\.\d+\.(\w+))\.log$/;
 const STRAY = /^(.+-(\d+))\.\w+-stray$/;
 
 export class SetAside {
