@@ -37,7 +37,9 @@ export class StoreVerifier {
     this.candidates = this.candidates.filter(
       (it) => !metadata.isLoaded(it) || it.segments.newest !== undefined,
     );
-    const remote = this.candidates.find((it) => metadata.isLoaded(it));
+    const remote = this.candidates.find((it) =>
+      this.failures === 0 ? metadata.isLoaded(it) : metadata.isCaughtUp(it),
+    );
     if (remote === undefined) return;
     const result = openSegment(this.access, remote, remote.segments.newest!);
     if (!(result instanceof Unavailable) || this.access.cache.outageCount > 0) {
@@ -49,6 +51,8 @@ export class StoreVerifier {
             'or set odradek.tier.verify=false to start without these segments.',
         );
       }
+      // The reader may lack the event with which another broker has deleted the segment.
+      for (const it of this.candidates) if (metadata.isLoaded(it)) metadata.catchUp(it);
       this.candidates = [...this.candidates.filter((it) => it !== remote), remote];
       this.advance();
     }

@@ -168,10 +168,20 @@ export class CalmStage extends Stage {
   private inspectLogDirectories(nodeId: number): void {
     const disk = this.machines.disk(nodeId);
     for (const root of this.world.logDirs) {
-      for (const { name } of disk.list(root)) this.noteAcksOne(nodeId, root, name);
-      for (const { name } of disk.list(root))
+      const entries = disk.list(root).filter(({ name }) => !this.isBeingSetAside(nodeId, name));
+      for (const { name } of entries) this.noteAcksOne(nodeId, root, name);
+      for (const { name } of entries)
         this.setAside.check(nodeId, name, (path) => disk.readFile(`${root}/${path}`));
     }
+  }
+
+  /** A truncation writes its files in several ticks, and is judged as a whole. */
+  private isBeingSetAside(nodeId: number, name: string): boolean {
+    const [, , , index, topicId] = TRUNCATED.exec(name) ?? [];
+    const { isUp, sim } = this.machines.node(nodeId);
+    if (topicId === undefined || !isUp) return false;
+    const partition = sim.broker.partitions.findById(topicId, Number(index));
+    return partition !== undefined && sim.broker.follower.truncations.isRunning(partition);
   }
 
   /** The response to `acks=1` may still be on its way when the node truncates, so the records themselves must tell. */
