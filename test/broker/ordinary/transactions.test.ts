@@ -113,3 +113,12 @@ it('a coordinator with a full ISR responds to a read without waiting for a timer
   bench.cluster.runFor(100);
   expect(connection.replies[1]?.body).toMatchObject({ topics });
 });
+
+it('a producer whose transaction has timed out during a restart is fenced without a retry', () => {
+  const bench = new Bench(2, { coordinatorId: 3, replicas: [2] });
+  bench.write('a');
+  bench.cluster.stopCleanly(2);
+  bench.cluster.runFor(75_000);
+  bench.start(2);
+  expect(bench.tryWrite('b')).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+});

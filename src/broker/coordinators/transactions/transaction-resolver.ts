@@ -109,10 +109,12 @@ export class TransactionResolver {
     this.retryMs = RETRY_MS_MIN;
   }
 
-  /** Returns the producer's open transaction, if no coordinator has responded about it yet. */
+  /** Returns the producer's open transaction, if no coordinator has responded about it yet, or its abort marker is on the way. */
   findUnchecked(partition: Partition, producerId: number): Suspect | undefined {
     const suspect = this.find(partition, producerId);
-    return suspect?.resolution === null ? suspect : undefined;
+    return suspect?.resolution === null || suspect?.resolution === 'awaitAbort'
+      ? suspect
+      : undefined;
   }
 
   /** Returns whether the producer must retry a transactional write that the coordinator has verified, or need not verify. */
