@@ -116,3 +116,16 @@ it('a producer that does not split its oversized first batch continues with one 
   expect(produce(1, 0, [OVERSIZED, 'a'])).toBe(MESSAGE_TOO_LARGE);
   expect([produce(1, 2), produce(1, 2)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE]);
 });
+
+it('a refusal in a deleted topic holds nothing in a new topic of the same name', () => {
+  const { cluster, replica, produce } = start([1, 2], KAFKAJS);
+  cluster.runUntil(() => replica(2) !== undefined, 'the follower');
+  expect([produce(2, 0), produce(1, 0)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE]);
+  requestNode(cluster, 1, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+  createSimClusterTopic(cluster, 2, 't', { replicas: [[2, 1]] });
+  cluster.runUntil(
+    () => cluster.node(2).sim.broker.partitions.find('t', 0)?.leaderId === 2,
+    'the new topic',
+  );
+  expect(produce(2, 1)).toBe(NONE);
+});

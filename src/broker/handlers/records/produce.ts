@@ -222,8 +222,7 @@ function produce(
         hasFailed = true;
         broker.counters.refusedPartitions++;
         partition.traffic.refusedPartitions++;
-        const endOffset = partition.log?.logEndOffset;
-        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs, endOffset);
+        broker.refusedBatches.note(keyOf(topic), data, answer.errorCode, broker.nowMs, partition);
         addLeaderHint(broker, context, partition, answer, response);
         continue;
       }

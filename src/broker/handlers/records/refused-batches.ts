@@ -8,6 +8,7 @@
  *
  * A needless refusal is harmful: at a retry, KafkaJS assigns records without keys to partitions again, and so loses some.
  */
+import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode, isRetriable } from '../../../protocol/error-codes.ts';
 import type { ProduceRequestPartitionProduceData } from '../../../protocol/generated/produce.ts';
 import {
@@ -42,6 +43,8 @@ type Hold = {
   readonly atMs: number;
   /** The end of this broker's replica at the refusal, or 0 if that is unknown. */
   readonly logEndOffset: number;
+  /** The topic that had the name at the refusal, if there was one. */
+  readonly topicId: Uuid | undefined;
   readonly errorCode: number;
   /** The lowest batch that the producer still sends behind it, and when that has arrived. */
   next: { readonly sequence: number; readonly firstAtMs: number; lastAtMs: number } | null;
@@ -56,7 +59,7 @@ export class RefusedBatches {
     { index, records }: ProduceRequestPartitionProduceData,
     errorCode: number,
     nowMs: number,
-    logEndOffset = 0,
+    partition?: Partition,
   ): void {
     this.dropExpired(nowMs);
     if (records === null || !isIdempotent(records) || topic.length > TOPIC_LENGTH_MAX) return;
@@ -65,9 +68,10 @@ export class RefusedBatches {
     if (!isRetriable(errorCode) && !canSplit) return;
     const key = keyOf(topic, index, records);
     const sequence = baseSequence(records, 0);
-    if (sequence > (this.find(key, nowMs)?.sequence ?? Infinity)) return;
+    const [topicId, logEndOffset] = [partition?.topicId, partition?.log?.logEndOffset ?? 0];
+    if (sequence > (this.find(key, topicId, nowMs)?.sequence ?? Infinity)) return;
     this.holds.delete(key);
-    this.holds.set(key, { sequence, atMs: nowMs, logEndOffset, errorCode, next: null });
+    this.holds.set(key, { sequence, atMs: nowMs, logEndOffset, topicId, errorCode, next: null });
     if (this.holds.size > ENTRIES_MAX) this.holds.delete(this.holds.keys().next().value!);
   }
 
@@ -89,7 +93,7 @@ export class RefusedBatches {
     }
     const key = keyOf(topic, index, records);
     const sequence = baseSequence(records, 0);
-    const hold = this.find(key, nowMs);
+    const hold = this.find(key, partition.topicId, nowMs);
     if (hold === null || sequence < hold.sequence || isRedirected(hold, sequence, partition)) {
       this.holds.delete(key);
       if (mayFollowBatchElsewhere(partition, records, context, nowMs))
@@ -115,8 +119,10 @@ export class RefusedBatches {
     }
   }
 
-  private find(key: string, nowMs: number): Hold | null {
+  /** A hold ends with its topic. */
+  private find(key: string, topicId: Uuid | undefined, nowMs: number): Hold | null {
     const hold = this.holds.get(key);
+    if (hold?.topicId !== undefined && hold.topicId !== topicId) return null;
     return hold !== undefined && nowMs - hold.atMs < KEPT_MS ? hold : null;
   }
 }
