@@ -40,8 +40,6 @@ export type FoundOffset = {
 
 const TAIL_WINDOW_BYTES = 256 * 1024;
 const FILE_WINDOW_BYTES = 16 * 1024;
-/** How much one search verifies at once, for segments without timestamps. A check takes about a millisecond for each MiB. */
-const BLOCKING_CHECK_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Thrown at a sign of damage. */
 class Suspicion extends ProtocolError {
@@ -84,11 +82,11 @@ function verifying(log: LogState, search: () => FoundOffset | null): FoundOffset
 
 /** Verifies, once, the segments that a search would skip for their empty time index. Large ones follow in the background. */
 function checkUntimedSegments(log: LogState): void {
-  let bytesLeft = BLOCKING_CHECK_BYTES_MAX;
+  const { store } = log;
   log.attempt('reading', () => {
     for (const segment of log.isDeleted ? [] : log.segments.all.filter(mayHaveLostTimes)) {
-      bytesLeft -= segment.sizeBytes;
-      if (bytesLeft >= 0) verifySegmentSync(log, segment);
+      store.untimedCheckBytesLeft -= segment.sizeBytes;
+      if (store.untimedCheckBytesLeft >= 0) verifySegmentSync(log, segment);
       else log.requestCheck(segment, false);
     }
   });

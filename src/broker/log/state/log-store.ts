@@ -28,6 +28,7 @@ import { type BudgetShare, Cost, TickBudget } from '../tasks/tick-budget.ts';
 import { WriteSlots } from './write-slots.ts';
 
 const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
+const UNTIMED_CHECK_BYTES_PER_TICK = 64 * 1024 * 1024;
 /**
  * Maximum number of partition directories created per tick. Each takes 50 us, so ten thousand new partitions would
  * otherwise stall a tick.
@@ -140,6 +141,8 @@ export class LogStore {
    * (`duplicate-search.ts`).
    */
   recallBytesLeft: number = RECALL_BYTES_PER_TICK;
+  /** Bytes of segments without timestamps that this tick's searches by time may still verify (`timestamp-lookup.ts`). */
+  untimedCheckBytesLeft: number = UNTIMED_CHECK_BYTES_PER_TICK;
   /** Reusable read buffer for `duplicate-search.ts`. Allocating one each time would cost more than the read. */
   recallWindow: Buffer | null = null;
   /**
@@ -200,6 +203,7 @@ export class LogStore {
     this.wallMs = wallMs;
     this.budget.beginTick();
     this.recallBytesLeft = RECALL_BYTES_PER_TICK;
+    this.untimedCheckBytesLeft = UNTIMED_CHECK_BYTES_PER_TICK;
     this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
     this.coldReads.beginTick();
     this.lentFiles?.reclaim();
