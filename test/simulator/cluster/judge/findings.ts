@@ -36,8 +36,8 @@ export class Findings {
   private readonly shortened: Set<string> = new Set();
   /** The disks after each fault that has replaced or emptied directories of a node. */
   private replacements: { readonly nodeId: number; readonly disks: Disks }[] = [];
-  /** The replicas that were ahead of another one before a fault, with the end offset of the shortest. */
-  private readonly replicatedEnds: Map<string, number> = new Map();
+  /** The offsets that a replica had before a fault, and another one lacked, such as `2 orders-0 17`. */
+  private readonly unreplicated: Set<string> = new Set();
   private readonly reported: Set<string> = new Set();
   private losses: Loss[] = [];
 
@@ -54,8 +54,9 @@ export class Findings {
     for (const name of disks.names()) {
       const { copies } = disks.of(name);
       const endOffset = Math.min(...copies.map((it) => it.endOffset));
-      for (const { nodeId } of copies.filter((it) => it.endOffset > endOffset))
-        this.replicatedEnds.set(`${nodeId} ${name}`, endOffset);
+      for (const copy of copies)
+        for (let offset = endOffset; offset < copy.endOffset; offset++)
+          this.unreplicated.add(`${copy.nodeId} ${name} ${offset}`);
     }
   }
 
@@ -128,7 +129,7 @@ export class Findings {
         `no finding reports the loss of ${told.record.id} at ${told.offset}, which the disk of node ${witnessIds} showed`,
       );
     }
-    for (const it of [this.damaged, this.shortened, this.reported, this.replicatedEnds]) it.clear();
+    for (const it of [this.damaged, this.shortened, this.reported, this.unreplicated]) it.clear();
     this.replacements = [];
     this.losses = [];
   }
@@ -144,8 +145,7 @@ export class Findings {
     }
     // A follower with a gap "reports `recordsSetAside` if its last record does not return", as an unreplicated one need not.
     const [, truncatedOffset] = /after an offset gap, up to offset (\d+)/.exec(sentence) ?? [];
-    const replicatedEnd = this.replicatedEnds.get(`${nodeId} ${name}`) ?? Infinity;
-    if (Number(truncatedOffset) >= replicatedEnd) return true;
+    if (this.unreplicated.has(`${nodeId} ${name} ${truncatedOffset}`)) return true;
     // The other replicas may have deleted the records of removed segments, under a leader that this node has not heard from.
     const [, lastOffset] = /has lost offsets \d+ to (\d+) /.exec(sentence) ?? [];
     if (isDamaged && lastOffset !== undefined && ledger !== undefined)
