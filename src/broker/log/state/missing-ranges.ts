@@ -209,6 +209,12 @@ export class MissingRanges {
     this.skipped = skipped;
   }
 
+  /** Notes that an unclean election has lost the records that this log was catching up to. */
+  failCatchUp(): void {
+    this.setNeedsCopy(true);
+    this.catchUp.clear();
+  }
+
   setNeedsCopy(isNeeded: boolean): void {
     const path = `${this.directory}/${NEEDS_COPY_FILE}`;
     if (isNeeded) this.disk.writeFileAtomic(path, Buffer.of(), true);

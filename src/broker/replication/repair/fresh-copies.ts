@@ -15,6 +15,7 @@ import {
   type FollowerStep,
   fetchRequestFor,
   onFetchResponse,
+  onLeaderError,
 } from '../../core/replica/follower.ts';
 import type { Log } from '../../log/log.ts';
 import { newScratchArea, realDirectory } from '../../log/log-directory.ts';
@@ -39,6 +40,8 @@ export class FreshCopies {
   private readonly copies: Map<FollowedPartition, Log> = new Map();
   /** Where the leader's epoch begins. A new leader's high watermark can lag behind its compacted part, but this cannot. */
   private readonly epochStartOffsets: WeakMap<FollowedPartition, number> = new WeakMap();
+  /** The leaders that are known to have the records that their follower is catching up to (`log/state/catch-up.ts`). */
+  private readonly confirmed: WeakSet<FollowedPartition> = new WeakSet();
   private readonly space: CopySpace = new CopySpace();
   private spaceCheckAtMs = 0;
 
@@ -55,6 +58,10 @@ export class FreshCopies {
   /** Returns the next fetch. A copy first probes for the start of the leader's epoch, and a marked log for the end of its own. */
   requestFor(following: FollowedPartition, target: Log): FetchPartitionRequest {
     const request = fetchRequestFor(target, following.leaderEpoch);
+    if (this.doubtsTarget(following, target)) {
+      const lastFetchedEpoch = target.missing.catchUp.target.leaderEpoch;
+      return { ...request, fetchOffset: PROBE_OFFSET, lastFetchedEpoch };
+    }
     if (!this.copies.has(following)) {
       const probes = target.latestEpoch >= 0 && this.isMarked(target);
       return probes ? { ...request, fetchOffset: PROBE_OFFSET } : request;
@@ -76,6 +83,14 @@ export class FreshCopies {
       return REPOSITIONING_STEPS.includes(step.kind) && this.discard(following) ? null : step;
     }
     const { divergingEpoch: end, errorCode } = response;
+    if (this.doubtsTarget(following, target)) {
+      if (end === null && errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE)
+        return onLeaderError(errorCode);
+      if ((end?.endOffset ?? 0) >= target.missing.catchUp.target.endOffset)
+        this.confirmed.add(following);
+      else target.attempt('writing to', () => target.missing.failCatchUp());
+      return null;
+    }
     // The error means that no epoch precedes the leader's.
     if (
       this.copies.has(following) &&
@@ -192,6 +207,13 @@ export class FreshCopies {
       else if (checksSpace && !this.space.fits(copy, 0)) this.abandon(following, copy);
     }
     return before.map(([following]) => following).filter((it) => !this.copies.has(it));
+  }
+
+  /** Returns whether the leader has changed during a catch-up, and may have reused the offsets of the superseding records. */
+  private doubtsTarget(following: FollowedPartition, log: Log): boolean {
+    const { endOffset, leaderEpoch } = log.missing.catchUp.target;
+    if (log.logEndOffset >= endOffset || following.leaderEpoch <= leaderEpoch) return false;
+    return !this.confirmed.has(following);
   }
 
   private isMarked(log: Log): boolean {

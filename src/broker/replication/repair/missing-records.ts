@@ -93,12 +93,8 @@ export class MissingRecords {
     if (isr.includes(nodeId)) this.losses.onInSync(partition, log);
     if (leaderId !== nodeId) return;
     const { missing } = log;
-    if (log.logEndOffset < missing.catchUp.target.endOffset) {
-      log.attempt('writing to', () => {
-        missing.setNeedsCopy(true);
-        missing.catchUp.clear();
-      });
-    }
+    if (log.logEndOffset < missing.catchUp.target.endOffset)
+      log.attempt('writing to', () => missing.failCatchUp());
     if (missing.needsCopy) this.reportUncopied(partition, log);
   }
 

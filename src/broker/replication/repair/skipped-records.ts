@@ -1,14 +1,12 @@
 /** Decides whether a follower may append batches from which compaction has removed records, and records what it then lacks. */
 
-import { baseOffset } from '../../../protocol/records/record-batch.ts';
 import type { Log } from '../../log/log.ts';
-import { batchesUpToEpoch, endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
+import { endOffsetOf, hasEveryOffset } from '../fetched-batches.ts';
 import type { FollowedPartition } from '../follower-requests.ts';
 
 /** Returns whether the log could differ from the leader's state permanently, once it has appended these batches. */
 export function wouldDiverge(following: FollowedPartition, log: Log, batches: Buffer): boolean {
   if (log.config.remoteStorageEnable) return false;
-  if (hasLostTarget(log, batches)) return true;
   if (following.continuity.isUnbroken || !maySkipTombstone(following, log)) return false;
   // The topic may have been compacted while this replica was behind, whatever its policy is now.
   const dependsOnLater =
@@ -20,10 +18,13 @@ export function wouldDiverge(following: FollowedPartition, log: Log, batches: Bu
 
 /** Must be called before the log appends the batches. Returns false on an I/O error. */
 export function recordSkipped(following: FollowedPartition, log: Log, batches: Buffer): boolean {
-  if (hasEveryOffset(batches, log.logEndOffset)) return true;
   const { compaction, leaderHighWatermark, leaderEpoch, partition } = following;
   const { tombstones, catchUp } = log.missing;
+  const isDense = hasEveryOffset(batches, log.logEndOffset);
+  if (isDense && log.logEndOffset >= catchUp.target.endOffset) return true;
   const appendedEndOffset = endOffsetOf(batches);
+  if (isDense)
+    return log.attempt('writing to', () => catchUp.extendTo(catchUp.target, appendedEndOffset));
   // The leader's offsets also cover the next responses, so that those need no fsync.
   const endOffset = Math.max(appendedEndOffset, leaderHighWatermark);
   log.ensureDirectory();
@@ -39,12 +40,4 @@ export function recordSkipped(following: FollowedPartition, log: Log, batches: B
 /** Returns whether the leader may have removed a tombstone or a marker that the log has not reached. */
 function maySkipTombstone({ compaction }: FollowedPartition, log: Log): boolean {
   return compaction === null || compaction.removedEndOffset > log.logEndOffset;
-}
-
-/** Returns whether a later leader has reused offsets that the log was catching up to (`log/state/catch-up.ts`). */
-function hasLostTarget({ missing, logEndOffset }: Log, batches: Buffer): boolean {
-  const { endOffset, leaderEpoch } = missing.catchUp.target;
-  if (logEndOffset >= endOffset) return false;
-  const laterAt = batchesUpToEpoch(batches, leaderEpoch).length;
-  return laterAt < batches.length && baseOffset(batches, laterAt) < endOffset;
 }

@@ -67,16 +67,20 @@ describe('a follower that has skipped a superseded tombstone', () => {
     },
   );
 
-  it('copies the log from a new leader that lacks the superseding record', () => {
-    const cluster = whileCatchingUp();
-    for (const nodeId of [1, 2]) cluster.kill(nodeId);
-    cluster.restart(3);
-    awaitIsr(cluster, 3, 1);
-    cluster.append(-1, 'next');
-    cluster.restart(2);
-    awaitIsr(cluster, 3, 2);
-    expect(offsetsBelow(cluster, 2, 6)).toEqual([3, 5]);
-  });
+  it.each(['is idle', 'has written', 'has compacted'])(
+    'copies the log from a new leader that lacks the superseding record, and %s',
+    (state) => {
+      const cluster = whileCatchingUp();
+      for (const nodeId of [1, 2]) cluster.kill(nodeId);
+      cluster.restart(3);
+      awaitIsr(cluster, 3, 1);
+      if (state === 'has written') cluster.append(-1, 'next');
+      for (let i = 0; state === 'has compacted' && i < 2; i++) outliveTombstones(cluster);
+      cluster.restart(2);
+      awaitIsr(cluster, 3, 2);
+      expect(offsetsBelow(cluster, 2, 6)).toEqual([3, 5]);
+    },
+  );
 
   it('continues across graceful restarts and later leads, without a copy or a finding', () => {
     const cluster = whileCatchingUp();
