@@ -7,6 +7,7 @@ const ORDINARY_WARNINGS: readonly RegExp[] = [
   /^heartbeat to the controller failed/,
   /^voter \d+ does not count .* it does not fetch the metadata log/,
   /^controlled shutdown timed out waiting for the controller/,
+  /^\S+ has no leader until a replica with all committed records is online/,
   /^cannot .* error=writing its metadata: (disconnected|LEADER_NOT_AVAILABLE|NOT_ENOUGH_REPLICAS|NOT_LEADER_OR_FOLLOWER)/,
   // The tier's metadata is fsynced, and some simulated disks take up to 300 ms for each file. The job is retried.
   /^cannot .* error=writing its metadata: REQUEST_TIMED_OUT/,
