@@ -324,7 +324,7 @@ function activate(d: Decision): void {
   soft.timers.schedule(soft.expirationTimer, d.nowMs + soft.config.offsetsRetentionCheckIntervalMs);
 }
 
-/** It is above 0, so that a failed write and the reload after it do not repeat within one tick. */
+/** The timeout is above 0, so that a failed write and the reload after it do not repeat within one tick. */
 const DISPLACED_SESSION_MS = 1;
 
 /** Starts the timers of consumer group members. Everything else about these groups is in the log. */

@@ -29,7 +29,7 @@ export const RECENT_CHANGE_MS = 300_000;
 /** How long a broker may take to act on a change of a partition. */
 export const PROPAGATION_MS = 2000;
 
-/** Apache Kafka returns these only while the broker does not lead, or leads anew or with too few replicas. */
+/** Apache Kafka returns these errors only if the broker is not the leader, has just been elected, or has too small an ISR. */
 const UNAVAILABLE =
   /^(NOT_LEADER_OR_FOLLOWER|NOT_ENOUGH_REPLICAS|(LEADER|REPLICA|OFFSET)_NOT_AVAILABLE)$/;
 /** Apache Kafka passes on the error of a transaction's coordinator with this message, and gives the others none. */
