@@ -156,6 +156,22 @@ const unknownFateIn =
     fault: { topic: 'bills' },
     gaps: [`the audit cannot tell whether a failed write to ${topic} was given up`],
   });
+/** A second test writes its input while the group of the first is busy. */
+const MAILS = { ...OUTPUT, name: 'mails test', hasAcks: false };
+const PARALLEL = { writers: [FEEDER, MAILS], readers: [BILLING, readerOf('mails', 'mailer')] };
+const dropsMails =
+  (starved: object[]): Script =>
+  ({ form, targets }) =>
+    form?.stallMs !== undefined
+      ? { hangs: true, writers: starved }
+      : form?.action === 'dropConnection' &&
+        targets![0]!.at(-1)!.position > 0 && { risk: 'refusedWithoutAck' };
+const UNCAUSED = { ...MAILS, inputs: [] };
+const randomTopic = (writer: object, topic: string) => ({ ...writer, name: `${topic} test` });
+const RANDOM = {
+  writers: [FEEDER, randomTopic(MAILS, 't1'), randomTopic(MAILS, 't2')],
+  readers: [BILLING, readerOf('t1', 'a'), readerOf('t2', 'b')],
+};
 const SEED = { seed: 1, kinds: ['secondMember', 'slowAck'] };
 const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
@@ -181,6 +197,12 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['a repeat before the last record', endsAtLast(fails), {}, 1, 'RISK notIdempotent'],
   ['a repeat in place of the last record', endsAtLast({ ...fails, readers: [{ ...BILLING, committedCount: 0, isCaughtUp: false }] }), {}, 0, '(redeliver), for group billing on orders: inconclusive'],
   ["a test's input with acks=0", never, { writers: [{ ...FEEDER, hasAcks: false }] }, 0, 'covered 2 of 2'],
+  ["a parallel test's input with acks=0", dropsMails([FEEDER, UNCAUSED]), PARALLEL, 0, 'the writes to mails have acks=0'],
+  ["that test's consumer", (it) => isRepeat(it) ? it.targets![0]![1]!.position > 0 && fails : dropsMails([FEEDER, UNCAUSED])(it), PARALLEL, 1, 'client shop in group mailer'],
+  ['an output with acks=0 that another group reads', dropsMails([FEEDER]), PARALLEL, 1, 'RISK refusedWithoutAck'],
+  ['parallel inputs with random names', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3'), randomTopic(UNCAUSED, 't4')]), RANDOM, 0, 'the writes to t2 have acks=0'],
+  ['an output whose random name resembles an input', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3')]), RANDOM, 1, 'RISK refusedWithoutAck'],
+  ["a relay with a test's consumer, which needs no run without deliveries", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 10 of 10 points in 8 runs'],
   ['a producer with acks=0', never, { writers: [{ ...FEEDER, hasAcks: false }], readers: [] }, 0, 'a dropped connection, for the writes to orders'],
   ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 10 of 10'],
   ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 10 of 10'],

@@ -1,7 +1,7 @@
 /** Finds the names of the run without faults in a later run, although tests often give topics and groups random names. */
 
 /** Masks counters, timestamps, UUIDs and other words with a digit. */
-function shapeOf(name: string): string {
+export function shapeOf(name: string): string {
   return name.replace(/[a-z\d]+/gi, (word) => (/\d|^[a-f]{4,}$/.test(word) ? '#' : word));
 }
 

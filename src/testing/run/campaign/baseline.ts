@@ -1,12 +1,10 @@
 /** The run without faults, and what later runs show in comparison with it. */
 import { topicOf } from '../../chaos/core/aim.ts';
 import { NameMatcher } from '../../chaos/core/name-matcher.ts';
+import { isSingleFlow } from '../../chaos/core/own-input.ts';
 import type { Application } from '../../chaos/core/points.ts';
 import type { Traffic, UsualWriter, Writer } from '../../chaos/core/traffic.ts';
 import type { AuditSettings } from '../run-settings.ts';
-
-/** An input, an output and a side output. More writers suggest a suite whose consumers outlive their tests. */
-const FLOW_WRITERS_MAX = 3;
 
 type Growth = { readonly before: Writer; readonly after: Writer };
 
@@ -88,13 +86,15 @@ export class Baseline {
 
 function isOutputOfSingleFlow(
   { name, inputs, hasBusyInput, echoesInput }: Writer,
-  { writers, readers }: Traffic,
+  traffic: Traffic,
 ): boolean {
-  const feederCount = writers.filter((it) => it.inputs.length === 0).length;
-  if (inputs.length === 0 || feederCount > 1 || writers.length > FLOW_WRITERS_MAX) return false;
+  const { writers, readers } = traffic;
+  if (inputs.length === 0 || !isSingleFlow(traffic)) return false;
   const groups = readers.filter((it) => inputs.includes(it.name)).map(({ group }) => group);
   const isInputToo = readers.some(
     ({ topic, group }) => topic === topicOf(name) && groups.includes(group),
   );
-  return !isInputToo && (hasBusyInput || echoesInput || feederCount === 0);
+  return (
+    !isInputToo && (hasBusyInput || echoesInput || writers.every((it) => it.inputs.length > 0))
+  );
 }

@@ -3,6 +3,7 @@ import { isAccepted } from '../../audit/core/acceptance.ts';
 import type { AuditFinding } from '../../audit/core/report-types.ts';
 import type { FaultForm, Target } from '../../chaos/core/aim.ts';
 import type { ChaosKind } from '../../chaos/core/chaos-kinds.ts';
+import { mayMistakeInput, withoutFalseInputs } from '../../chaos/core/own-input.ts';
 import { type Application, type Point, workerOutputs } from '../../chaos/core/points.ts';
 import type { ChaosPlan } from '../broker-watch.ts';
 import { applicationOf, Baseline } from '../campaign/baseline.ts';
@@ -44,11 +45,34 @@ export class CheckRuns {
     return trial;
   }
 
+  /** Returns whether the run without faults leaves it open which writes are a test's own. A worker's command has only those. */
+  mayMistakeInput(): boolean {
+    const { hasWorker, outputs } = this.application;
+    return !hasWorker && this.baseline.traffic.some((it) => mayMistakeInput(it, outputs));
+  }
+
+  /** Runs the command while no group gets any record, and takes each write that still happens for a test's own. */
+  async runWithoutDeliveries(): Promise<void> {
+    const { traffic } = this.baseline;
+    const sites = traffic.flatMap(({ readers }, broker) => {
+      const streams = readers.map(({ name }) => name);
+      return streams.map((_, index) => ({ broker, streams, index, position: 1 }));
+    });
+    const limitMs = this.all[0]!.durationMs + LIMIT_PER_POINT_MS;
+    const form = { stallMs: 2 * limitMs };
+    const starved = await this.runWith('secondMember', form, sites, false, limitMs);
+    this.baseline = new Baseline(
+      traffic.map((it, broker) => withoutFalseInputs(it, starved.traffic[broker])),
+      this.application,
+    );
+  }
+
   async runWith(
     kind: ChaosKind,
     form: FaultForm,
     sites: readonly Site[],
     isShown: boolean,
+    limitMs: number = this.limitFor(sites.length),
   ): Promise<Trial> {
     const { baseline, application } = this;
     const targets = baseline.traffic.map((_, broker): Target[] => {
@@ -59,8 +83,6 @@ export class CheckRuns {
       }));
     });
     const outputs = workerOutputs({ ...baseline.traffic[0]!, ...application });
-    const limitMs =
-      this.all[0]!.durationMs * LIMIT_FACTOR + LIMIT_MARGIN_MS + sites.length * LIMIT_PER_POINT_MS;
     const trial = await this.run(
       { seed: 0, kind, only: null, outputs, form, targets },
       isShown,
@@ -87,6 +109,12 @@ export class CheckRuns {
     const accepted = [...audit.accepted, ...found.filter((it) => isAccepted(it, accept))];
     this.findings.add({ inject, audit: { ...audit, losses, risks, accepted } });
     if ([...losses, ...risks].some((it) => it.fails)) this.red ??= trial;
+  }
+
+  private limitFor(pointCount: number): number {
+    return (
+      this.all[0]!.durationMs * LIMIT_FACTOR + LIMIT_MARGIN_MS + pointCount * LIMIT_PER_POINT_MS
+    );
   }
 
   private async run(

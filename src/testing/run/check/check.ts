@@ -42,8 +42,14 @@ export async function runCheck(
   try {
     const first = await runs.runWithoutFaults();
     const firstMs = nowMs() - startMs;
+    const hasTime = (): boolean =>
+      runs.red === null && nowMs() + firstMs <= startMs + check.budgetMs;
     if (!hasCommandFailed(first)) {
-      const points = planPoints(first.traffic, runs.application).filter(({ kind }) =>
+      if (hasTime() && runs.mayMistakeInput()) {
+        note("running without deliveries, to tell the tests' input from the application's output");
+        await runs.runWithoutDeliveries();
+      }
+      const points = planPoints(runs.baseline.traffic, runs.application).filter(({ kind }) =>
         check.kinds.includes(kind),
       );
       queue = new PointQueue(points);
@@ -51,7 +57,7 @@ export async function runCheck(
         `the run without faults took ${durationText(Math.ceil(firstMs))}, and shows ${formatCount(points.length, 'point')}`,
       );
     }
-    while (runs.red === null && nowMs() + firstMs <= startMs + check.budgetMs) {
+    while (hasTime()) {
       const attempt = queue.take();
       if (attempt === undefined) break;
       const { points, form } = attempt;
