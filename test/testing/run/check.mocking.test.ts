@@ -33,8 +33,10 @@ const BILLING = readerOf('orders', 'billing');
 type Result = {
   fails?: boolean;
   hangs?: boolean;
+  durationMs?: number;
   risk?: string;
   gaps?: string[];
+  /** Fields of every fault, or a function that returns those of each stream. */
   fault?: object;
   /** The number of streams that appear before the command ends. */
   streamCount?: number;
@@ -51,7 +53,16 @@ function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number)
   return targets
     .slice(0, streamCount)
     .flatMap(({ name, position }, at) =>
-      position === 0 ? [] : [{ id: aimedFaultId(at), text: 'A fault.', reader: name, ...fault }],
+      position === 0
+        ? []
+        : [
+            {
+              id: aimedFaultId(at),
+              text: 'A fault.',
+              reader: name,
+              ...(typeof fault === 'function' ? fault(at) : fault),
+            },
+          ],
     );
 }
 
@@ -64,6 +75,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     const {
       fails,
       hangs,
+      durationMs = 1,
       risk,
       gaps = [],
       fault,
@@ -92,7 +104,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
       {
         observed,
         exitStatus: fails ? 3 : 0,
-        durationMs: hangs ? plan.limitMs : 1,
+        durationMs: hangs ? plan.limitMs : durationMs,
         problem: null,
         untested: null,
       } as never,
@@ -242,14 +254,24 @@ it('a failure that does not happen again is no finding', async () => {
   });
 });
 
-it('tries the other faults before it looks for the point at which a command hangs', async () => {
-  const { text, plans } = await judge((it) => isRepeat(it) && { hangs: true }, {
-    ...TWO_TESTS,
-    kinds: ['redeliver', 'slowAck'],
-  });
-  expect(plans.slice(0, 3).map(({ kind }) => kind)).toEqual(['redeliver', 'slowAck', 'redeliver']);
-  expect(text).toContain('RISK notIdempotent');
-});
+it.each([
+  ['hangs', { hangs: true }],
+  ["waits for a test's timeout", { ...fails, durationMs: 15_000 }],
+])(
+  'tries the other faults before it looks for the point at which a command %s',
+  async (_, result) => {
+    const { text, plans } = await judge((it) => isRepeat(it) && result, {
+      ...TWO_TESTS,
+      kinds: ['redeliver', 'slowAck'],
+    });
+    expect(plans.slice(0, 3).map(({ kind }) => kind)).toEqual([
+      'redeliver',
+      'slowAck',
+      'redeliver',
+    ]);
+    expect(text).toContain('RISK notIdempotent');
+  },
+);
 
 it("reports a point's own result in place of the failure of a run with several points", async () => {
   let count = 0;
@@ -277,4 +299,48 @@ it('finds the one group among 32 that a repeat breaks, without a run for each', 
   );
   expect(text).toContain('RISK notIdempotent: client shop in group g21 ');
   expect(plans.length).toBeLessThan(16);
+});
+
+const SIXTEEN = Array.from({ length: 16 }, (_, at) => readerOf('orders', `g${at}`));
+const hitCount = ({ targets }: ChaosPlan): number =>
+  targets![0]!.filter((it) => it.position > 0).length;
+
+it('looks first among the points that the fault has reached', async () => {
+  const fault = (at: number) => ({ isIncomplete: at !== 11 });
+  const { text, plans } = await judge(
+    (it) => isRepeat(it) && { fault, fails: it.targets![0]![11]!.position > 0 },
+    { readers: SIXTEEN, kinds: ['redeliver'] },
+  );
+  expect(text).toContain('RISK notIdempotent');
+  expect(plans.map(hitCount)).toEqual([16, 1, 1, 1]);
+});
+
+it('goes on to the second half at once if the first one passes', async () => {
+  const { text, plans } = await judge(
+    (it) => isRepeat(it) && it.targets![0]![15]!.position > 0 && fails,
+    { readers: SIXTEEN },
+  );
+  expect(text).toContain('RISK notIdempotent: client shop in group g15 ');
+  expect(new Set(plans.map(({ kind }) => kind))).toEqual(new Set(['redeliver']));
+});
+
+it('tries the next form at all points before it has searched a form that no test bears', async () => {
+  const { text, plans } = await judge((it) => it.form?.timing === 'heldAck' && fails, {
+    readers: SIXTEEN,
+    kinds: ['redeliver'],
+  });
+  const next = plans.findIndex(({ form }) => form?.timing === 'heartbeat');
+  expect(hitCount(plans[next]!)).toBe(16);
+  expect(next).toBeLessThan(8);
+  expect(text).toContain('covered 16 of 16');
+});
+
+it('finds a bug that needs the form which another test cannot bear', async () => {
+  const hits = ({ targets }: ChaosPlan, at: number): boolean => targets![0]![at]!.position > 0;
+  const { text } = await judge(
+    (it) =>
+      it.form?.timing === 'heldAck' && (hits(it, 0) || (isRepeat(it) && hits(it, 9))) && fails,
+    { readers: SIXTEEN, kinds: ['redeliver'] },
+  );
+  expect(text).toContain('RISK notIdempotent: client shop in group g9 ');
 });

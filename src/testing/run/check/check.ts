@@ -8,7 +8,7 @@ import { aimedFaultId, type FaultForm, type Timing } from '../../chaos/core/aim.
 import { splitFaultId } from '../../chaos/core/chaos-kinds.ts';
 import type { ChaosFault } from '../../chaos/core/fault-text.ts';
 import { type Point, planPoints } from '../../chaos/core/points.ts';
-import { hasArrived, hasCommandFailed } from '../campaign/control-run.ts';
+import { hasCommandFailed } from '../campaign/control-run.ts';
 import { InterruptedError, type Trial } from '../campaign/trial.ts';
 import type { ExitStatus } from '../foreground-command.ts';
 import { beginReport } from '../report/publish.ts';
@@ -20,6 +20,8 @@ import { type Attempt, NOT_REACHED, PointQueue } from './point-queue.ts';
 import { mayHaveRetriedTest, RETRIED_TEST } from './retried-test.ts';
 
 const SPLIT = 'the command failed, so these points are tried separately';
+/** A failed run is slow if it takes twice as long as the first, and this much more. A test has then waited in vain. */
+const SLOW_MARGIN_MS = 10_000;
 const TIMING_TEXTS: Readonly<Record<Timing, string>> = {
   heldAck: 'with a delayed acknowledgement',
   heartbeat: 'at a heartbeat',
@@ -93,30 +95,21 @@ function progressText(result: string, next: FaultForm | undefined): string {
 }
 
 /** Notes which points a conclusive run has covered. Returns a summary. */
-function settle(
-  runs: CheckRuns,
-  queue: PointQueue,
-  { points, form }: Attempt,
-  trial: Trial,
-): string {
-  const unreached = points.filter((it) => faultAt(it, trial) === undefined);
-  const reasons = points.map((it) => findMiss(runs, it, form, trial));
-  for (const [at, reason] of reasons.entries()) {
-    if (reason === null) queue.cover(points[at]!);
-    else queue.miss(points[at]!, reason);
+function settle(runs: CheckRuns, queue: PointQueue, attempt: Attempt, trial: Trial): string {
+  const { points, form } = attempt;
+  const reasons = new Map(points.map((it) => [it, findMiss(runs, it, form, trial)]));
+  for (const [point, reason] of reasons) {
+    if (reason === null) queue.cover(point);
+    else queue.miss(point, reason);
   }
-  retryUnreached(queue, points, unreached);
   // A test that has stopped its consumer just after a repeat may have made its assertions before it.
-  queue.advance(
-    points.filter(
-      (it, at) =>
-        !unreached.includes(it) &&
-        reasons[at] !== RETRIED_TEST &&
-        (reasons[at] !== null || faultAt(it, trial)!.reach === 'committed'),
-    ),
+  continueWith(queue, attempt, trial, (point, { reach }) =>
+    reasons.get(point) === null ? reach === 'committed' : reasons.get(point) !== RETRIED_TEST,
   );
-  const count = reasons.filter((it) => it === null).length;
-  return count === 0 ? reasons[0]! : count === points.length ? 'passed' : `${count} passed`;
+  if (!hasCommandFailed(trial)) queue.acquit(attempt);
+  const count = [...reasons.values()].filter((it) => it === null).length;
+  if (count === 0) return reasons.get(points[0]!)!;
+  return count === points.length ? 'passed' : `${count} passed`;
 }
 
 async function investigate(
@@ -126,30 +119,42 @@ async function investigate(
   trial: Trial,
 ): Promise<string> {
   const { points } = attempt;
-  if (points.length > 1 && hasArrived(trial)) {
-    queue.split(points, trial.timedOut);
+  const suspects = points.filter((it) => hasArrivedAt(it, trial));
+  if (points.length > 1 && suspects.length > 0) {
+    const slowMs = 2 * runs.all[0]!.durationMs + SLOW_MARGIN_MS;
+    queue.split(attempt, suspects, trial.timedOut || trial.durationMs > slowMs);
     return SPLIT;
   }
   const doubt = await blame(runs, attempt, trial);
   if (doubt === null) {
     queue.cover(points[0]!);
+    queue.finish(points);
     return 'the finding is accepted';
   }
   for (const it of points) queue.miss(it, doubt.reason);
-  const unreached = points.filter((it) => faultAt(it, trial) === undefined);
-  retryUnreached(queue, points, unreached);
-  if (!doubt.isFinal) queue.advance(points.filter((it) => !unreached.includes(it)));
+  continueWith(queue, attempt, trial, () => !doubt.isFinal);
   return doubt.reason;
 }
 
-/** One fault can keep the command from reaching the next, which then keeps its form. */
-function retryUnreached(
+/** Plans what follows a run. One fault can keep the command from reaching the next, which then keeps its form. */
+function continueWith(
   queue: PointQueue,
-  all: readonly Point[],
-  unreached: readonly Point[],
+  { points, form }: Attempt,
+  trial: Trial,
+  needsNextForm: (point: Point, fault: ChaosFault) => boolean,
 ): void {
-  if (unreached.length < all.length) queue.postpone(unreached);
-  else queue.advance(unreached);
+  const reached = points.filter((it) => faultAt(it, trial) !== undefined);
+  const unreached = points.filter((it) => !reached.includes(it));
+  if (reached.length === 0) queue.advance(unreached);
+  else queue.postpone(unreached, form);
+  const open = reached.filter((it) => needsNextForm(it, faultAt(it, trial)!));
+  queue.advance(open);
+  queue.finish(reached.filter((it) => !open.includes(it)));
+}
+
+function hasArrivedAt(point: Point, trial: Trial): boolean {
+  const fault = faultAt(point, trial);
+  return fault !== undefined && !fault.isIncomplete;
 }
 
 function findMiss(

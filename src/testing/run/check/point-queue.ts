@@ -4,7 +4,7 @@ import type { FaultForm } from '../../chaos/core/aim.ts';
 import type { Point } from '../../chaos/core/points.ts';
 
 /** The points that one run tries, all with the same fault in the same form. */
-export type Attempt = { readonly points: readonly Point[]; readonly form: FaultForm };
+export type Attempt = { points: readonly Point[]; readonly form: FaultForm };
 
 export type PointResult = Pick<Point, 'kind' | 'title' | 'place'> & {
   readonly isCovered: boolean;
@@ -15,21 +15,26 @@ export type PointResult = Pick<Point, 'kind' | 'title' | 'place'> & {
 export const NOT_REACHED = 'the fault did not reach the application';
 const FAILED_TOGETHER = 'inconclusive: the command failed in a run with several points';
 
-type State = { formIndex: number; isCovered: boolean; reason: string | null };
+type State = { readonly triedForms: Set<string>; isCovered: boolean; reason: string | null };
 
 export class PointQueue {
   private readonly states: Map<Point, State>;
-  private readonly attempts: Attempt[];
+  private attempts: Attempt[] = [];
+  /** The other points of a failed run, which are to blame if the first part passes. */
+  private readonly remainders: WeakMap<Attempt, Attempt> = new WeakMap();
 
   constructor(points: readonly Point[]) {
     this.states = new Map(
-      points.map((it) => [it, { formIndex: 0, isCovered: false, reason: null }]),
+      points.map((it) => [it, { triedForms: new Set(), isCovered: false, reason: null }]),
     );
-    this.attempts = this.attemptsFor(points);
+    this.attempts = this.inNextForm(points);
   }
 
   take(): Attempt | undefined {
-    return this.attempts.shift();
+    const attempt = this.attempts.shift();
+    for (const it of attempt?.points ?? [])
+      this.states.get(it)!.triedForms.add(keyOf(attempt!.form));
+    return attempt;
   }
 
   /** Returns the form in which a point will be tried again, if any. */
@@ -44,32 +49,55 @@ export class PointQueue {
   /** An inconclusive form does not take back what another has covered, and says more than one that did not arrive. */
   miss(point: Point, reason: string): void {
     const state = this.states.get(point)!;
+    const isWeak = reason === NOT_REACHED || reason === FAILED_TOGETHER;
     const hasOwnReason = state.reason !== null && state.reason !== FAILED_TOGETHER;
-    if (!state.isCovered && (reason !== NOT_REACHED || !hasOwnReason)) state.reason = reason;
+    if (!state.isCovered && (!isWeak || !hasOwnReason)) state.reason = reason;
   }
 
-  /** Tries the points again in their next form, if they have one. */
+  /** Tries the points in their next form, if they have one. A point for which that is already planned keeps its place. */
   advance(points: readonly Point[]): void {
-    for (const it of points) this.states.get(it)!.formIndex++;
-    this.attempts.unshift(...this.attemptsFor(points));
+    this.attempts.unshift(...this.inNextForm(points));
+  }
+
+  /** Drops the further forms of points that need none. */
+  finish(points: readonly Point[]): void {
+    for (const attempt of this.attempts)
+      attempt.points = attempt.points.filter(
+        (it) => !points.includes(it) || this.hasTried(it, attempt.form),
+      );
+    this.attempts = this.attempts.filter((it) => it.points.length > 0);
   }
 
   /** Tries the points again in the same form, after all other faults have had a run. */
-  postpone(points: readonly Point[]): void {
-    this.attempts.push(...this.attemptsFor(points));
+  postpone(points: readonly Point[], form: FaultForm): void {
+    if (points.length > 0) this.attempts.push({ points, form });
   }
 
   /**
-   * Looks for the point that has failed the command, in one half after the other. After a timeout, the other faults go
-   * first, because a few more timeouts would use up the budget.
+   * Looks for the point that has failed the command: first among `suspects`, or in one half if all are suspects. The tests
+   * may be unable to bear this form at all, so the next form comes before the rest of the search. After a slow failure,
+   * the other faults go first, because a few more such runs would use up the budget.
    */
-  split(points: readonly Point[], hasTimedOut: boolean): void {
-    assert(points.length > 1, 'each half has a point');
+  split({ points, form }: Attempt, suspects: readonly Point[], isSlow: boolean): void {
+    assert(points.length > 1 && suspects.length > 0, 'each part has a point');
     for (const it of points) this.miss(it, FAILED_TOGETHER);
-    const middle = Math.ceil(points.length / 2);
-    if (hasTimedOut) this.postpone(points.slice(0, middle));
-    else this.attempts.unshift(...this.attemptsFor(points.slice(0, middle)));
-    this.postpone(points.slice(middle));
+    const part =
+      suspects.length < points.length ? suspects : points.slice(0, Math.ceil(points.length / 2));
+    const first = { points: part, form };
+    const remainder = { points: points.filter((it) => !part.includes(it)), form };
+    if (isSlow) this.attempts.push(first);
+    else {
+      this.attempts.unshift(first);
+      this.remainders.set(first, remainder);
+    }
+    this.attempts.push(...this.inNextForm(points), remainder);
+  }
+
+  /** Continues the search at once if this attempt was the first part of a failed run. */
+  acquit(attempt: Attempt): void {
+    const remainder = this.remainders.get(attempt);
+    if (remainder !== undefined)
+      this.attempts = [remainder, ...this.attempts.filter((it) => it !== remainder)];
   }
 
   results(): PointResult[] {
@@ -82,15 +110,26 @@ export class PointQueue {
     }));
   }
 
-  private attemptsFor(points: readonly Point[]): Attempt[] {
+  private hasTried(point: Point, form: FaultForm): boolean {
+    return this.states.get(point)!.triedForms.has(keyOf(form));
+  }
+
+  private inNextForm(points: readonly Point[]): Attempt[] {
+    const planned = new Set(
+      this.attempts.flatMap(({ points, form }) => points.filter((it) => !this.hasTried(it, form))),
+    );
     const byFault = new Map<string, { points: Point[]; form: FaultForm }>();
     for (const point of points) {
-      const form = point.forms[this.states.get(point)!.formIndex];
-      if (form === undefined) continue;
-      const key = JSON.stringify([point.title, form]);
+      const form = point.forms.find((it) => !this.hasTried(point, it));
+      if (form === undefined || planned.has(point)) continue;
+      const key = `${point.title} ${keyOf(form)}`;
       if (!byFault.has(key)) byFault.set(key, { points: [], form });
       byFault.get(key)!.points.push(point);
     }
     return [...byFault.values()];
   }
+}
+
+function keyOf(form: FaultForm): string {
+  return JSON.stringify(form);
 }
