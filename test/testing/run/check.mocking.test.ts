@@ -50,20 +50,18 @@ function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number)
     chaos?.form?.keepsCommits || (chaos?.form?.stallMs ?? chaos?.form?.splitMs) !== undefined;
   const targets =
     chaos === null || isControl ? [] : (chaos.targets?.[0] ?? [{ name: '', position: 1 }]);
-  return targets
-    .slice(0, streamCount)
-    .flatMap(({ name, position }, at) =>
-      position === 0
-        ? []
-        : [
-            {
-              id: aimedFaultId(at),
-              text: 'A fault.',
-              reader: name,
-              ...(typeof fault === 'function' ? fault(at) : fault),
-            },
-          ],
-    );
+  return targets.slice(0, streamCount).flatMap(({ name, position }, at) =>
+    position === 0
+      ? []
+      : [
+          {
+            id: aimedFaultId(at),
+            text: 'A fault.',
+            reader: name,
+            ...(typeof fault === 'function' ? fault(at) : fault),
+          },
+        ],
+  );
 }
 
 /** `options` has the settings, and the traffic of every run. With `seed`, the faults are not planned. */
@@ -184,6 +182,30 @@ const RANDOM = {
   writers: [FEEDER, randomTopic(MAILS, 't1'), randomTopic(MAILS, 't2')],
   readers: [BILLING, readerOf('t1', 'a'), readerOf('t2', 'b')],
 };
+/** Two groups without client ids read the input, and the second also reads the output. */
+const SHARED = { ...OUTPUT, inputs: ['orders billing', 'orders monitor'] };
+const MONITORED = {
+  writers: [FEEDER, SHARED],
+  readers: [BILLING, readerOf('orders', 'monitor'), readerOf('bills', 'monitor')],
+};
+const breaksReader =
+  (index: number, result: Result = {}): Script =>
+  (it) =>
+    isRepeat(it) && it.targets![0]![index]!.position > 0 && { ...fails, ...result };
+/** Only a producer's retry repeats a record, and the second copy fails the test. */
+const rejectsCopy: Script = (it) =>
+  isRepeat(it) && (it.form?.timing === 'retry' ? fails : { fault: { isIncomplete: true } });
+const OBSERVER = { ...readerOf('orders', 'test'), commits: 'never', hasLeft: true };
+/** The listener of a first test is still there when a second test writes its input. */
+const SECOND_INPUT = {
+  ...FEEDER,
+  name: 'mails test',
+  inputs: ['orders billing', 'bills listener'],
+};
+const LINGERING = {
+  writers: [FEEDER, OUTPUT, SECOND_INPUT],
+  readers: [BILLING, readerOf('bills', 'listener')],
+};
 const SEED = { seed: 1, kinds: ['secondMember', 'slowAck'] };
 const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
@@ -215,6 +237,14 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['parallel inputs with random names', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3'), randomTopic(UNCAUSED, 't4')]), RANDOM, 0, 'the writes to t2 have acks=0'],
   ['an output whose random name resembles an input', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3')]), RANDOM, 1, 'RISK refusedWithoutAck'],
   ["a relay with a test's consumer, which needs no run without deliveries", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 10 of 10 points in 8 runs'],
+  ['a monitor of an input and its output', breaksReader(1), MONITORED, 0, 'NOTE notIdempotent'],
+  ['the handler beside that monitor', breaksReader(0), MONITORED, 1, 'client shop in group billing'],
+  ['a handler that reads its own retry topic', breaksReader(1, { writers: [FEEDER, { ...SHARED, recordCount: 11 }] }), MONITORED, 1, 'RISK notIdempotent'],
+  ['a handler that a second copy breaks', rejectsCopy, {}, 1, 'RISK notIdempotent'],
+  ['a second copy that a monitor gets too', rejectsCopy, MONITORED, 0, 'NOTE notIdempotent'],
+  ["a second copy that a test's own consumer gets too", rejectsCopy, { readers: [BILLING, OBSERVER] }, 0, 'NOTE notIdempotent'],
+  ["a test's listener that outlives its test", breaksReader(1), LINGERING, 0, 'NOTE notIdempotent'],
+  ['the second stage of a pipeline', breaksReader(1, { writers: [FEEDER, OUTPUT, { ...SECOND_INPUT, recordCount: 11 }] }), LINGERING, 1, 'RISK notIdempotent'],
   ['a producer with acks=0', never, { writers: [{ ...FEEDER, hasAcks: false }], readers: [] }, 0, 'a dropped connection, for the writes to orders'],
   ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 10 of 10'],
   ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 10 of 10'],

@@ -1,16 +1,8 @@
 /** Derives, from the run without faults, the points at which a fault can matter. */
 import { type FaultForm, topicOf } from './aim.ts';
 import type { ChaosKind } from './chaos-kinds.ts';
-import type { Reader, Traffic, Writer } from './traffic.ts';
-
-/** What the user has said about the application. */
-export type Application = {
-  readonly hasWorker: boolean;
-  readonly isExactlyOnce: boolean;
-  /** The topics of `--expect-keys` and `--expect-values`. */
-  readonly inputs: readonly string[];
-  readonly outputs: readonly string[];
-};
+import { findObserverSign } from './observers.ts';
+import type { Application, Reader, Scene, Traffic, Writer } from './traffic.ts';
 
 /** One fault for one stream. */
 export type Point = {
@@ -30,7 +22,6 @@ export type Point = {
 };
 
 type Site = Pick<Point, 'place' | 'streams' | 'index' | 'position' | 'forms'>;
-type Scene = Traffic & Application;
 type Probe = readonly [kind: ChaosKind, title: string, sites: (scene: Scene) => Site[]];
 
 /** The faults, likeliest first. */
@@ -119,21 +110,6 @@ export function planPoints(traffic: readonly Traffic[], application: Application
       sites({ ...it, ...application }).map((site) => ({ kind, title, broker, ...site })),
     ),
   );
-}
-
-/** Returns why a reader seems to be a test that checks results, which need not bear a repeat. Otherwise returns null. */
-export function findObserverSign(
-  { writers, readers, inputs, outputs }: Scene,
-  reader: Reader,
-): string | null {
-  if (inputs.includes(reader.topic) || writers.some((it) => it.inputs.includes(reader.name)))
-    return null;
-  if (reader.commits === 'never' && reader.hasLeft) return 'leaves without a commit';
-  const readsOutput = ({ topic }: Reader): boolean =>
-    outputs.includes(topic) || writers.some((it) => it.hasBusyInput && topicOf(it.name) === topic);
-  return readers.filter(({ group }) => group === reader.group).every(readsOutput)
-    ? "only reads another group's output"
-    : null;
 }
 
 /** Returns whether a writer seems to be a test that supplies a handler's input with acks=0, which is kafka-go's default. */

@@ -57,3 +57,14 @@ export type UsualWriter = Pick<Writer, 'name' | 'recordCount'> & {
   /** Whether it has stored one record for each committed input record. */
   readonly isOneToOne: boolean;
 };
+
+/** What the user has said about the application. */
+export type Application = {
+  readonly hasWorker: boolean;
+  readonly isExactlyOnce: boolean;
+  /** The topics of `--expect-keys` and `--expect-values`. */
+  readonly inputs: readonly string[];
+  readonly outputs: readonly string[];
+};
+
+export type Scene = Traffic & Application;

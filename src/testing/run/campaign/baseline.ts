@@ -2,8 +2,7 @@
 import { topicOf } from '../../chaos/core/aim.ts';
 import { NameMatcher } from '../../chaos/core/name-matcher.ts';
 import { isSingleFlow } from '../../chaos/core/own-input.ts';
-import type { Application } from '../../chaos/core/points.ts';
-import type { Traffic, UsualWriter, Writer } from '../../chaos/core/traffic.ts';
+import type { Application, Traffic, UsualWriter, Writer } from '../../chaos/core/traffic.ts';
 import type { AuditSettings } from '../run-settings.ts';
 
 type Growth = { readonly before: Writer; readonly after: Writer };

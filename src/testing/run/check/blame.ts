@@ -1,11 +1,7 @@
 /** Decides what it means that the command has failed with a fault, when the audit has found nothing. */
 import { BATCH_MS } from '../../chaos/core/aim.ts';
-import {
-  findObserverSign,
-  hasSeveralRecords,
-  type Point,
-  readerSites,
-} from '../../chaos/core/points.ts';
+import { findObserverSign, isLingeringObserver, isMonitor } from '../../chaos/core/observers.ts';
+import { hasSeveralRecords, type Point, readerSites } from '../../chaos/core/points.ts';
 import type { Reader } from '../../chaos/core/traffic.ts';
 import { failureText } from '../campaign/chaos-report.ts';
 import { failsControl, hasArrived, hasCommandFailed } from '../campaign/control-run.ts';
@@ -61,14 +57,42 @@ export async function blame(
   const again = await runs.runWith(trial.inject!, form, points, true);
   if (!hasCommandFailed(again) || !hasArrived(again))
     return doubt(', but that did not happen again');
-  if (await dependsOnBatches(runs, points[0]!, [trial, again])) {
-    runs.addRisks(trial, [failedCommandFinding(trial, reader, DEPENDS_ON_BATCHES)], false);
-    return doubt(DEPENDS_ON_BATCHES, true);
+  const excuse = await findExcuse(runs, { points, form }, [trial, again]);
+  if (excuse !== null) {
+    runs.addRisks(trial, [failedCommandFinding(trial, reader, excuse)], false);
+    return doubt(excuse, true);
   }
   runs.addRisks(trial, [
     failedCommandFinding(trial, reader, ', which the same delay alone does not cause'),
   ]);
   return null;
+}
+
+/** Returns why the test may be to blame for a failure that the fault has caused, or null. */
+async function findExcuse(
+  runs: CheckRuns,
+  { points: [point], form }: Attempt,
+  failed: readonly Trial[],
+): Promise<string | null> {
+  if (point?.kind !== 'redeliver') return null;
+  const scene = { ...runs.baseline.traffic[point.broker]!, ...runs.application };
+  const reader = scene.readers[point.index]!;
+  const grown = failed
+    .flatMap((it) => runs.baseline.grownOutputs(it.traffic))
+    .map((it) => it.before);
+  // A second copy in the topic reaches every group.
+  const isCopy = form.timing === 'retry';
+  const own = (
+    isCopy ? scene.readers.filter(({ topic }) => topic === reader.topic) : [reader]
+  ).find(
+    (it) =>
+      findObserverSign(scene, it) !== null ||
+      isLingeringObserver(scene, it, grown) ||
+      isMonitor(scene, it, isCopy ? [] : grown),
+  );
+  if (own !== undefined)
+    return `, but the repeat has reached group ${own.group}, which seems to be a test's own consumer`;
+  return (await dependsOnBatches(runs, point, failed)) ? DEPENDS_ON_BATCHES : null;
 }
 
 /**

@@ -2,7 +2,8 @@
 import { durationText, formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import { topicOf } from '../../chaos/core/aim.ts';
 import type { ChaosKind } from '../../chaos/core/chaos-kinds.ts';
-import { findObserverSign, isCarelessFeeder } from '../../chaos/core/points.ts';
+import { findObserverSign } from '../../chaos/core/observers.ts';
+import { isCarelessFeeder } from '../../chaos/core/points.ts';
 import { failureText, faultLines } from '../campaign/chaos-report.ts';
 import { publishReport } from '../report/publish.ts';
 import { checksOf } from '../report/verdict.ts';
