@@ -40,12 +40,13 @@ function commandOf(program, name, role, version) {
   return [...worker, '--', ...program, `${name}-test`, version];
 }
 
-async function judge(program, [, name, role, kind], version) {
+/** Returns the output and the report of a check, which must fail exactly for a buggy program. */
+async function check(program, name, role, version, options = []) {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-verdicts-'));
   const topics = join(directory, 'topics.json');
   const orders = role === 'test' ? {} : { partitions: 2, records };
   writeFileSync(topics, JSON.stringify({ orders, bills: {}, journal: {}, parked: {} }));
-  const words = [launcher, 'run', '--check', '--json', '--topics', topics];
+  const words = [launcher, 'run', '--check', '--json', '--topics', topics, ...options];
   const output = await run(
     process.execPath,
     [...words, ...commandOf(program, name, role, version)],
@@ -56,9 +57,11 @@ async function judge(program, [, name, role, kind], version) {
       timeoutMs: TIMEOUT_MS,
     },
   ).finally(() => rmSync(directory, { recursive: true }));
-  const { losses, risks, chaos } = JSON.parse(
-    output.split('\n').findLast((it) => it.startsWith('{')),
-  );
+  return { output, ...JSON.parse(output.split('\n').findLast((it) => it.startsWith('{'))) };
+}
+
+async function judge(program, [, name, role, kind], version) {
+  const { output, losses, risks, chaos } = await check(program, name, role, version);
   const covered = chaos.points.filter((it) => it.isCovered);
   if (version === 'buggy')
     assert.ok(
@@ -70,6 +73,17 @@ async function judge(program, [, name, role, kind], version) {
   return `${covered.length} of ${chaos.points.length} points in ${chaos.runs.length} runs`;
 }
 
+/** librdkafka fetches the records twice, but the handler gets them once. */
+async function judgeUnseenRepeat(program) {
+  const options = ['--inject', 'redeliver'];
+  const { output, chaos } = await check(program, 'whole-batch', 'test', 'corrected', options);
+  assert.deepEqual(
+    chaos.points.map((it) => it.isCovered),
+    [false],
+    output,
+  );
+}
+
 /** Defines the short form, and a suite for each language. */
 export function verdictSuites({ python, go }) {
   const programs = {
@@ -78,15 +92,19 @@ export function verdictSuites({ python, go }) {
     go: () => [go('pairs')],
   };
   const suite = (name, language, pairs) => {
+    const cases = pairs.flatMap((pair) =>
+      ['buggy', 'corrected'].map((version) => [
+        `${pair[1]}-${version}`,
+        (program) => judge(program, pair, version),
+      ]),
+    );
+    if (language === 'python') cases.push(['unseen-repeat', judgeUnseenRepeat]);
     const run = async (context) => {
-      for (const pair of pairs) {
-        for (const version of ['buggy', 'corrected']) {
-          const title = `${pair[1]}-${version}`;
-          if (!new RegExp(context.pattern).test(title)) continue;
-          await runCase(context, title, () => judge(programs[language](), pair, version)).catch(
-            ({ message }) => context.report(`FAILED ${context.suite} ${message}`),
-          );
-        }
+      for (const [title, test] of cases) {
+        if (!new RegExp(context.pattern).test(title)) continue;
+        await runCase(context, title, () => test(programs[language]())).catch(({ message }) =>
+          context.report(`FAILED ${context.suite} ${message}`),
+        );
       }
     };
     return {

@@ -130,6 +130,31 @@ async function committedOffset(): Promise<number> {
   return (await raw.request('OffsetFetch', 5, request)).topics[0]!.partitions[0]!.committedOffset;
 }
 
+describe('a repeated delivery', () => {
+  it.each([
+    ['its member after a lookup of the offsets', true, 'conf', 'fetched'],
+    ['a consumer with another client id', true, 'monitor', undefined],
+    [
+      'a consumer with the same client id, while the member keeps its position',
+      false,
+      'conf',
+      undefined,
+    ],
+  ])('when %s fetches the records', async (_, looksUp, clientId, reach) => {
+    const member = await newMember();
+    const targets = [{ name: `${name} ${name}`, position: 1 }];
+    await post({ seed: 0, kind: 'redeliver', targets, form: { timing: 'immediate' } });
+    expect(await read()).toBe('a');
+    expect(await member.commit()).toBe('UNKNOWN_MEMBER_ID');
+    await join();
+    if (looksUp) await committedOffset();
+    const reader = await TcpClient.open(broker.listeners[0]!.port, '127.0.0.1', clientId);
+    await reader.request('Fetch', FETCH_BY_NAME, fetchRequest(name, 0, 0));
+    await reader.close();
+    expect((await injected()).map((it) => it.reach)).toEqual([reach]);
+  });
+});
+
 describe('a write', () => {
   const write = 'the 1st write of client conf to NAME';
 

@@ -8,6 +8,7 @@ import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { OffsetCommitRequest } from '../../../protocol/generated/offset-commit.ts';
+import type { OffsetFetchRequest } from '../../../protocol/generated/offset-fetch.ts';
 import { partitionNameOf, type TopicFields } from '../../audit/watch.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
 import {
@@ -50,6 +51,8 @@ type Rewind = {
   /** Whether a commit has shown that the application, and not only its client, took the first delivery. */
   isHandled: boolean;
   rejoinedAtMs: number | null;
+  /** The client ids that have looked up the group's offsets since then. A fetch of any other client is no repeat. */
+  readonly lookups: Set<string | null>;
   repeatedAtMs: number | null;
 };
 
@@ -59,6 +62,7 @@ export class Redeliver extends GroupChaos {
     ...GROUP_API_KEYS,
     ApiKey.InitProducerId,
     ApiKey.LeaveGroup,
+    ApiKey.OffsetFetch,
   ];
   /** Where each client id reads each partition. The start stands in for a missing committed offset. */
   private readonly positions: RecentItems<Position> = new RecentItems(PARTITIONS_MAX);
@@ -120,6 +124,7 @@ export class Redeliver extends GroupChaos {
     if (key === ApiKey.OffsetCommit) return memberId === '' ? undefined : this.onCommit(seen);
     if (key === ApiKey.InitProducerId) this.hasTransactions ||= typeof transactionalId === 'string';
     else if (key === ApiKey.Fetch) this.onFetch(seen);
+    else if (key === ApiKey.OffsetFetch) this.onLookup(seen);
     else if (rewind === undefined) return super.onRequest(seen);
     else if (key === ApiKey.JoinGroup || memberEpoch === 0) {
       rewind.endsAtMs = -Infinity;
@@ -132,6 +137,14 @@ export class Redeliver extends GroupChaos {
       if (!isRejoining) this.end(rewind);
     }
     return super.onRequest(seen);
+  }
+
+  private onLookup({ request, clientId }: SeenRequest): void {
+    const lookup = request as OffsetFetchRequest;
+    for (const { groupId } of [lookup, ...lookup.groups]) {
+      const rewind = this.rewinds.get(groupId);
+      if (rewind !== undefined && rewind.rejoinedAtMs !== null) rewind.lookups.add(clientId);
+    }
   }
 
   private onFetch(seen: SeenRequest): void {
@@ -151,7 +164,7 @@ export class Redeliver extends GroupChaos {
         });
         for (const it of this.rewinds.values()) {
           if (
-            it.rejoinedAtMs !== null &&
+            it.lookups.has(seen.clientId) &&
             it.repeatedAtMs === null &&
             it.offsets.get(name) === offset &&
             (it.withheld?.last.hasDelivered(partition, offset) ?? true)
@@ -175,8 +188,8 @@ export class Redeliver extends GroupChaos {
   }
 
   /**
-   * An evicted member cannot show this with a commit, so it is assumed. The exceptions are a member that has had an
-   * orderly rebalance to show it, and librdkafka, which discards the records of a batch that it is still collecting.
+   * Only a commit proves this. It is assumed for a member that could not commit because it was evicted, and for one that
+   * had `BATCH_MS` to poll. It is never assumed for librdkafka, which discards a batch that it is still collecting.
    */
   private hasTakenFirstDelivery({
     isHandled,
@@ -185,12 +198,9 @@ export class Redeliver extends GroupChaos {
     withheld,
     membership,
   }: Rewind): boolean {
-    if (isHandled || withheld !== undefined) return true;
-    return (
-      isEvicted &&
-      !isEager &&
-      this.faults.audit.libraryOf(membership.member.clientId) !== 'librdkafka'
-    );
+    if (isHandled) return true;
+    if (this.faults.audit.libraryOf(membership.member.clientId) === 'librdkafka') return false;
+    return withheld !== undefined || (isEvicted && !isEager);
   }
 
   private onRepeat(rewind: Rewind, name: string, offset: number): void {
@@ -280,6 +290,7 @@ export class Redeliver extends GroupChaos {
       isEager: false,
       isHandled: false,
       rejoinedAtMs: null,
+      lookups: new Set<string | null>(),
       repeatedAtMs: null,
     };
     this.rewinds.set(groupId, rewind);

@@ -43,7 +43,7 @@ export function strikeText(strike: Strike): string {
   const request = requestText(strike);
   const way = move ? ` from broker ${move.from} to ${move.to}` : '';
   const moved = move === null ? 'moved away and back' : `moved${way}`;
-  const evicted = `Client ${clientId} was evicted from group ${target}`;
+  const evicted = `${clientId ? `Client ${clientId}` : 'A client without an id'} was evicted from group ${target}`;
   if (moment === 'start') {
     return `${evicted} before its first commit, and got no records of ${resource} until it rejoined.`;
   }

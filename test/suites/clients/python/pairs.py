@@ -72,6 +72,15 @@ def batches():
     assert len(keys) == 5
 
 
+def whole_batch():
+    """Waits for a full batch, which a rebalance empties, so that the handler sees no repeat."""
+    consumer = five_orders()
+    charged = consumer.consume(5, 20)
+    consumer.commit(asynchronous=False)
+    consumer.close()
+    assert len({message.key() for message in charged}) == len(charged) == 5
+
+
 def auto_commit():
     """A worker whose auto-commit does not wait for the output."""
     producer, consumer = confluent_clients({} if IS_BUGGY else {"enable.auto.commit": False})
