@@ -131,23 +131,25 @@ async function committedOffset(): Promise<number> {
 }
 
 describe('a repeated delivery', () => {
+  const listOffsets = (timestamp: number) => () =>
+    raw.request('ListOffsets', 2, {
+      replicaId: -1,
+      topics: [{ name, partitions: [{ partitionIndex: 0, timestamp }] }],
+    });
+
   it.each([
-    ['its member after a lookup of the offsets', true, 'conf', 'fetched'],
-    ['a consumer with another client id', true, 'monitor', undefined],
-    [
-      'a consumer with the same client id, while the member keeps its position',
-      false,
-      'conf',
-      undefined,
-    ],
-  ])('when %s fetches the records', async (_, looksUp, clientId, reach) => {
+    ['counts after a lookup of the committed offset', committedOffset, 'conf', 'fetched'],
+    ['counts after a reset to the earliest offset', listOffsets(-2), 'conf', 'fetched'],
+    ['is not the fetch of another client id', committedOffset, 'monitor', undefined],
+    ['does not count if the member keeps its position', listOffsets(-1), 'conf', undefined],
+  ])('%s', async (_, lookUp, clientId, reach) => {
     const member = await newMember();
     const targets = [{ name: `${name} ${name}`, position: 1 }];
     await post({ seed: 0, kind: 'redeliver', targets, form: { timing: 'immediate' } });
     expect(await read()).toBe('a');
     expect(await member.commit()).toBe('UNKNOWN_MEMBER_ID');
     await join();
-    if (looksUp) await committedOffset();
+    await lookUp();
     const reader = await TcpClient.open(broker.listeners[0]!.port, '127.0.0.1', clientId);
     await reader.request('Fetch', FETCH_BY_NAME, fetchRequest(name, 0, 0));
     await reader.close();

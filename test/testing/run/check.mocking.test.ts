@@ -1,5 +1,6 @@
 /** The planning and the verdict of `odradek run --check`, with runs whose results the tests supply. */
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { nowMs } from '../../../src/platform/real-time.ts';
 import { aimedFaultId } from '../../../src/testing/chaos/core/aim.ts';
 import { CHAOS_KINDS } from '../../../src/testing/chaos/core/chaos-kinds.ts';
 import type { ChaosPlan } from '../../../src/testing/run/broker-watch.ts';
@@ -11,6 +12,8 @@ vi.mock('../../../src/testing/run/campaign/trial.ts', async (original) => ({
   ...(await original<object>()),
   runTrial: vi.fn(),
 }));
+
+vi.mock('../../../src/platform/real-time.ts', { spy: true });
 
 const COUNTS = { batchCount: 10, recordCount: 10, copyCount: 0, repeatedKeyCount: 0 };
 const FEEDER = { ...COUNTS, name: 'orders test', hasAcks: true, inputs: [] };
@@ -206,6 +209,16 @@ const LINGERING = {
   writers: [FEEDER, OUTPUT, SECOND_INPUT],
   readers: [BILLING, readerOf('bills', 'listener')],
 };
+const RECEIPTS = { ...SECOND_INPUT, hasBusyInput: true };
+/** One test makes the handler write bills, and another writes a bill itself, with the same client id. */
+const MIXED = {
+  writers: [FEEDER, OUTPUT, { ...FEEDER, name: 'mails test' }],
+  readers: [BILLING, readerOf('bills', 'mailer')],
+};
+const ignoresFailedBill: Script = ({ kind, form }) =>
+  form?.stallMs !== undefined
+    ? { hangs: true, writers: [FEEDER, { ...OUTPUT, inputs: [], recordCount: 1 }] }
+    : kind === 'failWrite' && { risk: 'sendErrorIgnored' };
 const SEED = { seed: 1, kinds: ['secondMember', 'slowAck'] };
 const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
@@ -245,6 +258,8 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ["a second copy that a test's own consumer gets too", rejectsCopy, { readers: [BILLING, OBSERVER] }, 0, 'NOTE notIdempotent'],
   ["a test's listener that outlives its test", breaksReader(1), LINGERING, 0, 'NOTE notIdempotent'],
   ['the second stage of a pipeline', breaksReader(1, { writers: [FEEDER, OUTPUT, { ...SECOND_INPUT, recordCount: 11 }] }), LINGERING, 1, 'RISK notIdempotent'],
+  ['a second stage that fails before its output', breaksReader(1), { ...LINGERING, writers: [FEEDER, OUTPUT, RECEIPTS] }, 1, 'RISK notIdempotent'],
+  ['an output that a test also writes to', ignoresFailedBill, MIXED, 1, 'RISK sendErrorIgnored'],
   ['a producer with acks=0', never, { writers: [{ ...FEEDER, hasAcks: false }], readers: [] }, 0, 'a dropped connection, for the writes to orders'],
   ['an accepted handler', (it) => isRepeat(it) && fails, { accept: ['notIdempotent'] }, 0, 'covered 10 of 10'],
   ['a handler that a failed commit stops', (it) => it.kind === 'redeliver' && it.form?.timing !== 'retry' && { ...fails, fault: { mayHaveStopped: true } }, {}, 0, 'covered 10 of 10'],
@@ -373,4 +388,25 @@ it('finds a bug that needs the form which another test cannot bear', async () =>
     { readers: SIXTEEN, kinds: ['redeliver'] },
   );
   expect(text).toContain('RISK notIdempotent: client shop in group g9 ');
+});
+
+it('searches only one form while a command hangs at one of many points', async () => {
+  const { text, plans } = await judge(
+    (it) => isRepeat(it) && it.targets![0]![15]!.position > 0 && { hangs: true },
+    { readers: SIXTEEN, kinds: ['redeliver'] },
+  );
+  expect(text).toContain('RISK notIdempotent: client shop in group g15 ');
+  expect(plans.map(hitCount)).toEqual([16, 8, 8, 4, 4, 2, 2, 1, 1, 1, 1]);
+});
+
+it('covers no point whose failed run the budget has left unexplained', async () => {
+  const budget = { readers: SIXTEEN, kinds: ['redeliver'], hasEnded: false };
+  vi.mocked(nowMs).mockImplementation(() => (budget.hasEnded ? Infinity : 0));
+  onTestFinished(() => vi.mocked(nowMs).mockReset());
+  const { text } = await judge((it) => {
+    budget.hasEnded = it.form?.timing === 'heartbeat';
+    return it.form?.timing === 'heldAck' && fails;
+  }, budget);
+  expect(text).toContain('covered 1 of 16 points');
+  expect(text).toMatch(/incomplete: .* the command failed in a run with several points/);
 });

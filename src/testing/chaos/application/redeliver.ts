@@ -7,8 +7,10 @@ import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
+import type { ListOffsetsRequest } from '../../../protocol/generated/list-offsets.ts';
 import type { OffsetCommitRequest } from '../../../protocol/generated/offset-commit.ts';
 import type { OffsetFetchRequest } from '../../../protocol/generated/offset-fetch.ts';
+import { EARLIEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { partitionNameOf, type TopicFields } from '../../audit/watch.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
 import {
@@ -51,7 +53,7 @@ type Rewind = {
   /** Whether a commit has shown that the application, and not only its client, took the first delivery. */
   isHandled: boolean;
   rejoinedAtMs: number | null;
-  /** The client ids that have looked up the group's offsets since then. A fetch of any other client is no repeat. */
+  /** The client ids that have looked up where to continue since the rejoin. No other client's fetch is the repeat. */
   readonly lookups: Set<string | null>;
   repeatedAtMs: number | null;
 };
@@ -63,6 +65,7 @@ export class Redeliver extends GroupChaos {
     ApiKey.InitProducerId,
     ApiKey.LeaveGroup,
     ApiKey.OffsetFetch,
+    ApiKey.ListOffsets,
   ];
   /** Where each client id reads each partition. The start stands in for a missing committed offset. */
   private readonly positions: RecentItems<Position> = new RecentItems(PARTITIONS_MAX);
@@ -124,7 +127,7 @@ export class Redeliver extends GroupChaos {
     if (key === ApiKey.OffsetCommit) return memberId === '' ? undefined : this.onCommit(seen);
     if (key === ApiKey.InitProducerId) this.hasTransactions ||= typeof transactionalId === 'string';
     else if (key === ApiKey.Fetch) this.onFetch(seen);
-    else if (key === ApiKey.OffsetFetch) this.onLookup(seen);
+    else if (key === ApiKey.OffsetFetch || key === ApiKey.ListOffsets) this.onLookup(seen);
     else if (rewind === undefined) return super.onRequest(seen);
     else if (key === ApiKey.JoinGroup || memberEpoch === 0) {
       rewind.endsAtMs = -Infinity;
@@ -139,12 +142,9 @@ export class Redeliver extends GroupChaos {
     return super.onRequest(seen);
   }
 
-  private onLookup({ request, clientId }: SeenRequest): void {
-    const lookup = request as OffsetFetchRequest;
-    for (const { groupId } of [lookup, ...lookup.groups]) {
-      const rewind = this.rewinds.get(groupId);
-      if (rewind !== undefined && rewind.rejoinedAtMs !== null) rewind.lookups.add(clientId);
-    }
+  private onLookup(seen: SeenRequest): void {
+    for (const it of this.rewinds.values())
+      if (it.rejoinedAtMs !== null && findsEarlierOffset(seen, it)) it.lookups.add(seen.clientId);
   }
 
   private onFetch(seen: SeenRequest): void {
@@ -188,8 +188,9 @@ export class Redeliver extends GroupChaos {
   }
 
   /**
-   * Only a commit proves this. It is assumed for a member that could not commit because it was evicted, and for one that
-   * had `BATCH_MS` to poll. It is never assumed for librdkafka, which discards a batch that it is still collecting.
+   * Returns whether the application got the first delivery. Only a commit proves that. The delivery is assumed for a member
+   * that could not commit because it was evicted, and for one that had `BATCH_MS` to poll. It is never assumed for
+   * librdkafka, which discards a batch that it is still collecting.
    */
   private hasTakenFirstDelivery({
     isHandled,
@@ -351,6 +352,25 @@ export class Redeliver extends GroupChaos {
     }
     return offsets;
   }
+}
+
+/** Returns whether a request looks up the group's committed offsets, or resets its member to the start of the topic. */
+function findsEarlierOffset(
+  { api, request, clientId }: SeenRequest,
+  { membership: { group, member }, topic }: Rewind,
+): boolean {
+  if (api.key === ApiKey.OffsetFetch) {
+    const lookup = request as OffsetFetchRequest;
+    return [lookup, ...lookup.groups].some((it) => it.groupId === group.groupId);
+  }
+  return (
+    member.clientId === (clientId ?? '') &&
+    (request as ListOffsetsRequest).topics.some(
+      (it) =>
+        it.name === topic &&
+        it.partitions.some(({ timestamp }) => timestamp === EARLIEST_TIMESTAMP),
+    )
+  );
 }
 
 function nameOf({ node }: SeenRequest, topic: TopicFields, partition: number): string {

@@ -1,4 +1,4 @@
-/** Recognizes the consumers with which a test checks its results. They need not bear a repeat. */
+/** Recognizes the consumers with which a test checks its results. They need not tolerate a repeat. */
 import { topicOf } from './aim.ts';
 import type { Reader, Scene, Writer } from './traffic.ts';
 
@@ -26,7 +26,9 @@ export function isLingeringObserver(
   reader: Reader,
   grown: readonly Writer[],
 ): boolean {
-  const writers = scene.writers.map((it) => (grown.includes(it) ? it : { ...it, inputs: [] }));
+  const writers = scene.writers.map((it) =>
+    it.hasBusyInput || it.echoesInput || grown.includes(it) ? it : { ...it, inputs: [] },
+  );
   return findObserverSign({ ...scene, writers }, { ...reader, hasLeft: false }) !== null;
 }
 

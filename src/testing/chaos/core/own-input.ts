@@ -35,12 +35,16 @@ export function mayMistakeInput(traffic: Traffic, outputs: readonly string[]): b
 /** Returns `usual` without the inputs of each writer that has also written in `starved`, the run without deliveries. */
 export function withoutFalseInputs(usual: Traffic, starved: Traffic | undefined): Traffic {
   const uncaused = (starved?.writers ?? []).filter((it) => it.inputs.length === 0);
-  const countLike = (writers: readonly Writer[], name: string): number =>
-    writers.filter((it) => shapeOf(it.name) === shapeOf(name)).length;
-  // Inputs and outputs may have random names of the same shape. An output is then missing from the count.
-  const isUncaused = ({ name }: Writer): boolean =>
-    uncaused.some((it) => it.name === name) ||
-    countLike(uncaused, name) >= countLike(usual.writers, name);
+  const isUncaused = ({ name, hasAcks }: Writer): boolean => {
+    const isNamed = uncaused.some((it) => it.name === name);
+    const isLike = (it: Writer): boolean =>
+      isNamed ? it.name === name : shapeOf(it.name) === shapeOf(name);
+    // An output is missing from the count if it shares its name with an input, or the shape of its random name. A write with
+    // acks=0 needs no full count, because the report names each such input.
+    const countOf = (writers: readonly Writer[]): number =>
+      writers.filter(isLike).reduce((sum, it) => sum + (hasAcks ? it.recordCount : 1), 0);
+    return countOf(uncaused) >= Math.max(1, countOf(usual.writers));
+  };
   return {
     ...usual,
     writers: usual.writers.map((it) =>

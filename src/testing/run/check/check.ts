@@ -20,7 +20,7 @@ import { type Attempt, NOT_REACHED, PointQueue } from './point-queue.ts';
 import { mayHaveRetriedTest, RETRIED_TEST } from './retried-test.ts';
 
 const SPLIT = 'the command failed, so these points are tried separately';
-/** A failed run is slow if it takes twice as long as the first, and this much more. A test has then waited in vain. */
+/** A failed run is slow if it takes twice as long as the first, and this much more. A test has then usually timed out. */
 const SLOW_MARGIN_MS = 10_000;
 const TIMING_TEXTS: Readonly<Record<Timing, string>> = {
   heldAck: 'with a delayed acknowledgement',
@@ -132,6 +132,7 @@ async function investigate(
     return 'the finding is accepted';
   }
   for (const it of points) queue.miss(it, doubt.reason);
+  if (!doubt.isFinal) queue.abandon(attempt);
   continueWith(queue, attempt, trial, () => !doubt.isFinal);
   return doubt.reason;
 }

@@ -20,6 +20,11 @@ type State = { readonly triedForms: Set<string>; isCovered: boolean; reason: str
 export class PointQueue {
   private readonly states: Map<Point, State>;
   private attempts: Attempt[] = [];
+  /** The first attempt of each fault, and the attempts that wait only for those. */
+  private readonly firstAttempts: ReadonlySet<Attempt>;
+  private readonly deferred: WeakSet<Attempt> = new WeakSet();
+  /** The attempts that search a failed run for its cause. */
+  private readonly searches: WeakSet<Attempt> = new WeakSet();
   /** The other points of a failed run, which are to blame if the first part passes. */
   private readonly remainders: WeakMap<Attempt, Attempt> = new WeakMap();
 
@@ -28,6 +33,7 @@ export class PointQueue {
       points.map((it) => [it, { triedForms: new Set(), isCovered: false, reason: null }]),
     );
     this.attempts = this.inNextForm(points);
+    this.firstAttempts = new Set(this.attempts);
   }
 
   take(): Attempt | undefined {
@@ -49,14 +55,26 @@ export class PointQueue {
   /** An inconclusive form does not take back what another has covered, and says more than one that did not arrive. */
   miss(point: Point, reason: string): void {
     const state = this.states.get(point)!;
-    const isWeak = reason === NOT_REACHED || reason === FAILED_TOGETHER;
-    const hasOwnReason = state.reason !== null && state.reason !== FAILED_TOGETHER;
-    if (!state.isCovered && (!isWeak || !hasOwnReason)) state.reason = reason;
+    if (!state.isCovered && (reason !== NOT_REACHED || state.reason === null))
+      state.reason = reason;
   }
 
   /** Tries the points in their next form, if they have one. A point for which that is already planned keeps its place. */
   advance(points: readonly Point[]): void {
     this.attempts.unshift(...this.inNextForm(points));
+  }
+
+  /**
+   * Plans the next form for all points of a failed run, after one of them has turned out not to tolerate the form. The
+   * other tests are probably alike, so the rest of the search waits.
+   */
+  abandon({ points, form }: Attempt): void {
+    const isAlike = (it: Attempt): boolean =>
+      this.searches.has(it) &&
+      it.points[0]!.title === points[0]!.title &&
+      keyOf(it.form) === keyOf(form);
+    const others = this.attempts.filter(isAlike).flatMap((it) => it.points);
+    if (others.length > 0) this.defer(this.inNextForm([...points, ...others]));
   }
 
   /** Drops the further forms of points that need none. */
@@ -74,23 +92,20 @@ export class PointQueue {
   }
 
   /**
-   * Looks for the point that has failed the command: first among `suspects`, or in one half if all are suspects. The tests
-   * may be unable to bear this form at all, so the next form comes before the rest of the search. After a slow failure,
-   * the other faults go first, because a few more such runs would use up the budget.
+   * Looks for the point that has failed the command: first among `suspects`, or in one half if all are suspects. After a
+   * slow failure, the other faults go first, because a few more such runs would use up the budget.
    */
   split({ points, form }: Attempt, suspects: readonly Point[], isSlow: boolean): void {
     assert(points.length > 1 && suspects.length > 0, 'each part has a point');
-    for (const it of points) this.miss(it, FAILED_TOGETHER);
     const part =
       suspects.length < points.length ? suspects : points.slice(0, Math.ceil(points.length / 2));
     const first = { points: part, form };
     const remainder = { points: points.filter((it) => !part.includes(it)), form };
-    if (isSlow) this.attempts.push(first);
-    else {
-      this.attempts.unshift(first);
-      this.remainders.set(first, remainder);
-    }
-    this.attempts.push(...this.inNextForm(points), remainder);
+    this.searches.add(first).add(remainder);
+    this.remainders.set(first, remainder);
+    if (isSlow && this.attempts.some((it) => this.firstAttempts.has(it))) this.defer([first]);
+    else this.attempts.unshift(first);
+    this.attempts.push(remainder);
   }
 
   /** Continues the search at once if this attempt was the first part of a failed run. */
@@ -100,14 +115,26 @@ export class PointQueue {
       this.attempts = [remainder, ...this.attempts.filter((it) => it !== remainder)];
   }
 
+  /** A point that may have caused an unexplained failure is not covered, even if it has passed in another form. */
   results(): PointResult[] {
-    return [...this.states].map(([{ kind, title, place }, { isCovered, reason }]) => ({
-      kind,
-      title,
-      place,
-      isCovered,
-      reason,
+    const suspects = new Set(
+      this.attempts.flatMap((it) => (this.searches.has(it) ? it.points : [])),
+    );
+    return [...this.states].map(([point, { isCovered, reason }]) => ({
+      kind: point.kind,
+      title: point.title,
+      place: point.place,
+      isCovered: isCovered && !suspects.has(point),
+      reason: suspects.has(point) ? FAILED_TOGETHER : reason,
     }));
+  }
+
+  private defer(attempts: readonly Attempt[]): void {
+    const at = this.attempts.findLastIndex(
+      (it) => this.firstAttempts.has(it) || this.deferred.has(it),
+    );
+    for (const it of attempts) this.deferred.add(it);
+    this.attempts.splice(at + 1, 0, ...attempts);
   }
 
   private hasTried(point: Point, form: FaultForm): boolean {
