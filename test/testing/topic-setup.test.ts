@@ -1,8 +1,10 @@
 /** Topics on a broker whose only listener needs credentials, and the warning about a topic that does not exist. */
 import { once } from 'node:events';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { Client } from '../../src/client/client.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { readRecords } from '../../src/testing/topics/read-records.ts';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 
 const SASL_ONLY = {
@@ -58,4 +60,18 @@ it('records() warns of a topic that does not exist, and suggests a similar one',
     name: 'OdradekWarning',
     message: 'topic oders does not exist, so it has no records: did you mean orders?',
   });
+});
+
+it('a read finds a topic that is created just after its lookup, without a warning', async () => {
+  await using kafka = await startTestBroker({ timeoutMs: 60_000 });
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+  onTestFinished(() => client.close());
+  const fetchMetadata = client.fetchMetadata.bind(client);
+  vi.spyOn(client, 'fetchMetadata').mockImplementationOnce(async (...args) => {
+    const response = await fetchMetadata(...args);
+    await client.getTopic('orders', true);
+    return response;
+  });
+  const result = await readRecords(client, 'orders', { timeoutMs: 60_000 }, async () => [], 1000);
+  expect(result).toEqual({ records: [] });
 });

@@ -47,7 +47,9 @@ export async function readRecords(
     const isEnough = records.length >= (count ?? 0);
     if (!reader.exists) {
       if (!isEnough) return { instead: 'there is no such topic' };
-      return { found: { records: [], warning: await missingTopicWarning(client, topic) } };
+      const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
+      if (names.includes(topic)) return { instead: 'the topic has just been created' };
+      return { found: { records: [], warning: missingTopicWarning(topic, names) } };
     }
     if (isEnough) return { found: { records: await decode(records.slice(0, count)) } };
     const first = await decode(records.slice(0, SHOWN_RECORDS_MAX));
@@ -58,8 +60,7 @@ export async function readRecords(
   return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
 }
 
-async function missingTopicWarning(client: Client, topic: string): Promise<string> {
-  const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
+function missingTopicWarning(topic: string, names: readonly string[]): string {
   const nearest = nearestWord(topic, names);
   const hint = nearest === null ? '' : `: did you mean ${nearest}?`;
   return `topic ${topic} does not exist, so it has no records${hint}`;
