@@ -150,7 +150,7 @@ it.each([
   ['--budget 1m', '--budget requires --check'],
   [
     '--check',
-    'FAILED for at least once: covered 0 of 0 points in 1 run; no Kafka client connected',
+    'FAILED for at-least-once delivery: covered 0 of 0 points in 1 run; no Kafka client connected',
   ],
 ])('%s fails for a command that does nothing', async (options, message) => {
   const [code, output] = await run(options.split(' '), node('0'));

@@ -30,6 +30,7 @@ const PAIRS = [
   ['go', 'goroutines', 'relay', 'outputMissing'],
   ['go', 'read-message', 'relay', 'outputMissing'],
   ['python', 'until-complete', 'test', 'notIdempotent'],
+  ['node', 'router', 'test', 'sendErrorIgnored'],
   ['python', 'batches', 'test', 'notIdempotent'],
 ];
 

@@ -5,8 +5,8 @@ import { Audit } from '../../../src/testing/audit/core/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT, NAME, send } from './core-events.ts';
 
-/** A relay fetches `input`, fails to write its first bill, writes to `other`, and commits one record. */
-function judge(input: string, other: string, usual: Record<string, number>): string {
+/** A relay fetches `input`, fails to write its first bill, writes to `other`, and commits `offset`. */
+function judge(input: string, other: string, usual: Record<string, number>, offset = 1): string {
   const audit = new Audit();
   audit.outputs.observer = {
     onStored: () => {},
@@ -30,7 +30,7 @@ function judge(input: string, other: string, usual: Record<string, number>): str
     groupId: 'g',
     memberId: 'm',
     history,
-    offset: 1,
+    offset,
     wallMs: 0,
     isCompacted: () => false,
   });
@@ -51,5 +51,16 @@ it.each([
   'the input %s, a write to %s and the usual counts %j give %j',
   (input, other, usual, expected) => {
     expect(judge(input, other, usual)).toBe(expected);
+  },
+);
+
+it.each([
+  ['review', { bills: 1, review: 1 }, 'sendErrorIgnored'],
+  ['parked', { bills: 1, review: 1 }, ''],
+  ['review', {}, 'gap'],
+])(
+  'a router that commits two inputs after a write to %s, with the usual counts %j, gives %j',
+  (other, usual, expected) => {
+    expect(judge('ab', other, usual, 2)).toBe(expected);
   },
 );

@@ -219,6 +219,10 @@ const ignoresFailedBill: Script = ({ kind, form }) =>
   form?.stallMs !== undefined
     ? { hangs: true, writers: [FEEDER, { ...OUTPUT, inputs: [], recordCount: 1 }] }
     : kind === 'failWrite' && { risk: 'sendErrorIgnored' };
+const failsOwnInput: Script = ({ kind, form }) =>
+  form?.stallMs !== undefined
+    ? { writers: [FEEDER, UNCAUSED] }
+    : kind === 'failWrite' && { risk: 'sendErrorIgnored' };
 const SEED = { seed: 1, kinds: ['secondMember', 'slowAck'] };
 const NAMED = { failOn: ['untested'], namedKinds: ['secondMember'] };
 
@@ -249,7 +253,9 @@ it.each<[string, Script, Record<string, unknown>, number, string]>([
   ['an output with acks=0 that another group reads', dropsMails([FEEDER]), PARALLEL, 1, 'RISK refusedWithoutAck'],
   ['parallel inputs with random names', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3'), randomTopic(UNCAUSED, 't4')]), RANDOM, 0, 'the writes to t2 have acks=0'],
   ['an output whose random name resembles an input', dropsMails([FEEDER, randomTopic(UNCAUSED, 't3')]), RANDOM, 1, 'RISK refusedWithoutAck'],
-  ["a relay with a test's consumer, which needs no run without deliveries", never, { readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 10 of 10 points in 8 runs'],
+  ["a relay with a test's consumer, which needs no run without deliveries", never, { writers: [FEEDER, { ...OUTPUT, echoesInput: true }], readers: [BILLING, readerOf('bills', 't')] }, 0, 'covered 10 of 10 points in 8 runs'],
+  ['an output whose reader leaves without a commit, which needs none either', never, { readers: [BILLING, { ...OBSERVER, topic: 'bills' }] }, 0, 'covered 10 of 10 points in 8 runs'],
+  ["a second test's input before the first group's auto-commit", failsOwnInput, { ...PARALLEL, writers: [FEEDER, { ...MAILS, hasAcks: true }] }, 0, 'passed for at-least-once delivery'],
   ['a monitor of an input and its output', breaksReader(1), MONITORED, 0, 'NOTE notIdempotent'],
   ['the handler beside that monitor', breaksReader(0), MONITORED, 1, 'client shop in group billing'],
   ['a handler that reads its own retry topic', breaksReader(1, { writers: [FEEDER, { ...SHARED, recordCount: 11 }] }), MONITORED, 1, 'RISK notIdempotent'],

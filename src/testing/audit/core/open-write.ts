@@ -94,6 +94,8 @@ export function fateOf(
   if ([...others].some((it) => holdsDeadLetters(it, output))) return 'replaced';
   if (isFollowed && output.storedCount % inputCount === 0) return 'replaced';
   if ([...others].some((it) => mayHoldDeadLetters(it, output))) return 'unknown';
+  // A router or a filter has no fixed number. A known output that got nothing further has lost the record all the same.
+  if (!isFollowed && output.usual?.isOutput) return 'dropped';
   const isShort = (output.storedCount + droppedCount) % inputCount === 0;
   if (isShort && (inputCount > 1 || !isFromFeeder)) return 'dropped';
   return isFollowed && !mayBeRebuilt && !isFromFeeder ? 'dropped' : 'unknown';

@@ -2,6 +2,10 @@
 import { topicOf } from './aim.ts';
 import type { Reader, Scene, Writer } from './traffic.ts';
 
+export function leavesWithoutCommit({ commits, hasLeft }: Reader): boolean {
+  return commits === 'never' && hasLeft;
+}
+
 /** Returns why a reader seems to be a test's own. Otherwise returns null. */
 export function findObserverSign(
   { writers, readers, inputs, outputs }: Scene,
@@ -9,7 +13,7 @@ export function findObserverSign(
 ): string | null {
   if (inputs.includes(reader.topic) || writers.some((it) => it.inputs.includes(reader.name)))
     return null;
-  if (reader.commits === 'never' && reader.hasLeft) return 'leaves without a commit';
+  if (leavesWithoutCommit(reader)) return 'leaves without a commit';
   const readsOutput = ({ topic }: Reader): boolean =>
     outputs.includes(topic) || writers.some((it) => it.hasBusyInput && topicOf(it.name) === topic);
   return readers.filter(({ group }) => group === reader.group).every(readsOutput)

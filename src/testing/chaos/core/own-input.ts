@@ -5,6 +5,7 @@
  */
 import { topicOf } from './aim.ts';
 import { shapeOf } from './name-matcher.ts';
+import { leavesWithoutCommit } from './observers.ts';
 import type { Traffic, Writer } from './traffic.ts';
 
 /** An input, an output and a side output. More writers suggest a suite whose consumers outlive their tests. */
@@ -17,17 +18,18 @@ export function isSingleFlow({ writers }: Traffic): boolean {
 }
 
 /**
- * Returns whether a test's input may pass for an output, with a wrong verdict: its acks=0 would count as a loss, and its
- * reader would get no faults. `outputs` has the topics that the user has named as outputs.
+ * Returns whether a test's input may pass for an output, with a wrong verdict: a failed write would count as a loss, and
+ * its reader would get no faults. `outputs` has the topics that the user has named as outputs.
  */
 export function mayMistakeInput(traffic: Traffic, outputs: readonly string[]): boolean {
-  return traffic.writers.some(({ name, inputs, hasAcks, hasBusyInput }) => {
+  return traffic.writers.some(({ name, inputs, hasAcks, hasBusyInput, echoesInput }) => {
     const topic = topicOf(name);
+    const isRelay = echoesInput && isSingleFlow(traffic);
     return (
       inputs.length > 0 &&
       !outputs.includes(topic) &&
-      traffic.readers.some((it) => it.topic === topic) &&
-      (!hasAcks || (hasBusyInput && !isSingleFlow(traffic)))
+      traffic.readers.some((it) => it.topic === topic && !leavesWithoutCommit(it)) &&
+      (!hasAcks || (hasBusyInput && !isRelay))
     );
   });
 }

@@ -58,7 +58,7 @@ export function publishCheck(
       ? []
       : ['The faults of the failed run:', ...faultLines(red)]),
     ...(command === null ? [] : [`To repeat it: ${command}`]),
-    `odradek check: ${fails ? 'FAILED' : 'passed'} for ${check.isExactlyOnce ? 'exactly' : 'at least'} once: ` +
+    `odradek check: ${fails ? 'FAILED' : 'passed'} for ${check.isExactlyOnce ? 'exactly' : 'at-least'}-once delivery: ` +
       `covered ${coverageText(points)} in ${formatCount(all.length, 'run')}${ending}`,
   ];
   return publishReport(verdict, failure, lines, settings.audit, settings.printer);

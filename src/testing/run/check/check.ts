@@ -109,7 +109,9 @@ function settle(runs: CheckRuns, queue: PointQueue, attempt: Attempt, trial: Tri
   if (!hasCommandFailed(trial)) queue.acquit(attempt);
   const count = [...reasons.values()].filter((it) => it === null).length;
   if (count === 0) return reasons.get(points[0]!)!;
-  return count === points.length ? 'passed' : `${count} passed`;
+  return count === points.length
+    ? 'passed'
+    : `${count} passed, ${points.length - count} not covered`;
 }
 
 async function investigate(
@@ -173,7 +175,7 @@ function findMiss(
   if (!baseline.isJudged(point.broker, point.index))
     return 'inconclusive: the input was already committed, which is a bug if it causes this write: add --expect-keys';
   const isUnknown = trial.audit.gaps.includes(unknownFateGap(fault.topic!));
-  return isUnknown ? `inconclusive: ${UNKNOWN_FATE} was given up` : null;
+  return isUnknown ? `inconclusive: ${UNKNOWN_FATE} was given up: add --expect-keys` : null;
 }
 
 function faultAt({ broker, index }: Point, { faults }: Trial): ChaosFault | undefined {

@@ -30,6 +30,26 @@ const programs = {
     process.exit(0);
   },
 
+  /** A test of a handler that sends each order to one of two topics, and ignores a failure. */
+  async router() {
+    const routed = new Set();
+    await consume({
+      async eachMessage({ message: { key, value } }) {
+        const topic = Number(value) > 100 ? 'journal' : 'bills';
+        await producer
+          .send({ topic, messages: [{ key, value }] })
+          .catch(() => isBuggy || process.exit(1));
+        routed.add(`${key}`);
+      },
+    });
+    const messages = ['10', '1000'].map((value) => ({ key: `order-${value}`, value }));
+    await producer.send({ topic: 'orders', messages });
+    for (let count = 0; count < 1500 && routed.size < 2; count++) await sleep(10);
+    assert.equal(routed.size, 2);
+    await consumer.disconnect();
+    process.exit(0);
+  },
+
   /** A job that gives its last write some time instead of awaiting it. */
   async 'no-flush'() {
     const send = (value) => producer.send({ topic: 'orders', messages: [{ value }] });
