@@ -55,6 +55,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   }
 
   onRequest(taken: TakenRequest): object | null {
+    this.rules().eventCount++;
     const { node, request, context } = taken;
     const { ticket, apiKey, apiVersion, requester, clientId } = context;
     const connection = this.connections.get(requester) ?? {
@@ -117,6 +118,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   onClosed(requester: Requester): void {
     const connection = this.connections.get(requester);
     if (connection === undefined) return;
+    this.rules().eventCount++;
     connection.isOpen = false;
     for (const entry of connection.inFlight) {
       if (entry.state !== 'waiting') continue;

@@ -65,7 +65,9 @@ export class ProduceWatch implements Watch {
       const told = isReceived ? this.sent?.get(key) : undefined;
       const errorCode = (batch.acks === 0 ? own : told) ?? null;
       const isAcknowledged = own === ErrorCode.NONE;
-      const isAbandoned = this.isAbandoned && isAcknowledged && audit.expectsFlushes;
+      // A broker that lags reads the request and the close together, and stores the batch without building a response.
+      const isStored = own === undefined ? batch.append !== null : isAcknowledged;
+      const isAbandoned = this.isAbandoned && isStored && audit.expectsFlushes;
       audit.onResult(batch, { errorCode, isAcknowledged, isAbandoned }, node.wallMs);
     }
     this.copies.release(this.copyCount);

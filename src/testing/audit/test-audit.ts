@@ -1,5 +1,7 @@
 /** Implements `kafka.audit()`. All brokers of a cluster share one audit, because a retry may reach another leader. */
+
 import type { FaultPort } from '../../broker/server/fault-port.ts';
+import { yieldToEventLoop } from '../../platform/timers.ts';
 import type { TestClock } from '../time/test-clock.ts';
 import type { AuditAccess } from './audit-access.ts';
 import { acceptedOf } from './audit-options.ts';
@@ -7,6 +9,11 @@ import { AuditedPort } from './audited-port.ts';
 import { Audit } from './core/audit.ts';
 import type { OutputObserver } from './core/open-write.ts';
 import type { AuditOptions, AuditReport } from './core/report-types.ts';
+
+/** A socket's end, its shutdown, its close event and the broker's tick each take a turn of the event loop. */
+const QUIET_TURNS = 8;
+/** Clients that are still running may never be quiet. */
+const CATCH_UP_TURNS_MAX = 200;
 
 export class TestAudit {
   private rules: Audit = new Audit();
@@ -67,6 +74,19 @@ export class TestAudit {
 
   expectFlushes(isExpected: boolean): void {
     this.rules.expectsFlushes = isExpected;
+  }
+
+  /**
+   * Resolves when the brokers have handled what their sockets have already received. A busy broker otherwise reports
+   * before it has seen the last requests of a process that has just exited.
+   */
+  async catchUp(): Promise<void> {
+    let quietTurns = 0;
+    for (let turn = 0; turn < CATCH_UP_TURNS_MAX && quietTurns < QUIET_TURNS; turn++) {
+      const { eventCount } = this.rules;
+      await yieldToEventLoop();
+      quietTurns = this.rules.eventCount === eventCount ? quietTurns + 1 : 0;
+    }
   }
 
   report(wallMs: number, options: AuditOptions = {}): AuditReport {

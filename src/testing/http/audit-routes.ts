@@ -9,13 +9,14 @@ export function addAuditRoutes(
   app: FastifyInstance,
   { faults: { audit }, time }: TestTarget,
 ): void {
-  app.get<Url>('/testing/audit', ({ query }) => {
+  app.get<Url>('/testing/audit', async ({ query }) => {
     const accept = [query['accept'] ?? []].flat().flatMap((text) => String(text).split(','));
     for (const text of accept) {
       const error = findAcceptanceError(text);
       if (error !== null)
         throw new BadRequestError(`cannot accept ${JSON.stringify(text)}: ${error}`);
     }
+    await audit.catchUp();
     return audit.report(time.now().getTime(), { accept });
   });
   app.delete('/testing/audit', (_request, reply) => {

@@ -37,6 +37,8 @@ export class Audit {
   libraries: ClientLibraries = new ClientLibraries();
   /** Whether acknowledgements are slow, but within every request timeout, so that a producer must wait for them. */
   expectsFlushes: boolean = false;
+  /** The number of requests and closed connections that the audit has seen. */
+  eventCount: number = 0;
   /** The ids of the brokers whose container has stopped. Their clients have not chosen to disconnect. */
   readonly unreachableIds: Set<number> = new Set();
   outputs: OutputRules;
