@@ -33,6 +33,8 @@ const readerOf = (topic: string, group: string) => ({
 });
 const BILLING = readerOf('orders', 'billing');
 
+const EMPTY_AUDIT = { losses: [], accepted: [], producedRecords: 1, fetchedRecords: 1 };
+
 type Result = {
   fails?: boolean;
   hangs?: boolean;
@@ -88,14 +90,7 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     const risks = risk
       ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
       : [];
-    const audit = {
-      losses: [],
-      risks,
-      accepted: [],
-      gaps,
-      producedRecords: 1,
-      fetchedRecords: 1,
-    };
+    const audit = { ...EMPTY_AUDIT, risks, gaps };
     const observed = {
       faults,
       audit,
@@ -408,7 +403,7 @@ it('searches only one form while a command hangs at one of many points', async (
 it('covers no point whose failed run the budget has left unexplained', async () => {
   const budget = { readers: SIXTEEN, kinds: ['redeliver'], hasEnded: false };
   vi.mocked(nowMs).mockImplementation(() => (budget.hasEnded ? Infinity : 0));
-  onTestFinished(() => vi.mocked(nowMs).mockReset());
+  onTestFinished(() => void vi.mocked(nowMs).mockReset());
   const { text } = await judge((it) => {
     budget.hasEnded = it.form?.timing === 'heartbeat';
     return it.form?.timing === 'heldAck' && fails;
