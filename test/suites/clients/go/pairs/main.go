@@ -115,6 +115,10 @@ func goroutines() {
 	send := saramaSender("bills")
 	saramaConsume(func(session sarama.ConsumerGroupSession, message *sarama.ConsumerMessage) {
 		bill := func() {
+			// The first order takes longest. Goroutines that happen to finish in order lose nothing.
+			if message.Offset == 0 {
+				time.Sleep(300 * time.Millisecond)
+			}
 			send(message.Key)
 			session.MarkMessage(message, "")
 		}
