@@ -1,10 +1,10 @@
 /** The faults of chaos that last until the client has reacted to them. */
 import { ApiKey } from '../../protocol/api-keys.ts';
-import type { OffsetFetchRequest } from '../../protocol/generated/offset-fetch.ts';
 import type { Membership } from '../faults/events/event-targets.ts';
 import { FaultRule } from '../faults/fault-rule.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import { type FetchedPartition, type SeenRequest, withoutRecords } from '../faults/seen-request.ts';
+import { looksUpOffsets } from './offset-lookup.ts';
 
 /** When the leader is back for a client that does not refresh its metadata. */
 const LEADER_AWAY_MS_MAX = 1000;
@@ -88,13 +88,10 @@ export class Outages {
 function watchRejoin(groupId: string, evictedId: string): Outage['isReaction'] {
   let hasJoined = false;
   let syncedAtMs: number | null = null;
-  return ({ api, request, node }) => {
-    if (syncedAtMs !== null) {
-      if (node.nowMs >= syncedAtMs + LOOKUP_WAIT_MS_MAX) return true;
-      if (api.key !== ApiKey.OffsetFetch) return false;
-      const lookup = request as OffsetFetchRequest;
-      return [lookup, ...lookup.groups].some((it) => it.groupId === groupId);
-    }
+  return (seen) => {
+    const { api, request, node } = seen;
+    if (syncedAtMs !== null)
+      return node.nowMs >= syncedAtMs + LOOKUP_WAIT_MS_MAX || looksUpOffsets(seen, groupId);
     if (request['groupId'] !== groupId) return false;
     const isEvicted = request['memberId'] === '' || request['memberId'] === evictedId;
     hasJoined ||= isEvicted && api.key === ApiKey.JoinGroup;

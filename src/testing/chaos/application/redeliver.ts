@@ -9,7 +9,6 @@ import { ApiKey } from '../../../protocol/api-keys.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../../protocol/generated/list-offsets.ts';
 import type { OffsetCommitRequest } from '../../../protocol/generated/offset-commit.ts';
-import type { OffsetFetchRequest } from '../../../protocol/generated/offset-fetch.ts';
 import { EARLIEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
 import { partitionNameOf, type TopicFields } from '../../audit/watch.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
@@ -23,6 +22,7 @@ import { BATCH_MS } from '../core/aim.ts';
 import { isEagerAssignor } from '../core/assignors.ts';
 import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
 import { ordinal } from '../core/fault-text.ts';
+import { looksUpOffsets } from '../offset-lookup.ts';
 import { GROUP_API_KEYS, GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 import { LastRecord } from './last-record.ts';
 
@@ -356,13 +356,11 @@ export class Redeliver extends GroupChaos {
 
 /** Returns whether a request looks up the group's committed offsets, or resets its member to the start of the topic. */
 function findsEarlierOffset(
-  { api, request, clientId }: SeenRequest,
+  seen: SeenRequest,
   { membership: { group, member }, topic }: Rewind,
 ): boolean {
-  if (api.key === ApiKey.OffsetFetch) {
-    const lookup = request as OffsetFetchRequest;
-    return [lookup, ...lookup.groups].some((it) => it.groupId === group.groupId);
-  }
+  const { api, request, clientId } = seen;
+  if (api.key !== ApiKey.ListOffsets) return looksUpOffsets(seen, group.groupId);
   return (
     member.clientId === (clientId ?? '') &&
     (request as ListOffsetsRequest).topics.some(

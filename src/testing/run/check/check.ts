@@ -175,7 +175,9 @@ function findMiss(
   if (!baseline.isJudged(point.broker, point.index))
     return 'inconclusive: the input was already committed, which is a bug if it causes this write: add --expect-keys';
   const isUnknown = trial.audit.gaps.includes(unknownFateGap(fault.topic!));
-  return isUnknown ? `inconclusive: ${UNKNOWN_FATE} was given up: add --expect-keys` : null;
+  return isUnknown
+    ? `inconclusive: ${UNKNOWN_FATE} was given up: add --expect-keys or --expect-values`
+    : null;
 }
 
 function faultAt({ broker, index }: Point, { faults }: Trial): ChaosFault | undefined {
