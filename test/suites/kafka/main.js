@@ -4,7 +4,7 @@
 //   --target odradek|kafka   the brokers. Apache Kafka shows whether a test can pass in this harness at all
 //   --workers N              the number of tests that run at once
 //   --attempts N             how often a test may run. Default: 3, because many depend on timing; Kafka's CI repeats them too
-//   --logs DIR               keeps the configs and logs of each failed test in this directory
+//   --logs DIR               keeps the configs and logs of each failed attempt in this directory
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CURRENT_KAFKA } from '../../support/kafka-releases.js';
@@ -38,9 +38,9 @@ const idleWorkers = Array.from({ length: jobs }, (_, index) => new Worker(index,
 /** The number of tests that passed, and of those that failed for each listed kind of reason. */
 const verdicts = new Map();
 
-async function runOnce(name) {
+async function runOnce(name, attempt) {
   const worker = idleWorkers.pop();
-  const logDirectory = join(logs, name.replace(/.*\./, '').replace('#', '.'));
+  const logDirectory = join(logs, `${name.replace(/.*\./, '').replace('#', '.')}-${attempt}`);
   try {
     const outcome = await worker.run(name, classPathByName.get(name), logDirectory);
     // Neither another attempt nor an exclusion excuses a crash.
@@ -61,7 +61,7 @@ function repeatOrFail(name, reason, mayRepeat) {
 
 async function expectPass(name) {
   for (let attempt = 1; ; attempt++) {
-    const { passed, failures, unsupported } = await runOnce(name);
+    const { passed, failures, unsupported } = await runOnce(name, attempt);
     if (failures.length === 0) return passed > 0 ? 'passed' : 'disabled';
     const reason =
       unsupported.length > 0 ? `no stand-in for ${unsupported.join(', ')}` : failures[0];
@@ -71,7 +71,7 @@ async function expectPass(name) {
 
 async function expectFailure(name, { kind, expected }) {
   for (let attempt = 1; ; attempt++) {
-    const { failures } = await runOnce(name);
+    const { failures } = await runOnce(name, attempt);
     if (failures.length === 0)
       throw new Error(`the test passes: remove it from [${kind}] in exclusions.txt`);
     const other = failures.find((failure) => !isExpectedFailure(expected, failure));

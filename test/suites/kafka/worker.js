@@ -1,9 +1,9 @@
 /** The JVMs that run the tests. Each has a range of ports and, for Odradek, a Node process that runs its nodes. */
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { temporaryDirectory } from '../../support/run.js';
+import { run, temporaryDirectory } from '../../support/run.js';
 
 const here = import.meta.dirname;
 /** The workers' ports are below those of test/support/free-port.js, and below Kafka's default port. */
@@ -12,6 +12,8 @@ const PORTS_PER_WORKER = 300;
 export const WORKERS_MAX = 16;
 /** The limit for a method with all its parameters. It only catches hangs. */
 const TIMEOUT_MS = 6 * 60_000;
+const DUMP_TIMEOUT_MS = 30_000;
+const REPORTED_FRAMES_MAX = 8;
 const JVM_OPTIONS = [
   '-Xmx768m',
   '-XX:TieredStopAtLevel=1',
@@ -47,14 +49,18 @@ export class Worker {
     this.#jvm ??= this.#start(classPath);
     const { child, lines } = this.#jvm;
     child.stdin.write(`${JSON.stringify({ name, logDirectory })}\n`);
-    const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS);
-    const { value, done } = await lines.next();
+    let timer;
+    const timeout = new Promise((resolve) => {
+      timer = setTimeout(resolve, TIMEOUT_MS, null);
+    });
+    const line = await Promise.race([lines.next(), timeout]);
     clearTimeout(timer);
-    if (!done) return JSON.parse(value);
-    this.#jvm = null;
-    const failure = child.killed
-      ? `timed out after ${TIMEOUT_MS / 1000} s`
-      : `the JVM has exited: see ${this.#logFile}`;
+    if (line?.done === false) return JSON.parse(line.value);
+    const failure =
+      line === null
+        ? `timed out after ${TIMEOUT_MS / 1000} s${await dumpThreads(child.pid, logDirectory)}`
+        : `the JVM has exited: see ${this.#logFile}`;
+    this.stop();
     return { passed: 0, failures: [failure], crashes: [], unsupported: [] };
   }
 
@@ -89,5 +95,19 @@ export class Worker {
       classPath,
       lines: createInterface({ input: child.stdout })[Symbol.asyncIterator](),
     };
+  }
+}
+
+/** Saves the stacks of a hung JVM beside the nodes' logs. Returns the end of the failure message: where the test waits. */
+async function dumpThreads(pid, logDirectory) {
+  try {
+    const dump = await run('jstack', [`${pid}`], { timeoutMs: DUMP_TIMEOUT_MS });
+    writeFileSync(join(logDirectory, 'threads.txt'), dump);
+    const stack = dump.split('\n\n').find((it) => it.startsWith('"main"')) ?? '';
+    // The pattern omits the JDK's frames, which have a module name before the file.
+    const frames = stack.match(/(?<=\()\w+\.(java|scala):\d+/g) ?? [];
+    return ` at ${frames.slice(0, REPORTED_FRAMES_MAX).join(', ')}`;
+  } catch (error) {
+    return `, and no thread dump is available: ${error.message}`;
   }
 }
