@@ -23,7 +23,7 @@ const WITH_CASES = ['capacity', 'connect-java', 'produce', 'replicated', 'stalls
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
 npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
-npm run bench -- manual        those of docs/reference/benchmarks.md: about 35 minutes
+npm run bench -- manual        those of docs/reference/benchmarks.md: about 50 minutes
 npm run bench -- NAME...       these only
 npm run bench -- profile LOAD  where our own broker spends its time: produce, consume, latency, ...
 npm run bench -- guard [COMMIT]  this build and another in turn: which rows are worse; usual: where the branch has left main

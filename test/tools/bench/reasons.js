@@ -171,8 +171,7 @@ const REASONS = [
     bench: 'hosts',
     row: /test files/,
     reason:
-      'The host has to start, and runs its first brokers in code that V8 has not optimized yet. The difference is within the spread ' +
-      'of the rounds.',
+      'The host has to start, and runs its first brokers in code that V8 has not optimized yet. kfake is a native executable.',
   },
   {
     bench: 'suite',
