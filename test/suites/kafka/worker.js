@@ -105,8 +105,9 @@ async function dumpThreads(pid, logDirectory) {
     writeFileSync(join(logDirectory, 'threads.txt'), dump);
     const stack = dump.split('\n\n').find((it) => it.startsWith('"main"')) ?? '';
     // The pattern omits the JDK's frames, which have a module name before the file.
-    const frames = stack.match(/(?<=\()\w+\.(java|scala):\d+/g) ?? [];
-    return ` at ${frames.slice(0, REPORTED_FRAMES_MAX).join(', ')}`;
+    const frames = stack.match(/(?<=\()\w+\.(java|scala):\d+/g);
+    const place = frames?.slice(0, REPORTED_FRAMES_MAX).join(', ') ?? 'an unknown place';
+    return ` at ${place}; --logs keeps all stacks in threads.txt`;
   } catch (error) {
     return `, and no thread dump is available: ${error.message}`;
   }
