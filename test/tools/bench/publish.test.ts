@@ -91,3 +91,13 @@ it('changes no figure if no result can be published', () => {
   expect(publish(results, directory)).toContain('No new results.');
   expect([PAGE, RESULTS, PUBLISHED].map(read)).toEqual(before);
 });
+
+it.each([
+  [0, 'met'],
+  [1, '**not met**'],
+])('judges a rounded tick time of 20 ms by the %i ticks over the goal', (longCount, verdict) => {
+  writeFileSync(join(directory, PUBLISHED), JSON.stringify({ reports: [], profiles: [] }));
+  const ticks = { longestMs: 30, busyMs: 20, longCount, count: 9 };
+  publish([{ ...saved('startup', 'aaaaaaa', { [IDLE]: 5 }), ticks }], directory);
+  expect(read(RESULTS)).toContain(`| <= 20 (${verdict}) | ${longCount} of 9 |`);
+});

@@ -197,7 +197,7 @@ const REASONS = [
     bench: 'streams',
     row: /warm/,
     reason:
-      'There is no hot spot: JSON takes 20 %, garbage collection 10 %, and lookups in the store 7 %.',
+      'The difference is within the spread of the rounds. There is no hot spot: JSON takes 20 %, garbage collection 10 %, and lookups in the store 7 %.',
   },
   {
     bench: 'streams-state',

@@ -256,13 +256,14 @@ export function tableLine(cells) {
   return `| ${cells.join(' | ')} |`;
 }
 
-export function isTickGoalMet({ busyMs }) {
-  return busyMs <= TICK_GOAL_MS;
+export function isTickGoalMet({ longCount }) {
+  // The count is exact, while the longest time is rounded.
+  return longCount === 0;
 }
 
 /** Summarizes the tick statistics of one benchmark for the terminal. RESULTS.md has a table of all benchmarks. */
 export function tickText({ longestMs, busyMs, longCount, count, bare }) {
-  const ticks = `Longest tick: ${longestMs} ms, ${busyMs} ms of it CPU time`;
+  const ticks = `Longest tick: ${longestMs} ms; most CPU time in a tick: ${busyMs} ms`;
   const all = count.toLocaleString('en-US');
   const long = `${longCount} of ${all} over ${TICK_GOAL_MS} ms of CPU time.`;
   if (bare === undefined) return `${ticks}; ${long}`;

@@ -18,11 +18,12 @@ const INTRODUCTION = `# Benchmark results
 
 const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's, or by kfake's for test files. A goal that ends in "x" is a limit for that ratio. Any other goal is a
 limit for Odradek's own figure. "Ahead of each" means better than every other broker in the table. The goals for the
-[longest ticks](#longest-ticks) are counted separately.`;
+[longest ticks](#longest-ticks) are counted separately. The percentages in the causes come from separate profiles, which can be of an
+earlier commit and another processor.`;
 
-const TICKS_NOTE = `A tick is one step of the broker, during which no other request is served. Times are in ms. Most long ticks are caused by the
-machine: the hypervisor reclaims freed memory and returns it page by page on the next write. The control columns show that effect
-on a process that only writes, 2 MB at a time. Most other long ticks are garbage collections, or create or delete the logs of a
+const TICKS_NOTE = `A tick is one step of the broker, during which no other request is served. Times are in ms. A virtual machine can cause
+long ticks, if its hypervisor reclaims freed memory and returns it page by page on the next write. The control columns show whether that
+happened to a process that only writes, 2 MB at a time. Other known causes are garbage collections, and creating or deleting the logs of a
 topic with 100 partitions, which takes a single tick.`;
 
 function hasGoal({ isMet }) {
@@ -84,7 +85,7 @@ function rawTable(report) {
 
 function ticksTable(reports) {
   const over = `over ${TICK_GOAL_MS}`;
-  const head = ['benchmark', 'longest', 'CPU time of the longest', 'goal', over];
+  const head = ['benchmark', 'longest', 'most CPU time', 'goal', over];
   const lines = [tableLine([...head, 'control: longest', `control: ${over}`])];
   lines.push('|---|---:|---:|---|---:|---:|---:|');
   for (const { name, ticks } of reports) {
