@@ -1,6 +1,6 @@
 /**
- * An interrupted Java consumer sends its leave request and closes the connection without waiting for the response. Apache
- * Kafka's tests of that case are excluded from its suite, because the client often closes before it has sent the request.
+ * An interrupted Java consumer sends its leave request and closes the connection without waiting for the response. The
+ * `kafka` suite excludes two tests of that case, because the client often closes before it has sent the request.
  */
 import { expect, it } from 'vitest';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
