@@ -51,9 +51,12 @@ export function brokerVariables(
 
 /** Returns the note for a command that never used the broker. Its tests may have passed against another one. */
 export function unusedBrokerNote({ brokers }: Announcement, isStack: boolean): string {
+  const isOnDefaultPort = brokers.some(({ bootstrapServers }) =>
+    bootstrapServers.endsWith(':9092'),
+  );
   return (
     `odradek: no Kafka client connected to this broker (${bootstrapServersOf(brokers)}). ` +
     'If the command reads the address from a variable other than KAFKA_BOOTSTRAP_SERVERS, add --env NAME.' +
-    (isStack ? '' : ' If it expects localhost:9092, add --port 9092.')
+    (isStack || isOnDefaultPort ? '' : ' If it expects localhost:9092, add --port 9092.')
   );
 }
