@@ -6,8 +6,10 @@
 // first, which repairs a cache that an interrupted startup or a cleaning tool has left incomplete.
 import { mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { getAsset, getRawAsset } from 'node:sea';
+
+const CHILD_SCRIPTS = ['bin/odradek.js', 'dist/bundle/service-worker.js'];
 
 export class UnpackedPackage {
   /** Unpacks the package unless an earlier process has done so. Exits if the cache directory is unusable. */
@@ -15,7 +17,7 @@ export class UnpackedPackage {
     const [id = '', ...lines] = getAsset('index.txt', 'utf8').trimEnd().split('\n');
     /** The size and path of each file that this process has not checked yet. */
     this.uncheckedLines = lines;
-    this.directory = orExit(() => resolve(cacheDirectory(), id));
+    this.directory = findInheritedDirectory(id) ?? orExit(() => resolve(cacheDirectory(), id));
     /** The script of the `odradek` command. */
     this.command = join(this.directory, 'app', 'bin', 'odradek.js');
     // The files are written in order, so the last one shows that unpacking has finished.
@@ -37,8 +39,7 @@ export class UnpackedPackage {
    */
   takeScript() {
     const [, , first = ''] = process.argv;
-    const script = ['bin/odradek.js', 'dist/bundle/service-worker.js']
-      .filter((name) => first.endsWith(join('app', name)))
+    const script = CHILD_SCRIPTS.filter((name) => first.endsWith(join('app', name)))
       .map((name) => this.path(name))
       .find((path) => first === path || first === realpathSync(path));
     process.argv.splice(1, script === undefined ? 1 : 2, script ?? this.command);
@@ -76,6 +77,19 @@ function orExit(work) {
     );
     process.exit(1);
   }
+}
+
+/**
+ * In a child process, returns the directory into which its parent has unpacked the package. The script's path names it.
+ * `cacheDirectory` may not, because a child can have other variables and another working directory than its parent.
+ * @param {string} id
+ */
+function findInheritedDirectory(id) {
+  const [, , first = ''] = process.argv;
+  const tail = CHILD_SCRIPTS.map((name) => join(sep, id, 'app', name)).find((it) =>
+    first.endsWith(it),
+  );
+  return tail === undefined ? undefined : resolve(first.slice(0, -tail.length) + sep, id);
 }
 
 function cacheDirectory() {

@@ -1,9 +1,10 @@
 // Installs the package with each package manager, from the tarball and from a git URL. Each case then starts a broker
-// and uses the native codecs.
+// and uses the native codecs, also from a script of a Compose stack.
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keptPackages, nodeOf, ownNode } from '../../support/kept-packages.js';
 import { temporaryDirectory } from '../../support/run.js';
+import { checkSeededStack } from '../../support/seeded-stack.js';
 import { BUILD_TIMEOUT_MS, here, nodes, packedFile, repository, run } from './project.js';
 
 /** The error of each package manager that builds a git dependency only after the project has approved it. */
@@ -64,6 +65,11 @@ async function install({ path, add, start, environment }, isGit, major) {
   if (!isGit && /odradek@.*\(prepare/.test(said)) throw new Error(said);
   if (start === undefined) await run(node, ['smoke.cjs'], options);
   else await manage([...start, 'smoke.cjs']);
+  const odradek = (args) =>
+    start === undefined
+      ? run('npx', ['--no', '--', 'odradek', ...args], options)
+      : manage(['odradek', ...args]);
+  await checkSeededStack(directory, odradek, ['odradek']);
   if (isGit && path === null) {
     const commit = await run('git', ['rev-parse', 'HEAD'], { cwd: await repository() });
     const output = await run(node, ['node_modules/odradek/bin/odradek.js', '--version'], options);

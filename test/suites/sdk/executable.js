@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { root } from '../../../config/release/files.js';
 import { temporaryDirectory } from '../../support/run.js';
+import { checkSeededStack } from '../../support/seeded-stack.js';
 import { checkRun } from './workspace.js';
 
 const PROBE = join(import.meta.dirname, 'snapshot-probe.cjs');
@@ -165,6 +166,21 @@ export const executableCases = {
     return checkRun(workspace, (args, options) =>
       workspace.run(workspace.executable, args, options),
     );
+  },
+
+  async "a Compose script runs Kafka's tools wherever the cache directory is"(workspace) {
+    const { executable } = workspace;
+    for (const place of [
+      { ODRADEK_CACHE: 'relative' },
+      { XDG_CACHE_HOME: temporaryDirectory('cache') },
+      { HOME: temporaryDirectory('home') },
+    ]) {
+      const cwd = temporaryDirectory('project');
+      const env = { ODRADEK_CACHE: undefined, XDG_CACHE_HOME: undefined, ...place };
+      await checkSeededStack(cwd, (args) => workspace.run(executable, args, { cwd, env }), [
+        executable,
+      ]);
+    }
   },
 
   async 'start --detach, status and stop'(workspace) {

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { accepts } from '../../support/accepts.js';
+import { checkSeededStack } from '../../support/seeded-stack.js';
 import { until } from '../../support/until.js';
 import { odradek } from './broker-process.js';
 
@@ -35,6 +36,13 @@ export async function killRunOfExecutable(cacheDirectory) {
   const wasAccepting = await accepts(address).finally(() => run.kill('SIGKILL'));
   assert.ok(wasAccepting, address);
   await until('the broker to stop', 60_000, async () => !(await accepts(address)));
+}
+
+export function seedStackFromExecutable(cwd) {
+  mkdirSync(cwd);
+  const executable = resolve('odradek.exe');
+  const run = async (args) => (await promisify(execFile)(executable, args, { cwd })).stdout;
+  return checkSeededStack(cwd, run, [executable]);
 }
 
 export async function detachAndStop(dataDir) {

@@ -9,7 +9,12 @@ import { startBroker } from 'odradek';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
 import { BrokerProcess, killBrokers, odradek, untilWhileRunning } from './broker-process.js';
 import { serveFromExecutable } from './executable.js';
-import { detachAndStop, killRunOfExecutable, runBatchFile } from './run.js';
+import {
+  detachAndStop,
+  killRunOfExecutable,
+  runBatchFile,
+  seedStackFromExecutable,
+} from './run.js';
 
 const SCENARIO_TIMEOUT_MS = 120_000;
 const VALUES = ['one', 'two', 'three'];
@@ -25,6 +30,7 @@ const scenarios = {
   'the single executable serves clients and the testing API': serveFromExecutable,
   'odradek run finds a batch file, and exits with its code': runBatchFile,
   'no broker outlives a killed odradek run of the executable': killRunOfExecutable,
+  "the executable runs Kafka's tools for a Compose script": seedStackFromExecutable,
   'odradek stop shuts a detached broker down cleanly': detachAndStop,
 
   async 'produce and consume with each native codec'(dataDir) {
