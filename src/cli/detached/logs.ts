@@ -28,7 +28,7 @@ export function printLogs(port: number | undefined, options: LogsOptions): Promi
     const kept = projectDirectories(process.cwd()).map(keptLogPath).find(existsSync);
     if (port !== undefined || kept === undefined) throw noBrokerError(running, port);
     printNote(
-      'odradek: this project has no running detached broker: showing the log of its last one',
+      'odradek: this project has no running detached broker: showing the log of the last one that started successfully',
     );
     return printLog(kept, options, () => false);
   });
