@@ -9,7 +9,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { resolvePackage } from '../../base/load-package.ts';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
@@ -234,7 +233,7 @@ export async function runOdradek(
   try {
     for (const [at, content] of files.entries())
       writeFileSync(join(cwd, toolFileName(at)), content);
-    const args = [...process.execArgv, ...resolverOptions(), process.argv[1]!, ...words];
+    const args = [...process.execArgv, process.argv[1]!, ...words];
     const { signal, input, out, err } = inner;
     const child = spawn(process.execPath, args, { cwd, env, signal, killSignal: 'SIGKILL' });
     child.stdin.on('error', () => {}).end(/produce/.test(words.slice(0, 3).join()) ? input() : '');
@@ -244,11 +243,6 @@ export async function runOdradek(
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
-}
-
-/** Yarn Plug'n'Play installs its resolver through `NODE_OPTIONS`, which a tool does not inherit. The codecs need it. */
-function resolverOptions(): string[] {
-  return 'pnp' in process.versions ? ['--require', resolvePackage('pnpapi')] : [];
 }
 
 async function copy(stream: Readable, output: Output): Promise<void> {
