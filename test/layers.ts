@@ -159,6 +159,7 @@ const LOG_PARTS: readonly string[] = [
 /** The parts of `containers` from the bottom up: each may import those before it. */
 const CONTAINER_PARTS: readonly string[] = [
   'errors.ts',
+  'runtime-variables.ts',
   'image',
   'shell',
   'stack',

@@ -34,8 +34,8 @@ export class UnpackedPackage {
   }
 
   /**
-   * Gives `process.argv` the form that it has with plain Node, and returns the script to run. The brokers of a cluster and
-   * Connect are child processes, which are started as `process.execPath SCRIPT …`.
+   * Gives `process.argv` the form that it has with plain Node, and returns the script to run. The brokers of a cluster,
+   * Connect and the tools of a container are child processes, which are started as `process.execPath SCRIPT …`.
    */
   takeScript() {
     const [, , first = ''] = process.argv;
@@ -81,7 +81,7 @@ function orExit(work) {
 
 /**
  * In a child process, returns the directory into which its parent has unpacked the package. The script's path names it.
- * `cacheDirectory` may not, because a child can have other variables and another working directory than its parent.
+ * `cacheDirectory` can return another one, because a child has its own variables and working directory.
  * @param {string} id
  */
 function findInheritedDirectory(id) {

@@ -12,12 +12,14 @@ import type { Readable } from 'node:stream';
 import { decodeText } from '../../base/text/decode-text.ts';
 import { parseProperties, propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { processWideOptions } from '../../platform/process/node-options.ts';
 import { sleep } from '../../platform/timers.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { NeedsDockerError } from '../errors.ts';
 import { splitReference } from '../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
+import { runtimeVariables } from '../runtime-variables.ts';
 import type { Endpoint, Properties } from './machine.ts';
 import { type Output, type Process, readFile, unsupported } from './process.ts';
 import { takeLogin } from './rpk-login.ts';
@@ -225,6 +227,7 @@ export async function runOdradek(
   variables: Readonly<Record<string, string>> = {},
 ): Promise<number> {
   const env = {
+    ...runtimeVariables(process.env),
     KAFKA_BOOTSTRAP_SERVERS: servers,
     ODRADEK_ROUTES_FILE: inner.machine.routesFile('toolRoutesOf'),
     ...variables,
@@ -233,7 +236,7 @@ export async function runOdradek(
   try {
     for (const [at, content] of files.entries())
       writeFileSync(join(cwd, toolFileName(at)), content);
-    const args = [...process.execArgv, process.argv[1]!, ...words];
+    const args = [...processWideOptions(), process.argv[1]!, ...words];
     const { signal, input, out, err } = inner;
     const child = spawn(process.execPath, args, { cwd, env, signal, killSignal: 'SIGKILL' });
     child.stdin.on('error', () => {}).end(/produce/.test(words.slice(0, 3).join()) ? input() : '');

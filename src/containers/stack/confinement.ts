@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, posix } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findJavaProperty, JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
 import {
@@ -35,7 +35,7 @@ export class Confinement {
 
   /** A directory that only the user can enter. It exists from its first use until `close`. */
   get directory(): string {
-    this.path ??= mkdtempSync(join(tmpdir(), 'odradek-container-'));
+    this.path ??= mkdtempSync(resolve(tmpdir(), 'odradek-container-'));
     return this.path;
   }
 

@@ -2,7 +2,7 @@
 
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
@@ -48,7 +48,8 @@ export async function testcontainersSource({
       if (showsLog && !isQuiet) printNote(`[${label}] ${line}`);
     };
     const engine = new Engine({ ...options, daemon, note, testing: { host, watch }, onLog });
-    const parent = Buffer.byteLength(tmpdir()) > PARENT_BYTES_MAX ? '/tmp' : tmpdir();
+    const temporary = resolve(tmpdir());
+    const parent = Buffer.byteLength(temporary) > PARENT_BYTES_MAX ? '/tmp' : temporary;
     // Only the user can enter this directory.
     const directory = mkdtempSync(join(parent, 'odradek-'));
     const path = join(directory, 'docker.sock');

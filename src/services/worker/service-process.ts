@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { totalmem } from 'node:os';
 import { ACTIVITY_FD, ActivityReader } from '../../platform/process/activity-trace.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
+import { processWideOptions } from '../../platform/process/node-options.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import type { FromSupervisor, RunnerFailure } from './messages.ts';
 import {
@@ -18,9 +19,6 @@ import {
   type RunnerOptions,
 } from './service-thread.ts';
 
-/** The Node options that apply to a whole process, and so would also apply to a thread. */
-const INHERITED_OPTION =
-  /^--(?:(?:max[-_]old[-_]space[-_]size|dns-result-order|tls-cipher-list)=|use-\w+-ca$|tls-m(?:in|ax)-|no-warnings$)/;
 /** Leaves room for other work when writes to a stalled file system or pipe occupy threads. Node's default is 4. */
 const THREAD_POOL_SIZE = '16';
 /** The share of a container's memory that the service's heap may take. */
@@ -35,7 +33,7 @@ export function startServiceProcess(
   environment: NodeJS.ProcessEnv = process.env,
 ): Runner {
   const child = fork(options.entry, [], {
-    execArgv: process.execArgv.filter((option) => INHERITED_OPTION.test(option)),
+    execArgv: processWideOptions(),
     env: { UV_THREADPOOL_SIZE: THREAD_POOL_SIZE, ...environment },
     serialization: 'advanced',
     // The output is piped, because a child switches an inherited pipe to blocking mode, also for its parent.

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  mkdirSync,
   readdirSync,
   readFileSync,
   readlinkSync,
@@ -17,7 +18,7 @@ import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { root } from '../../../config/release/files.js';
 import { temporaryDirectory } from '../../support/run.js';
-import { checkSeededStack } from '../../support/seeded-stack.js';
+import { checkSeededStack, connectorCommand, writeStack } from '../../support/seeded-stack.js';
 import { checkRun } from './workspace.js';
 
 const PROBE = join(import.meta.dirname, 'snapshot-probe.cjs');
@@ -168,7 +169,9 @@ export const executableCases = {
     );
   },
 
-  async "a Compose script runs Kafka's tools wherever the cache directory is"(workspace) {
+  async "a Compose stack runs Kafka's tools and Connect wherever the cache directory is"(
+    workspace,
+  ) {
     const { executable } = workspace;
     for (const place of [
       { ODRADEK_CACHE: 'relative' },
@@ -204,6 +207,30 @@ export const executableCases = {
       symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
       assert.match(await workspace.run(workspace.executable, args, { cwd }), /^42$/m);
     });
+  },
+
+  async "a Compose stack's Connect worker finds a library in the cache"(workspace) {
+    const { libraryDirectory } = await import('../../../dist/platform/optional-package.js');
+    const cwd = temporaryDirectory('project');
+    const env = { ODRADEK_CACHE: temporaryDirectory('cache') };
+    const create = connectorCommand({
+      'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
+      'connection.url': 'jdbc:postgresql://kafka:5432/shop',
+      topics: 'orders',
+    });
+    // The output of a script is printed only if it fails.
+    await writeStack(cwd, [create, 'exit 1']);
+    const response = () =>
+      workspace.run(workspace.executable, ['run', '--compose', '--', 'true'], {
+        cwd,
+        env,
+        exitCode: 1,
+      });
+    assert.match(await response(), /odradek install pg/);
+    const library = libraryDirectory('pg', env);
+    mkdirSync(library, { recursive: true });
+    symlinkSync(join(root, 'node_modules'), join(library, 'node_modules'));
+    assert.match(await response(), /"type":"sink"/);
   },
 
   async "install loads npm's libraries, and asks the registry of .npmrc"(workspace) {

@@ -30,7 +30,7 @@ const scenarios = {
   'the single executable serves clients and the testing API': serveFromExecutable,
   'odradek run finds a batch file, and exits with its code': runBatchFile,
   'no broker outlives a killed odradek run of the executable': killRunOfExecutable,
-  "the executable runs Kafka's tools for a Compose script": seedStackFromExecutable,
+  "the executable runs Kafka's tools and Connect in a Compose stack": seedStackFromExecutable,
   'odradek stop shuts a detached broker down cleanly': detachAndStop,
 
   async 'produce and consume with each native codec'(dataDir) {

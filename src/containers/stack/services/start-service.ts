@@ -27,6 +27,7 @@ import type { ServiceProperties } from '../../../services/settings/service-prope
 import { ServiceWorker } from '../../../services/worker/service-worker.ts';
 import { type ServiceKind, splitReference } from '../../image/images.ts';
 import { serviceReadyLines } from '../../image/ready-log-lines.ts';
+import { runtimeVariables } from '../../runtime-variables.ts';
 import type { ServerCall } from '../../shell/machine.ts';
 import { PEER_TIMEOUT_MS, type Server, type ServerContext } from '../server.ts';
 import { type PasswordLogin, requireLogin, takePasswordLogin } from './password-login.ts';
@@ -177,7 +178,7 @@ function startConnect({ properties, server, client, logger, home }: Service): Pr
       client: { ...client, clientId: `odradek-connect-${server.advertisedHost}` },
       files: { ...behavior.files, hasNoFiles: true },
     },
-    environment: { HOME: home, TMPDIR: home },
+    environment: { ...runtimeVariables(process.env), HOME: home, TMPDIR: home },
     connectors: [],
     callers: { client, authenticates: false },
     exposure: null,

@@ -1,0 +1,19 @@
+/**
+ * A container's tools and its Connect worker are child processes that do not inherit the host's variables. They get only
+ * those that Node and Odradek need to load their own code.
+ */
+import { resolvePackage } from '../base/load-package.ts';
+import { libraryVariables } from '../platform/optional-package.ts';
+
+const LINKER_PATH = /^(?:LD|DYLD|DYLD_FALLBACK)_LIBRARY_PATH$/;
+
+export function runtimeVariables(host: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return {
+    ...Object.fromEntries(Object.entries(host).filter(([name]) => LINKER_PATH.test(name))),
+    ...libraryVariables(host),
+    // Under Yarn Plug'n'Play, only this resolver finds the codecs. Unlike an argument, the variable also reaches threads.
+    ...('pnp' in process.versions && {
+      NODE_OPTIONS: `--require ${JSON.stringify(resolvePackage('pnpapi'))}`,
+    }),
+  };
+}

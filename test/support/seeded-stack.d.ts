@@ -1,0 +1,5 @@
+export function checkSeededStack(
+  directory: string,
+  odradek: (args: string[]) => Promise<string>,
+  client: string[],
+): Promise<void>;
