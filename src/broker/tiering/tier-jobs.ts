@@ -36,6 +36,8 @@ type Job = {
   steps: JobStep[];
   /** The id of the current step's request, or null if the step waits for `dueAtMs` before it is sent. */
   requestId: number | null;
+  /** The metadata partition's leader epoch, if the current request was an append to this broker's own log. */
+  appendedEpoch: number | null;
   /** Whether the current step was sent at least once. */
   wasSent: boolean;
   /** The end of the backoff, or the time by which published events must have been read back. */
@@ -134,6 +136,7 @@ export class TierJobs {
       upload,
       steps,
       requestId: null,
+      appendedEpoch: null,
       wasSent: false,
       dueAtMs: 0,
       failures: 0,
@@ -157,6 +160,8 @@ export class TierJobs {
       } else if (step.kind === 'verify') {
         if (isBeingChecked(job.upload!.source)) return;
         this.verify(job);
+      } else if (this.mayBeTruncated(job)) {
+        this.backOff(job);
       } else if (job.dueAtMs > nowMs) {
         return;
       } else if (job.requestId !== null) {
@@ -197,8 +202,18 @@ export class TierJobs {
     }
     job.requestId = --this.lastPublishId;
     job.dueAtMs = host.node.nowMs + PUBLISH_TIMEOUT_MS;
-    const error = publish(host, metadata.sourceOf(job.remote), step.events, job.requestId);
+    const source = metadata.sourceOf(job.remote);
+    if (source?.leaderId === host.node.nodeId) job.appendedEpoch = source.leaderEpoch;
+    const error = publish(host, source, step.events, job.requestId);
     if (error !== null) this.fail(job, `writing its metadata: ${error}`);
+  }
+
+  /** A local append has no response that would report a change of leader. Such a change is no error. */
+  private mayBeTruncated({ appendedEpoch, remote }: Job): boolean {
+    return (
+      appendedEpoch !== null &&
+      appendedEpoch !== this.context.metadata.sourceOf(remote)?.leaderEpoch
+    );
   }
 
   private endStep(job: Job): void {
@@ -220,6 +235,7 @@ export class TierJobs {
 
   private resetStep(job: Job): void {
     job.requestId = null;
+    job.appendedEpoch = null;
     job.wasSent = false;
     job.dueAtMs = 0;
     job.failures = 0;
@@ -240,18 +256,23 @@ export class TierJobs {
     this.resetStep(job);
   }
 
-  private fail(job: Job, error: string): void {
-    const { host, counters, warnings } = this.context;
-    const { config, nowMs } = host.node;
+  private backOff(job: Job): void {
+    const { config, nowMs } = this.context.host.node;
     const initialMs = config.long('remote.log.manager.task.retry.backoff.ms');
     const maxMs = config.long('remote.log.manager.task.retry.backoff.max.ms');
     job.requestId = null;
+    job.appendedEpoch = null;
     job.dueAtMs = nowMs + backoffMs({ initialMs, maxMs }, ++job.failures);
+  }
+
+  private fail(job: Job, error: string): void {
+    const { host, counters, warnings } = this.context;
+    this.backOff(job);
     const isUpload = job.upload !== null;
     counters.add(isUpload ? 'copyErrors' : 'deleteErrors', job.remote, 1);
     const message = isUpload
       ? 'cannot upload a segment to the remote tier'
       : 'cannot delete a remote segment';
-    warnings.warn(nowMs, message, { partition: job.remote.name, error });
+    warnings.warn(host.node.nowMs, message, { partition: job.remote.name, error });
   }
 }

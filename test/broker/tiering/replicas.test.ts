@@ -1,6 +1,7 @@
 /** Followers and leader changes of a tiered partition. */
 import { expect, it } from 'vitest';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { PUBLISH_TIMEOUT_MS } from '../../../src/broker/tiering/metadata-writer.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { requestNode } from '../../simulator/request-node.ts';
@@ -359,4 +360,39 @@ it('a read waits for segment events that a new leader of their partition does no
   cluster.heal();
   cluster.runFor(15_000);
   expect(bench.values(1)).toEqual(['a', 'b']);
+});
+
+it('an upload does not wait for an event that a new leader of the metadata partition has truncated', () => {
+  const bench = new Bench(
+    [1],
+    {},
+    {
+      'rlmm.config.remote.log.metadata.topic.num.partitions': '1',
+      'broker.heartbeat.interval.ms': '200',
+      'broker.session.timeout.ms': '1000',
+    },
+  );
+  const { cluster } = bench;
+  const metadataOn = (nodeId: number) =>
+    cluster.node(nodeId).sim.broker.partitions.find('__remote_log_metadata', 0)!;
+  const { leaderId } = metadataOn(1);
+  bench.reassign([leaderId]);
+  bench.until('one leader of both partitions', () => bench.isServing(leaderId));
+  bench.append(leaderId, 'a');
+  cluster.runFor(2000);
+
+  cluster.partition([leaderId]);
+  bench.append(leaderId, 'b');
+  const timeoutAtMs = cluster.clock.nowMs + PUBLISH_TIMEOUT_MS;
+  bench.until('another leader', () => metadataOn((leaderId % 3) + 1).leaderId !== leaderId);
+  cluster.heal();
+  bench.until('the upload', () => bench.log(leaderId).localLogStartOffset === 1);
+
+  const { sim } = cluster.node(leaderId);
+  expect(sim.linesWith('Truncating the log')).toMatchObject([
+    { fields: { partition: '__remote_log_metadata-0' } },
+  ]);
+  expect(sim.linesWith('cannot upload')).toEqual([]);
+  expect(cluster.clock.nowMs).toBeLessThan(timeoutAtMs);
+  expect(bench.values(leaderId)).toEqual(['a', 'b']);
 });
