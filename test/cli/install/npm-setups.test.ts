@@ -43,7 +43,12 @@ type Setup = {
   readonly fails?: true;
   /** The set-up depends on the process's variables or on npm, so it runs only as a process. */
   readonly needsProcess?: true;
+  /** npm 10 fails in this set-up, so only `RECENT_NPM` or newer judges it. Odradek must succeed beside any npm. */
+  readonly needsRecentNpm?: true;
 };
+
+/** The oldest npm that is known to pass every set-up. */
+const RECENT_NPM = '11.19';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'odradek-')));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -77,9 +82,10 @@ const SETUPS: Record<string, Setup> = {
   'a variable with the token': { env: { 'npm_config_//<HOST>/:_authToken': 'secret' } },
   'a comment after the token': { npmrc: `${TOKEN} ; expires in May` },
   'variables in a key and a value': {
-    npmrc: `//\${REGISTRY}/:_authToken=\${TOKEN}\${UNSET?}`,
+    npmrc: `//\${REGISTRY}/:_authToken=\${TOKEN}`,
     env: { REGISTRY: '<HOST>', TOKEN: 'secret' },
   },
+  'an optional variable': { npmrc: `${TOKEN}\${UNSET?}`, needsRecentNpm: true },
   _auth: { npmrc: '//<HOST>/npm/:_auth="YTpi"', accepts: isBasic },
   'a password': { npmrc: '//<HOST>/:username=a\n//<HOST>/:_password=Yg==', accepts: isBasic },
   'a password in the URL': {
@@ -97,6 +103,7 @@ const SETUPS: Record<string, Setup> = {
   'replace-registry-host': {
     npmrc: `${TOKEN}\nreplace-registry-host=always`,
     tarballUrl: 'http://<PROXY>/npm/blob',
+    needsRecentNpm: true,
   },
   'one 503': { npmrc: TOKEN, first: (_, it) => it.writeHead(503).end() },
   'one 429': { npmrc: TOKEN, first: (_, it) => it.writeHead(429).end() },
@@ -181,12 +188,21 @@ async function prepare(setup: Setup) {
   return { home, env, cwd: join(home, setup.cwd ?? 'app') };
 }
 
+function npmDirectory(): string {
+  return dirname(dirname(realpathSync(findProgram('npm')!)));
+}
+
+function isNpmRecent(): boolean {
+  const { version } = JSON.parse(readFileSync(join(npmDirectory(), 'package.json'), 'utf8'));
+  return version.localeCompare(RECENT_NPM, 'en', { numeric: true }) >= 0;
+}
+
 /**
  * Puts npm on the PATH behind a script, as a version manager does. Its directory is `npm` in `home`, with links to the
  * real one's files, so that it has no built-in `npmrc` of this machine.
  */
 function addNpm(home: string): string {
-  const real = dirname(dirname(realpathSync(findProgram('npm')!)));
+  const real = npmDirectory();
   const node = `"${process.execPath}"`;
   writeFiles(home, {
     'bin/node': `#!/bin/sh\nexec ${node} "$@"\n`,
@@ -203,7 +219,14 @@ function addNpm(home: string): string {
 
 const execute = promisify(execFile);
 const failureOf = (work: Promise<unknown>) => work.then(() => null, String);
-const NPM_INSTALL = ['install', '--no-audit', '--no-update-notifier', `${locked.name}@1.0.0`];
+/** npm 12 refuses a tarball outside the registry's path by default. Odradek accepts one, because it knows the checksum. */
+const NPM_INSTALL = [
+  'install',
+  '--allow-remote=all',
+  '--no-audit',
+  '--no-update-notifier',
+  `${locked.name}@1.0.0`,
+];
 
 function download({ home, env, cwd }: Awaited<ReturnType<typeof prepare>>): Promise<unknown> {
   const script = join(import.meta.dirname, 'download.js');
@@ -225,9 +248,11 @@ it.each(cases.filter(([, it]) => !it.needsProcess))('without npm: %s', async (_,
 
 if (process.platform !== 'win32') {
   it.each(cases)('as npm install: %s', async (_, setup) => {
-    const forNpm = await prepare(setup);
-    const npmFailure = await failureOf(execute(addNpm(forNpm.home), NPM_INSTALL, forNpm));
-    expect(npmFailure).toEqual(setup.fails ? expect.stringContaining('npm error') : null);
+    if (!setup.needsRecentNpm || isNpmRecent()) {
+      const forNpm = await prepare(setup);
+      const npmFailure = await failureOf(execute(addNpm(forNpm.home), NPM_INSTALL, forNpm));
+      expect(npmFailure).toEqual(setup.fails ? expect.stringContaining('npm error') : null);
+    }
     const own = await prepare(setup);
     if (setup.needsProcess || setup.cwd !== undefined) addNpm(own.home);
     expect(await failureOf(download(own))).toEqual(
