@@ -7,8 +7,6 @@ import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../base/user-error.ts';
 
-const LIBRARIES_VARIABLE = 'ODRADEK_INHERITED_LIBRARIES';
-
 /** An optional peer dependency is not installed. The message contains the command that installs it. */
 export class MissingPackageError extends UserError {}
 
@@ -34,24 +32,7 @@ export function cacheDirectory(environment: NodeJS.ProcessEnv): string {
 /** Returns where `odradek install` puts a library. */
 export function libraryDirectory(name: string, environment: NodeJS.ProcessEnv): string {
   const id = [name.replace('/', '+'), TESTED_VERSIONS.get(name), process.platform, process.arch];
-  return join(librariesDirectory(environment), id.join('-'));
-}
-
-/**
- * Returns the variables with which a child process that has another home directory finds the same libraries.
- * `ODRADEK_CACHE` would also give it the installed Java plug-ins, which a container's network cannot confine.
- */
-export function libraryVariables(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  try {
-    return { [LIBRARIES_VARIABLE]: librariesDirectory(environment) };
-  } catch {
-    // The user has no home directory, and so no libraries.
-    return {};
-  }
-}
-
-function librariesDirectory(environment: NodeJS.ProcessEnv): string {
-  return environment[LIBRARIES_VARIABLE] ?? join(cacheDirectory(environment), 'libraries');
+  return join(cacheDirectory(environment), 'libraries', id.join('-'));
 }
 
 /**

@@ -34,13 +34,13 @@ it.each([
 it("a stack's child process gets the paths of libraries, and no other variable of the host", () => {
   const cache = join(tmpdir(), 'cache');
   const host = {
-    LD_LIBRARY_PATH: 'lib',
+    LD_LIBRARY_PATH: '/opt/lib',
     ODRADEK_CACHE: cache,
     NODE_OPTIONS: '--inspect',
     AWS_SECRET_ACCESS_KEY: 'secret',
   };
   expect(runtimeVariables(host)).toEqual({
-    LD_LIBRARY_PATH: 'lib',
-    ODRADEK_INHERITED_LIBRARIES: join(cache, 'libraries'),
+    LD_LIBRARY_PATH: '/opt/lib',
+    ODRADEK_CACHE: cache,
   });
 });
