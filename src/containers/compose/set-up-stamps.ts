@@ -1,7 +1,8 @@
 /** Remembers which set-up scripts have succeeded on a stack's data, so that a restart neither fails nor adds duplicates. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { replaceFile } from '../../platform/files/replace-file.ts';
 import { findLogDirs } from '../../start/delete-data.ts';
 import { brokerDataDirs } from './data-directory.ts';
 import type { ComposeProject } from './file/project.ts';
@@ -19,7 +20,8 @@ export class SetUpStamps {
 
   has(service: ComposeService): boolean {
     const path = this.pathOf(service);
-    if (!existsSync(path)) return false;
+    // A cloned project can contain a link here, to any file or device.
+    if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return false;
     const [digest, ids = '', ...readPaths] = readFileSync(path, 'utf8').split(/\r?\n/);
     const present = this.directoryIds();
     return (
@@ -29,12 +31,11 @@ export class SetUpStamps {
 
   /** `readPaths` are the mounted files that the script has read. */
   add(service: ComposeService, readPaths: readonly string[]): void {
-    const path = this.pathOf(service);
-    writeFileSync(
-      `${path}.tmp`,
+    replaceFile(
+      this.pathOf(service),
       [digestOf(service, readPaths), this.directoryIds().join(' '), ...readPaths].join('\n'),
+      { flush: true },
     );
-    renameSync(`${path}.tmp`, path);
   }
 
   private pathOf({ name }: ComposeService): string {

@@ -4,11 +4,12 @@
  * outside are refused.
  */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findJavaProperty, JAAS_FILE_PROPERTY } from '../../platform/config/java-options.ts';
+import { replaceFile } from '../../platform/files/replace-file.ts';
 import {
   jaasConfigText,
   type LoginModule,
@@ -42,8 +43,7 @@ export class Confinement {
   /** Replaces a file in the directory in one step, and returns its path. */
   write(name: string, content: Buffer | string): string {
     const path = join(this.directory, name);
-    writeFileSync(`${path}.new`, content);
-    renameSync(`${path}.new`, path);
+    replaceFile(path, content);
     return path;
   }
 
