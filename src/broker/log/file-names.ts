@@ -55,17 +55,31 @@ export function offsetOfName(name: string): number {
   return Number.isSafeInteger(offset) ? offset : -1;
 }
 
+const NAMED_FILES: ReadonlySet<string> = new Set([
+  LEADER_EPOCH_FILE,
+  PARTITION_METADATA_FILE,
+  OFFSET_GAP_FILE,
+  NEEDS_COPY_FILE,
+  SKIPPED_DAMAGE_FILE,
+  CATCH_UP_FILE,
+  REMOVED_TOMBSTONES_FILE,
+]);
+/** Segments, indexes and snapshots, with the suffixes that they have while they are written, replaced, removed or set aside. */
+const NUMBERED_FILE =
+  /^\d{20}(?:\.(?:log|index|timeindex|txnindex|snapshot)|-\d{10}\.checkpoint)(?:\.(?:tmp|part|deleted|cleaned|swap|(?:\d+\.)?damaged))*$/;
+/** A file that waits for its rename on Windows (`runtime/disk/pending-changes.ts`). */
+const PENDING_FILE = /^\d+\.pending$/;
+
+/**
+ * Returns whether a broker gives this name to a file of a log. A user's `notes.log` is no such file, and neither is a copy
+ * such as `00000000000000000000.log.bak`.
+ */
 export function isPartitionFile(name: string): boolean {
-  const others = [
-    LEADER_EPOCH_FILE,
-    PARTITION_METADATA_FILE,
-    OFFSET_GAP_FILE,
-    NEEDS_COPY_FILE,
-    SKIPPED_DAMAGE_FILE,
-    CATCH_UP_FILE,
-    REMOVED_TOMBSTONES_FILE,
-  ];
-  return offsetOfName(name) >= 0 || others.includes(name);
+  return (
+    NUMBERED_FILE.test(name) ||
+    NAMED_FILES.has(name.endsWith('.tmp') ? name.slice(0, -'.tmp'.length) : name) ||
+    PENDING_FILE.test(name)
+  );
 }
 
 export type DirectoryKind = 'log' | 'delete' | 'stray' | 'future';
