@@ -224,7 +224,7 @@ export class NodeParts implements NodeView {
       !config.isStandalone && !hasRun && [...logs.logs()].every((it) => it.isMetadataLog);
     this.quorum = new QuorumHost(this, disk, metadataLog, quorumOptions, ports, prng.split());
     const { quorum } = this;
-    const bootstrapRecords = config.isController ? this.findBootstrapRecords() : [];
+    const bootstrap = config.isController ? this.findBootstrapRecords() : [];
     this.authenticator = new Authenticator(
       this,
       connections,
@@ -233,9 +233,9 @@ export class NodeParts implements NodeView {
       refusals,
       options.secrets,
       options.saslWorker,
-      new ScramCredentials(this.metadata, quorum, bootstrapRecords),
+      new ScramCredentials(this.metadata, quorum, bootstrap),
     );
-    this.controller = new ControllerHost(this, answers, quorum, prng.split(), bootstrapRecords);
+    this.controller = new ControllerHost(this, answers, quorum, prng.split(), bootstrap, logs);
     const { controller } = this;
     this.channel = new ControllerChannel(this, quorum, controller, peers, connections, answers);
     const { channel } = this;

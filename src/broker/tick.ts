@@ -284,6 +284,7 @@ function runDeadlines(broker: Parts, hasCompletions: boolean): void {
   broker.replication.onDeadlines(nowMs);
   broker.logEnds.onDeadlines(nowMs);
   broker.shareStateClient.onDeadlines(nowMs);
+  broker.replicas.onDeadlines(nowMs);
   if (!broker.isReady) return;
   for (const it of broker.coordinators) it.onDeadlines(nowMs, wallMs);
   if (broker.isStopping) {
@@ -375,6 +376,7 @@ function nextDeadlineMs(broker: Parts): number {
     broker.lifecycle?.nextDeadlineMs() ?? Infinity,
     nextDueMs(broker),
     broker.replication.nextDeadlineMs(),
+    broker.replicas.nextDeadlineMs(),
     broker.logEnds.nextDeadlineMs(),
     broker.shareStateClient.nextDeadlineMs(),
     broker.follower.nextDeadlineMs(),

@@ -33,6 +33,7 @@ import {
   type MetadataImageView,
 } from '../core/metadata/image.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
@@ -55,6 +56,8 @@ export type ControllerQuorum = {
   upgradeKraftVersion(kraftVersion: number): void;
 };
 
+type LocalLogs = Pick<LogManager, 'describeForeignEntry'>;
+
 type ParkedReply = {
   readonly ticket: number;
   readonly response: object;
@@ -70,6 +73,10 @@ export class ControllerHost {
   private readonly quorum: ControllerQuorum;
   /** The records that initialize an empty metadata log, if this controller is the first leader. */
   private readonly bootstrapRecords: readonly MetadataRecord[];
+  /** This node's partitions, or null if it is not a broker. */
+  private readonly logs: LocalLogs | null;
+  /** The users' files and folders that the log has named already, because clients repeat automatic creation. */
+  private readonly reportedEntries: Set<string> = new Set();
   private readonly soft: ControllerSoft;
   private readonly out: ControllerOutbox;
   private readonly parked: RingQueue<ParkedReply>;
@@ -90,7 +97,9 @@ export class ControllerHost {
     quorum: ControllerQuorum,
     prng: Prng,
     bootstrapRecords: readonly MetadataRecord[],
+    logs: LocalLogs | null = null,
   ) {
+    this.logs = node.config.isBroker ? logs : null;
     this.node = node;
     this.answers = answers;
     this.quorum = quorum;
@@ -231,6 +240,7 @@ export class ControllerHost {
       kraftUpgradeRefusal,
       voterIds,
       lastFetchAtMs: (nodeId: number) => this.quorum.lastFetchAtMs(nodeId),
+      describeForeignEntry: this.describeForeignEntry,
       nextMetadataOffset: nextOffset,
       nowMs,
       wallMs,
@@ -256,6 +266,16 @@ export class ControllerHost {
     // Release responses now: if the command wrote no records, no `onApplied` call would follow.
     this.release();
   }
+
+  /** Also logs the entry, because no client sees the error of an internal topic, or of automatic creation in strict mode. */
+  private readonly describeForeignEntry = (topic: string, index: number): string | null => {
+    const foreign = this.logs?.describeForeignEntry(topic, index) ?? null;
+    if (foreign !== null && !this.reportedEntries.has(foreign)) {
+      this.reportedEntries.add(foreign);
+      this.node.logger.warn(`Cannot create partition ${topic}-${index}: ${foreign}.`);
+    }
+    return foreign;
+  };
 
   private replayAll(working: MetadataImage, records: readonly MetadataRecord[]): void {
     const delta = newMetadataDelta();

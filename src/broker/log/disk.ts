@@ -98,7 +98,10 @@ export interface Disk {
    * method, its names are treated as case-sensitive.
    */
   ignoresCase?(directory: string): boolean;
+  /** Follows a symbolic link, and so returns false for a broken one. */
   exists(path: string): boolean;
+  /** Returns whether the path is a symbolic link, broken or not. A disk without links omits the method. */
+  isLink?(path: string): boolean;
   makeDirectory(path: string): void;
   /**
    * Lists a directory. A stat call costs as much as listing several entries, so entries for which `measured` returns

@@ -64,9 +64,10 @@ const NAMED_FILES: ReadonlySet<string> = new Set([
   CATCH_UP_FILE,
   REMOVED_TOMBSTONES_FILE,
 ]);
+const FINAL_NAME = /\d{20}(?:\.(?:log|index|timeindex|txnindex|snapshot)|-\d{10}\.checkpoint)/;
+const INTERIM_SUFFIX = /\.(?:tmp|part|deleted|cleaned|swap|(?:\d+\.)?damaged)/;
 /** Segments, indexes and snapshots, with the suffixes that they have while they are written, replaced, removed or set aside. */
-const NUMBERED_FILE =
-  /^\d{20}(?:\.(?:log|index|timeindex|txnindex|snapshot)|-\d{10}\.checkpoint)(?:\.(?:tmp|part|deleted|cleaned|swap|(?:\d+\.)?damaged))*$/;
+const NUMBERED_FILE = new RegExp(`^${FINAL_NAME.source}(?:${INTERIM_SUFFIX.source})*$`);
 /** A file that waits for its rename on Windows (`runtime/disk/pending-changes.ts`). */
 const PENDING_FILE = /^\d+\.pending$/;
 

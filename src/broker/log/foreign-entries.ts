@@ -6,14 +6,22 @@
  * Departure from Apache Kafka, which takes every folder with such a name for a partition.
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
-import type { FileInfo } from './disk.ts';
+import { type Disk, type FileInfo, isDiskError } from './disk.ts';
 import { isPartitionFile } from './file-names.ts';
+import type { LogDirectory } from './log-directory.ts';
 
 type Entry = Pick<FileInfo, 'name' | 'isDirectory'>;
 
 /** Returns whether a broker has created this entry of a partition's directory. A broker creates no folders there. */
 export function isBrokerEntry({ name, isDirectory }: Entry): boolean {
   return !isDirectory && isPartitionFile(name);
+}
+
+/** Returns whether Finder or Explorer has written this entry about a folder, without a user's doing. */
+export function isDesktopFile({ name, isDirectory }: Entry): boolean {
+  if (isDirectory) return false;
+  if (name.startsWith('._')) return isPartitionFile(name.slice(2));
+  return name === '.DS_Store' || name === 'Thumbs.db' || name === 'desktop.ini';
 }
 
 /**
@@ -23,4 +31,41 @@ export function isBrokerEntry({ name, isDirectory }: Entry): boolean {
 export function isForeignFolder(name: string, entries: readonly Entry[]): boolean {
   if (name === `${CLUSTER_METADATA_TOPIC_NAME}-0` || entries.some(isBrokerEntry)) return false;
   return entries.some((it) => it.name !== 'lost+found');
+}
+
+/**
+ * Describes the user's file, folder or link that has the name `name` in a log directory, such as "/data/release-0 is a
+ * file". Returns null if a log may take the name. The common case, a free name, costs no listing.
+ */
+export function describeForeignEntry(
+  disk: Disk,
+  { path: root, ignoresCase }: LogDirectory,
+  name: string,
+): string | null {
+  try {
+    const what = describeKind(disk, root, name);
+    if (what === null) return null;
+    const isVariant = (it: Entry): boolean => it.name.toLowerCase() === name.toLowerCase();
+    const found = ignoresCase ? disk.list(root, () => false).find(isVariant) : undefined;
+    return `${root}/${found?.name ?? name} is ${what}`;
+  } catch (error) {
+    if (!isDiskError(error)) throw error;
+    // The disk may have failed. Creating the log will then take its directory offline.
+    return null;
+  }
+}
+
+function describeKind(disk: Disk, root: string, name: string): string | null {
+  const path = `${root}/${name}`;
+  if (!disk.exists(path)) return disk.isLink?.(path) ? 'a broken symbolic link' : null;
+  try {
+    const entries = disk.list(path, () => false);
+    return isForeignFolder(name, entries) ? "a folder with files that are not a broker's" : null;
+  } catch (error) {
+    const { code } = error as { code?: string };
+    if (code === 'EACCES' || code === 'EPERM') return 'a folder that the broker may not read';
+    // A disk in memory has no directory of that name.
+    if (code === 'ENOTDIR' || code === 'ENOENT') return disk.exists(path) ? 'a file' : null;
+    throw error;
+  }
 }

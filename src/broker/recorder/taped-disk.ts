@@ -210,6 +210,10 @@ export class TapedDisk implements Disk {
     return tapedBoolean(this.tape, PortResult.diskExists, () => this.disk.exists(path));
   }
 
+  isLink(path: string): boolean {
+    return tapedBoolean(this.tape, PortResult.diskExists, () => this.disk.isLink?.(path) === true);
+  }
+
   makeDirectory(path: string): void {
     this.tape.output(Action.makeDirectory, path);
     tapedVoid(this.tape, PortResult.diskMakeDirectory, () => this.disk.makeDirectory(path));

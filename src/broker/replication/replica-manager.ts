@@ -31,6 +31,7 @@ import { type BudgetShare, Cost } from '../log/tasks/tick-budget.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { saveShortLogs } from '../storage/short-logs.ts';
+import { BLOCKED_RETRY_MS, type BlockedReplica, whyBlocked } from './blocked-replicas.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import type { LossReports } from './loss-reports.ts';
 import { Partition } from './partition.ts';
@@ -56,8 +57,8 @@ export class ReplicaManager {
   private readonly missing: MissingRecords;
   /** The replicas whose log directory differs from the one in the metadata. */
   private readonly misplaced: ReplicaDirectory[];
-  /** Replicas that have no log because their directory name differs from another one only in case. */
-  private readonly colliding: Map<Partition, { isReported: boolean }>;
+  private readonly blocked: Map<Partition, BlockedReplica> = new Map();
+  private blockedRetryAtMs: number = Infinity;
   /** The topics whose last partitions in the image have no `Partition` yet. */
   private readonly unopened: Set<Uuid> = new Set();
   private readonly opening: BudgetShare;
@@ -83,7 +84,6 @@ export class ReplicaManager {
     this.losses = losses;
     this.missing = missing;
     this.misplaced = [];
-    this.colliding = new Map();
     this.opening = node.budget.newShare();
   }
 
@@ -142,7 +142,7 @@ export class ReplicaManager {
       if (resourceType === ConfigResourceType.TOPIC) this.configure(image, resourceName);
     }
     const added = this.openQueued(image);
-    this.retryColliding(image);
+    this.retryBlocked(image);
     return [...opened, ...added];
   }
 
@@ -217,6 +217,7 @@ export class ReplicaManager {
       const partition = this.partitions.find(loss.topic, loss.partition);
       if (partition === undefined) continue;
       this.losses.suspect(partition, loss);
+      this.blocked.get(partition)?.losses.push(loss);
       const { isr } = image.topicsById.get(partition.topicId)!.partitions[loss.partition]!;
       this.missing.onPartitionChanged(partition, isr);
     }
@@ -228,35 +229,45 @@ export class ReplicaManager {
     stray.push(...this.logs.duplicates.setAside());
     if (!store.hasFoundMetadata)
       this.losses.onStrayWithoutMetadata(stray.filter(({ sizeBytes }) => sizeBytes > 0));
-    this.retryColliding(image);
+    this.retryBlocked(image);
     this.logs.moves.removeUnclaimed(this.logs.directories);
   }
 
+  nextDeadlineMs(): number {
+    return this.blockedRetryAtMs;
+  }
+
+  onDeadlines(nowMs: number): void {
+    if (nowMs >= this.blockedRetryAtMs) this.retryBlocked(this.node.image);
+  }
+
   /**
-   * Retries the replicas that are offline because their directory name differs from another only in case. It opens
-   * those whose collision is gone, and reports the others as lost, so that the controller removes them from the ISR.
+   * Opens the blocked replicas whose name is free again, and reports the others as lost, so that the controller removes
+   * them from the ISR.
    */
-  private retryColliding(image: MetadataImageView): void {
-    for (const [partition, state] of this.colliding) {
+  private retryBlocked(image: MetadataImageView): void {
+    for (const [partition, state] of this.blocked) {
       const { topic, topicId, partitionIndex } = partition;
       const known = image.topicsById.get(topicId)?.partitions[partitionIndex];
       if (known === undefined || !partition.hasReplicaHere || partition.log !== null) {
-        this.colliding.delete(partition);
+        this.blocked.delete(partition);
         continue;
       }
-      const other = this.logs.findCaseCollision(topic, partitionIndex, topicId);
-      if (other === undefined) {
-        this.colliding.delete(partition);
+      const reason = whyBlocked(this.logs, partition);
+      if (reason === null) {
         this.takeRole(partition, known, false);
+        this.blocked.delete(partition);
       } else if (!state.isReported) {
         state.isReported = true;
-        this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
-        this.node.logger.error(
-          `The replica of ${topic}-${partitionIndex} is offline: its name differs from ${other} only in case, ` +
-            'and this broker has a case-insensitive log directory. Delete one of the topics, or reassign it.',
-        );
+        // Only the assigned directory proves that the future log of an only replica is complete.
+        const awaitsPromotion =
+          partition.replicaCount === 1 && this.logs.moves.found.has(`${topic}-${partitionIndex}`);
+        if (!awaitsPromotion)
+          this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
+        this.node.logger.error(`The replica of ${topic}-${partitionIndex} is offline: ${reason}`);
       }
     }
+    this.blockedRetryAtMs = this.blocked.size > 0 ? this.node.nowMs + BLOCKED_RETRY_MS : Infinity;
   }
 
   /** Switches a partition to the copy of its log in another directory. */
@@ -378,14 +389,21 @@ export class ReplicaManager {
     const { topic, partitionIndex, topicId, config } = partition;
     const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
     const duplicates = this.logs.duplicates.choose(topic, partitionIndex, topicId, directoryId);
-    if (this.logs.findCaseCollision(topic, partitionIndex, topicId) !== undefined) {
-      if (!this.colliding.has(partition)) this.colliding.set(partition, { isReported: false });
+    const blocked = this.blocked.get(partition);
+    const isMissing = !isNew && this.logs.findLog(topic, partitionIndex) === undefined;
+    if (isMissing && this.logs.findCaseCollision(topic, partitionIndex, topicId) === undefined)
+      this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
+    if (whyBlocked(this.logs, partition) !== null) {
+      if (blocked !== undefined) return;
+      this.blocked.set(partition, {
+        isReported: false,
+        isFromStartup: !this.hasLoaded,
+        losses: [],
+      });
+      this.blockedRetryAtMs = 0;
       return;
     }
-    if (this.logs.findLog(topic, partitionIndex) === undefined && !isNew) {
-      this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
-      if (!this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
-    }
+    if (isMissing && !this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
     const loaded = this.logs.findLog(topic, partitionIndex);
     // No topic can be created while the only broker is down.
     if (loaded !== undefined && !isNew && this.node.image.brokers.size === 1)
@@ -394,7 +412,9 @@ export class ReplicaManager {
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
     partition.log = log;
-    if (!this.hasLoaded) this.losses.onLoaded(partition, image, log, log === loaded);
+    if (!this.hasLoaded || blocked?.isFromStartup)
+      this.losses.onLoaded(partition, image, log, log === loaded);
+    for (const loss of blocked?.losses ?? []) this.losses.suspect(partition, loss);
     for (const stray of duplicates) this.losses.onDuplicateSetAside(partition, stray);
     this.partitions.touch(partition);
   }

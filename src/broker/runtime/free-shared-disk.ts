@@ -14,7 +14,7 @@ export function freeSharedDisk(
   for (const logDir of logDirs) {
     try {
       checkNotInUse(logDir);
-      freeDeletedLogs(disk, logDir, { info: onRemoval });
+      freeDeletedLogs(disk, logDir, { info: onRemoval, warn: onRemoval });
     } catch (error) {
       if (!(error instanceof DirectoryInUseError) && !isDiskError(error)) throw error;
     }

@@ -145,7 +145,7 @@ export function verifyDirectory(path: string): VerificationResult {
     damaged.push(...checkLog(log));
   }
   progress.clear();
-  // Any directory with a name such as `backup-1` loads as an empty log.
+  // An empty directory with a name such as `backup-1` loads as a log.
   if (!hasNode(directory) && !logs.some(({ name }) => hasSegment(join(directory, name)))) {
     const what = `it contains neither ${META_PROPERTIES_FILE} nor a log`;
     throw new UserError(`${path} is not a data directory: ${what}`);

@@ -70,6 +70,8 @@ export type ControllerContext = {
   readonly voterIds: readonly number[];
   /** Returns when a node last fetched the metadata log from this leader, or -1 if it has not. */
   readonly lastFetchAtMs: (nodeId: number) => number;
+  /** Describes the user's file or folder that has a partition's name in this node's log directories, or returns null. */
+  readonly describeForeignEntry: (topic: string, partitionIndex: number) => string | null;
   /** The metadata log offset that the first record produced by the current command will get. */
   readonly nextMetadataOffset: number;
   /** Monotonic time, for sessions and other deadlines. */

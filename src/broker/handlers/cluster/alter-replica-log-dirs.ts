@@ -70,6 +70,12 @@ function move(
   const { log } = partition;
   if (log === null || log.isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (logs.moves.collides(log, destination)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
+  const obstacle = logs.moves.describeObstacle(log, destination);
+  if (obstacle !== null) {
+    // The response has no field for the reason.
+    broker.logger.warn(`${log.directory} is not moved: ${obstacle}.`);
+    return ErrorCode.INVALID_TOPIC_EXCEPTION;
+  }
   // The move is rejected while any directory is offline, because that one may hold another copy of the replica.
   const isAllThere = logs.directories.every(isWorking);
   if (log.logDirectory !== destination && !isAllThere) return ErrorCode.KAFKA_STORAGE_ERROR;

@@ -23,6 +23,7 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import { autoTopic } from '../../core/controller/topics/auto-topic-creation.ts';
 import { isCaseCollision } from '../../core/controller/topics/case-collisions.ts';
+import { isForeignFolderError } from '../../core/controller/topics/foreign-folders.ts';
 import type { TopicView } from '../../core/metadata/image.ts';
 import { topicNameError } from '../../core/topic-names.ts';
 import { reachableBrokers, viewPartition } from '../../node/metadata-view.ts';
@@ -155,22 +156,23 @@ export function respondToMetadata(
       : AUTHORIZED_OPERATIONS_OMITTED,
     errorCode: ErrorCode.NONE,
   };
-  if (creation !== null) reportCaseCollisions(broker, creation, response);
+  if (creation !== null) reportTakenNames(broker, creation, response);
   broker.reply(context.ticket, response);
 }
 
 /**
  * Sets INVALID_TOPIC_EXCEPTION for topics that could not be auto-created because their name differs from an existing
- * one only in case. Producers would keep retrying UNKNOWN_TOPIC_OR_PARTITION. The reason is logged, because Metadata
- * has no field for it.
+ * one only in case, or a user's folder has a partition's name. Producers would keep retrying
+ * UNKNOWN_TOPIC_OR_PARTITION. The reason is logged, because Metadata has no field for it.
  */
-function reportCaseCollisions(
+function reportTakenNames(
   broker: ClusterPorts,
   creation: CreateTopicsResponse,
   response: MetadataResponse,
 ): void {
   const rejected = new Set<string | null>();
-  for (const { name, errorMessage } of creation.topics.filter(isCaseCollision)) {
+  const taken = creation.topics.filter((it) => isCaseCollision(it) || isForeignFolderError(it));
+  for (const { name, errorMessage } of taken) {
     rejected.add(name);
     broker.logger.warn(`Cannot create a topic automatically: ${errorMessage}`);
   }

@@ -14,6 +14,7 @@ import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE, type Removal } from '../file-names.ts';
+import { describeForeignEntry } from '../foreign-entries.ts';
 import type { Log } from '../log.ts';
 import { defaultLogConfig, type LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -176,7 +177,7 @@ export class LogManager {
 
   /**
    * Returns the partition's existing log, or creates one, by default in the log directory with the fewest logs. The
-   * caller must have checked `findCaseCollision`.
+   * caller must have checked `findCaseCollision` and `describeForeignEntry`.
    */
   openLog(
     topic: string,
@@ -239,6 +240,18 @@ export class LogManager {
     const loadedId = this.findLog(topic, partition)?.topicId;
     if (loadedId === topicId || loadedId === ZERO_UUID) return undefined;
     return this.caseVariants.find(`${topic}-${partition}`);
+  }
+
+  /** Describes the user's file or folder, in any log directory, that keeps the partition from getting a log. Otherwise null. */
+  describeForeignEntry(topic: string, partition: number): string | null {
+    const name = `${topic}-${partition}`;
+    if (this.logsByName.has(name)) return null;
+    for (const directory of this.directories) {
+      if (!directory.isForTopics || directory.error !== null) continue;
+      const foreign = describeForeignEntry(this.store.disk, directory, name);
+      if (foreign !== null) return foreign;
+    }
+    return null;
   }
 
   findLog(topic: string, partition: number): Log | undefined {

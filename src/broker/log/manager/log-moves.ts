@@ -14,6 +14,7 @@ import { assert } from '../../../base/assert.ts';
 import { takeAll } from '../../../base/collections/take-all.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { baseOffset } from '../../../protocol/records/record-batch.ts';
+import { describeForeignEntry } from '../foreign-entries.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -27,6 +28,7 @@ import { markedPath, removeLogDirectory } from './log-removal.ts';
 import { replaceLog, replaceWithCopy } from './log-replacement.ts';
 
 const SLICE_BYTES = 1024 * 1024;
+const BLOCKED_RETRY_MS = 1000;
 /**
  * Maximum number of log directory choices remembered for partitions that do not exist yet. The limit is needed because
  * AlterReplicaLogDirs can name any partition.
@@ -48,6 +50,8 @@ export type LogMove = {
    * report the new directory to the controller. `assigned`: the metadata has the new directory.
    */
   state: 'copying' | 'complete' | 'assigned';
+  /** The time of the next look at a user's folder that has taken the log's name in the destination, or -1. */
+  blockedUntilMs: number;
 };
 
 export class LogMoves {
@@ -89,6 +93,11 @@ export class LogMoves {
   collides(log: Log, destination: LogDirectory): boolean {
     if (!destination.ignoresCase || log.logDirectory === destination) return false;
     return this.caseVariants.find(nameOf(log)) !== undefined;
+  }
+
+  /** Describes the user's file or folder that has the log's name in `destination`. Returns null if there is none. */
+  describeObstacle(log: Log, destination: LogDirectory): string | null {
+    return describeForeignEntry(this.store.disk, destination, nameOf(log));
   }
 
   /**
@@ -195,6 +204,7 @@ export class LogMoves {
     if (future === undefined || future.logDirectory.directoryId !== directoryId) return;
     const mayBeIts = future.topicId === topicId || future.topicId === ZERO_UUID;
     if (future.isOffline || !mayBeIts) return;
+    if (this.describeObstacle(future, future.logDirectory) !== null) return;
     const { store } = this;
     const directory = `${future.logDirectory.path}/${name}`;
     future.attempt('renaming', () => {
@@ -215,8 +225,12 @@ export class LogMoves {
   removeUnclaimed(directories: readonly LogDirectory[]): void {
     // Keep the future logs while any log directory is offline, because their current logs may be in that directory.
     if (directories.some((directory) => directory.error !== null)) return;
-    for (const future of this.found.values()) this.discard(future);
-    this.found.clear();
+    for (const [name, future] of this.found) {
+      // This may be the only copy, which `promote` puts in place once the name is free.
+      if (this.describeObstacle(future, future.logDirectory) !== null) continue;
+      this.discard(future);
+      this.found.delete(name);
+    }
   }
 
   /**
@@ -241,7 +255,15 @@ export class LogMoves {
     log.setMoving(true);
     const lane = this.store.runner.newLane(this.share);
     const { layoutVersion } = log;
-    const move: LogMove = { log, future, lane, layoutVersion, flushOffset: -1, state: 'copying' };
+    const move: LogMove = {
+      log,
+      future,
+      lane,
+      layoutVersion,
+      flushOffset: -1,
+      state: 'copying',
+      blockedUntilMs: -1,
+    };
     this.moves.set(name, move);
     lane.add(this.copyAndSwap(move));
     this.store.logger.info(`Moving ${log.directory} to ${future.logDirectory.path}.`);
@@ -336,6 +358,7 @@ export class LogMoves {
       future.requestFlush();
       return 'waits';
     }
+    if (state !== 'complete' && this.isBlocked(move)) return 'waits';
     if (state === 'copying') {
       move.state = 'complete';
       this.completed.push(move);
@@ -345,6 +368,17 @@ export class LogMoves {
     const isWritten =
       log.writtenEndOffset === log.logEndOffset && future.writtenEndOffset === log.logEndOffset;
     return isWritten && !log.hasWriteInFlight && future.flush.isIdle ? 'ready' : 'waits';
+  }
+
+  /** Whether a user's file or folder has appeared at the log's new path since the move began. */
+  private isBlocked(move: LogMove): boolean {
+    const { nowMs, logger } = this.store;
+    if (nowMs < move.blockedUntilMs) return true;
+    const obstacle = this.describeObstacle(move.log, move.future.logDirectory);
+    if (obstacle !== null && move.blockedUntilMs < 0)
+      logger.error(`The move of ${move.log.directory} waits: ${obstacle}. Move or rename it.`);
+    move.blockedUntilMs = obstacle === null ? -1 : nowMs + BLOCKED_RETRY_MS;
+    return obstacle !== null;
   }
 
   /** Applies the log's truncations and start offset changes to its future log. */

@@ -9,12 +9,12 @@ import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
   type DirectoryKind,
+  isPartitionFile,
   LOG_SUFFIX,
-  offsetOfName,
   parseLogDirectoryName,
   removalOf,
 } from '../file-names.ts';
-import { removalSteps } from '../tasks/deletions.ts';
+import { finishRemoval, listRemovable } from '../tasks/deletions.ts';
 
 /**
  * Removes the `-delete` directories that nothing needs. Those of Apache Kafka and earlier releases do not show why they were
@@ -23,7 +23,7 @@ import { removalSteps } from '../tasks/deletions.ts';
 export function freeDeletedLogs(
   disk: Disk,
   root: string,
-  logger: Pick<BrokerLogger, 'info'>,
+  logger: Pick<BrokerLogger, 'info' | 'warn'>,
   hasFailedWrite = false,
 ): void {
   try {
@@ -34,13 +34,13 @@ export function freeDeletedLogs(
     );
     // The previous process may not have fsynced the renames, and a power loss must not restore a partly deleted log.
     if (due.length > 0) disk.flushDirectorySync(root);
-    for (const { name, isDirectory } of due) {
+    for (const { name } of due) {
+      const files = listRemovable(disk, `${root}/${name}`);
+      if (files === null) continue;
       if (removalOf(name) === null)
         logger.info(`Removing ${root}/${name} without a delay, because the disk is nearly full.`);
-      for (const step of removalSteps(disk, `${root}/${name}`, !isDirectory)) {
-        if (step.isDirectory) disk.removeDirectory(step.path);
-        else disk.remove(step.path);
-      }
+      for (const { path } of files) disk.remove(path);
+      finishRemoval(disk, `${root}/${name}`, logger);
     }
     for (const { name } of isFull ? listLogs(disk, root, 'log') : [])
       emptyLeftovers(disk, `${root}/${name}`);
@@ -59,7 +59,7 @@ function listLogs(disk: Disk, root: string, kind: DirectoryKind): FileInfo[] {
 /** Empties the segments that the loader will remove. Their names stay, because they tell it what a crash has interrupted. */
 function emptyLeftovers(disk: Disk, directory: string): void {
   const isLeftover = (name: string): boolean =>
-    offsetOfName(name) >= 0 &&
+    isPartitionFile(name) &&
     [DELETED_SUFFIX, CLEANED_SUFFIX].some((it) => name.endsWith(LOG_SUFFIX + it));
   const files = disk
     .list(directory, isLeftover)

@@ -7,6 +7,7 @@ import type { FileInfo } from '../disk.ts';
 import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
+  isPartitionFile,
   LOG_SUFFIX,
   offsetName,
   offsetOfName,
@@ -29,13 +30,17 @@ export function removeLeftovers(
 ): boolean {
   const { disk } = store;
   const pathOf = (name: string): string => `${directory}/${name}`;
-  const isOurs = (name: string): boolean => offsetOfName(name) >= 0;
+  const isOurs = (name: string): boolean => offsetOfName(name) >= 0 && isPartitionFile(name);
   const names = new Set(files.map((file) => file.name));
   let cleanedMin = Infinity;
   let hasLeftovers = false;
   for (const { name } of files) {
     if (name === REMOVED_TOMBSTONES_FILE) continue;
-    if (name.endsWith(DELETED_SUFFIX) && !name.endsWith(`.checkpoint${DELETED_SUFFIX}`)) {
+    if (
+      name.endsWith(DELETED_SUFFIX) &&
+      isPartitionFile(name) &&
+      !name.endsWith(`.checkpoint${DELETED_SUFFIX}`)
+    ) {
       if (isHalfDeleted(name, names)) {
         disk.rename(pathOf(name), pathOf(name.slice(0, -DELETED_SUFFIX.length)));
       } else {
@@ -82,6 +87,7 @@ function finishSwaps(
   // `.swap` file, because such an index could describe either the old or the new `.log` file.
   const bases = new Set(good.map((swap) => offsetOfName(swap.name)));
   for (const { name } of disk.list(directory)) {
+    if (!isPartitionFile(name)) continue;
     const base = offsetOfName(name);
     const isReplaced = base >= from && base < end && !name.endsWith(SWAP_SUFFIX);
     const isIndex = bases.has(base) && name.includes('index');

@@ -192,7 +192,6 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     const { name, isDirectory, linksToDirectory } = entry;
     const parsed = isDirectory || linksToDirectory ? parseLogDirectoryName(name) : null;
     if (parsed === null) continue;
-    if (linksToDirectory) store.deletions.hasLinks = true;
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
     if (kind === 'delete') {
@@ -255,8 +254,8 @@ function newLog(
 }
 
 /**
- * Loads a log. Returns null if it uses an old message format; that partition is left untouched and offline, and the
- * others still load.
+ * Loads a log. Returns null for a user's folder, and for a log in an old message format; that partition is left untouched
+ * and offline, and the others still load.
  */
 function loadUnlessOld(
   store: LogStore,

@@ -24,6 +24,7 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
+import { isForeignFolder } from '../foreign-entries.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import type { LogConfig } from '../log-config.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
@@ -67,14 +68,26 @@ export type LoadRequest = {
 /** The producer state and end offset that recovery has determined. */
 type RecoveredLog = { readonly producers: ProducerState; readonly endOffset: number };
 
-export function loadLog(store: LogStore, request: LoadRequest): LogParts {
+/** Returns null, and changes nothing, if the directory is a user's folder. */
+export function loadLog(store: LogStore, request: LoadRequest): LogParts | null {
+  const { directory } = request;
+  const listed = listFiles(store, directory);
+  if (isForeignFolder(directory.slice(directory.lastIndexOf('/') + 1), listed)) {
+    store.logger.info(`Ignoring ${directory}: none of its files is a broker's.`);
+    return null;
+  }
   const loader = new LogLoader(store, request);
   try {
-    return loader.load();
+    return loader.load(listed);
   } catch (error) {
     loader.closeFiles();
     throw error;
   }
+}
+
+/** Lists a partition's directory. Only segment and index files need their sizes. */
+function listFiles({ disk }: LogStore, directory: string): FileInfo[] {
+  return disk.list(directory, (name) => offsetOfName(name) >= 0 && !name.endsWith(SNAPSHOT_SUFFIX));
 }
 
 /** Returns the topic id in `partition.metadata`, or the zero uuid if the file is missing or malformed. */
@@ -117,9 +130,9 @@ class LogLoader {
     this.checked = request.checked;
   }
 
-  load(): LogParts {
+  load(listed: FileInfo[]): LogParts {
     const { request, segments, store, missing } = this;
-    this.loadFiles();
+    this.loadFiles(listed);
     const recovered = request.isClean ? null : this.recoverLog();
     let logEndOffset = recovered?.endOffset ?? this.endOffset;
     if (logEndOffset < request.logStartOffset) {
@@ -153,10 +166,11 @@ class LogLoader {
     return { segments, epochs, producers, snapshots, missing, ...offsets };
   }
 
-  private loadFiles(): void {
+  private loadFiles(listed: FileInfo[]): void {
     const { request, store } = this;
-    const listed = this.list();
-    const files = removeLeftovers(store, request.directory, listed) ? this.list() : listed;
+    const files = removeLeftovers(store, request.directory, listed)
+      ? listFiles(store, request.directory)
+      : listed;
     // The recovery workers' results are keyed by file names, which the cleanup may have changed.
     if (files !== listed) this.checked = null;
     const traces = request.isClean ? files : listed;
@@ -175,13 +189,6 @@ class LogLoader {
     this.snapshots = new ProducerSnapshots(store.disk, request.directory, snapshotOffsets);
     this.snapshotOffset = this.snapshots.newestOffset;
     this.loadSegments(files);
-  }
-
-  /** Lists the partition directory. Only segment and index files need their sizes. */
-  private list(): FileInfo[] {
-    return this.store.disk.list(this.request.directory, (name) => {
-      return offsetOfName(name) >= 0 && !name.endsWith(SNAPSHOT_SUFFIX);
-    });
   }
 
   closeFiles(): void {
@@ -212,7 +219,8 @@ class LogLoader {
     for (const file of files) {
       const base = offsetOfName(file.name);
       if (base < 0 || byName.has(offsetName(base) + LOG_SUFFIX)) continue;
-      if (/\.(index|timeindex|txnindex)$/.test(file.name)) disk.remove(`${directory}/${file.name}`);
+      if (/^\d+\.(index|timeindex|txnindex)$/.test(file.name))
+        disk.remove(`${directory}/${file.name}`);
     }
     const unread: Segment[] = [];
     for (let i = 0; i < logs.length; i++) {

@@ -192,7 +192,7 @@ export class LogStore {
     this.logger = logger;
     this.prng = prng;
     this.options = options;
-    this.deletions = new Deletions(this.runner);
+    this.deletions = new Deletions(this.runner, logger);
     const slotCount = Math.max(1, Math.floor(this.files.inFlightMax / options.directories.length));
     this.writeSlots = new Map(options.directories.map((it) => [it, new WriteSlots(slotCount)]));
     this.checkpoints = checkpoints;

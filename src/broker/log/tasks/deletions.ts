@@ -6,11 +6,13 @@
  * removed synchronously, with a limit per tick.
  *
  * Invariant: a log's files are deleted only after the rename of its directory is durable. Otherwise a crash could
- * restore a partly deleted log.
+ * restore a partly deleted log. Only a broker's files are deleted: a user's files in a log's directory are kept.
  */
 
+import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Disk } from '../disk.ts';
 import { isPartitionFile } from '../file-names.ts';
+import { isBrokerEntry, isDesktopFile, isForeignFolder } from '../foreign-entries.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { DIRECTORY, type FileOwner, flushOf, rootOf, type Task } from './task.ts';
 import type { Lane, TaskRunner } from './task-runner.ts';
@@ -29,15 +31,15 @@ const SMALL_BYTES_MAX = 256 * 1024;
 const STEPS_PER_TICK_MAX = 60;
 
 export class Deletions {
-  /** Whether startup has found a partition directory that is a symbolic link. */
-  hasLinks = false;
   private readonly disk: Disk;
+  private readonly logger: Pick<BrokerLogger, 'warn'>;
   private readonly lane: Lane;
   private waiting: Waiting[] = [];
   private nextDueAtMs: number = Infinity;
   private stepCount = 0;
 
-  constructor(runner: TaskRunner) {
+  constructor(runner: TaskRunner, logger: Pick<BrokerLogger, 'warn'>) {
+    this.logger = logger;
     this.disk = runner.host.disk;
     this.lane = runner.newLane();
   }
@@ -92,47 +94,58 @@ export class Deletions {
     if (due.some(({ isDirectory }) => isDirectory)) yield flushOf(rootOf(root), DIRECTORY);
     for (const owner of new Set(due.flatMap((it) => it.owner ?? [])))
       yield flushOf(owner, DIRECTORY);
-    const entries = this.hasLinks
-      ? this.disk.list(root.path, (name) => name.endsWith('-delete'))
-      : [];
-    const links = new Set(
-      entries.filter((it) => it.linksToDirectory).map(({ name }) => `${root.path}/${name}`),
-    );
     const { disk } = this;
     for (const { path, isDirectory } of due) {
       // The size of a single file is unknown, and it may be a segment.
-      const steps = isDirectory
-        ? removalSteps(disk, path, links.has(path))
-        : [{ path, isDirectory, sizeBytes: Infinity }];
-      for (const step of steps) {
+      const files = isDirectory ? listRemovable(disk, path) : [{ path, sizeBytes: Infinity }];
+      if (files === null) continue;
+      for (const file of files) {
         if (++this.stepCount >= STEPS_PER_TICK_MAX) yield 'slice';
-        if (!disk.exists(step.path)) continue;
-        if (step.isDirectory) disk.removeDirectory(step.path);
-        else if (step.sizeBytes <= SMALL_BYTES_MAX) disk.remove(step.path);
-        else yield { kind: 'remove', path: step.path };
+        if (!disk.exists(file.path)) continue;
+        if (file.sizeBytes <= SMALL_BYTES_MAX) disk.remove(file.path);
+        else yield { kind: 'remove', path: file.path };
       }
+      if (!isDirectory) continue;
+      if (++this.stepCount >= STEPS_PER_TICK_MAX) yield 'slice';
+      finishRemoval(disk, path, this.logger);
     }
   }
 }
 
-type RemovalStep = {
-  readonly path: string;
-  readonly isDirectory: boolean;
-  readonly sizeBytes: number;
-};
+type RemovableFile = { readonly path: string; readonly sizeBytes: number };
 
-/** Lists what must be removed with a log's directory, contents first. A link's target may hold a user's own files, which stay. */
-export function* removalSteps(
+/** Lists the files to remove from a `-delete` directory before `finishRemoval`. Returns null if it is missing or a user's. */
+export function listRemovable(disk: Disk, directory: string): RemovableFile[] | null {
+  if (!disk.exists(directory)) return null;
+  const entries = disk.list(directory, isPartitionFile);
+  if (isForeignFolder(directory.slice(directory.lastIndexOf('/') + 1), entries)) return null;
+  const own = entries.filter(isBrokerEntry);
+  const others = entries.filter((it) => !isBrokerEntry(it));
+  // Desktop files go first, because alone they would make the directory look like a user's after a crash.
+  const goesWhole = others.length > 0 && others.every(isDesktopFile) && !disk.isLink?.(directory);
+  return (goesWhole ? [...others, ...own] : own).map(({ name, sizeBytes }) => {
+    return { path: `${directory}/${name}`, sizeBytes };
+  });
+}
+
+/**
+ * Removes a `-delete` directory whose log is gone, or only the link to it. A directory in which a user's files remain
+ * becomes stray, because Apache Kafka would delete it, and its former name may belong to a new log.
+ */
+export function finishRemoval(
   disk: Disk,
   directory: string,
-  isLink: boolean,
-): Generator<RemovalStep> {
+  logger: Pick<BrokerLogger, 'warn'>,
+): void {
   if (!disk.exists(directory)) return;
-  for (const { name, isDirectory, sizeBytes } of disk.list(directory)) {
-    const path = `${directory}/${name}`;
-    if (isLink && (isDirectory || !isPartitionFile(name))) continue;
-    if (isDirectory) yield* removalSteps(disk, path, false);
-    else yield { path, isDirectory, sizeBytes };
+  const left = disk.list(directory, () => false).find((it) => !isBrokerEntry(it));
+  if (left === undefined || disk.isLink?.(directory)) {
+    disk.removeDirectory(directory);
+    return;
   }
-  yield { path: directory, isDirectory: !isLink, sizeBytes: Infinity };
+  const stray = directory.replace(/-delete$/, '-stray');
+  disk.rename(directory, stray);
+  logger.warn(
+    `The directory of a deleted log had files that are not a broker's, such as ${left.name}. They are kept in ${stray}.`,
+  );
 }

@@ -241,6 +241,10 @@ export class DeferringDisk implements Disk {
     return this.disk.exists(this.resolve(path));
   }
 
+  isLink(path: string): boolean {
+    return this.disk.isLink?.(this.resolve(path)) === true;
+  }
+
   readFile(path: string): Buffer | null {
     return this.disk.readFile(this.resolve(path));
   }

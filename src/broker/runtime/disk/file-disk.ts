@@ -272,6 +272,10 @@ export class FileDisk implements Disk {
     return existsSync(path);
   }
 
+  isLink(path: string): boolean {
+    return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  }
+
   makeDirectory(path: string): void {
     makeDirectories(path);
   }

@@ -116,13 +116,17 @@ export class ReadOnlyDisk implements Disk {
     this.made.add(path);
   }
 
-  list(path: string): FileInfo[] {
+  list(path: string, measured: (name: string) => boolean = () => true): FileInfo[] {
     const infos: FileInfo[] = [];
     for (const entry of existsSync(path) ? readdirSync(path, { withFileTypes: true }) : []) {
       const whole = `${path}/${entry.name}`;
       if (this.files.has(whole)) continue;
-      const stats = statSync(whole);
       const isDirectory = entry.isDirectory();
+      if (!measured(entry.name)) {
+        infos.push({ name: entry.name, isDirectory, sizeBytes: 0, modifiedAtMs: -1 });
+        continue;
+      }
+      const stats = statSync(whole);
       const sizeBytes = isDirectory ? 0 : stats.size;
       const info = { name: entry.name, isDirectory, sizeBytes, modifiedAtMs: stats.mtimeMs };
       infos.push(stats.isDirectory() && !isDirectory ? { ...info, linksToDirectory: true } : info);

@@ -158,6 +158,7 @@ export class ControllerHarness {
         kraftUpgradeRefusal,
         voterIds,
         lastFetchAtMs: () => -1,
+        describeForeignEntry: () => null,
         nextMetadataOffset,
         nowMs,
         wallMs,

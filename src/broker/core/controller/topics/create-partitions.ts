@@ -15,6 +15,7 @@ import type { RequestOf } from '../controller-command.ts';
 import type { ControllerContext } from '../controller-context.ts';
 import { RECORDS_MAX, recordsError } from '../record-limits.ts';
 import { TOO_MANY_PARTITIONS } from './create-topics.ts';
+import { foreignFolderError } from './foreign-folders.ts';
 import { manualAssignmentError } from './manual-assignment.ts';
 import { newPartitionRecord } from './new-partition.ts';
 import { placeReplicas } from './replica-placement.ts';
@@ -50,11 +51,12 @@ export function decideCreatePartitions(
 }
 
 function addPartitions(
-  { image, soft, nowMs }: ControllerContext,
+  context: ControllerContext,
   request: CreatePartitionsRequestCreatePartitionsTopic,
   mutationQuota: MutationQuota | null,
   records: MetadataRecord[],
 ): ApiError {
+  const { image, soft, nowMs } = context;
   const topic = image.topicsByName.get(request.name);
   if (topic === undefined) return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
   const before = topic.partitions.length;
@@ -88,6 +90,9 @@ function addPartitions(
       if (error !== null) return error;
     }
   }
+  const isManual = request.assignments !== null;
+  const folderError = foreignFolderError(context, topic.name, before, replicas, isManual);
+  if (folderError !== null) return folderError;
   for (let at = 0; at < added; at++) {
     records.push(newPartitionRecord(image, topic.topicId, before + at, replicas[at]!));
   }

@@ -31,6 +31,7 @@ import type { RequestOf } from '../controller-command.ts';
 import type { ControllerContext, ControllerSoft } from '../controller-context.ts';
 import { RECORDS_MAX, recordsError } from '../record-limits.ts';
 import { caseCollisionError } from './case-collisions.ts';
+import { foreignFolderError } from './foreign-folders.ts';
 import { manualAssignmentError } from './manual-assignment.ts';
 import { newPartitionRecord } from './new-partition.ts';
 import { placeReplicas } from './replica-placement.ts';
@@ -165,6 +166,8 @@ function createTopic(
   const placement = decideReplicas(image, soft.prng, config, topic);
   if (!Array.isArray(placement)) return failedResult(name, placement as ApiError);
   const replicas = placement as Replicas;
+  const folderError = foreignFolderError(context, name, 0, replicas, topic.assignments.length > 0);
+  if (folderError !== null) return failedResult(name, folderError);
   if (!takeMutations(mutationQuota, replicas.length, nowMs)) {
     return failedResult(name, QUOTA_EXCEEDED);
   }
