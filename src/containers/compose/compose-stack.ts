@@ -7,9 +7,12 @@ import { isPortTaken } from '../../platform/net/free-ports.ts';
 import type { LaunchAddresses } from '../../start/addresses.ts';
 import type { ServiceUrls } from '../../start/services/service-group.ts';
 import type { ImageKind } from '../image/images.ts';
+import type { KafkaAccess } from '../shell/machine.ts';
 import type { Container } from '../stack/container.ts';
 import type { StackSettings } from '../stack/server.ts';
 import { Stack } from '../stack/stack.ts';
+import { clusterKey } from './cluster-topics.ts';
+import { CompletedSetUps } from './completed-set-ups.ts';
 import { brokerDataDirs, createDataDir } from './data-directory.ts';
 import type { ComposeProject } from './file/project.ts';
 import { findMissingPort, type HostEndpoint, hostEndpoints } from './host-addresses.ts';
@@ -46,6 +49,10 @@ const RANKS: Readonly<Record<ImageKind, number>> = {
   other: 4,
 };
 
+function rankOf({ container }: RunningService): number {
+  return RANKS[container.image.kind];
+}
+
 export class ComposeStack {
   readonly services: readonly PlannedService[];
   readonly running: Map<string, RunningService> = new Map();
@@ -60,6 +67,9 @@ export class ComposeStack {
   private readonly starts: Map<RunningService, Promise<void>> = new Map();
   private readonly completions: Map<RunningService, Promise<void>> = new Map();
   private readonly sharedFiles: SharedFiles = new Map();
+  /** Null if the data is in memory. */
+  private readonly setUps: CompletedSetUps | null;
+  private restoring: Promise<void> | undefined;
   private closing: Promise<void> | null = null;
   private openingConsoles: Promise<void> | undefined;
 
@@ -68,8 +78,14 @@ export class ComposeStack {
     this.settings = settings;
     this.services = planServices(project, settings.skipped);
     this.stack = new Stack({ ...settings, isComplete: true });
-    const stamps =
-      settings.dataDir === undefined ? null : new SetUpStamps(settings.dataDir, project);
+    this.setUps =
+      settings.dataDir === undefined
+        ? null
+        : new CompletedSetUps(
+            new SetUpStamps(settings.dataDir, project),
+            () => this.clusters,
+            (name, text) => this.warn(name, text),
+          );
     for (const service of this.services) {
       const { name, role, errors, where } = service;
       if (this.dependenciesOf(service).has(name))
@@ -77,7 +93,7 @@ export class ComposeStack {
       if (role === 'other' && errors.length > 0) this.warn(name, errors[0]!.message);
       for (const it of isStarted(service) ? project.unsetVariables.get(name)! : [])
         this.warn(name, `the variable ${it} is not set, so it is empty`);
-      if (role === 'server' || role === 'set-up') this.add(service, stamps);
+      if (role === 'server' || role === 'set-up') this.add(service);
     }
   }
 
@@ -98,7 +114,8 @@ export class ComposeStack {
       this.openingConsoles = this.openConsoles();
       return this.openingConsoles;
     });
-    await Promise.all([served, ...[...this.running.values()].map((it) => this.completed(it))]);
+    const completions = [...this.running.values()].map((it) => this.completed(it));
+    await Promise.all([served, this.topicsRestored(), ...completions]);
     return this.publishAddresses();
   }
 
@@ -115,6 +132,11 @@ export class ComposeStack {
     return this.servers.map((it) => it.container);
   }
 
+  private get clusters(): Map<string, KafkaAccess> {
+    const brokers = this.containers.flatMap((it) => it.server?.kafka ?? []);
+    return new Map(brokers.map((it) => [clusterKey(it), it]));
+  }
+
   private async close(): Promise<void> {
     // `start` reports this error.
     await this.openingConsoles?.catch(() => {});
@@ -128,12 +150,12 @@ export class ComposeStack {
     this.warnings.add(text);
   }
 
-  private add(service: PlannedService, stamps: SetUpStamps | null): void {
+  private add(service: PlannedService): void {
     const { name } = service;
     const { logger, onFailure, onClient } = this.settings;
     const running: RunningService = new RunningService(service, {
       stack: this.stack,
-      stamps,
+      setUps: this.setUps,
       sharedFiles: this.sharedFiles,
       gate: (client) => this.untilUsable(running, client),
       warn: (text) => this.warn(name, text),
@@ -183,12 +205,19 @@ export class ComposeStack {
     );
   }
 
+  /** A topic may need all brokers for its replicas. */
+  private topicsRestored(): Promise<void> {
+    this.restoring ??= Promise.all(
+      this.servers.filter((it) => rankOf(it) <= BROKER_RANK).map((it) => this.started(it)),
+    ).then(() => this.setUps?.restoreTopics());
+    return this.restoring;
+  }
+
   /** Waits for the servers that a script's client may use, except those that cannot start before the script goes on. */
   private untilUsable(
     own: RunningService,
     { needsOnlyBrokers, isBesideServer }: Parameters<Gate>[0],
   ): Promise<unknown> {
-    const rankOf = (it: RunningService): number => RANKS[it.container.image.kind];
     const blocked = this.servers.filter((it) =>
       it === own ? !isBesideServer : this.setUpsBefore(it).includes(own),
     );
@@ -196,9 +225,10 @@ export class ComposeStack {
       needsOnlyBrokers ? BROKER_RANK : Infinity,
       ...blocked.map((it) => rankOf(it) - 1),
     );
-    return Promise.all(
-      this.servers.filter((it) => rankOf(it) <= highest).map((it) => this.started(it)),
-    );
+    return Promise.all([
+      ...this.servers.filter((it) => rankOf(it) <= highest).map((it) => this.started(it)),
+      highest >= BROKER_RANK && this.topicsRestored(),
+    ]);
   }
 
   /** Throws if a published port is in use, other than `freedPorts`. It starts nothing. */

@@ -7,19 +7,20 @@ import { NeedsDockerError } from '../errors.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Container } from '../stack/container.ts';
 import type { Stack } from '../stack/stack.ts';
+import type { CompletedSetUps } from './completed-set-ups.ts';
 import { describeContainer } from './describe-container.ts';
 import { shownPath } from './file/yaml-value.ts';
 import { MountedFiles, type SharedFiles } from './mounted-files.ts';
 import { type PlannedService, serviceError } from './roles.ts';
+import type { ScriptTopics } from './script-topics.ts';
 import { CREATES, type Gate, ScriptWatch } from './script-watch.ts';
-import type { SetUpStamps } from './set-up-stamps.ts';
 
 const SHOWN_LINES_MAX = 10;
 
 type ServiceSettings = {
   readonly stack: Stack;
   /** Null if the data is in memory. */
-  readonly stamps: SetUpStamps | null;
+  readonly setUps: CompletedSetUps | null;
   readonly sharedFiles: SharedFiles;
   readonly gate: Gate;
   readonly warn: (text: string) => void;
@@ -37,18 +38,21 @@ export class RunningService {
   private readonly files: MountedFiles;
   private readonly watch: ScriptWatch;
   private readonly isRepeated: boolean;
+  private readonly topics: ScriptTopics | null;
   private isComplete: boolean = false;
 
   constructor(service: PlannedService, settings: ServiceSettings) {
-    const { stack, stamps, gate, warn, onLog, onOutput, onFailure } = settings;
+    const { stack, setUps, gate, warn, onLog, onOutput, onFailure } = settings;
     this.service = service;
     this.settings = settings;
     this.files = new MountedFiles(service.mounts, settings.sharedFiles);
-    this.isRepeated = stamps?.has(service) ?? false;
+    this.topics = setUps?.load(service) ?? null;
+    this.isRepeated = setUps !== null && this.topics === null;
     this.watch = new ScriptWatch({
       serviceName: service.name,
       files: this.files,
       isRepeated: this.isRepeated,
+      topics: this.topics,
       gate,
     });
     const onExit = (): void => {
@@ -78,7 +82,10 @@ export class RunningService {
     const { container, watch } = this;
     return this.reporting(async () => {
       if (this.isServer) await watch.inTime(container.start().then(() => container.untilServing()));
-      else if (!this.isRepeated) {
+      // The services that depend on the script must find its topics, which the gate restores.
+      else if (this.isRepeated)
+        await this.settings.gate({ needsOnlyBrokers: true, isBesideServer: false });
+      else {
         const exited = once(container.events, 'exit');
         await watch.inTime(Promise.race([container.start().then(() => exited), watch.idle]));
       }
@@ -107,13 +114,14 @@ export class RunningService {
       settings.warn(
         'its certificates exist only in memory, so clients on the host cannot read them: create them with Docker',
       );
+    if (watch.hasRunClient) settings.setUps?.updateTopics();
     // Certificates are lost at a stop, so the container that makes them must run at each start.
     if (
       this.scriptState === 'completed' &&
       watch.hasRunClient &&
       (this.isServer || !watch.makesCertificates)
     )
-      settings.stamps?.add(service, [...this.files.readPaths]);
+      settings.setUps?.add(service, [...this.files.readPaths], this.topics!.list());
   }
 
   private get hasFailed(): boolean {
@@ -158,7 +166,7 @@ export class RunningService {
       const reason = messageOf(error);
       const output = this.lastOutput.replace(`\n  ${reason.slice(0, 300)}`, '');
       const isOldData =
-        this.settings.stamps !== null && /already exists|cluster.id|node.id/i.test(reason + output);
+        this.settings.setUps !== null && /already exists|cluster.id|node.id/i.test(reason + output);
       throw serviceError(
         this.service,
         reason +

@@ -12,6 +12,7 @@ import type { Process, Program, Supervisor } from '../shell/process.ts';
 import { durationMsOf, print } from '../shell/utilities.ts';
 import type { MountedFiles } from './mounted-files.ts';
 import { STARTS_SERVER } from './roles.ts';
+import type { ScriptTopics } from './script-topics.ts';
 
 const SET_UP_MS_MAX = 120_000;
 const FAILURES_MAX = 20;
@@ -26,6 +27,8 @@ const CLIENT =
 /** The commands that fail, or add duplicates, when they are repeated. */
 export const CREATES: RegExp =
   /--create|topic (?:create|produce)|kafka-\S*producer|-X ?POST|\bk(?:afka)?cat (?!(?:.* )?-[a-zJZ]*[CGL])/;
+/** A script that deletes something in order to create it again must skip both steps when it is repeated. */
+const DELETES = /^kafka-topics .*--delete(?!\S)|^kafka-delete-records |topic delete|-X ?DELETE/;
 const NEVER_EXITS = anyOf(
   /^k(?:afka)?cat(?=.* -[CG])(?!.* -[CJZqu]*[ce])/,
   /^kafka-console-consumer(?!.*--(?:max-messages|timeout-ms))|^rpk .*topic consume(?!.* (?:-n|--num))/,
@@ -48,6 +51,8 @@ type WatchSettings = {
   readonly files: MountedFiles;
   /** Whether an earlier start has completed this set-up on the same data. */
   readonly isRepeated: boolean;
+  /** Null if no stamp will record this run. */
+  readonly topics: ScriptTopics | null;
   readonly gate: Gate;
 };
 
@@ -76,7 +81,7 @@ export class ScriptWatch {
 
   readonly supervisor: Supervisor = async (words, process, run) => {
     const [path = '', ...args] = words;
-    const { files, isRepeated } = this.settings;
+    const { files, isRepeated, topics } = this.settings;
     const line = [basename(path, '.sh'), ...args].join(' ');
     const file = resolve(process.directory, path);
     if (path.includes('/') && files.has(file)) return run(words, process);
@@ -85,6 +90,7 @@ export class ScriptWatch {
       process.err(`${path}: No such file\n`);
       return EXIT_CODE_NOT_FOUND;
     }
+    topics?.onCommand(line);
     if (line === 'kafka-storage random-uuid') return print([this.nextId()], process);
     this.isPermanent ||= line.startsWith('socat ');
     this.makesCertificates ||= /^(?:openssl (?!rand)|keytool )/.test(line);
@@ -100,7 +106,7 @@ export class ScriptWatch {
       await this.untilReady(line);
       return run(words, client);
     }
-    return isRepeated && CREATES.test(line)
+    return isRepeated && (CREATES.test(line) || DELETES.test(line))
       ? 0
       : this.track(this.runClient(line, words, client, run));
   };
@@ -180,6 +186,7 @@ export class ScriptWatch {
       out: keeping(process.out),
       err: keeping(process.err),
       onRefusal,
+      onTopicUse: (use) => this.settings.topics?.onUse(use),
     });
     if (code === 0) return 0;
     const problem = `${name} exited with code ${code}${message && `: ${message}`}`;

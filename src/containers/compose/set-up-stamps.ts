@@ -2,12 +2,28 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { messageOf } from '../../base/error-message.ts';
+import { isObject } from '../../base/json/is-object.ts';
 import { replaceFile } from '../../platform/files/replace-file.ts';
 import { findLogDirs } from '../../start/delete-data.ts';
+import type { StackTopic } from './cluster-topics.ts';
 import { brokerDataDirs } from './data-directory.ts';
 import type { ComposeProject } from './file/project.ts';
 import type { ComposeService } from './file/service.ts';
+import { shownPath } from './file/yaml-value.ts';
 import { MountedFiles } from './mounted-files.ts';
+
+/** The topics have a file of their own, because earlier releases would take any other line in a stamp for a change. */
+const TOPICS_SUFFIX = '-topics';
+
+type RecordedTopics = {
+  /** Empty if the file is missing, as beside a stamp of a release before 1.0.0-rc.4. */
+  readonly topics: readonly StackTopic[];
+  /** Whether the topics belong to the version of the script that the stamp describes. */
+  readonly isCurrent: boolean;
+  /** What is wrong with the file, or null. */
+  readonly damage: string | null;
+};
 
 export class SetUpStamps {
   private readonly dataDir: string;
@@ -19,23 +35,46 @@ export class SetUpStamps {
   }
 
   has(service: ComposeService): boolean {
-    const path = this.pathOf(service);
-    // A cloned project can contain a link here, to any file or device.
-    if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return false;
-    const [digest, ids = '', ...readPaths] = readFileSync(path, 'utf8').split(/\r?\n/);
-    const present = this.directoryIds();
+    const [digest, ids = '', ...readPaths] = this.linesOf(service);
+    const present = ids === '' ? [] : this.directoryIds();
     return (
-      ids.split(' ').every((it) => present.includes(it)) && digest === digestOf(service, readPaths)
+      ids.split(' ').every((it) => present.includes(it)) &&
+      digest === digestOf(service, readPaths.filter(Boolean))
     );
   }
 
-  /** `readPaths` are the mounted files that the script has read. */
-  add(service: ComposeService, readPaths: readonly string[]): void {
-    replaceFile(
-      this.pathOf(service),
-      [digestOf(service, readPaths), this.directoryIds().join(' '), ...readPaths].join('\n'),
-      { flush: true },
-    );
+  /** `readPaths` are the mounted files that the script has read, and `topics` those that it has left. */
+  add(service: ComposeService, readPaths: readonly string[], topics: readonly StackTopic[]): void {
+    const digest = digestOf(service, readPaths);
+    this.writeTopics(service, topics, digest);
+    const lines = [digest, this.directoryIds().join(' '), ...readPaths];
+    replaceFile(this.pathOf(service), lines.join('\n'), { flush: true });
+  }
+
+  readTopics(service: ComposeService): RecordedTopics {
+    const path = this.pathOf(service) + TOPICS_SUFFIX;
+    const text = readRegularFile(path);
+    const none = { topics: [], isCurrent: false, damage: null };
+    if (text === null) return none;
+    try {
+      const { digest, topics } = parseTopics(text);
+      return { topics, isCurrent: digest === this.linesOf(service)[0], damage: null };
+    } catch (error) {
+      return { ...none, damage: `${shownPath(path)} is damaged (${messageOf(error)})` };
+    }
+  }
+
+  writeTopics(
+    service: ComposeService,
+    topics: readonly StackTopic[],
+    digest: string = this.linesOf(service)[0]!,
+  ): void {
+    const text = `${JSON.stringify({ digest, topics }, null, 2)}\n`;
+    replaceFile(this.pathOf(service) + TOPICS_SUFFIX, text, { flush: true });
+  }
+
+  private linesOf(service: ComposeService): string[] {
+    return (readRegularFile(this.pathOf(service)) ?? '').split(/\r?\n/);
   }
 
   private pathOf({ name }: ComposeService): string {
@@ -49,6 +88,41 @@ export class SetUpStamps {
     );
     return paths.flatMap((it) => /^directory\.id=(\S+)/m.exec(readFileSync(it, 'utf8'))?.[1] ?? []);
   }
+}
+
+/** A cloned project can contain a link in place of the file, to any file or device. */
+function readRegularFile(path: string): string | null {
+  return lstatSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, 'utf8') : null;
+}
+
+function parseTopics(text: string): { digest: string; topics: StackTopic[] } {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch {
+    throw new Error('it is not JSON');
+  }
+  const { digest, topics } = isObject(parsed) ? parsed : { digest: null, topics: null };
+  if (typeof digest !== 'string' || !Array.isArray(topics))
+    throw new Error('it has no digest or no list of topics');
+  const invalid = topics.findIndex((it) => !isTopic(it));
+  if (invalid >= 0) throw new Error(`its topic number ${invalid + 1} is invalid`);
+  return { digest, topics };
+}
+
+/** The broker validates the rest. The limits are those of the fields in a CreateTopics request. */
+function isTopic(value: unknown): value is StackTopic {
+  if (!isObject(value)) return false;
+  const { cluster, name, partitions, replicationFactor, config } = value;
+  const isText = (it: unknown): boolean => typeof it === 'string';
+  const isCount = (it: unknown, bits: number): boolean =>
+    typeof it === 'number' && Number.isInteger(it) && it > 0 && it < 2 ** bits;
+  return (
+    isObject(config) &&
+    [cluster, name, ...Object.values(config)].every(isText) &&
+    isCount(partitions, 31) &&
+    isCount(replicationFactor, 15)
+  );
 }
 
 function digestOf(service: ComposeService, readPaths: readonly string[]): string {

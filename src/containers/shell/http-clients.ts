@@ -126,6 +126,14 @@ function parse(
   return { url, options, one: (name) => options.get(name)?.at(-1) };
 }
 
+/** Returns the topic that a POST request to a REST proxy creates or produces to. */
+function postedTopics({ pathname }: URL, body: Buffer | undefined): string[] {
+  const match = /\/topics\/?$/.test(pathname)
+    ? /"topic_name"\s*:\s*"([\w.-]+)"/.exec(body?.toString() ?? '')
+    : /\/topics\/([\w.-]+)(?:\/records|\/partitions\/\d+)?\/?$/.exec(pathname);
+  return match?.slice(1) ?? [];
+}
+
 /** Resolves to null if no HTTP server responds. */
 async function send({ url, body, ...given }: Request, process: Process): Promise<Response | null> {
   const endpoint = findEndpoint(url.hostname, url.port || '80', process);
@@ -134,6 +142,8 @@ async function send({ url, body, ...given }: Request, process: Process): Promise
   const auth =
     given.user ?? (url.username && decodeURIComponent(`${url.username}:${url.password}`));
   const path = url.pathname + url.search;
+  if (method === 'POST')
+    process.onTopicUse?.({ names: postedTopics(url, body), kafka: undefined, isWrite: true });
   const call = request({
     host: '127.0.0.1',
     port: endpoint.port,

@@ -93,7 +93,8 @@ export async function kcat(args: readonly string[], process: Process): Promise<n
   );
   const servers = properties['bootstrap.servers'];
   if (!servers) throw new UserError('kcat: -b <broker,..> missing');
-  await untilReachable(servers, process);
+  const { kafka } = await untilReachable(servers, process);
+  process.onTopicUse?.({ names: topics, kafka, isWrite: mode === 'P' });
   const call: KcatCall = {
     mode,
     options,

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path/posix';
 import { NeedsDockerError } from '../errors.ts';
-import type { Endpoint, Machine, Startup } from './machine.ts';
+import type { Endpoint, KafkaAccess, Machine, Startup } from './machine.ts';
 
 export type Output = (data: Buffer | string) => void;
 
@@ -23,7 +23,17 @@ export type Process = {
   readonly loop?: 'finite' | 'endless' | undefined;
   /** Learns of a change that an HTTP server has refused. `curl` exits with 0 then, unless it has `--fail`. */
   readonly onRefusal?: (text: string) => void;
+  /** Learns of the topics that a client may create, before the client runs. */
+  readonly onTopicUse?: (use: TopicUse) => void;
   readonly supervisor?: Supervisor | undefined;
+};
+
+export type TopicUse = {
+  readonly names: readonly string[];
+  /** Undefined behind a REST proxy or a forwarder. */
+  readonly kafka: KafkaAccess | undefined;
+  /** Whether the client creates the topics or produces to them. Any other client can only cause an automatic creation. */
+  readonly isWrite: boolean;
 };
 
 /** Is called in place of each program other than a shell. `words` include its name, and `run` runs it as usual. */

@@ -20,7 +20,7 @@ import { NeedsDockerError } from '../errors.ts';
 import { splitReference } from '../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
 import { runtimeVariables } from '../runtime-variables.ts';
-import type { Endpoint, Properties } from './machine.ts';
+import type { Endpoint, KafkaAccess } from './machine.ts';
 import { type Output, type Process, readFile, unsupported } from './process.ts';
 import { takeLogin } from './rpk-login.ts';
 import { parseScramUsers } from './scram-users.ts';
@@ -62,11 +62,13 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
     return `--${option}=${/prop/.test(option) ? ownProperty(value, process) : value}`;
   });
   const servers = values.get('bootstrap-server');
-  if (servers) await untilReachable(servers, process);
+  let kafka: KafkaAccess | undefined;
+  if (servers) ({ kafka } = await untilReachable(servers, process));
   else if (zookeeper !== undefined) {
     if (storesUsers(values, zookeeper, process)) return 0;
     // ZooKeeper gave full access, whatever the listeners require.
-    const client = await clientBehind(zookeeper, process);
+    kafka = await clusterBehind(zookeeper, process);
+    const client = kafka.adminClient;
     options.push(`--bootstrap-server=${client.get('bootstrap.servers')}`);
     if (client.size > 1)
       options.push(`--command-config=${addFile(Buffer.from(propertiesText(client)))}`);
@@ -77,6 +79,10 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
     await machine.advertise(listeners);
     return 0;
   }
+  const topic = values.get('topic');
+  const isWrite = values.has('create') || name.includes('producer');
+  if (topic && (isWrite || name.endsWith('consumer')))
+    process.onTopicUse?.({ names: [topic], kafka, isWrite });
   return runOdradek([name, ...rest, ...options], files, defaultServer(process), process);
 }
 
@@ -100,7 +106,7 @@ export async function runRpkTool(args: Words, process: Process): Promise<number>
     return runOdradek(['rpk', ...words, '-X', `admin.hosts=${admin}`], [], '', process);
   if (brokers === undefined) await untilStarted(['localhost'], process);
   const servers = brokers ?? defaultServer(process);
-  const { securityProtocol = '' } = await untilReachable(servers, process);
+  const { securityProtocol = '', kafka } = await untilReachable(servers, process);
   // The real `rpk` always asks the admin API for the health, which needs no Kafka login.
   if (command === 'cluster health' && /SASL|SSL/.test(securityProtocol))
     words.push('-X', `admin.hosts=${admin ?? parseServers(servers)[0]!.host}`);
@@ -109,7 +115,15 @@ export async function runRpkTool(args: Words, process: Process): Promise<number>
     words.push(`--user=${login}`);
   } else if (takeLogin(args, { ...process, environment: new Map() }).login !== undefined)
     throw unsupported('rpk -X user');
+  if (/^topic (?:create|produce)$/.test(command))
+    process.onTopicUse?.({ names: rpkOperands(words.slice(2)), kafka, isWrite: true });
   return runOdradek(['rpk', ...words], [], servers, process);
+}
+
+/** Returns the words that are neither an option nor its value. */
+function rpkOperands(words: Words): Words {
+  const takesValue = /^(?:-[a-zA-Z]|--(?!if-not-exists)[a-z-]+)$/;
+  return words.filter((it, at) => !it.startsWith('-') && !takesValue.test(words[at - 1] ?? ''));
 }
 
 /** Returns the Kafka listeners of the container, each with its port there. */
@@ -180,7 +194,7 @@ function storesUsers(
   return true;
 }
 
-async function clientBehind(zookeeper: string, process: Process): Promise<Properties> {
+async function clusterBehind(zookeeper: string, process: Process): Promise<KafkaAccess> {
   const { machine, startup, signal } = process;
   const [server] = parseZookeeperConnect(zookeeper).servers;
   const isOwn = server !== undefined && isLoopback(server.host);
@@ -189,7 +203,7 @@ async function clientBehind(zookeeper: string, process: Process): Promise<Proper
       ...machine.listenersBehind(zookeeper),
       ...(isOwn ? ownListeners(process) : []),
     ];
-    if (listener !== undefined) return listener.kafka!.adminClient;
+    if (listener !== undefined) return listener.kafka!;
     if (startup === null || ms >= BROKER_TIMEOUT_MS)
       throw new UserError(`no running broker uses the ZooKeeper at ${zookeeper}`);
     await sleep(POLL_MS, signal);
