@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { sleep, waitAtMost } from '../platform/timers.ts';
 import type { Api } from '../protocol/api.ts';
+import { COMMAND_CLIENT_ID } from '../protocol/client-kind.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, hostAndPortText } from '../protocol/config/endpoints.ts';
 import { DIAGNOSTICS_CLIENT_ID } from '../protocol/describe-diagnostics.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
@@ -16,7 +17,7 @@ import { findCoordinator } from '../protocol/generated/find-coordinator.ts';
 import type { MetadataResponse, MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import { metadata } from '../protocol/generated/metadata.ts';
 import { apiVersions } from './apis.ts';
-import { COMMAND_CLIENT_ID, Connection } from './connection.ts';
+import { Connection } from './connection.ts';
 import {
   checkResponse,
   KafkaError,

@@ -9,6 +9,7 @@ import { sharedLookup } from '../platform/net/shared-lookup.ts';
 import { clearTimeout, nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../protocol/api-keys.ts';
+import { COMMAND_CLIENT_ID } from '../protocol/client-kind.ts';
 import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { readResponseHeader } from '../protocol/generated/headers.ts';
@@ -35,7 +36,6 @@ const REBALANCE_TIMEOUT_MS = 300_000;
 /** The number of times that the timeout timer fires during one request timeout. */
 const TIMEOUT_CHECKS = 10;
 const FRAME_BYTES_MAX = 0x7fff_ffff;
-export const COMMAND_CLIENT_ID = 'odradek-cli';
 
 /** How a socket is opened. */
 export type Dial = {

@@ -3,15 +3,13 @@
  * broker's state in the broker's thread.
  */
 
-import { isObserver } from '../broker/core/why/console-client.ts';
 import type { Parts } from '../broker/parts.ts';
+import { clientKindOf } from '../protocol/client-kind.ts';
 import { compressionNames } from '../protocol/compression/compression.ts';
 import type { FlowClient } from './api-types.ts';
 
 /** The maximum number of clients in the flow diagram. A diagram with more is unreadable. */
 const CLIENTS_MAX = 100;
-/** Matches the client ids with which brokers connect to each other, such as `odradek-2-replica`. */
-const BROKER_CLIENT_ID = /^odradek-\d+(?:-[\w-]+)?$/;
 
 type Mutable = {
   readonly clientId: string;
@@ -61,7 +59,7 @@ export function flowClients(broker: Parts, nowMs: number): FlowClient[] {
     clientOf(clientId, host).writes.push({ topic, records, bytes: sizeBytes, codecs: names });
   }
   return [...byKey.values()]
-    .filter(({ clientId }) => !isObserver(clientId) && !BROKER_CLIENT_ID.test(clientId))
+    .filter(({ clientId }) => !['observer', 'broker'].includes(clientKindOf(clientId)))
     .slice(0, CLIENTS_MAX)
     .map((it) => ({ ...it, reads: [...it.reads].sort() }));
 }

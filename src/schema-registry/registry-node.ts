@@ -9,6 +9,7 @@ import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
 import { RefusedRecordsError } from '../client/producer/producer-types.ts';
 import { type LogEntry, TopicLog } from '../client/topic-log.ts';
 import { readTopicConfig } from '../client/topic-setup.ts';
+import { REGISTRY_CLIENT_ID, REGISTRY_ELECTION_CLIENT_ID } from '../protocol/client-kind.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { RegistryConfig } from '../schema/core/registry/entities.ts';
 import {
@@ -108,7 +109,7 @@ export class RegistryNode {
     this.state = newRegistryState(options.defaultConfig);
     this.ownUrl = urlOf(address);
     this.log = new TopicLog({
-      client: { ...client, clientId: 'odradek-schema-registry' },
+      client: { ...client, clientId: REGISTRY_CLIENT_ID },
       topic: { name: topic, partitions: 1, replicationFactorMax: replicationFactor },
       logger,
       contents: 'schemas',
@@ -120,7 +121,8 @@ export class RegistryNode {
       onRecord: (record) => this.onRecord(record),
       onReset: () => this.onReset(),
     });
-    this.election = new LeaderElection(new Client(client), groupId, address, logger);
+    const electionClient = new Client({ ...client, clientId: REGISTRY_ELECTION_CLIENT_ID });
+    this.election = new LeaderElection(electionClient, groupId, address, logger);
     this.logger = logger;
     this.spellingsByKey = new Map();
     this.refused = new Map();

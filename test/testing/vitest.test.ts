@@ -175,7 +175,12 @@ it('a failure report stays short, however many requests clients have sent', () =
     return { ...request, ...named, api: 'Fetch', timestamp: i };
   });
   const place = { kind: 'parkedFetch', partitions: [{ topic: 'a', partition: 0, fetchOffset: 5 }] };
-  const waiting = Array.from({ length: 30 }, () => ({ api: 'Fetch', ageMs: 7.4, place }));
+  const waiting = Array.from({ length: 30 }, () => ({
+    api: 'Fetch',
+    clientId: 'a',
+    ageMs: 7.4,
+    place,
+  }));
   const lines = reportText(requests, waiting).split('\n');
   expect(lines).toHaveLength(44);
   expect(lines[1]).toBe('  … and 30 more');

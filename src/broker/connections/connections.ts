@@ -9,6 +9,7 @@ import { assert } from '../../base/assert.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { frameCapacity } from '../../protocol/buffer-size-classes.ts';
+import { isClientRequest } from '../../protocol/client-kind.ts';
 import { areInMemory, type Chunk } from '../../protocol/file-range.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
@@ -22,7 +23,6 @@ import {
   type ReplySlot,
   trackBootstrap,
 } from './connection.ts';
-import { isClientRequest } from './internal-clients.ts';
 import { MemoryPressure, memoryLimits, SMALL_REQUEST_BYTES_MAX } from './memory-limits.ts';
 import { RejectedConnections } from './rejected-connections.ts';
 import type { ConnectionInfo, Transport } from './transport.ts';

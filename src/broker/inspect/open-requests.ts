@@ -14,6 +14,7 @@ export type OpenRequest = {
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly connectionId: number;
+  readonly clientId: string;
   readonly takenAtMs: number;
   readonly place: TicketPlace;
 };
@@ -38,9 +39,9 @@ export function openRequests(broker: Parts): OpenRequest[] {
 }
 
 function openRequest(slot: ReplySlot, place: TicketPlace): OpenRequest {
-  const { ticket, apiKey, apiVersion, correlationId, connectionId, takenAtMs } = slot;
+  const { ticket, apiKey, apiVersion, correlationId, connectionId, clientId, takenAtMs } = slot;
   const api = apiName(slot.inner?.apiKey ?? apiKey) ?? `API ${apiKey}`;
-  return { ticket, api, apiVersion, correlationId, connectionId, takenAtMs, place };
+  return { ticket, api, apiVersion, correlationId, connectionId, clientId, takenAtMs, place };
 }
 
 function placesOf(broker: Parts): Map<number, TicketPlace> {

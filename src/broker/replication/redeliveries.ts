@@ -2,8 +2,8 @@
  * Counts how often a consumer returns to an offset that it has already received, for `odradek why`. Consumers are
  * identified by client id, because one that fails on a record often reconnects before it tries again.
  */
+import { clientKindOf } from '../../protocol/client-kind.ts';
 import type { Requester } from '../connections/request-context.ts';
-import { isObserver } from '../core/why/console-client.ts';
 import type { RedeliveryFacts } from '../core/why/why-view.ts';
 import type { Partition } from './partition.ts';
 
@@ -67,7 +67,7 @@ export class Redeliveries {
     this.readersByPartition.set(partition, readers);
     for (const [id, { atMs }] of readers) if (reader.atMs - atMs > RETENTION_MS) readers.delete(id);
     // The console and `why` read a group's committed offset again and again, to count its lag.
-    if (readers.size < READERS_PER_PARTITION_MAX && !isObserver(clientId))
+    if (readers.size < READERS_PER_PARTITION_MAX && clientKindOf(clientId) !== 'observer')
       readers.set(clientId, reader);
   }
 }

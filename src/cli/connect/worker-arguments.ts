@@ -10,6 +10,7 @@ import {
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
+import { CONNECT_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { readCors } from '../../services/settings/server-properties.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 import {
@@ -80,7 +81,7 @@ export function readWorkerArguments(
       advertisedPort: properties.integer('rest.advertised.port', 1, 65_535),
       ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),
       cors: readCors(properties),
-      callers: { client, authenticates },
+      callers: { client: { ...client, clientId: CONNECT_CALLERS_CLIENT_ID }, authenticates },
       initTimeoutMs: args.container ? CONTAINER_INIT_TIMEOUT_MS : 0,
     },
     logLevel,

@@ -1,10 +1,10 @@
 /** `odradek console`: the web console for any cluster. */
 import { UserError } from '../../base/user-error.ts';
-import { CONSOLE_CLIENT_ID } from '../../broker/core/why/console-client.ts';
 import { parseBootstrapServers } from '../../client/client.ts';
 import { parseServiceUrl } from '../../http/service-client.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
+import { CONSOLE_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { isLoopback } from '../../services/client-listener.ts';
 import { clientOptions } from '../client-options.ts';
 import { printLine } from '../output.ts';

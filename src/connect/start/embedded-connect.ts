@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import type { CorsSettings } from '../../http/cors.ts';
+import { CONNECT_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import {
   callerAccess,
@@ -73,7 +74,7 @@ export async function startEmbeddedConnect(
     port: options.port,
     certificate: local === null ? undefined : { key: local.key, cert: local.certificate },
     ca: local?.ca,
-    callers: await callerAccess(broker, clientListener, 'odradek-connect'),
+    callers: await callerAccess(broker, clientListener, CONNECT_CALLERS_CLIENT_ID),
     anonymousAcls: clientListener.authenticates ? undefined : await anonymousAclsOf(broker),
     exposure: findBrokerExposure(broker),
     dataDirectories: dataDirectoriesOf(broker),
@@ -92,7 +93,9 @@ async function anonymousAclsOf(
   const sasl = broker.config.brokerListeners.find(({ securityProtocol }) =>
     securityProtocol.startsWith('SASL_'),
   );
-  return { passwordListener: sasl === undefined ? null : await clientOptionsOf(broker, sasl) };
+  if (sasl === undefined) return { passwordListener: null };
+  const client = await clientOptionsOf(broker, sasl);
+  return { passwordListener: { ...client, clientId: CONNECT_CALLERS_CLIENT_ID } };
 }
 
 /** The brokers of a test cluster have the directories `broker-1`, `broker-2` and so on, side by side. */

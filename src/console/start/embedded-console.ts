@@ -1,7 +1,6 @@
 /** The console in the broker's process. */
 
 import { adminPolicy } from '../../broker/admin/admin-policy.ts';
-import { CONSOLE_CLIENT_ID } from '../../broker/core/why/console-client.ts';
 import type { ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ConsoleHost } from '../../console/console-host.ts';
@@ -9,6 +8,7 @@ import { type ConsoleRoutes, consoleRoutes } from '../../console/console-routes.
 import { flowClients } from '../../console/flow-clients.ts';
 import type { ConsoleSettings } from '../../console/user-clients.ts';
 import { BadRequestError } from '../../http/query.ts';
+import { CONSOLE_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { adminCallerAccess, adminService, isMoreExposed } from '../../services/admin-service.ts';
 import { findService } from '../../services/local-services.ts';
 

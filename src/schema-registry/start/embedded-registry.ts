@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import { serviceUrl } from '../../http/lazy-server.ts';
+import { REGISTRY_CLIENT_ID } from '../../protocol/client-kind.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -54,7 +55,7 @@ export async function startEmbeddedRegistry(
       ...behavior,
       ...endpoint,
       client: await store.clientOptions(),
-      callers: await callerAccess(broker, clientListener, 'odradek-schema-registry'),
+      callers: await callerAccess(broker, clientListener, REGISTRY_CLIENT_ID),
       authorizes,
       ca: options.certificate?.ca,
       joinsElectionAtStartup: false,

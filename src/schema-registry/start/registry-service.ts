@@ -8,6 +8,7 @@ import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
+import { REGISTRY_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { authorizeChange } from '../http/authorization.ts';
 import { newRegistryApp, type RegistryAppOptions } from '../http/registry-app.ts';
@@ -55,7 +56,8 @@ export async function openRegistryApp(
     port,
   };
   const authenticates = client.properties?.get('security.protocol')?.startsWith('SASL_') === true;
-  const { callers = { client, authenticates }, authorizes = false } = options;
+  const own = { client: { ...client, clientId: REGISTRY_CALLERS_CLIENT_ID }, authenticates };
+  const { callers = own, authorizes = false } = options;
   const passwords = callers.authenticates ? new BrokerPasswordVerifier(callers.client) : null;
   const node = new RegistryNode({ ...options, address });
   const app = newRegistryApp(node, {

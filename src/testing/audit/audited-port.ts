@@ -3,7 +3,6 @@
  * after fault injection. It changes nothing.
  */
 import type { ReplySlot } from '../../broker/connections/connection.ts';
-import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { AuditFact } from '../../broker/core/why/node-facts.ts';
 import type { AuditPort, ProducedAppend } from '../../broker/node/audit-port.ts';
@@ -15,6 +14,7 @@ import type {
   WaitingRequest,
 } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { isClientRequest } from '../../protocol/client-kind.ts';
 import type { ProduceResponse } from '../../protocol/generated/produce.ts';
 import { BatchCopies } from './batch-copies.ts';
 import type { Audit } from './core/audit.ts';

@@ -3,6 +3,7 @@ import { messageOf } from '../../base/error-message.ts';
 import { isInternalTopic } from '../../base/internal-topics.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { isApplication } from '../../protocol/client-kind.ts';
 import { endOfTick, type Move } from '../faults/events/cluster-events.ts';
 import {
   findCoordinated,
@@ -15,7 +16,6 @@ import type { TestFaults } from '../faults/faults.ts';
 import { type FetchedPartition, partitionsOf, type SeenRequest } from '../faults/seen-request.ts';
 import type { FaultOptions } from '../faults/types.ts';
 import { AbortRaces } from './abort-races.ts';
-import { isApplication } from './application-clients.ts';
 import { type ChaosFault, type Strike, strikeText } from './core/fault-text.ts';
 import type { ChaosSchedule, Moment } from './core/schedule.ts';
 import { LatestStarts } from './latest-starts.ts';

@@ -2,6 +2,7 @@
 import { RecentItems } from '../../base/collections/recent-items.ts';
 import { isInternalTopic } from '../../base/internal-topics.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { isApplication } from '../../protocol/client-kind.ts';
 import type { JoinGroupRequest } from '../../protocol/generated/join-group.ts';
 import { hasProducerId } from '../../protocol/records/record-batch.ts';
 import { type FieldDigests, fieldDigests } from '../../protocol/records/record-digests.ts';
@@ -11,7 +12,6 @@ import { findMemberships, type Membership } from '../faults/events/event-targets
 import type { Trigger } from '../faults/events/trigger.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import type { FetchedPartition, SeenRequest } from '../faults/seen-request.ts';
-import { isApplication } from './application-clients.ts';
 import { topicOf } from './core/aim.ts';
 import { isPlainAssignor } from './core/assignors.ts';
 import { NameMatcher } from './core/name-matcher.ts';

@@ -92,12 +92,12 @@ export class BrokerFaults implements FaultPort {
 
   onRequest(taken: TakenRequest): object | null {
     const { context } = taken;
-    const sent = this.sent.recordRequest(taken);
+    const seen = seenRequestOf(taken);
+    const sent = this.sent.recordRequest(taken, () => this.rules.some((it) => it.names(seen)));
     if (sent !== null) {
       const listener = this.positions.observe(taken);
       this.pendingByTicket.set(context.ticket, { sent, listener });
     }
-    const seen = seenRequestOf(taken);
     this.seenByTicket.set(context.ticket, seen);
     // Every fault counts the request, whichever of them hits it.
     const due = this.rules.filter(

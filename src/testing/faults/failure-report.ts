@@ -3,11 +3,13 @@ import { excerpt } from '../../base/text/excerpt.ts';
 import { openRequests } from '../../broker/inspect/open-requests.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
+import { isBookkeeping } from '../../protocol/client-kind.ts';
 import type { SentRequest } from './types.ts';
 
 /** A pending request, in the form that `/inspect/tickets` also returns. */
 export type PendingRequest = {
   readonly api: string;
+  readonly clientId: string;
   readonly ageMs: number;
   readonly place: { readonly kind: string };
 };
@@ -32,14 +34,14 @@ export function reportOf(
 }
 
 export function pendingRequestsOf(broker: Parts, nowMs: number): PendingRequest[] {
-  return openRequests(broker).map(({ api, takenAtMs, place }) => {
-    return { api, ageMs: nowMs - takenAtMs, place };
+  return openRequests(broker).map(({ api, clientId, takenAtMs, place }) => {
+    return { api, clientId, ageMs: nowMs - takenAtMs, place };
   });
 }
 
 /**
  * Returns the failure report. Of identical requests only the last is listed, so that polling clients do not fill the
- * report.
+ * report. The pending requests of a service are listed only if `requests` has one of the same client.
  */
 export function reportText(
   requests: readonly SentRequest[],
@@ -56,7 +58,9 @@ export function reportText(
     const times = count === 1 ? '' : ` (the last of ${count})`;
     return `${new Date(timestamp).toISOString().slice(11, 23)} ${text}${times}`;
   });
-  const held = waiting.map(({ api, ageMs, place }) => {
+  const senders = new Set(requests.map(({ clientId }) => clientId));
+  const shown = waiting.filter(({ clientId }) => !isBookkeeping(clientId) || senders.has(clientId));
+  const held = shown.map(({ api, ageMs, place }) => {
     return `${api}, for ${Math.round(ageMs)} ms: ${shortened(waitReasonText(place))}`;
   });
   return [

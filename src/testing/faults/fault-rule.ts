@@ -4,8 +4,8 @@
  */
 
 import { Prng } from '../../base/prng.ts';
-import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
+import { isBookkeeping, isClientRequest } from '../../protocol/client-kind.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { FieldShape } from '../../protocol/message-shape.ts';
 import { type ErrorLocation, requestArraysFor } from './error-location.ts';
@@ -112,12 +112,37 @@ export class FaultRule {
     if (wantedClientId === undefined ? !isClientRequest(clientId) : clientId !== wantedClientId) {
       return false;
     }
+    if (this.spares(clientId) && !this.hasNamedResource) return false;
     return error === undefined || this.errorLocationAt(apiKey, apiVersion) !== null;
   }
 
+  /**
+   * Returns whether a client's requests match only through a topic, group or transactional id that the fault names. A
+   * service that takes a test's fault would let the test pass without testing anything. Chaos and the restore of a
+   * snapshot choose their requests themselves, so their unlisted faults spare no service.
+   */
+  private spares(clientId: string | null): boolean {
+    return (
+      this.id !== UNLISTED_ID && this.options.clientId === undefined && isBookkeeping(clientId)
+    );
+  }
+
+  /** Returns whether a test's fault names the sender of a request, or a topic, group or transactional id in it. */
+  names(seen: SeenRequest): boolean {
+    if (this.id === UNLISTED_ID) return false;
+    if (this.options.clientId !== undefined) return seen.clientId === this.options.clientId;
+    // A service asks for authorized operations to check an HTTP caller's rights on a topic that is not its own.
+    if (seen.request['includeTopicAuthorizedOperations'] === true) return false;
+    return this.hasNamedResource && this.selectsResourceOf(seen);
+  }
+
+  private get hasNamedResource(): boolean {
+    const { topic, group, transactionalId } = this.selector;
+    return (topic ?? group ?? transactionalId) !== undefined;
+  }
+
   private get hasResourceSelector(): boolean {
-    const { topic, partition, group, transactionalId } = this.selector;
-    return [topic, partition, group, transactionalId].some((it) => it !== undefined);
+    return this.hasNamedResource || this.selector.partition !== undefined;
   }
 
   /** Returns whether the request is a Fetch that must list all its partitions, which an incremental fetch does not. */
@@ -133,9 +158,14 @@ export class FaultRule {
   matchesRequest(seen: SeenRequest): boolean {
     if (this.options.hasRecords === true || !this.matchesContext(seen)) return false;
     if (this.needsFullFetch(seen) && isIncremental(seen)) return false;
+    if (this.spares(seen.clientId)) return this.names(seen);
     if (!this.hasResourceSelector) return true;
     const at = this.errorLocationAt(seen.api.key, seen.apiVersion);
     if (at !== null && isRead(seen) && listsNoItems(seen.request, at)) return true;
+    return this.selectsResourceOf(seen);
+  }
+
+  private selectsResourceOf(seen: SeenRequest): boolean {
     const topicNames = topicNamesOf(seen);
     for (const subject of resourcesOf(seen)) {
       if (isSelected(this.selector, subject, topicNames)) return true;

@@ -260,7 +260,7 @@ export class TestFaults implements Faults {
 
   private describeSent({ hitCount, isRemoved }: FaultRule): string {
     const counts = new Map<string, number>();
-    for (const { api } of this.sent.list(undefined, () => true)) {
+    for (const { api } of this.sent.listReported()) {
       counts.set(api, (counts.get(api) ?? 0) + 1);
     }
     const sent = [...counts].map(([api, count]) => `${count} ${api}`).join(', ');

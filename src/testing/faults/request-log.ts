@@ -1,12 +1,12 @@
 /** The log of client requests, in a bounded ring buffer. Requests are decoded lazily, when they are listed. */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
-import { isClientRequest } from '../../broker/connections/internal-clients.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { QueuedResponse } from '../../broker/node/response-queue.ts';
 import type { RecordedRequest } from '../../broker/recorder/unreplayed-requests.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
+import { isBookkeeping, isClientRequest } from '../../protocol/client-kind.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import type { ProduceRequest } from '../../protocol/generated/produce.ts';
@@ -48,20 +48,50 @@ export type LoggedRequest = {
 
 type Produced = Pick<SentRequest, 'acks' | 'codec' | 'recordCount'> & { readonly fields: Fields };
 
-export class RequestLog {
-  private readonly ring: RingQueue<LoggedRequest>;
-  /** Caches the locations of the error code fields in responses, by API key and version. */
-  private readonly errorPlaces: Map<string, readonly ErrorLocation[]>;
-  private sizeBytes: number;
+/** The most recent requests, bounded in number and size. */
+class RecentRequests {
+  private readonly ring: RingQueue<LoggedRequest> = new RingQueue();
+  private sizeBytes = 0;
 
-  constructor() {
-    this.ring = new RingQueue();
-    this.errorPlaces = new Map();
-    this.sizeBytes = 0;
+  add(kept: LoggedRequest): void {
+    this.ring.push(kept);
+    this.sizeBytes += kept.frame.length;
+    // The newest request is always kept, however large it is.
+    while (this.ring.size > COUNT_MAX || (this.sizeBytes > BYTES_MAX && this.ring.size > 1)) {
+      this.sizeBytes -= this.ring.shift()!.frame.length;
+    }
   }
 
-  /** Logs a request. Returns null if it comes from a broker, the test helpers or the console. */
-  recordRequest({ node, api, context, request, frame }: TakenRequest): LoggedRequest | null {
+  clear(): void {
+    this.sizeBytes = 0;
+    while (this.ring.shift() !== undefined);
+  }
+
+  list(apiKey?: number): SentRequest[] {
+    const found: SentRequest[] = [];
+    for (let i = 0; i < this.ring.size; i++) {
+      const kept = this.ring.at(i)!;
+      if (apiKey === undefined || kept.api.key === apiKey) found.push(describe(kept));
+    }
+    return found;
+  }
+}
+
+export class RequestLog {
+  private readonly all: RecentRequests = new RecentRequests();
+  /** The requests for failure reports. They have their own bound, so that the polling of services cannot displace them. */
+  private readonly reported: RecentRequests = new RecentRequests();
+  /** Caches the locations of the error code fields in responses, by API key and version. */
+  private readonly errorPlaces: Map<string, readonly ErrorLocation[]> = new Map();
+
+  /**
+   * Logs a request. Returns null if it comes from a broker, the test helpers or the console. `isNamed` returns whether a
+   * fault names the request, which puts a service's bookkeeping into failure reports.
+   */
+  recordRequest(
+    { node, api, context, request, frame }: TakenRequest,
+    isNamed: () => boolean,
+  ): LoggedRequest | null {
     const { requester, clientId, apiVersion: version } = context;
     if (!isClientRequest(clientId)) return null;
     const isProduce = api.key === ApiKey.Produce;
@@ -79,7 +109,7 @@ export class RequestLog {
       produce: isProduce ? produced(request as ProduceRequest) : null,
       errorCodes: null,
     };
-    return this.add(kept);
+    return this.add(kept, isNamed);
   }
 
   /** Logs a request of a recording that no broker has replayed. Only a broker knows the sender, and the topic of an id. */
@@ -104,13 +134,9 @@ export class RequestLog {
     });
   }
 
-  private add(kept: LoggedRequest): LoggedRequest {
-    this.ring.push(kept);
-    this.sizeBytes += kept.frame.length;
-    // The newest request is always kept, however large it is.
-    while (this.ring.size > COUNT_MAX || (this.sizeBytes > BYTES_MAX && this.ring.size > 1)) {
-      this.sizeBytes -= this.ring.shift()!.frame.length;
-    }
+  private add(kept: LoggedRequest, isNamed?: () => boolean): LoggedRequest {
+    this.all.add(kept);
+    if (!isBookkeeping(kept.clientId) || isNamed?.()) this.reported.add(kept);
     return kept;
   }
 
@@ -127,20 +153,18 @@ export class RequestLog {
   }
 
   clear(): void {
-    this.sizeBytes = 0;
-    while (this.ring.shift() !== undefined);
+    this.all.clear();
+    this.reported.clear();
   }
 
   /** Returns the matching requests in arrival order. */
   list(apiKey: number | undefined, isWanted: (request: SentRequest) => boolean): SentRequest[] {
-    const found: SentRequest[] = [];
-    for (let i = 0; i < this.ring.size; i++) {
-      const kept = this.ring.at(i)!;
-      if (apiKey !== undefined && kept.api.key !== apiKey) continue;
-      const request = describe(kept);
-      if (isWanted(request)) found.push(request);
-    }
-    return found;
+    return this.all.list(apiKey).filter(isWanted);
+  }
+
+  /** Returns the requests that explain a failed test, in arrival order: all but the bookkeeping that no fault has named. */
+  listReported(): SentRequest[] {
+    return this.reported.list();
   }
 }
 

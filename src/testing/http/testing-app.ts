@@ -63,7 +63,9 @@ function addRoutes(
   acceptJsonBodies(app);
   const insight = localGroupInspector(target.running, faults.positions);
   app.get(OPEN_API_PATH, () => openApi());
-  app.get('/testing/report', () => ({ report: reportOf(faults.requests(), target.running()) }));
+  app.get('/testing/report', () => ({
+    report: reportOf(faults.sent.listReported(), target.running()),
+  }));
   addPositionRoutes(app, insight);
   addFaultRoutes(app, faults);
   addAuditRoutes(app, target);

@@ -64,7 +64,10 @@ export function openRecording(path: string): Recording {
     requests: (filter) => seen.requests(filter),
     report: () => {
       const { broker, nowMs } = replay;
-      return reportText(seen.requests(), broker === null ? [] : pendingRequestsOf(broker, nowMs));
+      return reportText(
+        seen.sent.listReported(),
+        broker === null ? [] : pendingRequestsOf(broker, nowMs),
+      );
     },
     close: () => replay.close(),
   };

@@ -8,6 +8,7 @@ import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { wallMs } from '../../platform/real-time.ts';
+import { isBookkeeping } from '../../protocol/client-kind.ts';
 import { securityProtocolOf } from '../../protocol/config/endpoints.ts';
 import type { Broker, StartBrokerOptions } from '../../start/library/broker-options.ts';
 import { BROKER_OPTION_TYPES } from '../../start/library/library-spec.ts';
@@ -272,7 +273,8 @@ async function reportOf(api: TestingClient, ending: string): Promise<string> {
   try {
     const { items } = await api.call('GET /testing/requests');
     const { tickets } = await api.call('GET /inspect/tickets', { query: { limit: 1000 } });
-    return reportText(items.filter(isOwn), tickets.filter(isOwn));
+    const sent = items.filter((it) => isOwn(it) && !isBookkeeping(it.clientId));
+    return reportText(sent, tickets.filter(isOwn));
   } catch (error) {
     return `Cannot fetch the request log from the broker: ${messageOf(error)}`;
   }

@@ -57,7 +57,7 @@ export function testHelpers<Values extends TopicValues>(
     ...faults.audit.access(clock),
     faults: faults.whileServing(target.serving),
     requests: (filter) => faults.requests(filter),
-    report: () => reportOf(faults.requests(), target.running()),
+    report: () => reportOf(faults.sent.listReported(), target.running()),
     connector: (name) => testConnector(connect, name, timeoutMs),
     time,
     snapshot,

@@ -1,10 +1,10 @@
 /** Audits and disturbs the brokers of one run of the command, which may start and stop while it runs. */
 import { messageOf } from '../../base/error-message.ts';
 import type { Login } from '../../client/caller-authorization.ts';
+import { isApplication } from '../../protocol/client-kind.ts';
 import { fetchAudit } from '../api/remote-inspection.ts';
 import { TestingClient } from '../api/testing-client.ts';
 import type { AuditFinding, AuditReport } from '../audit/core/report-types.ts';
-import { isApplication } from '../chaos/application-clients.ts';
 import type { FaultForm, Target } from '../chaos/core/aim.ts';
 import { type ChaosKind, splitFaultId } from '../chaos/core/chaos-kinds.ts';
 import type { ChaosFault } from '../chaos/core/fault-text.ts';

@@ -3,8 +3,8 @@ import {
   GROUP_METADATA_TOPIC_NAME,
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../../../base/internal-topics.ts';
+import { clientKindOf } from '../../../protocol/client-kind.ts';
 import { ClusterView } from './cluster-view.ts';
-import { isObserver, TEST_HELPERS_CLIENT_ID } from './console-client.ts';
 import type { Explanation, ExplanationKind } from './explanation.ts';
 import type { ClusterFacts } from './node-facts.ts';
 import { nodeProblems, whyBrokers } from './why-broker.ts';
@@ -37,7 +37,9 @@ export function whySubjects(facts: ClusterFacts): Subject[] {
   for (const group of view.groups)
     add('group', group.groupId, () => whyGroup(view, group, view.findingsOfGroup(group.groupId)));
   for (const client of view.clients) {
-    if (!isObserver(client.clientId) && client.clientId !== TEST_HELPERS_CLIENT_ID)
+    const kind = clientKindOf(client.clientId);
+    // Observers show their own errors, and the test helpers fetch only when a test asks for records.
+    if (kind !== 'observer' && kind !== 'testHelper')
       add('client', clientName(client), () => whyClient(view, client));
   }
   for (const transaction of view.transactions) {

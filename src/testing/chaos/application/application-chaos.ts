@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { sleep } from '../../../platform/timers.ts';
+import { isApplication } from '../../../protocol/client-kind.ts';
 import { endOfTick } from '../../faults/events/cluster-events.ts';
 import type { Trigger } from '../../faults/events/trigger.ts';
 import { FaultRule } from '../../faults/fault-rule.ts';
@@ -13,7 +14,6 @@ import {
   withoutRecords,
 } from '../../faults/seen-request.ts';
 import type { FaultOptions } from '../../faults/types.ts';
-import { isApplication } from '../application-clients.ts';
 import type { Aim, FaultForm } from '../core/aim.ts';
 import {
   APPLICATION_STREAMS_MAX,

@@ -7,11 +7,11 @@
 import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
+import { isApplication } from '../../../protocol/client-kind.ts';
 import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts';
 import type { Membership } from '../../faults/events/event-targets.ts';
 import type { FaultRule } from '../../faults/fault-rule.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
-import { isApplication } from '../application-clients.ts';
 import type { Timing } from '../core/aim.ts';
 import type { ApplicationPlan } from '../core/chaos-kinds.ts';
 import { ApplicationChaos } from './application-chaos.ts';

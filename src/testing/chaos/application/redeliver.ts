@@ -6,6 +6,7 @@ import { RecentItems } from '../../../base/collections/recent-items.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
+import { isApplication } from '../../../protocol/client-kind.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { ListOffsetsRequest } from '../../../protocol/generated/list-offsets.ts';
 import type { OffsetCommitRequest } from '../../../protocol/generated/offset-commit.ts';
@@ -17,7 +18,6 @@ import {
   partitionsOf,
   type SeenRequest,
 } from '../../faults/seen-request.ts';
-import { isApplication } from '../application-clients.ts';
 import { BATCH_MS } from '../core/aim.ts';
 import { isEagerAssignor } from '../core/assignors.ts';
 import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';

@@ -11,6 +11,7 @@ import { newUuid } from '../../../platform/new-uuid.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
+import { isApplication, SECOND_MEMBER_CLIENT_IDS } from '../../../protocol/client-kind.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
 import { FaultRule } from '../../faults/fault-rule.ts';
 import {
@@ -18,7 +19,6 @@ import {
   partitionsOf,
   type SeenRequest,
 } from '../../faults/seen-request.ts';
-import { isApplication, SECOND_MEMBER_CLIENT_IDS } from '../application-clients.ts';
 import { isPlainAssignor } from '../core/assignors.ts';
 import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
 import type { ChaosContext } from './application-chaos.ts';

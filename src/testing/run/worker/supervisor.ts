@@ -3,9 +3,9 @@ import { messageOf } from '../../../base/error-message.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
+import { isApplication } from '../../../protocol/client-kind.ts';
 import { TestingClient } from '../../api/testing-client.ts';
 import type { KillState } from '../../chaos/application/kill-worker.ts';
-import { isApplication } from '../../chaos/application-clients.ts';
 import type { WorkerProcess } from './worker-process.ts';
 
 const POLL_INTERVAL_MS = 100;
