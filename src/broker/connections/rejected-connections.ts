@@ -1,5 +1,6 @@
 /** Remembers recently rejected connections and the reasons, so that `odradek why` can explain a stuck client. */
 import { RecentItems } from '../../base/collections/recent-items.ts';
+import { type Recurrence, recur } from './recurrence.ts';
 
 type ClientIdentity = {
   /** The client id. Empty if the client has not sent one. */
@@ -18,6 +19,7 @@ export type RejectedClient = ClientIdentity & {
   readonly reason: string;
   readonly count: number;
   readonly lastAtMs: number;
+  readonly recurrence: Recurrence;
   readonly kind: RejectionKind;
 };
 
@@ -29,7 +31,8 @@ export class RejectedConnections {
   note(client: ClientIdentity, reason: string, nowMs: number, kind: RejectionKind = 'other'): void {
     const { clientId, host, listenerName } = client;
     const key = keyOf(client, reason);
-    const count = (this.recent.find(key)?.count ?? 0) + 1;
+    const before = this.recent.find(key);
+    const count = (before?.count ?? 0) + 1;
     this.recent.put(key, {
       clientId,
       host,
@@ -37,6 +40,8 @@ export class RejectedConnections {
       reason,
       count,
       lastAtMs: nowMs,
+      // Each rejection ends a connection, so the count serves as its id.
+      recurrence: recur(before?.recurrence, count, nowMs),
       kind,
     });
   }

@@ -2,7 +2,10 @@
  * Counts how often a consumer returns to an offset that it has already received, for `odradek why`. Consumers are
  * identified by client id, because one that fails on a record often reconnects before it tries again.
  */
+
 import { clientKindOf } from '../../protocol/client-kind.ts';
+import type { Connections } from '../connections/connections.ts';
+import { mayReturn } from '../connections/recurrence.ts';
 import type { Requester } from '../connections/request-context.ts';
 import type { RedeliveryFacts } from '../core/why/why-view.ts';
 import type { Partition } from './partition.ts';
@@ -21,6 +24,8 @@ type Repeat = {
   readonly principal: string;
   readonly firstAtMs: number;
   lastAtMs: number;
+  /** The longest pause between two deliveries. */
+  pauseMsMax: number;
   count: number;
   isRetry: boolean;
 };
@@ -50,14 +55,22 @@ export class Redeliveries {
   }
 
   /** Returns the offsets of a partition that a consumer has recently received again and again. */
-  of(partition: Partition, nowMs: number): RedeliveryFacts[] {
+  of(
+    partition: Partition,
+    connections: Pick<Connections, 'find'>,
+    nowMs: number,
+  ): RedeliveryFacts[] {
     const found: RedeliveryFacts[] = [];
     for (const [clientId, reader] of this.readersByPartition.get(partition) ?? []) {
       if (reader.repeat === null) continue;
-      const { firstAtMs, lastAtMs, ...repeat } = reader.repeat;
+      const { firstAtMs, lastAtMs, pauseMsMax, ...repeat } = reader.repeat;
       const [spanMs, agoMs] = [lastAtMs - firstAtMs, nowMs - lastAtMs];
       if (repeat.count < DELIVERIES_MIN || spanMs < SPAN_MS_MIN || agoMs > RETENTION_MS) continue;
-      found.push({ clientId, spanMs, agoMs, isLatest: reader.offset === repeat.offset, ...repeat });
+      const isLatest = reader.offset === repeat.offset;
+      const hasLeft =
+        connections.find(reader.connectionId) === undefined &&
+        !mayReturn(clientId, { lastAtMs, pauseMsMax }, nowMs);
+      found.push({ clientId, spanMs, agoMs, isLatest, hasLeft, ...repeat });
     }
     return found;
   }
@@ -75,10 +88,11 @@ export class Redeliveries {
 function noteRepeat(reader: Reader, offset: number, requester: Requester, nowMs: number): void {
   const { host, principal, connectionId } = requester;
   if (reader.repeat?.offset !== offset || nowMs - reader.repeat.lastAtMs > RETENTION_MS) {
-    const times = { firstAtMs: nowMs, lastAtMs: nowMs };
+    const times = { firstAtMs: nowMs, lastAtMs: nowMs, pauseMsMax: 0 };
     reader.repeat = { offset, host, principal, count: 1, isRetry: false, ...times };
   }
   reader.repeat.count++;
+  reader.repeat.pauseMsMax = Math.max(reader.repeat.pauseMsMax, nowMs - reader.repeat.lastAtMs);
   reader.repeat.lastAtMs = nowMs;
   if (connectionId === reader.connectionId) reader.repeat.isRetry = true;
 }

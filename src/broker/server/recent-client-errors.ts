@@ -9,6 +9,7 @@ import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceResponse } from '../../protocol/generated/produce.ts';
 import type { ReplySlot } from '../connections/connection.ts';
+import { type Recurrence, recur } from '../connections/recurrence.ts';
 import type { Requester } from '../connections/request-context.ts';
 import { isExplainableError } from '../core/why/error-code-reasons.ts';
 import { errorsIn, isSuccessFor, type LocatedError } from './response-errors.ts';
@@ -22,6 +23,7 @@ export type RecentClientError = LocatedError & {
   readonly requestBytes: number;
   readonly count: number;
   readonly lastAtMs: number;
+  readonly recurrence: Recurrence;
   /**
    * Whether the error is resolved: the client has since had a success for the same API and partition, or the error has
    * expired.
@@ -87,7 +89,7 @@ export class RecentClientErrors {
   }
 
   private noteError(
-    { apiKey, clientId, principal, sizeBytes }: ReplySlot,
+    { apiKey, clientId, connectionId, principal, sizeBytes }: ReplySlot,
     { host }: Requester,
     { errorCode, topic, topicId, partition, message }: LocatedError,
     nowMs: number,
@@ -98,6 +100,7 @@ export class RecentClientErrors {
     this.byClientId.put(clientId, { refusals, isOver: false });
     this.isEmpty = false;
     const key = JSON.stringify([host, principal, apiKey, errorCode, topic, topicId, partition]);
+    const before = refusals.find(key);
     refusals.put(key, {
       errorCode,
       topic,
@@ -109,8 +112,9 @@ export class RecentClientErrors {
       host,
       principal,
       requestBytes: sizeBytes,
-      count: (refusals.find(key)?.count ?? 0) + 1,
+      count: (before?.count ?? 0) + 1,
       lastAtMs: nowMs,
+      recurrence: recur(before?.recurrence, connectionId, nowMs),
       isOver: false,
     });
   }

@@ -45,6 +45,7 @@ const ADMIN_TIMEOUT_MS = 20_000;
 export async function askBrokers(
   name: string | undefined,
   options: ConnectionOptions,
+  findingsOf: (all: readonly Explanation[]) => Explanation[] = currentFindings,
 ): Promise<WhyAnswer> {
   const settings = { ...clientOptions(options, process.env), clientId: DIAGNOSTICS_CLIENT_ID };
   const client = new Client(settings);
@@ -63,7 +64,7 @@ export async function askBrokers(
       throw new UserError([...unasked, ...advice].join('\n'));
     }
     const all = explainAll({ ...(await withUnreadRecords(client, facts)), ...quorum });
-    const found = name === undefined ? currentFindings(all) : explanationsAbout(all, name);
+    const found = name === undefined ? findingsOf(all) : explanationsAbout(all, name);
     const explanations = found.slice(0, EXPLANATIONS_MAX);
     return { explanations, omittedCount: found.length - explanations.length, unasked };
   } finally {

@@ -1,7 +1,7 @@
 /** Implements `odradek why`: asks the brokers, directly or through admin servers, and prints the explanations. */
 import { UserError } from '../../base/user-error.ts';
 import type { Explanation, Reason } from '../../broker/core/why/explanation.ts';
-import { withoutRepeats } from '../../broker/core/why/findings.ts';
+import { failureFindings, withoutRepeats } from '../../broker/core/why/findings.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { askForServices, type BrokerServices, chooseUrl } from '../broker-services.ts';
@@ -44,14 +44,14 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
   }
 }
 
-/** Returns a line for each reason why something in the cluster is stuck. */
+/** Returns a line for each reason that may explain why a command has failed. */
 export async function findStuck(
   options: ConnectionOptions,
   omitsAudit: boolean,
 ): Promise<string[]> {
   const isWanted = ({ cause }: Reason): boolean =>
     !omitsAudit || (cause !== 'auditLoss' && cause !== 'auditRisk');
-  const explanations = (await askBrokers(undefined, options)).explanations
+  const explanations = (await askBrokers(undefined, options, failureFindings)).explanations
     .map((it) => ({ ...it, reasons: it.reasons.filter(isWanted) }))
     .filter(({ reasons }) => reasons.length > 0);
   return [...new Set(linesOf(withoutRepeats(explanations), undefined, {}))];

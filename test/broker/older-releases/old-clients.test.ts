@@ -203,10 +203,13 @@ it('why names the option for a removed version, even after the client has reconn
   await using broker = await startBroker({ port: 0 });
   const refused = (await connect(broker.bootstrapServers)).request('Produce', 2, production(ONE));
   await expect(refused).rejects.toThrow('closed');
-  const why = async () =>
-    `${(await runCommand(['why', '-b', broker.bootstrapServers])).stdout}`.replace(/\s+/g, ' ');
+  const why = async (...name: string[]) =>
+    `${(await runCommand(['why', ...name, '-b', broker.bootstrapServers])).stdout}`.replace(
+      /\s+/g,
+      ' ',
+    );
   const advice = /billing from .*Produce version 2 .* --kafka-version 3\.9/;
-  expect(await why()).toMatch(advice);
+  expect(await why('billing')).toMatch(advice);
   await (await connect(broker.bootstrapServers)).request('Metadata', 0, { topics: [] });
   expect(await why()).toMatch(advice);
 });

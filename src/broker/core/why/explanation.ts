@@ -1,6 +1,7 @@
 /** The diagnosis of a client, group, transaction or topic: a summary sentence and the reasons why it is blocked. */
 
 import { escapeControlCharacters } from './formatting.ts';
+import type { ClientEvent } from './why-view.ts';
 
 /** The stable identifier of a reason. Programs should match on it, because sentences may change between releases. */
 export type Cause =
@@ -57,7 +58,22 @@ export type Reason = {
   readonly agoMs?: number;
   /** How long the condition has lasted, if it is normal for a short time, such as an open transaction. */
   readonly lastedMs?: number;
+  /** Set if the client has finished or disconnected since. Nothing is stuck then, but the reason may explain its failure. */
+  readonly hasLeft?: true;
+  /** The topic or other resource that a client which has left asked for. */
+  readonly resource?: string;
 };
+
+/** Returns the reason for an event, marked as past if its client has left. */
+export function reasonOfEvent(
+  reason: Reason,
+  { hasLeft }: ClientEvent,
+  resource: string | null = null,
+): Reason {
+  if (hasLeft !== true) return reason;
+  const sentence = `${reason.sentence}; the client has disconnected since`;
+  return { ...reason, sentence, hasLeft, ...(resource ? { resource } : {}) };
+}
 
 export type ExplanationKind = 'group' | 'client' | 'transaction' | 'topic' | 'broker';
 
@@ -86,8 +102,10 @@ export function explanation(
   about: Iterable<string>,
 ): Explanation {
   const found = new Map<string, Reason>();
-  for (const reason of reasons) {
-    if (reason === null || found.size === REASONS_MAX) continue;
+  const given = reasons.filter((it) => it !== null);
+  const pastLast = [...given.filter((it) => !it.hasLeft), ...given.filter((it) => it.hasLeft)];
+  for (const reason of pastLast) {
+    if (found.size === REASONS_MAX) break;
     // Escape control characters, because a sentence can contain text that a client sent.
     const sentence = escapeControlCharacters(reason.sentence);
     found.set(sentence, { ...reason, sentence });

@@ -1,4 +1,6 @@
 /** Reduces explanations to findings: what is wrong now, with each problem stated once. */
+
+import { isBookkeeping } from '../../../protocol/client-kind.ts';
 import type { Cause, Explanation, Reason } from './explanation.ts';
 import { STALL_THRESHOLD_MS } from './stalled-consumer-reasons.ts';
 
@@ -9,11 +11,27 @@ const CONSUMER_CAUSES: readonly Cause[] = ['notAskedFor', 'memberSilent', 'stuck
 
 /** Returns the explanations that have a current reason, without repetitions. */
 export function currentFindings(all: readonly Explanation[]): Explanation[] {
+  return recentFindings(all.flatMap((it) => filterReasons(it, ({ hasLeft }) => !hasLeft)));
+}
+
+/**
+ * Returns the findings that may explain a failed test. They include the errors of clients that have left, because the
+ * test's own clients have. They omit the clients and groups of the schema registry and of Connect workers.
+ */
+export function failureFindings(all: readonly Explanation[]): Explanation[] {
+  const isService = ({ kind, name, about }: Explanation): boolean => {
+    if (kind === 'client') return isBookkeeping(name);
+    // The group of a service has no topics, so `about` has only the client ids of its members.
+    return kind === 'group' && about.length > 0 && about.every(isBookkeeping);
+  };
+  return recentFindings(all.filter((it) => !isService(it)));
+}
+
+function recentFindings(all: readonly Explanation[]): Explanation[] {
   // A transaction blocks consumers from its first record, but only a long one is a problem.
   const isCurrent = ({ agoMs = 0, lastedMs = Infinity }: Reason): boolean =>
     agoMs <= CURRENT_MS && lastedMs >= STALL_THRESHOLD_MS;
-  const current = all.flatMap((it) => withReasons(it, it.reasons.filter(isCurrent)));
-  return withoutRepeats(current);
+  return withoutRepeats(all.flatMap((it) => filterReasons(it, isCurrent)));
 }
 
 /**
@@ -38,6 +56,14 @@ export function withoutRepeats(all: readonly Explanation[]): Explanation[] {
     }
     return withReasons(it, reasons);
   });
+}
+
+/** Returns the explanation with only the wanted reasons, or nothing if it has none. */
+export function filterReasons(
+  explanation: Explanation,
+  isWanted: (reason: Reason) => boolean,
+): Explanation[] {
+  return withReasons(explanation, explanation.reasons.filter(isWanted));
 }
 
 function withReasons(explanation: Explanation, reasons: readonly Reason[]): Explanation[] {

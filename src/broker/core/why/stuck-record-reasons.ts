@@ -2,7 +2,7 @@
  * Explains a consumer that fails on one record (a poison pill). Such a consumer looks healthy at any moment, because it
  * keeps fetching. Only the leader's count of redeliveries shows that it always returns to the same offset.
  */
-import type { Reason } from './explanation.ts';
+import { type Reason, reasonOfEvent } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
 import {
   durationText,
@@ -59,7 +59,8 @@ export function stuckRecordReasons(who: string, records: readonly StuckRecord[])
     countByClient.set(clientId, (countByClient.get(clientId) ?? 0) + 1);
   return records
     .toSorted((a, b) => b.spanMs - a.spanMs)
-    .map(({ topic, partition, clientId, offset, count, spanMs, agoMs }) => {
+    .map((stuck) => {
+      const { topic, partition, clientId, offset, count, spanMs, agoMs, hasLeft } = stuck;
       const client = formatName(clientId);
       const otherCount = countByClient.get(clientId)! - 1;
       const others =
@@ -67,9 +68,10 @@ export function stuckRecordReasons(who: string, records: readonly StuckRecord[])
           ? ''
           : `, or on one in ${formatCount(otherCount, 'other partition')} that it also repeats`;
       const sentence =
-        `${who} is stuck at offset ${numberText(offset)} of ${formatPartition(topic, partition)}: ` +
+        `${who} ${hasLeft ? 'was' : 'is'} stuck at offset ${numberText(offset)} of ${formatPartition(topic, partition)}: ` +
         `${client === who ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
         `last ${formatAgo(agoMs)}, so the application probably fails on that record${others}`;
-      return { cause: 'stuckRecord', sentence, record: { topic, partition, offset } };
+      const record = { topic, partition, offset };
+      return reasonOfEvent({ cause: 'stuckRecord', sentence, record }, stuck, topic);
     });
 }

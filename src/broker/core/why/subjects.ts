@@ -5,7 +5,8 @@ import {
 } from '../../../base/internal-topics.ts';
 import { clientKindOf } from '../../../protocol/client-kind.ts';
 import { ClusterView } from './cluster-view.ts';
-import type { Explanation, ExplanationKind } from './explanation.ts';
+import type { Explanation, ExplanationKind, Reason } from './explanation.ts';
+import { filterReasons } from './findings.ts';
 import type { ClusterFacts } from './node-facts.ts';
 import { nodeProblems, whyBrokers } from './why-broker.ts';
 import { clientName, whyClient } from './why-client.ts';
@@ -80,13 +81,19 @@ export function relatedSubjects(
 export function explanationsAbout(all: readonly Explanation[], name: string): Explanation[] {
   const own = all.filter((it) => it.name === name);
   const named = new Set(own.flatMap(({ kind, about }) => (kind === 'group' ? about : [])));
-  const others = all.filter((it) => {
+  const related = all.filter((it) => {
     if (it.name === name) return false;
     if (it.about.includes(name)) return true;
     return named.has(it.name) && (it.kind === 'client' || it.reasons.length > 0);
   });
+  // A program that has finished may share only its client id with the client that is related to `name`.
+  const isRelevant = ({ hasLeft, resource }: Reason): boolean =>
+    !hasLeft || resource === undefined || resource === name || named.has(resource);
+  const others = related.flatMap((it) =>
+    it.kind === 'client' && it.reasons.length > 0 ? filterReasons(it, isRelevant) : [it],
+  );
   if (own.length + others.length === 0) return all.filter(isUnreadableState);
-  const isStuck = ({ reasons }: Explanation): boolean => reasons.length > 0;
+  const isStuck = ({ reasons }: Explanation): boolean => reasons.some((it) => !it.hasLeft);
   return [...own, ...others.filter(isStuck), ...others.filter((it) => !isStuck(it))];
 }
 

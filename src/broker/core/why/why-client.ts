@@ -3,7 +3,7 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { errorCodeReason } from './error-code-reasons.ts';
-import { type Explanation, explanation, type Reason } from './explanation.ts';
+import { type Explanation, explanation, type Reason, reasonOfEvent } from './explanation.ts';
 import { fetchActivityOf } from './fetch-activity.ts';
 import { durationText, formatAgo, formatCount, formatName } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
@@ -33,7 +33,8 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const retried = view
     .redeliveredTo(client.clientId)
     .flatMap((place) => retriedRecord(view, client.clientId, reader, place) ?? []);
-  const canStall = retried.length === 0 && !BROKER_READER_PATTERN.test(client.clientId);
+  const canStall =
+    retried.every((it) => it.hasLeft) && !BROKER_READER_PATTERN.test(client.clientId);
   const reasons = [
     ...stuckRecordReasons(who, retried),
     ...closings.map((closing) => closedReason(who, client, closing)),
@@ -42,7 +43,10 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     ...produces.flatMap((produce) => produceReasons(view, who, produce)),
     client.throttledMs > 0 ? quotaReason(client) : null,
     canStall ? busyReason(view, who, reader, reader.fetchByPartition.values()) : null,
-    ...refusals.map((refusal) => (refusal.isOver ? null : errorCodeReason(view, who, refusal))),
+    ...refusals.map((refusal) => {
+      const reason = refusal.isOver ? null : errorCodeReason(view, who, refusal);
+      return reason && reasonOfEvent(reason, refusal, refusal.topic);
+    }),
   ];
   const about = [
     ...fetches.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
@@ -92,7 +96,7 @@ function closedReason(who: string, { host }: ClientFacts, closing: ClosedConnect
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const from = who === host ? '' : ` from ${host}`;
   const sentence = `${who}${from} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
-  return { cause: 'turnedAway', sentence, agoMs };
+  return reasonOfEvent({ cause: 'turnedAway', sentence, agoMs }, closing);
 }
 
 function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFacts): Reason {
@@ -100,7 +104,7 @@ function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFac
   const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${formatName(resourceName)}`;
   const why = isByAcl ? 'an ACL denies it' : 'no ACL allows it';
   const sentence = `${who}, as ${formatName(principal)}, is not authorized to ${what}: ${why} (requested ${formatAgo(agoMs)})`;
-  return { cause: 'denied', sentence, agoMs };
+  return reasonOfEvent({ cause: 'denied', sentence, agoMs }, denial, resourceName);
 }
 
 function fetchReasons(view: WhyView, who: string, fetch: FetchFacts): (Reason | null)[] {

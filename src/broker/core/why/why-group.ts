@@ -61,15 +61,16 @@ export function whyGroup(
   let partitionCount = 0;
   for (const topic of subscribed) partitionCount += view.partitionCountOf(topic) ?? 0;
   const stuck = stuckRecordsOf(view, group, members, committed);
+  const retrying = stuck.filter((it) => !it.hasLeft);
   const reasons: Reason[] = [
     ...findings,
     ...stuckRecordReasons(formatName(groupId), stuck),
-    ...(stuck.length > 0 ? [] : abandonedReasons(view, group, progress)),
+    ...(retrying.length > 0 ? [] : abandonedReasons(view, group, progress)),
     ...rebalanceReasons(group, members),
     ...unresponsiveReasons(group, members),
     ...topicReasons(view, group, subscribed),
     ...members
-      .filter(({ clientId }) => !stuck.some((it) => it.clientId === clientId))
+      .filter(({ clientId }) => !retrying.some((it) => it.clientId === clientId))
       .flatMap((member) => stalledConsumerReasons(view, group, member, committed)),
     ...deliveryReasons(view, group),
     ...(hasHiddenTopics ? [] : idleMemberReasons(group, members, partitionCount)),

@@ -28,8 +28,17 @@ export type OpenTransactionFacts = {
   readonly endsInMs: number | null;
 };
 
+/** Something that has happened to a client. */
+export type ClientEvent = {
+  /**
+   * Whether the connection on which it last happened has closed, and the client does not reconnect to try again. The
+   * facts of earlier releases omit it.
+   */
+  readonly hasLeft?: boolean;
+};
+
 /** An offset that one consumer has received again and again. */
-export type RedeliveryFacts = {
+export type RedeliveryFacts = ClientEvent & {
   readonly clientId: string;
   readonly host: string;
   readonly principal: string;
@@ -103,7 +112,7 @@ export type ProduceFacts = {
 };
 
 /** The count and recency of a recurring event, such as an error response, which an explanation reports only once. */
-type Repeated = {
+type Repeated = ClientEvent & {
   /** The time since the last occurrence. */
   readonly agoMs: number;
   readonly count: number;
@@ -129,7 +138,7 @@ export type ClosedConnectionFacts = Repeated & {
   readonly reason: string;
 };
 
-export type DenialFacts = {
+export type DenialFacts = ClientEvent & {
   /** The ACL operation, such as `READ`. `resourceType` is also an ACL name, such as `TOPIC`. */
   readonly operation: string;
   readonly resourceType: string;

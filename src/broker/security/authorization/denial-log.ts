@@ -14,6 +14,7 @@ import {
   type ResourceType,
   resourceTypeName,
 } from '../../../protocol/acl.ts';
+import { type Recurrence, recur } from '../../connections/recurrence.ts';
 import type { Requester } from '../../connections/request-context.ts';
 
 const REMEMBERED_MAX = 1000;
@@ -35,7 +36,7 @@ export type Denial = {
 export type RecentDenial = Denial & {
   readonly clientId: string;
   readonly ruleOf: () => string;
-  readonly atMs: number;
+  readonly recurrence: Recurrence;
 };
 
 export class DenialLog {
@@ -73,13 +74,14 @@ export class DenialLog {
       `on a resource of type ${resourceTypeName(type)}`;
     const shown = name.length > NAME_CHARS_MAX ? `${name.slice(0, NAME_CHARS_MAX)}...` : name;
     const key = `${what} ${shown}`;
-    const { clientId } = requester;
-    this.recent.put(JSON.stringify([key, clientId]), {
+    const { clientId, connectionId } = requester;
+    const recentKey = JSON.stringify([key, clientId]);
+    this.recent.put(recentKey, {
       ...denial,
       name: shown,
       clientId,
       ruleOf,
-      atMs: nowMs,
+      recurrence: recur(this.recent.find(recentKey)?.recurrence, connectionId, nowMs),
     });
     if (this.loggedKeys.has(key)) return;
     if (!this.limit.take(nowMs)) return;

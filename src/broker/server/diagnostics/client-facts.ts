@@ -2,6 +2,7 @@
 import { operationName, resourceTypeName } from '../../../protocol/acl.ts';
 import { apiName } from '../../../protocol/api-keys.ts';
 import type { Connection } from '../../connections/connection.ts';
+import { isReconnecting, type Recurrence } from '../../connections/recurrence.ts';
 import { ANONYMOUS_PRINCIPAL } from '../../connections/request-context.ts';
 import {
   type ClientQuotaKind,
@@ -37,27 +38,43 @@ function memberKey(clientId: string, clientHost: string): string {
 export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] {
   const found = new FoundClients();
   const servedAtMs = addConnected(broker, nowMs, found);
+  // Several programs may share a client id, so what counts is the connection that received the error.
+  const hasLeft = (clientId: string, recurrence: Recurrence): boolean =>
+    broker.connections.find(recurrence.connectionId) === undefined &&
+    !isReconnecting(clientId, recurrence, nowMs);
   for (const refusal of broker.clientRefusals.values()) {
     const agoMs = nowMs - refusal.lastAtMs;
     if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
-    const { clientId, host, principal, apiKey, topicId, lastAtMs: _, ...rest } = refusal;
+    const {
+      clientId,
+      host,
+      principal,
+      apiKey,
+      topicId,
+      lastAtMs: _,
+      recurrence,
+      ...rest
+    } = refusal;
     const isById = refusal.topic === '' && topicId !== null;
     const topic = isById ? (broker.partitions.findTopicName(topicId) ?? '') : refusal.topic;
     const api = apiName(apiKey) ?? `API ${apiKey}`;
-    found.find(clientId, host, principal).refusals.unshift({ ...rest, api, topic, agoMs });
+    found
+      .find(clientId, host, principal)
+      .refusals.unshift({ ...rest, api, topic, agoMs, hasLeft: hasLeft(clientId, recurrence) });
   }
   for (const closing of broker.connections.turnedAway.values()) {
-    const { clientId, host, listenerName, reason, count, lastAtMs } = closing;
+    const { clientId, host, listenerName, reason, count, lastAtMs, recurrence } = closing;
     const agoMs = nowMs - lastAtMs;
     if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
     const hasReconnected = (servedAtMs.get(memberKey(clientId, host)) ?? -Infinity) > lastAtMs;
     if (hasReconnected && closing.kind !== 'version') continue;
     const { closings } = found.find(clientId, host, ANONYMOUS_PRINCIPAL);
-    closings.unshift({ listener: listenerName, reason, count, agoMs });
+    const isBack = hasReconnected || isReconnecting(clientId, recurrence, nowMs);
+    closings.unshift({ listener: listenerName, reason, count, agoMs, hasLeft: !isBack });
   }
   for (const denial of broker.access.recentDenials()) {
-    const { clientId, requester, operation, type, name, atMs, ruleOf } = denial;
-    const agoMs = nowMs - atMs;
+    const { clientId, requester, operation, type, name, recurrence, ruleOf } = denial;
+    const agoMs = nowMs - recurrence.lastAtMs;
     const isThere = servedAtMs.has(memberKey(clientId, requester.host));
     if (agoMs > CLIENT_ERROR_RETENTION_MS && !isThere) continue;
     found.find(clientId, requester.host, requester.principal).denials.unshift({
@@ -66,6 +83,7 @@ export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] 
       resourceName: name,
       isByAcl: ruleOf().startsWith('MatchingAcl'),
       agoMs,
+      hasLeft: hasLeft(clientId, recurrence),
     });
   }
   return [...found.byKey.values()];

@@ -73,7 +73,7 @@ function ledFacts(
     followers,
     isReadElsewhere: hasSelector && followers.length > 0,
     blockingProducerId: blockingProducerOf(log),
-    redeliveries: broker.redeliveries.of(partition, nowMs),
+    redeliveries: broker.redeliveries.of(partition, broker.connections, nowMs),
   };
 }
 

@@ -109,8 +109,9 @@ export function Gaps({ gaps }: Pick<FindingList, 'gaps'>): JSX.Element | null {
 }
 
 function severityOf(reasons: Finding['reasons']): string {
-  if (reasons.length === 0) return '';
-  return reasons.every(({ cause }) => WARNINGS.includes(cause)) ? 'stuck' : 'failed';
+  const current = reasons.filter(({ hasLeft }) => !hasLeft);
+  if (current.length === 0) return '';
+  return current.every(({ cause }) => WARNINGS.includes(cause)) ? 'stuck' : 'failed';
 }
 
 function linkToRecord({ topic, partition, offset }: NonNullable<FindingReason['record']>): string {

@@ -51,5 +51,6 @@ export function WhyPage({ name }: { readonly name: string | null }): JSX.Element
 /** Shows why the named group is stuck, and nothing if it is not. */
 export function Reasons({ name }: { readonly name: string }): JSX.Element {
   const findings = useFindings(name).answer?.findings ?? [];
-  return <Findings findings={findings.filter(({ reasons }) => reasons.length > 0)} />;
+  const stuck = findings.filter(({ reasons }) => reasons.some(({ hasLeft }) => !hasLeft));
+  return <Findings findings={stuck} />;
 }
