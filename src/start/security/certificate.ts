@@ -42,7 +42,7 @@ export function openCertificate(options: NodeOptions, isStored: boolean): OpenCe
 function findDataDir(options: NodeOptions): string | null {
   const properties = nodeProperties(options);
   if (properties.get('odradek.memory') === 'true') return null;
-  const [first = ''] = (properties.get('log.dirs') ?? '').split(',');
+  const [first = ''] = (properties.get('log.dirs') ?? properties.get('log.dir') ?? '').split(',');
   return resolve(first.trim());
 }
 
