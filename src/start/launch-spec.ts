@@ -26,6 +26,14 @@ export type LaunchSpec = Omit<NodeOptions, 'security'> &
       | undefined;
     /** If set, a dynamic config that adds a listener or changes the files of one is refused with this reason. */
     readonly listenersFixedBecause?: string | undefined;
+    /** The configs of `--override`, which the other fields already contain. The launch warns about those without effect. */
+    readonly commandLineOverrides?:
+      | {
+          readonly configs: ReadonlyMap<string, string>;
+          /** Why the entry point replaces a config that no option sets. The text completes "because …". */
+          readonly replacedBecause: string;
+        }
+      | undefined;
     /** Lets the process exit while everything is running. */
     readonly unref?: boolean | undefined;
     /** Returns one node's share of a memory limit. Default: each node has the limit of a whole process. */

@@ -11,6 +11,7 @@ import type { LaunchAddresses } from './addresses.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { startupWarnings } from './node-config.ts';
 import { type NodeContext, type Nodes, newLogger } from './nodes.ts';
+import { overrideWarnings } from './override-warnings.ts';
 import { openSecurity, type Security } from './security/security.ts';
 import { prepareService, ServiceGroup } from './services/service-group.ts';
 import type { PreparedService, RunningService, ServiceSpec } from './services/service-spec.ts';
@@ -126,7 +127,10 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
     const distinct =
       spec.cluster !== undefined && 'nodes' in spec.cluster ? configs : configs.slice(0, 1);
     const ofConfigs = distinct.flatMap((config) => startupWarnings(config, spec));
-    for (const text of [...ofConfigs, ...(spec.warnings ?? [])]) this.warn(text);
+    // A stack's own controller keeps its id and its listeners whatever the overrides say.
+    const brokers = spec.cluster === undefined ? distinct : distinct.filter((it) => it.isBroker);
+    const ofOverrides = brokers.flatMap((config) => overrideWarnings(config, spec));
+    for (const text of [...ofConfigs, ...ofOverrides, ...(spec.warnings ?? [])]) this.warn(text);
     const listeners = configs.flatMap((it) => [it.listeners, it.adminListener ?? []].flat());
     this.configuredPorts = [...listeners, ...this.prepared].map(({ port }) => port);
     await spec.checkConfigs?.(configs, this.prepared);

@@ -14,11 +14,11 @@ import {
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { tellParent } from '../../start/children/spawn-start.ts';
-import { QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
+import { isStrict, QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
-import { splitKeyValue } from '../key-values.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
 import type { Announcer } from '../start/announce.ts';
+import { dataDirWarnings, findMemoryOption, overridesOf } from '../start/broker-options.ts';
 import { projectChoiceOf } from '../start/compose-options.ts';
 import { stopOnSignals, stopWithOwner } from '../start/shutdown.ts';
 import { stackLines } from './stack-lines.ts';
@@ -39,6 +39,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
       logger.flush();
       exitIfOutputIsStuck();
     });
+  const overrides = overridesOf(options);
   const stack: ComposeStack = new ComposeStack(project, {
     logger,
     logLevel,
@@ -47,8 +48,11 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
     tools: TOOL_SYNTAX,
     skipped: options['composeSkip'] ?? [],
     dataDir: dataDirOf(options, project),
-    overrides: new Map((options['override'] as string[]).map(splitKeyValue)),
-    defaults: new Map(options['quickRestart'] ? [[QUICK_RESTART_CONFIG, 'true']] : []),
+    overrides,
+    warnings: dataDirWarnings(options),
+    defaults: new Map(
+      options['quickRestart'] && !isStrict(overrides) ? [[QUICK_RESTART_CONFIG, 'true']] : [],
+    ),
     testing: options['testing'] && {
       host: new (await import('../../testing/host/broker-host.ts')).BrokerHost(),
     },
@@ -104,11 +108,12 @@ export function composeDataDirs(options: OptionValues): string[] {
   return dataDir === undefined ? [] : brokerDataDirs(dataDir, project);
 }
 
-function dataDirOf(
-  { dataDir, memory, testing }: OptionValues,
-  project: ComposeProject,
-): string | undefined {
-  if (!memory && !testing) return resolve(dataDir ?? defaultDataDir(project));
+function dataDirOf(options: OptionValues, project: ComposeProject): string | undefined {
+  const { dataDir, memory, testing } = options;
+  if (!memory && !testing)
+    return findMemoryOption(options) === null
+      ? resolve(dataDir ?? defaultDataDir(project))
+      : undefined;
   if (dataDir === undefined) return undefined;
   throw new UserError(
     '--data-dir does not apply: with --memory, --testing or --audit, a stack keeps its data in memory',

@@ -2,9 +2,8 @@
 
 import { Command, Option, type OptionValues } from 'commander';
 import type { BrokerSource } from '../../testing/run/broker-watch.ts';
-import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';
-import { addBrokerOptions } from '../start/broker-options.ts';
+import { addBrokerOptions, overridesOf } from '../start/broker-options.ts';
 
 /** The broker options that apply to every container. */
 const FOR_CONTAINERS: readonly string[] = ['kafkaVersion', 'override', 'strict', 'logLevel'];
@@ -35,7 +34,7 @@ export async function containerSource(run: Command, options: OptionValues): Prom
   const { kafkaVersion, logLevel, strict } = options;
   return testcontainersSource({
     ...{ tools, kafkaVersion, logLevel, strict, printNote },
-    overrides: new Map((options['override'] as string[]).map(splitKeyValue)),
+    overrides: overridesOf(options),
     replacesAll: isGiven('replaceAll'),
     showsLog: isGiven('logLevel'),
   });

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option, type OptionValues } from 'c
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
 import type { InitialTopics } from '../../testing/seeding/initial-topics.ts';
 import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
+import { splitKeyValue } from '../key-values.ts';
 import { httpUrl, size } from '../option-values.ts';
 import {
   DEFAULT_CONNECT_PORT,
@@ -117,12 +118,38 @@ export function refuseOptionsAsValues(command: Command): Command {
 /**
  * Returns the parsed options with `startupLogLevel`. A local start logs only warnings until it is ready, so that its
  * address comes first. A properties file, a container and an explicit `--log-level` keep the whole log.
+ * A container gets `givenFlags`, because only its variables tell which options apply.
  */
 export function parsedOptionsOf(command: Command): OptionValues {
   const options = command.opts();
-  const isLocal = options['config'] === undefined && options['container'] !== true;
-  const isQuiet = isLocal && command.getOptionValueSource('logLevel') === 'default';
+  if (options['container'] === true) {
+    const given = command.options.filter(
+      (it) => command.getOptionValueSource(it.attributeName()) === 'cli',
+    );
+    return { ...options, givenFlags: given.map((it) => it.long) };
+  }
+  const isQuiet =
+    options['config'] === undefined && command.getOptionValueSource('logLevel') === 'default';
   return isQuiet ? { ...options, startupLogLevel: 'warn' } : options;
+}
+
+export function overridesOf(options: OptionValues): Map<string, string> {
+  return new Map((options['override'] as string[]).map(splitKeyValue));
+}
+
+/** Returns the option that keeps the data in memory, or null. The override must count, because no directory may be written. */
+export function findMemoryOption(options: OptionValues): string | null {
+  if (options['memory'] === true) return '--memory';
+  const isOverridden = overridesOf(options).get('odradek.memory')?.trim().toLowerCase() === 'true';
+  return isOverridden ? '--override odradek.memory' : null;
+}
+
+/** Returns the warning about a `--data-dir` that has no effect, if one is due. */
+export function dataDirWarnings(options: OptionValues): string[] {
+  const [{ dataDir }, option] = [options, findMemoryOption(options)];
+  return dataDir === undefined || option === null
+    ? []
+    : [`--data-dir is ignored because ${option} is set: ${dataDir}`];
 }
 
 /** Each option of Connect implies `--connect`. */

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { propertiesText } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
+import { isVariableName } from '../../containers/image/container-options.ts';
 import {
   type ContainerRole,
   containerRole,
@@ -15,6 +16,7 @@ import { ROOT_LOG_LEVEL, rootLogLevel } from '../../containers/image/root-log-le
 import { commandOutput, containerFiles } from '../../containers/image/runtime/container-system.ts';
 import { withImage } from '../../containers/image/runtime/image-plan.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
+import { toUserError } from '../../start/node-config.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
 import { openSecurity } from '../../start/security/security.ts';
 import { splitKeyValue } from '../key-values.ts';
@@ -27,7 +29,15 @@ const MOUNTED_BROKER_CONFIG = '/mnt/shared/config/server.properties';
 export type ContainerArguments = {
   readonly container?: boolean;
   readonly printConfig?: boolean;
+  /** The long names of the options on the command line. */
+  readonly givenFlags?: readonly string[];
 };
+
+/** The options that can change the output of `--print-config`. */
+const PRINTED_FLAGS: readonly string[] = [
+  ...['--container', '--print-config', '--config', '--override', '--strict', '--kafka-version'],
+  ...['--data-dir', '--memory', '--tier', '--admin-port', '--console', '--registry'],
+];
 
 /**
  * Runs the container's broker or service. Each of `settings` is `KEY=VALUE`. `options.configFile` is the output of
@@ -51,12 +61,14 @@ export async function runContainer(
       '--container cannot be combined with --brokers: start one container per broker',
     );
   }
+  const { givenFlags = [] } = args;
   const { configFile, ...others } = options;
   const environment = options.environment ?? {};
   const given = new Map([...settings.map(splitKeyValue), ...(options.overrides ?? [])]);
   const variables = { ...environment, ...Object.fromEntries(given) };
   const role = existsSync(MOUNTED_BROKER_CONFIG) ? 'broker' : containerRole(variables);
   if (role !== 'broker' && args.printConfig !== true) {
+    checkServiceOptions(role, givenFlags, options);
     await runService(role, options, serviceVariables(variables));
     return;
   }
@@ -71,15 +83,60 @@ export async function runContainer(
     },
     containerFiles(),
   );
-  const startOptions = withImage<StartOptions>(others, image, printWarning);
+  const startOptions = withImage<StartOptions>(
+    { ...others, commandLineOverrides: overridesToCheck(options) },
+    image,
+    printWarning,
+  );
   if (args.printConfig === true) {
-    const { node: security } = await openSecurity(options);
-    process.stdout.write(propertiesText(nodeProperties({ ...startOptions, security })));
+    await printConfig(startOptions, givenFlags);
     return;
   }
-  const level = given.get(ROOT_LOG_LEVEL) ?? environment[ROOT_LOG_LEVEL];
+  const level = givenFlags.includes('--log-level') ? undefined : variables[ROOT_LOG_LEVEL];
   const logLevel = rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel;
   await start({ ...startOptions, logLevel });
+}
+
+async function printConfig(options: StartOptions, givenFlags: readonly string[]): Promise<void> {
+  try {
+    const { node: security } = await openSecurity(options);
+    process.stdout.write(propertiesText(nodeProperties({ ...options, security })));
+  } catch (error) {
+    throw toUserError(error, options);
+  }
+  for (const flag of givenFlags.filter((it) => !PRINTED_FLAGS.includes(it)))
+    printWarning(`${flag} has no effect on the output of --print-config`);
+}
+
+/** Omits the variables, which are no configs, and the authorizer, whose former class names are translated. */
+function overridesToCheck({
+  overrides = new Map(),
+}: StartOptions): StartOptions['commandLineOverrides'] {
+  return {
+    configs: new Map(
+      [...overrides].filter(([key]) => !isVariableName(key) && key !== 'authorizer.class.name'),
+    ),
+    replacedBecause: "the container's other settings or its stored data decide it",
+  };
+}
+
+/** Warns about the options that describe a broker, in a container that runs none. */
+function checkServiceOptions(
+  role: Exclude<ContainerRole, 'broker'>,
+  givenFlags: readonly string[],
+  { overrides = new Map() }: StartOptions,
+): void {
+  const reason = `the container's variables select the service ${role} instead of a broker`;
+  // The parent would wait forever for the addresses of a broker.
+  if (givenFlags.includes('--detach'))
+    throw new UserError(`--detach cannot be used, because ${reason}`);
+  // The REST proxy has no log.
+  const used = ['--container', '--override', ...(role === 'rest' ? [] : ['--log-level'])];
+  const ignored = [
+    ...givenFlags.filter((it) => !used.includes(it)),
+    ...[...overrides.keys()].filter((it) => !isVariableName(it)).map((it) => `--override ${it}`),
+  ];
+  for (const option of ignored) printWarning(`${option} is ignored, because ${reason}`);
 }
 
 /** Runs only a service, in place of `cp-schema-registry`, `cp-kafka-rest` or `cp-kafka-connect`. */

@@ -8,9 +8,8 @@ import type { TopicSteps } from '../../start/launch.ts';
 import type { Passwords } from '../../start/security/node-security.ts';
 import type { ServiceSpec } from '../../start/services/service-spec.ts';
 import type { InitialTopics } from '../../testing/seeding/initial-topics.ts';
-import { splitKeyValue } from '../key-values.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
-import { runsConnect } from './broker-options.ts';
+import { dataDirWarnings, findMemoryOption, overridesOf, runsConnect } from './broker-options.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { StartOptions } from './start.ts';
 
@@ -19,7 +18,7 @@ export async function planStart(
   options: OptionValues,
   environment: Environment = process.env,
 ): Promise<StartOptions> {
-  const { ports, memory, dataDir } = options;
+  const { ports } = options;
   const snapshot = await findSnapshot(options);
   const brokers = clusterSizeOf(snapshot?.cluster?.brokerCount ?? options['brokers'], ports);
   // A container also takes the file from a variable, because its command line usually belongs to another image.
@@ -31,10 +30,7 @@ export async function planStart(
     users: await usersOf(options['user'], environment),
     services: servicesOf(options, environment),
     topics: await readTopics(options['topic'], options['topics'] ?? (inContainer || undefined)),
-    warnings:
-      memory === true && dataDir !== undefined
-        ? [`--data-dir is ignored because --memory is set: ${dataDir}`]
-        : [],
+    warnings: dataDirWarnings(options),
   };
 }
 
@@ -120,6 +116,8 @@ function servicesOf(options: OptionValues, environment: Environment): ServiceSpe
 }
 
 function plainOptionsOf(options: OptionValues, environment: Environment): StartOptions {
+  const overrides = overridesOf(options);
+  const isInMemory = options['from'] !== undefined || findMemoryOption(options) !== null;
   return {
     host: options['host'],
     port: options['port'] ?? options['ports']?.[0],
@@ -130,12 +128,17 @@ function plainOptionsOf(options: OptionValues, environment: Environment): StartO
     kafkaVersion: options['kafkaVersion'],
     tier: options['tier'],
     dataDir: options['dataDir'],
-    memory: options['from'] === undefined ? options['memory'] : true,
+    memory: isInMemory || undefined,
     adminPort: options['adminPort'],
     console: options['console'],
     registry: options['registry'],
     configFile: options['config'],
-    overrides: new Map((options['override'] as string[]).map(splitKeyValue)),
+    overrides,
+    commandLineOverrides: {
+      configs: overrides,
+      replacedBecause:
+        options['from'] === undefined ? 'the launcher sets it' : 'the snapshot decides it',
+    },
     environment,
     logLevel: options['logLevel'],
     startupLogLevel: options['startupLogLevel'],

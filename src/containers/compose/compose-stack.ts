@@ -15,9 +15,9 @@ import { clusterKey } from './cluster-topics.ts';
 import { CompletedSetUps } from './completed-set-ups.ts';
 import { brokerDataDirs, createDataDir } from './data-directory.ts';
 import type { ComposeProject } from './file/project.ts';
-import { findMissingPort, type HostEndpoint, hostEndpoints } from './host-addresses.ts';
+import { type HostEndpoint, hostEndpoints, unreachableWarning } from './host-addresses.ts';
 import type { SharedFiles } from './mounted-files.ts';
-import { isBroker, isStarted, type PlannedService, planServices } from './roles.ts';
+import { isBroker, isStarted, type PlannedService, planServices, servesClients } from './roles.ts';
 import { RunningService } from './running-service.ts';
 import type { Gate } from './script-watch.ts';
 import { SetUpStamps } from './set-up-stamps.ts';
@@ -25,6 +25,8 @@ import { startUiConsole, uiPortOf } from './ui-console.ts';
 
 export type ComposeSettings = StackSettings & {
   readonly skipped: readonly string[];
+  /** The warnings about the options. */
+  readonly warnings?: readonly string[];
   readonly logger: BrokerLogger;
   /** Called when a server has failed after its startup. The reason has been logged. */
   readonly onFailure: () => void;
@@ -77,7 +79,9 @@ export class ComposeStack {
     this.project = project;
     this.settings = settings;
     this.services = planServices(project, settings.skipped);
-    this.stack = new Stack({ ...settings, isComplete: true });
+    const hasOneBroker = this.services.filter(servesClients).length === 1;
+    this.stack = new Stack({ ...settings, isComplete: true, hasOneBroker });
+    for (const text of settings.warnings ?? []) this.report(text);
     this.setUps =
       settings.dataDir === undefined
         ? null
@@ -145,7 +149,10 @@ export class ComposeStack {
   }
 
   private warn(name: string, problem: string): void {
-    const text = `${name}: ${problem}`;
+    this.report(`${name}: ${problem}`);
+  }
+
+  private report(text: string): void {
     if (!this.warnings.has(text)) this.settings.logger.warn(text);
     this.warnings.add(text);
   }
@@ -266,17 +273,8 @@ export class ComposeStack {
   private hostListeners(): HostEndpoint[] {
     const listeners = this.containers.flatMap((container) => {
       const [listener] = hostEndpoints(container, 'kafka');
-      if (listener?.isReachable === false) {
-        const { host, port } = listener.advertised!;
-        const missing = findMissingPort(container);
-        this.warn(
-          container.name,
-          `the broker advertises ${host}:${port}, so clients on the host work only if that address leads to ${listener.address}` +
-            (missing === null
-              ? ''
-              : `. To publish its listener for the host, add ${missing} to its ports`),
-        );
-      }
+      if (listener?.isReachable === false)
+        this.warn(container.name, unreachableWarning(container, listener, this.stack.settings));
       return listener ?? [];
     });
     if (listeners.length > 0) return listeners;

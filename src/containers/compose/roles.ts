@@ -1,5 +1,7 @@
 /** Decides what stands for each service of a Compose project. */
+
 import { UserError } from '../../base/user-error.ts';
+import { containerRole } from '../image/container-role.ts';
 import { findUtilityImage, splitReference } from '../image/images.ts';
 import { anyOf } from '../shell/patterns.ts';
 import type { ComposeProject } from './file/project.ts';
@@ -83,6 +85,18 @@ export function isStarted({ role }: PlannedService): boolean {
 
 export function isBroker(service: ComposeService): boolean {
   return ['kafka', 'redpanda'].includes(imageOf(service)?.kind ?? '');
+}
+
+/** Returns whether a service runs a broker. The variables can make a broker's image only a controller, or Odradek's a service. */
+export function servesClients(service: PlannedService): boolean {
+  const { role, environment } = service;
+  const roles =
+    environment.get('KAFKA_PROCESS_ROLES') ?? environment.get('KAFKA_CFG_PROCESS_ROLES');
+  if (role !== 'server' || !isBroker(service) || roles?.trim() === 'controller') return false;
+  return (
+    imageOf(service)!.vendor !== 'odradek' ||
+    containerRole(Object.fromEntries(environment)) === 'broker'
+  );
 }
 
 export function serviceError(service: PlannedService, reason: string): UserError {

@@ -40,6 +40,8 @@ export type ContainerInput = {
   readonly warn: Warn;
   /** Whether the caller sees the other containers, and itself connects the brokers that share a ZooKeeper. */
   readonly knowsPeers?: boolean;
+  /** Whether the caller replaces the advertised address that the variables describe. */
+  readonly replacesAddress?: boolean;
 };
 
 const CLUSTER_ID = 'odradek.cluster.id';
@@ -77,13 +79,18 @@ const SECRET_VARIABLES: ReadonlySet<string> = new Set(
   [...SECRET_FILES, ...CREDENTIALS].map(([variable]) => variable),
 );
 
+/** Returns whether the key of a `KEY=VALUE` argument names a variable, as opposed to a config. */
+export function isVariableName(key: string): boolean {
+  return /^[A-Z0-9_]+$/.test(key);
+}
+
 /**
  * Returns the config sources of a container: the mounted file, the environment without irrelevant variables, and the
  * configs derived from them as overrides.
  */
 export function containerOptions(input: ContainerInput, files: ContainerFiles): ConfigSources {
   const settings = [...input.settings];
-  const isVariable = ([key]: readonly [string, string]): boolean => /^[A-Z0-9_]+$/.test(key);
+  const isVariable = ([key]: readonly [string, string]): boolean => isVariableName(key);
   const given: Environment = {
     ...(input.configFile === undefined ? input.environment : {}),
     ...Object.fromEntries(settings.filter(isVariable)),
@@ -97,7 +104,7 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   );
   const names = [...others.keys(), ...Object.keys(variables)];
   const hasKeyStore = names.some((it) => /keystore.(?:location|key|filename)$/i.test(it));
-  if (files.mounts.some(({ path }) => path.endsWith('/docker.sock')))
+  if (!input.replacesAddress && files.mounts.some(({ path }) => path.endsWith('/docker.sock')))
     warnOfGuessedPort(given, variables, input.warn);
   const ofConfigs = Object.entries(variables).filter(([name, value]) => {
     const isTranslated =

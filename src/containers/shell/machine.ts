@@ -30,8 +30,11 @@ export type Endpoint = {
   /** The nodes behind an admin port. */
   readonly launch?: Launch;
   /** A Kafka listener has the following fields. */
+  readonly name?: string;
   readonly securityProtocol?: string;
   readonly advertised?: HostAndPort | undefined;
+  /** Whether `--override` has set `advertised`. That address then leads to the listener from every container. */
+  readonly isOverridden?: boolean;
   readonly kafka?: KafkaAccess;
 };
 

@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import type { Routes } from '../../platform/net/confine-network.ts';
+import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import type { Image } from '../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../image/server-list.ts';
 import type { Endpoint, Properties, ScramUser } from '../shell/machine.ts';
@@ -43,6 +44,15 @@ export type NetworkHost = {
   };
 };
 
+type OverriddenListener = {
+  readonly host: NetworkHost;
+  /** The port in the container. */
+  readonly inner: number;
+  readonly advertised: HostAndPort;
+  /** The port on the host's 127.0.0.1. */
+  readonly port: number;
+};
+
 export class StackNetwork {
   readonly hosts: Set<NetworkHost> = new Set();
   /** Emits `change` when a name or an open port has come or gone. */
@@ -60,6 +70,10 @@ export class StackNetwork {
     name: string,
     port: number,
   ): { host: NetworkHost; port: number } | null | undefined {
+    const overridden = this.overriddenListeners().find(
+      ({ advertised }) => advertised.host === name && advertised.port === port,
+    );
+    if (overridden !== undefined) return { host: overridden.host, port: overridden.inner };
     const host = this.find(from, name);
     const shared = from.sharedNetwork;
     if (host === from && shared !== undefined && name !== shared && !from.ports.endpoints.has(port))
@@ -95,6 +109,10 @@ export class StackNetwork {
     if (from.sharedNetwork !== undefined)
       for (const name of OWN_NAMES)
         routes[name] = { ...routes[from.sharedNetwork], ...routes[name] };
+    for (const { advertised, port } of this.overriddenListeners()) {
+      const name = advertised.host.toLowerCase();
+      routes[name] = { ...routes[name], [advertised.port]: port };
+    }
     return routes;
   }
 
@@ -131,6 +149,15 @@ export class StackNetwork {
       this.ensembleOf(host, its).some((it) => ensemble.includes(it));
     return [...this.hosts].flatMap((host) =>
       [...host.ports.endpoints.values()].filter(({ kafka }) => isSame(host, kafka?.zookeeper)),
+    );
+  }
+
+  /** An override names an address for the host. The services that used the listener before must still reach it. */
+  private overriddenListeners(): OverriddenListener[] {
+    return [...this.hosts].flatMap((host) =>
+      [...host.ports.endpoints].flatMap(([inner, { isOverridden, advertised, port }]) =>
+        isOverridden && advertised ? { host, inner, advertised, port } : [],
+      ),
     );
   }
 

@@ -29,6 +29,8 @@ export type StackSettings = {
   readonly testing?: { readonly host: BrokerHost; readonly watch?: BrokerWatch } | undefined;
   /** Whether all containers are added before the first one starts. */
   readonly isComplete?: boolean | undefined;
+  /** Whether the stack is known to have one broker. Only then can `overrides` set its advertised listeners. */
+  readonly hasOneBroker?: boolean | undefined;
   /** Sees the configs, jars and config files of a container's broker, and throws a `NeedsDockerError` to prevent the startup. */
   readonly checkBroker?:
     | ((properties: Properties, ownFiles?: readonly string[]) => void)

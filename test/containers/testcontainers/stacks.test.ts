@@ -410,10 +410,15 @@ describe('as the image', () => {
     expect(await subscribe(run)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it('--override turns strict mode off', async () => {
-    const own = await DockerRun.start(noDaemon, '--override', 'odradek.strict=false');
+  it('--override turns strict mode off, and cannot replace the advertised listeners', async () => {
+    const own = await DockerRun.start(
+      noDaemon,
+      ...['--override', 'odradek.strict=false'],
+      ...['--override', 'advertised.listeners=PLAINTEXT://localhost:1'],
+    );
     onTestFinished(async () => void (await own.end()));
     expect(await subscribe(own)).toBe('subscribed');
+    await own.printed('one address cannot fit every container');
   });
 
   it("the steps of Rust's modules start a broker", async () => {

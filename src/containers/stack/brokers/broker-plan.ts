@@ -13,8 +13,8 @@ import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image
 import { redpandaOptions } from '../../image/redpanda-options.ts';
 import { parseServers } from '../../image/server-list.ts';
 import type { Properties, ServerCall } from '../../shell/machine.ts';
-import { unsupported } from '../../shell/process.ts';
 import type { ServerContext } from '../server.ts';
+import { AdvertisedOverride } from './advertised-override.ts';
 
 export type ClientListener = {
   readonly name: string;
@@ -22,10 +22,12 @@ export type ClientListener = {
   /** The port in the container. */
   readonly port: number;
   readonly advertised: HostAndPort | undefined;
+  /** Whether `--override` has set the advertised address. */
+  readonly isOverridden: boolean;
 };
 
 export type BrokerPlan = Omit<ImageBroker, 'sources'> & {
-  /** The configs as the image has them. */
+  /** The configs as the image has them, with the overrides of its listeners. */
   readonly given: Properties;
   /** The configs without the quorum, and with private copies of their files. */
   readonly properties: Properties;
@@ -37,6 +39,7 @@ export type BrokerPlan = Omit<ImageBroker, 'sources'> & {
   readonly isRedpanda: boolean;
 };
 
+const PROTOCOL_MAP = 'listener.security.protocol.map';
 /** The configs that make a broker read the host's files or variables, or reach another server. */
 const OUTSIDE_CONFIG =
   /^(?:config\.providers|odradek\.tier|odradek\.console\.|remote\.log\.storage\.system|rsm\.)/;
@@ -62,9 +65,10 @@ const FIRST_WITH_SCRAM = '3.5';
 export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan {
   const { container, settings, confinement } = context;
   const isRedpanda = call.redpandaFlags !== undefined;
+  const advertised = new AdvertisedOverride(context);
   const { sources, ...broker } = isRedpanda
     ? readRedpanda(call.redpandaFlags, context)
-    : readKafka(call, context);
+    : readKafka(call, context, advertised);
   const given = new Map([
     ...parseProperties(
       sources.configFile === undefined ? '' : container.files.readText(sources.configFile),
@@ -80,12 +84,13 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
     : (call.overrides?.get('zookeeper.connect') ??
       given.get('zookeeper.connect') ??
       broker.zookeeper);
-  const { listeners, controllerPorts } = readListeners(given, container.hostName);
+  const { listeners, controllerPorts } = overrideListeners(given, advertised, context);
   const uses = (word: string): boolean =>
     listeners.some((it) => it.securityProtocol.includes(word));
   const javaOptions = sources.environment?.['KAFKA_OPTS'] ?? call.variables.get('KAFKA_OPTS');
   const jaasFile = uses('SASL') ? confinement.readJaasFile(javaOptions) : null;
   const isKept = ([key, value]: readonly [string, string]): boolean =>
+    !settings.overrides.has(key) &&
     !PLACEMENT_PREFIXES.some((it) => key.startsWith(it)) &&
     (uses('SSL') || !/(?:^|\.)ssl\./.test(key)) &&
     (uses('SASL') || !/(?:^|\.)sasl\./.test(key)) &&
@@ -94,10 +99,17 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
     new Map([...given, ...jaasProperties(given, jaasFile)].filter(isKept)),
   );
   const properties = new Map([
-    ...imageDefaults(own, { ...broker, isRedpanda, zookeeper }, context),
+    ...imageDefaults(
+      new Map([...own, ...settings.overrides]),
+      { ...broker, isRedpanda, zookeeper },
+      context,
+    ),
     ...own,
     ...settings.overrides,
   ]);
+  if (settings.strict === true) properties.set(STRICT_CONFIG, 'true');
+  if (settings.kafkaVersion !== undefined)
+    properties.set(KAFKA_VERSION_CONFIG, settings.kafkaVersion);
   return {
     ...{ ...broker, given, properties, zookeeper, listeners, controllerPorts, isRedpanda },
     adminPort: isRedpanda ? parseServers(given.get('odradek.admin.listener'))[0]!.port : undefined,
@@ -119,6 +131,7 @@ export function checkServable(properties: Properties): void {
 function readKafka(
   { variables, configFile, overrides = new Map() }: ServerCall,
   { container, settings, warn }: ServerContext,
+  advertised: AdvertisedOverride,
 ): ImageBroker {
   const { files, hostName } = container;
   const ownFiles = files.paths.filter((it) => UNREAD_FILE.test(it) || it === configFile);
@@ -131,11 +144,19 @@ function readKafka(
   if (unread !== undefined) throw new NeedsDockerError(`it has its own ${unread}`);
   const environment = Object.fromEntries(variables);
   settings.checkBroker?.(propertiesFromEnvironment(environment), ownFiles);
-  const run = (command: string): string => {
-    throw unsupported(command);
-  };
+  const run = (command: string): string => advertised.skipCommand(command, variables);
+  const replacesAddress = advertised.replacesAddressOf(variables);
   return kafkaBroker(
-    { environment, configFile, settings: overrides, hostName, run, warn, knowsPeers: true },
+    {
+      environment,
+      configFile,
+      settings: overrides,
+      hostName,
+      run,
+      warn,
+      knowsPeers: true,
+      replacesAddress,
+    },
     files,
   );
 }
@@ -169,23 +190,33 @@ function imageDefaults(
     release < FIRST_WITH_SCRAM;
   return new Map([
     [STRICT_CONFIG, String(settings.strict ?? !isRedpanda)],
-    [KAFKA_VERSION_CONFIG, settings.kafkaVersion ?? (lacksScram ? FIRST_WITH_SCRAM : release)],
+    [KAFKA_VERSION_CONFIG, lacksScram ? FIRST_WITH_SCRAM : release],
     ['odradek.later.topic.configs', String(isRedpanda && settings.kafkaVersion === undefined)],
     ['odradek.strict.zookeeper', String(zookeeper !== undefined)],
     ...(settings.defaults ?? []),
   ]);
 }
 
-function readListeners(
-  given: Properties,
-  hostName: string,
+/** Applies the overrides that concern the listeners to `given`, and returns the resulting listeners. */
+function overrideListeners(
+  given: Map<string, string>,
+  advertisedOverride: AdvertisedOverride,
+  { container, settings: { overrides }, warn }: ServerContext,
 ): Pick<BrokerPlan, 'listeners' | 'controllerPorts'> {
+  if (overrides.has(PROTOCOL_MAP)) given.set(PROTOCOL_MAP, overrides.get(PROTOCOL_MAP)!);
+  if (overrides.has('listeners') && overrides.get('listeners') !== given.get('listeners'))
+    warn(
+      "--override listeners is ignored, because the container's published ports depend on its own listeners",
+    );
   const controllers = [
     ...entriesOf(given.get('controller.listener.names')?.toUpperCase()),
     'CONTROLLER',
   ];
   const protocols = protocolsOf(given);
   const bound = entriesOf(given.get('listeners'));
+  const ports = bound.map((it) => ({ name: listenerNameOf(it), port: parseServers(it)[0]!.port }));
+  const clients = ports.filter(({ name }) => !controllers.includes(name));
+  const overridden = advertisedOverride.apply(given, clients);
   const advertised = entriesOf(given.get('advertised.listeners') ?? bound.join());
   const names = [...bound.map(listenerNameOf), ...controllers];
   const stray = advertised.find(
@@ -195,18 +226,18 @@ function readListeners(
     throw new UserError(
       `advertised.listeners has ${stray}: expected NAME://host:port, with a name from listeners`,
     );
-  const all = bound.map((listener): ClientListener => {
-    const name = listenerNameOf(listener);
+  const listeners = clients.map(({ name, port }): ClientListener => {
     const [address] = parseServers(advertised.find((it) => listenerNameOf(it) === name));
     return {
       name,
       securityProtocol: protocols.get(name) ?? name,
-      port: parseServers(listener)[0]!.port,
-      advertised: address && { host: address.host || hostName, port: address.port },
+      port,
+      isOverridden: overridden.includes(name),
+      advertised: address && { host: address.host || container.hostName, port: address.port },
     };
   });
   return {
-    listeners: all.filter(({ name }) => !controllers.includes(name)),
-    controllerPorts: all.filter(({ name }) => controllers.includes(name)).map(({ port }) => port),
+    listeners,
+    controllerPorts: ports.filter(({ name }) => controllers.includes(name)).map(({ port }) => port),
   };
 }

@@ -125,8 +125,10 @@ export class ContainerBroker {
     const kafka = broker === null ? undefined : accessOf(broker, plan);
     const endpoints = new Map<number, Endpoint>();
     if (broker !== null && kafka !== undefined) {
-      for (const { name, port, ...listener } of plan.listeners)
-        endpoints.set(port, { ...listener, kind: 'kafka', port: boundPort(broker, name), kafka });
+      for (const { port: inner, ...listener } of plan.listeners) {
+        const port = boundPort(broker, listener.name);
+        endpoints.set(inner, { ...listener, kind: 'kafka', port, kafka });
+      }
       const stores = [
         context.container,
         ...context.network.ensembleOf(context.container, plan.zookeeper ?? ''),

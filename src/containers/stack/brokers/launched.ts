@@ -45,7 +45,21 @@ export async function launchNodes(
   const nodeClient = { listener: INNER_LISTENER, properties: innerClient(login) };
   const listenersFixedBecause =
     'a container that Odradek has replaced keeps its listeners and their key stores';
-  const plan = { ...nodes, listenersFixedBecause, logLevel, nodeClient, onWarning: warn };
+  const commandLineOverrides = {
+    // `planBroker` reports what becomes of the listeners.
+    configs: new Map(
+      [...settings.overrides].filter(([key]) => !/^(?:advertised\.)?listeners$/.test(key)),
+    ),
+    replacedBecause: 'Odradek itself connects the nodes of a stack',
+  };
+  const plan = {
+    ...nodes,
+    listenersFixedBecause,
+    logLevel,
+    nodeClient,
+    commandLineOverrides,
+    onWarning: warn,
+  };
   if (testing !== undefined) {
     const hosted = await testing.host.create({ ...plan, onLog });
     const adminUrl = hosted.announcement.adminUrl!;
