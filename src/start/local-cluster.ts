@@ -10,6 +10,7 @@ import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { BrokerProcess, type BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import type { BoundListener } from '../broker/runtime/running-broker.ts';
+import { withoutLink } from '../platform/files/symbolic-links.ts';
 import type { LazyPinoLogger } from '../platform/process/pino-logger.ts';
 import { isListenerPortInUse } from '../platform/start-errors.ts';
 import type { AnnouncedUrls } from '../protocol/describe-diagnostics.ts';
@@ -192,7 +193,7 @@ class Member implements ClusterBroker {
         ...lasting,
         config: this.config,
         memoryDisk: this.memoryDisk,
-        record: record && `${record}.${config.nodeId}.${++runCount}`,
+        record: record && withoutLink(`${record}.${config.nodeId}.${++runCount}`),
       });
   }
 

@@ -33,6 +33,7 @@ import {
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
 import { checkNotInUse, DirectoryInUseError } from '../../platform/files/directory-lock.ts';
+import { isLink } from '../../platform/files/symbolic-links.ts';
 import { type OutputOptions, printJson } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { hasNode, nestedNodeDirectories } from './node-directories.ts';
@@ -66,6 +67,7 @@ export async function verifyDirectories(
     if (nodes.length === 0) return verifyDirectory(path);
     return nodes.map((node) => (hasNode(node) ? verifyDirectory(node) : lostNode(node)));
   });
+  if (options.execute) refuseUnnamedLinks(results, paths);
   try {
     for (const [i, { directory, problems, drops }] of results.entries()) {
       if (!options.execute || problems.every(({ problem }) => problem === NO_NODE)) continue;
@@ -78,6 +80,21 @@ export async function verifyDirectories(
     else printReport(results, options.repair === true && !options.execute);
   }
   if (results.some(({ problems }) => problems.length > 0)) process.exitCode = 1;
+}
+
+/** A link beside the nodes of a cluster may lead to another project's data. */
+function refuseUnnamedLinks(
+  results: readonly VerificationResult[],
+  paths: readonly string[],
+): void {
+  for (const { directory, problems } of results) {
+    const isNamed = paths.some((it) => resolve(it) === directory);
+    if (isNamed || !isLink(directory) || problems.every(({ problem }) => problem === NO_NODE))
+      continue;
+    throw new UserError(
+      `${directory} is a symbolic link: to repair its target, run the command on that path first`,
+    );
+  }
 }
 
 function lostNode(path: string): VerificationResult {

@@ -7,6 +7,7 @@
  * lock on the file, and whether the file is still being touched. Before taking over, it also checks whether Apache
  * Kafka has locked the file.
  */
+
 import { closeSync, readFileSync, unlinkSync, writeSync } from 'node:fs';
 import { readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -35,6 +36,7 @@ import {
 } from './lock-holder.ts';
 import { makeDurableDirectories } from './make-directories.ts';
 import { retrySharingViolations } from './sharing-violation.ts';
+import { withoutLink } from './symbolic-links.ts';
 
 const LOCK_FILE = '.lock';
 /** Delay before the lock file's modification time is first updated, so that the update does not slow startup. */
@@ -291,7 +293,11 @@ async function lock(directory: string, options: LockOptions): Promise<HeldLock> 
     const own = writeNewLock(path);
     if (own !== null) return new HeldLock(directory, path, own, note);
     const found = readLock(path);
-    if (found === null) continue;
+    if (found === null) {
+      // A link without a target can be neither created nor read.
+      withoutLink(path);
+      continue;
+    }
     if (found.text === '' && ageMs(found) < UNWRITTEN_MS_MAX) {
       await sleep(POLL_MS / 10);
       continue;

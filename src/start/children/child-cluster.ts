@@ -9,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
+import { withoutLink } from '../../platform/files/symbolic-links.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import type { AnnouncedUrls } from '../../protocol/describe-diagnostics.ts';
@@ -194,7 +195,7 @@ function spawnMember(
     options: {
       logLevel,
       startupLogLevel,
-      record: record === undefined ? undefined : `${record}.${nodeId}`,
+      record: record === undefined ? undefined : withoutLink(`${record}.${nodeId}`),
       override: [...properties].map(([key, value]) => `${key}=${value}`),
     },
     args: ['--member', process.stderr.isTTY === true ? 'pretty' : 'json'],

@@ -10,6 +10,7 @@ import {
   readFileSync,
   readSync,
   renameSync,
+  rmdirSync,
   rmSync,
   writeFileSync,
   writeSync,
@@ -18,6 +19,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { storedText } from '../../base/text/decode-text.ts';
 import { makeDirectories } from '../../platform/files/make-directories.ts';
+import { withoutLink } from '../../platform/files/symbolic-links.ts';
 import { syncDirectory } from '../../platform/files/sync-directory.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Folder, Medium, StoredFile } from '../core/storage/medium.ts';
@@ -74,9 +76,7 @@ export class StateDirectory implements Medium {
     const folder = this.open(taskId);
     this.folderByTask.delete(taskId);
     folder.close();
-    // Without the manifest, the files that a crash leaves behind count as unused.
-    for (const path of [join(folder.path, MANIFEST), folder.path])
-      guarded(() => rmSync(path, { recursive: true, force: true }));
+    guarded(() => folder.remove());
   }
 
   close(): void {
@@ -101,7 +101,7 @@ class TaskFolder implements Folder {
     const path = join(this.path, MANIFEST);
     guarded(() => {
       makeDirectories(this.path);
-      writeFileSync(`${path}.new`, text, { flush: true });
+      writeFileSync(withoutLink(`${path}.new`), text, { flush: true });
       renameSync(`${path}.new`, path);
       // The caller removes the files that only the old manifest lists, which a power failure must not bring back.
       syncDirectory(this.path);
@@ -111,7 +111,7 @@ class TaskFolder implements Folder {
   create(id: number): StoredFile {
     return guarded(() => {
       makeDirectories(this.path);
-      return new DiskFile(join(this.path, `${id}.run`), 'w+', this.openFiles);
+      return new DiskFile(withoutLink(join(this.path, `${id}.run`)), 'w+', this.openFiles);
     });
   }
 
@@ -126,6 +126,16 @@ class TaskFolder implements Folder {
       }
     });
     return files;
+  }
+
+  /** Other files stay, and so does their folder: the state directory may be a project's, with a `tasks` folder of its own. */
+  remove(): void {
+    const { path } = this;
+    if (!existsSync(withoutLink(path))) return;
+    // Without the manifest, the files that a crash leaves behind count as unused.
+    for (const name of [MANIFEST, `${MANIFEST}.new`]) rmSync(join(path, name), { force: true });
+    this.openOnly([]);
+    if (readdirSync(path).length === 0) rmdirSync(path);
   }
 
   close(): void {

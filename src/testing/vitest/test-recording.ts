@@ -1,6 +1,8 @@
 /** The recording file of one test's broker. It is kept only if the test fails. */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { withoutLink } from '../../platform/files/symbolic-links.ts';
 import { attemptOf, type FixtureTask } from './fixture-task.ts';
 
 const NAME_LENGTH_MAX = 80;
@@ -16,7 +18,7 @@ export function recordingPath(directory: string, task: FixtureTask): string {
   const text = words.join('-').slice(0, NAME_LENGTH_MAX);
   const attempt = attemptOf(task);
   const ending = attempt === 1 ? '' : `.${attempt}`;
-  return join(directory, `${text}-${id.replace(/[^\w]+/g, '')}${ending}`);
+  return withoutLink(join(directory, `${text}-${id.replace(/[^\w]+/g, '')}${ending}`));
 }
 
 export function removeRecording(path: string): void {

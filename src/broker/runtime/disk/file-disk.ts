@@ -7,6 +7,7 @@
  * completion, so a long tick does not make a disk look slow. Reads switch in a similar way (`ReadLatencyTracker`).
  * Large writes also leave the event loop while they saturate it (`WriteLane`).
  */
+
 import {
   closeSync,
   constants,
@@ -36,6 +37,7 @@ import {
 import { dirname } from 'node:path';
 import { makeDirectories } from '../../../platform/files/make-directories.ts';
 import { isOpenRefused } from '../../../platform/files/sharing-violation.ts';
+import { isLink } from '../../../platform/files/symbolic-links.ts';
 import { nowMs as realNowMs, setImmediate } from '../../../platform/real-time.ts';
 import type { BatchChecks, UncheckedLog } from '../../log/batch-checks.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
@@ -43,6 +45,7 @@ import { reservedFiles } from '../../log/file-pool.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
 import { startBatchCheckThreads } from './batch-check-threads.ts';
 import { diskSpace } from './disk-space.ts';
+import { openOwnFile } from './linked-files.ts';
 import { ReadLatencyTracker } from './read-latency-tracker.ts';
 import type { WriteLane } from './write-lane.ts';
 
@@ -66,6 +69,7 @@ const OPEN_RETRY_INTERVAL_MS = 20;
 const OPEN_READ_WRITE = constants.O_RDWR;
 /** Flags to open a file or create it. 'a+' would ignore the position of a write, and 'w+' would truncate the file. */
 const OPEN_OR_CREATE = constants.O_RDWR | constants.O_CREAT;
+const OPEN_EMPTY = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC;
 
 const CASE_PROBES: readonly string[] = ['.lock', 'meta.properties'];
 
@@ -138,7 +142,8 @@ export class FileDisk implements Disk {
 
   open(path: string, create: boolean): FileHandle {
     this.keepBudget();
-    const file = this.openNow(path, create ? OPEN_OR_CREATE : OPEN_READ_WRITE, true);
+    const flags = create ? OPEN_OR_CREATE : OPEN_READ_WRITE;
+    const file = this.openNow(() => openOwnFile(path, flags), true);
     this.openFiles.add(file);
     this.budget.usedCount++;
     this.keepSpares();
@@ -236,7 +241,7 @@ export class FileDisk implements Disk {
       this.complete({ kind: 'flushed', flushId, error: null });
       return;
     }
-    const directory = this.openNow(path, 'r');
+    const directory = this.openNow(() => openSync(path, 'r'));
     this.pendingIoCount++;
     fsync(directory, (error) => {
       this.closeNow(directory);
@@ -250,7 +255,7 @@ export class FileDisk implements Disk {
 
   flushDirectorySync(path: string): void {
     if (process.platform === 'win32') return;
-    const directory = this.openNow(path, 'r');
+    const directory = this.openNow(() => openSync(path, 'r'));
     try {
       fsyncSync(directory);
     } finally {
@@ -273,7 +278,7 @@ export class FileDisk implements Disk {
   }
 
   isLink(path: string): boolean {
-    return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+    return isLink(path);
   }
 
   makeDirectory(path: string): void {
@@ -328,7 +333,7 @@ export class FileDisk implements Disk {
 
   writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
     const temporary = `${path}.tmp`;
-    const file = this.openNow(temporary, 'w');
+    const file = this.openNow(() => openOwnFile(temporary, OPEN_EMPTY));
     try {
       this.writeSync(file, 0, content);
       if (durable) fsyncSync(file);
@@ -363,9 +368,9 @@ export class FileDisk implements Disk {
     return reservedFiles(this.openFilesMax) + this.budget.sendingCount;
   }
 
-  private openNow(path: string, flags: string | number, waitsForLock = false): FileHandle {
+  private openNow(open: () => FileHandle, waitsForLock = false): FileHandle {
     try {
-      return this.withFile(() => openSync(path, flags), waitsForLock);
+      return this.withFile(open, waitsForLock);
     } catch (error) {
       this.keepSpares();
       throw error;

@@ -9,8 +9,11 @@
  * that it refers to. A physical name is not reused until the journal says that its change is done, so after a crash a
  * missing source proves that the change was applied.
  */
+
 import { storedText } from '../../../base/text/decode-text.ts';
 import type { Disk } from '../../log/disk.ts';
+import { isPartitionFile } from '../../log/file-names.ts';
+import { QUORUM_STATE_FILE } from '../../storage/quorum-state.ts';
 import { nameOf, parentOf } from './disk-paths.ts';
 
 /**
@@ -156,11 +159,21 @@ export class PendingChanges {
       const entries = parseLine(line);
       // Stop at a partly written line. It can only be the last one, and the `record` call that wrote it never returned.
       if (entries === null) break;
-      for (const entry of entries) this.apply({ ...entry, path: `${this.root}/${entry.path}` });
+      for (const entry of entries.map((it) => ({ ...it, path: `${this.root}/${it.path}` })))
+        if (!this.isForeignBehindLink(entry)) this.apply(entry);
       this.journalBytes = content.indexOf('\n', this.journalBytes) + 1;
     }
     const applied = [...this.values()].filter(({ path }) => !this.disk.exists(path));
     if (applied.length > 0) this.record(applied.flatMap((change) => this.doneEntries(change)));
+  }
+
+  /** A journal can come with a cloned project. Behind a link, a broker renames and removes only the files of a log. */
+  private isForeignBehindLink(entry: JournalEntry): boolean {
+    const names = [nameOf(entry.path), ...(entry.kind === 'rename' ? [entry.name] : [])];
+    if (names.every((it) => isPartitionFile(it) || it.startsWith(QUORUM_STATE_FILE))) return false;
+    for (let it = parentOf(entry.path); it.length > this.root.length; it = parentOf(it))
+      if (this.disk.isLink?.(it) === true) return true;
+    return false;
   }
 
   private apply(entry: JournalEntry): void {

@@ -2,11 +2,13 @@
  * The source offsets of a standalone worker: a JSON array of `{"key":…,"value":…}`, with the keys and values of the
  * offsets topic. Java's worker uses Java serialization instead, so neither reads the other's file.
  */
+
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { compactJson, jsonMembers } from '../../../base/json/json-members.ts';
 import { decodeText } from '../../../base/text/decode-text.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { withoutLink } from '../../../platform/files/symbolic-links.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
 import { type OffsetEntry, type OffsetStore, OffsetTable } from './offset-store.ts';
 
@@ -45,7 +47,7 @@ export class FileOffsetStore implements OffsetStore {
       const lines = this.table
         .allEntries()
         .map(({ key, value }) => `\n{"key":${key},"value":${value}}`);
-      const temporary = `${this.path}.tmp`;
+      const temporary = withoutLink(`${this.path}.tmp`);
       const file = await open(temporary, 'w');
       try {
         await file.writeFile(`[${lines.join(',')}\n]\n`);
