@@ -1,15 +1,22 @@
 /**
  * Deletes the data of a stopped broker or local cluster. It removes only files with a broker's names, only from a
- * directory that has a `meta.properties`, and follows no symbolic link inside it. The TLS certificates stay, because
- * clients trust them.
+ * directory that has a `meta.properties`, and follows no symbolic link that the user has not named. The TLS certificates
+ * stay, because clients trust them.
  */
-import { existsSync, readdirSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
+
+import { existsSync, readdirSync, renameSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../base/user-error.ts';
-import { parseLogDirectoryName } from '../broker/log/file-names.ts';
+import type { FileInfo } from '../broker/log/disk.ts';
+import { markedDirectoryName, parseLogDirectoryName } from '../broker/log/file-names.ts';
+import { isDesktopFile, isForeignFolder } from '../broker/log/foreign-entries.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { MANIFEST_FILE } from '../broker/storage/saved-snapshot.ts';
+import { METADATA_PARTITION_DIRECTORY } from '../broker/storage/storage-format.ts';
 import { lockDirectories } from '../platform/files/directory-lock.ts';
+import { isWithin, realPathOf } from '../platform/files/path-containment.ts';
+import { isLink } from '../platform/files/symbolic-links.ts';
+import { randomBytes } from '../platform/random-bytes.ts';
 import { storedNodeIds } from './cluster-directories.ts';
 import { isOwnFile } from './own-files.ts';
 
@@ -32,21 +39,47 @@ export function findLogDirs(dataDirs: readonly string[]): string[] {
   return [...new Set(logDirs)];
 }
 
-/** @throws {DirectoryInUseError} If a broker uses one of the directories. Nothing has been deleted then. */
-export async function deleteLogDirs(dataDirs: readonly string[]): Promise<void> {
+/**
+ * Returns the log directories to empty. `named` has the absolute paths that the user has given, which may be links.
+ *
+ * @throws {UserError} If data is behind another link, because a startup would find that data again. A linked partition is no
+ * obstacle: without its topic, the broker renames the link as stray.
+ */
+export function findDeletable(dataDirs: readonly string[], named: readonly string[]): string[] {
   const logDirs = findLogDirs(dataDirs);
+  for (const logDir of logDirs) {
+    const above = dataDirs.map((it) => resolve(it)).filter((it) => isWithin(it, logDir));
+    const link = [...above, logDir, join(logDir, METADATA_PARTITION_DIRECTORY)].find(
+      (it) => !named.includes(it) && isLink(it),
+    );
+    if (link !== undefined)
+      throw new UserError(
+        `${link} is a symbolic link, which --fresh does not follow: ` +
+          `remove the link, or delete the data in ${realPathOf(link)} yourself`,
+      );
+  }
+  return logDirs;
+}
+
+/**
+ * Returns the stray directories that now hold the files which a user had put into partitions.
+ *
+ * @throws {DirectoryInUseError} If a broker uses one of the directories. Nothing has been deleted then.
+ */
+export async function deleteLogDirs(
+  dataDirs: readonly string[],
+  named: readonly string[] = [],
+): Promise<string[]> {
+  const logDirs = findDeletable(dataDirs, named);
+  const strays: string[] = [];
   const locks = await lockDirectories(logDirs);
   try {
     // The note describes the data that is about to go.
     locks.note = '';
     for (const logDir of logDirs) {
       for (const entry of readdirSync(logDir, { withFileTypes: true })) {
-        if (!entry.isDirectory() || parseLogDirectoryName(entry.name) === null) continue;
-        const partition = join(logDir, entry.name);
-        // A copy of a whole log directory, such as `backup-1`, has a name like a partition's.
-        if (existsSync(join(partition, META_PROPERTIES_FILE))) continue;
-        deleteOwnFiles(partition);
-        removeIfEmpty(partition);
+        const stray = entry.isDirectory() ? deletePartition(logDir, entry.name) : null;
+        if (stray !== null) strays.push(stray);
       }
       deleteOwnFiles(logDir);
     }
@@ -58,15 +91,50 @@ export async function deleteLogDirs(dataDirs: readonly string[]): Promise<void> 
   // A cluster's size is read from the names of its directories.
   const given = dataDirs.map((it) => resolve(it));
   for (const logDir of logDirs) if (!given.includes(logDir)) removeIfEmpty(logDir);
+  return strays;
 }
 
+/**
+ * Deletes the log in the folder `name`, if it has one. A user's files in it would keep a new partition from taking that name,
+ * so the folder then becomes stray, as after a topic's deletion. Returns its new path, or null.
+ */
+function deletePartition(logDir: string, name: string): string | null {
+  const [log, path] = [parseLogDirectoryName(name), join(logDir, name)];
+  // A copy of a whole log directory, such as `backup-1`, has a name like a partition's.
+  if (log === null || existsSync(join(path, META_PROPERTIES_FILE))) return null;
+  const entries = entriesOf(path);
+  if (isForeignFolder(name, entries)) return null;
+  const others = entries.filter((it) => it.isDirectory || !isOwnFile(it.name));
+  if (log.kind === 'stray' || others.every(isDesktopFile) || !isForeignFolder(name, others)) {
+    deleteOwnFiles(path);
+    removeIfEmpty(path);
+    return null;
+  }
+  const id = randomBytes(16).toString('hex');
+  const stray = join(logDir, markedDirectoryName(log.topic, log.partition, id, 'stray'));
+  renameSync(path, stray);
+  deleteOwnFiles(stray);
+  return stray;
+}
+
+function entriesOf(directory: string): Pick<FileInfo, 'name' | 'isDirectory'>[] {
+  return readdirSync(directory, { withFileTypes: true }).map((it) => {
+    return { name: it.name, isDirectory: it.isDirectory() };
+  });
+}
+
+/** Of a link that has the name of a broker's file, only the link is removed. */
 function deleteOwnFiles(directory: string): void {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (entry.isFile() && isOwnFile(entry.name) && entry.name !== META_PROPERTIES_FILE)
+    if (!entry.isDirectory() && isOwnFile(entry.name) && entry.name !== META_PROPERTIES_FILE)
       unlinkSync(join(directory, entry.name));
   }
 }
 
+/** The files of Finder and Explorer do not count. */
 function removeIfEmpty(directory: string): void {
-  if (readdirSync(directory).length === 0) rmdirSync(directory);
+  const entries = entriesOf(directory);
+  if (!entries.every(isDesktopFile)) return;
+  for (const { name } of entries) unlinkSync(join(directory, name));
+  rmdirSync(directory);
 }

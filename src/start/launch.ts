@@ -8,6 +8,7 @@ import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../broker/runtime/broker-process.ts';
 import type { LazyPinoLogger } from '../platform/process/pino-logger.ts';
 import type { LaunchAddresses } from './addresses.ts';
+import { prepareDefaultDataDir } from './default-data-dir.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { startupWarnings } from './node-config.ts';
 import { type NodeContext, type Nodes, newLogger } from './nodes.ts';
@@ -135,6 +136,8 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
     this.configuredPorts = [...listeners, ...this.prepared].map(({ port }) => port);
     await spec.checkConfigs?.(configs, this.prepared);
     this.checkNotStopped();
+    const logDirs = configs.flatMap((it) => (it.boolean('odradek.memory') ? [] : it.logDirs));
+    prepareDefaultDataDir(logDirs, spec);
   }
 
   stop(stopsWholeCluster: boolean = false): Promise<void> {

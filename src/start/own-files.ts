@@ -22,19 +22,13 @@ const NAMES = new Set([
   ...[BOOTSTRAP_CHECKPOINT_FILE, QUORUM_STATE_FILE, COMMITTED_OFFSET_FILE, FLUSHED_OFFSET_FILE],
 ]);
 const INTERIM_SUFFIXES = /(?:\.(?:tmp|part|partial|deleted|cleaned|swap|damaged))+$/;
-/** Segments with their indexes, metadata snapshots, records that were set aside, and files that wait for a rename. */
-const NUMBERED = [
-  /^\d{20}(?:\.(?:log|index|timeindex|txnindex|snapshot))?$/,
-  /^\d{20}-\d{10}\.checkpoint$/,
-  /^\d{20}\..+\.(?:committed|unconfirmed)\.log$/,
-  /^\d+\.pending$/,
-];
+/** Records that a follower has set aside. */
+const SET_ASIDE_FILE = /^\d{20}(?:\..+\.(?:committed|unconfirmed)\.log)?$/;
 
 /** Returns whether a file of this name in a log directory or a partition's directory is a broker's. */
 export function isOwnFile(name: string): boolean {
   const base = name.replace(INTERIM_SUFFIXES, '');
-  // A user's copy, such as `00000000000000000000.log.bak`, also begins with an offset.
-  if (/^\d/.test(name))
-    return /^\d{20}.*\.damaged$/.test(name) || NUMBERED.some((it) => it.test(base));
-  return NAMES.has(base) || isPartitionFile(base) || isPartitionFile(name);
+  return (
+    NAMES.has(base) || SET_ASIDE_FILE.test(base) || isPartitionFile(base) || isPartitionFile(name)
+  );
 }

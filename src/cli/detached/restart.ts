@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
+import { namedDataDirs } from '../../start/default-data-dir.ts';
 import type { DetachedStatus } from '../../start/detached/control-files.ts';
 import { findStartupError } from '../../start/detached/spawn-detached.ts';
 import {
@@ -15,6 +16,7 @@ import {
 } from '../../start/detached/survey.ts';
 import { type OutputOptions, printNote } from '../output.ts';
 import { confirmDeletion, deleteData } from '../start/fresh-data.ts';
+import { planStart } from '../start/plan-start.ts';
 import { startDetached } from './detach.ts';
 import { stopOne } from './stop.ts';
 
@@ -47,11 +49,14 @@ async function restartOne(broker: Running, { fresh, yes, json }: RestartOptions)
     throw new UserError(
       `the broker would not start again\n${reason}\nThe broker keeps running. Fix the cause, and restart it again`,
     );
-  await confirmDeletion(dataDirs, yes === true);
+  // The names of a stack's directories are never the user's.
+  const named =
+    dataDirs.length === 0 || options['compose'] ? [] : namedDataDirs(await planStart(options, env));
+  await confirmDeletion({ dataDirs, named }, yes === true);
   await stopOne(broker, printNote);
   if (status.dataDirs === null)
     printNote('odradek: the data was in memory, so the restart discards it');
-  await deleteData(dataDirs);
+  await deleteData({ dataDirs, named });
   try {
     await startDetached(settings, { ...options, ...chosenPorts(options, status), json }, env);
   } catch (error) {

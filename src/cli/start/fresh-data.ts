@@ -1,13 +1,19 @@
 /** `--fresh` of `start` and `restart`: asks the user, and deletes the broker's data. */
+
 import { createInterface } from 'node:readline';
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { checkNotInUse } from '../../platform/files/directory-lock.ts';
 import { clusterDataDir } from '../../start/cluster-configs.ts';
-import { deleteLogDirs, findLogDirs } from '../../start/delete-data.ts';
+import { namedDataDirs } from '../../start/default-data-dir.ts';
+import { deleteLogDirs, findDeletable } from '../../start/delete-data.ts';
 import { readNodeConfig, toUserError } from '../../start/node-config.ts';
 import { printNote } from '../output.ts';
 import { planStart } from './plan-start.ts';
+import type { StartOptions } from './start.ts';
+
+/** The directories to empty, and the paths that the user has given. No other link is followed. */
+type FreshData = { readonly dataDirs: readonly string[]; readonly named: readonly string[] };
 
 /** Deletes the data that `odradek start` would open with these options, or that of a Compose stack, once `check` has passed. */
 export async function deleteBeforeStart(
@@ -15,19 +21,29 @@ export async function deleteBeforeStart(
   check: () => Promise<void>,
   ofStack?: readonly string[],
 ): Promise<void> {
-  const dataDirs = ofStack ?? (await dataDirsOf(options));
+  const data =
+    ofStack === undefined ? dataOf(await planStart(options)) : { dataDirs: ofStack, named: [] };
+  let logDirs: string[];
   try {
-    for (const logDir of findLogDirs(dataDirs)) checkNotInUse(logDir);
+    logDirs = findDeletable(data.dataDirs, data.named);
+    for (const logDir of logDirs) checkNotInUse(logDir);
   } catch (error) {
     throw toUserError(error);
   }
-  if (findLogDirs(dataDirs).length > 0) await check();
-  await confirmDeletion(dataDirs, options['yes'] === true);
-  await deleteData(dataDirs);
+  if (logDirs.length > 0) await check();
+  await confirmDeletion(data, options['yes'] === true);
+  await deleteData(data);
 }
 
-async function dataDirsOf(options: OptionValues): Promise<readonly string[]> {
-  const plan = await planStart(options);
+function dataOf(plan: StartOptions): FreshData {
+  try {
+    return { dataDirs: dataDirsOf(plan), named: namedDataDirs(plan) };
+  } catch (error) {
+    throw toUserError(error, plan);
+  }
+}
+
+function dataDirsOf(plan: StartOptions): readonly string[] {
   if (plan.cluster !== undefined) return [clusterDataDir(plan) ?? []].flat();
   const config = readNodeConfig(plan);
   return config.boolean('odradek.memory') ? [] : [...config.logDirs, config.metadataLogDir];
@@ -35,10 +51,10 @@ async function dataDirsOf(options: OptionValues): Promise<readonly string[]> {
 
 /** Throws a `UserError` unless the user agrees, or there is nothing to delete. */
 export async function confirmDeletion(
-  dataDirs: readonly string[],
+  { dataDirs, named }: FreshData,
   isConfirmed: boolean,
 ): Promise<void> {
-  const logDirs = findLogDirs(dataDirs);
+  const logDirs = findDeletable(dataDirs, named);
   if (logDirs.length === 0 || isConfirmed) return;
   const what = `all topics, groups, schemas and connectors in ${logDirs.join(', ')}`;
   if (process.stdin.isTTY !== true)
@@ -50,11 +66,12 @@ export async function confirmDeletion(
   if (!/^y(?:es)?$/i.test(answer.trim())) throw new UserError('nothing was deleted');
 }
 
-export async function deleteData(dataDirs: readonly string[]): Promise<void> {
-  const logDirs = findLogDirs(dataDirs);
+export async function deleteData({ dataDirs, named }: FreshData): Promise<void> {
+  const logDirs = findDeletable(dataDirs, named);
   if (logDirs.length === 0) return;
-  await deleteLogDirs(dataDirs).catch((error: unknown) => {
+  const strays = await deleteLogDirs(dataDirs, named).catch((error: unknown) => {
     throw toUserError(error);
   });
   printNote(`odradek: deleted the data in ${logDirs.join(', ')}`);
+  for (const it of strays) printNote(`odradek: kept the files that are not a broker's in ${it}`);
 }

@@ -20,6 +20,7 @@ import { type FormatOptions, formatStorage } from '../../broker/storage/format-s
 import { newVoter } from '../../broker/storage/storage-format.ts';
 import { lockDirectories } from '../../platform/files/directory-lock.ts';
 import { newUuid } from '../../platform/new-uuid.ts';
+import { prepareDefaultDataDir } from '../../start/default-data-dir.ts';
 import { readNodeConfig, toUserError } from '../../start/node-config.ts';
 import { parseScramArgument } from '../access/scram-argument.ts';
 
@@ -85,6 +86,7 @@ async function formatDirectories(
   configFile: string,
 ): Promise<string[]> {
   const logDirs = [...new Set([options.metadataLogDir, ...options.logDirs])];
+  prepareDefaultDataDir(logDirs, { configFile });
   try {
     const locks = await lockDirectories(logDirs);
     try {

@@ -24,6 +24,7 @@ export type LocalCertificate = {
 
 /** The names under which clients reach a broker on their own machine. */
 const LOCAL_NAMES: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+const CA_NAME = 'Odradek CA';
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 /**
@@ -38,7 +39,7 @@ export function newLocalCertificate(names: readonly string[], wallMs: number): L
   const newKeys = () => generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const [caKeys, keys] = [newKeys(), newKeys()];
   // Give the CA a unique name, because clients look up a CA by name and may trust several generated CAs.
-  const caName = `Odradek CA ${randomBytes(4).toString('hex')}`;
+  const caName = `${CA_NAME} ${randomBytes(4).toString('hex')}`;
   const issuer: Subject = {
     name: encodeName([['CN', caName]]),
     publicKey: caKeys.publicKey,
@@ -65,6 +66,15 @@ export function newLocalCertificate(names: readonly string[], wallMs: number): L
     }),
     key: keys.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
   };
+}
+
+/** Whether a text is a certificate or a CA that `newLocalCertificate` has returned. */
+export function isGenerated(pem: string): boolean {
+  try {
+    return new X509Certificate(pem).issuer.startsWith(`CN=${CA_NAME} `);
+  } catch {
+    return false;
+  }
 }
 
 /** Whether an existing certificate matches its CA, covers `names` and is not about to expire. */

@@ -2,16 +2,21 @@
  * The generated certificate of a broker or a cluster. It can be stored in the data directory, so that clients still trust
  * the broker after a restart. Apache Kafka ignores these files, because it scans only subdirectories.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { UserError } from '../../base/user-error.ts';
 import { makeDirectories } from '../../platform/files/make-directories.ts';
+import { isLink, withoutLink } from '../../platform/files/symbolic-links.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import { directoryError } from '../../platform/start-errors.ts';
 import {
+  isGenerated,
   isUsable,
   type LocalCertificate,
   newLocalCertificate,
 } from '../../platform/tls/local-certificate.ts';
+import { prepareDefaultDataDir } from '../default-data-dir.ts';
 import { type NodeOptions, nodeProperties, userProperties } from '../node-properties.ts';
 import { type BrokerTls, TemporaryCa } from './broker-tls.ts';
 import { certificateNames } from './node-security.ts';
@@ -31,6 +36,7 @@ export function openCertificate(options: NodeOptions, isStored: boolean): OpenCe
     const tls = new TemporaryCa(certificate.ca);
     return { certificate, tls, close: () => tls.remove() };
   }
+  prepareDefaultDataDir([directory], options);
   try {
     const { certificate, caFile } = loadOrCreateIn(directory, names);
     return { certificate, tls: { ca: certificate.ca, caFile }, close: () => {} };
@@ -62,10 +68,26 @@ function loadOrCreateIn(directory: string, names: readonly string[]): StoredCert
     const kept = { ca, certificate, key };
     if (isUsable(kept, names, wallMs())) return { certificate: kept, caFile };
   }
+  refuseForeignFiles([caFile, certificateFile], keyFile);
   makeDirectories(directory);
   const made = newLocalCertificate(names, wallMs());
-  writeFileSync(keyFile, made.key, { mode: 0o600 });
-  writeFileSync(certificateFile, made.certificate);
-  writeFileSync(caFile, made.ca);
+  writeFileSync(withoutLink(certificateFile), made.certificate);
+  writeFileSync(withoutLink(keyFile), made.key, { mode: 0o600 });
+  writeFileSync(withoutLink(caFile), made.ca);
   return { certificate: made, caFile };
+}
+
+/** A key does not show who made it, so it counts as generated only beside a generated certificate. */
+function refuseForeignFiles(certificateFiles: readonly string[], keyFile: string): void {
+  const hasContent = (it: string): boolean =>
+    !isLink(it) && existsSync(it) && statSync(it).size > 0;
+  const stored = certificateFiles.filter(hasContent);
+  const foreign =
+    stored.length === 0
+      ? [keyFile].find(hasContent)
+      : stored.find((it) => !isGenerated(readFileSync(it, 'utf8')));
+  if (foreign === undefined) return;
+  throw new UserError(
+    `--tls would overwrite ${foreign}, which Odradek did not generate: move that file, or choose another --data-dir`,
+  );
 }

@@ -62,15 +62,12 @@ it("--fresh deletes all of a broker's files and no others, and the broker starts
   const broker = await startWithTopic(top);
   await expect(deleteLogDirs([top])).rejects.toThrow('is in use');
   await broker.stop();
-  const others = [
-    'app.log',
-    'ca.pem',
-    join('orders-0', '00000000000000000000.log.bak'),
-    join('sprint-1', 'plan.md'),
-  ];
-  write(...others);
-  await deleteLogDirs([top]);
-  expect(listing()).toEqual([...others, 'orders-0', 'sprint-1'].sort());
+  const others = ['app.log', 'ca.pem', join('sprint-1', 'plan.md')];
+  const copy = '00000000000000000000.log.bak';
+  write(...others, join('orders-0', copy), join('orders-1', '.DS_Store'));
+  const [stray = ''] = (await deleteLogDirs([top])).map((it) => relative(top, it));
+  expect(stray).toMatch(/^orders-0\.\w{32}-stray$/);
+  expect(listing()).toEqual([...others, stray, join(stray, copy), 'sprint-1'].sort());
   await (await startWithTopic(top)).stop();
 });
 
