@@ -1,6 +1,6 @@
 /** Converts natural input to Avro's JSON encoding: applies field defaults, selects branches and parses logical types. */
 
-import type { Json } from '../../../base/json/lossless-json.ts';
+import { type Json, JsonNumber } from '../../../base/json/lossless-json.ts';
 import { toBuffer } from '../../../base/to-buffer.ts';
 import { isValidDefault } from '../avro/avro-default.ts';
 import {
@@ -16,11 +16,12 @@ import {
 } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { branchForms, encodeAvro, kindMismatch } from './avro-data.ts';
-import { type LogicalType, logicalTypeOf } from './avro-logical-types.ts';
+import { isInstant, type LogicalType, logicalTypeOf } from './avro-logical-types.ts';
 import {
   checkExact,
   errorAt,
   fieldPath,
+  InputDate,
   type InputNode,
   type InputObject,
   type InputScalar,
@@ -96,11 +97,17 @@ class Conversion {
   private scalar(type: AvroDefinition, node: InputScalar, path: string): Json {
     const isBinary = type.kind === 'bytes' || type.kind === 'fixed';
     if (ArrayBuffer.isView(node)) {
+      if (type.kind === 'fixed' && node.length !== type.sizeBytes)
+        throw unexpected(`${type.sizeBytes} bytes`, node, path);
       if (isBinary) return toBuffer(node).toString('latin1');
       throw kindMismatch(type, node, path);
     }
     if (isBinary || type.kind === 'long') checkExact(node, path);
     const logical = logicalTypeOf(type);
+    if (node instanceof InputDate) {
+      const isText = logical === null && (type.kind === 'string' || type.kind === 'bytes');
+      return isText ? node.text : this.logical(type, node, path);
+    }
     if (logical === null) return node;
     const isBytes = isBinary && typeof node === 'string' && this.holdsBytes(logical, node, path);
     return isBytes ? node : this.logical(type, node, path);
@@ -120,7 +127,12 @@ class Conversion {
     const logical = logicalTypeOf(type);
     if (logical === null) throw kindMismatch(type, node, path);
     const parsed = logical.parse(node);
-    if (parsed === undefined) throw unexpected(logical.expected, node, path);
+    if (parsed === undefined)
+      throw unexpected(logical.expected, node, path, instantProblem([type], node));
+    // Only nanoseconds can overflow. The encoder would quote their number, which the caller has never seen.
+    if (parsed !== node && parsed instanceof JsonNumber && !fitsLong(parsed)) {
+      throw unexpected('a timestamp from 1677 to 2262', node, path);
+    }
     return parsed;
   }
 
@@ -169,9 +181,13 @@ class Conversion {
       }
     }
     if (sole !== null) return [sole, node];
-    const fitting = branches.filter((it) => this.fits(definitionOf(it), node));
+    const fitting = bestBranches(
+      branches.filter((it) => this.fits(definitionOf(it), node)),
+      node,
+    );
     if (fitting.length === 1) return [fitting[0]!, node];
-    if (fitting.length === 0) throw unexpected(branchForms(branches), node, path);
+    if (fitting.length === 0)
+      throw unexpected(branchForms(branches), node, path, instantProblem(branches, node));
     throw errorAt(path, `the value fits several branches: write ${branchForms(fitting)}`);
   }
 
@@ -205,4 +221,27 @@ class Conversion {
       throw error;
     }
   }
+}
+
+/**
+ * Narrows the branches that an instant fits. A `Date` prefers a timestamp to a string. A `date` is the last choice, so
+ * that an instant does not change its branch at midnight.
+ */
+function bestBranches(fitting: readonly AvroType[], node: InputNode): readonly AvroType[] {
+  if (fitting.length < 2 || !isInstant(node)) return fitting;
+  const kindOf = (branch: AvroType): string | undefined =>
+    logicalTypeOf(definitionOf(branch))?.type.kind;
+  const timestamp = fitting.find((it) => kindOf(it) === 'timestamp');
+  if (node instanceof InputDate && timestamp !== undefined) return [timestamp];
+  return fitting.filter((it) => kindOf(it) !== 'date');
+}
+
+/** Returns the end of the error message for an instant that one of the types refuses, and otherwise an empty string. */
+function instantProblem(types: readonly AvroType[], node: InputNode): string {
+  const problems = types.flatMap((it) => logicalTypeOf(definitionOf(it))?.instantProblem ?? []);
+  return isInstant(node) ? (problems[0] ?? '') : '';
+}
+
+function fitsLong({ text }: JsonNumber): boolean {
+  return text.length < 19 || BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }

@@ -9,7 +9,7 @@ import type { AvroDefinition } from '../avro/avro-type.ts';
 import { formatUuid, isUuid } from '../uuid-text.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { DataReader } from './data-reader.ts';
-import { type InputNode, inputNode, isInputObject } from './input-node.ts';
+import { InputDate, type InputNode, inputNode, isInputObject } from './input-node.ts';
 import { ANY, type ValueType } from './value-type.ts';
 
 export type LogicalType = {
@@ -23,6 +23,8 @@ export type LogicalType = {
    * rounded. A date or time may also be a number, but a string is never taken as bytes.
    */
   parse(input: InputNode): Json | undefined;
+  /** Says why `parse` refuses an instant, such as a `Date`. It follows the value in an error message. */
+  readonly instantProblem?: string;
   /** Returns whether a string of Avro's JSON encoding spells a value, and cannot be the bytes of a valid one. */
   isMistakenText?(encoded: string): boolean;
   /** Returns whether such a string spells a value, which its sender may have meant instead of its bytes. */
@@ -102,15 +104,21 @@ const INVALID_DECIMAL: LogicalType = {
   parse: (input) => (typeof input === 'string' && !/\d[.,]\d/.test(input) ? input : undefined),
 };
 
-const DATE = temporal(
-  'a date such as "2026-01-31"',
-  { kind: 'date', isEpochDays: true },
-  (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),
-  (text) => {
-    const ms = parseDateTime(`${text}T00:00:00`, 3, false);
-    return ms === undefined ? undefined : ms / DAY_MS;
-  },
-);
+/**
+ * An instant names a day only at midnight UTC, which is how `new Date('2026-01-31')` and Kafka Connect represent one.
+ * The local midnight of `new Date(2026, 0, 31)` is on January 30 in UTC, in every zone east of Greenwich.
+ */
+const DATE = temporal({
+  expected: 'a date such as "2026-01-31"',
+  type: { kind: 'date', isEpochDays: true },
+  instantProblem:
+    ', whose day depends on the time zone: pass the day as a string, or a Date at midnight UTC',
+  format: (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),
+  // A `Date` that has passed through JSON, as on its way to a hosted broker, is a string that ends in Z.
+  parse: (text) =>
+    wholeDays(parseDateTime(text.endsWith('Z') ? text : `${text}T00:00:00Z`, 3, true)),
+  fromEpochMs: wholeDays,
+});
 
 /** The date and time logical types, keyed by underlying type and logical type name. */
 const TEMPORAL_TYPES: ReadonlyMap<string, LogicalType> = new Map([
@@ -214,48 +222,67 @@ function decimalBytes(
   );
 }
 
-function temporal(
-  expected: string,
-  type: ValueType,
-  format: (value: bigint) => string | undefined,
-  parse: (text: string) => bigint | undefined,
-): LogicalType {
+type Temporal = Pick<LogicalType, 'expected' | 'type' | 'instantProblem'> & {
+  format(value: bigint): string | undefined;
+  parse(text: string): bigint | undefined;
+  /** Converts a `Date`. It is absent if the result would depend on a time zone. */
+  readonly fromEpochMs?: (ms: bigint) => bigint | undefined;
+};
+
+function temporal({ format, parse, fromEpochMs, ...described }: Temporal): LogicalType {
   return {
-    expected,
-    type,
+    ...described,
     format(value) {
       const text = format(value as bigint);
       return text === undefined ? null : `"${text}"`;
     },
     parse(input) {
       if (input instanceof JsonNumber) return input;
-      const value = typeof input === 'string' ? parse(input) : undefined;
+      let value: bigint | undefined;
+      if (typeof input === 'string') value = parse(input);
+      else if (input instanceof InputDate) value = fromEpochMs?.(BigInt(Date.parse(input.text)));
       return value === undefined ? undefined : new JsonNumber(String(value));
     },
   };
 }
 
+function wholeDays(ms: bigint | undefined): bigint | undefined {
+  return ms === undefined || ms % DAY_MS !== 0n ? undefined : ms / DAY_MS;
+}
+
+/** Returns whether the input is a point in time: a `Date`, or a valid ISO 8601 time with a zone. */
+export function isInstant(input: InputNode): boolean {
+  return (
+    input instanceof InputDate ||
+    (typeof input === 'string' && parseDateTime(input, 9, true) !== undefined)
+  );
+}
+
 function timeOfDay(digits: number): LogicalType {
   const start = '1970-01-01T';
-  return temporal(
-    `a time such as "23:59:00.${'0'.repeat(digits)}"`,
-    { kind: 'time' },
-    (value) => {
+  return temporal({
+    expected: `a time such as "23:59:00.${'0'.repeat(digits)}"`,
+    type: { kind: 'time' },
+    instantProblem: ', whose time of day depends on the time zone',
+    format(value) {
       const text = formatDateTime(value, digits);
       return text?.startsWith(start) ? text.slice(start.length) : undefined;
     },
-    (text) => parseDateTime(`${start}${text}`, digits, false),
-  );
+    parse: (text) => parseDateTime(`${start}${text}`, digits, false),
+  });
 }
 
 function timestamp(digits: number, hasZone: boolean): LogicalType {
   const zone = hasZone ? 'Z' : '';
-  return temporal(
-    `a timestamp such as "2026-01-31T23:59:00.${'0'.repeat(digits)}${zone}"`,
-    { kind: 'timestamp', epochDigits: digits, isLocal: !hasZone },
-    (value) => formatDateTime(value, digits)?.concat(zone),
-    (text) => parseDateTime(text, digits, hasZone),
-  );
+  return temporal({
+    expected: `a timestamp such as "2026-01-31T23:59:00.${'0'.repeat(digits)}${zone}"`,
+    type: { kind: 'timestamp', epochDigits: digits, isLocal: !hasZone },
+    format: (value) => formatDateTime(value, digits)?.concat(zone),
+    parse: (text) => parseDateTime(text, digits, hasZone),
+    ...(hasZone
+      ? { fromEpochMs: (ms: bigint) => ms * 10n ** BigInt(digits - 3) }
+      : { instantProblem: ', whose local time depends on the time zone' }),
+  });
 }
 
 /**

@@ -9,22 +9,34 @@ import { hasLoneSurrogate } from '../../../base/text/lone-surrogate.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 
 export type InputNode = InputScalar | readonly unknown[] | InputObject;
-export type InputScalar = null | boolean | string | JsonNumber | Uint8Array;
+export type InputScalar = null | boolean | string | JsonNumber | Uint8Array | InputDate;
 export type InputObject = ReadonlyMap<string, unknown>;
 
 /** The number of significant digits that every double keeps. */
 const DOUBLE_DIGITS = 15;
 const SHOWN_CHARS_MAX = 60;
+/** Matches the result of `Date.prototype.toISOString`. */
+const UTC_TIME = /^[+-]?\d+-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 
 /** A number that came from a JavaScript `number`, and not from text or a `bigint`. */
 class Double extends JsonNumber {}
+
+/** A valid `Date`. It stays distinct from its ISO 8601 text, so that an error names what the caller has passed. */
+export class InputDate {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
 
 export function inputNode(value: unknown, path: string): InputNode {
   if (value === null || value === undefined) return null;
   if (typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number') return new Double(Object.is(value, -0) ? '-0' : String(value));
   if (typeof value === 'bigint') return new JsonNumber(String(value));
-  if (value instanceof JsonNumber || Array.isArray(value)) return value;
+  if (value instanceof JsonNumber || value instanceof InputDate || Array.isArray(value))
+    return value;
   // The tag identifies built-in classes also if the value comes from another realm, as it does in Jest.
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag === 'Uint8Array') return value as Uint8Array;
@@ -33,7 +45,9 @@ export function inputNode(value: unknown, path: string): InputNode {
   if (typeof toJSON === 'function') {
     const json: unknown = toJSON.call(value);
     if (json === null && tag === 'Date') throw errorAt(path, 'the Date is invalid');
-    return inputNode(json, path);
+    // A subclass of `Date` may have a JSON form of its own, such as a calendar day.
+    const isPlainDate = tag === 'Date' && typeof json === 'string' && UTC_TIME.test(json);
+    return isPlainDate ? new InputDate(json) : inputNode(json, path);
   }
   if (tag === 'Object') return new Map(Object.entries(value));
   throw errorAt(path, `a ${tag} cannot be encoded`);
@@ -44,6 +58,7 @@ export function isInputObject(node: InputNode): node is InputObject {
     typeof node === 'object' &&
     node !== null &&
     !(node instanceof JsonNumber) &&
+    !(node instanceof InputDate) &&
     !Array.isArray(node) &&
     !ArrayBuffer.isView(node)
   );
@@ -71,10 +86,16 @@ export function errorAt(path: string, problem: string): InvalidRecordError {
   return new InvalidRecordError(path === '' ? problem : `${path}: ${problem}`);
 }
 
-export function unexpected(expected: string, found: unknown, path: string): InvalidRecordError {
+/** `detail` is appended to the message. */
+export function unexpected(
+  expected: string,
+  found: unknown,
+  path: string,
+  detail: string = '',
+): InvalidRecordError {
   return errorAt(
     path,
-    `expected ${expected}, found ${excerpt(preview(found, 0), SHOWN_CHARS_MAX)}`,
+    `expected ${expected}, found ${excerpt(preview(found, 0), SHOWN_CHARS_MAX)}${detail}`,
   );
 }
 
@@ -82,6 +103,7 @@ export function unexpected(expected: string, found: unknown, path: string): Inva
 function preview(value: unknown, depth: number): string {
   const node = inputNode(value, '');
   if (node instanceof JsonNumber) return node.text;
+  if (node instanceof InputDate) return `a Date (${node.text})`;
   if (node === null || typeof node !== 'object') return JSON.stringify(node);
   if (ArrayBuffer.isView(node)) return `${node.length} bytes`;
   if (depth === 3) return '…';

@@ -12,6 +12,7 @@ import { parseDateTime } from './avro-logical-types.ts';
 import {
   checkExact,
   fieldPath,
+  InputDate,
   type InputNode,
   type InputObject,
   inputNode,
@@ -55,6 +56,7 @@ class Conversion {
   value(slot: Slot, value: unknown, path: string): JsonValue {
     const node = inputNode(value, path);
     if (node instanceof JsonNumber) return convertNumber(slot, node, path);
+    if (node instanceof InputDate) return convertDate(slot, node, path);
     if (typeof node === 'string') return convertText(slot, node, path);
     if (Array.isArray(node))
       return Array.from(node, (it, at) => this.value(slot, it, `${path}[${at}]`));
@@ -118,6 +120,18 @@ function convertNumber(slot: Slot, number: JsonNumber, path: string): JsonValue 
   // ProtoJSON takes any number as a string too, which keeps all digits, and is the only form of NaN and the infinities.
   const isText = slot.kind === 'float' ? /^-?[IN]/.test(text) : isUnsafe && slot.kind !== 'text';
   return isText ? text : value;
+}
+
+function convertDate(slot: Slot, date: InputDate, path: string): string {
+  const { kind = 'any', message } = slot;
+  const holdsText =
+    ['timestamp', 'text', 'any'].includes(kind) && message?.typeName !== DURATION_TYPE;
+  if (holdsText) return convertText(slot, date.text, path);
+  throw unexpected(
+    message?.typeName ?? (kind === 'boolean' ? 'true or false' : 'a number'),
+    date,
+    path,
+  );
 }
 
 function convertText({ kind, message }: Slot, text: string, path: string): string {
