@@ -91,7 +91,19 @@ it('--to-original refuses a record without an origin, or with an internal one', 
     { value: '' },
   ]);
   await expect(run('resend odd --to-original')).rejects.toThrow('offset 1 of odd-0 has no header');
-  await expect(run('resend odd --to-original -o 0')).rejects.toThrow('is internal or invalid');
+  await expect(run('resend odd --to-original -o 0')).rejects.toThrow(
+    'is internal or invalid: name the target with --to TOPIC',
+  );
+});
+
+it('--to-original lists the headers that it knows, and suggests --to', async () => {
+  const headers = [{ key: 'source-topic', value: Buffer.from('orders') }];
+  await fillTopic(broker, 'own', 1, [{ value: '', headers }]);
+  await expect(run('resend own --to-original')).rejects.toThrow(
+    'offset 0 of own-0 has no header that names its original topic (kafka_dlt-original-topic, kafka_original-topic, ' +
+      'x-original-topic, __connect.errors.topic, __streams.errors.topic or __dlq.errors.topic): ' +
+      'name the target with --to TOPIC',
+  );
 });
 
 it('resend reports aborted records, open transactions and refused records', async () => {

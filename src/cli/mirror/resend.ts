@@ -40,6 +40,8 @@ type Span = {
   isFound: boolean;
 };
 
+const TARGET_HINT = 'name the target with --to TOPIC';
+
 export async function resend(client: Client, topic: string, options: ResendOptions): Promise<void> {
   const { to = null, toOriginal, dryRun = false } = options;
   const spans = options.offset.flatMap((it) => it.split(',')).map(parseSpan);
@@ -49,7 +51,7 @@ export async function resend(client: Client, topic: string, options: ResendOptio
   if (missing !== undefined)
     throw new UserError(`--offset ${missing.text} selects no committed record of ${topic}`);
   if (to === null && !toOriginal) throw new UserError(targetAdvice(survey));
-  const targets = await findTargets(client, survey, to);
+  const targets = await findTargets(client, survey, to, TARGET_HINT);
   if (survey.abortedCount > 0)
     printNote(`skipped ${formatCount(survey.abortedCount, 'aborted record')}`);
   const progress = new Progress(false);
@@ -75,7 +77,7 @@ function targetAdvice({ countByOrigin, withoutOrigin }: Survey): string {
     withoutOrigin === null && origins.length > 0
       ? `, or add --to-original to send ${origins.join(', ')}`
       : '';
-  return `name the target with --to TOPIC${other}`;
+  return TARGET_HINT + other;
 }
 
 function parseSpan(text: string): Span {

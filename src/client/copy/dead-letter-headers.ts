@@ -1,8 +1,15 @@
 /** Reads the headers that Spring, Connect, Streams and share groups add to a dead letter. */
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 
-const ORIGINAL_TOPIC =
-  /^(?:(?:kafka_dlt-|kafka_|x-)original-|__(?:connect|streams|dlq)\.errors\.)topic$/;
+/** The headers that name the original topic of a dead letter. */
+export const ORIGINAL_TOPIC_HEADERS: readonly string[] = [
+  'kafka_dlt-original-topic',
+  'kafka_original-topic',
+  'x-original-topic',
+  '__connect.errors.topic',
+  '__streams.errors.topic',
+  '__dlq.errors.topic',
+];
 /** Spring writes these as big-endian integers. The other frameworks write their numbers as text. */
 const BINARY_NUMBER = [
   /^(?:kafka_dlt-|kafka_|x-)original-(?:partition|offset|timestamp)$/,
@@ -27,7 +34,9 @@ export function withNumberAsText(header: RecordHeader): RecordHeader {
 
 /** Returns where a dead letter failed first. Each retry topic appends its own headers after those. */
 export function originOf(headers: readonly RecordHeader[]): Origin | null {
-  const topic = headers.find(({ key, value }) => value?.length && ORIGINAL_TOPIC.test(key));
+  const topic = headers.find(
+    ({ key, value }) => value?.length && ORIGINAL_TOPIC_HEADERS.includes(key),
+  );
   if (topic === undefined) return null;
   const header = headers.find(({ key }) => key === topic.key.replace(/topic$/, 'partition'));
   const text = String(header && withNumberAsText(header).value);
@@ -35,4 +44,9 @@ export function originOf(headers: readonly RecordHeader[]): Origin | null {
     topic: topic.value!.toString(),
     partition: /^\d{1,9}$/.test(text) ? Number(text) : null,
   };
+}
+
+/** Any producer can write a header, so a header alone must not direct a record to a topic such as `_schemas`. */
+export function isAllowedOrigin(topic: string): boolean {
+  return /^(?!_)[\w.-]{1,249}$/.test(topic);
 }

@@ -16,7 +16,7 @@ import { KafkaError, responseError } from '../kafka-error.ts';
 import { type Range, topicPartitionKey } from '../partition-offsets.ts';
 import { partitionOfKey } from '../producer/partitioner.ts';
 import { type Changes, copyRecords } from './copy-records.ts';
-import { originOf } from './dead-letter-headers.ts';
+import { isAllowedOrigin, ORIGINAL_TOPIC_HEADERS, originOf } from './dead-letter-headers.ts';
 import { RangeReader } from './topic-ranges.ts';
 
 export type ResendSource = {
@@ -63,13 +63,17 @@ export async function surveyRecords(client: Client, source: ResendSource): Promi
   return { count, abortedCount: reader.abortedCount, countByOrigin, withoutOrigin };
 }
 
-/** Throws unless every record has a target that exists, and that the client may write. */
+/**
+ * Throws unless every record has a target that exists, and that the client may write.
+ * @param targetHint Tells the user how to name a target, if the headers do not.
+ */
 export async function findTargets(
   client: Client,
   survey: Survey,
   to: string | null,
+  targetHint: string,
 ): Promise<Targets> {
-  const names = to === null ? originalTopics(survey) : [to];
+  const names = to === null ? originalTopics(survey, targetHint) : [to];
   const topics = await new Admin(client).topics.allWithLeaders(names);
   // With one target, the first write fails before anything is sent.
   const writable =
@@ -80,17 +84,20 @@ export async function findTargets(
   return { to, partitionCounts: new Map(topics.map((it) => [it.name!, it.partitions.length])) };
 }
 
-function originalTopics({ countByOrigin, withoutOrigin }: Survey): string[] {
-  if (withoutOrigin !== null)
-    throw new UserError(`${withoutOrigin} has no header that names its original topic`);
+function originalTopics({ countByOrigin, withoutOrigin }: Survey, targetHint: string): string[] {
+  if (withoutOrigin !== null) {
+    const known = `${ORIGINAL_TOPIC_HEADERS.slice(0, -1).join(', ')} or ${ORIGINAL_TOPIC_HEADERS.at(-1)}`;
+    throw new UserError(
+      `${withoutOrigin} has no header that names its original topic (${known}): ${targetHint}`,
+    );
+  }
   if (countByOrigin.size > ORIGINS_MAX)
-    throw new UserError(`the records name more than ${ORIGINS_MAX} original topics`);
+    throw new UserError(`the records name more than ${ORIGINS_MAX} original topics: ${targetHint}`);
   const names = [...countByOrigin.keys()];
-  // Any producer can write a header, so a header alone must not direct a record to a topic such as `_schemas`.
-  const odd = names.find((it) => !/^(?!_)[\w.-]{1,249}$/.test(it));
+  const odd = names.find((it) => !isAllowedOrigin(it));
   if (odd === undefined) return names;
   throw new UserError(
-    `the original topic ${excerpt(JSON.stringify(odd))} is internal or invalid: name the target yourself`,
+    `the original topic ${excerpt(JSON.stringify(odd))} is internal or invalid: ${targetHint}`,
   );
 }
 

@@ -34,7 +34,11 @@ export function resend(own: UserClient, { body }: Request): Promise<ResendResult
       count:
         to === undefined
           ? survey.count
-          : await resendRecords(client, source, await findTargets(client, survey, to)),
+          : await resendRecords(
+              client,
+              source,
+              await findTargets(client, survey, to, 'name the target topic'),
+            ),
       abortedCount: survey.abortedCount,
       originalTopics: survey.withoutOrigin === null ? [...survey.countByOrigin.keys()] : [],
       until: cursorOf(new Map(source.ranges.map((it) => [it.partition, it.end]))),
