@@ -187,6 +187,8 @@ export type RecordView = {
   readonly key: DisplayBytes | null;
   readonly value: DisplayBytes | null;
   readonly headers: readonly HeaderView[];
+  /** Where a dead letter failed first, according to its headers. Absent if that topic is internal or invalid. */
+  readonly origin?: { readonly topic: string; readonly partition: number | null } | undefined;
   /** The producer id, or null if the producer was not idempotent. */
   readonly producerId: number | null;
   readonly isTransactional: boolean;

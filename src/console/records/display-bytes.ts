@@ -1,6 +1,6 @@
 /** Prepares records for display: text stays text, binary data becomes hexadecimal, and long values are truncated. */
 import { isUtf8 } from 'node:buffer';
-import { headerNumber } from '../../client/copy/dead-letter-headers.ts';
+import { headerNumber, isAllowedOrigin, originOf } from '../../client/copy/dead-letter-headers.ts';
 import { compressionNames } from '../../protocol/compression/compression.ts';
 import type { DisplayBytes, RecordView } from '../api-types.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
@@ -34,6 +34,7 @@ export function displayBytes(bytes: Buffer | null): DisplayBytes | null {
 export function recordView(opened: DecodedRecord): RecordView {
   const { partition, offset, timestamp, key, value, headers, batch } = opened.record;
   const producerId = batch?.producerId ?? -1;
+  const origin = originOf(headers);
   return {
     partition,
     offset,
@@ -45,6 +46,7 @@ export function recordView(opened: DecodedRecord): RecordView {
       value: displayBytes(it.value),
       number: headerNumber(it),
     })),
+    origin: origin !== null && isAllowedOrigin(origin.topic) ? origin : undefined,
     producerId: producerId < 0 ? null : producerId,
     isTransactional: batch?.isTransactional ?? false,
     transaction: batch?.transaction,

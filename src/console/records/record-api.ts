@@ -12,6 +12,7 @@ import { waitAtMost } from '../../platform/timers.ts';
 import { AclOperation } from '../../protocol/acl.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import { SCHEMA_ID_HEADERS } from '../../schema/core/schema-id.ts';
 import {
   DOWNLOAD_PATH,
   type Download,
@@ -198,17 +199,23 @@ export async function produceRecord(own: UserClient, { body }: Request): Promise
     throw new BadRequestError('keys, values and headers must be strings');
   }
   const index = partition === null ? null : integerOf('partition', partition);
+  // The serialized data begins with its schema id. A reader that finds a schema header would take that prefix for data.
+  const isOutdated = (name: string): boolean =>
+    (name === SCHEMA_ID_HEADERS.key && given.keySubject !== undefined) ||
+    (name === SCHEMA_ID_HEADERS.value && given.valueSubject !== undefined);
   return producing.produceRecord(own.client, topic, {
     partition: index,
     key: await bytesOf(own, key, given.keySubject, given.keyMessage),
     value: await bytesOf(own, value, given.valueSubject, given.valueMessage),
-    headers: headers.map((it) => {
-      if (it.isHex && !/^(?:[\da-f]{2})*$/i.test(it.value ?? ''))
-        throw new BadRequestError(`the value of the header ${it.key} must be hexadecimal`);
-      return {
-        key: it.key,
-        value: it.value === null ? null : Buffer.from(it.value, it.isHex ? 'hex' : 'utf8'),
-      };
-    }),
+    headers: headers
+      .filter((it) => !isOutdated(it.key))
+      .map((it) => {
+        if (it.isHex && !/^(?:[\da-f]{2})*$/i.test(it.value ?? ''))
+          throw new BadRequestError(`the value of the header ${it.key} must be hexadecimal`);
+        return {
+          key: it.key,
+          value: it.value === null ? null : Buffer.from(it.value, it.isHex ? 'hex' : 'utf8'),
+        };
+      }),
   });
 }

@@ -71,11 +71,75 @@ it('edits a record and keeps its binary headers', async () => {
   await ui.open('topics/edited');
   await ui.row('Bob').click();
   await ui.click('Edit and send again');
+  await ui.page.getByLabel('Back to the original topic').uncheck();
   await ui.page.getByRole('textbox', { name: 'Value', exact: true }).fill('fixed');
   await ui.click('Produce');
   await ui.page.getByRole('dialog').waitFor({ state: 'detached' });
   const headers = await run('consume edited -x -n 1 -e hex -f %h');
   expect(await bytesOf('edited -o 3')).toBe(`426f62,6669786564,${headers};`);
+});
+
+/** Registers a record with one `int` field, and returns the prefix of its data in hexadecimal. */
+async function registerRecord(subject: string, field: string): Promise<string> {
+  const schema = JSON.stringify({
+    type: 'record',
+    name: 'R',
+    fields: [{ name: field, type: 'int' }],
+  });
+  const id = await registryOf({ registry: broker.schemaRegistryUrl! }).register(subject, {
+    schema,
+  });
+  return id.toString(16).padStart(10, '0');
+}
+
+it('sends a corrected dead letter to its original topic and partition, with the schema of that topic', async () => {
+  const prefix = await registerRecord('stock-value', 'count');
+  await fillTopic(broker, 'stock', 3, []);
+  // The hash of this key selects partition 2.
+  const letter = { key: 'Bob', value: '{"count":"seven"}', headers: springHeaders('stock', 1) };
+  await fillTopic(broker, 'stock-dlt', 1, [letter]);
+  await ui.open('topics/stock-dlt');
+  await ui.row('Bob').click();
+  await ui.click('Edit and send again');
+  expect(await ui.page.getByLabel('Back to the original topic: stock').isChecked()).toBe(true);
+  await ui.click('Produce');
+  await ui.page.getByText('does not match the schema of stock-value').waitFor();
+  await ui.page.getByRole('textbox', { name: 'Value', exact: true }).fill('{"count":7}');
+  await ui.review('edit-dead-letter');
+  await ui.click('Produce');
+  await ui.page.getByText('Sent to partition 1 of stock, at offset 0').waitFor();
+  expect(await run('consume stock -x -e hex -f %p,%k,%s;')).toBe(`1,426f62,${prefix}0e;`);
+  expect(await run('consume stock-dlt -x -f %o;')).toBe('0;');
+});
+
+it("sends an edited record to a chosen topic, with that topic's schema or else its own", async () => {
+  const own = await registerRecord('drafts-value', 'n');
+  const other = await registerRecord('finals-value', 'm');
+  // A header alone must not make an internal topic the target.
+  const headers = springHeaders('_schemas', 0);
+  await fillTopic(broker, 'drafts', 1, [
+    { key: 'Eve', value: Buffer.from(`${own}02`, 'hex'), headers },
+  ]);
+  for (const topic of ['finals', 'untyped']) await fillTopic(broker, topic, 1, []);
+  await ui.open('topics/drafts');
+  await ui.row('Eve').click();
+  const target = ui.page.getByLabel('Target topic');
+  for (const [topic, value] of [
+    ['finals', '{"m":2}'],
+    ['untyped', '{"n":3}'],
+  ] as const) {
+    await ui.click('Edit and send again');
+    expect(await target.inputValue()).toBe('drafts');
+    await target.fill('finls');
+    await ui.page.getByText('there is no topic finls').waitFor();
+    await ui.review('edit-unknown-topic');
+    await ui.page.getByRole('textbox', { name: 'Value', exact: true }).fill(value);
+    await target.fill(topic);
+    await ui.click('Produce');
+    await ui.page.getByText(`Sent to partition 0 of ${topic}`).waitFor();
+  }
+  expect(await run('consume finals -x -e hex -f %s')).toBe(`${other}04`);
+  expect(await run('consume untyped -x -e hex -f %s')).toBe(`${own}06`);
 });
 
 it('exports an exact copy whatever decoder is chosen', async () => {

@@ -6,7 +6,7 @@ import type {
   NewRecord,
   RecordView,
   SchemaSample,
-  SubjectList,
+  WrittenRecord,
 } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
 import {
@@ -21,52 +21,51 @@ import {
 import { Dialog } from '../dialog.tsx';
 import { displayValue } from '../display-value.ts';
 import { indentedJson } from '../schemas/schema-text.ts';
-import { usePolling } from '../use-polling.ts';
+import { offerSchema, type SchemaOffer, type Target, useTarget } from './produce-target.ts';
 
 type Props = {
   readonly topic: string;
   readonly partitions: number;
   readonly name?: string;
-  /** The record that the form is filled with initially. */
+  /** The record that the form is filled with initially. Its copy may go to any topic. */
   readonly record?: RecordView;
-  readonly whenDone: () => void;
+  readonly whenDone?: () => void;
 };
 
 export function ProduceButton({ name = 'Produce a record', ...props }: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
+  const [outcome, setOutcome] = useState('');
   return (
     <>
       <button type="button" onClick={() => setOpen(true)}>
         {name}
       </button>
-      {isOpen && <ProduceDialog {...props} onClose={() => setOpen(false)} />}
+      {props.record !== undefined && outcome !== '' && <output class="tag">{outcome}</output>}
+      {isOpen && <ProduceDialog {...props} onSent={setOutcome} onClose={() => setOpen(false)} />}
     </>
   );
 }
 
 type Header = NewRecord['headers'][number];
 
-type DialogProps = Omit<Props, 'name'> & { readonly onClose: () => void };
+type DialogProps = Omit<Props, 'name'> & {
+  readonly onSent: (outcome: string) => void;
+  readonly onClose: () => void;
+};
 
-function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogProps): JSX.Element {
-  const textOf = (bytes: DisplayBytes | null | undefined): string => {
-    return bytes === null || bytes === undefined ? '' : displayValue(bytes).text;
-  };
+function ProduceDialog(props: DialogProps): JSX.Element {
+  const { record, whenDone = () => {}, onSent, onClose } = props;
   const [key, setKey] = useState(textOf(record?.key));
   const [hasKey, setHasKey] = useState(record !== undefined && record.key !== null);
   const [value, setValue] = useState(textOf(record?.value));
   const [isTombstone, setTombstone] = useState(record !== undefined && record.value === null);
-  const [headers, setHeaders] = useState<readonly Header[]>(
-    record?.headers.map((it) => ({
-      key: it.key,
-      value: it.value?.text ?? null,
-      isHex: it.value?.isHex === true,
-    })) ?? [],
-  );
-  const [partition, setPartition] = useState('');
-  const keySchema = useSchema(topic, 'key', record);
-  const valueSchema = useSchema(topic, 'value', record);
-  const produce = (): Promise<unknown> => {
+  const [headers, setHeaders] = useState<readonly Header[]>(headersOf(record));
+  const keepsKey = hasKey === (record?.key !== null) && key === textOf(record?.key);
+  const { target, topic, partition, setPartition, fields } = useDestination(props, keepsKey);
+  const partitions = target?.partitions ?? 0;
+  const keySchema = useSchema(offerSchema(target, props.topic, 'key', record?.key));
+  const valueSchema = useSchema(offerSchema(target, props.topic, 'value', record?.value));
+  const produce = async (): Promise<void> => {
     const made: NewRecord = {
       topic,
       partition: partition === '' ? null : Number(partition),
@@ -80,16 +79,19 @@ function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogP
         valueMessage: valueSchema.message,
       }),
     };
-    return callApi('POST', '/console/api/records', made);
+    const written = await callApi<WrittenRecord>('POST', '/console/api/records', made);
+    onSent(`Sent to partition ${written.partition} of ${topic}, at offset ${written.offset}`);
   };
   return (
     <Dialog
       title={`Produce a record to ${topic}`}
-      action="Produce"
+      action={target === null ? 'Loading …' : 'Produce'}
+      isDisabled={partitions === 0}
       work={produce}
       whenDone={whenDone}
       onClose={onClose}
     >
+      {record !== undefined && fields}
       <Checkbox label="Set a key" isOn={hasKey} onChange={setHasKey} />
       {hasKey && <Field label="Key" value={key} onChange={setKey} />}
       {hasKey && <SchemaCheck {...keySchema} onSample={setKey} />}
@@ -111,39 +113,74 @@ function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogP
   );
 }
 
-type SchemaChoice = {
-  /** The subject whose schema can be used, or null if there is none. */
-  readonly subject: string | null;
-  /** The Protobuf message type of the edited record. Default: the first in the schema. */
-  readonly message: string | undefined;
+function textOf(bytes: DisplayBytes | null | undefined): string {
+  return bytes === null || bytes === undefined ? '' : displayValue(bytes).text;
+}
+
+function headersOf(record: RecordView | undefined): Header[] {
+  return (record?.headers ?? []).map(({ key, value }) => ({
+    key,
+    value: value?.text ?? null,
+    isHex: value?.isHex === true,
+  }));
+}
+
+type Destination = {
+  readonly target: Target | null;
+  readonly topic: string;
+  /** The partition's number, or an empty string to let the producer choose. */
+  readonly partition: string;
+  readonly setPartition: (partition: string) => void;
+  /** The fields that choose the topic of an edited record. */
+  readonly fields: JSX.Element;
+};
+
+/** A dead letter goes back to its original topic by default, and to its original partition while it keeps its key. */
+function useDestination(source: DialogProps, keepsKey: boolean): Destination {
+  const origin = source.record?.origin;
+  const isDeadLetter = origin !== undefined && origin.topic !== source.topic;
+  const [isReturned, setReturned] = useState(isDeadLetter);
+  const [typed, setTyped] = useState(source.topic);
+  const [chosen, setChosen] = useState<{ readonly topic: string; readonly partition: string }>();
+  const topic = isReturned ? origin!.topic : typed.trim();
+  const target = useTarget(topic, source);
+  const original = origin?.topic === topic && keepsKey ? origin.partition : null;
+  const preset = original !== null && original < (target?.partitions ?? 0) ? `${original}` : '';
+  return {
+    target,
+    topic,
+    partition: chosen?.topic === topic ? chosen.partition : preset,
+    setPartition: (partition) => setChosen({ topic, partition }),
+    fields: (
+      <>
+        {isDeadLetter && (
+          <Checkbox
+            label={`Back to the original topic: ${origin.topic}`}
+            isOn={isReturned}
+            onChange={setReturned}
+          />
+        )}
+        {!isReturned && <Field label="Target topic" value={typed} onChange={setTyped} isRequired />}
+        {topic !== source.topic && target?.problem != null && (
+          <p class="note" role="status">
+            {target.problem}
+          </p>
+        )}
+      </>
+    ),
+  };
+}
+
+type SchemaChoice = Omit<SchemaOffer, 'isDefault'> & {
   readonly isUsed: boolean;
   readonly onChange: (isUsed: boolean) => void;
 };
 
-/** The reload interval of the subject list. It is long, because subjects rarely change while the form is open. */
-const SUBJECTS_MS = 3_600_000;
-
-/**
- * Chooses the subject whose schema serializes the key or value: the subject of the record being edited, or else
- * `<topic>-key` or `<topic>-value` if that subject exists.
- */
-function useSchema(
-  topic: string,
-  part: 'key' | 'value',
-  record: RecordView | undefined,
-): SchemaChoice {
-  const [chosen, setChosen] = useState<boolean | null>(null);
-  const name = `${topic}-${part}`;
-  const load = (): Promise<SubjectList> => get('/console/api/schemas', { search: name });
-  const { answer } = usePolling(name, load, SUBJECTS_MS);
-  const decoded = record?.[part]?.decoded;
-  const ofRecord = decoded?.text == null ? null : decoded.subject;
-  const isThere = answer?.subjects.some((it) => it.subject === name) === true;
-  const subject = ofRecord ?? (isThere ? name : null);
-  // Use the schema by default, unless the record being edited was written without a schema.
-  const isDefault = record === undefined || ofRecord !== null;
-  const isUsed = subject !== null && (chosen ?? isDefault);
-  return { subject, message: decoded?.message, isUsed, onChange: setChosen };
+/** Lets the user turn the offered schema on or off. That choice applies only to the subject for which it was made. */
+function useSchema({ subject, message, isDefault }: SchemaOffer): SchemaChoice {
+  const [chosen, setChosen] = useState<Pick<SchemaChoice, 'subject' | 'isUsed'>>();
+  const isUsed = subject !== null && (chosen?.subject === subject ? chosen.isUsed : isDefault);
+  return { subject, message, isUsed, onChange: (isOn) => setChosen({ subject, isUsed: isOn }) };
 }
 
 function SchemaCheck(

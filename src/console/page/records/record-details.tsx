@@ -48,7 +48,6 @@ export function RecordDetails({ topic, partitions, bootstrapServers, record }: P
             partitions={partitions}
             name="Edit and send again"
             record={record}
-            whenDone={() => {}}
           />
         )}
         {record.transaction === undefined && (
