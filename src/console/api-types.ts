@@ -495,6 +495,11 @@ export type SubjectView = {
 export type SchemaComparison = {
   readonly newReadsOld: readonly string[];
   readonly oldReadsNew: readonly string[];
+  /** The same differences as the page shows them, with the names of the fields. */
+  readonly reasons: {
+    readonly newReadsOld: readonly string[];
+    readonly oldReadsNew: readonly string[];
+  };
 };
 
 export type NewSchema = {
@@ -504,7 +509,12 @@ export type NewSchema = {
 };
 
 /** The reasons why a schema cannot be registered as the next version. Empty if it can. */
-export type SchemaCheck = { readonly problems: readonly string[] };
+export type SchemaCheck = {
+  /** The messages of Confluent's API. */
+  readonly problems: readonly string[];
+  /** The same differences as the page shows them, with the names of the fields. */
+  readonly reasons: readonly string[];
+};
 
 /** A value that matches a subject's latest schema, as JSON. */
 export type SchemaSample = { readonly json: string };

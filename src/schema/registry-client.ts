@@ -33,6 +33,9 @@ export type RegistryClientOptions = ServiceClientOptions & {
 
 const SERVICE = { name: 'schema registry', mediaType: 'application/vnd.schemaregistry.v1+json' };
 
+/** The HTTP status for an incompatible schema. */
+const CONFLICT = 409;
+
 /** The timeout of `GET /contexts`, and the time for which that route is avoided after it has failed. */
 const CONTEXTS_ROUTE = { timeoutMs: 2000, pauseMs: 60_000 };
 
@@ -162,9 +165,18 @@ export class RegistryClient implements SchemaSource {
     );
   }
 
+  /** Returns the schema's id. The error for an incompatible schema names the fields and the reasons. */
   async register(subject: string, schema: StoredSchema, normalizes = false): Promise<number> {
     const path = `${subjectPath(subject)}/versions${normalizeQuery(normalizes)}`;
-    return (await this.request<{ readonly id: number }>('POST', path, schema)).id;
+    try {
+      return (await this.request<{ readonly id: number }>('POST', path, schema)).id;
+    } catch (error) {
+      if (!(error instanceof RegistryResponseError) || error.status !== CONFLICT) throw error;
+      // Few callers need the code that compares schemas.
+      const { explainRefusedSchema } = await import('./explain-incompatibility.ts');
+      const message = await explainRefusedSchema(this, subject, schema, error.message);
+      throw new RegistryResponseError(message, error.status, error.code);
+    }
   }
 
   /**

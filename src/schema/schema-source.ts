@@ -1,7 +1,9 @@
 /** The operations of a schema registry that serialization needs. */
 import { UserError } from '../base/user-error.ts';
+import type { NamedSchema } from './core/parsed-schema.ts';
 import type { StoredSchema } from './core/registered-schema.ts';
 import type { SchemaId } from './core/schema-id.ts';
+import { resolveSubjectName } from './core/subject-name.ts';
 
 export type SubjectVersion = { readonly subject: string; readonly version: number };
 
@@ -67,4 +69,25 @@ export async function unlessMissing<Result>(request: Promise<Result>): Promise<R
     if (error instanceof RegistryResponseError && error.status === 404) return null;
     throw error;
   }
+}
+
+/** Loads the schemas that a schema references, including soft-deleted ones, each after its own references. */
+export async function loadReferences(
+  source: SchemaSource,
+  root: FoundSchema,
+): Promise<NamedSchema[]> {
+  const references: NamedSchema[] = [];
+  const visited = new Set<string>();
+  const collect = async (schema: FoundSchema): Promise<void> => {
+    for (const { name, subject, version } of schema.references ?? []) {
+      if (visited.has(name)) continue;
+      visited.add(name);
+      const qualified = resolveSubjectName(schema.subject ?? '', subject);
+      const found = await source.versionOf(qualified, version, true);
+      await collect(found);
+      references.push({ name, text: found.schema });
+    }
+  };
+  await collect(root);
+  return references;
 }

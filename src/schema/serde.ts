@@ -10,13 +10,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { AmbiguousIdError, type Candidate, findAmbiguity } from './core/ambiguous-id.ts';
-import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
+import { InvalidSchemaError } from './core/parsed-schema.ts';
 import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts';
 import { type SchemaId, schemaKey } from './core/schema-id.ts';
-import { resolveSubjectName } from './core/subject-name.ts';
 import { SchemaCache } from './schema-cache.ts';
 import type { SchemaChecks } from './schema-checks.ts';
-import { type FoundSchema, isNotFound, type SchemaSource } from './schema-source.ts';
+import {
+  type FoundSchema,
+  isNotFound,
+  loadReferences,
+  type SchemaSource,
+} from './schema-source.ts';
 
 /** The schema that a record names, or the reason why it cannot be used: the registry lacks it, or it is invalid. */
 export type WriterSchema = RegisteredSchema | string;
@@ -174,22 +178,8 @@ export class Serde<Source extends SchemaSource = SchemaSource> {
     return this.source.hasGlobalIds ? id : schemaKey(id, subject);
   }
 
-  /** Loads the schemas that a schema references, including soft-deleted ones. */
   private async resolve(id: number | null, stored: FoundSchema): Promise<RegisteredSchema> {
-    const references: NamedSchema[] = [];
-    const visited = new Set<string>();
-    const collect = async (schema: FoundSchema): Promise<void> => {
-      for (const { name, subject, version } of schema.references ?? []) {
-        if (visited.has(name)) continue;
-        visited.add(name);
-        const qualified = resolveSubjectName(schema.subject ?? '', subject);
-        const found = await this.source.versionOf(qualified, version, true);
-        await collect(found);
-        references.push({ name, text: found.schema });
-      }
-    };
-    await collect(stored);
-    return new RegisteredSchema(id, stored, references);
+    return new RegisteredSchema(id, stored, await loadReferences(this.source, stored));
   }
 }
 

@@ -55,6 +55,69 @@ it('registers, lists, shows, checks and deletes schemas', async () => {
   await expect(run('show', 'orders')).rejects.toThrow("Subject 'orders' not found.");
 });
 
+it.each([
+  [
+    'avsc',
+    JSON.stringify(order),
+    JSON.stringify(order).replace('long', 'int'),
+    'Order.id: the new schema cannot read long as int (TYPE_MISMATCH)',
+  ],
+  [
+    'json',
+    '{"type":"object","properties":{"id":{"type":"string"}}}',
+    '{"type":"object","properties":{"id":{"type":"integer"}}}',
+    'id: the new schema cannot read string as integer (TYPE_CHANGED)',
+  ],
+  [
+    'proto',
+    'syntax = "proto3"; message Order { string id = 7; }',
+    'syntax = "proto3"; message Order { int32 id = 7; }',
+    'Order.id (field 7): the new schema cannot read string as int32 (FIELD_SCALAR_KIND_CHANGED)',
+  ],
+])(
+  'check and register name the incompatible field of a .%s file',
+  async (ending, old, next, reason) => {
+    const path = join(directory, `changed.${ending}`);
+    writeFileSync(path, old);
+    await run('register', 'orders', path);
+    writeFileSync(path, next);
+    const [text, json] = [
+      await run('check', 'orders', path),
+      await run('check', 'orders', path, '--json'),
+    ];
+    const { exitCode } = process;
+    process.exitCode = undefined;
+    expect([text, exitCode]).toEqual([`incompatible with version 1 (BACKWARD)\n  ${reason}\n`, 1]);
+    expect(JSON.parse(json)).toEqual({
+      subject: 'orders',
+      isCompatible: false,
+      messages: ['{errorType:', '{oldSchemaVersion: 1}', '{oldSchema:', '{validateFields:'].map(
+        (it) => expect.stringContaining(it),
+      ),
+    });
+    await expect(run('register', 'orders', path)).rejects.toMatchObject({
+      message: `Schema being registered is incompatible with an earlier schema for subject "orders", version 1 (BACKWARD): ${reason}`,
+    });
+  },
+);
+
+it('check and register name an incompatible field of a referenced schema', async () => {
+  for (const [subject, type] of [
+    ['old', 'long'],
+    ['new', 'int'],
+  ] as const) {
+    writeFileSync(file, JSON.stringify({ ...order, fields: [{ name: 'id', type }] }));
+    await run('register', subject, file);
+  }
+  writeFileSync(file, JSON.stringify({ type: 'array', items: ['null', 'Order'] }));
+  await run('register', 'orders', file, '--reference', 'Order=old:1');
+  const changed = ['orders', file, '--reference', 'Order=new:latest'];
+  const text = await run('check', ...changed);
+  process.exitCode = undefined;
+  expect(text).toContain('Order.id: the new schema cannot read long as int');
+  await expect(run('register', ...changed)).rejects.toThrow('Order.id: the new schema cannot');
+});
+
 it('consumes records as JSON with the schemas that they reference', async () => {
   const item = join(directory, 'item.proto');
   writeFileSync(item, 'syntax = "proto3"; message Item { string name = 1; }');

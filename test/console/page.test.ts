@@ -19,11 +19,7 @@ import { nextPollDelayMs } from '../../src/console/page/poll-delay.ts';
 import { Rates } from '../../src/console/page/rates.ts';
 import { hexLines, numberIn } from '../../src/console/page/records/hex.ts';
 import { diffLines } from '../../src/console/page/schemas/line-diff.ts';
-import {
-  indentedJson,
-  readableSchema,
-  reasonsOf,
-} from '../../src/console/page/schemas/schema-text.ts';
+import { indentedJson, readableSchema } from '../../src/console/page/schemas/schema-text.ts';
 import { DecodedRecord } from '../../src/console/records/decoded-record.ts';
 import { FILE_FORMATS } from '../../src/console/records/export-formats.ts';
 
@@ -139,20 +135,6 @@ it('computes a line-by-line diff', () => {
   const long = Array.from({ length: 3000 }, (_, i) => `${i}`);
   const other = long.map((it) => `${it}!`);
   expect(diffLines(['x', ...long].join('\n'), ['x', ...other].join('\n')).length).toBe(6001);
-});
-
-it('extracts the description from the compatibility messages of a registry', () => {
-  const messages = [
-    `{errorType:'A', description:'The field 'c' has no default', additionalInfo:'c'}`,
-    `{errorType:"B", description:"More at '#/a''}`,
-    'Incompatible because of different schema type',
-    '{oldSchemaVersion: 1}',
-  ];
-  expect(reasonsOf(messages)).toEqual([
-    "The field 'c' has no default",
-    "More at '#/a'",
-    'Incompatible because of different schema type',
-  ]);
 });
 
 it('keeps hours of lag history in a bounded number of samples', () => {

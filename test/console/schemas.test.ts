@@ -213,6 +213,37 @@ it('reports the compatibility of two versions, and of a candidate schema', async
     expect((await ask(method, asked, draft)).status).toBe(400);
 });
 
+it('names the incompatible field in a comparison, a check and a refused registration', async () => {
+  await register('explained-value', 'AVRO', ORDER);
+  await register('explained-value', 'AVRO', ORDER.replace(',{"name":"total","type":"double"}', ''));
+  const reason = (reader: string, writer: string): string =>
+    `Order.total: the ${reader} schema has no default for this field, which the ${writer} schema lacks (READER_FIELD_MISSING_DEFAULT_VALUE)`;
+  const path = 'schema/comparison?name=explained-value&newer=2&older=1';
+  expect((await ask<SchemaComparison>('GET', path)).body.reasons).toEqual({
+    newReadsOld: [],
+    oldReadsNew: [reason('old', 'new')],
+  });
+  const draft = { type: 'AVRO', schema: ORDER.replace('"double"', '"float"') };
+  const checked = await ask<SchemaCheck>('POST', 'schema/check?name=explained-value', draft);
+  expect(checked.body.reasons).toEqual([reason('new', 'old')]);
+  expect(await ask('POST', 'schema?name=explained-value', draft)).toMatchObject({
+    status: 400,
+    body: { error: expect.stringContaining(`version 2 (BACKWARD): ${reason('new', 'old')}`) },
+  });
+});
+
+it('removes the schema header of a value that it serializes with a schema id', async () => {
+  await register('headed-value', 'AVRO', ORDER);
+  await runCommand(['topics', 'create', 'headed', '-b', broker.bootstrapServers]);
+  const guid = { value: `01${'ab'.repeat(16)}`, isHex: true };
+  const headers = ['__key_schema_id', '__value_schema_id'].map((key) => ({ key, ...guid }));
+  const value = '{"id":1,"total":0.5}';
+  await ask('POST', 'records', { topic: 'headed', value, headers, valueSubject: 'headed-value' });
+  expect(await recordsOf('headed')).toMatchObject([
+    { value: { decoded: { text: value } }, headers: [{ key: '__key_schema_id' }] },
+  ]);
+});
+
 it('rejects text that is not a number for an Avro decimal', async () => {
   const decimal = { type: 'bytes', logicalType: 'decimal', precision: 20, scale: 2 };
   await register('quoted-value', 'AVRO', JSON.stringify(decimal));

@@ -1,6 +1,7 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
 import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
+import type { SchemaType } from '../../schema/core/parsed-schema.ts';
 import type { SchemaReference, StoredSchema } from '../../schema/core/registered-schema.ts';
 import { COMPATIBILITY_LEVELS } from '../../schema/core/registry/entities.ts';
 import type { RegistryClient } from '../../schema/registry-client.ts';
@@ -28,7 +29,7 @@ type Schema = {
 
 /** The maximum number of schemas that a registry returns in one response. */
 const PAGE_SIZE = 1000;
-const TYPES_BY_ENDING: { readonly [ending: string]: string } = {
+const TYPES_BY_ENDING: { readonly [ending: string]: SchemaType } = {
   avsc: 'AVRO',
   avro: 'AVRO',
   json: 'JSON',
@@ -83,15 +84,13 @@ export async function registerSchema(
   options: SchemaOptions,
 ): Promise<void> {
   const registry = await findRegistry(options);
-  const query = options.normalize === true ? '?normalize=true' : '';
-  const path = `/subjects/${encodeURIComponent(subject)}/versions${query}`;
   const body = await bodyOf(file, options, async (name, schema) => {
     await registry.register(name, schema, options.normalize);
     const { version, id } = await registry.lookUp(name, schema, options.normalize);
     printNote(`import ${name} version ${version}, id ${id}`);
     return version;
   });
-  const { id } = (await registry.request('POST', path, body)) as Schema;
+  const id = await registry.register(subject, body, options.normalize);
   const of = `/schemas/ids/${id}/versions?${new URLSearchParams({ subject })}`;
   const versions = (await registry.request('GET', of)) as Schema[];
   const version = versions.find((it) => it.subject === subject)?.version ?? null;
@@ -122,7 +121,11 @@ export async function checkSchema(
     body,
   )) as { readonly is_compatible: boolean; readonly messages?: readonly string[] };
   if (options.json === true) printJson({ subject, isCompatible, messages });
-  else for (const line of isCompatible ? ['compatible'] : messages) printLine(line);
+  else if (isCompatible) printLine('compatible');
+  else {
+    const { explainFailedCheck } = await import('../../schema/explain-incompatibility.ts');
+    for (const line of await explainFailedCheck(registry, subject, body, messages)) printLine(line);
+  }
   if (!isCompatible) process.exitCode = 1;
   else if (await lacksSubject(subject, registry))
     printNote(`odradek: warning: subject ${subject} does not exist, so any schema is compatible`);
@@ -181,8 +184,10 @@ async function bodyOf(
   file: string,
   { type, reference, protoPath }: SchemaOptions,
   versionOf: (subject: string, schema: StoredSchema) => Promise<number>,
-): Promise<object> {
-  const schemaType = type?.toUpperCase() ?? TYPES_BY_ENDING[file.split('.').at(-1)!.toLowerCase()];
+): Promise<StoredSchema> {
+  const schemaType =
+    (type?.toUpperCase() as SchemaType | undefined) ??
+    TYPES_BY_ENDING[file.split('.').at(-1)!.toLowerCase()];
   if (schemaType === undefined)
     throw new UserError(`${file}: unknown schema type: specify --type avro, json or protobuf`);
   const schema = readUserText(file);

@@ -1,6 +1,7 @@
 /** The handlers of the console's schema requests. */
 import type { Request } from '../../http/fastify.ts';
 import { BadRequestError, integerParam, stringParam } from '../../http/query.ts';
+import { explainRefusal, parseRefusal } from '../../schema/core/compatibility-messages.ts';
 import type {
   NewSchema,
   SchemaCheck,
@@ -58,10 +59,24 @@ export async function registerSchema(
   own: UserClient,
   request: Request,
 ): Promise<{ readonly id: number }> {
-  const path = `/subjects/${pathSegment(nameOf(request))}/versions`;
-  const { type: schemaType, schema, references } = draftOf(request.body);
+  const subject = nameOf(request);
+  const path = `/subjects/${pathSegment(subject)}/versions`;
+  const draft = draftOf(request.body);
+  const { type: schemaType, schema, references } = draft;
   const registry = await own.service('schema-registry', 'change');
-  const response = await registry('POST', path, { schemaType, schema, references });
+  const response = await registry('POST', path, { schemaType, schema, references }).catch(
+    async (error: Error) => {
+      const refusal = parseRefusal(error.message);
+      if (refusal === null) throw error;
+      // A user who may not read the schemas still gets the registry's reasons.
+      const view = await own.readSchemas().catch(() => null);
+      throw new BadRequestError(
+        view === null
+          ? explainRefusal(refusal, null)
+          : subjects.explainRefusedDraft(view, subject, draft, refusal),
+      );
+    },
+  );
   own.remoteSchemas.forget();
   return { id: (JSON.parse(response) as { readonly id: number }).id };
 }

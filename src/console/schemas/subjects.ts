@@ -1,12 +1,20 @@
 /** Lists subjects and their versions for the console, and checks their compatibility. */
 
 import { BadRequestError, NotFoundError, type Page, paginate } from '../../http/query.ts';
+import {
+  explainMessages,
+  explainRefusal,
+  oldVersionIn,
+  type Refusal,
+  type SchemaPair,
+} from '../../schema/core/compatibility-messages.ts';
 import { sampleValue } from '../../schema/core/data/sample-value.ts';
+import type { Incompatibility } from '../../schema/core/incompatibility.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import type { SchemaContents } from '../../schema/core/registry/entities.ts';
 import { RegistryError } from '../../schema/core/registry/registry-error.ts';
 import type { RegistryView } from '../../schema/core/registry/registry-state.ts';
-import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
+import { compareBothWays, incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
 import { ALL_CONTEXTS } from '../../schema/core/subject-name.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
 import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
@@ -87,26 +95,65 @@ export function compareVersions(
   };
   return withUserErrors(() => {
     const [next, before] = [parse(newer), parse(older)];
+    const { newReadsOld, oldReadsNew } = compareBothWays(next, before);
+    const reasonsOf = (found: readonly Incompatibility[]): string[] => [
+      ...new Set(found.flatMap((it) => it.reasons())),
+    ];
     return {
-      newReadsOld: incompatibilities(next, before),
+      newReadsOld: newReadsOld.map((it) => it.message),
       oldReadsNew: incompatibilities(before, next),
+      reasons: { newReadsOld: reasonsOf(newReadsOld), oldReadsNew: reasonsOf(oldReadsNew) },
     };
   });
 }
 
 /** Runs the compatibility check of a registration, without registering the schema. */
 export function checkSchema(view: RegistryView, subject: string, draft: NewSchema): SchemaCheck {
-  const contents: SchemaContents = {
-    schemaType: draft.type,
-    schema: draft.schema,
-    references: draft.references,
-    metadata: null,
-    ruleSet: null,
-  };
   const schemas = new ParsedSchemaCache();
-  return withUserErrors(() => ({
-    problems: testCompatibility(view, schemas, subject, contents, null, false),
-  }));
+  return withUserErrors(() => {
+    const problems = testCompatibility(view, schemas, subject, contentsOf(draft), null, false);
+    return {
+      problems,
+      reasons: explainMessages(problems, comparedSchemas(view, schemas, subject, draft, problems)),
+    };
+  });
+}
+
+/** Returns the error message for a schema that the registry has refused as incompatible. */
+export function explainRefusedDraft(
+  view: RegistryView,
+  subject: string,
+  draft: NewSchema,
+  refusal: Refusal,
+): string {
+  return explainRefusal(
+    refusal,
+    comparedSchemas(view, new ParsedSchemaCache(), subject, draft, refusal.messages),
+  );
+}
+
+/** Returns the draft and the version that the messages name, or null if the console cannot parse both. */
+function comparedSchemas(
+  view: RegistryView,
+  schemas: ParsedSchemaCache,
+  subject: string,
+  draft: NewSchema,
+  messages: readonly string[],
+): SchemaPair | null {
+  const version = oldVersionIn(messages);
+  const old = version === null ? null : findVersion(view, subject, version);
+  if (old === null) return null;
+  try {
+    const next = schemas.canonicalize(view, subject, contentsOf(draft), false, true).parsed;
+    return { next, old: schemas.parseVersion(view, old) };
+  } catch (error) {
+    if (error instanceof RegistryError) return null;
+    throw error;
+  }
+}
+
+function contentsOf({ type, schema, references }: NewSchema): SchemaContents {
+  return { schemaType: type, schema, references, metadata: null, ruleSet: null };
 }
 
 function withUserErrors<Result>(act: () => Result): Result {

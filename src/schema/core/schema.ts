@@ -6,6 +6,7 @@ import { avroIncompatibilities } from './avro/avro-incompatibilities.ts';
 import { type AvroSchema, parseAvroSchema, resolveAvroSchema } from './avro/avro-schema.ts';
 import { definitionOf } from './avro/avro-type.ts';
 import { IncomparableError, TOO_MANY_TYPES } from './comparison-cache.ts';
+import type { Incompatibility } from './incompatibility.ts';
 import { type CompatibilityPolicy, jsonIncompatibilities } from './json/json-incompatibilities.ts';
 import { propertyNamesOf } from './json/json-node.ts';
 import { type JsonSchema, parseJsonSchema } from './json/json-schema.ts';
@@ -95,7 +96,18 @@ export function topLevelFields(schema: ParsedSchema): string[] {
 
 /** Returns Confluent's messages for why `reader` cannot read all data of `writer`; empty if it can. */
 export function incompatibilities(reader: ParsedSchema, writer: ParsedSchema): string[] {
-  return compare(reader, writer, NEW_READS_OLD, 'STRICT');
+  return compare(reader, writer, NEW_READS_OLD, 'STRICT').map((it) => it.message);
+}
+
+/** Compares two versions of a subject in both directions. */
+export function compareBothWays(
+  next: ParsedSchema,
+  old: ParsedSchema,
+): { readonly newReadsOld: Incompatibility[]; readonly oldReadsNew: Incompatibility[] } {
+  return {
+    newReadsOld: compare(next, old, NEW_READS_OLD, 'STRICT'),
+    oldReadsNew: compare(old, next, OLD_READS_NEW, 'STRICT'),
+  };
 }
 
 /**
@@ -112,11 +124,11 @@ export function checkCompatibility(
   const checked = level.endsWith('_TRANSITIVE') ? earlier.toReversed() : earlier.slice(-1);
   for (const each of checked) {
     if (each.type !== next.type) return [OTHER_TYPE];
-    const messages = [
+    const found = [
       ...(level.startsWith('BACKWARD') ? [] : compare(each, next, OLD_READS_NEW, policy)),
       ...(level.startsWith('FORWARD') ? [] : compare(next, each, NEW_READS_OLD, policy)),
     ];
-    if (messages.length > 0) return messages;
+    if (found.length > 0) return found.map((it) => it.message);
   }
   return [];
 }
@@ -126,14 +138,18 @@ function compare(
   writer: ParsedSchema,
   roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
-): string[] {
+): Incompatibility[] {
   try {
     return compareParsed(reader, writer, roles, policy);
   } catch (error) {
     if (!isStackOverflow(error) && !(error instanceof IncomparableError)) throw error;
     const reason = error instanceof IncomparableError ? error.message : TOO_MANY_TYPES;
-    return [`Unexpected exception during compatibility check: ${reason}`];
+    return [plainly(`Unexpected exception during compatibility check: ${reason}`)];
   }
+}
+
+function plainly(message: string): Incompatibility {
+  return { message, reasons: () => [message] };
 }
 
 /** Detects a stack overflow, which a chain of thousands of nested types causes. */
@@ -146,7 +162,7 @@ function compareParsed(
   writer: ParsedSchema,
   roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
-): string[] {
+): Incompatibility[] {
   if (reader.type === 'AVRO' && writer.type === 'AVRO') {
     return avroIncompatibilities(reader.avro, writer.avro, roles);
   }
@@ -156,5 +172,5 @@ function compareParsed(
   if (reader.type === 'PROTOBUF' && writer.type === 'PROTOBUF') {
     return protobufIncompatibilities(reader.proto, writer.proto, roles);
   }
-  return [OTHER_TYPE];
+  return [plainly(OTHER_TYPE)];
 }

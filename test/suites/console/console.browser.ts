@@ -157,6 +157,7 @@ it('shows schemas and the diff between versions, and checks a candidate for comp
   await draft.fill((await draft.inputValue()).replace('"long"', '"string"'));
   await page.getByRole('button', { name: 'Check' }).click();
   await page.getByText('The schema is not compatible:').waitFor();
+  await page.getByText('Invoice.id: the new schema cannot read long as string').waitFor();
 });
 
 it("produces a sample of the topic's schema, and hides the registry's topic", async () => {

@@ -142,12 +142,12 @@ function Readers({ subject, newer, older }: ReadersProps): JSX.Element {
           <CompatibilityResult
             good={`Version ${newer} can read data written with version ${older}.`}
             bad={`Version ${newer} cannot read all data written with version ${older}:`}
-            problems={answer.newReadsOld}
+            reasons={answer.reasons.newReadsOld}
           />
           <CompatibilityResult
             good={`Version ${older} can read data written with version ${newer}.`}
             bad={`Version ${older} cannot read all data written with version ${newer}:`}
-            problems={answer.oldReadsNew}
+            reasons={answer.reasons.oldReadsNew}
           />
         </ul>
       )}

@@ -1,7 +1,6 @@
 /** The diff of two schemas, and the result of a compatibility check. */
 import type { JSX } from 'preact';
 import { diffLines } from './line-diff.ts';
-import { reasonsOf } from './schema-text.ts';
 
 type DiffProps = { readonly older: string; readonly newer: string };
 
@@ -20,19 +19,15 @@ export function SchemaDiff({ older, newer }: DiffProps): JSX.Element {
 type CompatibilityResultProps = {
   readonly good: string;
   readonly bad: string;
-  readonly problems: readonly string[];
+  readonly reasons: readonly string[];
 };
 
-export function CompatibilityResult({
-  good,
-  bad,
-  problems,
-}: CompatibilityResultProps): JSX.Element {
-  if (problems.length === 0) return <li>{good}</li>;
+export function CompatibilityResult({ good, bad, reasons }: CompatibilityResultProps): JSX.Element {
+  if (reasons.length === 0) return <li>{good}</li>;
   return (
     <li class="stuck">
       {bad}
-      {reasonsOf(problems).map((it, i) => (
+      {reasons.map((it, i) => (
         <p key={i}>{it}</p>
       ))}
     </li>

@@ -121,7 +121,7 @@ export function NextVersionForm({ subject, latest, whenDone }: NextVersionProps)
           <CompatibilityResult
             good="The schema is compatible."
             bad="The schema is not compatible:"
-            problems={result.problems}
+            reasons={result.reasons}
           />
         </ul>
       )}

@@ -1,4 +1,4 @@
-/** Formats schemas and the registry's compatibility messages for display. */
+/** Formats schemas for display. */
 import type { SchemaVersionView } from '../../api-types.ts';
 
 /** Returns a schema for display. JSON is indented, because registries store it on one line. */
@@ -26,14 +26,4 @@ export function indentedJson(json: string): string {
     if (part === ',') text += newLine();
   }
   return text;
-}
-
-/**
- * Extracts the description from each message of the form `{errorType:'X', description:'The field …',
- * additionalInfo:'c'}`.
- */
-export function reasonsOf(messages: readonly string[]): string[] {
-  return messages
-    .filter((it) => !/^\{(?:oldSchema|validateFields)/.test(it))
-    .map((it) => /description:["'](.*?)["'](?:, additionalInfo:|\}$)/s.exec(it)?.[1] ?? it);
 }

@@ -2,7 +2,9 @@
  * Checks whether a reader schema can read data of a writer schema, by Avro's schema resolution rules. It reports every
  * incompatibility with its location, like `SchemaCompatibility` of Avro's Java library.
  */
+import { excerpt } from '../../../base/text/excerpt.ts';
 import { ComparisonCache, IncomparableError } from '../comparison-cache.ts';
+import { type Incompatibility, reasonText } from '../incompatibility.ts';
 import type { ReaderWriterLabels } from '../roles.ts';
 import {
   type AvroDefinition,
@@ -13,11 +15,12 @@ import {
   type AvroRecord,
   type AvroType,
   type AvroUnion,
+  branchName,
   definitionOf,
   PRIMITIVES,
 } from './avro-type.ts';
 
-type Incompatibility = {
+type Difference = {
   readonly errorType:
     | 'NAME_MISMATCH'
     | 'FIXED_SIZE_MISMATCH'
@@ -28,6 +31,12 @@ type Incompatibility = {
   /** The location, as a JSON pointer into the reader schema. */
   readonly path: string;
   readonly info: string;
+  readonly reader: AvroDefinition;
+  readonly writer: AvroDefinition;
+  /** The innermost field that contains the location, as `Record.field`. */
+  readonly field?: string;
+  /** For a missing union branch: why the reader's branch of the same name cannot read the writer's. */
+  readonly causes?: readonly Difference[];
 };
 
 /** For each reader type, the writer types that can be promoted to it. */
@@ -43,15 +52,18 @@ export function avroIncompatibilities(
   reader: AvroType,
   writer: AvroType,
   roles: ReaderWriterLabels,
-): string[] {
+): Incompatibility[] {
   return new AvroComparison().compare(reader, writer, []).map((each) => {
     const description = describe(each, roles);
-    return `{errorType:'${each.errorType}', description:'${description}', additionalInfo:'${each.info}'}`;
+    return {
+      message: `{errorType:'${each.errorType}', description:'${description}', additionalInfo:'${each.info}'}`,
+      reasons: () => reasonsOf(each, undefined, roles, new Set()),
+    };
   });
 }
 
 class AvroComparison {
-  private readonly pairs: ComparisonCache<AvroDefinition, Incompatibility> = new ComparisonCache();
+  private readonly pairs: ComparisonCache<AvroDefinition, Difference> = new ComparisonCache();
   private readonly branchesByName: Map<AvroUnion, ReadonlyMap<string, readonly AvroType[]>> =
     new Map();
 
@@ -59,10 +71,10 @@ class AvroComparison {
     readerUse: AvroType,
     writerUse: AvroType,
     path: readonly string[],
-  ): readonly Incompatibility[] {
+  ): readonly Difference[] {
     const reader = definitionOf(readerUse);
     const writer = definitionOf(writerUse);
-    const compare = (): readonly Incompatibility[] => this.compareDefinitions(reader, writer, path);
+    const compare = (): readonly Difference[] => this.compareDefinitions(reader, writer, path);
     // Comparisons with a primitive type are not memoized. Primitive types are shared objects, so a memoized result
     // would report the path of another occurrence.
     return isPrimitive(reader) || isPrimitive(writer)
@@ -74,19 +86,14 @@ class AvroComparison {
     reader: AvroDefinition,
     writer: AvroDefinition,
     path: readonly string[],
-  ): readonly Incompatibility[] {
+  ): readonly Difference[] {
     if (writer.kind === 'union') {
       if (reader.kind === 'union') return this.compareUnions(reader, writer, path);
       return writer.branches.flatMap((branch, index) =>
         this.compare(reader, branch, [...path, `${index}`]),
       );
     }
-    if (reader.kind === 'union') {
-      const isRead = this.branchesFor(writer, reader).some(
-        (each) => this.compare(each, writer, []).length === 0,
-      );
-      return isRead ? [] : [missingBranch(writer, path)];
-    }
+    if (reader.kind === 'union') return this.compareWithBranches(reader, writer, path);
     if (reader.kind === 'array' && writer.kind === 'array') {
       return this.compare(reader.items, writer.items, [...path, 'items']);
     }
@@ -105,18 +112,36 @@ class AvroComparison {
     if (reader.kind === writer.kind || PROMOTED[reader.kind]?.includes(writer.kind)) return [];
     const [from, to] = [writer.kind.toUpperCase(), reader.kind.toUpperCase()];
     const info = `reader type: ${to} not compatible with writer type: ${from}`;
-    return [{ errorType: 'TYPE_MISMATCH', path: pointer(path), info }];
+    return [{ errorType: 'TYPE_MISMATCH', path: pointer(path), info, reader, writer }];
+  }
+
+  private compareWithBranches(
+    reader: AvroUnion,
+    writer: AvroDefinition,
+    path: readonly string[],
+  ): Difference[] {
+    let causes: readonly Difference[] = [];
+    for (const branch of this.branchesFor(writer, reader)) {
+      const found = this.compare(branch, writer, []);
+      if (found.length === 0) return [];
+      if (definitionOf(branch).kind === writer.kind) causes = found;
+    }
+    const info = `reader union lacking writer type: ${writer.kind.toUpperCase()}`;
+    return [
+      { errorType: 'MISSING_UNION_BRANCH', path: pointer(path), info, reader, writer, causes },
+    ];
   }
 
   private compareUnions(
     reader: AvroUnion,
     writer: AvroUnion,
     path: readonly string[],
-  ): Incompatibility[] {
+  ): Difference[] {
     return writer.branches.flatMap((branch, index) =>
-      this.compare(reader, branch, []).length === 0
-        ? []
-        : [missingBranch(branch, [...path, `${index}`])],
+      this.compare(reader, branch, []).map((it) => ({
+        ...it,
+        path: pointer([...path, `${index}`]),
+      })),
     );
   }
 
@@ -137,9 +162,9 @@ class AvroComparison {
     reader: AvroRecord,
     writer: AvroRecord,
     path: readonly string[],
-  ): Incompatibility[] {
+  ): Difference[] {
     let byName: ReadonlyMap<string, AvroField> | null = null;
-    const found: Incompatibility[] = [];
+    const found: Difference[] = [];
     for (const [index, field] of reader.fields.entries()) {
       // Try the writer's field at the same index first: most fields keep their position between versions.
       let source = writer.fields[index];
@@ -153,11 +178,18 @@ class AvroComparison {
       if (source === undefined) {
         if (field.default !== undefined) continue;
         const errorType = 'READER_FIELD_MISSING_DEFAULT_VALUE';
-        found.push({ errorType, path: pointer([...path, 'fields', `${index}`]), info: field.name });
-      } else if (!isSameSimpleType(field.type, source.type)) {
+        const at = pointer([...path, 'fields', `${index}`]);
         found.push(
-          ...this.compare(field.type, source.type, [...path, 'fields', `${index}`, 'type']),
+          inField(reader, field, { errorType, path: at, info: field.name, reader, writer }),
         );
+      } else if (!isSameSimpleType(field.type, source.type)) {
+        const nested = this.compare(field.type, source.type, [
+          ...path,
+          'fields',
+          `${index}`,
+          'type',
+        ]);
+        found.push(...nested.map((it) => inField(reader, field, it)));
       }
     }
     return found;
@@ -215,46 +247,49 @@ function findWriterField(
   return found === undefined ? undefined : written.get(found);
 }
 
-function missingBranch(writer: AvroType, path: readonly string[]): Incompatibility {
-  const info = `reader union lacking writer type: ${definitionOf(writer).kind.toUpperCase()}`;
-  return { errorType: 'MISSING_UNION_BRANCH', path: pointer(path), info };
+function inField(record: AvroRecord, { name }: AvroField, found: Difference): Difference {
+  return found.field === undefined ? { field: `${record.name.name}.${name}`, ...found } : found;
 }
 
 /** Compares simple names, so namespaces may differ. A reader's alias must match the writer's full name. */
-function compareNames(
-  reader: AvroNamed,
-  writer: AvroNamed,
-  path: readonly string[],
-): Incompatibility[] {
+function compareNames(reader: AvroNamed, writer: AvroNamed, path: readonly string[]): Difference[] {
   const { name, fullName } = writer.name;
   if (reader.name.name === name || reader.aliases.some((alias) => alias.fullName === fullName))
     return [];
   return [
-    { errorType: 'NAME_MISMATCH', path: pointer([...path, 'name']), info: `expected: ${fullName}` },
+    {
+      errorType: 'NAME_MISMATCH',
+      path: pointer([...path, 'name']),
+      info: `expected: ${fullName}`,
+      reader,
+      writer,
+    },
   ];
 }
 
-function compareSizes(
-  reader: AvroFixed,
-  writer: AvroFixed,
-  path: readonly string[],
-): Incompatibility[] {
+function compareSizes(reader: AvroFixed, writer: AvroFixed, path: readonly string[]): Difference[] {
   if (reader.sizeBytes === writer.sizeBytes) return [];
   const info = `expected: ${writer.sizeBytes}, found: ${reader.sizeBytes}`;
-  return [{ errorType: 'FIXED_SIZE_MISMATCH', path: pointer([...path, 'size']), info }];
+  return [
+    { errorType: 'FIXED_SIZE_MISMATCH', path: pointer([...path, 'size']), info, reader, writer },
+  ];
 }
 
 /** Reports enum symbols that the reader lacks, unless the reader has a default symbol to replace them. */
-function compareSymbols(
-  reader: AvroEnum,
-  writer: AvroEnum,
-  path: readonly string[],
-): Incompatibility[] {
+function compareSymbols(reader: AvroEnum, writer: AvroEnum, path: readonly string[]): Difference[] {
   const symbols = new Set(reader.symbols);
   const missing = writer.symbols.filter((symbol) => !symbols.has(symbol));
   if (missing.length === 0 || reader.defaultSymbol !== null) return [];
   const info = `[${missing.toSorted().join(', ')}]`;
-  return [{ errorType: 'MISSING_ENUM_SYMBOLS', path: pointer([...path, 'symbols']), info }];
+  return [
+    {
+      errorType: 'MISSING_ENUM_SYMBOLS',
+      path: pointer([...path, 'symbols']),
+      info,
+      reader,
+      writer,
+    },
+  ];
 }
 
 function pointer(path: readonly string[]): string {
@@ -262,7 +297,7 @@ function pointer(path: readonly string[]): string {
 }
 
 function describe(
-  { errorType, path, info }: Incompatibility,
+  { errorType, path, info }: Difference,
   { reader, writer }: ReaderWriterLabels,
 ): string {
   switch (errorType) {
@@ -285,4 +320,43 @@ function describe(
         `${writer} schema`
       );
   }
+}
+
+/** Replaces a missing union branch with its causes. `seen` keeps a shared type from being explained at each use. */
+function reasonsOf(
+  found: Difference,
+  outerField: string | undefined,
+  roles: ReaderWriterLabels,
+  seen: Set<Difference>,
+): string[] {
+  if (seen.has(found)) return [];
+  seen.add(found);
+  const { field = outerField, causes = [], errorType } = found;
+  if (causes.length === 0) return [reasonText(field, problemOf(found, roles), errorType)];
+  return causes.flatMap((it) => reasonsOf(it, field, roles, seen));
+}
+
+function problemOf(
+  { errorType, info, reader, writer }: Difference,
+  roles: ReaderWriterLabels,
+): string {
+  const schema = `the ${roles.reader} schema`;
+  const mismatch = `${schema} cannot read ${typeName(writer)} as ${typeName(reader)}`;
+  switch (errorType) {
+    case 'READER_FIELD_MISSING_DEFAULT_VALUE':
+      return `${schema} has no default for this field, which the ${roles.writer} schema lacks`;
+    case 'MISSING_ENUM_SYMBOLS':
+      return `${schema} lacks the symbols ${info} of the enum ${typeName(reader)}, and has no default symbol`;
+    case 'NAME_MISMATCH':
+      return `${mismatch}, because it has no alias for that name`;
+    default:
+      return mismatch;
+  }
+}
+
+function typeName(type: AvroDefinition): string {
+  if (type.kind === 'union') return excerpt(`[${type.branches.map(branchName).join(', ')}]`);
+  return type.kind === 'fixed'
+    ? `${branchName(type)} of ${type.sizeBytes} bytes`
+    : branchName(type);
 }

@@ -1,12 +1,17 @@
 /**
  * The differences that make a JSON Schema reject data that another accepts, with the messages of Confluent's registry.
  */
+import { reasonText } from '../incompatibility.ts';
 import type { ReaderWriterLabels } from '../roles.ts';
 
 export type JsonDifference = {
   readonly errorType: JsonErrorType;
   /** The location relative to the compared schemas: empty, or a path such as `/properties/name`. */
   readonly path: string;
+  /** The property that contains the location, such as `address.zip`. */
+  readonly property?: string;
+  /** The writer's and the reader's form of a changed type or bound. */
+  readonly change?: readonly [written: string, read: string];
 };
 
 /** The error type for a changed bound, such as `MAX_LENGTH_DECREASED`. */
@@ -57,6 +62,45 @@ export function printDifference(
 ): string {
   const description = describe(kindOf(errorType), `#${path === '' ? '/' : path}`, roles);
   return `{errorType:"${errorType}", description:"${description}'}`;
+}
+
+/** Explains a difference to users. Rare kinds keep Confluent's description. */
+export function explainDifference(found: JsonDifference, roles: ReaderWriterLabels): string {
+  const { errorType, path, property } = found;
+  const problem = problemOf(found, roles) ?? describe(kindOf(errorType), `#${path || '/'}`, roles);
+  return reasonText(property, problem, errorType);
+}
+
+function problemOf(
+  { errorType, path, change }: JsonDifference,
+  roles: ReaderWriterLabels,
+): string | null {
+  const [reader, writer] = [`the ${roles.reader} schema`, `the ${roles.writer} schema`];
+  const keyword = path.slice(path.lastIndexOf('/') + 1);
+  const [written, read] = change ?? [];
+  if (written !== read) {
+    return /_(?:IN|DE)CREASED$/.test(errorType)
+      ? `${keyword} is ${read} in ${reader}, and ${written} in ${writer}`
+      : `${reader} cannot read ${written} as ${read}`;
+  }
+  if (/PROPERTY_.*ADDED_TO_OPEN/.test(errorType))
+    return `only ${reader} declares this property, and ${writer} allows any value for it without additionalProperties: false`;
+  if (/^(?:M(?:AX|IN)|EXCLUSIVE|MULTIPLE|PATTERN|UNIQUE).*_ADDED$/.test(errorType))
+    return `only ${reader} has the constraint ${keyword}`;
+  switch (errorType) {
+    case 'REQUIRED_ATTRIBUTE_ADDED':
+    case 'REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL':
+      return `only ${reader} requires this property, and it has no default`;
+    case 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL':
+      return `${reader} lacks this property, and allows no additional properties`;
+    case 'ADDITIONAL_PROPERTIES_REMOVED':
+      return `${reader} forbids additional properties, which ${writer} allows`;
+    case 'ENUM_ARRAY_NARROWED':
+    case 'ENUM_ARRAY_CHANGED':
+      return `the ${keyword} of ${reader} lacks a value that ${writer} allows`;
+    default:
+      return null;
+  }
 }
 
 type Kind = (typeof DESCRIPTIONS)[keyof typeof DESCRIPTIONS] | 'less';
@@ -122,5 +166,13 @@ export function prefixPaths(
   name: string,
   differences: readonly JsonDifference[],
 ): JsonDifference[] {
-  return differences.map(({ errorType, path }) => ({ errorType, path: `/${name}${path}` }));
+  return differences.map((it) => ({ ...it, path: `/${name}${it.path}` }));
+}
+
+/** Like `prefixPaths`, for the differences of the property `name`. */
+export function inProperty(name: string, differences: readonly JsonDifference[]): JsonDifference[] {
+  return prefixPaths(name, differences).map((it) => ({
+    ...it,
+    property: it.property === undefined ? name : `${name}.${it.property}`,
+  }));
 }

@@ -4,9 +4,12 @@
  */
 import { StepBudget, StepLimitError } from '../../../base/text/java-regex/bounded-matcher.ts';
 import { ComparisonCache, IncomparableError } from '../comparison-cache.ts';
+import type { Incompatibility } from '../incompatibility.ts';
 import type { ReaderWriterLabels } from '../roles.ts';
 import { coversSmallerSide } from './bipartite-matching.ts';
 import {
+  explainDifference,
+  inProperty,
   type JsonDifference,
   type JsonErrorType,
   prefixPaths,
@@ -63,10 +66,13 @@ export function jsonIncompatibilities(
   writer: JsonNode,
   roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
-): string[] {
+): Incompatibility[] {
   try {
     const differences = new JsonComparison(policy).compare(writer, reader);
-    return differences.map((each) => printDifference(each, roles));
+    return differences.map((each) => ({
+      message: printDifference(each, roles),
+      reasons: () => [explainDifference(each, roles)],
+    }));
   } catch (error) {
     if (!(error instanceof StepLimitError)) throw error;
     throw new IncomparableError(
@@ -78,6 +84,7 @@ export function jsonIncompatibilities(
 /** The step limit for matching property names against patterns in one comparison: enough for about 100,000 matches. */
 const STEPS_MAX = 5_000_000;
 const STEPS_PER_MATCH = 45;
+const NAMED_SUBSCHEMAS_MAX = 8;
 
 class JsonComparison {
   private readonly policy: CompatibilityPolicy;
@@ -150,7 +157,7 @@ class JsonComparison {
         : [difference('NOT_TYPE_EXTENDED', 'not')];
     }
     const isSame = writer.kind === reader.kind || (writer.isConnectBytes && reader.isConnectBytes);
-    return isSame ? [] : [difference('TYPE_CHANGED')];
+    return isSame ? [] : [typeChange('TYPE_CHANGED', writer, reader)];
   }
 
   private compareObjects(writer: ObjectNode, reader: ObjectNode): JsonDifference[] {
@@ -165,10 +172,13 @@ class JsonComparison {
     });
     const names = new Set([...writer.properties.keys(), ...reader.properties.keys()]);
     const properties = [...names].flatMap((name) =>
-      prefixPaths(name, this.compareProperty(name, writer, reader)),
+      inProperty(name, this.compareProperty(name, writer, reader)),
     );
     return [
-      ...required.map((name) => difference('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`)),
+      ...required.map((name) => ({
+        property: name,
+        ...difference('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`),
+      })),
       ...prefixPaths('properties', properties),
       ...prefixPaths('dependencies', this.compareDependencies(writer, reader)),
       ...this.compareRest(writer.additional, reader.additional),
@@ -324,17 +334,18 @@ class JsonComparison {
   }
 
   private compareCombined(writer: CombinedNode, reader: CombinedNode): JsonDifference[] {
-    if (!mayReplace(writer, reader)) return [difference('COMBINED_TYPE_CHANGED')];
+    if (!mayReplace(writer, reader)) return [typeChange('COMBINED_TYPE_CHANGED', writer, reader)];
     const found: JsonDifference[] = [];
     const isProduct = reader.criterion === 'allOf';
     const growth = reader.distinct.length - writer.distinct.length;
     if (isProduct && growth > 0) found.push(difference('PRODUCT_TYPE_EXTENDED'));
     // Fewer subschemas narrow an anyOf or oneOf. Dropping a subschema of an allOf only accepts more values.
-    if (writer.criterion !== 'allOf' && growth < 0) found.push(difference('SUM_TYPE_NARROWED'));
+    if (writer.criterion !== 'allOf' && growth < 0)
+      found.push(typeChange('SUM_TYPE_NARROWED', writer, reader));
     const isAccepted = (before: number, now: number): boolean =>
       this.accepts(writer.distinct[before]!, reader.distinct[now]!);
     if (!coversSmallerSide(writer.distinct.length, reader.distinct.length, isAccepted)) {
-      found.push(difference('COMBINED_TYPE_SUBSCHEMAS_CHANGED'));
+      found.push(typeChange('COMBINED_TYPE_SUBSCHEMAS_CHANGED', writer, reader));
     }
     return found;
   }
@@ -368,7 +379,8 @@ function compareNumbers(writer: NumberNode, reader: NumberNode): JsonDifference[
       : 'MULTIPLE_OF_CHANGED';
     found.push(difference(before === null ? 'MULTIPLE_OF_ADDED' : errorType, 'multipleOf'));
   }
-  if (reader.isInteger && !writer.isInteger) found.push(difference('TYPE_NARROWED'));
+  if (reader.isInteger && !writer.isInteger)
+    found.push(typeChange('TYPE_NARROWED', writer, reader));
   return found;
 }
 
@@ -380,13 +392,14 @@ function isMultiple(value: number, of: number): boolean {
 
 /** Compares bounds. A maximum may increase, a minimum may decrease, and either may be removed. */
 function compareLimits(writer: Limits, reader: Limits): JsonDifference[] {
-  return [...reader].flatMap(([keyword, now]) => {
+  return [...reader].flatMap(([keyword, now]): JsonDifference[] => {
     const before = writer.get(keyword);
     const name = snakeCase(keyword);
     if (before === undefined) return [difference(`${name}_ADDED`, keyword)];
     const isMaximum = /^max|Max/.test(keyword);
-    if (isMaximum) return now < before ? [difference(`${name}_DECREASED`, keyword)] : [];
-    return now > before ? [difference(`${name}_INCREASED`, keyword)] : [];
+    if (isMaximum ? now >= before : now <= before) return [];
+    const found = difference(isMaximum ? `${name}_DECREASED` : `${name}_INCREASED`, keyword);
+    return [{ change: [`${before}`, `${now}`], ...found }];
   });
 }
 
@@ -397,6 +410,21 @@ function isOpen({ additional, patternProperties }: ObjectNode): boolean {
 
 function difference(errorType: JsonErrorType, place?: string): JsonDifference {
   return { errorType, path: place === undefined ? '' : `/${place}` };
+}
+
+function typeChange(errorType: JsonErrorType, writer: Target, reader: Target): JsonDifference {
+  return { errorType, path: '', change: [typeName(writer), typeName(reader)] };
+}
+
+/** Names a type, and the first subschemas of a combined one, as in `anyOf(null, string)`. */
+function typeName(node: Target, isNested: boolean = false): string {
+  if (node.kind === 'number' && node.isInteger) return 'integer';
+  if (node.kind !== 'combined') return node.kind;
+  if (isNested) return node.criterion;
+  const names = node.distinct
+    .slice(0, NAMED_SUBSCHEMAS_MAX)
+    .map((it) => typeName(targetOf(it), true));
+  return `${node.criterion}(${names.join(', ')}${node.distinct.length > names.length ? ', …' : ''})`;
 }
 
 function isSubset(part: ReadonlySet<string>, whole: ReadonlySet<string>): boolean {

@@ -4,6 +4,7 @@
  * to be misread are reported.
  */
 import { ComparisonCache } from '../comparison-cache.ts';
+import { type Incompatibility, reasonText } from '../incompatibility.ts';
 import type { ReaderWriterLabels } from '../roles.ts';
 import {
   type Element,
@@ -51,6 +52,10 @@ const ENCODINGS: ReadonlyMap<string, string> = new Map(
 type Difference = {
   readonly errorType: keyof typeof DESCRIPTIONS;
   readonly path: readonly string[];
+  /** The field, oneof or message, as in `Order.id (field 1)`. */
+  readonly element?: string;
+  /** The writer's and the reader's form of what has changed, such as a type. */
+  readonly change?: readonly [written: string, read: string] | undefined;
 };
 
 const DESCRIPTIONS = {
@@ -85,11 +90,43 @@ export function protobufIncompatibilities(
   reader: LinkedProto,
   writer: LinkedProto,
   roles: ReaderWriterLabels,
-): string[] {
-  return new ProtobufComparison(writer, reader).compareFiles().map(({ errorType, path }) => {
+): Incompatibility[] {
+  return new ProtobufComparison(writer, reader).compareFiles().map((each) => {
+    const { errorType, path, element } = each;
     const description = DESCRIPTIONS[errorType](`#/${path.join('/')}`, roles);
-    return `{errorType:"${errorType}", description:"${description}"}`;
+    return {
+      message: `{errorType:"${errorType}", description:"${description}"}`,
+      reasons: () => [reasonText(element, problemOf(each, roles), errorType)],
+    };
   });
+}
+
+function problemOf(
+  { errorType, change: [written, read] = ['', ''] }: Difference,
+  roles: ReaderWriterLabels,
+): string {
+  const [reader, writer] = [`the ${roles.reader} schema`, `the ${roles.writer} schema`];
+  switch (errorType) {
+    case 'PACKAGE_CHANGED':
+      return `${reader} has the package "${read}", and ${writer} "${written}"`;
+    case 'MESSAGE_REMOVED':
+      return `${reader} lacks this message`;
+    case 'REQUIRED_FIELD_ADDED':
+      return `${reader} requires this field, which data of ${writer} may lack`;
+    case 'REQUIRED_FIELD_REMOVED':
+      return `${reader} lacks this required field`;
+    case 'FIELD_NUMERIC_LABEL_CHANGED':
+      return `this numeric field is ${read} in ${reader}, and ${written} in ${writer}`;
+    case 'ONEOF_FIELD_REMOVED':
+      return `${reader} lacks this field in the oneof ${written}`;
+    case 'MULTIPLE_FIELDS_MOVED_TO_ONEOF':
+    case 'FIELD_MOVED_TO_EXISTING_ONEOF':
+      return `${reader} has fields in this oneof that ${writer} allows to be set together`;
+    default:
+      return written === read
+        ? `${reader} has an incompatible version of the message ${read}`
+        : `${reader} cannot read ${written} as ${read}`;
+  }
 }
 
 class ProtobufComparison {
@@ -112,7 +149,7 @@ class ProtobufComparison {
     );
     return writer.package === reader.package
       ? found
-      : [difference('PACKAGE_CHANGED', []), ...found];
+      : [difference('PACKAGE_CHANGED', [], [writer.package, reader.package]), ...found];
   }
 
   /** Compares the messages that two files or two messages declare. */
@@ -122,7 +159,7 @@ class ProtobufComparison {
       const now = readable.get(name);
       const place = [...path, name];
       return now === undefined
-        ? [difference('MESSAGE_REMOVED', place)]
+        ? [{ element: localNameOf(before), ...difference('MESSAGE_REMOVED', place) }]
         : this.compareMessages(before, now, place);
     });
   }
@@ -135,29 +172,41 @@ class ProtobufComparison {
     const before = fieldsOf(writer);
     const now = fieldsOf(reader);
     const oneofs = oneofsOf(now.values());
-    const found = compareOneofs(before, oneofs, path);
+    const found = compareOneofs(before, oneofs, path).map((it): Difference => {
+      return { element: `${localNameOf(reader)}.${it.path.at(-1)}`, ...it };
+    });
+    // A difference within an imported message keeps its own field.
+    const add = ({ name, number }: FieldDescriptorProto, it: Difference): void => {
+      found.push({ element: `${localNameOf(reader)}.${name} (field ${number})`, ...it });
+    };
     for (const { number, label, oneof, proto } of before.values()) {
       const next = now.get(number);
       if (next !== undefined) {
         const isInSameOneof = oneof !== null && oneof === next.oneof;
         const place = [...path, ...(isInSameOneof ? [oneof] : []), `${number}`];
         const changes = this.compareTypes(proto, next.proto, place);
-        found.push(...changes);
+        for (const change of changes) add(next.proto, change);
         if (changes.length === 0 && isNumericLabelChange(label, next)) {
-          found.push(difference('FIELD_NUMERIC_LABEL_CHANGED', place));
+          add(
+            next.proto,
+            difference('FIELD_NUMERIC_LABEL_CHANGED', place, [
+              labelName(label),
+              labelName(next.label),
+            ]),
+          );
         }
       } else if (label === Label.REQUIRED) {
-        found.push(difference('REQUIRED_FIELD_REMOVED', [...path, `${number}`]));
+        add(proto, difference('REQUIRED_FIELD_REMOVED', [...path, `${number}`]));
       }
       if (oneof !== null && oneofs.has(oneof) && next?.oneof !== oneof) {
-        found.push(difference('ONEOF_FIELD_REMOVED', [...path, oneof, `${number}`]));
+        add(proto, difference('ONEOF_FIELD_REMOVED', [...path, oneof, `${number}`], [oneof, '']));
       }
     }
-    for (const { number, label } of now.values()) {
+    for (const { number, label, proto } of now.values()) {
       // Old data may lack the field if the writer schema does not have it, or has it in a oneof.
       const mayBeMissing = before.get(number)?.oneof !== null;
       if (label === Label.REQUIRED && mayBeMissing) {
-        found.push(difference('REQUIRED_FIELD_ADDED', [...path, `${number}`]));
+        add(proto, difference('REQUIRED_FIELD_ADDED', [...path, `${number}`]));
       }
     }
     return [...found, ...this.compareScopes(writer, reader, path)];
@@ -168,20 +217,20 @@ class ProtobufComparison {
     reader: FieldDescriptorProto,
     path: Path,
   ): readonly Difference[] {
+    const changed = (errorType: Difference['errorType']): Difference =>
+      difference(errorType, path, [typeName(this.writer, writer), typeName(this.reader, reader)]);
     const [written, read] = [encodingOf(writer), encodingOf(reader)];
     if (written !== null && read !== null) {
-      return written === read ? [] : [difference('FIELD_SCALAR_KIND_CHANGED', path)];
+      return written === read ? [] : [changed('FIELD_SCALAR_KIND_CHANGED')];
     }
     const before = messageNamed(this.writer, writer.typeName);
     const now = messageNamed(this.reader, reader.typeName);
     if (written !== read || isMapEntry(before?.proto) !== isMapEntry(now?.proto)) {
-      return [difference('FIELD_KIND_CHANGED', path)];
+      return [changed('FIELD_KIND_CHANGED')];
     }
     // A stored schema may name a type that does not exist.
     if (before === undefined || now === undefined) {
-      return writer.typeName === reader.typeName
-        ? []
-        : [difference('FIELD_NAMED_TYPE_CHANGED', path)];
+      return writer.typeName === reader.typeName ? [] : [changed('FIELD_NAMED_TYPE_CHANGED')];
     }
     if (isMapEntry(before.proto)) {
       const members = fieldsOf(now);
@@ -192,9 +241,7 @@ class ProtobufComparison {
     }
     const isSame = localNameOf(before) === localNameOf(now);
     const found = isSame ? this.compareImported(before, now) : [];
-    return isSame && found.length === 0
-      ? []
-      : [...found, difference('FIELD_NAMED_TYPE_CHANGED', path)];
+    return isSame && found.length === 0 ? [] : [...found, changed('FIELD_NAMED_TYPE_CHANGED')];
   }
 
   private compareImported(writer: MessageElement, reader: MessageElement): readonly Difference[] {
@@ -228,6 +275,17 @@ function messageNamed({ symbols }: LinkedProto, fullName: string): MessageElemen
 /** Returns the name within the package, such as `Order.Line`. */
 function localNameOf({ fullName, file }: MessageElement): string {
   return file.package === '' ? fullName : fullName.slice(file.package.length + 1);
+}
+
+function typeName(schema: LinkedProto, field: FieldDescriptorProto): string {
+  return isMapEntry(messageNamed(schema, field.typeName)?.proto)
+    ? 'map'
+    : typeNameOf(field).replace(/^\./, '');
+}
+
+function labelName(label: number | null): string {
+  if (label === Label.REPEATED) return 'repeated';
+  return label === Label.REQUIRED ? 'required' : 'optional';
 }
 
 function isMapEntry(message: DescriptorProto | undefined): boolean {
@@ -294,6 +352,10 @@ function oneofsOf(fields: Iterable<Field>): Map<string, number[]> {
   return oneofs;
 }
 
-function difference(errorType: Difference['errorType'], path: Path): Difference {
-  return { errorType, path };
+function difference(
+  errorType: Difference['errorType'],
+  path: Path,
+  change?: Difference['change'],
+): Difference {
+  return { errorType, path, change };
 }
