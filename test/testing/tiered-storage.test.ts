@@ -58,6 +58,7 @@ it.each([
   ['c1eb2e7-tiered', 1],
   ['d55860c-cluster-tiered', 3],
   ['4edff11-cluster-tiered', 3],
+  ['652c000-cluster-tiered', 3],
 ])(
   'the released cluster %s serves all its records, and claims its tier',
   async (sample, brokers) => {

@@ -29,6 +29,7 @@ it.each([
   ['unverified-recovery', 13],
   ['d55860c', 7],
   ['4edff11', 7],
+  ['652c000', 7],
 ])(
   '--print requests succeeds for the recording %s, and prints each of its %i requests',
   async (name, count) => {

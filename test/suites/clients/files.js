@@ -203,6 +203,7 @@ const GOLDEN = [
   ['odradek-f5cf254-after-kill', 'odradek-f5cf254-records'],
   ['odradek-d55860c-after-kill', 'odradek-d55860c-records'],
   ['odradek-4edff11-after-kill', 'odradek-4edff11-records'],
+  ['odradek-652c000-after-kill', 'odradek-652c000-records'],
 ];
 
 export async function runGoldenSuite(context, javaProgram) {

@@ -13,6 +13,7 @@ export const RELEASES = [
   '06cf529',
   'd55860c',
   '4edff11',
+  '652c000',
 ];
 
 /** The releases whose error messages have all been rewritten since. any-wording.js applies to their tests. */
