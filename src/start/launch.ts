@@ -7,6 +7,7 @@ import { assert } from '../base/assert.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../broker/runtime/broker-process.ts';
 import type { LazyPinoLogger } from '../platform/process/pino-logger.ts';
+import { withRealNextTick } from '../platform/process/real-next-tick.ts';
 import type { LaunchAddresses } from './addresses.ts';
 import { prepareDefaultDataDir } from './default-data-dir.ts';
 import type { LaunchSpec } from './launch-spec.ts';
@@ -149,10 +150,12 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
     return this.end(() => this.nodes.kill());
   }
 
-  private async end(endNodes: () => Promise<void>): Promise<void> {
+  private end(endNodes: () => Promise<void>): Promise<void> {
     this.state = 'stopped';
-    await this.services.close();
-    await endNodes().finally(this.security.close);
+    return withRealNextTick(async () => {
+      await this.services.close();
+      await endNodes().finally(this.security.close);
+    });
   }
 
   private async startService(prepared: PreparedService): Promise<RunningService> {

@@ -13,6 +13,7 @@ import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { noteClient } from '../../platform/process/first-client.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
+import { withRealNextTick } from '../../platform/process/real-next-tick.ts';
 import { randomBytes } from '../../platform/random-bytes.ts';
 import { nowMs, setImmediate, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
@@ -282,7 +283,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.isServing = true;
     } catch (error) {
       // Close what is open so far, unless a concurrent shutdown is already doing so.
-      this.stopping ??= this.holdingProcess(this.runKill());
+      this.stopping ??= this.holdingProcess(withRealNextTick(() => this.runKill()));
       await this.stopping;
       // Close the recorder and admin server again: a concurrent shutdown misses what startup was still opening.
       await this.closeRecorderAndAdmin();
@@ -440,7 +441,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   stop(stopsWholeCluster: boolean = false): Promise<void> {
-    this.stopping ??= this.holdingProcess(this.runStop(stopsWholeCluster));
+    this.stopping ??= this.holdingProcess(withRealNextTick(() => this.runStop(stopsWholeCluster)));
     return this.stopping;
   }
 

@@ -4,6 +4,7 @@ import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { AdminServer, ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { Client } from '../../client/client.ts';
+import { withRealNextTick } from '../../platform/process/real-next-tick.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { NodeAddresses } from '../../start/addresses.ts';
@@ -117,11 +118,11 @@ export class ControlledCluster extends LocalCluster {
   }
 
   override stop(): Promise<void> {
-    return this.end(() => super.stop());
+    return withRealNextTick(() => this.end(() => super.stop()));
   }
 
   override kill(): Promise<void> {
-    return this.end(() => super.kill());
+    return withRealNextTick(() => this.end(() => super.kill()));
   }
 
   protected override newProcess(options: BrokerProcessOptions): BrokerProcess {

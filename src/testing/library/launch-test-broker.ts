@@ -1,5 +1,7 @@
 /** Launches the single broker of the test library, for one test or for all test files. */
+
 import { Client } from '../../client/client.ts';
+import { withRealNextTick } from '../../platform/process/real-next-tick.ts';
 import { findPlaintextListener } from '../../services/client-listener.ts';
 import { type Launch, prepareLaunch } from '../../start/launch.ts';
 import type { Broker, StartBrokerOptions } from '../../start/library/broker-options.ts';
@@ -46,13 +48,14 @@ export async function launchTestBroker(
   );
   const broker = await openBroker(launch);
   const { target } = launch.nodes;
-  const stop = async (): Promise<void> => {
-    await context!.client.close('the broker has stopped');
-    // `stop` rejects if the broker has already failed. That is expected when the test injected a disk fault.
-    await broker.stop().catch((error: unknown) => {
-      if (!target.faults.disk.hasFailed) throw error;
+  const stop = (): Promise<void> =>
+    withRealNextTick(async () => {
+      await context!.client.close('the broker has stopped');
+      // `stop` rejects if the broker has already failed. That is expected when the test injected a disk fault.
+      await broker.stop().catch((error: unknown) => {
+        if (!target.faults.disk.hasFailed) throw error;
+      });
     });
-  };
   return { broker: { ...broker, stop, [Symbol.asyncDispose]: stop }, target, context: context! };
 }
 

@@ -59,6 +59,11 @@ export type ListenerContext = {
 
 /** A closing connection whose peer does not read is destroyed after this time. */
 const CLOSE_TIMEOUT_MS = 10_000;
+/**
+ * A socket whose output is all in the kernel closes within a turn of the event loop, unless a test's fake
+ * `process.nextTick` has swallowed the completion of a write. It is then destroyed after this time.
+ */
+const FINISH_TIMEOUT_MS = 100;
 /** Behind so many unsent bytes, even small responses are queued, which charges them to the memory budget. */
 const BACKLOG_BYTES_MIN = 32 * 1024;
 /** More than the kernel buffers for a client that does not read. */
@@ -200,8 +205,10 @@ export class ServerConnection
     if (socket.destroyed) return;
     this.isClosing = true;
     if (!this.isQueuing) socket.destroySoon();
-    if (this.unsentBytes === 0) return;
-    const timer = destroyAfter(socket, CLOSE_TIMEOUT_MS);
+    const timer = destroyAfter(
+      socket,
+      this.unsentBytes === 0 ? FINISH_TIMEOUT_MS : CLOSE_TIMEOUT_MS,
+    );
     if (this.commons.unref) timer.unref();
   }
 
