@@ -26,6 +26,7 @@ import type {
 import type { GroupRecord } from '../../core/group/group-hard.ts';
 import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
 import type { GroupStatus } from '../../core/group/group-status.ts';
+import { type FirstFetch, findReturningMembers } from '../../core/group/returning-members.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import { METADATA_VERSION_FEATURE, MetadataVersion } from '../../core/metadata/features.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
@@ -169,6 +170,20 @@ export class GroupHost implements Coordinator {
       if (shard.activeCore?.followsConnection(connectionId) !== true) continue;
       shard.notify({ kind: 'connectionClosed', connectionId, isByBroker }, nowMs, wallMs);
     }
+  }
+
+  /** Whether `onFirstFetch` could recognize a member. */
+  get awaitsReturningMembers(): boolean {
+    const { nowMs } = this.node;
+    return this.shards.all().some((it) => it.activeCore?.awaitsReturningMembers(nowMs) === true);
+  }
+
+  /** Gives the disconnected members that may have sent this Fetch time for their next heartbeat. */
+  onFirstFetch(fetch: FirstFetch): void {
+    const { nowMs, wallMs } = this.node;
+    const groups = this.groupIds().flatMap((id) => this.statusOf(id, nowMs, wallMs) ?? []);
+    for (const member of findReturningMembers(groups, fetch))
+      this.findShard(member.groupId)?.notify({ kind: 'memberReturning', member }, nowMs, wallMs);
   }
 
   /** Applies an event that a test has injected. It has no effect unless this broker has loaded the group. */

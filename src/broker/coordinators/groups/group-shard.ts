@@ -39,6 +39,7 @@ import type {
 } from '../../core/group/group-state.ts';
 import { type GroupStatus, groupIdsOf, groupStatus } from '../../core/group/group-status.ts';
 import { describedGroupError, heartbeatError } from '../../core/group/modern/modern-responses.ts';
+import { awaitsReturningMembers } from '../../core/group/quick-restart.ts';
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
@@ -125,6 +126,10 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
 
   followsConnection(connectionId: number): boolean {
     return followsConnection(this.soft, connectionId);
+  }
+
+  awaitsReturningMembers(nowMs: number): boolean {
+    return awaitsReturningMembers(this.soft, nowMs);
   }
 
   groupIds(): Set<string> {

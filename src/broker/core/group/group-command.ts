@@ -2,8 +2,10 @@
  * The commands of the group coordinator. The request handlers have already validated group ids and topics; the core
  * makes all decisions about groups, members and generations.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ReturningMember } from './returning-members.ts';
 import type { ShareRequest } from './share/share-command.ts';
 import type { StreamsRequest } from './streams/streams-command.ts';
 
@@ -231,6 +233,7 @@ export type GroupCommand =
       /** The end offset of the coordinator's log. Later commits are for new topics of these names. */
       readonly endOffset: number;
     }
+  | { readonly kind: 'memberReturning'; readonly member: ReturningMember }
   | {
       readonly kind: 'connectionClosed';
       readonly connectionId: number;

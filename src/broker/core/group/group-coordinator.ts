@@ -66,6 +66,7 @@ import {
   holdRequest,
   noteClosedConnection,
   noteMemberRequest,
+  noteReturningMember,
   onDisconnectTimer,
 } from './quick-restart.ts';
 import { decideShare } from './share/share-coordinator.ts';
@@ -211,6 +212,9 @@ function decideEvent(d: Decision, command: Exclude<GroupCommand, GroupRequest>):
       return;
     case 'rebalance':
       forceRebalance(d, command.groupId);
+      return;
+    case 'memberReturning':
+      noteReturningMember(d, command.member);
       return;
     case 'connectionClosed':
       onConnectionClosed(d, command.connectionId);

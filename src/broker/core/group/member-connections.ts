@@ -10,6 +10,8 @@ type TrackedMember = {
   readonly groupId: string;
   readonly memberId: string;
   readonly connectionIds: Set<number>;
+  /** When the next heartbeat of a disconnected member that has shown a sign of life is due, or -Infinity. */
+  expectedAtMs: number;
 };
 
 const PRUNE_COUNT_MIN = 64;
@@ -36,15 +38,34 @@ export class MemberConnections {
     return this.closedAtMsByGroup.get(groupId) ?? NONE;
   }
 
+  /** Returns whether any member has disconnected at `sinceMs` or later. */
+  hasDisconnectSince(sinceMs: number): boolean {
+    for (const times of this.closedAtMsByGroup.values()) {
+      for (const closedAtMs of times.values()) if (closedAtMs >= sinceMs) return true;
+    }
+    return false;
+  }
+
+  expectedAtMs(groupId: string, memberId: string): number {
+    return this.byGroup.get(groupId)?.get(memberId)?.expectedAtMs ?? -Infinity;
+  }
+
+  /** Notes that a disconnected member seems to be alive, and should send a request by `atMs`. */
+  expect(groupId: string, memberId: string, atMs: number): void {
+    assert(this.disconnectedOf(groupId).has(memberId), 'only a disconnected member is expected');
+    this.byGroup.get(groupId)!.get(memberId)!.expectedAtMs = atMs;
+  }
+
   onRequest(groupId: string, memberId: string, connectionId: number): void {
     let member = this.byGroup.get(groupId)?.get(memberId);
     if (member?.connectionIds.has(connectionId) === true) return;
     if (member === undefined) {
-      member = { groupId, memberId, connectionIds: new Set() };
+      member = { groupId, memberId, connectionIds: new Set(), expectedAtMs: -Infinity };
       this.byGroup.set(groupId, (this.byGroup.get(groupId) ?? new Map()).set(memberId, member));
       this.count++;
     }
     member.connectionIds.add(connectionId);
+    member.expectedAtMs = -Infinity;
     const members = this.byConnection.get(connectionId) ?? new Set();
     this.byConnection.set(connectionId, members.add(member));
     deleteNested(this.closedAtMsByGroup, groupId, memberId);

@@ -4,7 +4,8 @@
  *
  * A dynamic member is removed, as if its session had expired, when it has been disconnected for `RECONNECT_MS` and
  * something waits for it: the rebalance of a connected member, a new member, or an administrator who needs an empty
- * group. A member of a stable group therefore has its whole session to reconnect.
+ * group. A member of a stable group therefore has its whole session to reconnect. A member that fetches again
+ * (`returning-members.ts`) has time until its next heartbeat.
  *
  * The request of a new member or an administrator is held until then. It then finds the group without the dead member,
  * so it needs no retry, no further heartbeat and no assignment interval, and it may use another protocol.
@@ -16,12 +17,24 @@ import { onMembersRemoved, removePendingMember } from './classic/rebalance.ts';
 import type { GroupRequest } from './group-command.ts';
 import { evictMember } from './group-events.ts';
 import { findModernGroup } from './group-kinds.ts';
-import type { Decision, DisconnectWatch, GroupTimer, HeldRequest } from './group-state.ts';
+import type {
+  Decision,
+  DisconnectWatch,
+  GroupSoft,
+  GroupTimer,
+  HeldRequest,
+} from './group-state.ts';
 import { JOIN_GROUP_EPOCH, MemberState } from './modern/modern-hard.ts';
+import type { ReturningMember } from './returning-members.ts';
 import { StreamsMemberState } from './streams/streams-hard.ts';
 
 /** The time that a member has to reconnect while others wait for it. */
 const RECONNECT_MS = 1000;
+/**
+ * How long after a disconnect a Fetch counts as a sign of life. After the clients' default heartbeat intervals, a
+ * member that reconnects sends a heartbeat at once. A later Fetch is more likely from a tool with the same client id.
+ */
+const RETURN_WINDOW_MS = 5000;
 
 /** Notes the connection of a member's request. Call it before the request is decided. */
 export function noteMemberRequest(d: Decision, request: GroupRequest): void {
@@ -50,6 +63,18 @@ export function noteClosedConnection(
         one.closed = { connectionId, isByBroker, atMs };
     }
   }
+}
+
+/** Returns whether a Fetch on a new connection could be the sign of life of a member. */
+export function awaitsReturningMembers({ config, connections }: GroupSoft, nowMs: number): boolean {
+  return config.quickRestart && connections.hasDisconnectSince(nowMs - RETURN_WINDOW_MS);
+}
+
+export function noteReturningMember({ soft, nowMs }: Decision, member: ReturningMember): void {
+  const { groupId, memberId, heartbeatInMs } = member;
+  const closedAtMs = soft.connections.disconnectedOf(groupId).get(memberId) ?? -Infinity;
+  if (nowMs - closedAtMs <= RETURN_WINDOW_MS)
+    soft.connections.expect(groupId, memberId, nowMs + heartbeatInMs);
 }
 
 /** Holds a request that has to wait for the removal of disconnected members. Returns false if it need not wait. */
@@ -116,8 +141,10 @@ function removableMembers(d: Decision, groupId: string): Map<string, number> {
   const dueMsByMember = new Map<string, number>();
   for (const [memberId, closedAtMs] of connections.disconnectedOf(groupId)) {
     if (!isMember(d, groupId, memberId)) connections.forget(groupId, memberId);
-    else if (config.quickRestart && !isStatic(d, groupId, memberId))
-      dueMsByMember.set(memberId, closedAtMs + RECONNECT_MS);
+    else if (config.quickRestart && !isStatic(d, groupId, memberId)) {
+      const fromMs = Math.max(closedAtMs, connections.expectedAtMs(groupId, memberId));
+      dueMsByMember.set(memberId, fromMs + RECONNECT_MS);
+    }
   }
   return dueMsByMember;
 }

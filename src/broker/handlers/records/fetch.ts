@@ -3,10 +3,12 @@
  * It responds if there are enough bytes, an error or a timeout, and parks the request otherwise.
  */
 
+import { javaAddress } from '../../../base/text/java-address.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { type FetchPlan, requestedItems } from '../../replication/fetch-plan.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
 import { allowanceOf, updatePressure } from './fetch-memory.ts';
 import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
@@ -30,11 +32,24 @@ export function handleFetch(
     rejectFetch(broker, context, replicaIdOf(context, request) >= 0, plan);
     return;
   }
-  const { requester, ticket } = context;
+  const { ticket } = context;
   if (plan.replicaId >= 0) updateFollowerFetchState(broker, plan);
-  else broker.lastFetches.note(requester.connectionId, ticket, plan, broker.nowMs);
+  else noteConsumerFetch(broker, context, plan);
   const deadlineMs = broker.nowMs + Math.max(0, request.maxWaitMs);
   serveFetch(broker, { ticket, plan, arrivedAtMs: broker.nowMs, deadlineMs, missingBytes: 0 });
+}
+
+function noteConsumerFetch(broker: RecordPorts, context: RequestContext, plan: FetchPlan): void {
+  const { lastFetches, groups, nowMs } = broker;
+  const { requester, ticket, clientId } = context;
+  const isFirst = lastFetches.find(requester.connectionId) === undefined;
+  lastFetches.note(requester.connectionId, ticket, plan, nowMs);
+  if (!isFirst || !groups.awaitsReturningMembers) return;
+  groups.onFirstFetch({
+    clientId: clientId ?? '',
+    clientHost: javaAddress(requester.remoteAddress),
+    partitions: requestedItems(plan).flatMap(({ partition }) => partition ?? []),
+  });
 }
 
 /** Serves a parked fetch that was woken. */

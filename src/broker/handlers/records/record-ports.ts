@@ -7,6 +7,7 @@ import type {
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { GroupHost } from '../../coordinators/groups/group-host.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
@@ -48,6 +49,8 @@ export interface RecordPorts extends HandlerPorts {
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
+  /** The group coordinator. A Fetch can show that a disconnected member has returned. */
+  readonly groups: GroupHost;
   readonly redeliveries: Redeliveries;
   readonly refusedBatches: RefusedBatches;
   readonly produceWatch: ProduceCounters;

@@ -5,6 +5,7 @@ import { MemberConnections } from '../../../../src/broker/core/group/member-conn
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { fetch, fetchRequest } from '../../../simulator/topics.ts';
 import { createSimTopic } from '../../../support/create-topic.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
 import { explanationsFor, findCoordinator, start } from '../../inspect/named-client.ts';
@@ -12,6 +13,11 @@ import { explanationsFor, findCoordinator, start } from '../../inspect/named-cli
 type Protocol = 'classic' | 'consumer';
 const groupId = 'billing';
 const STEP_MS = 100;
+/** A ConsumerProtocolAssignment of `orders-0`. */
+const ASSIGNMENT = Buffer.from(
+  '0000000000010006' + '6f7264657273' + '0000000100000000ffffffff',
+  'hex',
+);
 
 /** A consumer of a topic with one partition. All consumers have the same client id, as the runs of an application do. */
 class Consumer {
@@ -68,7 +74,8 @@ class Consumer {
         protocols,
       });
     } else {
-      connection.sendAny(this.next, 3, { ...classic, generationId: epoch });
+      const assignments = [{ memberId, assignment: ASSIGNMENT }];
+      connection.sendAny(this.next, 3, { ...classic, generationId: epoch, assignments });
     }
   }
 
@@ -214,6 +221,105 @@ describe.each(PROTOCOLS)('a %s group with a member that may be alive', (protocol
     group.first.connection = group.sim.connect();
     group.run(3000);
     expect(group.memberIds).toEqual([group.first.memberId, other.memberId]);
+  });
+});
+
+describe.each(PROTOCOLS)('a Fetch after a member of a %s group has disconnected', (protocol) => {
+  const fetchOn = ({ sim }: Group, connection: SimConnection, topic = 'orders') =>
+    fetch(sim, connection, topic, 0, 0);
+
+  /** The first member reconnects after 200 ms and fetches. A second one joins 1.1 s after the disconnect. */
+  function reconnected() {
+    const group = new Group(protocol);
+    disconnect(group);
+    group.run(200);
+    fetchOn(group, group.sim.connect());
+    group.run(900);
+    return { group, other: group.join() };
+  }
+
+  it('keeps the member until its next heartbeat', () => {
+    const { group, other } = reconnected();
+    group.run(4000);
+    expect(other.hasPartition).toBe(false);
+    group.first.connection = group.sim.connect();
+    group.run(1000);
+    expect(group.memberIds).toEqual([group.first.memberId, other.memberId]);
+  });
+
+  it('keeps the member no longer than a third of its session', () => {
+    const { group, other } = reconnected();
+    group.run(15_600);
+    expect([other.hasPartition, group.memberIds]).toEqual([true, [other.memberId]]);
+  });
+
+  it('does not delay the removal after a heartbeat and another disconnect', () => {
+    const { group, other } = reconnected();
+    group.first.connection = group.sim.connect();
+    group.run(1000);
+    disconnect(group);
+    const third = group.join();
+    group.run(1600);
+    expect(group.memberIds).toEqual([other.memberId, third.memberId]);
+  });
+
+  it.each<[string, (group: Group) => () => void]>([
+    [
+      'its connection has fetched before',
+      (group) => {
+        const connection = group.sim.connect();
+        fetchOn(group, connection);
+        return () => fetchOn(group, connection);
+      },
+    ],
+    [
+      'it reads another topic',
+      (group) => {
+        createSimTopic(group.sim, group.sim.connect(), 'bills');
+        return () => fetchOn(group, group.sim.connect(), 'bills');
+      },
+    ],
+    [
+      'it comes from another host',
+      (group) => () => fetchOn(group, group.sim.net.openClient('PLAINTEXT', '127.0.0.2')),
+    ],
+    [
+      'it has another client id',
+      ({ sim }) =>
+        () => {
+          sim.connect().sendAny('Fetch', 12, fetchRequest('orders', 0, 0), 'kcat');
+          sim.tick();
+        },
+    ],
+    [
+      'it comes more than five seconds later',
+      (group) => () => {
+        group.run(5100);
+        fetchOn(group, group.sim.connect());
+      },
+    ],
+    [
+      'a connected member of another group may have sent it',
+      (group) => {
+        const { sim } = group;
+        const connection = sim.connect();
+        const { assignment } = sim.request(connection, 'ConsumerGroupHeartbeat', 1, {
+          ...{ groupId: 'shipping', memberId: 'neighbour', rebalanceTimeoutMs: 60_000 },
+          ...{ subscribedTopicNames: ['orders'], topicPartitions: [] },
+        });
+        expect(assignment!.topicPartitions).toHaveLength(1);
+        return () => fetchOn(group, sim.connect());
+      },
+    ],
+  ])('does not delay a successor if %s', (_, prepare) => {
+    const group = new Group(protocol);
+    const act = prepare(group);
+    disconnect(group);
+    group.run(200);
+    act();
+    const successor = group.join();
+    group.run(1400);
+    expect(successor.hasPartition).toBe(true);
   });
 });
 
