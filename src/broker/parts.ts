@@ -30,6 +30,7 @@ import { LastFetches } from './replication/last-fetches.ts';
 import { LeaderEndOffsets } from './replication/leader-end-offsets.ts';
 import { LogEndReporter } from './replication/leaderless/log-end-reporter.ts';
 import { LossReports } from './replication/loss-reports.ts';
+import { OffsetSearches } from './replication/offset-searches.ts';
 import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
@@ -70,6 +71,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly refusedBatches: RefusedBatches = new RefusedBatches();
   /** Null unless the broker has tiered storage. */
   readonly tier: RemoteTier | null;
+  readonly searches: OffsetSearches;
   readonly groups: GroupHost;
   readonly streamsTopics: StreamsTopics;
   readonly transactions: TransactionHost;
@@ -121,6 +123,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
     this.tier = newTier(this, options);
+    this.searches = new OffsetSearches(this, this.tier, answers);
 
     this.groups = new GroupHost(this, access, partitions, channel, answers, prng.split());
     this.streamsTopics = new StreamsTopics(this);

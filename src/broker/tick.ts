@@ -74,6 +74,7 @@ function forgetClosed(broker: Parts): void {
     for (const ticket of connection.abandonedTickets) {
       broker.waiting.forget(ticket);
       broker.deletions.forget(ticket);
+      broker.searches.forget(ticket);
       broker.quorum.onRequestGone(ticket);
       broker.quotas.requestTime.forget(ticket);
       broker.faultPort?.forget(ticket);
@@ -99,6 +100,7 @@ function takeCompletions(broker: Parts): boolean {
   const completedReads = logs.takeCompletedReads();
   for (const { readId } of completedReads) waiting.onReadCompleted(readId);
   broker.quorum.onCompletions(completedReads);
+  broker.searches.advance();
   const hasRemoteCompletions = broker.tier?.takeCompletions() === true;
   const hasCompletions =
     hasRemoteCompletions ||

@@ -32,6 +32,7 @@ const PLACES: { readonly [place in TicketPlace['kind']]: true } = {
   transactionMarkers: true,
   schemas: true,
   remoteTier: true,
+  segmentCheck: true,
   producerIds: true,
   forwarder: true,
   controller: true,

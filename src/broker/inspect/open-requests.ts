@@ -46,7 +46,7 @@ function openRequest(slot: ReplySlot, place: TicketPlace): OpenRequest {
 
 function placesOf(broker: Parts): Map<number, TicketPlace> {
   const { waiting, deletions, coordinators, controller, channel, quorum, tickets } = broker;
-  const { shareStateClient } = broker;
+  const { shareStateClient, searches } = broker;
   const places = new Map<number, TicketPlace>();
   // An internal request is reported under the client request that caused it.
   const note = (ticket: number, place: TicketPlace): void => {
@@ -58,6 +58,7 @@ function placesOf(broker: Parts): Map<number, TicketPlace> {
   const holders = [
     waiting,
     deletions,
+    searches,
     ...coordinators,
     shareStateClient,
     controller,

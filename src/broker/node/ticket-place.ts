@@ -59,6 +59,8 @@ export type TicketPlace =
   | { readonly kind: 'schemas'; readonly deadlineMs: number }
   /** A search by timestamp that waits for the object store, or for the metadata of remote segments. */
   | { readonly kind: 'remoteTier'; readonly deadlineMs: number }
+  /** A search by timestamp that waits until a segment without timestamps is verified. */
+  | { readonly kind: 'segmentCheck'; readonly partitions: readonly PlacedPartition[] }
   /** The request waits for the next block of producer ids. */
   | { readonly kind: 'producerIds' }
   /**

@@ -14,7 +14,7 @@ import { shareRecordFollowUps } from '../handlers/share-records/share-record-api
 import { shareStateFollowUps } from '../handlers/share-state/share-state-apis.ts';
 import { transactionFollowUps } from '../handlers/transactions/transaction-apis.ts';
 import type { DueFollowUp, FollowUps } from '../node/internal-tickets.ts';
-import type { TimestampSearchResult } from '../tiering/remote-tier.ts';
+import type { TimestampSearchResult } from '../replication/offset-searches.ts';
 import { onForwarded } from './forwarder.ts';
 import type { FollowUp, RequestPorts } from './request-ports.ts';
 

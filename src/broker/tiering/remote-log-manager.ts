@@ -237,7 +237,8 @@ export class RemoteLogManager implements RemoteTier {
       if (remote === undefined) host.follower.resume(following, null);
       else this.bootstraps.start(following, remote);
     }
-    this.isDue ||= this.scheduler.hasEndedChecks || this.jobs.hasEndedChecks;
+    this.isDue ||=
+      this.scheduler.hasEndedChecks || this.jobs.hasEndedChecks || this.searches.hasEndedChecks;
     const woken = this.cache.takeWoken();
     for (const { partition } of woken)
       if (partition !== null) host.waiting.wakeConsumers(partition);

@@ -6,7 +6,6 @@ import type { Prng } from '../../base/prng.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import type { Coordinator } from '../coordinators/shards/coordinator.ts';
-import type { FoundOffset } from '../log/reading/timestamp-lookup.ts';
 import type { AbortedTransaction } from '../log/segments/transaction-index.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
@@ -14,6 +13,7 @@ import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { QuorumHost } from '../quorum/quorum-host.ts';
 import type { FollowerFetcher } from '../replication/follower-fetcher.ts';
 import type { LossReports } from '../replication/loss-reports.ts';
+import type { RemoteSearcher } from '../replication/offset-searches.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { PartitionTable } from '../replication/partition-table.ts';
 import type { ProduceFetchPurgatory } from '../replication/produce-fetch-purgatory.ts';
@@ -68,11 +68,6 @@ export type RemoteRead =
   /** Compaction removed the rest of the remote records before the topic was tiered: read from the local log start. */
   | { readonly kind: 'local' };
 
-export type TimestampSearchResult = {
-  readonly errorCode: ErrorCode;
-  readonly found: FoundOffset | null;
-};
-
 /** A metric of Kafka's BrokerTopicMetrics. It is a counter if its name ends in `_total`. */
 export type TierMetric = {
   readonly name: string;
@@ -81,7 +76,7 @@ export type TierMetric = {
   readonly byTopic: ReadonlyMap<string, number>;
 };
 
-export interface RemoteTier extends Coordinator {
+export interface RemoteTier extends Coordinator, RemoteSearcher {
   /** Whether the broker has yet to find out if it can read the existing remote segments, and if its logs reach them. */
   readonly isVerifying: boolean;
   /** Whether requests should stay queued for a moment, because tiered partitions would have to reject them. */
@@ -93,8 +88,6 @@ export interface RemoteTier extends Coordinator {
   onClockSet(): void;
   /** Reads from memory. It never waits for the store, but starts loading what is missing. */
   read(partition: Partition, request: RemoteReadRequest): RemoteRead;
-  /** Finds the first record, remote or local, at or after `timestamp`. The ticket gets a `TimestampSearchResult`. */
-  search(ticket: number, partition: Partition, timestamp: number, timeoutMs: number): void;
   metrics(): TierMetric[];
 }
 

@@ -6,12 +6,17 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { batchSizeBytes, partitionLeaderEpoch } from '../../protocol/records/record-batch.ts';
 import { findRecordByTimestamp } from '../../protocol/records/timestamp-search.ts';
 import type { Log } from '../log/log.ts';
-import { type FoundOffset, searchErrorCode } from '../log/reading/timestamp-lookup.ts';
+import {
+  CheckPending,
+  type FoundOffset,
+  searchErrorCode,
+} from '../log/reading/timestamp-lookup.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
+import type { TimestampSearchResult } from '../replication/offset-searches.ts';
 import { Unavailable } from './object-cache.ts';
 import type { RemoteLog } from './remote-log.ts';
 import type { RemoteReader } from './remote-reader.ts';
-import type { TierHost, TimestampSearchResult } from './remote-tier.ts';
+import type { TierHost } from './remote-tier.ts';
 import { openSegment } from './segment-objects.ts';
 
 type Search = {
@@ -21,6 +26,8 @@ type Search = {
   readonly deadlineMs: number;
   /** No record before this offset matches. */
   offset: number;
+  /** The check of a local segment that the search waits for. */
+  check: CheckPending | null;
 };
 
 const SCAN_BYTES = 256 * 1024;
@@ -42,6 +49,7 @@ export class TimestampSearches {
       timestamp,
       deadlineMs: this.host.node.nowMs + timeoutMs,
       offset: 0,
+      check: null,
     };
     this.searches.add(search);
     this.run(search);
@@ -52,6 +60,11 @@ export class TimestampSearches {
     const { size } = this.searches;
     for (const search of this.searches) this.run(search);
     return this.searches.size < size;
+  }
+
+  get hasEndedChecks(): boolean {
+    for (const { check } of this.searches) if (check?.hasEnded === true) return true;
+    return false;
   }
 
   nextDeadlineMs(): number {
@@ -72,14 +85,16 @@ export class TimestampSearches {
       this.end(search, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
     }
+    search.check = null;
     try {
       const found = this.find(search, log);
       if (!(found instanceof Unavailable)) this.end(search, ErrorCode.NONE, found);
       else if (found.error !== null) this.end(search, ErrorCode.UNKNOWN_SERVER_ERROR);
       else if (nowMs >= search.deadlineMs) this.end(search, ErrorCode.REQUEST_TIMED_OUT);
     } catch (error) {
-      // Share consumers and every version of ListOffsets retry this error.
-      this.end(search, searchErrorCode(error, ErrorCode.NOT_LEADER_OR_FOLLOWER));
+      if (!(error instanceof CheckPending)) this.end(search, searchErrorCode(error));
+      else if (nowMs >= search.deadlineMs) this.end(search, ErrorCode.REQUEST_TIMED_OUT);
+      else search.check = error;
     }
   }
 

@@ -15,7 +15,6 @@ import type { ReachedEpoch } from '../../core/share-state/reached-epoch.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { StateBatch } from '../../core/share-state/state-batches.ts';
 import type { Log } from '../../log/log.ts';
-import { searchErrorCode } from '../../log/reading/timestamp-lookup.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ShareStateCall } from '../share-state/share-state-client.ts';
 import type { ShareGroupSettings } from './share-config.ts';
@@ -88,22 +87,16 @@ export class SharePartitionEntry {
 
   /**
    * Initializes the state from the share coordinator's response. For a group without state, `log` provides the start
-   * offset.
+   * offset, except for `by_duration`, whose search the caller has put into `result`.
    */
-  onRead(result: ShareStateResult, log: Log, { begins }: ShareGroupSettings, wallMs: number): void {
+  onRead(result: ShareStateResult, log: Log, { begins }: ShareGroupSettings): void {
     if (result.errorCode !== ErrorCode.NONE) {
       this.fail(errorOf(result.errorCode), result.errorMessage);
       return;
     }
     this.stateEpoch = result.stateEpoch;
-    let { startOffset } = result;
-    try {
-      if (startOffset < 0) startOffset = initialStartOffset(log, begins, wallMs);
-    } catch (error) {
-      // Share consumers do not expect LEADER_NOT_AVAILABLE.
-      this.fail(searchErrorCode(error, ErrorCode.OFFSET_NOT_AVAILABLE), null);
-      return;
-    }
+    const initialOffset = begins === 'earliest' ? log.logStartOffset : log.highWatermark;
+    const startOffset = result.startOffset < 0 ? initialOffset : result.startOffset;
     this.state = newSharePartition(startOffset, result.stateBatches);
   }
 
@@ -164,17 +157,6 @@ function commonEndOf(log: Log, reached: ReachedEpoch): number {
   const isLost =
     leaderEpoch < reached.leaderEpoch && !log.missing.mayBeCompacted(log, reached.startOffset);
   return isLost ? Math.min(endOffset, reached.startOffset) : endOffset;
-}
-
-function initialStartOffset(
-  log: Log,
-  begins: ShareGroupSettings['begins'],
-  wallMs: number,
-): number {
-  if (begins === 'earliest') return log.logStartOffset;
-  if (begins === 'latest') return log.highWatermark;
-  const found = log.findOffsetByTimestamp(wallMs - begins.ageMs);
-  return found === null || found.offset < 0 ? log.highWatermark : found.offset;
 }
 
 /** Maps a share coordinator error to the error for the client (SharePartition.fetchPersisterError). */

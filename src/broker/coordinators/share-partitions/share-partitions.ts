@@ -22,8 +22,8 @@ import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
+import type { OffsetSearches, TimestampSearchResult } from '../../replication/offset-searches.ts';
 import type { Partition } from '../../replication/partition.ts';
-import type { RemoteTier, TimestampSearchResult } from '../../tiering/remote-tier.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import type { ShareStateCall, ShareStateClient } from '../share-state/share-state-client.ts';
 import {
@@ -39,7 +39,7 @@ import { errorOf, SharePartitionEntry } from './share-partition-entry.ts';
 export type SharePartitionFollowUp =
   /** Handles the share coordinator's response to a state read. */
   | { readonly kind: 'sharePartitionRead'; readonly entry: SharePartitionEntry }
-  /** Handles the search in the remote tier for the start offset of a new group with `by_duration`. */
+  /** Handles the search for the start offset of a new group with `by_duration`. */
   | {
       readonly kind: 'shareStartFound';
       readonly entry: SharePartitionEntry;
@@ -65,7 +65,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   readonly deadLetters: DeadLetterWriter;
   private readonly node: NodeView;
   private readonly shareState: ShareStateClient;
-  private readonly tier: RemoteTier | null;
+  private readonly searches: OffsetSearches;
   private readonly tickets: TicketOpener<SharePartitionFollowUp>;
   private readonly answers: ResponseQueue;
   private readonly byKey: Map<string, SharePartitionEntry>;
@@ -74,7 +74,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   private readonly settingsByGroup: Map<string, ShareGroupSettings>;
 
   constructor(
-    node: DeadLetterHost,
+    node: DeadLetterHost & { readonly searches: OffsetSearches },
     shareState: ShareStateClient,
     tickets: TicketOpener<SharePartitionFollowUp>,
     answers: ResponseQueue,
@@ -84,7 +84,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     this.deadLetters = new DeadLetterWriter(node, this);
     this.node = node;
     this.shareState = shareState;
-    this.tier = node.tier;
+    this.searches = node.searches;
     this.tickets = tickets;
     this.answers = answers;
     this.byKey = new Map();
@@ -133,21 +133,17 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
   }
 
   onRead(entry: SharePartitionEntry, result: ShareStateResult): void {
-    const { config, wallMs } = this.node;
-    const { log } = entry.partition;
-    const settings = this.settingsOf(entry.groupId);
+    const { partition } = entry;
+    const { begins } = this.settingsOf(entry.groupId);
     const isNew = result.errorCode === ErrorCode.NONE && result.startOffset < 0;
-    if (isNew && typeof settings.begins === 'object' && log?.hasRemoteRecords === true) {
-      const ticket = this.tickets.open(NO_TICKET, {
-        kind: 'shareStartFound',
-        entry,
-        state: result,
-      });
-      const timeoutMs = config.long('remote.list.offsets.request.timeout.ms');
-      this.tier!.search(ticket, entry.partition, wallMs - settings.begins.ageMs, timeoutMs);
+    if (!isNew || typeof begins !== 'object' || partition.log === null) {
+      this.load(entry, result, isNew);
       return;
     }
-    this.load(entry, result, isNew);
+    const ticket = this.tickets.open(NO_TICKET, { kind: 'shareStartFound', entry, state: result });
+    // A negative timestamp would select one of the special searches.
+    const timestamp = Math.max(0, this.node.wallMs - begins.ageMs);
+    this.searches.run({ ticket, asker: NO_TICKET, partition, timestamp, remoteTimeoutMs: 0 });
   }
 
   onStartFound(
@@ -155,8 +151,15 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     state: ShareStateResult,
     { errorCode, found }: TimestampSearchResult,
   ): void {
+    if (errorCode !== ErrorCode.NONE) {
+      // Share consumers do not expect REQUEST_TIMED_OUT for a partition.
+      const isTimeout = errorCode === ErrorCode.REQUEST_TIMED_OUT;
+      entry.fail(isTimeout ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode, null);
+      this.waiting.wake(entry.groupId, entry.partition);
+      return;
+    }
     const startOffset = found?.offset ?? entry.partition.highWatermark;
-    this.load(entry, { ...state, errorCode, startOffset }, true);
+    this.load(entry, { ...state, startOffset }, true);
   }
 
   /** Applies a member's acknowledgements. The ticket gets an `AcknowledgeOutcome` when they are persisted. */
@@ -314,7 +317,7 @@ export class SharePartitions implements Coordinator, DeadLetterOwner {
     const { log } = entry.partition;
     const settings = this.settingsOf(entry.groupId);
     if (log === null) entry.fail(ErrorCode.KAFKA_STORAGE_ERROR, null);
-    else entry.onRead(result, log, settings, this.node.wallMs);
+    else entry.onRead(result, log, settings);
     // Unless this start offset is persisted, the next load would choose a later one, and skip the records in between.
     if (isNew && settings.begins !== 'earliest' && entry.state !== null && this.isCurrent(entry)) {
       entry.isStoringStart = true;

@@ -21,15 +21,15 @@ import {
 } from '../../../protocol/list-offsets-timestamps.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
-import { searchErrorCode } from '../../log/reading/timestamp-lookup.ts';
+import { CheckPending, searchErrorCode } from '../../log/reading/timestamp-lookup.ts';
 import { earliestOffset, firstStoredOffset } from '../../log/soundness/lost-start.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { DEBUGGING_REPLICA_ID } from '../../peers/log-requests.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
+import { isRemoteSearch, type TimestampSearchResult } from '../../replication/offset-searches.ts';
 import type { Partition } from '../../replication/partition.ts';
-import type { TimestampSearchResult } from '../../tiering/remote-tier.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
-import type { RecordFollowUp, RecordPorts, RemoteSearch } from './record-ports.ts';
+import type { RecordFollowUp, RecordPorts, WaitingSearch } from './record-ports.ts';
 
 /** The first API version that supports each special timestamp. */
 const FIRST_VERSION_BY_TIMESTAMP: ReadonlyMap<number, number> = new Map([
@@ -73,7 +73,7 @@ export function handleListOffsets(
     broker.reply(context.ticket, response);
     return;
   }
-  const searches: RemoteSearch[] = [];
+  const searches: WaitingSearch[] = [];
   const seen = new Set<string>();
   const duplicates = new Set<string>();
   for (const topic of request.topics) {
@@ -105,25 +105,23 @@ export function handleListOffsets(
     });
   }
   if (searches.length === 0) broker.reply(context.ticket, response);
-  else searchRemotely(broker, { kind: 'remoteOffsets', context, request, response, searches });
+  else startSearches(broker, { kind: 'searchedOffsets', context, request, response, searches });
 }
 
-type RemoteOffsets = FollowUpOf<RecordFollowUp, 'remoteOffsets'>;
+type SearchedOffsets = FollowUpOf<RecordFollowUp, 'searchedOffsets'>;
 
-function searchRemotely({ tickets, tier, config }: RecordPorts, followUp: RemoteOffsets): void {
+function startSearches(broker: RecordPorts, followUp: SearchedOffsets): void {
   const { context, request, searches } = followUp;
-  const timeoutMs =
-    request.timeoutMs > 0
-      ? request.timeoutMs
-      : config.long('remote.list.offsets.request.timeout.ms');
-  const opened = tickets.openAll(searches.length, context.ticket, followUp);
+  const asker = context.ticket;
+  const remoteTimeoutMs = Math.max(0, request.timeoutMs);
+  const tickets = broker.tickets.openAll(searches.length, asker, followUp);
   for (const [i, { partition, timestamp }] of searches.entries())
-    tier!.search(opened[i]!, partition, timestamp, timeoutMs);
+    broker.searches.run({ ticket: tickets[i]!, asker, partition, timestamp, remoteTimeoutMs });
 }
 
-export function onRemoteOffsets(
+export function onSearchedOffsets(
   broker: RecordPorts,
-  { context, request, response, searches }: RemoteOffsets,
+  { context, request, response, searches }: SearchedOffsets,
   results: readonly TimestampSearchResult[],
 ): void {
   for (const [i, { partition, timestamp, answer }] of searches.entries()) {
@@ -157,7 +155,7 @@ export function listOne(
   request: ListOffsetsRequest,
   topic: string,
   asked: ListOffsetsRequest['topics'][number]['partitions'][number],
-  searches: RemoteSearch[],
+  searches: WaitingSearch[],
 ): ListOffsetsResponseListOffsetsPartitionResponse {
   const { partitionIndex } = asked;
   const partition = broker.partitions.find(topic, partitionIndex);
@@ -167,20 +165,28 @@ export function listOne(
     checkReplica(broker, partition, request.replicaId);
   const { log } = partition;
   if (errorCode !== ErrorCode.NONE || log === null) return failed(partitionIndex, errorCode);
-  if (asked.timestamp >= 0 && log.hasRemoteRecords) {
-    const answer = failed(partitionIndex, ErrorCode.NONE);
-    searches.push({ partition, timestamp: asked.timestamp, answer });
-    return answer;
-  }
+  if (isRemoteSearch(log, asked.timestamp)) return addSearch(searches, partition, asked.timestamp);
   const lastFetchableOffset = lastOffsetFor(request, log);
   let found: FoundOffset;
   try {
     found = find(log, asked.timestamp, lastFetchableOffset, partition.leaderEpoch);
   } catch (error) {
-    return failed(partitionIndex, searchErrorCode(error, ErrorCode.LEADER_NOT_AVAILABLE));
+    if (error instanceof CheckPending) return addSearch(searches, partition, asked.timestamp);
+    return failed(partitionIndex, searchErrorCode(error));
   }
   if (log.isOffline) return failed(partitionIndex, ErrorCode.KAFKA_STORAGE_ERROR);
   return answerOf(context, request, partition, asked.timestamp, found);
+}
+
+/** Adds a search that has to wait, and returns the entry of the response that its result overwrites. */
+function addSearch(
+  searches: WaitingSearch[],
+  partition: Partition,
+  timestamp: number,
+): ListOffsetsResponseListOffsetsPartitionResponse {
+  const answer = failed(partition.partitionIndex, ErrorCode.NONE);
+  searches.push({ partition, timestamp, answer });
+  return answer;
 }
 
 function answerOf(

@@ -15,7 +15,7 @@ import { handleDeleteRecords } from './delete-records.ts';
 import { handleDescribeProducers } from './describe-producers.ts';
 import { handleFetch } from './fetch.ts';
 import { handleLegacyListOffsets } from './legacy/legacy-list-offsets.ts';
-import { handleListOffsets, onRemoteOffsets } from './list-offsets.ts';
+import { handleListOffsets, onSearchedOffsets } from './list-offsets.ts';
 import { handleOffsetForLeaderEpoch } from './offset-for-leader-epoch.ts';
 import { handleProduce, produceChecked, produceVerified, produceWithSchemas } from './produce.ts';
 import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
@@ -40,5 +40,5 @@ export const recordFollowUps: FollowUps<RecordPorts, RecordFollowUp> = {
   produce: produceVerified,
   transactionChecked: produceChecked,
   schemas: produceWithSchemas,
-  remoteOffsets: onRemoteOffsets,
+  searchedOffsets: onSearchedOffsets,
 };

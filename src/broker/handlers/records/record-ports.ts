@@ -20,6 +20,7 @@ import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type { DeleteRecordsPurgatory } from '../../replication/delete-records-purgatory.ts';
 import type { FetchSessions } from '../../replication/fetch-session.ts';
 import type { LastFetches } from '../../replication/last-fetches.ts';
+import type { OffsetSearches } from '../../replication/offset-searches.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { ProduceCounters } from '../../replication/produce-counters.ts';
@@ -47,6 +48,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly repairs: ReplicaRepairs;
   readonly waiting: ProduceFetchPurgatory;
   readonly deletions: DeleteRecordsPurgatory;
+  readonly searches: OffsetSearches;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
   /** The group coordinator. A Fetch can show that a disconnected member has returned. */
@@ -66,8 +68,8 @@ export interface RecordPorts extends HandlerPorts {
   readonly tier: RemoteTier | null;
 }
 
-/** A partition of a ListOffsets request whose search by timestamp must include the remote tier. */
-export type RemoteSearch = {
+/** A partition of a ListOffsets request whose search by timestamp waits for the remote tier, or for the check of a segment. */
+export type WaitingSearch = {
   readonly partition: Partition;
   readonly timestamp: number;
   /** The partition's entry in the response, to be overwritten with the result. */
@@ -75,13 +77,13 @@ export type RemoteSearch = {
 };
 
 export type RecordFollowUp =
-  /** Completes a ListOffsets response with the results of its searches in the remote tier. */
+  /** Completes a ListOffsets response with the results of the searches that had to wait. */
   | {
-      readonly kind: 'remoteOffsets';
+      readonly kind: 'searchedOffsets';
       readonly context: RequestContext;
       readonly request: ListOffsetsRequest;
       readonly response: ListOffsetsResponse;
-      readonly searches: readonly RemoteSearch[];
+      readonly searches: readonly WaitingSearch[];
     }
   /** Resumes a Produce request after its transaction has been verified or rejected. */
   | {

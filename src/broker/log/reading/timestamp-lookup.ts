@@ -52,12 +52,27 @@ class Suspicion extends ProtocolError {
   }
 }
 
-/** Thrown if the result may be in a segment whose check has not ended. */
-class CheckPending extends Error {}
+/**
+ * Thrown if the result may be in a segment whose check has not ended. The caller must wait and search again, because
+ * kcat and other clients take even a retriable error to mean that no record matches.
+ */
+export class CheckPending extends Error {
+  private readonly log: LogState;
+  private readonly segment: Segment;
 
-/** Returns the error code for what a search has thrown, or rethrows it. `retryCode` must make the client ask again. */
-export function searchErrorCode(error: unknown, retryCode: ErrorCode): ErrorCode {
-  if (error instanceof CheckPending) return retryCode;
+  constructor(log: LogState, segment: Segment) {
+    super(`${segment.file.path} is being verified`);
+    this.log = log;
+    this.segment = segment;
+  }
+
+  get hasEnded(): boolean {
+    return !this.log.store.wantedChecks.has(this.segment);
+  }
+}
+
+/** Returns the error code for the damage that a search has met, and rethrows any other error. */
+export function searchErrorCode(error: unknown): ErrorCode {
   if (error instanceof ProtocolError) return ErrorCode.CORRUPT_MESSAGE;
   throw error;
 }
@@ -109,7 +124,7 @@ function refuseUnchecked(log: LogState, segment: Segment): void {
   attempt(log, segment, () => {
     isPending = mayHaveLostTimes(segment);
   });
-  if (isPending) throw new CheckPending(`${segment.file.path} is being verified`);
+  if (isPending) throw new CheckPending(log, segment);
 }
 
 /** Throws unless `isRight` confirms an index entry of the segment. */

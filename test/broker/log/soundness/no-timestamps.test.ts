@@ -2,10 +2,6 @@
 import { expect, it, vi } from 'vitest';
 import { checkSegmentSync } from '../../../../src/broker/log/soundness/segment-check.ts';
 import { MemoryDisk } from '../../../../src/broker/runtime/disk/memory-disk.ts';
-import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { produceRequest } from '../../../simulator/topics.ts';
-import { createSimTopic } from '../../../support/create-topic.ts';
 import { batchOf, cleanUp, newManager, openLog, settle, smallConfig, WALL_MS } from '../store.ts';
 
 const TIME_INDEX = '/data/topic-0/00000000000000000000.timeindex';
@@ -139,26 +135,4 @@ it('a search does not wait for the segments after its result', () => {
   const { manager, log } = start(disk);
   manager.store.untimedCheckBytesLeft = 0;
   expect(log.findOffsetByTimestamp(WALL_MS)?.offset).toBe(0);
-});
-
-it('ListOffsets returns a retriable error while a large segment without timestamps is verified', () => {
-  const sim = new SimBroker();
-  createSimTopic(sim, sim.connect(), 't', 1);
-  for (const it of repeated(-1))
-    sim.request(
-      sim.connect(),
-      'Produce',
-      12,
-      produceRequest('t', 0, batchOf(['x'.repeat(1000)], {}, it)),
-    );
-  sim.restart('clean');
-  const { store } = sim.broker.partitions.find('t', 0)!.log!;
-  Object.defineProperty(store, 'untimedCheckBytesLeft', { get: () => -1, set: () => {} });
-  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: WALL_MS }] }];
-  const search = () =>
-    sim.request(sim.connect(), 'ListOffsets', 7, { replicaId: -1, topics }).topics[0]!
-      .partitions[0]!.errorCode;
-  expect(search()).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
-  sim.runUntil(() => store.wantedChecks.size === 0, 'the check');
-  expect(search()).toBe(ErrorCode.NONE);
 });

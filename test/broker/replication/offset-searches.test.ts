@@ -1,0 +1,136 @@
+/** A search by timestamp waits while a large segment without timestamps is verified. */
+import { describe, expect, it, vi } from 'vitest';
+import { openRequests } from '../../../src/broker/inspect/open-requests.ts';
+import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { MAX_TIMESTAMP } from '../../../src/protocol/list-offsets-timestamps.ts';
+import { SimBroker } from '../../simulator/sim-broker.ts';
+import { batchOf, produce } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
+import { Bench, GROUP, Member } from '../coordinators/share-partitions/share-bench.ts';
+import { SEGMENTS, TieredBench } from '../tiering/tiered-bench.ts';
+
+const UNTIMED_COUNT = 20;
+
+function logOf(sim: SimBroker, partition = 0) {
+  return sim.broker.partitions.find('t', partition)!.log!;
+}
+
+/** Appends two closed segments without timestamps, and then one record with the current time. Returns its offset. */
+function fill(sim: SimBroker, partition = 0): number {
+  const connection = sim.connect();
+  for (let i = 1; i <= 2 * UNTIMED_COUNT; i++) {
+    produce(sim, connection, 't', partition, batchOf(['x'.repeat(1000)], {}, -1));
+    if (i % UNTIMED_COUNT === 0) logOf(sim, partition).roll(sim.clock.wallMs);
+  }
+  produce(sim, connection, 't', partition, batchOf(['timed'], {}, sim.clock.wallMs));
+  return logOf(sim, partition).logEndOffset - 1;
+}
+
+/** Restarts the broker, to which every segment is then too large for a check within one tick. */
+function restart(sim: SimBroker): void {
+  sim.restart('clean');
+  Object.defineProperty(logOf(sim).store, 'untimedCheckBytesLeft', { get: () => -1, set() {} });
+}
+
+function requestOf(timestamp: number, indexes = [0]) {
+  const partitions = indexes.map((partitionIndex) => ({ partitionIndex, timestamp }));
+  return { replicaId: -1, topics: [{ name: 't', partitions }] };
+}
+
+function restarted(partitionCount = 1) {
+  const sim = new SimBroker();
+  const timestamp = sim.clock.wallMs;
+  createSimTopic(sim, sim.connect(), 't', partitionCount);
+  for (let partition = 0; partition < partitionCount; partition++) fill(sim, partition);
+  restart(sim);
+  return { sim, timestamp };
+}
+
+it.each([1, 7, 11])('ListOffsets %i waits for the checks of all its partitions', (version) => {
+  const { sim, timestamp } = restarted(2);
+  const { topics } = sim.requestOnce('ListOffsets', version, requestOf(timestamp, [0, 1]));
+  const found = { errorCode: ErrorCode.NONE, offset: 2 * UNTIMED_COUNT };
+  expect(topics[0]!.partitions).toMatchObject([found, found]);
+});
+
+it('a search for the largest timestamp waits for the checks', () => {
+  const { sim } = restarted();
+  const { topics } = sim.requestOnce('ListOffsets', 7, requestOf(MAX_TIMESTAMP));
+  expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, offset: 2 * UNTIMED_COUNT }]);
+});
+
+it('a search of a tiered log waits for the checks of its local segments', () => {
+  const bench = new TieredBench().fill(SEGMENTS).untilTiered();
+  const { sim, store } = bench;
+  store.holds = ({ kind, key }) => kind !== 'get' && key.endsWith('.log');
+  sim.clock.advance(60_000);
+  const timestamp = sim.clock.wallMs;
+  const offset = fill(sim);
+  restart(sim);
+  expect(bench.log.hasRemoteRecords).toBe(true);
+  const startMs = sim.clock.nowMs;
+  expect(bench.offsetOf(timestamp, 30_000)).toBe(offset);
+  expect(sim.clock.nowMs - startMs).toBeLessThan(1000);
+});
+
+it('a new share group with by_duration waits for the checks', () => {
+  const bench = new Bench({}, -1);
+  const { sim } = bench;
+  const configs = [{ name: 'share.auto.offset.reset', value: 'by_duration:PT1H' }];
+  const resources = [{ resourceType: ConfigResourceType.GROUP, resourceName: GROUP, configs }];
+  sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
+  const firstOffset = fill(sim);
+  restart(sim);
+  expect(
+    new Member(bench, 'm').fetch([], { maxWaitMs: 5000 }).responses[0]!.partitions,
+  ).toMatchObject([{ errorCode: ErrorCode.NONE, acquiredRecords: [{ firstOffset }] }]);
+});
+
+describe('a search that waits for a check', () => {
+  function parked() {
+    const { sim, timestamp } = restarted();
+    const checks = vi.spyOn(sim.broker.logs.soundness.checks, 'advance').mockReturnValue();
+    const connection = sim.connect();
+    connection.send('ListOffsets', 7, requestOf(timestamp));
+    sim.tick();
+    const errorCode = () => {
+      sim.runUntil(() => connection.replies.length > 0, 'the response');
+      return connection.takeReply('ListOffsets').topics[0]!.partitions[0]!.errorCode;
+    };
+    return { sim, connection, errorCode, resumeChecks: () => checks.mockRestore() };
+  }
+
+  it('delays no other connection, and shows where it waits', () => {
+    const { sim, errorCode, resumeChecks } = parked();
+    produce(sim, sim.connect(), 't', 0, batchOf(['meanwhile']));
+    expect(openRequests(sim.broker)).toMatchObject([
+      { api: 'ListOffsets', place: { kind: 'segmentCheck', partitions: [{ topic: 't' }] } },
+    ]);
+    resumeChecks();
+    expect(errorCode()).toBe(ErrorCode.NONE);
+  });
+
+  it('fails if its topic is deleted', () => {
+    const { sim, errorCode, resumeChecks } = parked();
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    resumeChecks();
+    expect(errorCode()).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  });
+
+  it('does not delay a shutdown', () => {
+    const { sim, errorCode } = parked();
+    sim.broker.beginStop();
+    expect(errorCode()).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  });
+
+  it('is dropped when its client disconnects', () => {
+    const { sim, connection } = parked();
+    const note = vi.fn();
+    sim.broker.searches.notePlaces(note);
+    connection.cut();
+    sim.tick();
+    sim.broker.searches.notePlaces(note);
+    expect(note).toHaveBeenCalledOnce();
+  });
+});
