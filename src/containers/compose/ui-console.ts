@@ -1,8 +1,8 @@
 /** Serves Odradek's console in place of a Kafka UI, with no more rights than a client on the host has. */
 import { posix } from 'node:path';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { CONSOLE_CLIENT_ID } from '../../broker/core/why/console-client.ts';
 import { type LazyServer, listenLazily } from '../../http/lazy-server.ts';
+import { CONSOLE_CLIENT_ID } from '../../protocol/client-kind.ts';
 import type { Endpoint } from '../shell/machine.ts';
 import type { Container } from '../stack/container.ts';
 import { hostEndpoints } from './host-addresses.ts';

@@ -1,1 +1,0 @@
-export { CONSOLE_CLIENT_ID } from '../../../protocol/client-kind.ts';
