@@ -45,3 +45,43 @@ export const wallMs: () => number = isBuiltIn(Date.now)
 function isBuiltIn(method: () => number): boolean {
   return Function.prototype.toString.call(method).includes('[native code]');
 }
+
+type NextTick = typeof process.nextTick;
+
+/** Sinon, Jest and Vitest all use `@sinonjs/fake-timers`, which attaches its clock to each function that it fakes. */
+function isFake(nextTick: NextTick): boolean {
+  return 'clock' in nextTick;
+}
+
+const loadedNextTick: NextTick = process.nextTick;
+
+/** It is a function of its own, so that it differs from the one that a test restores. */
+const substituteNextTick: NextTick = (callback, ...args) => {
+  if (isFake(loadedNextTick)) void Promise.resolve().then(() => callback(...args));
+  else loadedNextTick(callback, ...args);
+};
+
+let suspendedNextTick: NextTick | null = null;
+let shutdownCount = 0;
+
+/**
+ * Lets a shutdown finish while a test has faked `process.nextTick`, as Sinon and Jest do by default. Capturing the real
+ * function does not help: Node's streams and servers, and fastify, look it up at each call, and never close under the
+ * fake. So the real function takes its place until `work` ends. Without a fake, nothing changes.
+ */
+export async function withRealNextTick<Result>(work: () => Promise<Result>): Promise<Result> {
+  if (isFake(process.nextTick)) {
+    suspendedNextTick = process.nextTick;
+    process.nextTick = substituteNextTick;
+  }
+  shutdownCount++;
+  try {
+    return await work();
+  } finally {
+    if (--shutdownCount === 0 && suspendedNextTick !== null) {
+      // The test may have removed its fake timers meanwhile.
+      if (process.nextTick === substituteNextTick) process.nextTick = suspendedNextTick;
+      suspendedNextTick = null;
+    }
+  }
+}

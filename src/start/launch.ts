@@ -7,7 +7,7 @@ import { assert } from '../base/assert.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { StoppedAtStartError } from '../broker/runtime/broker-process.ts';
 import type { LazyPinoLogger } from '../platform/process/pino-logger.ts';
-import { withRealNextTick } from '../platform/process/real-next-tick.ts';
+import { withRealNextTick } from '../platform/real-time.ts';
 import type { LaunchAddresses } from './addresses.ts';
 import { prepareDefaultDataDir } from './default-data-dir.ts';
 import type { LaunchSpec } from './launch-spec.ts';

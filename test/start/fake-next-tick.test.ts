@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from 'vitest';
-import { withRealNextTick } from '../../src/platform/process/real-next-tick.ts';
+import { withRealNextTick } from '../../src/platform/real-time.ts';
 import { buildProgram } from '../cli/program-process.ts';
 
 /** Each case prints a line once its server has stopped, and its client's socket has seen the end of the connection. */

@@ -4,7 +4,7 @@ import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { AdminServer, ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { Client } from '../../client/client.ts';
-import { withRealNextTick } from '../../platform/process/real-next-tick.ts';
+import { withRealNextTick } from '../../platform/real-time.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { NodeAddresses } from '../../start/addresses.ts';

@@ -1,7 +1,7 @@
 /** Launches the single broker of the test library, for one test or for all test files. */
 
 import { Client } from '../../client/client.ts';
-import { withRealNextTick } from '../../platform/process/real-next-tick.ts';
+import { withRealNextTick } from '../../platform/real-time.ts';
 import { findPlaintextListener } from '../../services/client-listener.ts';
 import { type Launch, prepareLaunch } from '../../start/launch.ts';
 import type { Broker, StartBrokerOptions } from '../../start/library/broker-options.ts';

@@ -5,7 +5,6 @@
 
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
-import type { ReturningMember } from './returning-members.ts';
 import type { ShareRequest } from './share/share-command.ts';
 import type { StreamsRequest } from './streams/streams-command.ts';
 
@@ -239,3 +238,11 @@ export type GroupCommand =
       readonly connectionId: number;
       readonly isByBroker: boolean;
     };
+
+/** A disconnected member that seems to fetch again (`returning-members.ts`). */
+export type ReturningMember = {
+  readonly groupId: string;
+  readonly memberId: string;
+  /** The time within which the member's next heartbeat is due. */
+  readonly heartbeatInMs: number;
+};

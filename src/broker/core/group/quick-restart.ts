@@ -14,7 +14,7 @@ import { assert } from '../../../base/assert.ts';
 import { newDeadline } from '../../../base/collections/deadline-heap.ts';
 import { supportsProtocols } from './classic/classic-group.ts';
 import { onMembersRemoved, removePendingMember } from './classic/rebalance.ts';
-import type { GroupRequest } from './group-command.ts';
+import type { GroupRequest, ReturningMember } from './group-command.ts';
 import { evictMember } from './group-events.ts';
 import { findModernGroup } from './group-kinds.ts';
 import type {
@@ -25,7 +25,6 @@ import type {
   HeldRequest,
 } from './group-state.ts';
 import { JOIN_GROUP_EPOCH, MemberState } from './modern/modern-hard.ts';
-import type { ReturningMember } from './returning-members.ts';
 import { StreamsMemberState } from './streams/streams-hard.ts';
 
 /** The time that a member has to reconnect while others wait for it. */

@@ -5,6 +5,7 @@
  * nothing until it has an assignment. So if a new connection of that client fetches a disconnected member's partition,
  * and no connected member of any group could have sent that Fetch, the member is probably alive.
  */
+import type { ReturningMember } from './group-command.ts';
 import type { GroupStatus, MemberStatus } from './group-status.ts';
 
 /** The first Fetch on a connection. */
@@ -13,13 +14,6 @@ export type FirstFetch = {
   /** The client's address in Kafka's format: `/127.0.0.1`. */
   readonly clientHost: string;
   readonly partitions: readonly { readonly topic: string; readonly partitionIndex: number }[];
-};
-
-export type ReturningMember = {
-  readonly groupId: string;
-  readonly memberId: string;
-  /** The time within which the member's next heartbeat is due. */
-  readonly heartbeatInMs: number;
 };
 
 /** A classic member does not send its heartbeat interval. Kafka advises at most a third of the session timeout. */
