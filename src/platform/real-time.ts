@@ -53,12 +53,9 @@ function isFake(nextTick: NextTick): boolean {
   return 'clock' in nextTick;
 }
 
-const loadedNextTick: NextTick = process.nextTick;
-
-/** It is a function of its own, so that it differs from the one that a test restores. */
+/** Stands in for the real function, which may have been faked before this module was loaded. */
 const substituteNextTick: NextTick = (callback, ...args) => {
-  if (isFake(loadedNextTick)) void Promise.resolve().then(() => callback(...args));
-  else loadedNextTick(callback, ...args);
+  void Promise.resolve().then(() => callback(...args));
 };
 
 let suspendedNextTick: NextTick | null = null;
@@ -67,7 +64,7 @@ let shutdownCount = 0;
 /**
  * Lets a shutdown finish while a test has faked `process.nextTick`, as Sinon and Jest do by default. Capturing the real
  * function does not help: Node's streams and servers, and fastify, look it up at each call, and never close under the
- * fake. So the real function takes its place until `work` ends. Without a fake, nothing changes.
+ * fake. So a working function takes its place until `work` ends. Without a fake, nothing changes.
  */
 export async function withRealNextTick<Result>(work: () => Promise<Result>): Promise<Result> {
   if (isFake(process.nextTick)) {
