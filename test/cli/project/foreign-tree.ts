@@ -22,8 +22,8 @@ function contentOf(path: string): string {
 
 /** Relative paths are relative to `project`. */
 export class ForeignTree {
-  readonly top = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'o-')));
-  readonly project = join(this.top, 'shop');
+  readonly top: string = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'o-')));
+  readonly project: string = join(this.top, 'shop');
   private readonly outside = join(this.top, 'outside');
   private readonly kept: Set<string> = new Set();
   private readonly newPathByFolder: Map<string, string> = new Map();
