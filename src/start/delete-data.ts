@@ -52,13 +52,16 @@ export function findDeletable(dataDirs: readonly string[], named: readonly strin
     const link = [...above, logDir, join(logDir, METADATA_PARTITION_DIRECTORY)].find(
       (it) => !named.includes(it) && isLink(it),
     );
-    if (link !== undefined)
-      throw new UserError(
-        `${link} is a symbolic link, which --fresh does not follow: ` +
-          `remove the link, or delete the data in ${realPathOf(link)} yourself`,
-      );
+    if (link !== undefined) throw linkNotFollowed(link);
   }
   return logDirs;
+}
+
+export function linkNotFollowed(link: string): UserError {
+  return new UserError(
+    `${link} is a symbolic link, which --fresh does not follow: ` +
+      `remove the link, or delete the data in ${realPathOf(link)} yourself`,
+  );
 }
 
 /**

@@ -5,7 +5,12 @@ import { dirname, resolve } from 'node:path';
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { ComposeStack } from '../../containers/compose/compose-stack.ts';
-import { brokerDataDirs, defaultDataDir } from '../../containers/compose/data-directory.ts';
+import {
+  brokerDataDirs,
+  cachedStampDir,
+  defaultDataDir,
+  findDefaultLink,
+} from '../../containers/compose/data-directory.ts';
 import {
   type ComposeProject,
   findFiles,
@@ -14,6 +19,7 @@ import {
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { tellParent } from '../../start/children/spawn-start.ts';
+import { findLogDirs, linkNotFollowed } from '../../start/delete-data.ts';
 import { isStrict, QUICK_RESTART_CONFIG } from '../../start/development-defaults.ts';
 import { readNodeConfig } from '../../start/node-config.ts';
 import { TOOL_SYNTAX } from '../rpk/tool-syntax.ts';
@@ -47,9 +53,8 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
     strict,
     tools: TOOL_SYNTAX,
     skipped: options['composeSkip'] ?? [],
-    dataDir: dataDirOf(options, project),
+    ...storageOf(options, project),
     overrides,
-    warnings: dataDirWarnings(options),
     defaults: new Map(
       options['quickRestart'] && !isStrict(overrides) ? [[QUICK_RESTART_CONFIG, 'true']] : [],
     ),
@@ -101,11 +106,40 @@ export function enterProjectDirectory(options: OptionValues): void {
   process.chdir(dirname(findFiles(process.cwd())[0]!));
 }
 
-/** Returns the directories that `--fresh` empties. */
+/**
+ * Returns the directories that `--fresh` empties.
+ *
+ * @throws {UserError} If they have data behind a link that the user has not named.
+ */
 export function composeDataDirs(options: OptionValues): string[] {
   const project = readProject(projectChoiceOf(options));
   const dataDir = dataDirOf(options, project);
-  return dataDir === undefined ? [] : brokerDataDirs(dataDir, project);
+  const dataDirs = dataDir === undefined ? [] : brokerDataDirs(dataDir, project);
+  const link = unnamedLinkOf(options, project);
+  if (link !== null && findLogDirs(dataDirs).length > 0) throw linkNotFollowed(link);
+  return dataDirs;
+}
+
+/** Returns where the stack keeps its data and its stamps, and the warnings about that. */
+function storageOf(
+  options: OptionValues,
+  project: ComposeProject,
+): { dataDir: string | undefined; stampDir?: string; warnings: readonly string[] } {
+  const dataDir = dataDirOf(options, project);
+  const warnings = dataDirWarnings(options);
+  const link = unnamedLinkOf(options, project);
+  if (dataDir === undefined || link === null) return { dataDir, warnings };
+  const stampDir = cachedStampDir(dataDir, process.env);
+  const warning =
+    `${link} is a symbolic link: the brokers keep their data behind it, ` +
+    `but completed set-up scripts are recorded in ${stampDir}`;
+  return { dataDir, stampDir, warnings: [...warnings, warning] };
+}
+
+/** Returns the link through which the stack reaches its data, unless the user has named the directory. */
+function unnamedLinkOf(options: OptionValues, project: ComposeProject): string | null {
+  const isDefault = options['dataDir'] === undefined && dataDirOf(options, project) !== undefined;
+  return isDefault ? findDefaultLink(project) : null;
 }
 
 function dataDirOf(options: OptionValues, project: ComposeProject): string | undefined {

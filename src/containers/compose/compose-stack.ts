@@ -25,6 +25,8 @@ import { startUiConsole, uiPortOf } from './ui-console.ts';
 
 export type ComposeSettings = StackSettings & {
   readonly skipped: readonly string[];
+  /** Where the stamps of set-up scripts are written. Default: `dataDir`. */
+  readonly stampDir?: string | undefined;
   /** The warnings about the options. */
   readonly warnings?: readonly string[];
   readonly logger: BrokerLogger;
@@ -86,7 +88,7 @@ export class ComposeStack {
       settings.dataDir === undefined
         ? null
         : new CompletedSetUps(
-            new SetUpStamps(settings.dataDir, project),
+            new SetUpStamps(settings.dataDir, project, settings.stampDir),
             () => this.clusters,
             (name, text) => this.warn(name, text),
           );

@@ -1,29 +1,33 @@
 /** Where `odradek start --compose` keeps the data of a project. */
 
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
-import { UserError } from '../../base/user-error.ts';
 import { createIgnoredDirectory } from '../../platform/files/git-ignore.ts';
+import { realPathOf } from '../../platform/files/path-containment.ts';
 import { isLink } from '../../platform/files/symbolic-links.ts';
-import { pathWord } from '../../platform/process/shell-word.ts';
+import { cacheDirectory } from '../../platform/optional-package.ts';
 import { isNamedAfter } from '../stack/brokers/data-dir-names.ts';
 import type { ComposeProject } from './file/project.ts';
 
 const FOLDER = 'odradek-compose-data';
 
-/**
- * The files of one directory share a project name, but often describe different clusters.
- *
- * @throws {UserError} If the path leads through a symbolic link, behind which the stack would write and delete files.
- */
+/** The files of one directory share a project name, but often describe different clusters. */
 export function defaultDataDir({ directory, name, files }: ComposeProject): string {
   const variant = parse(files[0]!).name.replace(/^(?:docker-)?compose[-._]?/, '');
-  const dataDir = join(directory, FOLDER, [name || 'default', variant].filter(Boolean).join('.'));
-  const link = [dirname(dataDir), dataDir].find(isLink);
-  if (link === undefined) return dataDir;
-  throw new UserError(
-    `${link} is a symbolic link: remove it, or add --data-dir ${pathWord(dataDir)} to keep the stack's data behind it`,
-  );
+  return join(directory, FOLDER, [name || 'default', variant].filter(Boolean).join('.'));
+}
+
+/** Returns the symbolic link through which the default directory is reached, or null. A cloned project can contain one. */
+export function findDefaultLink(project: ComposeProject): string | null {
+  const dataDir = defaultDataDir(project);
+  return [dirname(dataDir), dataDir].find(isLink) ?? null;
+}
+
+/** Returns where the set-up stamps are written if they must not follow a link to `dataDir`. */
+export function cachedStampDir(dataDir: string, environment: NodeJS.ProcessEnv): string {
+  const name = createHash('sha256').update(realPathOf(dataDir)).digest('hex').slice(0, 16);
+  return join(cacheDirectory(environment), 'set-up-stamps', name);
 }
 
 export function createDataDir(dataDir: string): void {

@@ -1,6 +1,6 @@
 /** Remembers which set-up scripts have succeeded on a stack's data, so that a restart neither fails nor adds duplicates. */
 import { createHash } from 'node:crypto';
-import { lstatSync, readFileSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { isObject } from '../../base/json/is-object.ts';
@@ -28,8 +28,11 @@ type RecordedTopics = {
 export class SetUpStamps {
   private readonly dataDir: string;
   private readonly project: ComposeProject;
+  private readonly stampDir: string;
 
-  constructor(dataDir: string, project: ComposeProject) {
+  /** Files are written to `stampDir`. One that is missing there is read from `dataDir`, where earlier releases wrote it. */
+  constructor(dataDir: string, project: ComposeProject, stampDir: string = dataDir) {
+    this.stampDir = stampDir;
     this.dataDir = dataDir;
     this.project = project;
   }
@@ -48,11 +51,11 @@ export class SetUpStamps {
     const digest = digestOf(service, readPaths);
     this.writeTopics(service, topics, digest);
     const lines = [digest, this.directoryIds().join(' '), ...readPaths];
-    replaceFile(this.pathOf(service), lines.join('\n'), { flush: true });
+    this.write(stampName(service), lines.join('\n'));
   }
 
   readTopics(service: ComposeService): RecordedTopics {
-    const path = this.pathOf(service) + TOPICS_SUFFIX;
+    const path = this.find(stampName(service) + TOPICS_SUFFIX);
     const text = readRegularFile(path);
     const none = { topics: [], isCurrent: false, damage: null };
     if (text === null) return none;
@@ -70,15 +73,20 @@ export class SetUpStamps {
     digest: string = this.linesOf(service)[0]!,
   ): void {
     const text = `${JSON.stringify({ digest, topics }, null, 2)}\n`;
-    replaceFile(this.pathOf(service) + TOPICS_SUFFIX, text, { flush: true });
+    this.write(stampName(service) + TOPICS_SUFFIX, text);
   }
 
   private linesOf(service: ComposeService): string[] {
-    return (readRegularFile(this.pathOf(service)) ?? '').split(/\r?\n/);
+    return (readRegularFile(this.find(stampName(service))) ?? '').split(/\r?\n/);
   }
 
-  private pathOf({ name }: ComposeService): string {
-    return join(this.dataDir, `${name}.set-up`);
+  private find(name: string): string {
+    return join(existsSync(join(this.stampDir, name)) ? this.stampDir : this.dataDir, name);
+  }
+
+  private write(name: string, text: string): void {
+    mkdirSync(this.stampDir, { recursive: true });
+    replaceFile(join(this.stampDir, name), text, { flush: true });
   }
 
   /** A directory gets a random id when it is formatted, whereas the Compose file may fix the cluster id. */
@@ -88,6 +96,10 @@ export class SetUpStamps {
     );
     return paths.flatMap((it) => /^directory\.id=(\S+)/m.exec(readFileSync(it, 'utf8'))?.[1] ?? []);
   }
+}
+
+function stampName({ name }: ComposeService): string {
+  return `${name}.set-up`;
 }
 
 /** A cloned project can contain a link in place of the file, to any file or device. */

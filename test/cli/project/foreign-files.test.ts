@@ -111,7 +111,7 @@ async function composeFile(): Promise<void> {
 
 /** Runs a command in a process of its own, and stops a broker in the foreground once it is ready. */
 async function odradek(line: string): Promise<{ code: unknown; output: string }> {
-  const env = { ...process.env, TMPDIR: tree.top, TEMP: tree.top };
+  const env = { ...process.env, TMPDIR: tree.top, TEMP: tree.top, ODRADEK_CACHE: tree.top };
   const program = new Program(line.split(' '), { cwd: tree.project, env });
   const closed = once(program.child, 'close');
   if (/^start (?!.*--detach)/.test(line))
@@ -257,10 +257,15 @@ const STARTUP: Row[] = [
     name: `start --compose, if ${linked} is a link`,
     arrange: async () => {
       await composeFile();
-      fs.mkdirSync(linked, { recursive: true });
-      tree.moveOutside(linked);
+      for (const it of ['.gitignore', 'shop/init.set-up', 'shop/init.set-up.tmp'])
+        tree.file(`${STACKS}/${it}`);
+      moveAndLink(linked, join(tree.top, 'disk'));
     },
-    act: () => refusesLink('start --compose', linked),
+    act: async () => {
+      await succeeds('start --compose', `${basename(linked)} is a symbolic link`);
+      await succeeds('start --compose', 'completed earlier');
+      expect(fs.readdirSync(STACK).sort()).toEqual(['init.set-up', 'init.set-up.tmp', 'kafka']);
+    },
   })),
 ];
 

@@ -56,6 +56,7 @@ function newProject() {
   const project = readProject({ files: [file], profiles: [], directory, environment: {} });
   return {
     stamps: new SetUpStamps(dataDir, project),
+    cachedStamps: new SetUpStamps(dataDir, project, join(directory, 'cache')),
     init: project.services.find(({ name }) => name === 'init')!,
     stamp: join(dataDir, 'init.set-up'),
     outside: join(directory, 'outside'),
@@ -96,6 +97,15 @@ it('a link in place of the recorded topics is neither read nor written', () => {
   expect(stamps.readTopics(init).topics).toEqual([]);
   stamps.writeTopics(init, []);
   expect(readFileSync(outside, 'utf8')).toBe(text);
+});
+
+it('a stamp in a linked data directory stays valid, and is not written again', () => {
+  const { stamps, cachedStamps, init } = newProject();
+  stamps.add(init, [], [PARCELS]);
+  cachedStamps.writeTopics(init, []);
+  expect(cachedStamps.has(init)).toBe(true);
+  expect(cachedStamps.readTopics(init)).toMatchObject({ topics: [], isCurrent: true });
+  expect(stamps.readTopics(init).topics).toEqual([PARCELS]);
 });
 
 it('a stamp stays valid after an editor has changed its line ends', () => {
