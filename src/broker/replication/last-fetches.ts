@@ -26,6 +26,7 @@ const REMEMBERED_MAX = 1000;
 
 export class LastFetches {
   private readonly byConnection: Map<number, LastFetch> = new Map();
+  private readonly withOffsetLookup: Set<number> = new Set();
 
   /**
    * Records a Fetch. This is on the hot path: while the partitions stay the same it allocates nothing, and it does not
@@ -50,7 +51,17 @@ export class LastFetches {
     return this.byConnection.get(connectionId);
   }
 
+  noteOffsetLookup(connectionId: number): void {
+    this.withOffsetLookup.add(connectionId);
+  }
+
+  /** Returns whether the connection has carried neither a Fetch nor a ListOffsets request. */
+  isUnused(connectionId: number): boolean {
+    return !this.byConnection.has(connectionId) && !this.withOffsetLookup.has(connectionId);
+  }
+
   onConnectionClosed(connectionId: number): void {
+    this.withOffsetLookup.delete(connectionId);
     this.byConnection.delete(connectionId);
   }
 }

@@ -3,6 +3,7 @@
  * A local search is parked here while a segment that could hold its result is verified.
  *
  * A parked search has no deadline, like a Fetch that waits for the disk: the check ends as fast as the disk allows.
+ * A search in the remote tier keeps that tier's time limit, also while it waits for a check.
  */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { MAX_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';

@@ -243,6 +243,8 @@ export type GroupCommand =
 export type ReturningMember = {
   readonly groupId: string;
   readonly memberId: string;
+  /** The connection of the Fetch. */
+  readonly connectionId: number;
   /** The time within which the member's next heartbeat is due. */
   readonly heartbeatInMs: number;
 };

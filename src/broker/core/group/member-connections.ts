@@ -5,6 +5,7 @@
  * after a reload, is not tracked, and neither is one whose connection the broker has closed: either may be alive.
  */
 import { assert } from '../../../base/assert.ts';
+import { getOrMake } from '../../../base/collections/maps.ts';
 
 type TrackedMember = {
   readonly groupId: string;
@@ -12,6 +13,8 @@ type TrackedMember = {
   readonly connectionIds: Set<number>;
   /** When the next heartbeat of a disconnected member that has shown a sign of life is due, or -Infinity. */
   expectedAtMs: number;
+  /** The open connections on which that member seems to fetch. */
+  readonly fetchConnectionIds: Set<number>;
 };
 
 const PRUNE_COUNT_MIN = 64;
@@ -21,6 +24,7 @@ export class MemberConnections {
   private readonly byGroup: Map<string, Map<string, TrackedMember>> = new Map();
   private readonly byConnection: Map<number, Set<TrackedMember>> = new Map();
   private readonly closedAtMsByGroup: Map<string, Map<string, number>> = new Map();
+  private readonly byFetchConnection: Map<number, Set<TrackedMember>> = new Map();
   private count = 0;
   private pruneCount: number = PRUNE_COUNT_MIN;
 
@@ -30,7 +34,7 @@ export class MemberConnections {
   }
 
   has(connectionId: number): boolean {
-    return this.byConnection.has(connectionId);
+    return this.byConnection.has(connectionId) || this.byFetchConnection.has(connectionId);
   }
 
   /** Returns when each disconnected member closed its last connection. Some may have left the group since. */
@@ -50,22 +54,31 @@ export class MemberConnections {
     return this.byGroup.get(groupId)?.get(memberId)?.expectedAtMs ?? -Infinity;
   }
 
-  /** Notes that a disconnected member seems to be alive, and should send a request by `atMs`. */
-  expect(groupId: string, memberId: string, atMs: number): void {
+  /** Notes that a disconnected member seems to fetch on a connection, and should send a request by `atMs`. */
+  expect(groupId: string, memberId: string, connectionId: number, atMs: number): void {
     assert(this.disconnectedOf(groupId).has(memberId), 'only a disconnected member is expected');
-    this.byGroup.get(groupId)!.get(memberId)!.expectedAtMs = atMs;
+    const member = this.byGroup.get(groupId)!.get(memberId)!;
+    member.expectedAtMs = atMs;
+    member.fetchConnectionIds.add(connectionId);
+    getOrMake(this.byFetchConnection, connectionId, () => new Set()).add(member);
   }
 
   onRequest(groupId: string, memberId: string, connectionId: number): void {
     let member = this.byGroup.get(groupId)?.get(memberId);
     if (member?.connectionIds.has(connectionId) === true) return;
     if (member === undefined) {
-      member = { groupId, memberId, connectionIds: new Set(), expectedAtMs: -Infinity };
+      member = {
+        groupId,
+        memberId,
+        connectionIds: new Set(),
+        expectedAtMs: -Infinity,
+        fetchConnectionIds: new Set(),
+      };
       this.byGroup.set(groupId, (this.byGroup.get(groupId) ?? new Map()).set(memberId, member));
       this.count++;
     }
     member.connectionIds.add(connectionId);
-    member.expectedAtMs = -Infinity;
+    this.endExpectation(member);
     const members = this.byConnection.get(connectionId) ?? new Set();
     this.byConnection.set(connectionId, members.add(member));
     deleteNested(this.closedAtMsByGroup, groupId, memberId);
@@ -74,6 +87,13 @@ export class MemberConnections {
   /** Returns the groups in which a member has now disconnected. */
   onClosed(connectionId: number, isByBroker: boolean, closedAtMs: number): Set<string> {
     const groupIds = new Set<string>();
+    for (const member of this.byFetchConnection.get(connectionId) ?? []) {
+      member.fetchConnectionIds.delete(connectionId);
+      if (member.fetchConnectionIds.size > 0) continue;
+      member.expectedAtMs = Math.min(member.expectedAtMs, closedAtMs);
+      groupIds.add(member.groupId);
+    }
+    this.byFetchConnection.delete(connectionId);
     const members = this.byConnection.get(connectionId) ?? [];
     this.byConnection.delete(connectionId);
     for (const { groupId, memberId, connectionIds } of members) {
@@ -92,6 +112,7 @@ export class MemberConnections {
     const member = this.byGroup.get(groupId)?.get(memberId);
     assert(member !== undefined, 'only a tracked member is forgotten');
     for (const id of member.connectionIds) deleteNested(this.byConnection, id, member);
+    this.endExpectation(member);
     deleteNested(this.byGroup, groupId, memberId);
     deleteNested(this.closedAtMsByGroup, groupId, memberId);
     this.count--;
@@ -105,6 +126,12 @@ export class MemberConnections {
       }
     }
     this.pruneCount = Math.max(PRUNE_COUNT_MIN, 2 * this.count);
+  }
+
+  private endExpectation(member: TrackedMember): void {
+    for (const id of member.fetchConnectionIds) deleteNested(this.byFetchConnection, id, member);
+    member.fetchConnectionIds.clear();
+    member.expectedAtMs = -Infinity;
   }
 }
 

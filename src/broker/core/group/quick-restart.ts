@@ -70,10 +70,10 @@ export function awaitsReturningMembers({ config, connections }: GroupSoft, nowMs
 }
 
 export function noteReturningMember({ soft, nowMs }: Decision, member: ReturningMember): void {
-  const { groupId, memberId, heartbeatInMs } = member;
+  const { groupId, memberId, connectionId, heartbeatInMs } = member;
   const closedAtMs = soft.connections.disconnectedOf(groupId).get(memberId) ?? -Infinity;
   if (nowMs - closedAtMs <= RETURN_WINDOW_MS)
-    soft.connections.expect(groupId, memberId, nowMs + heartbeatInMs);
+    soft.connections.expect(groupId, memberId, connectionId, nowMs + heartbeatInMs);
 }
 
 /** Holds a request that has to wait for the removal of disconnected members. Returns false if it need not wait. */

@@ -8,8 +8,9 @@
 import type { ReturningMember } from './group-command.ts';
 import type { GroupStatus, MemberStatus } from './group-status.ts';
 
-/** The first Fetch on a connection. */
+/** The first Fetch on a connection, if its client already knew its offsets. A new reader asks for them first. */
 export type FirstFetch = {
+  readonly connectionId: number;
   readonly clientId: string;
   /** The client's address in Kafka's format: `/127.0.0.1`. */
   readonly clientHost: string;
@@ -40,7 +41,8 @@ export function findReturningMembers(
     )) {
       if (hasDisconnected !== true) return [];
       const sessionMs = (silentMs ?? 0) + (sessionEndsInMs ?? 0);
-      returning.push({ groupId, memberId, heartbeatInMs: sessionMs / HEARTBEATS_PER_SESSION_MIN });
+      const heartbeatInMs = sessionMs / HEARTBEATS_PER_SESSION_MIN;
+      returning.push({ groupId, memberId, connectionId: fetch.connectionId, heartbeatInMs });
     }
   }
   return returning;

@@ -42,10 +42,12 @@ export function handleFetch(
 function noteConsumerFetch(broker: RecordPorts, context: RequestContext, plan: FetchPlan): void {
   const { lastFetches, groups, nowMs } = broker;
   const { requester, ticket, clientId } = context;
-  const isFirst = lastFetches.find(requester.connectionId) === undefined;
-  lastFetches.note(requester.connectionId, ticket, plan, nowMs);
-  if (!isFirst || !groups.awaitsReturningMembers) return;
+  const { connectionId } = requester;
+  const isResumed = lastFetches.isUnused(connectionId);
+  lastFetches.note(connectionId, ticket, plan, nowMs);
+  if (!isResumed || !groups.awaitsReturningMembers) return;
   groups.onFirstFetch({
+    connectionId,
     clientId: clientId ?? '',
     clientHost: javaAddress(requester.remoteAddress),
     partitions: requestedItems(plan).flatMap(({ partition }) => partition ?? []),

@@ -63,6 +63,7 @@ export function handleListOffsets(
   context: RequestContext,
   request: ListOffsetsRequest,
 ): void {
+  broker.lastFetches.noteOffsetLookup(context.requester.connectionId);
   const response: ListOffsetsResponse = { throttleTimeMs: 0, topics: [] };
   if (!isIsolationLevel(request.isolationLevel)) {
     for (const { name, partitions: asked } of request.topics) {

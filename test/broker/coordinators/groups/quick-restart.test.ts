@@ -273,6 +273,23 @@ describe.each(PROTOCOLS)('a Fetch after a member of a %s group has disconnected'
       },
     ],
     [
+      'its connection has closed since',
+      (group) => () => {
+        const connection = group.sim.connect();
+        fetchOn(group, connection);
+        connection.cut();
+      },
+    ],
+    [
+      'its client has just looked up where to start',
+      (group) => () => {
+        const connection = group.sim.connect();
+        const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp: -2 }] }];
+        group.sim.request(connection, 'ListOffsets', 7, { replicaId: -1, topics });
+        fetchOn(group, connection);
+      },
+    ],
+    [
       'it reads another topic',
       (group) => {
         createSimTopic(group.sim, group.sim.connect(), 'bills');
