@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path/posix';
 import { sleep, waitAtMost, yieldToEventLoop } from '../../platform/timers.ts';
 import { NeedsDockerError } from '../errors.ts';
+import { methodOf } from '../shell/http-clients.ts';
 import { anyOf } from '../shell/patterns.ts';
 import type { Process, Program, Supervisor } from '../shell/process.ts';
 import { durationMsOf, print } from '../shell/utilities.ts';
@@ -28,7 +29,7 @@ const CLIENT =
 export const CREATES: RegExp =
   /--create|topic (?:create|produce)|kafka-\S*producer|-X ?POST|\bk(?:afka)?cat (?!(?:.* )?-[a-zJZ]*[CGL])/;
 /** A script that deletes something in order to create it again must skip both steps when it is repeated. */
-const DELETES = /^kafka-topics .*--delete(?!\S)|^kafka-delete-records |topic delete|-X ?DELETE/;
+const DELETES = /^kafka-topics .*--delete(?!\S)|^kafka-delete-records |topic delete/;
 const NEVER_EXITS = anyOf(
   /^k(?:afka)?cat(?=.* -[CG])(?!.* -[CJZqu]*[ce])/,
   /^kafka-console-consumer(?!.*--(?:max-messages|timeout-ms))|^rpk .*topic consume(?!.* (?:-n|--num))/,
@@ -55,6 +56,13 @@ type WatchSettings = {
   readonly topics: ScriptTopics | null;
   readonly gate: Gate;
 };
+
+function createsOrDeletes(line: string, args: readonly string[]): boolean {
+  const [program] = line.split(' ', 1);
+  if (program === 'curl' || program === 'wget')
+    return ['POST', 'DELETE'].includes(methodOf(program, args));
+  return CREATES.test(line) || DELETES.test(line);
+}
 
 export class ScriptWatch {
   /** The failures that the script has not made up for by repeating the command. */
@@ -106,7 +114,7 @@ export class ScriptWatch {
       await this.untilReady(line);
       return run(words, client);
     }
-    return isRepeated && (CREATES.test(line) || DELETES.test(line))
+    return isRepeated && createsOrDeletes(line, args)
       ? 0
       : this.track(this.runClient(line, words, client, run));
   };

@@ -10,7 +10,7 @@ import { unescaped } from './utilities.ts';
 type Args = readonly string[];
 type Request = {
   readonly url: URL;
-  readonly method: string | undefined;
+  readonly method: string;
   readonly headers: Args;
   readonly body: Buffer | undefined;
   readonly user?: string | undefined;
@@ -24,11 +24,13 @@ const CURL_OPTIONS =
   'retry-delay= retry-max-time= retry-connrefused retry-all-errors no-progress-meter';
 const WGET_OPTIONS =
   'quiet,q no-verbose spider output-document,O= header= method= post-data= body-data= post-file= body-file= timeout,T= tries,t=';
+const CURL_BODIES = ['data', 'data-binary', 'data-raw', 'json'];
+const WGET_BODIES = ['post-data', 'body-data', 'post-file', 'body-file'];
 const EXIT_CODES = { curlConnect: 7, curlStatus: 22, wgetConnect: 4, wgetStatus: 8 };
 
 export async function curl(args: Args, process: Process): Promise<number> {
   const { url, options, one } = parse('curl', CURL_OPTIONS, args);
-  const [body, other] = ['data', 'data-binary', 'data-raw', 'json'].flatMap((name) =>
+  const [body, other] = CURL_BODIES.flatMap((name) =>
     (options.get(name) ?? []).map((value) => {
       if (name === 'data-raw' || !value.startsWith('@')) return Buffer.from(value);
       const content = readFile(value.slice(1), process);
@@ -40,7 +42,7 @@ export async function curl(args: Args, process: Process): Promise<number> {
     ...(options.has('json') ? ['Content-Type: application/json'] : []),
     ...(options.get('header') ?? []),
   ];
-  const method = one('request') ?? (options.has('head') ? 'HEAD' : undefined);
+  const method = methodOf('curl', args);
   const response = await send({ url, method, headers, body, user: one('user') }, process);
   const status = response?.status ?? 0;
   if (response !== null && !(status >= 400 && options.has('fail'))) {
@@ -78,7 +80,7 @@ export async function wget(args: Args, process: Process): Promise<number> {
         ? undefined
         : Buffer.from(text);
   const response = await send(
-    { url, method: one('method'), headers: options.get('header') ?? [], body },
+    { url, method: methodOf('wget', args), headers: options.get('header') ?? [], body },
     process,
   );
   if (response === null || response.status >= 400) {
@@ -92,6 +94,15 @@ export async function wget(args: Args, process: Process): Promise<number> {
       process,
     )(response.body);
   return 0;
+}
+
+/** Returns the HTTP method of a command line, which a body changes to POST unless an option names it. */
+export function methodOf(program: 'curl' | 'wget', args: Args): string {
+  const isCurl = program === 'curl';
+  const { options, one } = parse(program, isCurl ? CURL_OPTIONS : WGET_OPTIONS, args);
+  const hasBody = (isCurl ? CURL_BODIES : WGET_BODIES).some((it) => options.has(it));
+  const implied = options.has('head') ? 'HEAD' : hasBody ? 'POST' : 'GET';
+  return one(isCurl ? 'request' : 'method') ?? implied;
 }
 
 function outputOf(name: string, process: Process): Process['out'] {
@@ -138,7 +149,7 @@ function postedTopics({ pathname }: URL, body: Buffer | undefined): string[] {
 async function send({ url, body, ...given }: Request, process: Process): Promise<Response | null> {
   const endpoint = findEndpoint(url.hostname, url.port || '80', process);
   if (endpoint === null) return null;
-  const { method = body === undefined ? 'GET' : 'POST' } = given;
+  const { method } = given;
   const auth =
     given.user ?? (url.username && decodeURIComponent(`${url.username}:${url.password}`));
   const path = url.pathname + url.search;
