@@ -18,9 +18,13 @@ export type StackTopic = {
   readonly config: Readonly<Record<string, string>>;
 };
 
-/** Returns the name of a cluster's data directory. The cluster id would not do, because an image may give all the same one. */
+/**
+ * Returns the name of a cluster's data directory. The cluster id would not do, because an image may give all the same one.
+ * A cluster that keeps its data in memory has no such name, and is known by its addresses.
+ */
 export function clusterKey({ launch }: KafkaAccess): string {
-  return basename(launch.nodes.addresses.dataDirs![0]!);
+  const { dataDirs, brokers } = launch.nodes.addresses;
+  return dataDirs === null ? brokers[0]!.bootstrapServers : basename(dataDirs[0]!);
 }
 
 /** Returns null if the cluster has no such topic. */

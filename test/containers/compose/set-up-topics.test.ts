@@ -258,3 +258,18 @@ it(
   },
   TIMEOUT_MS,
 );
+
+it(
+  'a set-up script runs at each start of a broker that keeps its data in memory',
+  async () => {
+    const kafka = broker('kafka', port, { KAFKA_ODRADEK_MEMORY: 'true' });
+    const services = { kafka, init: script(`${TOPICS} --create --topic parcels`) };
+    const { start } = newProject();
+    for (let run = 0; run < 2; run++) {
+      await session(start(services), async () =>
+        expect(await withAdmin(port, describeTopics)).toEqual({ parcels: '1x1 0' }),
+      );
+    }
+  },
+  TIMEOUT_MS,
+);
