@@ -4,9 +4,12 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createIgnoredDirectory } from '../platform/files/git-ignore.ts';
 import { isWithin } from '../platform/files/path-containment.ts';
-import { DEFAULT_DATA_DIR, type NodeOptions, userProperties } from './node-properties.ts';
-
-const DIRECTORY_CONFIGS = ['log.dirs', 'log.dir', 'metadata.log.dir'];
+import {
+  DEFAULT_DATA_DIR,
+  DIRECTORY_CONFIGS,
+  type NodeOptions,
+  userProperties,
+} from './node-properties.ts';
 
 /** Returns the absolute paths of the directories that the options and the user's configs name. */
 export function namedDataDirs(options: NodeOptions): string[] {

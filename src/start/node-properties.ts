@@ -65,6 +65,8 @@ export type NodeSecurity = {
 };
 
 export const DEFAULT_DATA_DIR = './odradek-data';
+/** The configs that name a node's directories. */
+export const DIRECTORY_CONFIGS: readonly string[] = ['log.dirs', 'log.dir', 'metadata.log.dir'];
 /** The port of the admin server if the console needs one and no port is set. */
 const DEFAULT_ADMIN_PORT = 9644;
 /**

@@ -6,9 +6,9 @@ import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import { STRICT_CONFIG } from './development-defaults.ts';
 import type { LaunchSpec } from './launch-spec.ts';
+import { DIRECTORY_CONFIGS } from './node-properties.ts';
 
 const IN_MEMORY = 'the data stays in memory';
-const DIRECTORY_CONFIGS: readonly string[] = ['log.dirs', 'log.dir', 'metadata.log.dir'];
 const ADMIN_LISTENER = 'odradek.admin.listener';
 
 const REASON_BY_CONFIG: ReadonlyMap<string, string> = new Map([
