@@ -7,8 +7,11 @@
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { type Disk, type FileInfo, isDiskError } from './disk.ts';
-import { isPartitionFile } from './file-names.ts';
+import { isPartitionFile, LOG_SUFFIX } from './file-names.ts';
 import type { LogDirectory } from './log-directory.ts';
+
+/** No event tells the broker that a user has moved a folder, so it looks again at this interval. */
+export const BLOCKED_RETRY_MS = 1000;
 
 type Entry = Pick<FileInfo, 'name' | 'isDirectory'>;
 
@@ -55,12 +58,27 @@ export function describeForeignEntry(
   }
 }
 
+/** Returns whether a folder has a segment with records. An I/O error is left to the code that uses the folder. */
+export function hasRecords(disk: Disk, path: string): boolean {
+  const isSegment = (name: string): boolean => name.endsWith(LOG_SUFFIX) && isPartitionFile(name);
+  try {
+    if (!disk.exists(path)) return false;
+    return disk.list(path, isSegment).some((it) => isSegment(it.name) && it.sizeBytes > 0);
+  } catch (error) {
+    if (!isDiskError(error)) throw error;
+    return false;
+  }
+}
+
 function describeKind(disk: Disk, root: string, name: string): string | null {
   const path = `${root}/${name}`;
   if (!disk.exists(path)) return disk.isLink?.(path) ? 'a broken symbolic link' : null;
   try {
     const entries = disk.list(path, () => false);
-    return isForeignFolder(name, entries) ? "a folder with files that are not a broker's" : null;
+    if (!isForeignFolder(name, entries)) return null;
+    // The example matters if the file is hidden.
+    const [example] = entries.map((it) => it.name).sort();
+    return `a folder with files that are not a broker's, such as ${example}`;
   } catch (error) {
     const { code } = error as { code?: string };
     if (code === 'EACCES' || code === 'EPERM') return 'a folder that the broker may not read';

@@ -24,6 +24,7 @@ import {
   type PartitionImage,
   type TopicView,
 } from '../core/metadata/image.ts';
+import { BLOCKED_RETRY_MS } from '../log/foreign-entries.ts';
 import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { SwappedLog } from '../log/manager/log-moves.ts';
@@ -31,7 +32,7 @@ import { type BudgetShare, Cost } from '../log/tasks/tick-budget.ts';
 import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { saveShortLogs } from '../storage/short-logs.ts';
-import { BLOCKED_RETRY_MS, type BlockedReplica, whyBlocked } from './blocked-replicas.ts';
+import { type BlockedReplica, whyBlocked } from './blocked-replicas.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import type { LossReports } from './loss-reports.ts';
 import { Partition } from './partition.ts';
@@ -253,17 +254,17 @@ export class ReplicaManager {
         this.blocked.delete(partition);
         continue;
       }
-      const reason = whyBlocked(this.logs, partition);
+      const reason = whyBlocked(this.logs, partition, true);
       if (reason === null) {
         this.takeRole(partition, known, false);
         this.blocked.delete(partition);
-      } else if (!state.isReported) {
-        state.isReported = true;
+      } else if (reason !== state.reportedReason) {
         // Only the assigned directory proves that the future log of an only replica is complete.
         const awaitsPromotion =
           partition.replicaCount === 1 && this.logs.moves.found.has(`${topic}-${partitionIndex}`);
-        if (!awaitsPromotion)
+        if (!awaitsPromotion && state.reportedReason === null)
           this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
+        state.reportedReason = reason;
         this.node.logger.error(`The replica of ${topic}-${partitionIndex} is offline: ${reason}`);
       }
     }
@@ -393,10 +394,10 @@ export class ReplicaManager {
     const isMissing = !isNew && this.logs.findLog(topic, partitionIndex) === undefined;
     if (isMissing && this.logs.findCaseCollision(topic, partitionIndex, topicId) === undefined)
       this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
-    if (whyBlocked(this.logs, partition) !== null) {
+    if (whyBlocked(this.logs, partition, isNew || blocked !== undefined) !== null) {
       if (blocked !== undefined) return;
       this.blocked.set(partition, {
-        isReported: false,
+        reportedReason: null,
         isFromStartup: !this.hasLoaded,
         losses: [],
       });

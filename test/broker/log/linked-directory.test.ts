@@ -56,7 +56,7 @@ it('a link to a user’s folder, a broken link and a plain file are not taken fo
   fs.symlinkSync(join(root, 'gone'), join(path, 't-2'), 'junction');
   fs.symlinkSync(empty, join(path, 't-3'), 'junction');
   expect([0, 1, 2, 3, 4].map((it) => manager.describeForeignEntry('t', it))).toEqual([
-    `${path}/t-0 is a folder with files that are not a broker's`,
+    `${path}/t-0 is a folder with files that are not a broker's, such as latest`,
     `${path}/t-1 is a file`,
     `${path}/t-2 is a broken symbolic link`,
     null,

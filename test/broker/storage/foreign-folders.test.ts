@@ -105,6 +105,35 @@ describe('startup', () => {
     expect(write(sim, 'release', 'b')).toBe(NONE);
   });
 
+  it('does not overwrite a partition that returns in place of a folder, and loads it after a restart', () => {
+    const sim = new SimBroker();
+    create(sim, 'release');
+    write(sim, 'release', 'a');
+    sim.stop();
+    sim.disk.rename('/data/release-0', '/data/unmounted');
+    put(sim.disk, '/data/release-0/NOT_MOUNTED');
+    sim.revive();
+    sim.disk.rename('/data/release-0', '/data/mount-point');
+    sim.disk.rename('/data/unmounted', '/data/release-0');
+    sim.runFor(3000);
+    expect(write(sim, 'release', 'b')).toBe(KAFKA_STORAGE_ERROR);
+    expect(
+      sim.linesWith('/data/release-0 has records that were not there at startup'),
+    ).toHaveLength(1);
+    sim.restart('clean');
+    sim.runFor(3000);
+    expect(write(sim, 'release', 'b')).toBe(NONE);
+    expect(read(sim, 'release')).toEqual(['a', 'b']);
+  });
+
+  it('does not let a new topic overwrite a segment that was copied in after startup', () => {
+    const sim = new SimBroker();
+    put(sim.disk, `/data/release-0/${SEGMENT}`);
+    create(sim, 'release');
+    expect(write(sim, 'release', 'b')).toBe(KAFKA_STORAGE_ERROR);
+    expect(usersFiles(sim.disk)).toEqual([`/data/release-0/${SEGMENT}`]);
+  });
+
   it('does not take a user’s notes.log for records when every segment has been removed', () => {
     const sim = new SimBroker();
     sim.stop();

@@ -21,6 +21,7 @@ import { openSecurity } from '../../../src/start/security/security.ts';
 import { StateDirectory } from '../../../src/streams/runtime/state-directory.ts';
 import { startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { recordingPath, removeRecording } from '../../../src/testing/vitest/test-recording.ts';
+import { until } from '../../support/until.js';
 import { buildProgram, killAll, Program } from '../program-process.ts';
 import { runCommand } from '../run-command.ts';
 import { ForeignTree, moveAndLink, pathsBelow } from './foreign-tree.ts';
@@ -270,6 +271,20 @@ const STARTUP: Row[] = [
 ];
 
 const DELETION: Row[] = [
+  ...['d'.repeat(32), '0'.repeat(32)].map((id) => ({
+    name: `a first start, if the deleted partition ${id} is a link to another project's`,
+    arrange: () => {
+      const deleted = `${DATA}/orders-0.${id}-delete`;
+      fs.cpSync(join(template, 'orders-0'), deleted, { recursive: true });
+      tree.moveOutside(deleted);
+    },
+    act: async () => {
+      const config = { 'log.segment.delete.delay.ms': '0' };
+      await using _ = await startBroker({ port: 0, dataDir: DATA, config });
+      const isDeleted = (name: string): boolean => name.endsWith('-delete');
+      await until('the removal', 60_000, () => !fs.readdirSync(DATA).some(isDeleted));
+    },
+  })),
   {
     name: 'topics delete',
     arrange: () => clutteredData(DATA),

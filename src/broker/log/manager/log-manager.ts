@@ -14,10 +14,11 @@ import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE, type Removal } from '../file-names.ts';
-import { describeForeignEntry } from '../foreign-entries.ts';
+import { describeForeignEntry, hasRecords } from '../foreign-entries.ts';
 import type { Log } from '../log.ts';
 import { defaultLogConfig, type LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
+import { dropDeletedLinks } from '../recovery/deleted-logs.ts';
 import {
   type LoadedDirectory,
   loadDirectory,
@@ -139,6 +140,7 @@ export class LogManager {
     this.store.hasFoundMetadata = [...this.logs()].some(
       (it) => it.isMetadataLog && it.logEndOffset > 0,
     );
+    if (!this.store.hasFoundMetadata) dropDeletedLinks(this.store);
     for (const loss of findSuspectedLosses(loaded)) this.store.suspectedLosses.push(loss);
     // After a clean shutdown, topic ids are restored only now, so that their logs still count as suspected losses: Apache
     // Kafka may have run last, and does not update `topic-id-checkpoint`.
@@ -252,6 +254,16 @@ export class LogManager {
       if (foreign !== null) return foreign;
     }
     return null;
+  }
+
+  /** Returns the partition's directory if it has records that are not loaded, which a new log would overwrite. */
+  findUnloadedLog(topic: string, partition: number): string | null {
+    const name = `${topic}-${partition}`;
+    if (this.logsByName.has(name) || this.store.unloadable.has(name)) return null;
+    const online = this.directories.filter((it) => it.isForTopics && it.error === null);
+    return (
+      online.map((it) => `${it.path}/${name}`).find((it) => hasRecords(this.store.disk, it)) ?? null
+    );
   }
 
   findLog(topic: string, partition: number): Log | undefined {

@@ -14,7 +14,7 @@ import { assert } from '../../../base/assert.ts';
 import { takeAll } from '../../../base/collections/take-all.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { baseOffset } from '../../../protocol/records/record-batch.ts';
-import { describeForeignEntry } from '../foreign-entries.ts';
+import { BLOCKED_RETRY_MS, describeForeignEntry } from '../foreign-entries.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -28,7 +28,6 @@ import { markedPath, removeLogDirectory } from './log-removal.ts';
 import { replaceLog, replaceWithCopy } from './log-replacement.ts';
 
 const SLICE_BYTES = 1024 * 1024;
-const BLOCKED_RETRY_MS = 1000;
 /**
  * Maximum number of log directory choices remembered for partitions that do not exist yet. The limit is needed because
  * AlterReplicaLogDirs can name any partition.

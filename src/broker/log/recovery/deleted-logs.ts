@@ -14,6 +14,7 @@ import {
   parseLogDirectoryName,
   removalOf,
 } from '../file-names.ts';
+import type { LogStore } from '../state/log-store.ts';
 import { finishRemoval, listRemovable } from '../tasks/deletions.ts';
 
 /**
@@ -29,8 +30,10 @@ export function freeDeletedLogs(
   try {
     if (!disk.exists(root)) return;
     const isFull = hasFailedWrite || spareSpaceBytes(disk, root) <= 0;
+    // A link waits until the logs are loaded (`dropDeletedLinks`).
     const due = listLogs(disk, root, 'delete').filter(
-      ({ name }) => removalOf(name) === 'unneeded' || (isFull && removalOf(name) === null),
+      ({ name, isDirectory }) =>
+        isDirectory && (removalOf(name) === 'unneeded' || (isFull && removalOf(name) === null)),
     );
     // The previous process may not have fsynced the renames, and a power loss must not restore a partly deleted log.
     if (due.length > 0) disk.flushDirectorySync(root);
@@ -46,6 +49,20 @@ export function freeDeletedLogs(
       emptyLeftovers(disk, `${root}/${name}`);
   } catch (error) {
     if (!isDiskError(error)) throw error;
+  }
+}
+
+/**
+ * Removes the linked `-delete` directories of a node without metadata, and keeps their targets. Such a node has never
+ * deleted a partition, so the link came with a cloned project, and may lead to another broker's live log.
+ */
+export function dropDeletedLinks(store: LogStore): void {
+  const { disk, logger } = store;
+  for (const { path, logDirectory } of store.foundDeletedLinks) {
+    store.attempt(logDirectory, `removing ${path}`, () => {
+      disk.removeDirectory(path);
+      logger.warn(`Removed the symbolic link ${path}, and kept the files behind it.`);
+    });
   }
 }
 

@@ -195,6 +195,7 @@ function findLogs(store: LogStore, logDirectory: LogDirectory): FoundLog[] {
     const directory = `${logDirectory.path}/${name}`;
     const { kind, topic, partition } = parsed;
     if (kind === 'delete') {
+      if (linksToDirectory) store.foundDeletedLinks.push({ path: directory, logDirectory });
       store.deleteLater(logDirectory, directory, true, store.options.fileDeleteDelayMs);
     } else if (kind === 'stray') {
       warnOfStray(store, directory, `${logDirectory.path}/${topic}-${partition}`);

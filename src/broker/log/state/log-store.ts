@@ -129,6 +129,8 @@ export class LogStore {
   rebuiltFileCount = 0;
   /** Whether startup has found a metadata log that had been used. */
   hasFoundMetadata = false;
+  /** The `-delete` directories that startup has found to be symbolic links. */
+  readonly foundDeletedLinks: { readonly path: string; readonly logDirectory: LogDirectory }[] = [];
   readonly deletions: Deletions;
   readonly writesInFlight: Map<number, QueuedWrites> = new Map();
   readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;
