@@ -59,8 +59,10 @@ function isApplied(key: string, value: string, config: KafkaConfig): boolean {
   if (actual === undefined) return false;
   // `odradek restart` keeps the port that the system has chosen.
   if (value.includes('${') || (key === ADMIN_LISTENER && value.endsWith(':0'))) return true;
-  const entries = comparableEntries(actual);
-  return comparableEntries(value).every((it) => entries.includes(it));
+  const [entries, wanted] = [comparableEntries(actual), comparableEntries(value)];
+  // A node with an additional role is not the one that the user has asked for.
+  if (key === 'process.roles' && entries.length !== wanted.length) return false;
+  return wanted.every((it) => entries.includes(it));
 }
 
 function comparableEntries(list: string): string[] {

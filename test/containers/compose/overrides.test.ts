@@ -214,3 +214,12 @@ it("an override of the protocol map secures the published listener, and the stac
   expect(listener!.securityProtocol).toBe('SASL_PLAINTEXT');
   expect(stack.adminClient.get('security.protocol')).toBe('SASL_PLAINTEXT');
 });
+
+it.each([
+  ['process.roles', 'broker'],
+  ['controller.quorum.voters', '1@queue:9093'],
+  ['controller.quorum.bootstrap.servers', 'queue:9093'],
+])('a stack with one broker starts, and warns, if %s is overridden', async (key, value) => {
+  const { warnings } = await stackOf({ queue }, { [key]: value }).start();
+  expect(warnings).toContainEqual(expect.stringContaining(`--override ${key} is ignored, because`));
+});

@@ -54,6 +54,8 @@ const PLACEMENT_PREFIXES: readonly string[] = [
   'odradek.admin.listener',
   'zookeeper.',
 ];
+/** The stack lays out its quorum itself. The launcher warns about an override of these configs. */
+const QUORUM_CONFIG = /^(?:process\.roles|controller\.quorum\.(?:voters|bootstrap\.servers))$/;
 /** Files that a real broker would load, and that the translation of the image's settings does not read. */
 const UNREAD_FILE =
   /^(?!\/mnt\/shared\/config\/).*(?:\/(?:server|kafka)\.properties|\.jar|initdb\.d\/.+)$/;
@@ -105,7 +107,7 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
       context,
     ),
     ...own,
-    ...settings.overrides,
+    ...[...settings.overrides].filter(([key]) => !QUORUM_CONFIG.test(key)),
   ]);
   if (settings.strict === true) properties.set(STRICT_CONFIG, 'true');
   if (settings.kafkaVersion !== undefined)
