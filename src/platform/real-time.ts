@@ -59,23 +59,24 @@ const substituteNextTick: NextTick = (callback, ...args) => {
 };
 
 let suspendedNextTick: NextTick | null = null;
-let shutdownCount = 0;
+let userCount = 0;
 
 /**
- * Lets a shutdown finish while a test has faked `process.nextTick`, as Sinon and Jest do by default. Capturing the real
- * function does not help: Node's streams and servers, and fastify, look it up at each call, and never close under the
- * fake. So a working function takes its place until `work` ends. Without a fake, nothing changes.
+ * Lets a startup or a shutdown finish while a test has faked `process.nextTick`, as Sinon and Jest do by default.
+ * Capturing the real function does not help: Node's streams and servers, and fastify, look it up at each call, and
+ * neither listen nor close under the fake. So a working function takes its place until `work` ends. Without a fake,
+ * nothing changes.
  */
 export async function withRealNextTick<Result>(work: () => Promise<Result>): Promise<Result> {
   if (isFake(process.nextTick)) {
     suspendedNextTick = process.nextTick;
     process.nextTick = substituteNextTick;
   }
-  shutdownCount++;
+  userCount++;
   try {
     return await work();
   } finally {
-    if (--shutdownCount === 0 && suspendedNextTick !== null) {
+    if (--userCount === 0 && suspendedNextTick !== null) {
       // The test may have removed its fake timers meanwhile.
       if (process.nextTick === substituteNextTick) process.nextTick = suspendedNextTick;
       suspendedNextTick = null;

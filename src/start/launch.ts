@@ -88,7 +88,11 @@ export class Launch<Own extends Nodes = Nodes> implements NodeContext {
    *
    * @throws {StoppedAtStartError} If `stop` or `kill` has interrupted the startup.
    */
-  async start(): Promise<void> {
+  start(): Promise<void> {
+    return withRealNextTick(() => this.runStart());
+  }
+
+  private async runStart(): Promise<void> {
     this.checkNotStopped();
     assert(this.state === 'new', 'a launch starts once');
     this.state = 'started';

@@ -1,5 +1,5 @@
 /**
- * `stop()` under Sinon's default fake timers, which also fake `process.nextTick`. The brokers run in a child process,
+ * Startup and `stop()` under Sinon's default fake timers, which also fake `process.nextTick`. The brokers run in a child process,
  * because vitest's own messages need that function.
  */
 import { execFile } from 'node:child_process';
@@ -50,6 +50,10 @@ for (const [name, start] of Object.entries(cases)) {
     writeSync(1, name + '\\n');
   }
 }
+const clock = FakeTimers.install();
+await (await startTestBroker({ topics: { orders: {} } })).stop();
+clock.uninstall();
+writeSync(1, 'started under the fake\\n');
 `;
 
 beforeAll(buildProgram);
@@ -59,7 +63,7 @@ it('stop() resolves and closes the sockets under a fake process.nextTick, and th
 }) => {
   const args = ['--input-type=module', '-e', PROGRAM];
   const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
-  expect(stdout).toBe('broker\nbroker\ncluster\nservices\n');
+  expect(stdout).toBe('broker\nbroker\ncluster\nservices\nstarted under the fake\n');
 });
 
 it('a shutdown leaves process.nextTick alone if it is not faked', async () => {
