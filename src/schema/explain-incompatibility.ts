@@ -19,6 +19,8 @@ export async function explainFailedCheck(
   schema: StoredSchema,
   messages: readonly string[],
 ): Promise<string[]> {
+  // The registry reports a schema that it cannot parse as the only reason.
+  if (messages.length === 1 && messages[0]!.startsWith('Invalid schema')) return [...messages];
   const reasons = explainMessages(messages, await loadSchemas(source, subject, schema, messages));
   return [`incompatible with ${describeCheck(messages)}`, ...reasons.map((it) => `  ${it}`)];
 }

@@ -389,6 +389,22 @@ it('warns if a schema is compatible only because its subject does not exist', as
   expect(stderr).toContain('subject odrers does not exist');
 });
 
+it('does not call an invalid schema incompatible', async () => {
+  writeFileSync(file, '"int"');
+  await run('register', 'orders', file);
+  writeFileSync(file, '{"type":');
+  const { stdout, stderr } = await runCommand([
+    'schemas',
+    'check',
+    'orders',
+    file,
+    '-r',
+    registry.url,
+  ]);
+  expect(`${stdout}${stderr}`).toContain('Invalid schema');
+  expect(`${stdout}${stderr}`).not.toContain('incompatible');
+});
+
 it("shows, sets and resets a subject's compatibility level", async () => {
   writeFileSync(file, '"int"');
   await run('register', 'orders', file);
