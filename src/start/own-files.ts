@@ -23,7 +23,7 @@ const NAMES = new Set([
 ]);
 const INTERIM_SUFFIXES = /(?:\.(?:tmp|part|partial|deleted|cleaned|swap|damaged))+$/;
 /** Records that a follower has set aside. */
-const SET_ASIDE_FILE = /^\d{20}(?:\..+\.(?:committed|unconfirmed)\.log)?$/;
+const SET_ASIDE_FILE = /^0\d{19}(?:\..+\.(?:committed|unconfirmed)\.log)?$/;
 
 /** Returns whether a file of this name in a log directory or a partition's directory is a broker's. */
 export function isOwnFile(name: string): boolean {

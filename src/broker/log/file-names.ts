@@ -64,7 +64,8 @@ const NAMED_FILES: ReadonlySet<string> = new Set([
   CATCH_UP_FILE,
   REMOVED_TOMBSTONES_FILE,
 ]);
-const FINAL_NAME = /\d{20}(?:\.(?:log|index|timeindex|txnindex|snapshot)|-\d{10}\.checkpoint)/;
+/** An offset is below 2^63, so the first of its 20 digits is 0. A timestamp such as 20240101120000000000 is no offset. */
+const FINAL_NAME = /0\d{19}(?:\.(?:log|index|timeindex|txnindex|snapshot)|-\d{10}\.checkpoint)/;
 const INTERIM_SUFFIX = /\.(?:tmp|part|deleted|cleaned|swap|(?:\d+\.)?damaged)/;
 /** Segments, indexes and snapshots, with the suffixes that they have while they are written, replaced, removed or set aside. */
 const NUMBERED_FILE = new RegExp(`^${FINAL_NAME.source}(?:${INTERIM_SUFFIX.source})*$`);

@@ -58,6 +58,7 @@ describe('startup', () => {
     const marked = `/data/old-0.${'d'.repeat(32)}`;
     const paths = [
       ...['/data/2024-01/notes.log', '/data/2024-01/mail.deleted', '/data/plain-0'],
+      '/data/export-0/20240101120000000000.log',
       ...[`/data/backup-1/orders-0/${SEGMENT}`, `/data/copy-0/${SEGMENT}.bak`],
       ...['delete', 'stray', 'future'].flatMap((it) => [`${marked}-${it}/a`, `/data/x-0-${it}/a`]),
     ].sort();
