@@ -199,7 +199,9 @@ describe('overrides', () => {
         const actual =
           key === 'log.dir' ? config?.logDirs.join() : config?.staticProperties.get(key);
         const isLost = key.includes('log.dir') && config?.boolean('odradek.memory');
-        const isApplied = value.split(',').every((it) => actual?.includes(it)) && !isLost;
+        const hasOtherRoles = key === 'process.roles' && actual !== value;
+        const isApplied =
+          value.split(',').every((it) => actual?.includes(it)) && !isLost && !hasOtherRoles;
         if (!isApplied && error === null && !warnings.some((it) => it.includes(key)))
           silent.push(key);
         if (isApplied) expect(warnings.join('\n')).not.toContain(`--override ${key}`);
