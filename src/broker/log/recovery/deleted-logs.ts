@@ -12,6 +12,7 @@ import {
   isPartitionFile,
   LOG_SUFFIX,
   parseLogDirectoryName,
+  RECOVERY_POINT_FILE,
   removalOf,
 } from '../file-names.ts';
 import type { LogStore } from '../state/log-store.ts';
@@ -30,10 +31,12 @@ export function freeDeletedLogs(
   try {
     if (!disk.exists(root)) return;
     const isFull = hasFailedWrite || spareSpaceBytes(disk, root) <= 0;
-    // A link waits until the logs are loaded (`dropDeletedLinks`).
+    // Where no broker has run yet, a link is left to `dropDeletedLinks`.
+    const followsLinks = disk.exists(`${root}/${RECOVERY_POINT_FILE}`);
     const due = listLogs(disk, root, 'delete').filter(
       ({ name, isDirectory }) =>
-        isDirectory && (removalOf(name) === 'unneeded' || (isFull && removalOf(name) === null)),
+        (isDirectory || followsLinks) &&
+        (removalOf(name) === 'unneeded' || (isFull && removalOf(name) === null)),
     );
     // The previous process may not have fsynced the renames, and a power loss must not restore a partly deleted log.
     if (due.length > 0) disk.flushDirectorySync(root);
