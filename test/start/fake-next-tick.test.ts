@@ -50,7 +50,10 @@ for (const [name, start] of Object.entries(cases)) {
     writeSync(1, name + '\\n');
   }
 }
+const cluster = await startCluster({ brokers: 1, adminPort: 0 });
 const clock = FakeTimers.install();
+await cluster.brokers[0].kill();
+await cluster.stop();
 await (await startTestBroker({ topics: { orders: {} } })).stop();
 clock.uninstall();
 writeSync(1, 'started under the fake\\n');

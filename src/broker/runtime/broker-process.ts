@@ -282,7 +282,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.isServing = true;
     } catch (error) {
       // Close what is open so far, unless a concurrent shutdown is already doing so.
-      this.stopping ??= this.holdingProcess(withRealNextTick(() => this.runKill()));
+      this.stopping ??= this.shutDownWith(() => this.runKill());
       await this.stopping;
       // Close the recorder and admin server again: a concurrent shutdown misses what startup was still opening.
       await this.closeRecorderAndAdmin();
@@ -440,7 +440,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   stop(stopsWholeCluster: boolean = false): Promise<void> {
-    this.stopping ??= this.holdingProcess(withRealNextTick(() => this.runStop(stopsWholeCluster)));
+    this.stopping ??= this.shutDownWith(() => this.runStop(stopsWholeCluster));
     return this.stopping;
   }
 
@@ -487,7 +487,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   }
 
   kill(): Promise<void> {
-    this.stopping ??= this.holdingProcess(this.runKill());
+    this.stopping ??= this.shutDownWith(() => this.runKill());
     return this.stopping;
   }
 
@@ -540,6 +540,10 @@ export class BrokerProcess implements RunningBroker, ProcessView {
    */
   private holdingProcess(work: Promise<void>): Promise<void> {
     return this.unref ? keepProcessAlive(work) : work;
+  }
+
+  private shutDownWith(run: () => Promise<void>): Promise<void> {
+    return this.holdingProcess(withRealNextTick(run));
   }
 
   private startError(error: unknown): unknown {
