@@ -126,7 +126,7 @@ function entriesOf(directory: string): Pick<FileInfo, 'name' | 'isDirectory'>[] 
   });
 }
 
-/** Of a link that has the name of a broker's file, only the link is removed. */
+/** Deletes a broker's files. If such a file is a symbolic link, this removes the link and keeps its target. */
 function deleteOwnFiles(directory: string): void {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     if (!entry.isDirectory() && isOwnFile(entry.name) && entry.name !== META_PROPERTIES_FILE)

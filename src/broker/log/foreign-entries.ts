@@ -58,12 +58,17 @@ export function describeForeignEntry(
   }
 }
 
-/** Returns whether a folder has a segment with records. An I/O error is left to the code that uses the folder. */
-export function hasRecords(disk: Disk, path: string): boolean {
-  const isSegment = (name: string): boolean => name.endsWith(LOG_SUFFIX) && isPartitionFile(name);
+/** Returns whether a folder has a segment with records. Throws on an I/O error. */
+export function hasRecords(disk: Disk, directory: string): boolean {
+  return disk
+    .list(directory, isPartitionFile)
+    .some((it) => it.name.endsWith(LOG_SUFFIX) && isBrokerEntry(it) && it.sizeBytes > 0);
+}
+
+/** Returns whether a new log at `path` would overwrite records. An I/O error is left to the creation of that log. */
+export function wouldOverwriteRecords(disk: Disk, path: string): boolean {
   try {
-    if (!disk.exists(path)) return false;
-    return disk.list(path, isSegment).some((it) => isSegment(it.name) && it.sizeBytes > 0);
+    return disk.exists(path) && hasRecords(disk, path);
   } catch (error) {
     if (!isDiskError(error)) throw error;
     return false;

@@ -4,14 +4,8 @@
  */
 import { parseOffsets } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
-import {
-  isPartitionFile,
-  LOG_SUFFIX,
-  parseLogDirectoryName,
-  RECOVERY_POINT_FILE,
-  TOPIC_ID_FILE,
-} from '../log/file-names.ts';
-import { isBrokerEntry } from '../log/foreign-entries.ts';
+import { parseLogDirectoryName, RECOVERY_POINT_FILE, TOPIC_ID_FILE } from '../log/file-names.ts';
+import { hasRecords } from '../log/foreign-entries.ts';
 import { FLUSHED_OFFSET_FILE, readFlushedEnd } from './flushed-offset.ts';
 import { QUORUM_STATE_FILE } from './quorum-state.ts';
 import { parseSnapshotFileName } from './snapshot-file.ts';
@@ -68,12 +62,6 @@ function mayHaveRecords(disk: Disk, logDir: string): boolean {
     .list(logDir, hasLogName)
     .filter((it) => (it.isDirectory || it.linksToDirectory) && hasLogName(it.name));
   return logs.length === 0 || logs.some(({ name }) => hasRecords(disk, `${logDir}/${name}`));
-}
-
-function hasRecords(disk: Disk, directory: string): boolean {
-  return disk
-    .list(directory, isPartitionFile)
-    .some((it) => it.name.endsWith(LOG_SUFFIX) && isBrokerEntry(it) && it.sizeBytes > 0);
 }
 
 function isInSnapshot(disk: Disk, directory: string): boolean {

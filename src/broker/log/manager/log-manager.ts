@@ -14,7 +14,7 @@ import type { FrameRetention } from '../cache/tail.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
 import { CLEAN_SHUTDOWN_FILE, type Removal } from '../file-names.ts';
-import { describeForeignEntry, hasRecords } from '../foreign-entries.ts';
+import { describeForeignEntry, wouldOverwriteRecords } from '../foreign-entries.ts';
 import type { Log } from '../log.ts';
 import { defaultLogConfig, type LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
@@ -262,7 +262,9 @@ export class LogManager {
     if (this.logsByName.has(name) || this.store.unloadable.has(name)) return null;
     const online = this.directories.filter((it) => it.isForTopics && it.error === null);
     return (
-      online.map((it) => `${it.path}/${name}`).find((it) => hasRecords(this.store.disk, it)) ?? null
+      online
+        .map((it) => `${it.path}/${name}`)
+        .find((it) => wouldOverwriteRecords(this.store.disk, it)) ?? null
     );
   }
 
