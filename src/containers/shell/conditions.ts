@@ -2,9 +2,9 @@
 import { resolve } from 'node:path/posix';
 import type { TestBinaryExpression, TestExpression } from 'unbash';
 import { calculate, integerOf } from './arithmetic.ts';
-import { posixSource } from './patterns.ts';
 import { type Process, readFile, unsupported } from './process.ts';
 import { itemsOf, update } from './shell-state.ts';
+import { posixSource } from './text/patterns.ts';
 import { expandPattern, expandText, matchesGlob, type Scope } from './words.ts';
 
 const EXIT_CODE_USAGE = 2;

@@ -1,4 +1,4 @@
-/** Translates globs and POSIX regular expressions to the source of a `RegExp`, and splits text into fields. */
+/** Translates globs to the source of a `RegExp`, and splits text into fields. */
 import { unsupported } from './process.ts';
 
 const CLASSES: Readonly<Record<string, string>> = {
@@ -33,15 +33,6 @@ export function globSource(glob: string, any: string = '[^]'): string {
     if (token === '*' || token === '?') return token === '*' ? `(?:${any})*` : any;
     return /^\[./s.test(token) ? token.replace('[!', '[^') : literalSource(escaped ?? token);
   });
-}
-
-export function posixSource(text: string, isExtended: boolean): string {
-  if (/(?<!\\)\\[<>d]/.test(text)) throw unsupported(text);
-  if (isExtended) return withRanges(text);
-  // In a basic regular expression, these characters are special only after a backslash.
-  return withRanges(text).replace(/\\[^?+(){}|]|(\\?)([?+(){}|])/g, (all, backslash, special) =>
-    special === undefined ? all : backslash ? special : `\\${special}`,
-  );
 }
 
 /** Returns the sources that match one blank of `IFS`, and one separator. The separator's group is its visible mark. */

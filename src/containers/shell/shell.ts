@@ -13,9 +13,7 @@ import { FILES_BYTES_MAX } from '../image/memory-files.ts';
 import { noteCommand, noteNode } from './basic-scripts.ts';
 import { BUILTINS, DECLARATIONS, runAssignment, runDeclaration, takeOptions } from './builtins.ts';
 import { holdsExpression } from './conditions.ts';
-import { FILTERS } from './filters.ts';
 import { findImageProgram, IMAGE_SCRIPTS } from './image-programs.ts';
-import { jq } from './jq.ts';
 import { NETWORK_PROGRAMS } from './network.ts';
 import { inputOf, type Process, type Program, readFile, unsupported } from './process.ts';
 import { redirect } from './redirects.ts';
@@ -29,6 +27,7 @@ import {
   subshell,
   update,
 } from './shell-state.ts';
+import { FILTERS } from './text/filters.ts';
 import { print, UTILITIES } from './utilities.ts';
 import { expandArithmetic, expandFields, expandText, matchesGlob, type Scope } from './words.ts';
 import { WRAPPERS } from './wrappers.ts';
@@ -40,7 +39,6 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map([
   ...UTILITIES,
   ...FILTERS,
   ...NETWORK_PROGRAMS,
-  ['jq', jq],
 ]);
 
 type Node = Bash.PipelineNode | Bash.AndOr | Bash.CompoundList;

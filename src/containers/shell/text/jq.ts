@@ -2,9 +2,9 @@
  * The part of `jq` with which scripts wrap a schema into a request and read a response: paths, pipes, objects and
  * `tojson`. A WebAssembly build of jq would add a megabyte to every installation.
  */
-import { UserError } from '../../base/user-error.ts';
-import { type Process, readFile, unsupported } from './process.ts';
-import { print } from './utilities.ts';
+import { UserError } from '../../../base/user-error.ts';
+import { type Process, readFile, unsupported } from '../process.ts';
+import { print } from '../utilities.ts';
 
 type Filter = (input: unknown) => unknown[];
 

@@ -1,14 +1,17 @@
 /** The utilities that filter lines of text, each in its common forms. Other forms are refused. */
 import { resolve } from 'node:path/posix';
-import { literalSource, posixSource, withRanges } from './patterns.ts';
-import { type Process, type Program, readFile, unsupported } from './process.ts';
-import { linesOf, matchArgs, print, unescaped } from './utilities.ts';
+import { literalSource, withRanges } from '../patterns.ts';
+import { type Process, type Program, readFile, unsupported } from '../process.ts';
+import { linesOf, matchArgs, print, unescaped } from '../utilities.ts';
+import { jq } from './jq.ts';
+import { posixSource } from './patterns.ts';
 
 type Args = readonly string[];
 
 export const FILTERS: ReadonlyMap<string, Program> = new Map(
   Object.entries<Program>({
     grep,
+    jq,
     sed,
     tr,
     egrep: (args, process) => grep(['-E', ...args], process),
