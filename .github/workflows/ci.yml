@@ -61,6 +61,7 @@ jobs:
             install,
             streams,
             testcontainers,
+            shell,
             deploy,
             console,
             windows,

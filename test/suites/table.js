@@ -76,6 +76,12 @@ export const SUITES = [
     summary: 'the Testcontainers modules without Docker',
   },
   {
+    name: 'shell',
+    main: 'test/suites/shell/main.js',
+    summary: "the interpreter of scripts against Bash, GNU's tools and jq",
+    runsOnSources: true,
+  },
+  {
     name: 'upstream',
     main: 'test/suites/upstream/main.js',
     summary: 'the tests that four clients ship in their packages',

@@ -1,0 +1,54 @@
+/** Runs a build's interpreter in a thread, so that a script that freezes it is reported and the others still run. */
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parentPort, Worker, workerData } from 'node:worker_threads';
+import { interpret, type Outcome } from '../../containers/shell/differential/outcome.ts';
+
+const FROZEN_MS = 30_000;
+const HOOKS = new URL('../../support/typescript.js', import.meta.url).href;
+const MODULES: readonly string[] = ['errors', 'image/memory-files', 'shell/shell'];
+
+export class InterpreterThread {
+  private readonly urls: readonly string[];
+  private worker: Worker | null = null;
+
+  /** `folder` is the `src` or the `dist` of a checkout. */
+  constructor(folder: string, extension: 'ts' | 'js') {
+    this.urls = MODULES.map(
+      (it) => pathToFileURL(join(folder, 'containers', `${it}.${extension}`)).href,
+    );
+  }
+
+  async run(scripts: readonly string[]): Promise<Outcome[]> {
+    const outcomes: Outcome[] = [];
+    for (const script of scripts) {
+      this.worker ??= new Worker(new URL(import.meta.url), {
+        workerData: this.urls,
+        execArgv: ['--import', HOOKS],
+      });
+      this.worker.postMessage(script);
+      try {
+        const signal = AbortSignal.timeout(FROZEN_MS);
+        outcomes.push((await once(this.worker, 'message', { signal }))[0]);
+      } catch (error) {
+        outcomes.push({ crash: `the thread is frozen or has failed: ${error}` });
+        await this.close();
+      }
+    }
+    return outcomes;
+  }
+
+  async close(): Promise<void> {
+    await this.worker?.terminate();
+    this.worker = null;
+  }
+}
+
+if (parentPort !== null) {
+  const modules = await Promise.all(workerData.map((url: string) => import(url)));
+  const interpreter = Object.assign({}, ...modules);
+  parentPort.on('message', async (script: string) =>
+    parentPort!.postMessage(await interpret(script, interpreter)),
+  );
+}
