@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../../support/run.js';
 import { runCase } from './quorum.js';
+import { reportedSuites } from './reported-pairs.js';
 import { launcher } from './target.js';
 
 const RUNS_MAX = 15;
@@ -118,6 +119,7 @@ export function verdictSuites({ python, go }) {
   };
   return [
     suite('verdicts', 'node', PAIRS.slice(0, 1)),
+    ...reportedSuites({ python, go }),
     ...Object.keys(programs).map((it) =>
       suite(
         `verdicts-${it}`,
