@@ -106,6 +106,26 @@ it('an expired producer is not held behind a batch that it has retried at anothe
   expect(produce(2, 2)).toBe(NONE);
 });
 
+it.each([
+  ['has written here since', [2]],
+  ['has been idle since', []],
+])('an expired producer that %s is not held behind a retry at a brief leader', (_, sequences) => {
+  const { cluster, replica, produce, expire } = start([1, 2, 3], KAFKAJS);
+  expect([produce(1, 0), produce(2, 1), produce(1, 1)]).toEqual([
+    NONE,
+    NOT_LEADER_OR_FOLLOWER,
+    NONE,
+  ]);
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [2, 3] }] }];
+  requestNode(cluster, 1, 'AlterPartitionReassignments', 0, { topics, timeoutMs: 5000 });
+  cluster.runUntil(() => replica(2).leaderId === 2, 'the new leader');
+  for (const sequence of sequences) expect(produce(2, sequence)).toBe(NONE);
+  // A record's own timestamp decides the expiry, which can therefore come at any time.
+  if (sequences.length > 0) replica(2).log!.producers.removeExpired(Infinity);
+  else expire(2);
+  expect(produce(2, 2 + sequences.length)).toBe(NONE);
+});
+
 it('a producer continues at once after an oversized first record', () => {
   const { produce } = start([1]);
   expect([produce(1, 0, [OVERSIZED]), produce(1, 1)]).toEqual([MESSAGE_TOO_LARGE, NONE]);

@@ -22,6 +22,7 @@ import {
   recordCount,
 } from '../../../protocol/records/record-batch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ProducerEntry } from '../../log/producers/producer-entry.ts';
 import type { Partition } from '../../replication/partition.ts';
 
 /** How long the retries of a later batch are refused. The hold must end, because a producer may give up the earlier batch. */
@@ -86,15 +87,20 @@ export class RefusedBatches {
     nowMs: number,
   ): ErrorCode {
     if (records === null || !isIdempotent(records)) return ErrorCode.NONE;
-    if (partition.log!.producers.find(producerId(records, 0))) {
+    const known = partition.log!.producers.find(producerId(records, 0));
+    if (known !== undefined) {
       // The log checks the order now. A hold that remained would take effect when the producer's state expires.
-      if (this.holds.size > 0) this.release(keyOf(topic, index, records), baseSequence(records, 0));
+      if (this.holds.size > 0) this.release(keyOf(topic, index, records), records, known);
       return ErrorCode.NONE;
     }
     const key = keyOf(topic, index, records);
     const sequence = baseSequence(records, 0);
     const hold = this.find(key, partition.topicId, nowMs);
-    if (hold === null || sequence < hold.sequence || isRedirected(hold, sequence, partition)) {
+    if (
+      hold === null ||
+      sequence < hold.sequence ||
+      isRedirected(hold, sequence, partition, nowMs)
+    ) {
       this.holds.delete(key);
       if (mayFollowBatchElsewhere(partition, records, context, nowMs))
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -107,8 +113,12 @@ export class RefusedBatches {
     return ErrorCode.NONE;
   }
 
-  private release(key: string, sequence: number): void {
-    if (this.holds.get(key)?.sequence === sequence) this.holds.delete(key);
+  /** Ends a hold if this batch is its retry, or if the log already has the retry from another leader. */
+  private release(key: string, batch: Buffer, known: ProducerEntry): void {
+    const held = this.holds.get(key)?.sequence;
+    if (held === undefined) return;
+    const isStored = known.producerEpoch === producerEpoch(batch, 0) && known.lastSequence >= held;
+    if (isStored || held === baseSequence(batch, 0)) this.holds.delete(key);
   }
 
   /** The holds are ordered by age, because `note` inserts each one at the end. */
@@ -132,10 +142,14 @@ function isRedirected(
   hold: Hold,
   sequence: number,
   { log, otherLeaderUntilMs }: Partition,
+  nowMs: number,
 ): boolean {
   const skippedCount = sequence - hold.sequence;
   const hasGrown = log!.logEndOffset - hold.logEndOffset >= skippedCount;
-  return skippedCount > 0 && hasGrown && otherLeaderUntilMs - hold.atMs >= REDIRECT_MS;
+  // The log would know of a retry at a brief leader, unless the producer's state has had the time to expire.
+  const mayHaveExpired = nowMs - hold.atMs >= log!.producers.expirationMs;
+  const otherLedMs = otherLeaderUntilMs - hold.atMs;
+  return skippedCount > 0 && hasGrown && otherLedMs >= (mayHaveExpired ? 0 : REDIRECT_MS);
 }
 
 /**
