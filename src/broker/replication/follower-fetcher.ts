@@ -270,11 +270,12 @@ export class FollowerFetcher {
     return takeAll(this.bootstraps);
   }
 
-  /** Fetches a partition again after its bootstrap. `error` says why that failed. */
-  resume(following: FollowedPartition, error: string | null): void {
+  /** Fetches a partition again after its bootstrap. A failure is reported if it has a `warning`. */
+  resume(following: FollowedPartition, failure: { warning: string | null } | null): void {
     following.isRepositioning = false;
     if (!this.isCurrent(following)) return;
-    if (error !== null) this.fail(following, error);
+    if (failure?.warning) this.fail(following, failure.warning);
+    else if (failure !== null) this.backOff(following);
     this.mark(following);
   }
 

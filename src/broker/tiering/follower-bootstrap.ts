@@ -14,6 +14,7 @@ import {
   EARLIEST_PENDING_UPLOAD_TIMESTAMP,
   EARLIEST_TIMESTAMP,
 } from '../../protocol/list-offsets-timestamps.ts';
+import { onLeaderError } from '../core/replica/follower.ts';
 import type { Log } from '../log/log.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import { offsetRequest } from '../peers/log-requests.ts';
@@ -88,13 +89,16 @@ export class FollowerBootstraps {
   onOutcome(id: number, outcome: PeerOutcome<unknown>): void {
     const bootstrap = this.byId.get(id)!;
     if (outcome.kind === 'failed') {
-      this.end(bootstrap, outcome.reason);
+      if (outcome.reason === 'disconnected') this.retryQuietly(bootstrap);
+      else this.end(bootstrap, outcome.reason);
       return;
     }
     const answer = (outcome.response as ListOffsetsResponse | OffsetForLeaderEpochResponse)
       .topics[0]?.partitions[0];
     if (answer?.errorCode !== ErrorCode.NONE) {
-      this.end(bootstrap, errorName(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR));
+      const errorCode = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      if (onLeaderError(errorCode).kind === 'backOff') this.retryQuietly(bootstrap);
+      else this.end(bootstrap, errorName(errorCode));
     } else if ('endOffset' in answer) {
       if (answer.endOffset >= bootstrap.nextOffset) bootstrap.leaderEpoch = answer.leaderEpoch;
       this.awaitSegment(bootstrap);
@@ -195,7 +199,7 @@ export class FollowerBootstraps {
     const { node, peers } = this.host;
     const address = findPeer(node, bootstrap.following.leaderId);
     if (address === undefined) {
-      this.end(bootstrap, errorName(ErrorCode.LEADER_NOT_AVAILABLE));
+      this.retryQuietly(bootstrap);
       return;
     }
     const tag = { kind: 'tier', purpose: 'bootstrap', id: bootstrap.id } as const;
@@ -203,12 +207,22 @@ export class FollowerBootstraps {
     peers.send({ address, role: 'broker', lane: LANE, api, request, timeoutMs, tag }, node.nowMs);
   }
 
-  private end({ id, following, remote }: Bootstrap, error: string | null): void {
+  private end(bootstrap: Bootstrap, error: string | null): void {
+    const warning = `starting after the remote records: ${error}`;
+    this.resume(bootstrap, error === null ? null : { warning });
+  }
+
+  /** A leader that has changed or is down needs no warning, as in a Fetch: new metadata resolves both. */
+  private retryQuietly(bootstrap: Bootstrap): void {
+    this.resume(bootstrap, { warning: null });
+  }
+
+  private resume(
+    { id, following, remote }: Bootstrap,
+    failure: { warning: string | null } | null,
+  ): void {
     this.byId.delete(id);
-    if (error !== null) this.counters.add('bootstrapErrors', remote, 1);
-    this.host.follower.resume(
-      following,
-      error === null ? null : `starting after the remote records: ${error}`,
-    );
+    if (failure !== null) this.counters.add('bootstrapErrors', remote, 1);
+    this.host.follower.resume(following, failure);
   }
 }

@@ -1,5 +1,5 @@
 /** Followers and leader changes of a tiered partition. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { PUBLISH_TIMEOUT_MS } from '../../../src/broker/tiering/metadata-writer.ts';
 import { ConfigResourceType } from '../../../src/protocol/config/resource-type.ts';
@@ -107,6 +107,30 @@ it('a new replica copies only local records, and knows the producers and records
   });
   expect(bench.values(2)).toEqual(['a', 'b', 'c']);
 });
+
+it.each([
+  ['has a newer epoch', (bench: Bench) => bench.partition(1)!.leaderEpoch++],
+  ['goes down', (bench: Bench) => bench.cluster.kill(1)],
+])(
+  'a new replica does not warn if its leader %s while it starts after the remote records',
+  (_, change) => {
+    const bench = new Bench([1]);
+    bench.append(1, 'a', 'b', 'c');
+    bench.until('local retention', () => bench.log(1).localLogStartOffset === 2);
+    const { sim } = bench.cluster.node(2);
+    const resume = vi.spyOn(sim.broker.follower, 'resume');
+    const takeBootstraps = sim.broker.follower.takeBootstraps.bind(sim.broker.follower);
+    vi.spyOn(sim.broker.follower, 'takeBootstraps').mockImplementation(() => {
+      const bootstraps = takeBootstraps();
+      if (bootstraps.length > 0) change(bench);
+      return bootstraps;
+    });
+    bench.reassign([1, 2]);
+    bench.until('the end of the attempt', () => resume.mock.calls.length > 0);
+    expect(bench.log(2).logEndOffset).toBe(0);
+    expect(sim.lines.filter(({ message }) => message.startsWith('cannot replicate'))).toEqual([]);
+  },
+);
 
 it('an only replica continues after the tier without its volume, and keeps the records of that volume when it returns', () => {
   const bench = new Bench([1], {}, { 'metadata.log.dir': '/metadata' });
