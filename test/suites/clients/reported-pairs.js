@@ -22,6 +22,26 @@ const REPORTED = {
   ],
   go: ['consume-once', 'last-commit', 'read-error', 'stays-paused', 'unflushed-shutdown'],
 };
+/**
+ * Further pairs, which were written for bugs that a check can miss: a repeat in a later test, a retriable write error, an
+ * outbox, a crash, a database's error, and a record that cannot be parsed.
+ */
+const HIDDEN = {
+  node: ['shared-consumer', 'seen-before-send', 'charge-and-bill', 'kafkajs-bad-record'],
+  python: [
+    'outbox',
+    'buffered-rows',
+    'skips-refused',
+    'confluent-bad-record',
+    'aiokafka-bad-record',
+  ],
+  go: ['franz-bad-record', 'sarama-bad-record'],
+};
+
+/** A bad record has two corrections: `corrected` skips it, and `dead-letters` writes it to the topic `parked`. */
+function versionsOf(name) {
+  return ['buggy', 'corrected', ...(name.endsWith('-bad-record') ? ['dead-letters'] : [])];
+}
 
 function runOnPlainBroker(command, exitCode) {
   const options = { cwd: import.meta.dirname, exitCode, timeoutMs: TIMEOUT_MS };
@@ -34,21 +54,15 @@ async function validate(program, name, version) {
   await runOnPlainBroker([...command, 'regression'], version === 'buggy' ? 1 : 0);
 }
 
-/** Defines a suite for each language. */
-export function reportedSuites({ python, go }) {
-  const programs = {
-    node: () => [process.execPath, 'node/reported.js'],
-    python: () => [python(), 'python/reported.py'],
-    go: () => [go('reported')],
-  };
-  return Object.entries(REPORTED).map(([language, names]) => ({
-    name: `reported-${language}`,
+function defineSuites(prefix, namesByLanguage, programs) {
+  return Object.entries(namesByLanguage).map(([language, names]) => ({
+    name: `${prefix}-${language}`,
     needs: [language],
     waits: true,
     targets: ['odradek'],
     async run(context) {
       for (const name of names) {
-        for (const version of ['buggy', 'corrected']) {
+        for (const version of versionsOf(name)) {
           const title = `${name}-${version}`;
           if (!new RegExp(context.pattern).test(title)) continue;
           await runCase(context, title, () => validate(programs[language](), name, version)).catch(
@@ -58,4 +72,20 @@ export function reportedSuites({ python, go }) {
       }
     },
   }));
+}
+
+/** Defines a suite for each table and language. */
+export function reportedSuites({ python, go }) {
+  return [
+    ...defineSuites('reported', REPORTED, {
+      node: () => [process.execPath, 'node/reported.js'],
+      python: () => [python(), 'python/reported.py'],
+      go: () => [go('reported')],
+    }),
+    ...defineSuites('hidden', HIDDEN, {
+      node: () => [process.execPath, 'node/hidden-bugs.js'],
+      python: () => [python(), 'python/hidden_bugs.py'],
+      go: () => [go('reported')],
+    }),
+  ];
 }

@@ -1,4 +1,4 @@
-// The Go programs of ../../reported-pairs.js. Usage: reported NAME buggy|corrected [regression]
+// The Go programs of ../../reported-pairs.js. Usage: reported NAME VERSION [regression]
 package main
 
 import (
@@ -28,6 +28,9 @@ func main() {
 		"read-error":         readError,
 		"stays-paused":       staysPaused,
 		"unflushed-shutdown": unflushedShutdown,
+
+		"franz-bad-record":  franzBadRecord,
+		"sarama-bad-record": saramaBadRecord,
 	}[os.Args[1]]
 	var selected []testing.InternalTest
 	for _, name := range slices.Sorted(maps.Keys(program)) {

@@ -1,0 +1,166 @@
+// The kafkajs programs of HIDDEN in ../reported-pairs.js. Usage: hidden-bugs.js NAME VERSION [regression]
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { consume, isBuggy, kafka, name, runTests, send, until, version } from './pair-support.js';
+
+const cleanups = [];
+/** In place of a test's context, this keeps a client running until the file's last test has ended. */
+const file = { after: (cleanup) => cleanups.push(cleanup) };
+
+async function connectProducer(context) {
+  const producer = kafka.producer();
+  context.after(() => producer.disconnect());
+  await producer.connect();
+  return producer;
+}
+
+/** A test's own consumer. Returns the keys that it has seen in the topic. */
+async function watch(context, topic) {
+  const keys = new Set();
+  await consume(context, topic, () => ({
+    eachMessage: async ({ message }) => void keys.add(`${message.key}`),
+  }));
+  return keys;
+}
+
+/** Returns a function that throws at its first call, and then calls `action`. */
+function failingOnce(action) {
+  let calls = 0;
+  return (...args) => (calls++ === 0 ? assert.fail('the peer is down') : action(...args));
+}
+
+/** The bug: a repeated order gets a second invoice. All tests share the consumer, and only the second one counts. */
+async function sharedConsumer() {
+  const invoices = [];
+  const invoicesOf = (order) => invoices.filter((it) => it.order === order);
+  await consume(file, 'orders', () => ({
+    async eachMessage({ message: { key, value } }) {
+      if (isBuggy || invoicesOf(`${key}`).length === 0)
+        invoices.push({ order: `${key}`, total: JSON.parse(value) });
+    },
+  }));
+  return {
+    async 'an invoice has the total of its order'() {
+      await send('orders', { 'order-1': 10 });
+      await until(() => invoicesOf('order-1').length > 0);
+      assert.deepEqual(invoicesOf('order-1')[0], { order: 'order-1', total: 10 });
+    },
+    async 'each order gets one invoice'() {
+      await send('orders', { 'order-2': 20, 'order-3': 30 });
+      await until(() => invoicesOf('order-3').length > 0);
+      assert.deepEqual([invoicesOf('order-2').length, invoicesOf('order-3').length], [1, 1]);
+    },
+    async regression() {
+      await send('orders', { 'order-1': 10 });
+      await send('orders', { 'order-1': 10, 'order-2': 20 });
+      await until(() => invoicesOf('order-2').length > 0);
+      assert.equal(invoicesOf('order-1').length, 1);
+    },
+  };
+}
+
+/** The bug: an order counts as seen before its shipment is sent, so the redelivery after a failed send is skipped. */
+async function seenBeforeSend() {
+  const seen = new Set();
+  const producer = await connectProducer(file);
+  let ship = (key) => producer.send({ topic: 'shipments', messages: [{ key, value: 'parcel' }] });
+  await consume(file, 'orders', () => ({
+    async eachMessage({ message }) {
+      const id = `${message.key}`;
+      if (seen.has(id)) return;
+      if (isBuggy) seen.add(id);
+      await ship(id);
+      seen.add(id);
+    },
+  }));
+  const shipped = await watch(file, 'shipments');
+  return {
+    async 'ships an order'() {
+      await send('orders', { 'order-1': 10 });
+      await until(() => shipped.has('order-1'));
+    },
+    async 'ships several orders'() {
+      await send('orders', { 'order-2': 20, 'order-3': 30 });
+      await until(() => shipped.has('order-2') && shipped.has('order-3'));
+    },
+    async regression() {
+      ship = failingOnce(ship);
+      await send('orders', { 'order-1': 10, 'order-2': 20 });
+      await until(() => shipped.has('order-2'));
+      assert.ok(shipped.has('order-1'));
+    },
+  };
+}
+
+/** The bug: a repeated order is charged again. Both versions send its bill again. */
+async function chargeAndBill() {
+  const charges = [];
+  const producer = await connectProducer(file);
+  await consume(file, 'orders', () => ({
+    async eachMessage({ message: { key, value } }) {
+      if (isBuggy || !charges.includes(`${key}`)) charges.push(`${key}`);
+      await producer.send({ topic: 'bills', messages: [{ key, value }] });
+    },
+  }));
+  const billed = await watch(file, 'bills');
+  return {
+    async 'charges an order once'() {
+      await send('orders', { 'order-1': 10 });
+      await until(() => billed.size > 0);
+      assert.deepEqual(charges, ['order-1']);
+    },
+    async regression() {
+      await send('orders', { 'order-1': 10 });
+      await send('orders', { 'order-1': 10, 'order-2': 20 });
+      await until(() => billed.has('order-2'));
+      assert.deepEqual(charges, ['order-1', 'order-2']);
+    },
+  };
+}
+
+/** The bug: a value that is not an order makes the handler throw, and kafkajs delivers it again without end. */
+async function badRecord() {
+  const totals = new Map();
+  const producer = await connectProducer(file);
+  await consume(file, 'orders', () => ({
+    async eachMessage({ message: { key, value } }) {
+      try {
+        totals.set(`${key}`, JSON.parse(value).total.toFixed(2));
+      } catch (error) {
+        if (isBuggy) throw error;
+        if (version === 'dead-letters')
+          await producer.send({ topic: 'parked', messages: [{ key, value }] });
+      }
+    },
+  }));
+  return {
+    async 'stores an order'() {
+      await send('orders', { 'order-1': { total: 10 } });
+      await until(() => totals.has('order-1'));
+      assert.equal(totals.get('order-1'), '10.00');
+    },
+    async 'stores several orders'() {
+      await send('orders', { 'order-2': { total: 20 }, 'order-3': { total: 0.5 } });
+      await until(() => totals.has('order-2') && totals.has('order-3'));
+      assert.deepEqual([totals.get('order-2'), totals.get('order-3')], ['20.00', '0.50']);
+    },
+    async regression() {
+      const messages = [null, '', '{', '\0\0\0\0\x63'].map((value) => ({ key: 'bad', value }));
+      await producer.send({ topic: 'orders', messages });
+      await send('orders', { 'order-1': { total: 10 } });
+      await until(() => totals.has('order-1'));
+      if (version !== 'dead-letters') return;
+      const parked = await watch(file, 'parked');
+      await until(() => parked.has('bad'));
+    },
+  };
+}
+
+const programs = {
+  'shared-consumer': sharedConsumer,
+  'seen-before-send': seenBeforeSend,
+  'charge-and-bill': chargeAndBill,
+  'kafkajs-bad-record': badRecord,
+};
+runTests(await programs[name]());
+after(() => Promise.all(cleanups.map((cleanup) => cleanup())));
