@@ -1,32 +1,49 @@
 import { expect, it } from 'vitest';
 import { LoopSaturation } from '../../../src/broker/runtime/loop-saturation.ts';
 
-/** Returns the result after each window, in which the thread has this utilization. */
+/** A share of a core. For the rest of the time, the loop waits for events, unless `waitsForCore` says otherwise. */
+type Window = number | { readonly runs: number; readonly waitsForCore: number };
+
+/** Returns the result after each window. */
 function resultsOf(
-  utilizations: number[],
+  windows: Window[],
   sizeBytes = 2e6,
   coreCount = 2,
   endUtilization?: number,
 ): boolean[] {
-  let [nowMs, cpuMs] = [0, 0];
+  let [nowMs, activeMs, cpuMs] = [0, 0, 0];
   const saturation = new LoopSaturation({
     ...(endUtilization === undefined ? {} : { endUtilization }),
     gauges: {
       nowMs: () => nowMs,
+      activeMs: () => activeMs,
       threadCpuMs: () => cpuMs,
       coreCount: () => coreCount,
     },
   });
   saturation.note(0);
-  return utilizations.map((utilization) => {
+  return windows.map((it) => {
+    const { runs, waitsForCore } = typeof it === 'number' ? { runs: it, waitsForCore: 0 } : it;
     nowMs += 50;
-    cpuMs += 50 * utilization;
+    activeMs += 50 * (runs + waitsForCore);
+    cpuMs += 50 * runs;
     return saturation.note(sizeBytes);
   });
 }
 
 it('asks for a second thread from 90 % of a core until below 50 %', () => {
   expect(resultsOf([0.8, 0.95, 0.6, 0.4, 0.6, 1])).toEqual([false, true, true, false, false, true]);
+});
+
+it('asks for a second thread if a client takes turns with the loop on its core', () => {
+  expect(resultsOf([{ runs: 0.7, waitsForCore: 0.3 }])).toEqual([true]);
+});
+
+it.each([
+  ['has time to wait for events', { runs: 0.7, waitsForCore: 0.1 }],
+  ['gets only half of a core', { runs: 0.5, waitsForCore: 0.5 }],
+])('asks for no second thread if the loop %s', (_, window) => {
+  expect(resultsOf([window, window])).toEqual([false, false]);
 });
 
 it('asks for no second thread if other work keeps the loop busy', () => {
