@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import zlib from 'node:zlib';
+import * as lz4 from 'lz4-napi';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { hasZstd } from '../../src/base/zlib.ts';
@@ -61,6 +62,20 @@ function frameOf(flags: number, ...blocks: readonly Buffer[]): Buffer {
     return [sizeField, block];
   });
   return Buffer.concat([header, ...parts, Buffer.alloc(4)]);
+}
+
+/** Encodes an LZ4 sequence. The last one of a block has no match. */
+function sequenceOf(literals: Buffer, match?: { offset: number; length: number }): Buffer {
+  const extension = (length: number): number[] =>
+    length < 15 ? [] : [...Buffer.alloc(Math.floor((length - 15) / 255), 255), (length - 15) % 255];
+  const matchCode = match === undefined ? 0 : match.length - 4;
+  return Buffer.from([
+    (Math.min(15, literals.length) << 4) | Math.min(15, matchCode),
+    ...extension(literals.length),
+    ...literals,
+    ...(match === undefined ? [] : [match.offset & 0xff, match.offset >> 8]),
+    ...extension(matchCode),
+  ]);
 }
 
 describe('compression', () => {
@@ -226,6 +241,42 @@ describe('lz4 frames', () => {
         expect(kindOf(() => decompress(LZ4, frameOf(0x60, first, second), 100))).toBe('malformed');
       }
     }
+  });
+
+  it('the LZ4 codec decodes short sequences in the middle of a block as lz4-napi does', () => {
+    const prng = new Prng(4);
+    const [start, end] = [prng.bytes(40), prng.bytes(40)];
+    for (let literalCount = 0; literalCount <= 16; literalCount++) {
+      for (const offset of [1, 7, 8, 9, 15, 16, 17, 31, 32, 33, 44 + literalCount]) {
+        const sequences = [sequenceOf(start, { offset: 40, length: 4 })];
+        for (let length = 4; length <= 36; length++)
+          sequences.push(sequenceOf(prng.bytes(literalCount), { offset, length }));
+        const frame = frameOf(0x60, Buffer.concat([...sequences, sequenceOf(end)]));
+        expect(decompress(LZ4, frame, 65_536).equals(lz4.decompressFrameSync(frame))).toBe(true);
+      }
+    }
+  });
+
+  it('the LZ4 codec checks the bounds of a short sequence in the middle of a block', () => {
+    const literals = Buffer.from('ten bytes.');
+    const end = sequenceOf(Buffer.alloc(40));
+    const short = (offset: number): Buffer => sequenceOf(literals, { offset, length: 32 });
+    const kindOfBlock = (...sequences: Buffer[]): string =>
+      kindOf(() => decompress(LZ4, frameOf(0x60, end, Buffer.concat(sequences)), 2 ** 31));
+    expect([10, 11, 0].map((offset) => kindOfBlock(short(offset), end))).toEqual([
+      'no error',
+      'malformed',
+      'malformed',
+    ]);
+    // The block ends with a match, inside a sequence.
+    expect(kindOfBlock(short(10))).toBe('malformed');
+    const leaving = (roomBytes: number): Buffer =>
+      sequenceOf(literals, { offset: 10, length: 65_536 - literals.length - roomBytes });
+    expect([82, 81, 41].map((room) => kindOfBlock(leaving(room), short(10), end))).toEqual([
+      'no error',
+      'malformed',
+      'malformed',
+    ]);
   });
 
   it('the LZ4 codec rejects blocks that exceed, or claim to exceed, the block size of the frame', () => {

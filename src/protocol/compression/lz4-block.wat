@@ -12,7 +12,38 @@
     (param $in i32) (param $inEnd i32) (param $base i32) (param $out i32) (param $outEnd i32)
     (result i32)
     (local $token i32) (local $length i32) (local $from i32) (local $end i32) (local $more i32) (local $match i32)
+    (local $next i32) (local $isExtended i32)
     (loop $sequence
+      ;; Most sequences have up to 14 literals and a match of up to 32 bytes. Far from both ends, such a sequence is copied
+      ;; without a branch on its lengths, which the processor would mispredict. Nothing is written before all checks have passed.
+      (block $unusual
+        (br_if $unusual (i32.gt_u (i32.add (local.get $in) (i32.const 32)) (local.get $inEnd)))
+        (br_if $unusual (i32.gt_u (i32.add (local.get $out) (i32.const 64)) (local.get $outEnd)))
+        (local.set $token (i32.load8_u (local.get $in)))
+        (local.set $length (i32.shr_u (local.get $token) (i32.const 4)))
+        (br_if $unusual (i32.eq (local.get $length) (i32.const 15)))
+        (local.set $end (i32.add (local.get $out) (local.get $length)))
+        (local.set $next (i32.add (local.get $in) (local.get $length)))
+        (local.set $more (i32.load16_u offset=1 (local.get $next)))
+        (br_if $unusual (i32.lt_u (local.get $more) (i32.const 8)))
+        (br_if $unusual (i32.gt_u (local.get $more) (i32.sub (local.get $end) (local.get $base))))
+        (local.set $length (i32.and (local.get $token) (i32.const 15)))
+        (local.set $isExtended (i32.eq (local.get $length) (i32.const 15)))
+        (local.set $length
+          (i32.add (local.get $length) (i32.mul (local.get $isExtended) (i32.load8_u offset=3 (local.get $next)))))
+        (br_if $unusual (i32.gt_u (local.get $length) (i32.const 28)))
+        (i64.store (local.get $out) (i64.load offset=1 (local.get $in)))
+        (i64.store offset=8 (local.get $out) (i64.load offset=9 (local.get $in)))
+        (local.set $from (i32.sub (local.get $end) (local.get $more)))
+        (i64.store (local.get $end) (i64.load (local.get $from)))
+        (i64.store offset=8 (local.get $end) (i64.load offset=8 (local.get $from)))
+        (i64.store offset=16 (local.get $end) (i64.load offset=16 (local.get $from)))
+        (i64.store offset=24 (local.get $end) (i64.load offset=24 (local.get $from)))
+        (local.set $match (local.get $end))
+        (local.set $out (i32.add (i32.add (local.get $end) (local.get $length)) (i32.const 4)))
+        (local.set $in (i32.add (i32.add (local.get $next) (local.get $isExtended)) (i32.const 3)))
+        (br $sequence))
+
       (if (i32.ge_u (local.get $in) (local.get $inEnd)) (then (return (i32.const -1))))
       (local.set $token (i32.load8_u (local.get $in)))
       (local.set $in (i32.add (local.get $in) (i32.const 1)))
