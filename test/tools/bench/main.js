@@ -70,6 +70,7 @@ const OF_TWO = [
   'compose',
   'consumer-restart',
   'capacity',
+  'bursts',
   ...['startup', 'produce', 'consume', 'latency', 'restart', 'memory', 'groups', 'compaction'],
   ...['cluster', 'replicated', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];

@@ -12,6 +12,7 @@ export const CORE = ['startup', 'capacity', 'produce', 'groups', 'suite', 'laten
 export const PLAN = {
   startup: { seconds: [10, 19] },
   capacity: { seconds: [70, 28] },
+  bursts: { seconds: [60, 7] },
   produce: { seconds: [30, 6] },
   consume: { seconds: [45, 5] },
   replicated: { seconds: [70, 18] },

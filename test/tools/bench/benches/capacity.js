@@ -1,11 +1,8 @@
 // Measures the throughput at which the broker is the bottleneck, and its CPU time per GB. drivers/prebuilt sends prebuilt
 // requests and only counts what it fetches, whereas a real client needs more CPU time than the broker.
-import { addLoad, measureLoad, measureProduce, PROMPT_DELETION, withTopic } from '../throughput.js';
+import { DRIVER, PARTITIONS, produceFlags, USUAL, warmUp } from '../prebuilt-load.js';
+import { addLoad, measureLoad, measureProduce, PROMPT_DELETION } from '../throughput.js';
 
-const PARTITIONS = 8;
-const DRIVER = { driver: 'prebuilt', P: PARTITIONS };
-/** `share` scales the data of a round, so that a round of every case takes about a second. */
-const USUAL = { connections: 8, records: 500, codec: 'none', share: 1 };
 /** Each case lists its differences from `USUAL`. Small requests come first, because they warm a JVM up the most. */
 const PRODUCE_CASES = {
   'produce, one record per request': { records: 1, share: 0.04, rate: 1.5 },
@@ -18,18 +15,10 @@ const PRODUCE_CASES = {
 };
 const CONSUME_CONNECTIONS = { 'consume, 1 connection': 1, 'consume, 4 connections': 4 };
 const CONSUME_GOALS = { rate: 1.5 };
-const WARM_UP = { records: 1, share: 0.25 };
-
-function produceFlags(change, megabytes) {
-  const { connections, records, codec, share } = { ...USUAL, ...change };
-  return { ...DRIVER, c: connections, r: records, z: codec, m: Math.ceil(megabytes * share) };
-}
+const WARM_UP_SHARE = 0.25;
 
 async function measureProducers(bench, report, brokers, megabytes) {
-  const warmUp = produceFlags(WARM_UP, megabytes);
-  for (const broker of brokers.values()) {
-    await withTopic(broker, PARTITIONS, (topic) => measureLoad(broker, 'produce', topic, warmUp));
-  }
+  await warmUp(brokers, megabytes * WARM_UP_SHARE);
   for (const [label, { rate, ...change }] of Object.entries(PRODUCE_CASES)) {
     const flags = produceFlags(change, megabytes);
     const load = { label, partitions: PARTITIONS, flags, goals: { rate } };
@@ -60,7 +49,7 @@ export async function run(bench) {
   report.note(
     `Unless a row says otherwise, ${USUAL.connections} connections each keep five requests in flight, with one batch of ` +
       `${USUAL.records} JSON records of 1 KB. Sizes are before compression. A round has up to ${megabytes} MB. The rounds share ` +
-      `one broker of each kind, warmed up with ${megabytes * WARM_UP.share} MB of one-record requests and one round of each case.`,
+      `one broker of each kind, warmed up with ${megabytes * WARM_UP_SHARE} MB of one-record requests and one round of each case.`,
   );
   const measure = async (brokers) => {
     await measureProducers(bench, report, brokers, megabytes);
