@@ -1,38 +1,6 @@
 // The kafkajs programs of ../reported-pairs.js. Usage: reported.js NAME buggy|corrected [regression]
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import kafkajs from 'kafkajs';
-
-const [name, version, selection] = process.argv.slice(2);
-const isBuggy = version === 'buggy';
-const brokers = process.env['KAFKA_BROKERS'].split(',');
-const kafka = new kafkajs.Kafka({ brokers, logLevel: kafkajs.logLevel.NOTHING });
-const PATIENCE_MS = 20_000;
-
-async function until(condition) {
-  const endMs = performance.now() + PATIENCE_MS;
-  while (!(await condition())) {
-    assert.ok(performance.now() < endMs, `timed out: ${condition}`);
-    await sleep(20);
-  }
-}
-
-async function send(topic, values) {
-  const producer = kafka.producer();
-  const messages = Object.entries(values).map(([key, it]) => ({ key, value: JSON.stringify(it) }));
-  await producer.connect();
-  await producer.send({ topic, messages }).finally(() => producer.disconnect());
-}
-
-/** Starts a consumer in a group that is named after the topic. It stops when the test ends. */
-async function consume(context, topic, optionsOf) {
-  const consumer = kafka.consumer({ groupId: `${topic}-service` });
-  context.after(() => consumer.disconnect());
-  await consumer.subscribe({ topics: [topic], fromBeginning: true });
-  await consumer.run(optionsOf(consumer));
-  return consumer;
-}
+import { consume, isBuggy, name, runTests, send, until } from './pair-support.js';
 
 /**
  * Saves customers in a database. The bug: the offset is committed although the handler has failed.
@@ -140,6 +108,4 @@ const programs = {
   },
 };
 
-const { regression, ...ordinary } = programs[name];
-for (const [title, body] of Object.entries(selection === 'regression' ? { regression } : ordinary))
-  test(title, body);
+runTests(programs[name]);
