@@ -4,7 +4,7 @@ import type { TestBinaryExpression, TestExpression } from 'unbash';
 import { calculate, integerOf } from './arithmetic.ts';
 import { type Process, readFile, unsupported } from './process.ts';
 import { itemsOf, update } from './shell-state.ts';
-import { posixSource } from './text/patterns.ts';
+import { matchInBash } from './text/bash-match.ts';
 import { expandPattern, expandText, matchesGlob, type Scope } from './words.ts';
 
 const EXIT_CODE_USAGE = 2;
@@ -76,9 +76,9 @@ async function holdsBinary(
   if (/^[!=]?=$/.test(operator))
     return (await matchesGlob(text, right, scope)) !== (operator === '!=');
   if (operator === '=~') {
-    const match = new RegExp(posixSource(await expandPattern(right, scope), true), 's').exec(text);
-    update(shell, 'BASH_REMATCH', { items: itemsOf(match?.map((it) => it ?? '') ?? []) });
-    return match !== null;
+    const groups = await matchInBash(await expandPattern(right, scope), text, scope);
+    update(shell, 'BASH_REMATCH', { items: itemsOf(groups) });
+    return groups.length > 0;
   }
   const comparison = COMPARISONS.get(operator);
   if (comparison === undefined) throw unsupported(`[[ ${operator} ]]`);

@@ -20,7 +20,7 @@ export function literalSource(text: string): string {
 }
 
 /** Replaces classes such as `[:digit:]` with their ranges. */
-export function withRanges(text: string): string {
+function withRanges(text: string): string {
   return text.replace(/\[:([a-z]+):\]/g, (all, name: string) => {
     if (!Object.hasOwn(CLASSES, name)) throw unsupported(all);
     return CLASSES[name]!;

@@ -5,9 +5,10 @@ import type * as Bash from 'unbash';
 import { NeedsDockerError } from '../errors.ts';
 import { evaluate, integerOf } from './arithmetic.ts';
 import { noteExpansion } from './basic-scripts.ts';
-import { globSource, literalSource, separatorSources } from './patterns.ts';
+import { globSource, separatorSources } from './patterns.ts';
 import { unsupported } from './process.ts';
 import { assign, type Context, ITEMS_MAX, lookUp } from './shell-state.ts';
+import { escapePattern } from './text/bash-match.ts';
 
 export type Scope = Context & {
   /** Runs a script and returns its output. */
@@ -45,7 +46,7 @@ export async function expandPattern({ parts, text }: Bash.Word, scope: Scope): P
   let pattern = '';
   for (const part of parts) {
     const piece = part.type === 'Literal' ? part.text : (await expandPart(part, scope)).join(' ');
-    pattern += part.type.endsWith('Quoted') ? literalSource(piece) : piece;
+    pattern += part.type.endsWith('Quoted') ? escapePattern(piece) : piece;
   }
   return pattern;
 }

@@ -97,7 +97,7 @@ it.each([
   ['(trap "echo bye" EXIT)', '`trap EXIT in a subshell`'],
   ['trap "echo step" DEBUG', '`trap DEBUG`'],
   ['trap "exit 1" ERR; false; echo late', '`trap ERR without set -e`'],
-  ['sed -n 1p', '`sed -n 1p`'],
+  ['sed -n 1l', '`sed 1l`'],
   ["jq 'map(.a)'", '`jq map(.a)`'],
 ])('the interpreter refuses %s', async (script, reason) => {
   await expect(interpret(script)).rejects.toThrow(reason);

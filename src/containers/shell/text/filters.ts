@@ -1,169 +1,165 @@
-/** The utilities that filter lines of text, each in its common forms. Other forms are refused. */
-import { resolve } from 'node:path/posix';
-import { literalSource, withRanges } from '../patterns.ts';
-import { type Process, type Program, readFile, unsupported } from '../process.ts';
-import { linesOf, matchArgs, print, unescaped } from '../utilities.ts';
+/** The programs that filter text, and the small ones among them. Each form gives the result of GNU's program, or is refused. */
+import type { Program } from '../process.ts';
+import { decodeSingleBytes } from './charset.ts';
+import { grep } from './grep.ts';
 import { jq } from './jq.ts';
-import { posixSource } from './patterns.ts';
+import { InvalidPatternError, parsePattern } from './pattern-parser.ts';
+import { Pattern } from './patterns.ts';
+import { sed } from './sed.ts';
+import { bytesOf, type Call, ExitError, linesOf, programOf, type Work } from './tool.ts';
+import { tr } from './tr.ts';
 
-type Args = readonly string[];
+const NEWLINE = 10;
+const COUNT_MAX = 2n ** 64n - 1n;
+const STEPS_PER_YIELD = 1024;
+const AWK_PROGRAM = /^ *(?:\/((?:\\.|[^\\/\n])+)\/ *)?\{ *print +\$(\d{1,4}|NF) *(?:; *)?\} *$/;
+/** The implementations of `awk` agree on the patterns without intervals, classes, empty alternatives and most escapes. */
+const AWK_PATTERN =
+  /^\^?(?:(?:[\w :=,@"'.-]|\\[t./*+?$[\]]|\[\^?(?:\\t|\w-\w|[\w :.,])+\])[*+?]?)+\$?$/;
+const AWK_PATTERN_CHARS_MAX = 200;
 
 export const FILTERS: ReadonlyMap<string, Program> = new Map(
-  Object.entries<Program>({
-    grep,
-    jq,
-    sed,
-    tr,
-    egrep: (args, process) => grep(['-E', ...args], process),
-    awk: (args, process) => {
-      const [mark, field, path = '-'] = matchArgs(
-        'awk',
-        /^(?:-F ?(\S) )?\{ ?print \$([1-9]) ?\}(?: (\S+))?$/,
-        args,
-      );
-      const pick = (line: string): string =>
-        (mark ? line.split(mark) : line.trim().split(/\s+/))[Number(field) - 1] ?? '';
-      return print(linesOf(readFile(path, process)).map(pick), process);
-    },
-    cut: (args, process) => {
-      const [mark = '', field, toEnd] = matchArgs('cut', /^-d ?(.) -f ?([1-9])(-)?$/, args);
-      const range = [Number(field) - 1, toEnd ? Infinity : Number(field)] as const;
-      const pick = (line: string): string =>
-        line.includes(mark)
-          ? line
-              .split(mark)
-              .slice(...range)
-              .join(mark)
-          : line;
-      return print(linesOf(process.input()).map(pick), process);
-    },
-    wc: (args, process) => {
-      matchArgs('wc', /^-l$/, args);
-      return print([String(process.input().toString().split('\n').length - 1)], process);
-    },
-    sort: (args, process) => {
-      const [isUnique] = matchArgs('sort', /^(-u)?$/, args);
-      const lines = linesOf(process.input()).sort();
-      return print(isUnique ? [...new Set(lines)] : lines, process);
-    },
-    head: (args, process) => {
-      const [count = 10, path = '-'] = matchArgs(
-        'head',
-        /^(?:-(?:n ?)?(-?\d+) ?)?([^-\s]\S*)?$/,
-        args,
-      );
-      return print(linesOf(readFile(path, process)).slice(0, Number(count)), process);
-    },
-    tail: (args, process) => {
-      const [plus, count = 10, path = '-'] = matchArgs(
-        'tail',
-        /^(?:-(?:n ?)?(\+)?([1-9]\d*) ?)?([^-\s]\S*)?$/,
-        args,
-      );
-      return print(
-        linesOf(readFile(path, process)).slice(plus ? Number(count) - 1 : -count),
-        process,
-      );
-    },
-  }),
+  Object.entries({ awk, cut, egrep, grep, head, jq, sed, sort, tail, tr, wc }).map(
+    ([name, tool]) => [name, programOf(name, tool)],
+  ),
 );
 
-function grep(args: Args, process: Process): number {
-  const end = args.includes('--') ? args.indexOf('--') : args.length;
-  const isFlag = (word: string, at: number): boolean => at <= end && word.startsWith('-');
-  const flags = args.filter(isFlag).join('');
-  const [text, path = '-', other] = args.filter((it, at) => !isFlag(it, at));
-  if (/[^-EFcioqvwx]/.test(flags) || other !== undefined || text === undefined)
-    throw unsupported(`grep ${args.join(' ')}`);
-  const pattern = new RegExp(grepSource(text, flags), flags.includes('i') ? 'gi' : 'g');
-  // Redpanda's start script polls a file that the real image already has.
-  const isPolled = flags.includes('q') && path.startsWith('/etc/redpanda/');
-  if (isPolled && !process.machine.files.has(path)) return 1;
-  const found = linesOf(readFile(path, process)).filter(
-    (it) => it.search(pattern) < 0 === flags.includes('v'),
-  );
-  const shown = flags.includes('o')
-    ? found.flatMap((it) => it.match(pattern)?.filter(Boolean) ?? [])
-    : found;
-  if (!flags.includes('q')) print(flags.includes('c') ? [String(found.length)] : shown, process);
-  return Number(found.length === 0);
+function egrep(call: Call): Work<number> {
+  return grep(call, ['-E', ...call.args]);
 }
 
-function grepSource(text: string, flags: string): string {
-  const source = flags.includes('F') ? literalSource(text) : posixSource(text, flags.includes('E'));
-  if (flags.includes('x')) return `^(?:${source})$`;
-  return flags.includes('w') ? `(?<!\\w)(?:${source})(?!\\w)` : source;
+/** Supports `/PATTERN/ { print $N }`, where the pattern is optional. */
+function* awk(call: Call): Work<number> {
+  const { operands, all } = call.options('F:', 2);
+  const [program = '', path] = operands;
+  const [, source, field] = AWK_PROGRAM.exec(program) ?? call.refuse();
+  const separator = bytesOf(all('F').at(-1) ?? ' ').replace(/^\\t$/, '\t');
+  const isAssignment = /^\w+=/.test(path ?? '');
+  // The options of `awk` end at its program.
+  if (call.args.at(-operands.length) !== program || isAssignment) call.refuse();
+  if (!/^(?:.|[\xc2-\xf4][\x80-\xbf]+)$/.test(separator)) call.refuse();
+  const pattern = source === undefined ? null : awkPattern(source, call);
+  for (const { bytes } of linesOf(call.read(path, 2))) {
+    yield;
+    if (pattern !== null && !(yield* pattern.test(decodeSingleBytes(bytes)))) continue;
+    const fields = separator === ' ' ? (bytes.match(/[^ \t]+/g) ?? []) : bytes.split(separator);
+    const number = field === 'NF' ? fields.length : Number(field);
+    call.write(`${number === 0 ? bytes : (fields[number - 1] ?? '')}\n`);
+  }
+  return 0;
 }
 
-/** Supports the commands `s/PATTERN/TEXT/g`, `/PATTERN/d` and `$d`. */
-function sed(args: Args, process: Process): number {
-  const flags = args.filter((it) => it.startsWith('-')).join('');
-  const given = args.filter((_, at) => args[at - 1] === '-e');
-  const operands = args.filter((it, at) => !it.startsWith('-') && args[at - 1] !== '-e');
-  const script = given.join(';') || (operands.shift() ?? '');
-  const [path = '-', other] = operands;
-  // Scripts remove the checks for ZooKeeper from Confluent's scripts, which have none here.
-  if (
-    flags === '-i' &&
-    /^\/etc\/confluent\/docker\/(?:configure|ensure)$/.test(path) &&
-    /\/d$|zk-ready/.test(script)
-  )
-    return 0;
-  if (/[^-Eeir]/.test(flags) || other !== undefined) throw unsupported(`sed ${args.join(' ')}`);
-  const command =
-    /\s*(?:s([^\w\s\\])((?:\\.|(?!\1)[^\\])+)\1((?:\\.|(?!\1)[^\\])*)\1(g?)|\/((?:\\.|[^\\/])+)\/d|^\$ ?d)\s*(?:;|$)/y;
-  // Each line keeps its line break, because the last one may have none.
-  let lines: Args =
-    readFile(path, process)
-      .toString()
-      .match(/[^\n]*\n|[^\n]+/g) ?? [];
-  while (command.lastIndex < script.length) {
-    const [all, , search, replacement = '', global = '', deleted] = command.exec(script) ?? [];
-    if (all === undefined) throw unsupported(`sed ${script}`);
-    const pattern = new RegExp(
-      posixSource(search ?? deleted ?? '', /[Er]/.test(flags)),
-      `s${global}`,
+function awkPattern(source: string, call: Call): Pattern {
+  if (source.length > AWK_PATTERN_CHARS_MAX || !AWK_PATTERN.test(source)) call.refuse();
+  try {
+    return new Pattern(
+      parsePattern(source.replaceAll('\\t', '\t'), { kind: 'extended', program: 'sed' }),
     );
-    const replace = (text: string): string => text.replace(pattern, templateOf(replacement));
-    if (search !== undefined) lines = lines.map((it) => it.replace(/^.*?(?=\n?$)/s, replace));
-    else if (deleted !== undefined)
-      lines = lines.filter((it) => !pattern.test(it.replace(/\n$/, '')));
-    else lines = lines.slice(0, -1);
+  } catch (error) {
+    if (error instanceof InvalidPatternError) call.refuse();
+    throw error;
   }
-  if (flags.includes('i'))
-    process.machine.files.write(resolve(process.directory, path), Buffer.from(lines.join('')));
-  else process.out(lines.join(''));
-  return 0;
 }
 
-/** Translates the replacement of `sed` to that of `String.replace`. */
-function templateOf(replacement: string): string {
-  return replacement.replace(/\\.|[$&]/g, (token) => {
-    if (token === '&' || token.endsWith('$')) return `$${token.at(-1)}`;
-    if (/[1-9]/.test(token)) return `$0${token[1]}`;
-    return /\w/.test(token) ? unescaped(token) : token[1]!;
-  });
-}
-
-function tr(args: Args, { input, out }: Process): number {
-  const [first = '', second = ''] = args;
-  if (args.length !== 2 || /^-(?![ds]?$)/.test(first)) throw unsupported(`tr ${args.join(' ')}`);
-  const to = charactersOf(second);
-  const text = input().toString();
-  const listed = `[${literalSource(to.join(''))}]`;
-  if (first === '-d') out(text.replace(new RegExp(listed, 'g'), ''));
-  else if (first === '-s') out(text.replace(new RegExp(`(${listed})\\1+`, 'g'), '$1'));
-  else {
-    const table = new Map(charactersOf(first).map((it, at) => [it, to[at] ?? to.at(-1)]));
-    out(text.replace(/./gs, (it) => table.get(it) ?? it));
+/** Supports `-f` with one field or range. */
+function* cut(call: Call): Work<number> {
+  const { operands, all } = call.options('d:f:', 1);
+  const delimiter = bytesOf(all('d').at(-1) ?? '\t') || '\0';
+  const [, first, dash, last] =
+    /^([1-9]\d{0,14})(?:(-)([1-9]\d{0,14})?)?$/.exec(all('f').join()) ?? call.refuse();
+  const [start, end] = [Number(first) - 1, Number(last ?? (dash ? Infinity : first))];
+  if (delimiter === '\n' || all('d').length > 1) call.refuse();
+  if (delimiter.length > 1) throw new ExitError('the delimiter must be a single character', 1);
+  if (end <= start) throw new ExitError('invalid decreasing range', 1);
+  for (const { bytes } of linesOf(call.read(operands[0], 1))) {
+    const fields = bytes.split(delimiter);
+    call.write(`${fields.length === 1 ? bytes : fields.slice(start, end).join(delimiter)}\n`);
+    yield;
   }
   return 0;
 }
 
-function charactersOf(set: string): string[] {
-  return (withRanges(unescaped(set)).match(/.-.|./gs) ?? []).flatMap((range) => {
-    const first = range.charCodeAt(0);
-    const length = range.charCodeAt(range.length - 1) - first + 1;
-    return Array.from({ length }, (_, at) => String.fromCharCode(first + at));
-  });
+function* wc(call: Call): Work<number> {
+  if (!call.options('l', 0).has('l')) call.refuse();
+  const data = call.process.input();
+  call.write(`${(yield* skipLines(data, Infinity)).count}\n`);
+  return 0;
+}
+
+function* head(call: Call): Work<number> {
+  const { sign, count, path } = lineCountOf(call);
+  const data = call.read(path, 1);
+  const end = sign === '-' ? yield* startOfLast(data, count) : (yield* skipLines(data, count)).end;
+  yield* call.copy(data.subarray(0, end));
+  return 0;
+}
+
+function* tail(call: Call): Work<number> {
+  const { sign, count, path } = lineCountOf(call);
+  if (count === 0 && sign !== '+') return 0;
+  const data = call.read(path, 1);
+  const start =
+    sign === '+' ? (yield* skipLines(data, count - 1)).end : yield* startOfLast(data, count);
+  yield* call.copy(data.subarray(start));
+  return 0;
+}
+
+/** Parses `-n COUNT`, or its older form `-COUNT`. */
+function lineCountOf(call: Call): { sign: string; count: number; path: string | undefined } {
+  const args = call.args.map((it, at) => (at === 0 ? it.replace(/^-(?=\d+$)/, '-n') : it));
+  const { operands, all } = call.options('n:', 1, args);
+  const [, sign = '', digits = ''] =
+    /^([-+]?)(\d{1,99})$/.exec(all('n').join() || '10') ?? call.refuse();
+  if (all('n').includes('')) call.refuse();
+  if (BigInt(digits) > COUNT_MAX) throw new ExitError(`invalid number of lines: ${digits}`, 1);
+  return { sign, count: Number(digits), path: operands[0] };
+}
+
+/** Returns the position after the first lines, and the number of line breaks before it. */
+function* skipLines(data: Buffer, countMax: number): Work<{ end: number; count: number }> {
+  let [end, count] = [0, 0];
+  for (; count < countMax; count++) {
+    end = data.indexOf(NEWLINE, end) + 1;
+    if (end === 0) return { end: data.length, count };
+    if (count % STEPS_PER_YIELD === 0) yield;
+  }
+  return { end, count };
+}
+
+/** Returns the position at which the last `count` lines start. */
+function* startOfLast(data: Buffer, count: number): Work<number> {
+  const breakCount = (yield* skipLines(data, Infinity)).count;
+  const lineCount = breakCount + Number(data.at(-1) !== NEWLINE);
+  return (yield* skipLines(data, lineCount - count)).end;
+}
+
+/** Sorts by bytes, as the locales `C` and `C.UTF-8` do. */
+function* sort(call: Call): Work<number> {
+  const { operands, has } = call.options('u', 1);
+  const lines: string[] = [];
+  for (const { bytes } of linesOf(call.read(operands[0], 2))) {
+    lines.push(bytes);
+    yield;
+  }
+  const isUnique = has('u');
+  let previous: string | undefined;
+  for (const line of yield* sorted(lines)) {
+    if (!isUnique || line !== previous) call.write(`${line}\n`);
+    previous = line;
+    yield;
+  }
+  return 0;
+}
+
+/** A merge sort, because nothing can interrupt `Array.sort`. */
+function* sorted(lines: string[]): Work<string[]> {
+  if (lines.length <= STEPS_PER_YIELD) return lines.sort();
+  const left = yield* sorted(lines.slice(0, lines.length >> 1));
+  const right = yield* sorted(lines.slice(left.length));
+  for (let [at, a, b] = [0, 0, 0]; at < lines.length; at++) {
+    const takesLeft = b === right.length || (a < left.length && left[a]! <= right[b]!);
+    lines[at] = takesLeft ? left[a++]! : right[b++]!;
+    if (at % STEPS_PER_YIELD === 0) yield;
+  }
+  return lines;
 }

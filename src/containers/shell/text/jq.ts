@@ -1,101 +1,118 @@
 /**
- * The part of `jq` with which scripts wrap a schema into a request and read a response: paths, pipes, objects and
- * `tojson`. A WebAssembly build of jq would add a megabyte to every installation.
+ * The part of jq 1.6 with which scripts wrap a schema into a request and read a response. A WebAssembly build of jq would
+ * add a megabyte to every installation, and could not be interrupted.
  */
-import { UserError } from '../../../base/user-error.ts';
-import { type Process, readFile, unsupported } from '../process.ts';
-import { print } from '../utilities.ts';
+import { isUtf8 } from 'node:buffer';
+import { unsupported } from '../process.ts';
+import { compileFilter, FilterError } from './jq-filter.ts';
+import {
+  type Emit,
+  InvalidJsonError,
+  isTrue,
+  JSON_CHARS_MAX,
+  type Json,
+  jsonText,
+  readDocuments,
+} from './jq-values.ts';
+import { bytesOf, type Call, ExitError, linesOf, type Options, type Work } from './tool.ts';
 
-type Filter = (input: unknown) => unknown[];
+const EXIT_CODES = { false: 1, usage: 2, noResult: 4, invalidInput: 4, error: 5 } as const;
+const LONG_FLAGS: ReadonlyMap<string, string> = new Map([
+  ['--compact-output', '-c'],
+  ['--exit-status', '-e'],
+  ['--null-input', '-n'],
+  ['--raw-input', '-R'],
+  ['--raw-output', '-r'],
+  ['--slurp', '-s'],
+]);
 
-const FUNCTIONS: ReadonlyMap<string, Filter> = new Map(
-  Object.entries<Filter>({
-    tojson: (it) => [JSON.stringify(it)],
-    '@json': (it) => [JSON.stringify(it)],
-    tostring: (it) => [typeof it === 'string' ? it : JSON.stringify(it)],
-  }),
-);
-
-export function jq(args: readonly string[], process: Process): number {
-  const words = [...args];
-  const variables = new Map<string, unknown>();
-  const operands: string[] = [];
-  let flags = '';
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    if (/^--(?:arg|argjson|rawfile)$/.test(word)) {
-      const [name, given = ''] = words.splice(0, 2);
-      const text = word === '--rawfile' ? readFile(given, process).toString() : given;
-      variables.set(`$${name}`, word === '--argjson' ? parseJson(text) : text);
-    } else if (word.startsWith('-')) flags += word;
-    else operands.push(word);
-  }
-  const [program = '.', path = '-', other] = operands;
-  if (/[^-MRcnrs]|^[^R]*s[^R]*$/.test(flags) || other !== undefined)
-    throw unsupported(`jq ${flags}`);
-  const filter = compile(program, variables);
-  const inputs = flags.includes('n') ? [null] : inputsOf(readFile(path, process).toString(), flags);
-  const show = (it: unknown): string =>
-    typeof it === 'string' && flags.includes('r')
-      ? it
-      : JSON.stringify(it, null, flags.includes('c') ? 0 : 2);
-  return print(inputs.flatMap(filter).map(show), process);
-}
-
-function inputsOf(text: string, flags: string): unknown[] {
-  if (flags.includes('s')) return [text];
-  if (text === '') return [];
-  return flags.includes('R') ? text.replace(/\n$/, '').split('\n') : [parseJson(text)];
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text, (_, it) => {
-      if (Number.isInteger(it) && !Number.isSafeInteger(it))
-        throw unsupported('jq with an integer above 2^53');
-      return it;
-    });
-  } catch (error) {
-    throw error instanceof SyntaxError ? new UserError(`jq: ${error.message}`) : error;
-  }
-}
-
-function compile(program: string, variables: ReadonlyMap<string, unknown>): Filter {
-  const tokens: string[] = program.match(/"[^"\\]*"|(?:\.\w*(?:\[\d*\])*)+|[$@]?\w+|\S/g) ?? [];
-  const take = (token: string): boolean => tokens[0] === token && tokens.shift() === token;
-  const refuse = (): never => {
-    throw unsupported(`jq ${program}`);
+export function* jq(call: Call): Work<number> {
+  const { variables, rest } = yield* takeVariables(call);
+  const options = call.options('MRcenrs', 2, rest);
+  const [isCompact, isChecked, isRaw] = [...'cer'].map(options.has);
+  if (options.has('s') && !options.has('R')) call.refuse();
+  const filter = compileFilter(options.operands[0] ?? '.', variables);
+  // jq 1.6 exits with 0 if `-e` gets no input, which would end a loop that waits for a server. Later versions do not.
+  const initial = isChecked ? EXIT_CODES.noResult : 0;
+  let status: number = initial;
+  const print: Emit = function* (value) {
+    const text =
+      isRaw && typeof value === 'string' ? value : yield* jsonText(value, isCompact ? '' : '\n');
+    call.write(`${bytesOf(text)}\n`);
+    if (isChecked) status = isTrue(value) ? 0 : EXIT_CODES.false;
+    yield;
   };
-  const pipe = (): Filter => {
-    const first = term(tokens.shift() ?? '');
-    if (!take('|')) return first;
-    const rest = pipe();
-    return (it) => first(it).flatMap(rest);
-  };
-  const fields = (): Filter => {
-    const key = /^"?([\w.-]+)"?$/.exec(tokens.shift() ?? '')?.[1] ?? refuse();
-    const value = take(':') ? pipe() : refuse();
-    const rest: Filter = take(',') ? fields() : () => [{}];
-    return (it) =>
-      value(it).flatMap((own) => rest(it).map((more) => Object.assign({ [key]: own }, more)));
-  };
-  const closed = (inner: Filter, mark: string): Filter => (take(mark) ? inner : refuse());
-  const term = (token: string): Filter => {
-    if (token === '(') return closed(pipe(), ')');
-    if (token === '{') return closed(fields(), '}');
-    if (variables.has(token)) return () => [variables.get(token)];
-    if (/^(?:".*"|\d+|true|false|null)$/.test(token)) return () => [parseJson(token)];
-    if (!/^\.(?!\.)/.test(token)) return FUNCTIONS.get(token) ?? refuse();
-    return (it) => [...(token.match(/\w+|\[\]/g) ?? [])].reduce(step, [it]);
-  };
-  const filter = pipe();
-  return tokens.length === 0 ? filter : refuse();
-}
-
-function step(values: unknown[], key: string): unknown[] {
-  return values.flatMap((value) => {
-    if (typeof value !== 'object')
-      throw new UserError(`jq: cannot index a ${typeof value} with ${key}`);
-    const entries = new Map<string, unknown>(Object.entries(value ?? {}));
-    return key === '[]' ? [...entries.values()] : [entries.get(key) ?? null];
+  // The last input determines the exit code.
+  yield* readInputs(options, call, function* (input) {
+    status = initial;
+    try {
+      yield* filter(input, print);
+    } catch (error) {
+      if (!(error instanceof FilterError)) throw error;
+      call.warn(`error: ${error.message}`);
+      status = EXIT_CODES.error;
+    }
   });
+  return status;
+}
+
+/** Removes the options that define a variable. The first definition of a name counts. */
+function* takeVariables(call: Call): Work<{ variables: Map<string, Json>; rest: string[] }> {
+  const words = [...call.args];
+  const variables = new Map<string, Json>();
+  const rest: string[] = [];
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (!/^--(?:arg|argjson|rawfile)$/.test(word)) {
+      rest.push(LONG_FLAGS.get(word) ?? word);
+      continue;
+    }
+    const [name, given = call.refuse()] = words.splice(0, 2);
+    if (rest.includes('--') || (word === '--rawfile' && given === '-')) call.refuse();
+    if (variables.has(`$${name}`)) continue;
+    const text = word === '--rawfile' ? textOf(call.read(given, EXIT_CODES.usage)) : given;
+    variables.set(`$${name}`, word === '--argjson' ? yield* parseArgument(text) : text);
+  }
+  return { variables, rest };
+}
+
+function* parseArgument(text: string): Work<Json> {
+  const values: Json[] = [];
+  try {
+    yield* readDocuments(text, function* (value) {
+      values.push(value);
+      yield;
+    });
+    if (values.length === 1) return values[0]!;
+  } catch (error) {
+    if (!(error instanceof InvalidJsonError)) throw error;
+  }
+  throw new ExitError('invalid JSON text passed to --argjson', EXIT_CODES.usage);
+}
+
+function* readInputs({ has, operands }: Options, call: Call, emit: Emit): Work<void> {
+  if (has('n')) return yield* emit(null);
+  const data = call.read(operands[1], EXIT_CODES.usage);
+  const text = textOf(data);
+  if (has('s')) return yield* emit(text);
+  if (has('R')) {
+    for (const { bytes } of linesOf(data)) {
+      yield* emit(Buffer.from(bytes, 'latin1').toString());
+      yield;
+    }
+    return;
+  }
+  try {
+    yield* readDocuments(text.replace(/^\ufeff/, ''), emit);
+  } catch (error) {
+    if (!(error instanceof InvalidJsonError)) throw error;
+    throw new ExitError(`parse error: ${error.message}`, EXIT_CODES.invalidInput);
+  }
+}
+
+function textOf(data: Buffer): string {
+  if (data.length > JSON_CHARS_MAX)
+    throw unsupported(`jq with more than ${JSON_CHARS_MAX / 2 ** 20} MiB`);
+  // The versions of jq replace invalid bytes in different ways, and may cut a line at a NUL.
+  if (!isUtf8(data) || data.includes(0)) throw unsupported('jq with binary input');
+  return data.toString();
 }

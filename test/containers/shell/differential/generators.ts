@@ -4,7 +4,15 @@
  */
 import { WORDS } from './language/words.ts';
 import type { Generator } from './random.ts';
+import { FILTERS } from './text/filters.ts';
+import { JQ } from './text/jq.ts';
+import { BASH_MATCH, GREP, SED } from './text/patterns.ts';
 
 export const GENERATORS: Readonly<Record<string, Generator>> = {
   words: WORDS,
+  grep: GREP,
+  sed: SED,
+  jq: JQ,
+  filters: FILTERS,
+  'bash-match': BASH_MATCH,
 };

@@ -1,0 +1,139 @@
+/** GNU `sed`, for one input. */
+import { resolve } from 'node:path/posix';
+import { NeedsDockerError } from '../../errors.ts';
+import { type Decoder, decoderFor, encode } from './charset.ts';
+import { Search } from './patterns.ts';
+import { type Address, type Command, parseScript, type Substitution } from './sed-script.ts';
+import { bytesOf, type Call, linesOf, type Work } from './tool.ts';
+
+/** A line on its way through the commands. */
+type Cycle = { text: string; readonly number: number; readonly isLast: boolean };
+
+const EXIT_CODE_MISSING_FILE = 2;
+const LINE_CHARS_MAX = 16 * 2 ** 20;
+const CONFLUENT_SCRIPT = /^\/etc\/confluent\/docker\/(?:configure|ensure)$/;
+
+export function* sed(call: Call): Work<number> {
+  const options = call.options('Ee:i::nr', 2);
+  const operands = [...options.operands];
+  const script = options.has('e')
+    ? options.all('e').join('\n')
+    : (operands.shift() ?? call.refuse());
+  const [path = '-', other] = operands;
+  const suffix = options.all('i').at(-1);
+  // Scripts remove the checks for ZooKeeper from Confluent's scripts, which have none here.
+  if (suffix === '' && CONFLUENT_SCRIPT.test(path) && /\/d$|zk-ready/.test(script)) return 0;
+  const isEditable = !/^(?:-$|\/dev\/)/.test(path) && !/[*/]/.test(suffix ?? '');
+  if (other !== undefined || (suffix !== undefined && !isEditable)) call.refuse();
+  // An `-e` that ends in a backslash would continue in the next one.
+  if (options.all('e').some((it, at, all) => at < all.length - 1 && it.endsWith('\\')))
+    call.refuse();
+  const { machine, directory, environment } = call.process;
+  const decode = decoderFor(environment);
+  const commands = parseScript(decode(bytesOf(script)), options.has('E') || options.has('r'));
+  const data = call.read(path, EXIT_CODE_MISSING_FILE);
+  const editor = new Editor(commands, options.has('n'), decode);
+  if (suffix === undefined) yield* editor.run(data, call);
+  else {
+    const target = resolve(directory, path);
+    if (suffix !== '') machine.files.write(target + suffix, data);
+    machine.files.write(target, Buffer.alloc(0));
+    const output = call.writingTo((chunk) => machine.files.append(target, Buffer.from(chunk)));
+    yield* editor.run(data, output);
+    output.flush();
+  }
+  return 0;
+}
+
+class Editor {
+  private readonly commands: readonly Command[];
+  private readonly isQuiet: boolean;
+  private readonly decode: Decoder;
+  private readonly ranges: Map<Command, 'open' | 'closed'> = new Map();
+
+  constructor(commands: readonly Command[], isQuiet: boolean, decode: Decoder) {
+    this.commands = commands;
+    this.isQuiet = isQuiet;
+    this.decode = decode;
+  }
+
+  *run(data: Buffer, output: Call): Work<void> {
+    let number = 0;
+    for (const { bytes, ending, isLast } of linesOf(data)) {
+      const cycle = { text: this.decode(bytes), number: ++number, isLast };
+      // A line without a line break gets one only if more output follows.
+      let owed = '';
+      const print = (): void => {
+        output.write(owed + encode(cycle.text) + ending);
+        owed = ending ? '' : '\n';
+      };
+      const end = yield* this.edit(cycle, print);
+      if (end !== 'd' && !this.isQuiet) print();
+      if (end === 'q') return output.write(owed);
+    }
+  }
+
+  /** Runs the commands, and returns the one that has ended the cycle early. */
+  private *edit(cycle: Cycle, print: () => void): Work<'d' | 'q' | null> {
+    yield;
+    for (const command of this.commands) {
+      const { action, isNegated } = command;
+      if ((yield* this.selects(command, cycle)) === isNegated) continue;
+      if (action.name === 'd' || action.name === 'q') return action.name;
+      if (action.name !== 's' || ((yield* substitute(action, cycle)) && action.prints)) print();
+      yield;
+    }
+    return null;
+  }
+
+  /** An earlier `d` can hide a line from a command, so a range compares line numbers by their order. */
+  private *selects(command: Command, cycle: Cycle): Work<boolean> {
+    const { first, last } = command;
+    if (first === null) return true;
+    if (last === null) return yield* matches(first, cycle);
+    const state = this.ranges.get(command);
+    if (state !== 'open') {
+      const starts =
+        typeof first === 'number'
+          ? state === undefined && cycle.number >= first
+          : yield* matches(first, cycle);
+      if (!starts) return false;
+    }
+    if (typeof last !== 'number') {
+      const ends = (state === 'open' || last === '$') && (yield* matches(last, cycle));
+      this.ranges.set(command, ends ? 'closed' : 'open');
+      return true;
+    }
+    this.ranges.set(command, cycle.number >= last ? 'closed' : 'open');
+    return cycle.number <= last || (state !== 'open' && (yield* matches(first, cycle)));
+  }
+}
+
+function* matches(address: Address, { text, number, isLast }: Cycle): Work<boolean> {
+  if (address === '$') return isLast;
+  return typeof address === 'number' ? address === number : yield* address.test(text);
+}
+
+/** Returns whether it has replaced anything. */
+function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
+  const { pattern, replacement, occurrence, isGlobal } = action;
+  const search = new Search(pattern, cycle.text);
+  let [result, copiedEnd, previousEnd, count] = ['', 0, -1, 0];
+  while (isGlobal || count < occurrence) {
+    const match = yield* search.next();
+    if (match === null) break;
+    // An empty match right after another match does not count.
+    if (match.end === previousEnd) continue;
+    previousEnd = match.end;
+    if (++count < occurrence) continue;
+    result += cycle.text.slice(copiedEnd, match.start);
+    for (const part of replacement) {
+      result += typeof part === 'number' ? match.groups[part] : part;
+      if (result.length > LINE_CHARS_MAX)
+        throw new NeedsDockerError('its `sed` builds too long a line');
+    }
+    copiedEnd = match.end;
+  }
+  cycle.text = result + cycle.text.slice(copiedEnd);
+  return count >= occurrence;
+}

@@ -1,0 +1,176 @@
+/** Generates POSIX regular expressions, valid or not, and the commands of `grep` and `sed` that use them. */
+import { type Generator, quoted, type Random } from '../random.ts';
+import { character, fed, lines } from './input.ts';
+
+const CLASSES = 'alnum alpha blank cntrl digit graph lower print punct space upper xdigit'.split(
+  ' ',
+);
+const MEMBERS = [...'abcA1_. ]^\\/*[é-', 'a-c', 'A-Z', '0-9', 'a-z0-9', '\\t', '\\n'];
+const ODD_MEMBERS = ['c-a', 'A-z', ' -~', 'a-é', '[:word:]', ':space:', '[.a.]', '[=a=]', '[:'];
+const ESCAPES = [...'wWsSbB<>`\'.*[]\\/^$tdn-"12', 'x61', 'x2e'].map((it) => `\\${it}`);
+const ODD = [...'(){}[]|*+?^$\\', '\\(', '\\)', '\\{', '\\}', '\\|', '\\+', '\\?', '{"'];
+const BOUNDS = ['2', '0', '1,', '0,1', '1,2', ',2', '2,3'];
+const ODD_BOUNDS = ['', ',', '2,1', 'a', '1,2,3', '99999', '99999999999999999999'];
+
+export function pattern(random: Random, isExtended: boolean, depth: number = 0): string {
+  const operator = (text: string): string => (isExtended ? text : `\\${text}`);
+  const mostly = (common: readonly string[], odd: readonly string[]): string =>
+    random.pick(random.below(12) === 0 ? odd : common);
+  const member = (): string =>
+    random.below(4) === 0 ? `[:${random.pick(CLASSES)}:]` : mostly(MEMBERS, ODD_MEMBERS);
+  const atom = (): string =>
+    random.oneOf(
+      () => character(random),
+      () => random.pick(['a', 'b']),
+      () => random.pick(['a', 'b', '.', '.']),
+      () => mostly(['a', '.', ' ', ...ESCAPES.slice(0, 8)], ODD),
+      () => random.pick(random.below(2) ? ESCAPES : ['a', 'b']),
+      () => `[${random.pick(['', '', '^'])}${random.repeat(1, 3, member)}]`,
+      () =>
+        depth > 1 ? 'a' : operator('(') + pattern(random, isExtended, depth + 1) + operator(')'),
+    );
+  const repeat = (): string =>
+    random.oneOf(
+      () => '*',
+      () => random.pick(['*', operator('+'), operator('?')]),
+      () => operator('+'),
+      () => operator('{') + mostly(BOUNDS, ODD_BOUNDS) + operator('}'),
+    );
+  const piece = (): string =>
+    atom() + (random.below(3) ? '' : random.repeat(1, random.below(15) ? 1 : 2, repeat));
+  const branch = (): string =>
+    (random.below(8) ? '' : '^') +
+    random.repeat(random.below(15) ? 1 : 0, 3, piece) +
+    (random.below(8) ? '' : '$');
+  return random.repeat(1, random.below(3) ? 1 : 3, branch, operator('|'));
+}
+
+export const GREP: Generator = {
+  generate(random) {
+    const name = random.pick(['grep', 'grep', 'grep', 'grep -E', 'grep -E', 'egrep', 'grep -F']);
+    const source = (): string =>
+      quoted(
+        name === 'grep -F'
+          ? random.repeat(0, 2, () => character(random))
+          : pattern(random, name !== 'grep'),
+      );
+    const flags = random.repeat(
+      0,
+      2,
+      () => ` -${random.repeat(1, 2, () => random.pick([...'ccioooqvwwxi']))}`,
+    );
+    const patterns = random.oneOf(
+      source,
+      source,
+      () => `-- ${source()}`,
+      () => `${source()} ${random.pick(['-i', '-F', '-E'])}`,
+      () => `${source()}'\n'${source()}`,
+      () => random.repeat(1, 3, () => `-e ${source()}`, ' '),
+    );
+    return fed(random, `${name}${flags} ${patterns}`);
+  },
+  examples: [
+    String.raw`printf 'a\n-b\nc\n' | grep -e a -e -b`,
+    `echo orders.payments.settlement.completed.europe.v1: | grep -E '^([a-z0-9]+[.-]?)+$'`,
+    `echo abcd | grep -oE 'a|ab|abc'`,
+    `echo '{"state":"RUNNING"}' | grep -E '{"state":"(RUNNING|PAUSED)"}'`,
+    String.raw`printf 'aa\nab\n' | grep '\(.\)\1'`,
+    `echo a | grep 'a\\('; echo $?; grep a missing`,
+  ],
+};
+
+function sedCommand(random: Random, isExtended: boolean): string {
+  const address = (): string =>
+    random.oneOf(
+      () => random.pick(['1', '2', '3', '4', '$', '$']),
+      () => random.pick(['1', '2', '3', '0', '99999999999999999999']),
+      () => `/${random.pick(['a', 'b', '^$'])}/`,
+      () => `/${pattern(random, isExtended)}/`,
+    );
+  const lineRange = (): string =>
+    random.repeat(1, 2, address, ',') + random.pick(['', '', '', ' ', '!', ' ! ']);
+  const substitution = (): string => {
+    const mark = random.pick([...'//////|#,@&:.']);
+    const parts = [
+      'x',
+      '<&>',
+      '&',
+      '\\&',
+      '\\n',
+      '\\t',
+      '\\\\',
+      '$',
+      '$&',
+      'é',
+      `\\${mark}`,
+      '\\"',
+    ];
+    const oddParts = ['\\0', '\\2', '\\U', '\\e', '\\x26', '\\x41', '/', '\\\n', ';'];
+    const group = (body: string): string => (isExtended ? `(${body})` : `\\(${body}\\)`);
+    const groups = random.repeat(
+      0,
+      3,
+      () => `${group(pattern(random, isExtended, 1))}${random.pick(['', '', '', '*'])}`,
+    );
+    const replacement = groups
+      ? `<\\1${random.pick(['', '=\\2', '=\\2', '=\\2=\\3'])}>`
+      : random.repeat(0, 3, () => random.pick(random.below(8) ? parts : oddParts));
+    const flags = random.pick([
+      '',
+      '',
+      '',
+      'g',
+      'g',
+      'g',
+      'g',
+      'p',
+      'gp',
+      '2',
+      '2g',
+      'I',
+      'gi',
+      'gg',
+    ]);
+    return ['s', groups || pattern(random, isExtended), replacement, flags].join(mark);
+  };
+  return random.oneOf(
+    substitution,
+    substitution,
+    () => lineRange() + substitution(),
+    () => (random.below(6) ? lineRange() : '') + random.pick([...'ddppq']),
+  );
+}
+
+export const SED: Generator = {
+  generate(random) {
+    const flags = random.pick(['', '', '', '-n', '-E', '-E', '-r', '-nE']);
+    const command = (): string => sedCommand(random, /[Er]/.test(flags));
+    const script = random.oneOf(
+      () => quoted(command()),
+      () => quoted(command()),
+      () => quoted(random.repeat(0, 3, command, random.pick([';', ' ; ', '\n']))),
+      () => random.repeat(1, 2, () => `-e ${quoted(command())}`, ' '),
+    );
+    if (random.below(8) > 0) return fed(random, `sed ${flags} ${script}`);
+    const inPlace = random.pick(['-i', '-i', '-i.bak', '-ie', '-ni']);
+    return `printf %s ${quoted(lines(random))} > f; sed ${flags} ${inPlace} ${script} f`;
+  },
+  examples: [
+    `echo 'name=\${TOPIC}' | sed 's/\${TOPIC}/orders/g'`,
+    `echo '["a","b"]' | sed 's/[]["]//g'`,
+    String.raw`echo t | sed 's/\(.*\)/\1-value/g'`,
+    String.raw`printf 'a=1\nb=2\nc=3' | sed -n -e 's/^b=//p' -e '$p' -e 1p`,
+    `seq 9 | sed -n '2,4p;/6/,/7/p'; seq 9 | sed '2d;2,3p;5q'`,
+    String.raw`printf '\033[1mbold\n' | sed 's/\x1b\[[0-9;]*m//g'`,
+    `echo a > f; sed -i 's/a/http://b/' f`,
+  ],
+};
+
+export const BASH_MATCH: Generator = {
+  generate: (random) =>
+    `re=${quoted(pattern(random, true))}; [[ ${quoted(lines(random).split('\n')[0]!)} =~ $re ]]; echo "$? \${#BASH_REMATCH[@]}"; printf '<%s>' "\${BASH_REMATCH[@]}"`,
+  examples: [
+    `[[ orders.payments.settlement.completed.europe.v1: =~ ^([a-z0-9]+[.-]?)+$ ]]`,
+    `[[ 'a<b>.' =~ "<b>." ]] && [[ abc =~ (a|ab)(c|bcd)? ]] && echo "\${BASH_REMATCH[@]}"`,
+  ],
+};
