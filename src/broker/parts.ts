@@ -7,6 +7,7 @@
 
 import { assert } from '../base/assert.ts';
 import { VoterWatch } from './controller/voter-watch.ts';
+import { EarlyFetches } from './coordinators/groups/early-fetches.ts';
 import { GroupHost } from './coordinators/groups/group-host.ts';
 import { StreamsTopics } from './coordinators/groups/streams-topics.ts';
 import type { Coordinator } from './coordinators/shards/coordinator.ts';
@@ -66,6 +67,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
+  readonly earlyFetches: EarlyFetches | null;
   readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
   readonly refusedBatches: RefusedBatches = new RefusedBatches();
@@ -120,6 +122,8 @@ export class Parts extends NodeParts implements RequestPorts {
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());
     this.lastFetches = new LastFetches();
+    const answersEarly = config.boolean('odradek.fetch.early.response');
+    this.earlyFetches = answersEarly ? new EarlyFetches(this) : null;
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
     this.tier = newTier(this, options);

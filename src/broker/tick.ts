@@ -85,6 +85,7 @@ function forgetClosed(broker: Parts): void {
       it.onConnectionClosed(connectionId, nowMs, wallMs, connection.isClosedByBroker);
     broker.clientInstances.onConnectionClosed(connectionId);
     broker.lastFetches.onConnectionClosed(connectionId);
+    broker.earlyFetches?.onConnectionClosed(connectionId);
     if (connection.requester.isController) broker.controller.onConnectionClosed(connectionId);
   }
 }

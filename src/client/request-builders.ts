@@ -3,9 +3,7 @@ import { VERSION } from '../base/version.ts';
 import type { ApiVersionsRequest } from '../protocol/generated/api-versions.ts';
 import type { LeaveGroupRequest } from '../protocol/generated/leave-group.ts';
 import type { OffsetFetchRequest } from '../protocol/generated/offset-fetch.ts';
-
-/** The client's software name (KIP-511). It is not configurable: brokers reject most characters that a client id may have. */
-const SOFTWARE_NAME = 'odradek';
+import { SOFTWARE_NAME } from '../protocol/node-software.ts';
 
 export function apiVersionsRequest(): ApiVersionsRequest {
   return {

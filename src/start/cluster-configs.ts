@@ -11,6 +11,7 @@ import {
   makeClusterDirectories,
 } from './cluster-directories.ts';
 import { clusterPorts, firstNodeIdOf, layOut, memberProperties } from './cluster-properties.ts';
+import { EARLY_FETCH_RESPONSE, isStrict, wantsEarlyFetchResponse } from './development-defaults.ts';
 import { addDockerListener } from './docker-listener.ts';
 import type { LaunchSpec } from './launch-spec.ts';
 import { DEFAULT_DATA_DIR, userProperties } from './node-properties.ts';
@@ -102,8 +103,12 @@ async function layOutConfigs(
     for (const port of wanted) await checkPortFree('listeners', host, port);
   const ports = await clusterPorts(host, wanted, brokers);
   const layout = layOut(spec.host, stored?.clusterId ?? newUuid(), brokers, ports, firstNodeId);
+  const defaults = wantsEarlyFetchResponse(spec) && !isStrict(given) ? [EARLY_FETCH_RESPONSE] : [];
   return layout.members.map((member, index) => {
-    const properties = memberProperties(layout, member, given, security.cluster);
+    const properties = new Map([
+      ...defaults,
+      ...memberProperties(layout, member, given, security.cluster),
+    ]);
     if (spec.docker !== undefined) addDockerListener(properties, spec.docker, index);
     return new KafkaConfig(withStorage(properties, spec));
   });

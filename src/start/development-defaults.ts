@@ -12,6 +12,28 @@ export const NO_REBALANCE_DELAY: readonly (readonly [string, string])[] = [
   ['group.streams.initial.rebalance.delay.ms', '0'],
 ];
 
+/** A consumer that waits for its pending Fetch closes after 50 ms, instead of up to 10 s. */
+export const EARLY_FETCH_RESPONSE: readonly [string, string] = [
+  'odradek.fetch.early.response',
+  'true',
+];
+
+/**
+ * Returns whether `EARLY_FETCH_RESPONSE` is a default. A deployment has Kafka's timing, and in a recording with a size
+ * limit the additional fetches would displace older requests.
+ */
+export function wantsEarlyFetchResponse({
+  configFile,
+  isContainer,
+  recordMegabytes = Infinity,
+}: {
+  readonly configFile?: string | undefined;
+  readonly isContainer?: boolean | undefined;
+  readonly recordMegabytes?: number | undefined;
+}): boolean {
+  return configFile === undefined && isContainer !== true && recordMegabytes === Infinity;
+}
+
 /** Nodes on one host have no network delays, so they can detect failures quickly. */
 export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
   ['controller.quorum.election.timeout.ms', '300'],

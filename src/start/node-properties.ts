@@ -19,11 +19,13 @@ import {
 } from '../protocol/config/endpoints.ts';
 import { KAFKA_VERSION_CONFIG } from '../protocol/kafka-release.ts';
 import {
+  EARLY_FETCH_RESPONSE,
   isStrict,
   NO_REBALANCE_DELAY,
   QUICK_RESTART_CONFIG,
   STRICT_CONFIG,
   shortHeartbeatConfigs,
+  wantsEarlyFetchResponse,
 } from './development-defaults.ts';
 import { addDockerListener, checkNoOwnListeners } from './docker-listener.ts';
 import { jaasFileProperties } from './jaas-file.ts';
@@ -40,6 +42,10 @@ export type NodeOptions = ConfigSources & {
   readonly strict?: boolean | undefined;
   /** Turns `odradek.group.quick.restart` on, unless the configs set it, are strict, or describe a complete node. */
   readonly quickRestart?: boolean | undefined;
+  /** Whether the node runs under `--container`. */
+  readonly isContainer?: boolean | undefined;
+  /** The size limit of the node's recording. */
+  readonly recordMegabytes?: number | undefined;
   /** Adds a listener on all interfaces, which containers reach at this address. */
   readonly docker?: HostAndPort | undefined;
   /** Sets `odradek.kafka.version`. */
@@ -119,6 +125,7 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
     // Shorten group heartbeat intervals only without a properties file, which must behave as it does on Apache Kafka.
     const heartbeats = options.configFile === undefined ? shortHeartbeatConfigs(given) : [];
     for (const [key, value] of [...NO_REBALANCE_DELAY, ...heartbeats]) properties.set(key, value);
+    if (wantsEarlyFetchResponse(options)) properties.set(...EARLY_FETCH_RESPONSE);
   }
   for (const [key, value] of options.security?.properties ?? []) properties.set(key, value);
   for (const [key, value] of given) properties.set(key, value);

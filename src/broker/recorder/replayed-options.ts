@@ -24,6 +24,7 @@ const IDLE_WORKER: SaslWorker = { start: () => {}, hasDone: false, takeDone: () 
 /** A fault injector that does nothing, because a replay reads the effects of injected faults from the recording. */
 const SILENT_FAULTS: FaultPort = {
   holds: () => false,
+  needsWholeWait: () => false,
   onRequest: ({ request }) => request,
   onAnswer: (_slot, answer) => ({ answer, arrives: 'whole' }),
   takeDue: () => [],

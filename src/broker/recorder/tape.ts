@@ -90,6 +90,8 @@ export const PortResult = {
   /** The findings of a test broker's audit, when a client asks for diagnostics. Nothing is recorded for none. */
   auditFacts: 62,
   memoryPressure: 63,
+  /** Fault injection denies a Fetch its early response. Nothing is recorded if it does not. */
+  faultWholeWait: 64,
 } as const;
 
 /** Event codes for the broker's outputs, such as sending bytes or writing a file. A replay compares them. */

@@ -222,6 +222,10 @@ class TapedFaultPort implements FaultPort {
     return this.tape.flag(PortResult.faultHolds, () => this.port.holds(waiting));
   }
 
+  needsWholeWait(ticket: number): boolean {
+    return this.tape.flag(PortResult.faultWholeWait, () => this.port.needsWholeWait(ticket));
+  }
+
   onRequest(taken: TakenRequest): object | null {
     let handled: object | null = null;
     const fate = this.tape.number(PortResult.faultOnRequest, () => {

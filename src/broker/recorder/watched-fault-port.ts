@@ -40,6 +40,10 @@ export class WatchedFaultPort implements FaultPort {
     return this.port?.holds(waiting) ?? false;
   }
 
+  needsWholeWait(ticket: number): boolean {
+    return this.port?.needsWholeWait(ticket) ?? false;
+  }
+
   onRequest(taken: TakenRequest): object | null {
     this.watcher.onRequest?.(taken);
     return this.port === null ? taken.request : this.port.onRequest(taken);

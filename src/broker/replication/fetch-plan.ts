@@ -5,6 +5,7 @@
 import type { Requester } from '../connections/request-context.ts';
 import type { FetchItem } from './fetch-item.ts';
 import type { FetchSession } from './fetch-session.ts';
+import type { Partition } from './partition.ts';
 
 export type FetchPlan = {
   /** The partitions to read. They do not change while the fetch is in the purgatory. */
@@ -39,4 +40,9 @@ export type FetchPlan = {
 /** Returns all partitions that the fetcher asks for, including the idle ones. */
 export function requestedItems({ items, completeItems }: FetchPlan): readonly FetchItem[] {
   return completeItems?.map((item) => item.asked.item ?? item) ?? items;
+}
+
+/** Returns those of the requested partitions that this broker has. */
+export function requestedPartitions(plan: FetchPlan): Partition[] {
+  return requestedItems(plan).flatMap(({ partition }) => partition ?? []);
 }

@@ -29,22 +29,24 @@ export class LastFetches {
   private readonly withOffsetLookup: Set<number> = new Set();
 
   /**
-   * Records a Fetch. This is on the hot path: while the partitions stay the same it allocates nothing, and it does not
-   * scan a session.
+   * Records a Fetch. This is on the hot path: while the partitions and their order stay the same it builds nothing,
+   * and it does not scan a session. Returns whether the partitions differ from those of the previous Fetch.
    */
-  note(connectionId: number, ticket: number, plan: FetchPlan, nowMs: number): void {
+  note(connectionId: number, ticket: number, plan: FetchPlan, nowMs: number): boolean {
     const changeCount = plan.session?.partitions.changeCount ?? 0;
     const last = this.byConnection.get(connectionId);
     if (last === undefined) {
       const before = new Map<Partition, LastFetchPosition>();
       this.byConnection.set(connectionId, { plan, ticket, atMs: nowMs, changeCount, before });
-      return;
+      return true;
     }
-    if (!requestsSamePartitions(last, plan, changeCount)) remember(last);
+    const hasChanged = !requestsSamePartitions(last, plan, changeCount);
+    if (hasChanged) remember(last);
     last.plan = plan;
     last.ticket = ticket;
     last.atMs = nowMs;
     last.changeCount = changeCount;
+    return hasChanged;
   }
 
   find(connectionId: number): Readonly<LastFetch> | undefined {
@@ -74,10 +76,10 @@ function requestsSamePartitions(
   if (session !== null && session === last.plan.session) return changeCount === last.changeCount;
   const before = requestedItems(last.plan);
   if (before.length !== items.length) return false;
-  for (let i = 0; i < items.length; i++) {
-    if (before[i]!.partition !== items[i]!.partition) return false;
-  }
-  return true;
+  if (items.every((it, i) => it.partition === before[i]!.partition)) return true;
+  // KafkaJS and librdkafka change the order in every request.
+  const partitions = new Set(before.map((it) => it.partition));
+  return items.every((it) => partitions.has(it.partition));
 }
 
 function remember({ plan, atMs, before }: LastFetch): void {

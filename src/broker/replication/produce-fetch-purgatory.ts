@@ -19,6 +19,8 @@ export type ParkedFetch = {
   readonly deadlineMs: number;
   /** A lower bound of the bytes that must still be appended before the fetch can complete. 0 if it is unknown. */
   missingBytes: number;
+  /** When an empty response is next considered before the deadline (`EarlyFetches`). Null until the fetch first waits. */
+  earlyAtMs: number | null;
 };
 
 type WaitingProduce = {

@@ -13,6 +13,7 @@ import {
   requestHeaderVersion,
 } from '../../protocol/api-keys.ts';
 import { FIRST_PRODUCE_WITH_BATCHES } from '../../protocol/first-versions.ts';
+import type { FetchRequest } from '../../protocol/generated/fetch.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import { KAFKA_RELEASE } from '../../protocol/generated/kafka-version.ts';
 import type { ProduceRequest } from '../../protocol/generated/produce.ts';
@@ -43,8 +44,20 @@ export function holdForFault(broker: RequestPorts, connection: Connection): bool
     frame.readInt16BE(2),
     requester.isController,
   );
-  connection.isHeld = api !== undefined && faultPort.holds({ node: broker, api, frame, requester });
+  if (api === undefined) return false;
+  const isRepeat = (request: object): boolean => repeatsFetch(broker, connection, api.key, request);
+  connection.isHeld = faultPort.holds({ node: broker, api, frame, requester, isRepeat });
   return connection.isHeld;
+}
+
+function repeatsFetch(
+  { earlyFetches }: RequestPorts,
+  { requester }: Connection,
+  apiKey: number,
+  request: object,
+): boolean {
+  if (apiKey !== ApiKey.Fetch || earlyFetches === null) return false;
+  return earlyFetches.isRepeat(requester.connectionId, request as FetchRequest);
 }
 
 export function dispatchFrame(broker: RequestPorts, connection: Connection, frame: Buffer): void {
@@ -125,10 +138,11 @@ function handleFrame(
   const isForwarded =
     api.isForwardable && !connection.requester.isController && !broker.controller.isActive;
   const { faultPort } = broker;
+  const isRepeat = faultPort !== null && repeatsFetch(broker, connection, apiKey, request);
   const taken =
     faultPort === null
       ? request
-      : faultPort.onRequest({ node: broker, api, context, request, frame, isForwarded });
+      : faultPort.onRequest({ node: broker, api, context, request, frame, isForwarded, isRepeat });
   if (taken === null) {
     broker.answers.putNone(ticket);
     deliver(broker);

@@ -5,6 +5,7 @@
 import type { Api } from '../../protocol/api.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { RequestContext, Requester } from '../connections/request-context.ts';
+import type { FetchWaitPort } from '../coordinators/groups/early-fetches.ts';
 import type { AuditPort } from '../node/audit-port.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { QueuedResponse } from '../node/response-queue.ts';
@@ -31,14 +32,18 @@ export type TakenRequest = {
   readonly frame: Buffer;
   /** Whether the request will be forwarded to the active controller on another node. */
   readonly isForwarded: boolean;
+  /** Whether this is a Fetch that continues the connection's previous one, which got an early response (`EarlyFetches`). */
+  readonly isRepeat: boolean;
 };
 
 /** The next request of a connection, which has not been decoded. */
 export type WaitingRequest = Pick<TakenRequest, 'node' | 'api' | 'frame'> & {
   readonly requester: Requester;
+  /** Returns `TakenRequest.isRepeat` for the decoded request. */
+  readonly isRepeat: (request: object) => boolean;
 };
 
-export interface FaultPort {
+export interface FaultPort extends FetchWaitPort {
   /** Present if an audit watches the requests. */
   readonly audit?: AuditPort | undefined;
   /**

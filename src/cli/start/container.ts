@@ -84,7 +84,7 @@ export async function runContainer(
     containerFiles(),
   );
   const startOptions = withImage<StartOptions>(
-    { ...others, commandLineOverrides: overridesToCheck(options) },
+    { ...others, isContainer: true, commandLineOverrides: overridesToCheck(options) },
     image,
     printWarning,
   );

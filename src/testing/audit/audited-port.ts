@@ -54,6 +54,10 @@ export class AuditedPort implements FaultPort, AuditPort {
     return this.port.holds(waiting);
   }
 
+  needsWholeWait(ticket: number): boolean {
+    return this.port.needsWholeWait(ticket);
+  }
+
   onRequest(taken: TakenRequest): object | null {
     this.rules().eventCount++;
     const { node, request, context } = taken;

@@ -90,6 +90,14 @@ export class BrokerFaults implements FaultPort {
     return this.triggers.holds(waiting);
   }
 
+  needsWholeWait(ticket: number): boolean {
+    if (this.triggers.followsTraffic || this.planByTicket.has(ticket)) return true;
+    const seen = this.seenByTicket.get(ticket);
+    return (
+      seen !== undefined && this.rules.some((it) => !it.isExhausted && it.matchesContext(seen))
+    );
+  }
+
   onRequest(taken: TakenRequest): object | null {
     const { context } = taken;
     const seen = seenRequestOf(taken);
@@ -99,6 +107,8 @@ export class BrokerFaults implements FaultPort {
       this.pendingByTicket.set(context.ticket, { sent, listener });
     }
     this.seenByTicket.set(context.ticket, seen);
+    // Without early responses, this Fetch would have been pending since before any fault that matches it now.
+    if (taken.isRepeat) return taken.request;
     // Every fault counts the request, whichever of them hits it.
     const due = this.rules.filter(
       (it) => changesResponses(it) && it.matchesRequest(seen) && it.countMatch(),

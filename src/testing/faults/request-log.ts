@@ -83,17 +83,24 @@ export class RequestLog {
   private readonly reported: RecentRequests = new RecentRequests();
   /** Caches the locations of the error code fields in responses, by API key and version. */
   private readonly errorPlaces: Map<string, readonly ErrorLocation[]> = new Map();
+  /** The entry of each connection's latest Fetch, which also stands for its repeats. */
+  private readonly lastFetches: WeakMap<Requester, LoggedRequest> = new WeakMap();
 
   /**
    * Logs a request. Returns null if it comes from a broker, the test helpers or the console. `isNamed` returns whether a
    * fault names the request, which puts a service's bookkeeping into failure reports.
    */
   recordRequest(
-    { node, api, context, request, frame }: TakenRequest,
+    { node, api, context, request, frame, isRepeat }: TakenRequest,
     isNamed: () => boolean,
   ): LoggedRequest | null {
     const { requester, clientId, apiVersion: version } = context;
     if (!isClientRequest(clientId)) return null;
+    const repeated = isRepeat ? this.lastFetches.get(requester) : undefined;
+    if (repeated !== undefined) {
+      repeated.errorCodes = null;
+      return repeated;
+    }
     const isProduce = api.key === ApiKey.Produce;
     const { image } = node;
     const kept: LoggedRequest = {
@@ -109,6 +116,7 @@ export class RequestLog {
       produce: isProduce ? produced(request as ProduceRequest) : null,
       errorCodes: null,
     };
+    if (api.key === ApiKey.Fetch) this.lastFetches.set(requester, kept);
     return this.add(kept, isNamed);
   }
 

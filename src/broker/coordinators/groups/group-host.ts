@@ -16,6 +16,7 @@ import {
   TOPOLOGY_PLUGIN_CONFIG,
 } from '../../core/config/assignor-names.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import type { Assignee, FetchSender } from '../../core/group/assignees.ts';
 import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
 import type {
   GroupCommand,
@@ -26,7 +27,7 @@ import type {
 import type { GroupRecord } from '../../core/group/group-hard.ts';
 import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
 import type { GroupStatus } from '../../core/group/group-status.ts';
-import { type FirstFetch, findReturningMembers } from '../../core/group/returning-members.ts';
+import { findReturningMembers } from '../../core/group/returning-members.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import { METADATA_VERSION_FEATURE, MetadataVersion } from '../../core/metadata/features.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
@@ -178,11 +179,27 @@ export class GroupHost implements Coordinator {
     return this.shards.all().some((it) => it.activeCore?.awaitsReturningMembers(nowMs) === true);
   }
 
-  /** Gives the disconnected members that may have sent this Fetch time for their next heartbeat. */
-  onFirstFetch(fetch: FirstFetch): void {
+  /** Returns the members that may have sent a Fetch, by partition. It knows only the groups that this broker coordinates. */
+  findAssignees(sender: FetchSender, partitions: readonly Partition[]): Map<Partition, Assignee[]> {
     const { nowMs, wallMs } = this.node;
-    const groups = this.groupIds().flatMap((id) => this.statusOf(id, nowMs, wallMs) ?? []);
-    for (const member of findReturningMembers(groups, fetch))
+    const found = new Map<Partition, Assignee[]>();
+    for (const { activeCore } of this.shards.all())
+      activeCore?.assignees(nowMs, wallMs).collect(sender, partitions, found);
+    return found;
+  }
+
+  /**
+   * Takes the first Fetch on a connection whose client already knew its offsets; a new reader asks for them first. Gives
+   * the disconnected members that may have sent it time for their next heartbeat.
+   */
+  onFirstFetch(connectionId: number, sender: FetchSender, partitions: readonly Partition[]): void {
+    const { nowMs, wallMs } = this.node;
+    const returning = findReturningMembers(
+      new Set([...this.findAssignees(sender, partitions).values()].flat()),
+      (it) => this.findShard(it.groupId)?.activeCore?.memberSession(it, nowMs, wallMs),
+      connectionId,
+    );
+    for (const member of returning)
       this.findShard(member.groupId)?.notify({ kind: 'memberReturning', member }, nowMs, wallMs);
   }
 

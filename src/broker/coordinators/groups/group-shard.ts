@@ -8,6 +8,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { OffsetCommitResponse } from '../../../protocol/generated/offset-commit.ts';
 import type { OffsetFetchResponseGroup } from '../../../protocol/generated/offset-fetch.ts';
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
+import { type Assignee, Assignees } from '../../core/group/assignees.ts';
 import { leaveErrorResponse } from '../../core/group/classic/membership.ts';
 import type { ClusterView } from '../../core/group/cluster-view.ts';
 import { topicsWithUnverifiedOffsets } from '../../core/group/deleted-topics.ts';
@@ -37,7 +38,13 @@ import type {
   GroupOutbox,
   GroupSoft,
 } from '../../core/group/group-state.ts';
-import { type GroupStatus, groupIdsOf, groupStatus } from '../../core/group/group-status.ts';
+import {
+  type GroupStatus,
+  groupIdsOf,
+  groupStatus,
+  type MemberSession,
+  memberSession,
+} from '../../core/group/group-status.ts';
 import { describedGroupError, heartbeatError } from '../../core/group/modern/modern-responses.ts';
 import { awaitsReturningMembers } from '../../core/group/quick-restart.ts';
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
@@ -61,6 +68,8 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   private readonly warnings: RateLimitedWarnings | undefined;
   /** The groups for which the log had an offset without a topic id, until their offsets are first fetched. */
   private readonly unverifiedGroupIds: Set<string> = new Set();
+  /** Null until it is needed, and again whenever an assignment may have changed. */
+  private knownAssignees: Assignees | null = null;
 
   constructor(
     config: () => GroupConfig,
@@ -107,6 +116,7 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     wallMs: number,
     out: GroupOutbox,
   ): void {
+    this.knownAssignees = null;
     committed(this.hard, this.soft, continuation, nowMs, wallMs, out);
   }
 
@@ -140,11 +150,28 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     return groupStatus({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId);
   }
 
+  memberSession(
+    { groupId, memberId }: Assignee,
+    nowMs: number,
+    wallMs: number,
+  ): MemberSession | undefined {
+    return memberSession({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId, memberId);
+  }
+
+  /** A member that has left a classic group stays listed until the rebalance completes. */
+  assignees(nowMs: number, wallMs: number): Assignees {
+    this.knownAssignees ??= new Assignees(
+      [...this.groupIds()].flatMap((id) => this.status(id, nowMs, wallMs) ?? []),
+    );
+    return this.knownAssignees;
+  }
+
   timerRefused(errorCode: ErrorCode, nowMs: number): void {
     onTimerWriteFailed(this.hard, this.soft, errorCode, nowMs);
   }
 
   revertSoftState(records: readonly GroupRecord[], nowMs: number): boolean {
+    this.knownAssignees = null;
     return revertSoftState(this.hard, this.soft, records, nowMs);
   }
 
@@ -154,6 +181,8 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
   }
 
   replay(record: GroupRecord, recordOffset: number): void {
+    if (record.kind !== 'offsetCommit' && record.kind !== 'transactionEnded')
+      this.knownAssignees = null;
     replay(this.hard, record, recordOffset);
   }
 

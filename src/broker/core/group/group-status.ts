@@ -1,6 +1,6 @@
 /**
  * A protocol-independent status report of a group: its members, their heartbeats, the members that a rebalance is
- * waiting for, and its committed offsets. It is used only for diagnostics (core/why), never for decisions.
+ * waiting for, and its committed offsets. It is used for diagnostics (core/why) and to attribute a Fetch to a member.
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { memberMetadata } from './classic/classic-group.ts';
@@ -49,6 +49,8 @@ export type MemberStatus = {
   readonly subscribedTopics: readonly string[];
   readonly assignment: readonly TopicPartitions[];
 };
+
+export type MemberSession = Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs' | 'hasDisconnected'>;
 
 export type GroupStatus = {
   readonly groupId: string;
@@ -110,6 +112,22 @@ export function groupStatus(context: GroupLookupContext, groupId: string): Group
   return { ...ofMembers(groupId, 'offsets', 'Empty', []), ...common };
 }
 
+/** Returns the session of one member of a group whose members send Fetch, or undefined if it has left. */
+export function memberSession(
+  context: GroupLookupContext,
+  groupId: string,
+  memberId: string,
+): MemberSession | undefined {
+  const { hard, soft } = context;
+  const classic = soft.groupById.get(groupId)?.memberById.get(memberId);
+  if (classic !== undefined) return classicSession(context, groupId, classic);
+  const consumer = hard.consumerGroupById.get(groupId)?.memberById.get(memberId);
+  if (consumer !== undefined)
+    return memberOf(context, groupId, consumer, 'consumer', consumer.classic?.sessionTimeoutMs);
+  const streams = hard.streamsGroupById.get(groupId)?.memberById.get(memberId);
+  return streams && memberOf(context, groupId, streams, 'streams');
+}
+
 type WithoutOffsets = Omit<GroupStatus, 'offsets'>;
 
 function ofMembers(
@@ -147,9 +165,7 @@ function classicStatus(context: GroupLookupContext, group: ClassicGroup): Withou
   const endsInMs = timeLeft(context, isJoining ? group.joinTimer : group.syncTimer);
   const isGathering = isJoining && group.isInitialJoin;
   const members = [...group.memberById.values()].map((member): MemberStatus => {
-    const { memberId, clientId, clientHost, groupInstanceId, sessionTimeoutMs } = member;
-    const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
-    const sessionEndsInMs = isWaiting ? null : timeLeft(context, member.session);
+    const { memberId, clientId, clientHost, groupInstanceId } = member;
     const subscription = memberMetadata(member, protocolName ?? member.protocols[0]?.name ?? null);
     const awaited = !isGathering && isAwaited(group, member);
     return {
@@ -157,9 +173,7 @@ function classicStatus(context: GroupLookupContext, group: ClassicGroup): Withou
       clientId,
       clientHost,
       instanceId: groupInstanceId,
-      hasDisconnected: context.soft.connections.disconnectedOf(group.groupId).has(memberId),
-      sessionEndsInMs,
-      silentMs: sessionEndsInMs === null ? null : Math.max(0, sessionTimeoutMs - sessionEndsInMs),
+      ...classicSession(context, group.groupId, member),
       isAwaited: awaited,
       awaitedEndsInMs: awaited ? endsInMs : null,
       subscribedTopics: readSubscribedTopics(subscription) ?? [],
@@ -176,6 +190,21 @@ function classicStatus(context: GroupLookupContext, group: ClassicGroup): Withou
           return { memberId, endsInMs: timeLeft(context, session) };
         })
       : [],
+  };
+}
+
+function classicSession(
+  context: GroupLookupContext,
+  groupId: string,
+  member: ClassicMember,
+): MemberSession {
+  const { memberId, sessionTimeoutMs } = member;
+  const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
+  const sessionEndsInMs = isWaiting ? null : timeLeft(context, member.session);
+  return {
+    hasDisconnected: context.soft.connections.disconnectedOf(groupId).has(memberId),
+    sessionEndsInMs,
+    silentMs: sessionEndsInMs === null ? null : Math.max(0, sessionTimeoutMs - sessionEndsInMs),
   };
 }
 
@@ -275,7 +304,7 @@ function memberOf(
   { memberId, clientId, clientHost }: MemberIdentity,
   kind: ModernGroupType,
   ownTimeoutMs: number = groupTimeouts(context, groupId, kind).sessionTimeoutMs,
-): MemberIdentity & Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs' | 'hasDisconnected'> {
+): MemberIdentity & MemberSession {
   const sessionEndsInMs = timeLeft(context, timerOf(context, groupId, memberId, `${kind}Session`));
   const silentMs = sessionEndsInMs === null ? null : Math.max(0, ownTimeoutMs - sessionEndsInMs);
   const hasDisconnected = context.soft.connections.disconnectedOf(groupId).has(memberId);

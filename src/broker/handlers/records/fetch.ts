@@ -8,7 +8,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { FIRST_FETCH_WITH_BATCHES } from '../../../protocol/first-versions.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { type FetchPlan, requestedItems } from '../../replication/fetch-plan.ts';
+import { type FetchPlan, requestedPartitions } from '../../replication/fetch-plan.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
 import { allowanceOf, updatePressure } from './fetch-memory.ts';
 import { planFetch, replicaIdOf, updatePlan } from './fetch-planner.ts';
@@ -34,24 +34,33 @@ export function handleFetch(
   }
   const { ticket } = context;
   if (plan.replicaId >= 0) updateFollowerFetchState(broker, plan);
-  else noteConsumerFetch(broker, context, plan);
+  else noteConsumerFetch(broker, context, request, plan);
   const deadlineMs = broker.nowMs + Math.max(0, request.maxWaitMs);
-  serveFetch(broker, { ticket, plan, arrivedAtMs: broker.nowMs, deadlineMs, missingBytes: 0 });
+  serveFetch(broker, {
+    ticket,
+    plan,
+    arrivedAtMs: broker.nowMs,
+    deadlineMs,
+    missingBytes: 0,
+    earlyAtMs: null,
+  });
 }
 
-function noteConsumerFetch(broker: RecordPorts, context: RequestContext, plan: FetchPlan): void {
+function noteConsumerFetch(
+  broker: RecordPorts,
+  context: RequestContext,
+  request: FetchRequest,
+  plan: FetchPlan,
+): void {
   const { lastFetches, groups, nowMs } = broker;
   const { requester, ticket, clientId } = context;
   const { connectionId } = requester;
   const isResumed = lastFetches.isUnused(connectionId);
-  lastFetches.note(connectionId, ticket, plan, nowMs);
+  const hasNewPartitions = lastFetches.note(connectionId, ticket, plan, nowMs);
+  broker.earlyFetches?.onFetch(context, request, hasNewPartitions);
   if (!isResumed || !groups.awaitsReturningMembers) return;
-  groups.onFirstFetch({
-    connectionId,
-    clientId: clientId ?? '',
-    clientHost: javaAddress(requester.remoteAddress),
-    partitions: requestedItems(plan).flatMap(({ partition }) => partition ?? []),
-  });
+  const sender = { clientId: clientId ?? '', clientHost: javaAddress(requester.remoteAddress) };
+  groups.onFirstFetch(connectionId, sender, requestedPartitions(plan));
 }
 
 /** Serves a parked fetch that was woken. */
@@ -93,7 +102,8 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     (result.sizeBytes > 0 && result.readableBytes >= plan.minBytes) ||
     broker.nowMs >= fetch.deadlineMs ||
     (plan.completeItems === null && plan.items.every(({ partition }) => partition === null)) ||
-    broker.isStopping;
+    broker.isStopping ||
+    (result.pendingReadIds.length === 0 && !isStarved && endsEarly(broker, fetch));
   if (
     !isOver ||
     (result.pendingReadIds.length > 0 && result.sizeBytes === 0 && !result.mustRespond)
@@ -102,9 +112,33 @@ function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     fetch.missingBytes = result.isAtEnd ? plan.minBytes - result.sizeBytes : 0;
     // Park the fetch. With a disk read in flight it waits even past its deadline, because the read provides its
     // records.
-    broker.waiting.parkFetch(fetch, result.pendingReadIds);
+    const wakeAtMs = Math.min(fetch.deadlineMs, (isStarved ? null : fetch.earlyAtMs) ?? Infinity);
+    broker.waiting.parkFetch(fetch, result.pendingReadIds, wakeAtMs);
     if (isStarved) broker.waiting.awaitMemory(fetch);
     return;
   }
+  if (result.sizeBytes > 0) broker.earlyFetches?.onRecords(fetch);
   respondToFetch(broker, ticket, plan, result);
+}
+
+/** Returns whether a Fetch without enough records is answered before its deadline. If not, it updates `earlyAtMs`. */
+function endsEarly(
+  { earlyFetches, quotas, faultPort, nowMs }: RecordPorts,
+  fetch: ParkedFetch,
+): boolean {
+  if (earlyFetches === null) return false;
+  fetch.earlyAtMs ??= earlyFetches.earliestResponseMs(fetch);
+  if (nowMs < fetch.earlyAtMs) return false;
+  // Each further request would count towards a quota.
+  const mustWait =
+    quotas.countsFetches ||
+    quotas.measuresTime ||
+    earlyFetches.isAmbiguous(fetch) ||
+    faultPort?.needsWholeWait(fetch.ticket) === true;
+  if (mustWait) {
+    fetch.earlyAtMs = earlyFetches.wholeWaitEndMs(fetch);
+    return nowMs >= fetch.earlyAtMs;
+  }
+  earlyFetches.onEarlyResponse(fetch);
+  return true;
 }

@@ -7,6 +7,7 @@ import type {
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { EarlyFetches, FetchWaitPort } from '../../coordinators/groups/early-fetches.ts';
 import type { GroupHost } from '../../coordinators/groups/group-host.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
@@ -53,6 +54,10 @@ export interface RecordPorts extends HandlerPorts {
   readonly lastFetches: LastFetches;
   /** The group coordinator. A Fetch can show that a disconnected member has returned. */
   readonly groups: GroupHost;
+  /** Null unless `odradek.fetch.early.response` is set. */
+  readonly earlyFetches: EarlyFetches | null;
+  /** Null outside tests. */
+  readonly faultPort: FetchWaitPort | null;
   readonly redeliveries: Redeliveries;
   readonly refusedBatches: RefusedBatches;
   readonly produceWatch: ProduceCounters;

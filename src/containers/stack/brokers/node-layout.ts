@@ -9,6 +9,7 @@ import { hostAndPortText } from '../../../protocol/config/endpoints.ts';
 import { jaasConfigText } from '../../../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE } from '../../../protocol/sasl/login-modules.ts';
 import {
+  EARLY_FETCH_RESPONSE,
   isStrict,
   NO_REBALANCE_DELAY,
   SHORT_CLUSTER_TIMEOUTS,
@@ -88,6 +89,7 @@ function memberDefaults(properties: Properties): (readonly [string, string])[] {
     return SHORT_CLUSTER_TIMEOUTS.filter(([key]) => key.includes('.election.'));
   const setsTimeouts = SHORT_CLUSTER_TIMEOUTS.some(([key]) => properties.has(key));
   return [
+    EARLY_FETCH_RESPONSE,
     ...NO_REBALANCE_DELAY,
     ...shortHeartbeatConfigs(properties),
     ...(setsTimeouts ? [] : SHORT_CLUSTER_TIMEOUTS),

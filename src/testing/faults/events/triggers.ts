@@ -3,6 +3,7 @@ import type { Requester } from '../../../broker/connections/request-context.ts';
 import type { WaitingRequest } from '../../../broker/server/fault-port.ts';
 import { decodeWaiting, type FetchedPartition, type SeenRequest } from '../seen-request.ts';
 import type { ClusterEvents } from './cluster-events.ts';
+import { EventFaults } from './event-faults.ts';
 import type { Trigger } from './trigger.ts';
 
 export class Triggers {
@@ -23,12 +24,17 @@ export class Triggers {
     this.all = this.all.filter((it) => it !== trigger);
   }
 
+  /** Whether chaos or a traffic log is watching. Their choices depend on the number and timing of requests. */
+  get followsTraffic(): boolean {
+    return this.all.some((it) => !(it instanceof EventFaults));
+  }
+
   /** Implements `FaultPort.holds`. */
   holds(waiting: WaitingRequest): boolean {
     if (this.held.delete(waiting.requester)) return false;
     const watching = this.all.filter((it) => it.watches(waiting.api.key));
     const seen = watching.length === 0 ? null : decodeWaiting(waiting);
-    if (seen === null) return false;
+    if (seen === null || waiting.isRepeat(seen.request)) return false;
     const awaited = watching.flatMap((it) => it.beforeRequest(seen));
     if (awaited.length === 0) return false;
     this.held.add(seen.requester);

@@ -1,0 +1,327 @@
+/** `odradek.fetch.early.response` on a simulated broker with a test broker's faults, in virtual time. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { apiVersionsRequest } from '../../../../src/client/request-builders.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { TestFaults } from '../../../../src/testing/faults/faults.ts';
+import type { FaultOptions } from '../../../../src/testing/faults/types.ts';
+import { openRecording } from '../../../../src/testing/library/recording.ts';
+import type { PartialRequest } from '../../../simulator/messages.ts';
+import type { SimBroker } from '../../../simulator/sim-broker.ts';
+import { FETCH_BY_NAME, fetchRequest } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
+import { subscription } from '../../core/group/subscription-bytes.ts';
+import { findCoordinator, NamedClient, start, why } from '../../inspect/named-client.ts';
+
+const MAX_WAIT_MS = 5000;
+/** A ConsumerProtocolAssignment of `orders-0`. */
+const ASSIGNMENT = Buffer.from('00000000000100066f72646572730000000100000000ffffffff', 'hex');
+
+/** A connection that sends its next Fetch as soon as it has a response. */
+class Fetcher {
+  readonly client: NamedClient;
+  /** The time for which each answered Fetch has waited. */
+  readonly waitsMs: number[] = [];
+  /** When each response with an error arrived. */
+  readonly errorsAtMs: number[] = [];
+  private readonly sim: SimBroker;
+  private readonly partition: number;
+  private readonly fields: PartialRequest<'Fetch'>;
+  private offset = 0;
+  private sessionId = 0;
+  private sentAtMs: number | null = null;
+
+  constructor(
+    sim: SimBroker,
+    clientId: string,
+    partition: number,
+    fields: PartialRequest<'Fetch'>,
+  ) {
+    this.sim = sim;
+    this.client = new NamedClient(sim, clientId);
+    this.partition = partition;
+    this.fields = fields;
+  }
+
+  step(): void {
+    const { connection } = this.client;
+    const { nowMs } = this.sim.clock;
+    if (this.sentAtMs !== null) {
+      if (connection.replies.length === 0) return;
+      const { sessionId, responses } = connection.takeReply('Fetch');
+      const answer = responses[0]?.partitions[0];
+      this.waitsMs.push(nowMs - this.sentAtMs);
+      this.sessionId = sessionId;
+      if (answer?.errorCode === ErrorCode.NONE) this.offset = answer.highWatermark;
+      else if (answer !== undefined) this.errorsAtMs.push(nowMs);
+    }
+    this.sentAtMs = nowMs;
+    const { sessionId } = this;
+    const session = sessionId !== 0 && { sessionId, sessionEpoch: this.waitsMs.length, topics: [] };
+    const fields = { maxWaitMs: MAX_WAIT_MS, ...this.fields, ...session };
+    this.client.send(
+      'Fetch',
+      FETCH_BY_NAME,
+      fetchRequest('orders', this.partition, this.offset, fields),
+    );
+  }
+}
+
+/** A broker whose client `app` is the member of a classic group that has `orders-0`, but not `orders-1`. */
+class Scene {
+  readonly faults: TestFaults = new TestFaults();
+  readonly sim: SimBroker;
+  readonly member: NamedClient;
+  readonly memberId: string;
+  private readonly fetchers: Fetcher[] = [];
+
+  constructor({ isOn = true, record = undefined as string | undefined } = {}) {
+    this.sim = start({
+      properties: { 'odradek.fetch.early.response': String(isOn) },
+      faultPort: this.faults.newPort(),
+      ...(record !== undefined && { record }),
+    });
+    createSimTopic(this.sim, this.sim.connect(), 'orders', 2);
+    findCoordinator(this.sim, 'billing');
+    this.member = new NamedClient(this.sim, 'app');
+    this.memberId = this.join('billing');
+  }
+
+  join(groupId: string): string {
+    const { memberId, generationId } = this.member.request('JoinGroup', 3, {
+      ...{
+        groupId,
+        protocolType: 'consumer',
+        sessionTimeoutMs: 600_000,
+        rebalanceTimeoutMs: 60_000,
+      },
+      protocols: [{ name: 'range', metadata: subscription(['orders']) }],
+    });
+    const assignments = [{ memberId, assignment: ASSIGNMENT }];
+    this.member.request('SyncGroup', 3, { groupId, memberId, generationId, assignments });
+    return memberId;
+  }
+
+  fetcher(clientId = 'app', partition = 0, fields: PartialRequest<'Fetch'> = {}): Fetcher {
+    this.fetchers.push(new Fetcher(this.sim, clientId, partition, fields));
+    return this.fetchers.at(-1)!;
+  }
+
+  produce(partition = 0): void {
+    new NamedClient(this.sim, 'writer').produce('orders', partition, ['a']);
+  }
+
+  run(ms: number): void {
+    const { sim } = this;
+    for (const endMs = sim.clock.nowMs + ms; sim.clock.nowMs < endMs; ) {
+      sim.tick();
+      for (const fetcher of this.fetchers) fetcher.step();
+      sim.clock.advanceTo(sim.tick(), endMs - sim.clock.nowMs);
+    }
+  }
+}
+
+describe("a member's empty Fetch", () => {
+  it('waits 50 ms, then a tenth of the idle time, and never longer than it has asked', () => {
+    const scene = new Scene();
+    const { waitsMs } = scene.fetcher();
+    scene.run(70_000);
+    let idleMs = 0;
+    for (const waitMs of waitsMs) {
+      expect(waitMs).toBe(Math.min(MAX_WAIT_MS, Math.max(50, Math.ceil(idleMs * 0.1))));
+      idleMs += waitMs;
+    }
+    expect(waitsMs.at(-1)).toBe(MAX_WAIT_MS);
+  });
+
+  it('waits 50 ms again on every connection of a member that has received a record', () => {
+    const scene = new Scene();
+    new NamedClient(scene.sim, 'modern').heartbeat('shipping', 0, ['orders']);
+    const fetchers = [scene.fetcher('modern', 0), scene.fetcher('modern', 1)];
+    scene.run(10_000);
+    for (const { waitsMs } of fetchers) expect(waitsMs.splice(0).at(-1)).toBeGreaterThan(800);
+    for (let count = 0; count < 10; count++) {
+      scene.produce(0);
+      scene.run(200);
+    }
+    for (const { waitsMs } of fetchers) expect(waitsMs.at(-2)).toBe(50);
+  });
+
+  it('is answered early although the member has left meanwhile, but its next one is not', () => {
+    const scene = new Scene();
+    const { waitsMs } = scene.fetcher();
+    scene.run(10);
+    scene.member.request('LeaveGroup', 1, { groupId: 'billing', memberId: scene.memberId });
+    scene.run(6000);
+    expect(waitsMs).toEqual([50, MAX_WAIT_MS]);
+  });
+
+  it('is answered early for two groups with one client id', () => {
+    const scene = new Scene();
+    scene.join('shipping');
+    const fetchers = [scene.fetcher(), scene.fetcher()];
+    scene.run(120);
+    for (const { waitsMs } of fetchers) expect(waitsMs).toEqual([50, 50]);
+  });
+
+  it('is not affected by a jump of the wall clock', () => {
+    const scene = new Scene();
+    const { waitsMs } = scene.fetcher();
+    scene.run(10);
+    const { broker, clock } = scene.sim;
+    scene.sim.skewMs = 24 * 3_600_000;
+    broker.intervene({ kind: 'followClock', wallMs: clock.wallMs + scene.sim.skewMs });
+    scene.run(110);
+    expect(waitsMs).toEqual([50, 50]);
+  });
+
+  it('does not make `why` report a stalled consumer', () => {
+    const [early, whole] = [true, false].map((isOn) => {
+      const scene = new Scene({ isOn });
+      scene.fetcher();
+      scene.run(8000);
+      return why(scene.sim, 'billing').cause;
+    });
+    expect(early).toBe(whole);
+  });
+});
+
+describe('the whole wait', () => {
+  const setQuota = (key: string) => (scene: Scene) => {
+    const entity = [{ entityType: 'client-id', entityName: 'app' }];
+    scene.sim.requestOnce('AlterClientQuotas', 1, {
+      entries: [{ entity, ops: [{ key, value: 1e6 }] }],
+    });
+    return scene.fetcher();
+  };
+  const cases: Record<string, (scene: Scene) => Fetcher> = {
+    'another client id': (scene) => scene.fetcher('tool'),
+    "the member's client id in another partition": (scene) => scene.fetcher('app', 1),
+    "a further connection with the member's client id and partition": (scene) => {
+      scene.fetcher();
+      scene.run(120);
+      return scene.fetcher();
+    },
+    'min_bytes above 1': (scene) => scene.fetcher('app', 0, { minBytes: 2 }),
+    'a fetch quota': setQuota('consumer_byte_rate'),
+    'a request quota': setQuota('request_percentage'),
+    "Odradek's own client, as in Streams and Connect": (scene) => {
+      const fetcher = scene.fetcher();
+      fetcher.client.request('ApiVersions', 3, apiVersionsRequest());
+      return fetcher;
+    },
+    'chaos or a traffic log': (scene) => {
+      scene.faults.triggers.add({
+        watches: () => false,
+        beforeRequest: () => [],
+        beforeResponse: () => {},
+      });
+      return scene.fetcher();
+    },
+    'a fault that is still to hit a Fetch': (scene) => {
+      scene.faults.add({ api: 'Fetch', delayMs: 1, nth: 9 });
+      return scene.fetcher();
+    },
+  };
+
+  it.each(Object.keys(cases))('remains with %s', (name) => {
+    const scene = new Scene();
+    const { waitsMs } = cases[name]!(scene);
+    scene.run(MAX_WAIT_MS + 10);
+    expect(waitsMs).toEqual([MAX_WAIT_MS]);
+  });
+
+  it('does not return because of a fault for another API or client', () => {
+    const scene = new Scene();
+    scene.faults.add({ api: 'Produce', delayMs: 1 });
+    scene.faults.add({ api: 'Fetch', clientId: 'tool', delayMs: 1 });
+    const { waitsMs } = scene.fetcher();
+    scene.run(120);
+    expect(waitsMs).toEqual([50, 50]);
+  });
+});
+
+describe('with and without early responses', () => {
+  const error = { api: 'Fetch', error: 'NOT_LEADER_OR_FOLLOWER' } as const;
+  const faults: FaultOptions[] = [
+    { ...error, times: 2 },
+    { ...error, nth: 3 },
+    { ...error, probability: 0.5, seed: 3 },
+  ];
+
+  // At 100 ms, the fault is added between an early response and the Fetch that repeats it.
+  it.each(faults.flatMap((fault) => [100, 120].map((atMs) => ({ fault, atMs }))))(
+    'the fault $fault, added at $atMs ms, hits at the same times',
+    ({ fault, atMs }) => {
+      const [early, whole] = [true, false].map((isOn) => {
+        const scene = new Scene({ isOn });
+        const { errorsAtMs } = scene.fetcher();
+        scene.run(atMs);
+        scene.faults.add(fault);
+        scene.run(30_000);
+        return errorsAtMs;
+      });
+      expect(whole).not.toEqual([]);
+      expect(early).toEqual(whole);
+    },
+  );
+
+  it('an event waits for the same Fetch', () => {
+    const scene = new Scene();
+    scene.fetcher();
+    scene.run(100);
+    const rule = scene.faults.addRule({ api: 'Fetch', event: 'evict' });
+    const countMatch = vi.spyOn(rule, 'countMatch');
+    scene.run(MAX_WAIT_MS - 200);
+    expect(countMatch).not.toHaveBeenCalled();
+    scene.run(200);
+    expect(countMatch).toHaveBeenCalledOnce();
+  });
+
+  it.each([
+    ['without', -1],
+    ['with', 0],
+  ])('the request log lists the same fetches %s a session', (_name, sessionEpoch) => {
+    const [early, whole] = [true, false].map((isOn) => {
+      const scene = new Scene({ isOn });
+      scene.fetcher('app', 0, { sessionEpoch });
+      scene.run(7000);
+      return scene.faults
+        .requests({ api: 'Fetch' })
+        .map(({ topics, errors }) => ({ topics, errors }));
+    });
+    expect(whole).toHaveLength(2);
+    expect(early).toEqual(whole);
+  });
+
+  it('the request log lists the Fetch after a record, and an error that a repeat gets', () => {
+    const scene = new Scene();
+    scene.fetcher();
+    scene.run(300);
+    scene.produce();
+    scene.run(300);
+    scene.sim.requestOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 1000 });
+    scene.run(10);
+    const [first, second] = scene.faults.requests({ api: 'Fetch' });
+    expect([first!.errors, second!.errors]).toEqual([[], ['UNKNOWN_TOPIC_OR_PARTITION']]);
+  });
+
+  it('a recording replays exactly, and lists no repeat', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'odradek-early-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const record = join(directory, 'run.odr');
+    const scene = new Scene({ record });
+    const { waitsMs } = scene.fetcher();
+    scene.run(120);
+    scene.faults.add({ api: 'Fetch', delayMs: 1, nth: 9 });
+    scene.run(MAX_WAIT_MS);
+    expect(waitsMs).toEqual([50, 50, MAX_WAIT_MS - 100]);
+    await scene.sim.endRecording();
+    const recording = openRecording(record);
+    onTestFinished(() => recording.close());
+    expect(recording.run()?.kind).not.toBe('diverged');
+    expect(recording.requests({ api: 'Fetch' })).toHaveLength(2);
+  });
+});
