@@ -41,9 +41,11 @@ const TIMES = {
 /** Each title maps to a benchmark and a load, which has a row for its throughput and one for its CPU time. */
 const PREBUILT_LOADS = {
   Produce: ['capacity', 'produce'],
+  'Produce, in bursts': ['bursts', 'produce'],
   'Produce, 16 KB batches, 1 connection': ['capacity', 'produce, 16 KB batches, 1 connection'],
   'Produce, one record per request': ['capacity', 'produce, one record per request'],
   'Produce, lz4': ['capacity', 'produce, lz4'],
+  'Produce, lz4, in bursts': ['bursts', 'produce, lz4'],
   'Produce, snappy': ['capacity', 'produce, snappy'],
   'Produce, zstd': ['capacity', 'produce, zstd'],
   'Produce, gzip': ['capacity', 'produce, gzip'],

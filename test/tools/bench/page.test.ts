@@ -63,7 +63,7 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
   }
   expect(sectionsOf([kept(produce)]).loads.match(/^\| Produce.*/gm)).toEqual([
     '| Produce | 19,995 | 19,997 | 1.00 | 0.50 |  |',
-    expect.stringMatching(/^\| Produce, lz4 .* 0.50 \| With lz4, file writes/),
+    expect.stringMatching(/^\| Produce, lz4 .* 0.50 \| A second thread decompresses/),
     expect.stringMatching(/^\| Produce, zstd .* 1.05 \| 0.50 \| Both cores are full/),
   ]);
 });

@@ -8,6 +8,14 @@ const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
   'Apache Kafka spreads that work over several threads.';
 
+const SHARED_CORE =
+  "Linux often runs the writing threads and the load generator on the event loop's core, " +
+  'so the loop waits although the other core has idle time.';
+
+const BUSY_BESIDE_DECOMPRESSION =
+  'A second thread decompresses, but the event loop still receives, checks and writes every batch. ' +
+  'With lz4, moving the writes to a third thread gains nothing on two cores.';
+
 const STREAMS_HEAP =
   "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
   'A library cannot limit that for its process, but [an option of Node](/docs/streams/running.md#memory) can.';
@@ -36,35 +44,31 @@ const REASONS = [
     reason:
       'Log recovery reads the most recent data and verifies its checksums before the broker serves it. That takes both cores and most of the time.',
   },
-  {
-    bench: 'capacity',
-    row: /^produce: /,
-    reason:
-      "The difference is within the spread of the rounds. The thread pool takes a part of the file writes. The rest take about 29 % of the event loop's busy time, and CRC-32C 13 %.",
-  },
+  { bench: 'capacity', row: /^produce: /, reason: SHARED_CORE },
+  { bench: 'bursts', row: /^produce: /, reason: SHARED_CORE },
   {
     bench: 'capacity',
     row: /16 KB/,
-    reason:
-      'The system calls that write a batch and send its response take 39 % of the event loop, and CRC-32C 7 %. No other function exceeds 4 %.',
+    reason: 'The largest cost is the system calls that write a batch and send its response.',
   },
-  {
-    bench: 'capacity',
-    row: /lz4|snappy/,
-    reason:
-      'With lz4, file writes take about 25 % of the event loop, its share of decompression 10 %, and CRC-32C 6 %. The second core already decompresses, so moving the writes there gains too little.',
-  },
+  { bench: 'capacity', row: /lz4|snappy/, reason: BUSY_BESIDE_DECOMPRESSION },
+  { bench: 'bursts', row: /lz4/, reason: BUSY_BESIDE_DECOMPRESSION },
   {
     bench: 'capacity',
     row: /zstd/,
+    reason: 'Both cores are full, and the largest part of their time goes to libzstd.',
+  },
+  {
+    bench: 'capacity',
+    row: /^consume, 1 connection/,
     reason:
-      'Both cores are full. Beside the second thread, the event loop still spends 46 % in libzstd, and 17 % in file writes.',
+      'Only one Fetch is in flight, so the broker waits until the load generator has read each response.',
   },
   {
     bench: 'capacity',
     row: /^consume/,
     reason:
-      'With 4 connections, `sendfile` takes 72 % of the event loop, and page cache checks 6 %. The load generator needs most of the other core.',
+      'The event loop spends most of its time in `sendfile`, and the load generator needs most of the other core.',
   },
   {
     bench: 'produce',
