@@ -32,17 +32,27 @@ if (!isBuildCurrent() || hasOtherCommit()) {
 }
 
 async function build() {
-  console.error('odradek: building');
   const startedAt = new Date();
   // A file that is saved after the build has read it must get a later time than `startedAt`.
   await sleep(FILE_CLOCK_LAG_MS);
   const commit = findCommit(root);
+  const steps = Object.entries({
+    'compiling the sources': () => compile(commit),
+    'bundling the package': () => run('config/build/bundle.js'),
+    'writing the type declarations': () => run('config/build/declarations.js'),
+  });
+  for (const [index, [title, step]] of steps.entries()) {
+    console.error(`odradek: building, step ${index + 1} of ${steps.length}: ${title}`);
+    await step();
+  }
+  markBuilt(startedAt, commit);
+  console.error(`odradek: built in ${Math.round((Date.now() - startedAt) / 1000)} s`);
+}
+
+async function compile(commit) {
   rmSync(join(root, 'dist'), { recursive: true, force: true });
   (await import('./compile.js')).compileSources(root);
   if (commit !== null) writeCommit(root, commit);
-  run('config/build/bundle.js');
-  run('config/build/declarations.js');
-  markBuilt(startedAt, commit);
 }
 
 function run(...args) {

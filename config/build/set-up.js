@@ -11,7 +11,9 @@ const installedMark = join(root, 'node_modules', '.package-lock.json');
 
 const lockMs = statSync(join(root, 'package-lock.json')).mtimeMs;
 if (!existsSync(installedMark) || statSync(installedMark).mtimeMs < lockMs) {
-  console.error('odradek: installing dependencies from package-lock.json');
+  console.error(
+    'odradek: installing dependencies from package-lock.json, and then building; later runs skip both',
+  );
   // Under NODE_ENV=production, npm would leave out the build tools.
   const { error, status } = spawnSync('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
     cwd: root,

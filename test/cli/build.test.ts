@@ -53,8 +53,8 @@ it('restores package.json after a pack that was interrupted', () => {
   expect(statSync(path).mtimeMs).toBeCloseTo(mtimeMs, 0);
 });
 
-/** Builds with a compiler that runs this script. Returns false if the build was already current. */
-function buildsWith(script: string): boolean {
+/** Builds with a compiler that runs this script. Returns what the build has printed. */
+function buildWith(script: string): string {
   mkdirSync(join(clone, 'node_modules/rolldown'), { recursive: true });
   writeFileSync(
     join(clone, 'node_modules/compile.mjs'),
@@ -65,18 +65,33 @@ function buildsWith(script: string): boolean {
     encoding: 'utf8',
   });
   expect(status, stderr).toBe(0);
-  return stderr.includes('building');
+  return stderr;
 }
+
+function removeBuild(): void {
+  rmSync(join(clone, 'dist'), { recursive: true });
+  for (const step of ['bundle', 'declarations'])
+    writeFileSync(join(clone, `config/build/${step}.js`), '');
+}
+
+it('announces each step of a build before it runs', () => {
+  removeBuild();
+  expect(buildWith("console.error('compiled')").trimEnd().split('\n')).toEqual([
+    'odradek: building, step 1 of 3: compiling the sources',
+    'compiled',
+    'odradek: building, step 2 of 3: bundling the package',
+    'odradek: building, step 3 of 3: writing the type declarations',
+    expect.stringMatching(/^odradek: built in \d+ s$/),
+  ]);
+});
 
 it.each(['src/saved.ts', 'package-lock.json'])(
   'builds again if %s was saved during the last build, but not for other files',
   (input) => {
-    rmSync(join(clone, 'dist'), { recursive: true });
-    for (const step of ['bundle', 'declarations'])
-      writeFileSync(join(clone, `config/build/${step}.js`), '');
-    expect(buildsWith(`fs.writeFileSync('${input}', '')`)).toBe(true);
-    expect(buildsWith('')).toBe(true);
+    removeBuild();
+    expect(buildWith(`fs.writeFileSync('${input}', '')`)).toContain('building');
+    expect(buildWith('')).toContain('building');
     mkdirSync(join(clone, 'config/site'));
-    expect(buildsWith('')).toBe(false);
+    expect(buildWith('')).not.toContain('building');
   },
 );
