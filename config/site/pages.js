@@ -65,10 +65,8 @@ function withTabs(text) {
  */
 function landingPage(sourceUrl) {
   const readme = textOf('README.md');
-  const [, headline] = /<!-- begin headline -->([\s\S]*?)<!-- end headline -->/.exec(readme);
   const sections = readme.slice(readme.indexOf('\n## '), readme.indexOf('\n## Manual'));
-  const home = textOf('config/site/home.md').replace('HEADLINE', JSON.stringify(headline.trim()));
-  return home + convertPage('README.md', sections, sourceUrl);
+  return textOf('config/site/home.md') + convertPage('README.md', sections, sourceUrl);
 }
 
 /** @type {(directory: string, sourceUrl?: string) => void} */

@@ -87,8 +87,8 @@ const JAVA_PLUGINS = Object.fromEntries(
 
 /** The figures of the README. */
 const HEADLINE = {
-  'starts in': TIMES['Startup, until the first response'],
-  'idles in': TIMES['Idle memory'],
+  Startup: TIMES['Startup, until the first response'],
+  'Idle memory': TIMES['Idle memory'],
 };
 
 const OLDEST_NODE = 'oldest-node';
@@ -228,21 +228,21 @@ export function findGaps(reports) {
   ];
 }
 
-/** Returns the README's sentence with those of its figures that were measured. */
+/** Returns the README's table: the headline figures, and the loads with the lowest and the highest throughput ratio. */
 export function headline(reports) {
-  const phrases = Object.entries(HEADLINE).flatMap(([phrase, [name, label]]) => {
-    const row = findRow(reports, name, label);
-    if (row === undefined) return [];
-    const [ours, theirs] = figuresOf(row);
-    return `${phrase} ${ours} (Apache Kafka: ${theirs})`;
-  });
-  const ratios = [PREBUILT_LOADS, CLIENT_LOADS]
+  const rates = [PREBUILT_LOADS, CLIENT_LOADS]
     .flatMap(Object.values)
-    .flatMap(([name, load]) => findRow(reports, name, `${load}: throughput`)?.ratio ?? []);
-  if (ratios.length > 0) {
-    const range = [Math.min(...ratios), Math.max(...ratios)].map(formatNumber).join(' to ');
-    phrases.push(`has ${range} times Apache Kafka's throughput, depending on the load`);
-  }
-  if (phrases.length === 0) return '';
-  return `In the benchmarks, Odradek ${new Intl.ListFormat('en').format(phrases)}.\n`;
+    .flatMap(([name, load]) => findRow(reports, name, `${load}: throughput`) ?? [])
+    .filter(({ ratio }) => Number.isFinite(ratio))
+    .sort((a, b) => a.ratio - b.ratio);
+  const extremes = Object.entries({ worst: rates[0], best: rates.at(-1) })
+    .filter(([, row]) => row !== undefined)
+    .map(([rank, row]) => {
+      const title = `Throughput in Odradek's ${rank} of ${rates.length} loads`;
+      return { cells: [title, ...figuresOf(row)], causes: [] };
+    });
+  return table(
+    ['Benchmark', 'Odradek', 'Apache Kafka', 'Ratio'],
+    [...comparisons(reports, HEADLINE, () => false), ...extremes],
+  );
 }

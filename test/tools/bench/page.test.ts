@@ -68,7 +68,7 @@ it('gives the cause beside each load that is behind or misses its goal', () => {
   ]);
 });
 
-it('gives the range of all throughput ratios in the README', () => {
+it('shows the worst and the best of all loads in the README', () => {
   const reports = [
     ['capacity', 'produce, zstd', 5],
     ['produce', '1 KB', 15],
@@ -80,7 +80,10 @@ it('gives the range of all throughput ratios in the README', () => {
     report.add('kafka', `${load}: throughput`, 'MB/s', 10);
     return kept(report);
   });
-  expect(headline(published)).toContain("has 0.50 to 2.00 times Apache Kafka's throughput");
+  expect(headline(published).match(/^\| Throughput.*/gm)).toEqual([
+    "| Throughput in Odradek's worst of 3 loads | 5.00 MB/s | 10.0 MB/s | 0.50 |",
+    "| Throughput in Odradek's best of 3 loads | 20.0 MB/s | 10.0 MB/s | 2.00 |",
+  ]);
 });
 
 it('reports absent benchmarks, figures of several commits, and rows without a cause', () => {

@@ -52,7 +52,7 @@ it('publishes rows of five rounds with their range and commit, and no rows of fe
   expect(read(PAGE)).toContain('<!-- begin loads -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
   expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB: throughput/);
-  expect(read('README.md')).toContain('Odradek idles in 3.00 MB (Apache Kafka: 10.0 MB).\n');
+  expect(read('README.md')).toContain('| Idle memory | 3.00 MB | 10.0 MB | 0.30 |\n');
 });
 
 it('names the commit of each benchmark that the manual shows', () => {

@@ -1,11 +1,12 @@
 // Explains why a row is behind another broker or misses its goal. The published pages show an explanation only
-// while that is the case. Links start at the root of the repository.
+// while that is the case. An explanation names the cause without figures, because no run would update them. Links start at the
+// root of the repository.
 import { posix } from 'node:path';
 
 const ONE_THREAD_LINK = '[one thread](/docs/operating/performance.md)';
 
 const ONE_THREAD =
-  `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
+  `The broker runs in ${ONE_THREAD_LINK}, which spends much of its time in the kernel, copying from sockets and into files. ` +
   'Apache Kafka spreads that work over several threads.';
 
 const SHARED_CORE =
@@ -26,17 +27,17 @@ const REASONS = [
     bench: 'startup',
     row: /^executable/,
     reason:
-      "About half of the CPU time passes before any JavaScript runs: Node copies and deserializes the executable's V8 snapshot, " +
-      "which is over three times the size of Node's own, and nearly half of that is page faults. The rest is loading `node:net`, which the snapshot cannot contain, and the broker's first run in " +
+      "Much of the CPU time passes before any JavaScript runs: Node copies and deserializes the executable's V8 snapshot, " +
+      "which is far larger than Node's own and causes many page faults. The rest is loading `node:net`, which the snapshot cannot contain, and the broker's first run in " +
       'the interpreter, because a snapshot keeps bytecode but neither machine code nor inline caches.',
   },
   {
     bench: 'startup',
     row: /ApiVersions|node -e 0/,
     reason:
-      "The profile has no hot spot. Node's own startup takes a quarter of the CPU time. Reading the broker's code, deserializing its code " +
-      "cache and running its top-level code take another quarter, and loading Node's modules a sixth. The rest is the first run of the " +
-      'code for options, storage, quorum and registration. The npm package cannot use a V8 snapshot, which belongs to one Node binary.',
+      "There is no hot spot. The time goes to Node's own startup, to loading Node's modules, to reading the broker's code and its code " +
+      'cache, and to the first run of the code for options, storage, quorum and registration. The npm package cannot use a V8 snapshot, ' +
+      'which belongs to one Node binary.',
   },
   {
     bench: 'restart',
@@ -73,13 +74,12 @@ const REASONS = [
   {
     bench: 'produce',
     row: /zstd/,
-    reason: "Node's libzstd takes about half of the broker's CPU time.",
+    reason: "The largest part of the broker's CPU time goes to Node's libzstd.",
   },
   {
     bench: 'produce',
     row: /snappy/,
-    reason:
-      "Decompression takes 30 % of the broker's CPU time. Most of the rest is the kernel and request handling.",
+    reason: "The broker's CPU time goes to decompression, the kernel and request handling.",
   },
   {
     bench: 'produce',
@@ -90,13 +90,13 @@ const REASONS = [
     bench: 'consume',
     row: /^catch-up/,
     reason:
-      "The kernel takes 70 % of the broker's time, in `sendfile` and TCP. The consumers use the same cores.",
+      "The kernel takes most of the broker's time, in `sendfile` and TCP. The consumers use the same cores.",
   },
   {
     bench: 'replicated',
     row: /throughput$|CPU$/,
     reason:
-      "Three brokers and the client share two cores. The kernel takes 55 % of the brokers' time, and CRC-32C 10 %.",
+      "Three brokers and the client share two cores. The largest part of the brokers' time goes to the kernel.",
   },
   {
     bench: 'cluster',
@@ -109,16 +109,14 @@ const REASONS = [
     bench: 'groups',
     row: /heartbeat p(50|99)$/,
     reason:
-      'The profile has no hot spot: a heartbeat takes about 0.1 ms of CPU time, and no function has more than 4 % of it. A garbage ' +
-      "collection takes 1 to 4 ms on the broker's thread and occurs about every second heartbeat interval, which is too rare to determine the " +
-      "p99. The likely cause is waiting for a core: V8's compiler and collector threads use up to 80 ms per interval, and the load " +
-      'generator uses as much CPU time as the broker.',
+      'There is no hot spot, and garbage collections are too rare to determine the p99. The likely cause is waiting for a core, ' +
+      "which the broker shares with V8's compiler and collector threads and with the load generator.",
   },
   {
     bench: 'memory',
     row: /^increase with/,
     reason:
-      "The increase includes 4 MB for Node's optimizing compiler if the idle broker has not loaded it yet.",
+      "The increase includes Node's optimizing compiler if the idle broker has not loaded it yet.",
   },
   {
     bench: 'disk',
@@ -140,8 +138,7 @@ const REASONS = [
     bench: 'tls',
     row: /^produce: /,
     reason:
-      'Node passes each TLS record of 16 KB to JavaScript in a call of its own. In a `perf` profile, these calls take 14 % of the ' +
-      "broker's time, decryption 10 % and the kernel 36 %.",
+      'Node passes each TLS record of 16 KB to JavaScript in a call of its own. These calls cost more than the decryption, and the kernel more than both.',
   },
   {
     bench: 'recording',
@@ -169,7 +166,7 @@ const REASONS = [
     row: /share of a new process/,
     reason:
       'A hosted broker still formats its storage, elects a controller and registers, in code that V8 optimizes only after hundreds of ' +
-      'brokers. No function takes over 2 % of the time. A new JVM also interprets the code that sends the requests.',
+      'brokers. There is no hot spot. A new JVM also interprets the code that sends the requests.',
   },
   {
     bench: 'hosts',
@@ -194,14 +191,14 @@ const REASONS = [
     bench: 'suite',
     row: /test files/,
     reason:
-      "Each file is a new process, which restores 2.5 MB of cached code and runs it in V8's interpreter. " +
+      "Each file is a new process, which restores the broker's cached code and runs it in V8's interpreter. " +
       'kfake is a native executable.',
   },
   {
     bench: 'streams',
     row: /warm/,
     reason:
-      'The difference is within the spread of the rounds. There is no hot spot: JSON takes 20 %, garbage collection 10 %, and lookups in the store 7 %.',
+      'The difference is within the spread of the rounds. There is no hot spot: the largest costs are JSON, garbage collection and lookups in the store.',
   },
   {
     bench: 'streams-state',
@@ -216,8 +213,8 @@ const REASONS = [
     row: /time$/,
     reason:
       'One thread fetches the records, decodes them, checks each value against the inferred column types and writes it to a temporary ' +
-      'file, and the query starts only after that. The check takes about a third of that thread, decoding a quarter, and writing a ' +
-      'quarter. DuckDB then parses the JSON once for each field of the query.',
+      'file, and the query starts only after that. ' +
+      'DuckDB then parses the JSON once for each field of the query.',
   },
   {
     bench: 'stalls',
@@ -236,9 +233,9 @@ const REASONS = [
     bench: 'connect',
     row: /peak memory$/,
     reason:
-      "Odradek's worker needs 95 MB before its first record, half of which is Node's executable. Its live heap stays below 25 MB, and the rest " +
+      "Node's executable is a large part of the idle worker's memory. The live heap stays small, and the rest " +
       'of the peak is garbage: the records of a poll outlive the young generation while they wait for their acknowledgement. A smaller young ' +
-      'generation or smaller batches save only 10 to 15 %. The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
+      'generation or smaller batches save little. The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
   },
   {
     bench: 'connect-java',

@@ -18,8 +18,7 @@ const INTRODUCTION = `# Benchmark results
 
 const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's, or by kfake's for test files. A goal that ends in "x" is a limit for that ratio. Any other goal is a
 limit for Odradek's own figure. "Ahead of each" means better than every other broker in the table. The goals for the
-[longest ticks](#longest-ticks) are counted separately. The percentages in the causes come from separate profiles, which can be of an
-earlier commit and another processor.`;
+[longest ticks](#longest-ticks) are counted separately.`;
 
 const TICKS_NOTE = `A tick is one step of the broker, during which no other request is served. Times are in ms. A virtual machine can cause
 long ticks, if its hypervisor reclaims freed memory and returns it page by page on the next write. The control columns show whether that
