@@ -1,5 +1,5 @@
 /**
- * The size of a search. `npm test` runs the short tier: every test of behavior with all its rows, and a few seeds of each
+ * The size of a search. `npm test` runs the short tier: every behavior, a sample of some long tables, and a few seeds of each
  * simulation, sweep and fuzzer. `npm run test:all` runs the full tier, which widens those and adds the `*.long.test.ts` files.
  */
 import type { Prng } from '../../src/base/prng.ts';
