@@ -15,6 +15,11 @@ import {
 } from '../protocol/describe-diagnostics.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { isLoopback } from '../services/client-listener.ts';
+import {
+  DEFAULT_ADMIN_PORT,
+  DEFAULT_CONNECT_PORT,
+  DEFAULT_REGISTRY_PORT,
+} from '../services/default-ports.ts';
 import { type ConnectionOptions, clientOptions, findBootstrapServers } from './client-options.ts';
 import {
   DEFAULT_BOOTSTRAP_SERVERS,
@@ -22,11 +27,6 @@ import {
   isBrokerAmbiguous,
 } from './default-broker.ts';
 import { printNote } from './output.ts';
-import {
-  DEFAULT_ADMIN_PORT,
-  DEFAULT_CONNECT_PORT,
-  DEFAULT_REGISTRY_PORT,
-} from './service-ports.ts';
 
 const SERVICES = {
   schemaRegistryUrl: { title: 'schema registry', flag: '--registry', port: DEFAULT_REGISTRY_PORT },

@@ -4,18 +4,17 @@ import { hostname } from 'node:os';
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
 import { logVersion } from '../base/version.ts';
-import type { ClientOptions } from '../client/client.ts';
 import type { ServiceKind } from '../containers/image/images.ts';
 import { inOwnImageForm, serviceReadyLines } from '../containers/image/ready-log-lines.ts';
 import { rootLogLevel } from '../containers/image/root-log-level.ts';
 import { openReadyPort, readyFile } from '../containers/image/runtime/ready-port.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
-import type { ServerSettings } from '../http/service-server.ts';
 import { appliedVariablesText } from '../platform/config/environment.ts';
 import { readUserText } from '../platform/files/user-file.ts';
 import { LazyPinoLogger, type LogLevel } from '../platform/process/pino-logger.ts';
 import { onStopSignal } from '../platform/process/stop-signals.ts';
-import { readServerProperties } from '../services/settings/server-properties.ts';
+import { callersOf, type ServiceSite } from '../services/service-site.ts';
+import type { ListenerOptions, ServerProperties } from '../services/settings/server-properties.ts';
 import type { ServiceProperties } from '../services/settings/service-properties.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 import { printLine, printNote } from './output.ts';
@@ -33,30 +32,24 @@ export type ServiceArguments = ConnectionOptions & {
   readonly container?: boolean | undefined;
 };
 
-export type ServiceEndpoints = ServerSettings & { readonly client: ClientOptions };
-
 /** How long a service in a container waits for its brokers by default. Docker Compose starts them at the same time. */
-export const CONTAINER_INIT_TIMEOUT_MS = 60_000;
+const CONTAINER_INIT_TIMEOUT_MS = 60_000;
 
-/**
- * Resolves the HTTP listener and the Kafka connection. Command-line options override Confluent's settings.
- * `clientPrefix` is the prefix of the Kafka client's settings: `kafkastore.` or `client.`.
- */
-export function resolveEndpoints(
-  args: ServiceArguments,
-  properties: ServiceProperties,
-  clientPrefix: string,
-  defaultPort: number,
-): ServiceEndpoints {
-  const certificate = readCertificate(args);
-  const server = readServerProperties(properties, clientPrefix, certificate !== null);
+export function listenerOptions(args: ServiceArguments): ListenerOptions {
+  return { host: args.host, port: args.port, certificate: readCertificate(args) };
+}
+
+/** Returns the site of a service that a command runs. The connection options override Confluent's settings. */
+export function commandSite(args: ServiceArguments, server: ServerProperties): ServiceSite {
   const bootstrapServer = args.bootstrapServer ?? server.client.get('bootstrap.servers');
+  const client = clientOptions({ ...args, bootstrapServer }, process.env, server.client);
   return {
-    host: args.host ?? server.host ?? (args.container ? '0.0.0.0' : '127.0.0.1'),
-    port: args.port ?? server.port ?? defaultPort,
-    advertisedHost: server.advertisedHost,
-    certificate: certificate ?? server.certificate,
-    client: clientOptions({ ...args, bootstrapServer }, process.env, server.client),
+    ...server,
+    host: server.host ?? (args.container ? '0.0.0.0' : '127.0.0.1'),
+    ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),
+    client,
+    callers: callersOf(client),
+    initTimeoutMs: args.container ? CONTAINER_INIT_TIMEOUT_MS : 0,
   };
 }
 

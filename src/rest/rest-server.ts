@@ -11,8 +11,6 @@ export type RestServer = {
   close(): Promise<void>;
 };
 
-export const REST_CLIENT_ID = 'odradek-rest';
-
 /**
  * The limits of the proxy's HTTP server. Requests have no timeout, because a streaming produce request may last for
  * days. `limitBody` sets a timeout on the other routes.

@@ -5,12 +5,7 @@ import { UserError } from '../base/user-error.ts';
 import type { Login } from '../client/caller-authorization.ts';
 import type { ClientOptions } from '../client/client.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
-import {
-  type HttpApp,
-  type LazyServer,
-  type LazyServerOptions,
-  serviceUrl,
-} from '../http/lazy-server.ts';
+import { type HttpApp, type LazyServer, serviceUrl } from '../http/lazy-server.ts';
 import { errorBody, listenAsService } from '../http/service-server.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
 import type { Listener } from '../protocol/config/endpoints.ts';
@@ -25,7 +20,7 @@ import {
   NO_CLIENT_LISTENER,
 } from './client-listener.ts';
 import { announceService } from './local-services.ts';
-import type { ServiceName } from './worker/messages.ts';
+import type { HttpService } from './service-site.ts';
 
 export type EmbeddedOptions = {
   readonly broker: ListeningBroker;
@@ -58,11 +53,7 @@ export type Endpoint = {
   readonly clientListener: ClientListener;
 };
 
-export type EmbeddedService<Settings> = {
-  readonly name: ServiceName;
-  /** The name in messages, such as `REST proxy`. */
-  readonly title: string;
-  readonly limits: Pick<LazyServerOptions, 'connectionsMax' | 'requestTimeoutMs'>;
+export type EmbeddedService<Settings> = HttpService & {
   /** Returns the settings for the service's worker thread. It is called at the first request. */
   settings(endpoint: Endpoint): Promise<Settings>;
 };

@@ -1,10 +1,12 @@
 /** Helpers that start a schema registry and call it over HTTP. */
+import type { BrokerLogger } from '../../src/base/logger.ts';
 import { LazyPinoLogger } from '../../src/platform/process/pino-logger.ts';
+import type { RegistrySettings } from '../../src/schema-registry/start/registry-settings.ts';
 import {
   type SchemaRegistry,
-  type SchemaRegistryOptions,
   startSchemaRegistry,
 } from '../../src/schema-registry/start/standalone-registry.ts';
+import { callersOf } from '../../src/services/service-site.ts';
 
 export const JSON_TYPE = 'application/vnd.schemaregistry.v1+json';
 
@@ -22,16 +24,11 @@ export const silentLogger: LazyPinoLogger = new LazyPinoLogger({
 
 export function startRegistry(
   bootstrapServers: string,
-  options: Partial<SchemaRegistryOptions> = {},
+  options: Partial<RegistrySettings & { logger: BrokerLogger }> = {},
 ): Promise<SchemaRegistry> {
-  return startSchemaRegistry({
-    client: { bootstrapServers },
-    host: '127.0.0.1',
-    port: 0,
-    logger: silentLogger,
-    joinsElectionAtStartup: false,
-    ...options,
-  });
+  const { client = { bootstrapServers }, logger = silentLogger, ...others } = options;
+  const site = { host: '127.0.0.1', port: 0, client, callers: callersOf(client), initTimeoutMs: 0 };
+  return startSchemaRegistry({ ...site, joinsElectionAtStartup: false, ...others }, logger);
 }
 
 export async function sendRequest(

@@ -1,5 +1,6 @@
 /** Defines `odradek connect` and its drop-in forms. */
 import type { Command } from 'commander';
+import { DEFAULT_CONNECT_PORT } from '../../services/default-ports.ts';
 import {
   collect,
   commandConfigOption,
@@ -7,7 +8,6 @@ import {
   logLevelOption,
   wholeNumber,
 } from '../client-command.ts';
-import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 const PORT = wholeNumber(0, 65535);
 const PLUGIN_HELP =

@@ -1,8 +1,8 @@
 /** Defines `odradek connectors` and its options. */
 import { type Command, Option } from 'commander';
+import { DEFAULT_CONNECT_PORT } from '../../services/default-ports.ts';
 import { serviceBrokerOption, wholeNumber } from '../client-command.ts';
 import { duration } from '../option-values.ts';
-import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 const load = (): Promise<typeof import('./connectors.ts')> => import('./connectors.ts');
 

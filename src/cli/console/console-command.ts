@@ -1,5 +1,6 @@
 /** Defines `odradek console`. */
 import type { Command } from 'commander';
+import { DEFAULT_CONSOLE_PORT } from '../../services/default-ports.ts';
 import {
   commandConfigOption,
   connectionOptions,
@@ -7,7 +8,6 @@ import {
   wholeNumber,
 } from '../client-command.ts';
 import { httpUrl } from '../option-values.ts';
-import { DEFAULT_CONSOLE_PORT } from '../service-ports.ts';
 
 export function addConsole(program: Command): void {
   const command = program

@@ -1,7 +1,7 @@
 /** Defines `odradek rest`. */
 import type { Command } from 'commander';
+import { DEFAULT_REST_PORT } from '../../services/default-ports.ts';
 import { commandConfigOption, connectionOptions, wholeNumber } from '../client-command.ts';
-import { DEFAULT_REST_PORT } from '../service-ports.ts';
 
 export function addRest(program: Command): void {
   const command = program

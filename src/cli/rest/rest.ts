@@ -1,22 +1,18 @@
 /** `odradek rest`: a standalone REST proxy for any cluster. */
 
+import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
-import { readUserText } from '../../platform/files/user-file.ts';
-import { REST_CLIENT_ID, startRestServer } from '../../rest/rest-server.ts';
-import type { SchemaPort } from '../../rest/schema-port.ts';
-import {
-  readRegistryAccess,
-  readRestBehavior,
-  restProperties,
-} from '../../rest/start/rest-properties.ts';
-import type { ServiceProperties } from '../../services/settings/service-properties.ts';
+import { startRestServer } from '../../rest/rest-server.ts';
+import { restPorts } from '../../rest/start/rest-ports.ts';
+import { readStandaloneRest } from '../../rest/start/rest-properties.ts';
+import { restSettings } from '../../rest/start/rest-settings.ts';
 import { httpUrl } from '../option-values.ts';
 import { printLine, printNote } from '../output.ts';
-import { DEFAULT_REST_PORT } from '../service-ports.ts';
 import {
+  commandSite,
+  listenerOptions,
   noteVariables,
-  resolveEndpoints,
   type ServiceArguments,
   serveUntilSignal,
 } from '../standalone-service.ts';
@@ -26,52 +22,35 @@ export type RestCommandOptions = ServiceArguments & {
   readonly basicAuth?: boolean | undefined;
 };
 
+const NOTES: Pick<BrokerLogger, 'warn' | 'error'> = {
+  warn: (message) => printNote(`odradek: ${message}`),
+  error: (message, fields: { stack?: string } = {}) => printNote(fields.stack ?? message),
+};
+
 export async function serveRest(args: RestCommandOptions, environment: Environment): Promise<void> {
-  const { user, basicAuth = false } = args;
+  const { user, basicAuth = false, schemaRegistryUrl } = args;
   if (basicAuth && user !== undefined) {
     throw new UserError(
       '--user cannot be combined with --basic-auth, which uses the credentials of each caller',
     );
   }
-  const properties = restProperties({ environment, configFile: args.config });
-  const endpoints = resolveEndpoints(args, properties, 'client.', DEFAULT_REST_PORT);
-  const options = {
-    ...endpoints,
-    ...readRestBehavior(properties),
-    client: { ...endpoints.client, clientId: REST_CLIENT_ID },
-    logIn: basicAuth,
-    openSchemas: schemasOf(args, properties),
-    onFailure: (error: unknown) => printNote((error as Error).stack ?? String(error)),
-  };
-  noteVariables(properties.appliedVariables(), args);
-  for (const warning of properties.warnings()) printNote(`odradek: ${warning}`);
-  await serveUntilSignal({ ...args, image: 'rest' }, async () => {
-    const server = await startRestServer(options);
-    printLine(`odradek: REST proxy on ${server.url}, for ${options.client.bootstrapServers}`);
-    return server;
-  });
-}
-
-function schemasOf(
-  { schemaRegistryUrl, tlsCa }: RestCommandOptions,
-  properties: ServiceProperties,
-): (() => Promise<SchemaPort>) | null {
-  const { url: configured, login } = readRegistryAccess(properties);
-  const url = schemaRegistryUrl === undefined ? configured : httpUrl(schemaRegistryUrl);
-  if (url === undefined) return null;
-  if (!/^https?:/i.test(url) || !URL.canParse(url)) {
-    const origin =
-      schemaRegistryUrl === undefined ? 'schema.registry.url' : '--schema-registry-url';
-    throw new UserError(`${origin}: invalid URL ${url}: expected http://host:port`);
+  const registryUrl = schemaRegistryUrl === undefined ? undefined : httpUrl(schemaRegistryUrl);
+  const { properties, server, behavior, registry } = readStandaloneRest(
+    { environment, configFile: args.config },
+    { ...listenerOptions(args), registryUrl },
+  );
+  if (registry !== null && !(/^https?:/i.test(registry.url) && URL.canParse(registry.url))) {
+    const origin = registryUrl === undefined ? 'schema.registry.url' : '--schema-registry-url';
+    throw new UserError(`${origin}: invalid URL ${registry.url}: expected http://host:port`);
   }
-  const ca = tlsCa === undefined ? undefined : readUserText(tlsCa);
-  const warn = (message: string): void => printNote(`odradek: ${message}`);
-  // All callers share one registry client with the proxy's credentials. Their own passwords are meant for the brokers.
-  let opened: Promise<SchemaPort> | null = null;
-  return () => {
-    opened ??= import('../../rest/schemas/registry-schemas.ts').then(
-      ({ RegistrySchemas }) => new RegistrySchemas({ url, login, ca, warn }),
-    );
-    return opened;
-  };
+  const site = commandSite(args, server);
+  const callers = { client: site.client, authenticates: basicAuth };
+  const settings = restSettings(behavior, { ...site, callers, registry });
+  noteVariables(properties.appliedVariables(), args);
+  for (const warning of properties.warnings()) NOTES.warn(warning);
+  await serveUntilSignal({ ...args, image: 'rest' }, async () => {
+    const proxy = await startRestServer({ ...settings, ...restPorts(settings.registry, NOTES) });
+    printLine(`odradek: REST proxy on ${proxy.url}, for ${site.client.bootstrapServers}`);
+    return proxy;
+  });
 }

@@ -1,5 +1,6 @@
 /** Defines `odradek schema-registry`, `odradek schemas` and their options. */
 import { type Command, Option } from 'commander';
+import { DEFAULT_REGISTRY_PORT } from '../../services/default-ports.ts';
 import {
   collect,
   commandConfigOption,
@@ -8,7 +9,6 @@ import {
   serviceBrokerOption,
   wholeNumber,
 } from '../client-command.ts';
-import { DEFAULT_REGISTRY_PORT } from '../service-ports.ts';
 
 export function addSchemaRegistry(program: Command): void {
   const command = program

@@ -1,15 +1,15 @@
 /** The options that describe a broker or a local cluster. `odradek start` and `odradek run` share them. */
 import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander';
+import {
+  DEFAULT_CONNECT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  DEFAULT_REST_PORT,
+} from '../../services/default-ports.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
 import type { InitialTopics } from '../../testing/seeding/initial-topics.ts';
 import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { httpUrl, size } from '../option-values.ts';
-import {
-  DEFAULT_CONNECT_PORT,
-  DEFAULT_REGISTRY_PORT,
-  DEFAULT_REST_PORT,
-} from '../service-ports.ts';
 
 const PORT = wholeNumber(0, 65535);
 const PARTITIONS = wholeNumber(1, 2 ** 31 - 1);

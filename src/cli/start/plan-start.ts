@@ -2,13 +2,13 @@
 import type { OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
+import { DEFAULT_CONNECT_PORT } from '../../services/default-ports.ts';
 import { BROKERS_MAX, findPortsError } from '../../start/cluster-size.ts';
 import { ALL_INTERFACES } from '../../start/docker-listener.ts';
 import type { TopicSteps } from '../../start/launch.ts';
 import type { Passwords } from '../../start/security/node-security.ts';
 import type { ServiceSpec } from '../../start/services/service-spec.ts';
 import type { InitialTopics } from '../../testing/seeding/initial-topics.ts';
-import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 import { dataDirWarnings, findMemoryOption, overridesOf, runsConnect } from './broker-options.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { StartOptions } from './start.ts';

@@ -1,8 +1,8 @@
 /** Defines `odradek testing` and `odradek snapshot`, which call the HTTP API of `odradek start --testing`. */
 import { type Command, Option } from 'commander';
+import { DEFAULT_ADMIN_PORT } from '../../services/default-ports.ts';
 import { serviceBrokerOption, wholeNumber } from '../client-command.ts';
 import type { ConnectionOptions } from '../client-options.ts';
-import { DEFAULT_ADMIN_PORT } from '../service-ports.ts';
 import type { BrokerAction } from './brokers.ts';
 
 const ADMIN_URL = `http://127.0.0.1:${DEFAULT_ADMIN_PORT}`;

@@ -6,34 +6,32 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
-import { errorBody, listenAsService, type ServerSettings } from '../../http/service-server.ts';
+import { errorBody, listenAsService } from '../../http/service-server.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { TIMER_MAX_MS } from '../../platform/timers.ts';
+import { CONNECT_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import type { ServiceSite } from '../../services/service-site.ts';
 import type { ConnectApi } from '../http/connect-app.ts';
 import type { WorkerMemory } from '../worker/herder/worker-memory.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
+import type { ConnectBehavior } from './connect-properties.ts';
 import { CrashHistory } from './crash-history.ts';
 import { findApiExposure } from './exposure.ts';
 
-export type ConnectServerOptions = ServerSettings & {
+export type ConnectServerOptions = Omit<ServiceSite, 'client'> & {
   readonly worker: WorkerSettings;
   /** The connectors to create or update at startup. */
   readonly connectors: readonly Properties[];
   /** The port at which other workers reach this one. Default: the bound port. */
   readonly advertisedPort?: number | undefined;
-  /** The Kafka listener that verifies the passwords of API callers. */
-  readonly callers: CallerAccess;
   /** Set if the brokers have an authorizer and `callers` does not authenticate. */
   readonly anonymousAcls?: ConnectApi['anonymousAcls'];
   /** Why clients on other hosts can write to the config topic without authenticating, or null if they cannot. */
   readonly exposure: string | null;
   readonly dataDirectories?: readonly string[];
-  /** How long startup waits for an unavailable cluster. Default: it fails at once. */
-  readonly initTimeoutMs?: number;
   readonly heapMegabytes?: number;
   /** The variables of the worker's process. Default: those of this process. */
   readonly environment?: NodeJS.ProcessEnv | undefined;
@@ -76,6 +74,21 @@ export type ConnectServer = {
 const LIMITS = { connectionsMax: 1000 };
 /** The time for leaving the group and writing statuses, after the tasks have stopped. */
 const CLOSE_MARGIN_MS = 10_000;
+
+/** Combines a worker's settings with the site at which it runs. */
+export function connectOptions(
+  { worker, cors, advertisedHost, advertisedPort }: ConnectBehavior,
+  { client, callers, ...site }: ServiceSite & Pick<ConnectServerOptions, 'advertisedPort'>,
+): Omit<ConnectServerOptions, 'connectors' | 'exposure' | 'logger'> {
+  return {
+    ...site,
+    worker: { ...worker, client },
+    callers: { ...callers, client: { ...callers.client, clientId: CONNECT_CALLERS_CLIENT_ID } },
+    cors,
+    advertisedHost: advertisedHost ?? site.advertisedHost,
+    advertisedPort: advertisedPort ?? site.advertisedPort,
+  };
+}
 
 /**
  * Resolves when the worker has joined its group and stored the connectors.
@@ -160,7 +173,7 @@ function newHost(
 }
 
 function settingsOf(options: ConnectServerOptions, boundPort: number): ConnectSettings {
-  const { worker, callers, cors, ca, host, certificate, initTimeoutMs = 0 } = options;
+  const { worker, callers, cors, ca, host, certificate, initTimeoutMs } = options;
   const address = {
     scheme: certificate ? ('https' as const) : ('http' as const),
     host: options.advertisedHost ?? (isAnyHost(host) ? hostname() : host),

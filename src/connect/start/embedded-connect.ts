@@ -1,7 +1,6 @@
 /** A Connect worker that the broker's process starts. By default it is distributed, so its state is part of the broker's data. */
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
-import type { CorsSettings } from '../../http/cors.ts';
 import { CONNECT_CALLERS_CLIENT_ID } from '../../protocol/client-kind.ts';
 import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import {
@@ -16,13 +15,14 @@ import {
 import { type EmbeddedOptions, ownConnection } from '../../services/embedded-service.ts';
 import { announceService } from '../../services/local-services.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
+import type { ConnectBehavior } from './connect-properties.ts';
 import {
   type ConnectServer,
   type ConnectServerOptions,
+  connectOptions,
   startConnectServer,
 } from './connect-server.ts';
 import { findBrokerExposure } from './exposure.ts';
-import type { WorkerBehavior } from './worker-properties.ts';
 
 /** A running worker, with the credentials and the CA that a client of its API needs. */
 export type EmbeddedConnect = ConnectServer & {
@@ -31,11 +31,9 @@ export type EmbeddedConnect = ConnectServer & {
 };
 
 export type EmbeddedConnectSettings = {
-  readonly behavior: WorkerBehavior;
+  readonly behavior: ConnectBehavior;
   readonly connectors: readonly Properties[];
-  readonly cors?: CorsSettings | undefined;
   readonly environment?: ConnectServerOptions['environment'];
-  readonly advertisedHost?: string | undefined;
 };
 
 /** The time that a broker of a cluster may need to serve its first request. */
@@ -66,19 +64,21 @@ export async function startEmbeddedConnect(
     );
   }
   const { HEAP_CONFIG } = await import('../../services/worker/service-worker.ts');
-  const client = { ...(await own.clientOptions()), clientId: `connect-broker-${config.nodeId}` };
-  const server = await startConnectServer({
-    ...connect,
-    worker: { ...behavior, client },
+  const site = {
+    client: { ...(await own.clientOptions()), clientId: `connect-broker-${config.nodeId}` },
     host,
     port: options.port,
     certificate: local === null ? undefined : { key: local.key, cert: local.certificate },
     ca: local?.ca,
     callers: await callerAccess(broker, clientListener, CONNECT_CALLERS_CLIENT_ID),
+    initTimeoutMs: INIT_TIMEOUT_MS,
+  };
+  const server = await startConnectServer({
+    ...connectOptions(behavior, site),
+    ...connect,
     anonymousAcls: clientListener.authenticates ? undefined : await anonymousAclsOf(broker),
     exposure: findBrokerExposure(broker),
     dataDirectories: dataDirectoriesOf(broker),
-    initTimeoutMs: INIT_TIMEOUT_MS,
     heapMegabytes: config.int(HEAP_CONFIG),
     logger,
   });

@@ -81,15 +81,16 @@ export async function untilFound<Found>(
   { signal, onWaiting }: ServerContext,
   reason: string,
   find: () => Found | undefined,
+  timeoutMs: number = PEER_TIMEOUT_MS,
 ): Promise<Found> {
-  for (let waitedMs = 0; waitedMs < PEER_TIMEOUT_MS; waitedMs += POLL_MS) {
+  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += POLL_MS) {
     signal.throwIfAborted();
     const found = find();
     if (found !== undefined) return found;
     onWaiting();
     await sleep(POLL_MS, signal);
   }
-  throw new RejectedSettingError(`${reason} after ${PEER_TIMEOUT_MS / 1000} s`);
+  throw new RejectedSettingError(`${reason} after ${timeoutMs / 1000} s`);
 }
 
 /** Waits until one of the servers is open. Fails at once if none of them can ever be. */
@@ -97,6 +98,7 @@ export function untilOpen(
   context: ServerContext,
   kind: 'kafka' | 'zookeeper',
   servers: readonly HostAndPort[],
+  timeoutMs?: number,
 ): Promise<Endpoint> {
   const { container, network } = context;
   const list = servers.map(({ host, port }) => hostAndPortText(host, port)).join();
@@ -107,13 +109,14 @@ export function untilOpen(
     refuseOutside(context, host);
     return mayGetNeighbors(context);
   };
-  return untilFound(context, reason, () => {
+  const find = (): Endpoint | undefined => {
     const found = servers
       .map(({ host, port }) => network.resolve(container, host, port))
       .find((it): it is Endpoint => typeof it !== 'string' && it.kind === kind);
     if (found === undefined && !servers.some(mayOpen)) throw new RejectedSettingError(reason);
     return found;
-  });
+  };
+  return untilFound(context, reason, find, timeoutMs);
 }
 
 /** Returns whether a container that does not exist yet could get a name in one of this container's networks. */

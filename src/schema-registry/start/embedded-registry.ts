@@ -14,8 +14,13 @@ import {
   ownConnection,
   startEmbeddedService,
 } from '../../services/embedded-service.ts';
-import type { RegistryBehavior, RegistrySettings } from './registry-service.ts';
-import { REGISTRY_LIMITS, type SchemaRegistry } from './standalone-registry.ts';
+import {
+  REGISTRY_SERVICE,
+  type RegistryBehavior,
+  type RegistrySettings,
+  registrySettings,
+} from './registry-settings.ts';
+import type { SchemaRegistry } from './standalone-registry.ts';
 
 const ACLS_CONFIG = 'odradek.schema.registry.acls';
 
@@ -50,19 +55,18 @@ export async function startEmbeddedRegistry(
   } else if (authorizes && !hasAuthorizer(config)) {
     logger.warn(`${ACLS_CONFIG} has no effect without authorizer.class.name`);
   }
-  const settings = async ({ clientListener, ...endpoint }: Endpoint): Promise<RegistrySettings> => {
-    return {
-      ...behavior,
+  const settings = async ({ clientListener, ...endpoint }: Endpoint): Promise<RegistrySettings> =>
+    registrySettings(behavior, {
       ...endpoint,
       client: await store.clientOptions(),
       callers: await callerAccess(broker, clientListener, REGISTRY_CLIENT_ID),
       authorizes,
       ca: options.certificate?.ca,
+      initTimeoutMs: 0,
       joinsElectionAtStartup: false,
-    };
-  };
+    });
   const { host, port, unref, close } = await startEmbeddedService(
-    { name: 'schema-registry', title: 'schema registry', limits: REGISTRY_LIMITS, settings },
+    { ...REGISTRY_SERVICE, settings },
     options,
   );
   return { url: serviceUrl(host, port, Boolean(options.certificate)), unref, close };

@@ -1,18 +1,37 @@
 /** Confluent Schema Registry's settings: `schema-registry.properties` and `SCHEMA_REGISTRY_*`. */
 import { UserError } from '../../base/user-error.ts';
 import { COMPATIBILITY_LEVELS } from '../../schema/core/registry/entities.ts';
-import { readCors, rejectUnsupportedSecurity } from '../../services/settings/server-properties.ts';
+import { DEFAULT_REGISTRY_PORT } from '../../services/default-ports.ts';
+import {
+  type ListenerOptions,
+  readCors,
+  readServerProperties,
+  rejectUnsupportedSecurity,
+  type StandaloneSettings,
+  schemeOf,
+} from '../../services/settings/server-properties.ts';
 import {
   ServiceProperties,
   type ServiceSources,
 } from '../../services/settings/service-properties.ts';
-import type { RegistryBehavior } from './registry-service.ts';
+import type { RegistryBehavior } from './registry-settings.ts';
 
 export function registryProperties(sources: ServiceSources): ServiceProperties {
   return new ServiceProperties('SCHEMA_REGISTRY_', sources);
 }
 
-/** Reads the settings that apply both to a standalone schema registry and to a registry in a broker's process. */
+export function readStandaloneRegistry(
+  sources: ServiceSources,
+  given?: ListenerOptions,
+): StandaloneSettings<RegistryBehavior> {
+  const properties = registryProperties(sources);
+  const server = readServerProperties(properties, 'kafkastore.', DEFAULT_REGISTRY_PORT, given);
+  for (const prefix of ['', 'schema.registry.'])
+    properties.acceptIf(`${prefix}inter.instance.protocol`, schemeOf(server));
+  return { properties, server, behavior: readRegistryBehavior(properties) };
+}
+
+/** Reads the settings that apply wherever the registry runs. */
 export function readRegistryBehavior(properties: ServiceProperties): RegistryBehavior {
   rejectUnsupportedSecurity(properties);
   for (const name of ['leader.eligibility', 'master.eligibility'])
@@ -35,6 +54,7 @@ export function readRegistryBehavior(properties: ServiceProperties): RegistryBeh
       ...(validateNewSchemas !== undefined && { validateNewSchemas }),
     },
     isModeMutable: properties.boolean('mode.mutability'),
+    initTimeoutMs: properties.integer('kafkastore.init.timeout.ms', 0),
     cors: readCors(properties),
   };
 }

@@ -10,14 +10,28 @@ import { readClientTlsConfig } from '../../protocol/config/tls-config.ts';
 import { parseHttpListener } from './http-listeners.ts';
 import type { ServiceProperties } from './service-properties.ts';
 
-/** The listener and Kafka client settings of a Confluent service. A field is undefined if no setting determines it. */
+/** The listener and Kafka client settings of a Confluent service. A field is undefined if nothing determines it. */
 export type ServerProperties = {
   readonly host: string | undefined;
-  readonly port: number | undefined;
+  readonly port: number;
   readonly advertisedHost: string | undefined;
   readonly certificate: ServerCertificate | undefined;
   /** Properties of a Java client: `bootstrap.servers`, `security.protocol`, `ssl.*`, `sasl.*`. */
   readonly client: ReadonlyMap<string, string>;
+};
+
+/** The options of a command that override the listener's settings. With `certificate`, no key store is needed. */
+export type ListenerOptions = {
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly certificate?: ServerCertificate | null;
+};
+
+/** All settings of a service that has no broker in its process. */
+export type StandaloneSettings<Behavior> = {
+  readonly properties: ServiceProperties;
+  readonly server: ServerProperties;
+  readonly behavior: Behavior;
 };
 
 const KEY_STORE = /^ssl\.(?:keystore\.|key\.password$)/;
@@ -26,12 +40,12 @@ const KEY_STORE = /^ssl\.(?:keystore\.|key\.password$)/;
  * Reads the listener, TLS and Kafka client settings of a Confluent service.
  *
  * @param clientPrefix The prefix of the Kafka client's settings: `kafkastore.` or `client.`.
- * @param hasCertificate Whether the command line supplies a certificate, so that no key store is needed.
  */
 export function readServerProperties(
   properties: ServiceProperties,
   clientPrefix: string,
-  hasCertificate: boolean,
+  defaultPort: number,
+  given: ListenerOptions = {},
 ): ServerProperties {
   const listener = properties.parsed(['listeners'], (value, origin) => {
     const [first = '', ...others] = value.split(',').map((entry) => entry.trim());
@@ -39,14 +53,18 @@ export function readServerProperties(
     return parseHttpListener(origin, first);
   });
   const port = properties.integer('port', 0, 65_535);
-  const needsKeyStore = listener?.isEncrypted === true && !hasCertificate;
   return {
-    host: listener?.host,
-    port: listener?.port ?? port,
+    host: given.host ?? listener?.host,
+    port: given.port ?? listener?.port ?? port ?? defaultPort,
     advertisedHost: properties.text('host.name'),
-    certificate: needsKeyStore ? readCertificate(properties) : undefined,
+    certificate:
+      given.certificate ?? (listener?.isEncrypted ? readCertificate(properties) : undefined),
     client: readClientProperties(properties, clientPrefix),
   };
+}
+
+export function schemeOf({ certificate }: ServerProperties): string {
+  return certificate === undefined ? 'http' : 'https';
 }
 
 function readCertificate(properties: ServiceProperties): ServerCertificate {

@@ -1,5 +1,6 @@
 import { UserError } from '../../base/user-error.ts';
 import { checkConnectors } from '../../connect/start/check-connectors.ts';
+import { readApiBehavior } from '../../connect/start/connect-properties.ts';
 import { checkNames, parseConnectors } from '../../connect/start/connector-files.ts';
 import {
   type EmbeddedConnectSettings,
@@ -12,7 +13,6 @@ import {
 } from '../../connect/start/worker-properties.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
-import { readCors } from '../../services/settings/server-properties.ts';
 import type { ConnectSpec, PreparedService } from './service-spec.ts';
 
 /** A commit is cheap beside the broker, and a short interval keeps consumer lag and `caughtUp` current. */
@@ -35,7 +35,7 @@ export function prepareConnect(spec: ConnectSpec): PreparedService {
   const [listener] =
     server?.parsed(['listeners'], (value, origin) => parseHttpListeners(origin, value)) ?? [];
   const { host = listener?.host, port = listener?.port ?? spec.defaultPort ?? 0 } = spec;
-  const behavior = readWorkerBehavior(properties, {
+  const workerBehavior = readWorkerBehavior(properties, {
     mode: 'distributed',
     offsetFlushIntervalMs,
     pluginFiles,
@@ -46,11 +46,9 @@ export function prepareConnect(spec: ConnectSpec): PreparedService {
       : parseConnectors(JSON.stringify(connector), `connect.connectors[${at}]`),
   );
   const settings = {
-    behavior,
+    behavior: { ...(server && readApiBehavior(server)), worker: workerBehavior },
     environment: spec.workerEnvironment,
     connectors: checkNames(sources).map(({ config }) => config),
-    cors: server && readCors(server),
-    advertisedHost: server?.text('rest.advertised.host.name'),
   };
   return {
     kind,
@@ -68,7 +66,10 @@ export function prepareConnect(spec: ConnectSpec): PreparedService {
 }
 
 async function checkSettings({ behavior, connectors }: EmbeddedConnectSettings): Promise<void> {
-  const results = await checkConnectors({ worker: { ...behavior, client: NO_CLIENT }, connectors });
+  const results = await checkConnectors({
+    worker: { ...behavior.worker, client: NO_CLIENT },
+    connectors,
+  });
   const lines = results.flatMap(({ errors }, at) =>
     errors.map((it) => `connector ${connectors[at]!.get('name')}: ${it}`),
   );

@@ -5,16 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { containerRole } from '../../../src/containers/image/container-role.ts';
 import { newLocalCertificate } from '../../../src/platform/tls/local-certificate.ts';
-import {
-  readRegistryAccess,
-  readRestBehavior,
-  restProperties,
-} from '../../../src/rest/start/rest-properties.ts';
-import {
-  readRegistryBehavior,
-  registryProperties,
-} from '../../../src/schema-registry/start/registry-properties.ts';
-import { readServerProperties } from '../../../src/services/settings/server-properties.ts';
+import { readStandaloneRest } from '../../../src/rest/start/rest-properties.ts';
+import { readStandaloneRegistry } from '../../../src/schema-registry/start/registry-properties.ts';
 
 function writeTemporary(text: string): string {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-properties-'));
@@ -28,9 +20,9 @@ function readRegistry(variables: Record<string, string>, configFile?: string) {
     `SCHEMA_REGISTRY_${name}`,
     value,
   ]);
-  const properties = registryProperties({ environment: Object.fromEntries(entries), configFile });
-  const server = readServerProperties(properties, 'kafkastore.', false);
-  return { ...server, ...readRegistryBehavior(properties), warnings: properties.warnings() };
+  const environment = Object.fromEntries(entries);
+  const { properties, server, behavior } = readStandaloneRegistry({ environment, configFile });
+  return { ...server, ...behavior, warnings: properties.warnings() };
 }
 
 it('reads the variables of cp-schema-registry', () => {
@@ -112,16 +104,13 @@ it('reads the variables of cp-kafka-rest', () => {
     KAFKA_REST_CONSUMER_INSTANCE_TIMEOUT_MS: '60000',
     KAFKA_REST_ACCESS_CONTROL_ALLOW_ORIGIN: 'http://a, http://b',
   };
-  const properties = restProperties({ environment });
-  expect([...readServerProperties(properties, 'client.', false).client.values()]).toEqual([
-    'PLAIN',
-    'broker:29092',
-  ]);
-  expect(readRestBehavior(properties)).toEqual({
+  const { properties, server, behavior, registry } = readStandaloneRest({ environment });
+  expect([...server.client.values()]).toEqual(['PLAIN', 'broker:29092']);
+  expect(behavior).toEqual({
     consumers: { instanceTimeoutMs: 60_000 },
     cors: { origins: ['http://a', 'http://b'] },
   });
-  expect(readRegistryAccess(properties)).toEqual({
+  expect(registry).toEqual({
     url: 'http://schema-registry:8081',
     login: { name: 'alice', password: 'se:cret' },
   });

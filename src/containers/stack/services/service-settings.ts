@@ -7,7 +7,7 @@ import { serviceVariables } from '../../image/container-role.ts';
 import type { ServiceKind } from '../../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../../image/server-list.ts';
 import type { Properties } from '../../shell/machine.ts';
-import { type ServerContext, untilFound, untilOpen } from '../server.ts';
+import { PEER_TIMEOUT_MS, type ServerContext, untilFound, untilOpen } from '../server.ts';
 
 type Variables = Record<string, string | undefined>;
 
@@ -56,11 +56,15 @@ export function javaOptionsOf(variables: Properties): string {
   return JAVA_OPTIONS.map((it) => variables.get(it)).join(' ');
 }
 
-/** Waits for a broker. Fails with the reason if the service could never use the listener that its settings name. */
+/**
+ * Waits for a broker, and fails with the reason if the service could never use the listener that its settings name. A short
+ * `initTimeoutMs` does not shorten this wait, because Confluent's images wait for the brokers before they start the service.
+ */
 export async function reachBrokers(
   given: Properties,
   variables: Properties,
   context: ServerContext,
+  initTimeoutMs: number = 0,
 ): Promise<ClientOptions> {
   const { network, container, confinement } = context;
   const properties = confinement.withLogin(given, javaOptionsOf(variables));
@@ -72,6 +76,7 @@ export async function reachBrokers(
     context,
     'kafka',
     parseServers(bootstrapServers),
+    Math.max(initTimeoutMs, PEER_TIMEOUT_MS),
   );
   const protocol = properties.get('security.protocol')?.toUpperCase() || 'PLAINTEXT';
   if (protocol !== securityProtocol)
