@@ -16,6 +16,8 @@ export const SNAPSHOT_SUFFIX: string = '.snapshot';
 export const DELETED_SUFFIX: string = '.deleted';
 export const CLEANED_SUFFIX: string = '.cleaned';
 export const SWAP_SUFFIX: string = '.swap';
+/** Bytes that a repair has removed from a log. Nothing reads them. */
+export const DAMAGED_SUFFIX: string = '.damaged';
 
 export const LEADER_EPOCH_FILE: string = 'leader-epoch-checkpoint';
 export const PARTITION_METADATA_FILE: string = 'partition.metadata';

@@ -9,6 +9,7 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { formatEpochs } from '../log/checkpoints.ts';
 import type { Disk } from '../log/disk.ts';
 import {
+  DAMAGED_SUFFIX,
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
   LOG_SUFFIX,
@@ -20,8 +21,6 @@ import { type MetadataCheck, problemsOf } from './metadata-check.ts';
 import type { Run, SegmentFile } from './metadata-scan.ts';
 import { amendQuorumState, readQuorumState } from './quorum-state.ts';
 import { StorageError } from './storage-format.ts';
-
-export const DAMAGED_SUFFIX = '.damaged';
 
 /**
  * Repairs the metadata at startup. Throws a `StorageError`, and changes

@@ -2,17 +2,10 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
-import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { hasNode } from '../../broker/runtime/offline/verify-directory.ts';
 import { registeredBrokerIds } from '../../broker/storage/metadata-check.ts';
-import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
 import { storedNodeIds } from '../../start/cluster-directories.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
-
-export function hasNode(directory: string): boolean {
-  return [META_PROPERTIES_FILE, METADATA_PARTITION_DIRECTORY].some((name) =>
-    existsSync(join(directory, name)),
-  );
-}
 
 /**
  * Returns the data directories directly below `path`, or none if `path` is a node's own. For a local cluster, the result

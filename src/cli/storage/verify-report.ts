@@ -1,36 +1,13 @@
 /** The text of `odradek verify`. A directory's damage precedes its logs, and the last line is the verdict. */
 
 import { SNAPSHOT_SUFFIX } from '../../broker/log/file-names.ts';
+import type { Drop } from '../../broker/runtime/offline/repair-directory.ts';
+import type {
+  LogSummary,
+  VerificationResult,
+} from '../../broker/runtime/offline/verify-directory.ts';
 import { METADATA_PARTITION_DIRECTORY } from '../../broker/storage/storage-format.ts';
 import { countText, printLine } from '../output.ts';
-import { type Drop, describeDrop } from './repair.ts';
-
-export type Problem = { readonly path: string; readonly problem: string };
-
-export type VerificationResult = {
-  readonly directory: string;
-  /** Whether the last shutdown was clean. If so, startup skips log recovery. */
-  readonly isClean: boolean;
-  readonly logs: readonly LogSummary[];
-  /** The warnings that startup would log. `changes` lists the file changes that it would make. */
-  readonly warnings: readonly string[];
-  readonly changes: readonly string[];
-  /** The damaged files. */
-  readonly problems: readonly Problem[];
-  /** The records that `--repair` would drop. */
-  readonly drops: readonly Drop[];
-  /** The records that `--repair --execute` has dropped. */
-  readonly dropped?: readonly Drop[];
-};
-
-export type LogSummary = {
-  readonly name: string;
-  readonly segments: number;
-  readonly sizeBytes: number;
-  readonly logStartOffset: number;
-  readonly logEndOffset: number;
-  readonly recoveryPoint: number;
-};
 
 export function printReport(results: readonly VerificationResult[], showsPlan: boolean): void {
   for (const result of results) {
@@ -72,6 +49,10 @@ export function describeChange(change: string): string {
 /** The metadata log is always listed, because its end offset selects the survivor of a lost cluster. */
 function isUnusedInternal({ name, logEndOffset }: LogSummary): boolean {
   return logEndOffset === 0 && name.startsWith('__') && name !== METADATA_PARTITION_DIRECTORY;
+}
+
+function describeDrop({ path, startOffset, endOffset }: Drop): string {
+  return `offsets ${startOffset} to ${endOffset - 1} of ${path}`;
 }
 
 function printPlan(drops: readonly Drop[]): void {

@@ -1,50 +1,21 @@
-/**
- * `odradek verify`: checks an Odradek or Apache Kafka data directory without a broker. It runs the real log recovery on
- * a read-only disk, so it reports exactly what startup would do. It then checks every segment that recovery would keep.
- */
+/** `odradek verify`: checks the data directories of stopped brokers, and with `--repair --execute` repairs them. */
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { messageOf } from '../../base/error-message.ts';
-import type { BrokerLogger } from '../../base/logger.ts';
+import { resolve } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
-import { parseCleanShutdown, parseOffsets } from '../../broker/log/checkpoints.ts';
-import type { Disk } from '../../broker/log/disk.ts';
-import {
-  CLEAN_SHUTDOWN_FILE,
-  CLEANER_OFFSET_FILE,
-  HIGH_WATERMARK_FILE,
-  LOG_START_OFFSET_FILE,
-  RECOVERY_POINT_FILE,
-} from '../../broker/log/file-names.ts';
-import type { Log } from '../../broker/log/log.ts';
-import { describeDamage } from '../../broker/log/scan/hole.ts';
-import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
-import { META_PROPERTIES_FILE, matchesChecksum } from '../../broker/storage/meta-properties.ts';
-import { checkMetadata, findUnsupported, problemsOf } from '../../broker/storage/metadata-check.ts';
-import { repairMetadata } from '../../broker/storage/metadata-repair.ts';
-import { describeIncompleteSnapshot, findShortFile } from '../../broker/storage/saved-snapshot.ts';
-import { epochToClaim, recallShortLogs } from '../../broker/storage/short-logs.ts';
-import { isSoundSnapshot } from '../../broker/storage/snapshot-file.ts';
+import { repairDirectory } from '../../broker/runtime/offline/repair-directory.ts';
 import {
-  BOOTSTRAP_CHECKPOINT_FILE,
-  METADATA_PARTITION_DIRECTORY,
-  readMetaProperties,
-} from '../../broker/storage/storage-format.ts';
-import { checkNotInUse, DirectoryInUseError } from '../../platform/files/directory-lock.ts';
+  hasNode,
+  type VerificationResult,
+  verifyDirectory,
+} from '../../broker/runtime/offline/verify-directory.ts';
+import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { describeIncompleteSnapshot } from '../../broker/storage/saved-snapshot.ts';
 import { isLink } from '../../platform/files/symbolic-links.ts';
 import { type OutputOptions, printJson } from '../output.ts';
 import { Progress } from '../progress.ts';
-import { hasNode, nestedNodeDirectories } from './node-directories.ts';
-import { type CheckedSegment, checkLog, loadLogs } from './offline-logs.ts';
-import { dropsOf, repairDirectory } from './repair.ts';
-import {
-  type LogSummary,
-  type Problem,
-  printReport,
-  type VerificationResult,
-} from './verify-report.ts';
+import { nestedNodeDirectories } from './node-directories.ts';
+import { printReport } from './verify-report.ts';
 
 export type VerifyOptions = OutputOptions & {
   readonly repair?: boolean | undefined;
@@ -64,15 +35,15 @@ export async function verifyDirectories(
       const incomplete = describeIncompleteSnapshot(new ReadOnlyDisk(), directory);
       if (incomplete !== null) throw new UserError(incomplete);
     }
-    if (nodes.length === 0) return verifyDirectory(path);
-    return nodes.map((node) => (hasNode(node) ? verifyDirectory(node) : lostNode(node)));
+    if (nodes.length === 0) return verifyWithProgress(path);
+    return nodes.map((node) => (hasNode(node) ? verifyWithProgress(node) : lostNode(node)));
   });
   if (options.execute) refuseUnnamedLinks(results, paths);
   try {
     for (const [i, { directory, problems, drops }] of results.entries()) {
       if (!options.execute || problems.every(({ problem }) => problem === NO_NODE)) continue;
       await repairDirectory(directory);
-      results[i] = { ...verifyDirectory(directory), dropped: drops };
+      results[i] = { ...verifyWithProgress(directory), dropped: drops };
     }
   } finally {
     // A repair that fails must not hide what the earlier ones have dropped.
@@ -103,147 +74,13 @@ function lostNode(path: string): VerificationResult {
   return { directory, isClean: false, logs: [], warnings: [], changes: [], problems, drops: [] };
 }
 
-/** Throws if a broker is using the directory, because its incomplete writes would look like corruption. */
-function checkStopped(directory: string): void {
-  try {
-    checkNotInUse(directory);
-  } catch (error) {
-    if (!(error instanceof DirectoryInUseError)) throw error;
-    throw new UserError(`${error.message}: stop that broker first`);
-  }
-}
-
-export function verifyDirectory(path: string): VerificationResult {
-  const directory = resolve(path);
-  if (!existsSync(directory) || !statSync(directory).isDirectory()) {
-    throw new UserError(`${path} is not a directory`);
-  }
-  checkStopped(directory);
-  const isClean = existsSync(join(directory, CLEAN_SHUTDOWN_FILE));
-  const readOnly = new ReadOnlyDisk();
-  const disk = withPendingChanges(readOnly, [directory]);
-  const warnings: string[] = [];
-  const problems = checkNodeFiles(disk, directory, isClean);
-  const logger = collectWarnings(warnings);
-  // Loading removes the marker.
-  const cleanEpoch = parseCleanShutdown(disk.readFile(join(directory, CLEAN_SHUTDOWN_FILE))) ?? -1;
-  const metadata = attempt(directory, problems, () => checkMetadata(disk, directory, true));
-  if (metadata !== null) {
-    const unsupported = findUnsupported(disk, directory, metadata, false);
-    if (unsupported !== null) throw new UserError(`cannot verify ${path}: ${unsupported}`);
-    problems.push(...problemsOf(metadata));
-    if (metadata.lostEnd !== null)
-      logger.warn('metadata is lost, so a node without other controllers does not start');
-    repairMetadata(disk, metadata);
-  }
-  const { manager } = loadLogs(disk, directory, logger);
-  // The stored list also names the logs of the broker's other directories.
-  const losses = recallShortLogs(
-    manager,
-    (it) => manager.findLog(it.topic, it.partition) !== undefined,
-  );
-  epochToClaim(cleanEpoch, losses, logger);
-  for (const { path: failed, error } of manager.directories) {
-    if (error !== null) problems.push({ path: failed, problem: `startup would fail: ${error}` });
-  }
-  // After a crash, a checkpointed offset may be ahead of a log that has lost only unflushed records.
-  for (const { topic, partition, formerEndOffset, description } of losses) {
-    const log = manager.findLog(topic, partition);
-    if ((isClean || log?.missing.hadDamagedEnd) && formerEndOffset > (log?.logEndOffset ?? 0))
-      problems.push({ path: join(directory, `${topic}-${partition}`), problem: description });
-  }
-  const logs: LogSummary[] = [];
-  const damaged: CheckedSegment[] = [];
+function verifyWithProgress(path: string): VerificationResult {
   const progress = new Progress(false);
-  for (const log of manager.logs()) {
-    logs.push(summaryOf(log));
-    progress.update(() => `${log.topic}-${log.partition}, ${logs.length} partitions so far`);
-    problems.push(...newGapsOf(log));
-    damaged.push(...checkLog(log));
-  }
-  progress.clear();
-  // An empty directory with a name such as `backup-1` loads as a log.
-  if (!hasNode(directory) && !logs.some(({ name }) => hasSegment(join(directory, name)))) {
-    const what = `it contains neither ${META_PROPERTIES_FILE} nor a log`;
-    throw new UserError(`${path} is not a data directory: ${what}`);
-  }
-  problems.push(...damaged.flatMap(segmentProblems));
-  const changes = readOnly.changes.filter((change) => !change.endsWith(CLEAN_SHUTDOWN_FILE));
-  const drops = dropsOf(metadata, damaged);
-  return { directory, isClean, logs, warnings, changes, problems, drops };
-}
-
-function hasSegment(directory: string): boolean {
-  return existsSync(directory) && readdirSync(directory).some((name) => /^\d{20}\.log$/.test(name));
-}
-
-function attempt<Result>(path: string, problems: Problem[], read: () => Result): Result | null {
   try {
-    return read();
-  } catch (error) {
-    problems.push({ path, problem: `startup would fail: ${messageOf(error)}` });
-    return null;
+    return verifyDirectory(path, (name, count) => {
+      progress.update(() => `${name}, ${count} partitions so far`);
+    });
+  } finally {
+    progress.clear();
   }
-}
-
-/** Checks the files beside the partitions. A power loss can tear the checkpoints that are not fsynced. */
-function checkNodeFiles(disk: Disk, directory: string, isClean: boolean): Problem[] {
-  const problems: Problem[] = [];
-  const properties = join(directory, META_PROPERTIES_FILE);
-  const isRead = attempt(properties, problems, () => readMetaProperties(disk, directory)) !== null;
-  if (isRead && !matchesChecksum(String(disk.readFile(properties))))
-    problems.push({ path: properties, problem: 'it does not match its checksum' });
-  if (!disk.exists(properties) && hasSegment(join(directory, METADATA_PARTITION_DIRECTORY)))
-    problems.push({ path: properties, problem: 'startup would fail: it is missing' });
-  const short = findShortFile(disk, directory);
-  if (short !== null)
-    problems.push({ path: join(directory, short.path), problem: `it ${short.problem}` });
-  const bootstrap = join(directory, BOOTSTRAP_CHECKPOINT_FILE);
-  if (disk.exists(bootstrap) && !isSoundSnapshot(disk.readFile(bootstrap)))
-    problems.push({ path: bootstrap, problem: 'it is incomplete or has a wrong CRC' });
-  const others = isClean ? [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, CLEANER_OFFSET_FILE] : [];
-  for (const name of [LOG_START_OFFSET_FILE, ...others]) {
-    const path = join(directory, name);
-    const content = disk.readFile(path);
-    if (content !== null && content.length > 0 && parseOffsets(content) === null)
-      problems.push({ path, problem: 'it is malformed or has a wrong checksum' });
-  }
-  return problems;
-}
-
-/** Returns the offset gaps that recovery has found, and that no broker or repair has reported before. */
-function newGapsOf({ missing, segments }: Log): Problem[] {
-  return missing.newlyLost.map(({ startOffset, endOffset }) => ({
-    path: segments.at(segments.floorIndex(startOffset))!.file.path,
-    problem: `offsets ${startOffset} to ${endOffset - 1} are missing after it`,
-  }));
-}
-
-function segmentProblems({ segment, verdict }: CheckedSegment): Problem[] {
-  const { baseOffset, endOffset } = verdict.bounds;
-  const offsets = `the segment has offsets ${baseOffset} to ${endOffset - 1}`;
-  return [
-    ...verdict.damage.map((it) => ({ path: segment.file.path, problem: describeDamage(it) })),
-    ...verdict.indexFaults.map(({ suffix, reason }) => {
-      return { path: segment.pathOf(suffix), problem: `${reason}; ${offsets}` };
-    }),
-  ];
-}
-
-function collectWarnings(warnings: string[]): BrokerLogger {
-  const note = (message: string): void => {
-    warnings.push(message);
-  };
-  return { debug: () => {}, info: () => {}, warn: note, error: note };
-}
-
-function summaryOf(log: Log): LogSummary {
-  return {
-    name: `${log.topic}-${log.partition}`,
-    segments: log.segments.count,
-    sizeBytes: log.sizeBytes,
-    logStartOffset: log.logStartOffset,
-    logEndOffset: log.logEndOffset,
-    recoveryPoint: log.recoveryPoint,
-  };
 }

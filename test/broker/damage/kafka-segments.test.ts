@@ -8,7 +8,7 @@
  *   this one. No checkpoint or config explains their gaps: at the start, between segments, and inside them.
  */
 import { describe, expect, it } from 'vitest';
-import { repairFiles } from '../../../src/cli/storage/repair.ts';
+import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { fetch, recordsOf } from '../../simulator/topics.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
+import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { checkMetadata } from '../../../src/broker/storage/metadata-check.ts';
-import { repairFiles } from '../../../src/cli/storage/repair.ts';
 import { batchPositions, damageFile, flipBits } from '../../simulator/file-damage.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';

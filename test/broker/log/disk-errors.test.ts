@@ -6,7 +6,7 @@ import { crc32c } from '../../../src/base/crc32c.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
-import { repairFiles } from '../../../src/cli/storage/repair.ts';
+import { repairFiles } from '../../../src/broker/runtime/offline/repair-directory.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts';

@@ -6,7 +6,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { FileDisk } from '../../../src/broker/runtime/disk/file-disk.ts';
-import { verifyDirectory } from '../../../src/cli/storage/verify.ts';
+import { verifyDirectory } from '../../../src/broker/runtime/offline/verify-directory.ts';
 import { CapturingLogger, WALL_MS } from './store.ts';
 
 it('deleting a partition whose directory is a symbolic link leaves the other files of the target', async () => {

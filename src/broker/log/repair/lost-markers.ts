@@ -3,14 +3,8 @@
  * decided by its producer's next one. The stored transaction indexes know the aborted transactions, and the producer state
  * knows the open ones, so any other transaction was committed.
  */
-import type { Log } from '../../broker/log/log.ts';
-import { readEndTxnMarker } from '../../broker/log/producers/end-txn-marker.ts';
-import type { Hole } from '../../broker/log/scan/hole.ts';
-import { SegmentScan } from '../../broker/log/scan/segment-scan.ts';
-import type { AbortedEntry } from '../../broker/log/segments/transaction-index.ts';
-import { boundsOf } from '../../broker/log/soundness/segment-check.ts';
-import { runBlocking } from '../../broker/log/tasks/task.ts';
-import { buildEndTxnMarkerBatch } from '../../protocol/records/control-record.ts';
+
+import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
 import {
   baseOffset,
   isControlBatch,
@@ -20,7 +14,14 @@ import {
   producerId,
   setBaseOffset,
   setPartitionLeaderEpoch,
-} from '../../protocol/records/record-batch.ts';
+} from '../../../protocol/records/record-batch.ts';
+import type { Log } from '../log.ts';
+import { readEndTxnMarker } from '../producers/end-txn-marker.ts';
+import type { Hole } from '../scan/hole.ts';
+import { SegmentScan } from '../scan/segment-scan.ts';
+import type { AbortedEntry } from '../segments/transaction-index.ts';
+import { boundsOf } from '../soundness/segment-check.ts';
+import { runBlocking } from '../tasks/task.ts';
 
 /** A transactional batch. `ends` is null unless it is a marker. */
 type Step = {

@@ -1,27 +1,19 @@
-/** Loads and checks the logs of a stopped broker, for `odradek verify`. */
-import type { BrokerLogger } from '../../base/logger.ts';
-import { Prng } from '../../base/prng.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
-import type { MetadataRecord } from '../../broker/core/metadata/metadata-record.ts';
-import type { Disk } from '../../broker/log/disk.ts';
-import type { Log } from '../../broker/log/log.ts';
-import { unknownLogConfig } from '../../broker/log/log-config.ts';
-import { LogManager } from '../../broker/log/manager/log-manager.ts';
-import type { Segment } from '../../broker/log/segments/segment.ts';
-import { addLostSegment } from '../../broker/log/soundness/lost-start.ts';
-import { checkSegmentSync, type SegmentReport } from '../../broker/log/soundness/segment-check.ts';
-import type { SuspectedLoss } from '../../broker/log/state/log-store.ts';
-import { readMetadataLogSync } from '../../broker/quorum/metadata-log-reader.ts';
-import { MetadataSnapshots } from '../../broker/quorum/metadata-snapshots.ts';
-import { StorageError } from '../../broker/storage/storage-format.ts';
-import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-
-export type CheckedSegment = {
-  readonly log: Log;
-  readonly segment: Segment;
-  readonly verdict: SegmentReport;
-};
+/** Loads the logs of a stopped broker. */
+import type { BrokerLogger } from '../../../base/logger.ts';
+import { Prng } from '../../../base/prng.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
+import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import type { Disk } from '../../log/disk.ts';
+import type { Log } from '../../log/log.ts';
+import { unknownLogConfig } from '../../log/log-config.ts';
+import { LogManager } from '../../log/manager/log-manager.ts';
+import { addLostSegment } from '../../log/soundness/lost-start.ts';
+import type { SuspectedLoss } from '../../log/state/log-store.ts';
+import { readMetadataLogSync } from '../../quorum/metadata-log-reader.ts';
+import { MetadataSnapshots } from '../../quorum/metadata-snapshots.ts';
+import { StorageError } from '../../storage/storage-format.ts';
 
 /**
  * The wall-clock time that log recovery sees. At time 0 no producer or segment has expired, so the result depends only
@@ -73,19 +65,4 @@ function readTopicKinds(log: Log, logger: BrokerLogger): TopicKinds {
     return { compacted, tiered: null };
   }
   return { compacted, tiered };
-}
-
-/** Returns the segments of a partition that have damage or a wrong index. The metadata log has a check of its own. */
-export function checkLog(log: Log): CheckedSegment[] {
-  if (log.isMetadataLog) return [];
-  const checked: CheckedSegment[] = [];
-  for (const segment of log.segments.all) {
-    // A partition that has never been written to has no segment file.
-    if (segment.sizeBytes === 0 && segment.baseOffset === log.logEndOffset) continue;
-    const verdict = checkSegmentSync(log, segment);
-    if (verdict.damage.length + verdict.indexFaults.length > 0)
-      checked.push({ log, segment, verdict });
-    if (segment !== log.segments.active && segment.areIndexesPersisted) segment.dropIndexes();
-  }
-  return checked;
 }
