@@ -11,10 +11,15 @@ import {
   serviceVariables,
 } from '../../containers/image/container-role.ts';
 import { kafkaBroker, redpandaBroker } from '../../containers/image/image-broker.ts';
-import { redpandaOptions, warnOfKafkaVariables } from '../../containers/image/redpanda-options.ts';
+import {
+  redpandaOptions,
+  warnOfKafkaVariables,
+  withRedpandaVariables,
+} from '../../containers/image/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../containers/image/root-log-level.ts';
 import { commandOutput, containerFiles } from '../../containers/image/runtime/container-system.ts';
 import { withImage } from '../../containers/image/runtime/image-plan.ts';
+import { INIT_SCRIPT } from '../../containers/image/wurstmeister-variables.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { toUserError } from '../../start/node-config.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
@@ -72,6 +77,8 @@ export async function runContainer(
     await runService(role, options, serviceVariables(variables));
     return;
   }
+  if (variables[INIT_SCRIPT] && configFile === undefined)
+    printWarning(`${INIT_SCRIPT} is ignored: run its commands in the container's command`);
   const image = kafkaBroker(
     {
       environment,
@@ -159,7 +166,8 @@ async function runService(
 
 /** Implements `rpk redpanda start`: starts a broker with Redpanda's arguments. */
 export async function startAsRedpanda(words: readonly string[]): Promise<void> {
-  const options = redpandaOptions(words, containerFiles(), hostname(), printWarning);
+  const flags = withRedpandaVariables(words, process.env, printWarning);
+  const options = redpandaOptions(flags, containerFiles(), hostname(), printWarning);
   warnOfKafkaVariables(process.env, printWarning);
   const topics = await readTopics(undefined, process.env['ODRADEK_TOPICS_FILE'] || undefined);
   await start(

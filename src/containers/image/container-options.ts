@@ -45,7 +45,7 @@ export type ContainerInput = {
 };
 
 const CLUSTER_ID = 'odradek.cluster.id';
-const MOUNTED_CONFIGS = '/mnt/shared/config';
+export const MOUNTED_CONFIGS = '/mnt/shared/config';
 const SECRETS = '/etc/kafka/secrets';
 /** Where bitnami/kafka and wurstmeister/kafka read a mounted `server.properties`. */
 const UNREAD_CONFIGS: readonly string[] = [

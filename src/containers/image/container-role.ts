@@ -17,8 +17,11 @@ const SERVICE_VARIABLES: readonly (readonly [ContainerRole, RegExp])[] = [
   ['rest', REST_VARIABLE],
   ['connect', /^CONNECT_BOOTSTRAP_SERVERS$/],
 ];
-const DEBEZIUM_VARIABLE =
-  /^(?:BOOTSTRAP_SERVERS|GROUP_ID|[A-Z]+_STORAGE_TOPIC|[A-Z]+_CONVERTER|OFFSET_FLUSH_\w+|ADVERTISED_\w+|REST_PORT)$/;
+const DEBEZIUM_VARIABLES: readonly RegExp[] = [
+  /^(?:BOOTSTRAP_SERVERS|GROUP_ID|REST_PORT|SHUTDOWN_TIMEOUT)$/,
+  /^[A-Z]+_(?:STORAGE_TOPIC|CONVERTER)$/,
+  /^(?:OFFSET_FLUSH|ADVERTISED)_\w+$/,
+];
 
 /**
  * Returns what the container runs. It runs a standalone registry, REST proxy or Connect worker only if the variables name that
@@ -52,8 +55,14 @@ export function serviceVariables({
 /** Returns the variables of Debezium's Connect image, which have no prefix, under their `CONNECT_*` names. */
 export function debeziumVariables(variables: Environment): Environment {
   if (!variables['BOOTSTRAP_SERVERS'] || !variables['CONFIG_STORAGE_TOPIC']) return {};
-  const found = Object.entries(variables).filter(([name]) => DEBEZIUM_VARIABLE.test(name));
-  return Object.fromEntries(
-    found.map(([name, value]) => [`CONNECT_${name.replace(/^ADVERTISED/, 'REST_$&')}`, value]),
+  const found = Object.entries(variables).filter(([name]) =>
+    DEBEZIUM_VARIABLES.some((it) => it.test(name)),
   );
+  return Object.fromEntries(found.map(([name, value]) => [debeziumNameOf(name), value]));
+}
+
+/** Returns the `CONNECT_*` variable that Debezium's image sets from the variable `name`. */
+export function debeziumNameOf(name: string): string {
+  if (name === 'SHUTDOWN_TIMEOUT') return 'CONNECT_TASK_SHUTDOWN_GRACEFUL_TIMEOUT_MS';
+  return `CONNECT_${name.replace(/^ADVERTISED/, 'REST_$&')}`;
 }

@@ -67,9 +67,18 @@ export function findImage(name: string): Image | null {
   if (row === undefined) return null;
   const [kind, ports] = row;
   const vendor = repository.endsWith('odradek') ? 'odradek' : (repository.split('/').at(-2) ?? '');
-  const variables = new Map(repository.endsWith('confluent-local') ? [LOCAL_REST_PROXY] : []);
+  const variables = new Map(isConfluentLocal({ name }) ? [LOCAL_REST_PROXY] : []);
   const release = kind === 'redpanda' ? redpandaRelease(tag) : kafkaRelease(vendor, tag);
   return { name, kind, vendor, release, ports, variables };
+}
+
+/** `soldevelo` continues Bitnami's images. */
+export function isBitnami({ vendor }: Image): boolean {
+  return /^(?:bitnami(?:legacy)?|soldevelo)$/.test(vendor);
+}
+
+export function isConfluentLocal({ name }: Pick<Image, 'name'>): boolean {
+  return splitReference(name).repository.endsWith('confluent-local');
 }
 
 export function findUtilityImage(name: string): Image | null {

@@ -27,6 +27,16 @@ const DATA_DIR = '/var/lib/redpanda/data';
 const ANY = '0.0.0.0';
 const RPC_PORT = 33145;
 const LONG_FLAGS: { readonly [letter: string]: string } = { c: 'config', s: 'seeds' };
+/** The variable that `rpk redpanda start` reads in place of each flag that is missing. */
+const VARIABLE_BY_FLAG: ReadonlyMap<string, string> = new Map([
+  ['seeds', 'REDPANDA_SEEDS'],
+  ['kafka-addr', 'REDPANDA_KAFKA_ADDRESS'],
+  ['advertise-kafka-addr', 'REDPANDA_ADVERTISE_KAFKA_ADDRESS'],
+  ['rpc-addr', 'REDPANDA_RPC_ADDRESS'],
+  ['advertise-rpc-addr', 'REDPANDA_ADVERTISE_RPC_ADDRESS'],
+  ['schema-registry-addr', 'REDPANDA_SCHEMA_REGISTRY_ADDRESS'],
+  ['pandaproxy-addr', 'REDPANDA_PANDAPROXY_ADDRESS'],
+]);
 
 type Yaml = { readonly parse: (text: string) => unknown };
 type Address = HostAndPort & { readonly name: string };
@@ -111,6 +121,20 @@ export function redpandaOptions(
   joinSeeds(properties, { ...clusterSettings(node, flags), hostName, stored }, warn);
   warnOfUnusedVolumes(properties, logDirs, files, warn);
   return { options: { overrides: properties }, security, ...otherServers(config, flags) };
+}
+
+/** Returns the arguments of `rpk redpanda start`, preceded by flags for its variables. The last of two equal flags applies. */
+export function withRedpandaVariables(
+  words: readonly string[],
+  environment: Environment,
+  warn: Warn,
+): string[] {
+  if (environment['ENABLE_DEFAULT_LISTENERS'])
+    warn('ENABLE_DEFAULT_LISTENERS is ignored: pass --kafka-addr and --advertise-kafka-addr');
+  const flags = [...VARIABLE_BY_FLAG].flatMap(([flag, name]) =>
+    environment[name]?.trim() ? [`--${flag}`, environment[name].trim()] : [],
+  );
+  return [...flags, ...words];
 }
 
 /** Returns undefined if nothing asks for security. Throws for a security setting that is not translated. */
@@ -211,9 +235,7 @@ function clusterSettings(
     if (text === undefined) return listOf(inFile).map((one, at) => addressOf(one, at, RPC_PORT));
     // `parseFlags` gives a flag with an empty value the value `true`.
     const entries = entriesOf(text).filter((it) => it !== 'true');
-    return entries.map((it, at) =>
-      parseAddress(flag, /:\d+$/.test(it) ? it : `${it}:${RPC_PORT}`, at),
-    );
+    return entries.map((it, at) => parseAddress(flag, it, at, RPC_PORT));
   };
   const [bound] = find('rpc-addr', node['rpc_server']);
   const [rpc = bound] = find('advertise-rpc-addr', node['advertised_rpc_api']);
@@ -289,7 +311,7 @@ function addressesOf(
   const addresses =
     text === undefined
       ? listOf(inFile).map((one, at) => addressOf(one, at, port))
-      : text.split(',').map((one, at) => parseAddress(flag, one.trim(), at));
+      : text.split(',').map((one, at) => parseAddress(flag, one.trim(), at, port));
   return addresses.length === 0
     ? [{ name: listenerName(undefined, 0), host: ANY, port }]
     : addresses;
@@ -300,8 +322,11 @@ function addressOf(table: Table, at: number, port: number): Address {
   return { name: listenerName(table['name'], at), host, port: Number(table['port'] ?? port) };
 }
 
-function parseAddress(flag: string, text: string, at: number): Address {
-  const [, name, host, port] = /^(?:(.+):\/\/)?\[?([^/]*?)\]?:(\d+)$/.exec(text) ?? [];
+function parseAddress(flag: string, text: string, at: number, defaultPort: number): Address {
+  // `parseFlags` gives a flag without a value the value `true`.
+  const lacksPort = text !== 'true' && /^(?:.+:\/\/)?(?:[\w.-]+|\[.+\])$/.test(text);
+  const address = lacksPort ? `${text}:${defaultPort}` : text;
+  const [, name, host, port] = /^(?:(.+):\/\/)?\[?([^/]*?)\]?:(\d+)$/.exec(address) ?? [];
   if (port === undefined) {
     throw new UserError(`--${flag}: invalid address "${text}": expected name://host:port`);
   }

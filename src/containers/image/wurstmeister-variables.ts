@@ -16,6 +16,8 @@ const TARGET_BY_COMMAND: ReadonlyMap<string, string> = new Map([
   ['HOSTNAME_COMMAND', 'KAFKA_ADVERTISED_HOST_NAME'],
   ['PORT_COMMAND', 'KAFKA_ADVERTISED_PORT'],
 ]);
+/** Shell commands that run before the broker starts. */
+export const INIT_SCRIPT = 'CUSTOM_INIT_SCRIPT';
 const PORT_MAX = 65_535;
 const ADDRESS_VARIABLES: readonly string[] = [
   'KAFKA_ADVERTISED_HOST_NAME',

@@ -8,12 +8,14 @@ import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import type { Warn } from '../image/container-files.ts';
 import { containerRole } from '../image/container-role.ts';
+import { foreignVariableWarnings } from '../image/entry/foreign-variables.ts';
 import { BALANCE_DELAY_MS, balanceLines, inOwnImageForm } from '../image/ready-log-lines.ts';
 import type { Properties, ServerCall, Startup } from '../shell/machine.ts';
 import type { Output, Process } from '../shell/process.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Cluster } from './brokers/cluster.ts';
 import { ContainerBroker } from './brokers/container-broker.ts';
+import { afterInitScript } from './brokers/init-script.ts';
 import { ContainerLog } from './container-log.ts';
 import { type ContainerDescription, ContainerMachine } from './container-machine.ts';
 import { startSocat } from './forwarders/socat.ts';
@@ -275,13 +277,20 @@ export class Container extends ContainerMachine implements Startup {
       return (await import('./forwarders/sshd.ts')).startSshd(this.ports, context);
     if (kind === 'other')
       throw new NeedsDockerError(`Odradek does not replace the server of ${image.name}`);
+    // A server with a properties file of its own has bypassed the image's entry script.
+    if (call.configFile === undefined)
+      for (const it of foreignVariableWarnings(image, Object.fromEntries(call.variables)))
+        context.warn(it);
     if (kind === 'zookeeper') return startZookeeper(zookeeperPortOf(call.variables), context.warn);
     if (kind === 'schema-registry' || kind === 'rest' || kind === 'connect')
       return (await import('./services/start-service.ts')).startService(kind, call, context);
     const variables = new Map(call.variables);
     if (clusterId !== null) variables.set('CLUSTER_ID', clusterId);
+    const { log } = this;
+    const process = this.newProcess({}, log.write.bind(log, 1), log.write.bind(log, 2));
+    const prepared = await afterInitScript({ ...call, variables, advertised }, process);
     this.broker ??= new ContainerBroker(this.stack.clusters);
-    return this.broker.start({ ...call, variables, advertised }, context);
+    return this.broker.start(prepared, context);
   }
 
   private newContext(signal: AbortSignal): ServerContext {

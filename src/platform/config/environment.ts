@@ -26,6 +26,12 @@ const NOT_CONFIGS: ReadonlySet<string> = new Set([
   'KAFKA_CONNECT_URL',
 ]);
 
+/** Bitnami's image keeps the underscore of the listener names SASL_PLAINTEXT and SASL_SSL. */
+const BITNAMI_LISTENER = /^(listener\.name\.sasl)\.(plaintext|ssl)\./;
+/** The `ssl.*` configs of a listener that is named SASL. */
+const TLS_OF_SASL_LISTENER =
+  /^listener\.name\.sasl\.ssl\.(?:allow|cipher|client|en|key|principal\.mapping|protocol|provider|secure|trust)/;
+
 export function propertiesFromEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
 ): Map<string, string> {
@@ -56,12 +62,14 @@ export function configNameOf(variable: string): string {
   // Bitnami's images use this variable.
   if (variable === 'KAFKA_KRAFT_CLUSTER_ID') return 'odradek.cluster.id';
   const prefix = variable.startsWith('KAFKA_CFG_') ? 'KAFKA_CFG_' : 'KAFKA_';
-  return variable
+  const name = variable
     .slice(prefix.length)
     .toLowerCase()
     .replaceAll('_', '.')
     .replaceAll('...', '-')
     .replaceAll('..', '_');
+  const isBitnami = prefix === 'KAFKA_CFG_' && !TLS_OF_SASL_LISTENER.test(name);
+  return isBitnami ? name.replace(BITNAMI_LISTENER, '$1_$2.') : name;
 }
 
 /** Returns the sentence with which a startup names the variables that it has applied. */

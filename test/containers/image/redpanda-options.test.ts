@@ -77,7 +77,7 @@ schema_registry:
   });
 
   it.each([
-    ['--kafka-addr nonsense', '', 'invalid address "nonsense"'],
+    ['--kafka-addr host:nonsense', '', 'invalid address "host:nonsense"'],
     ['now', '', 'rpk redpanda start: unexpected argument now'],
     ['--seeds a:33145,b:33145', '', '--advertise-rpc-addr SERVICE:33145'],
     ['--node-id 1 --seeds a:33145', '', 'cannot join a:33145'],

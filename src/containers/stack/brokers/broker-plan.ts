@@ -10,7 +10,7 @@ import { jaasProperties } from '../../../start/jaas-file.ts';
 import { NeedsDockerError } from '../../errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../../image/container-listeners.ts';
 import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image-broker.ts';
-import { redpandaOptions } from '../../image/redpanda-options.ts';
+import { redpandaOptions, withRedpandaVariables } from '../../image/redpanda-options.ts';
 import { parseServers } from '../../image/server-list.ts';
 import type { Properties, ServerCall } from '../../shell/machine.ts';
 import type { ServerContext } from '../server.ts';
@@ -69,7 +69,10 @@ export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan
   const isRedpanda = call.redpandaFlags !== undefined;
   const advertised = new AdvertisedOverride(context);
   const { sources, ...broker } = isRedpanda
-    ? readRedpanda(call.redpandaFlags, context)
+    ? readRedpanda(
+        withRedpandaVariables(call.redpandaFlags, Object.fromEntries(call.variables), context.warn),
+        context,
+      )
     : readKafka(call, context, advertised);
   const given = new Map([
     ...parseProperties(

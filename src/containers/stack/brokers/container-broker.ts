@@ -5,6 +5,7 @@ import type { Login } from '../../../client/caller-authorization.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import type { ServiceSpec } from '../../../start/services/service-spec.ts';
 import { NeedsDockerError } from '../../errors.ts';
+import { entryVariables } from '../../image/entry/entry-variables.ts';
 import { createListedTopics } from '../../image/listed-topics.ts';
 import type { Endpoint, KafkaAccess, Properties, ServerCall } from '../../shell/machine.ts';
 import { NO_SERVER } from '../container-ports.ts';
@@ -17,6 +18,7 @@ import { failureOf, type Launched, launchNodes, type Node } from './launched.ts'
 import { embeddedZookeeperPort, findMembership, type Membership } from './membership.ts';
 import { INNER_LISTENER, innerClient, newNodeLogin, singleProperties } from './node-layout.ts';
 import { logNewTopics } from './redpanda-topic-log.ts';
+import { strictWarnings } from './strict-warnings.ts';
 import { createUsers } from './users.ts';
 
 type Broker = NonNullable<Node['broker']>;
@@ -38,11 +40,13 @@ export class ContainerBroker {
     this.clusters = clusters;
   }
 
-  async start(call: ServerCall, context: ServerContext): Promise<Server> {
+  async start(given: ServerCall, context: ServerContext): Promise<Server> {
+    const call = withEntryVariables(given, context);
     const plan = planBroker(call, context);
     const membership = this.single
       ? null
       : (this.member?.membership ?? (await findMembership(plan, context)));
+    for (const it of strictWarnings(plan, call, membership === null, context)) context.warn(it);
     const node = await (membership
       ? this.startMember(plan, membership, context)
       : this.startSingle(plan, context));
@@ -180,6 +184,18 @@ export class ContainerBroker {
       },
     };
   }
+}
+
+function withEntryVariables(call: ServerCall, { container, settings }: ServerContext): ServerCall {
+  const overridden = [...settings.overrides.keys(), ...(call.overrides?.keys() ?? [])];
+  const variables = entryVariables(container.image, Object.fromEntries(call.variables), {
+    publishedPorts: [...container.ports.hostPorts.keys()],
+    isOverridden: overridden.some((it) => /^(?:advertised\.)?listeners$/.test(it)),
+  });
+  return {
+    ...call,
+    variables: new Map(Object.entries(variables).map(([name, it = '']) => [name, it])),
+  };
 }
 
 function boundPort({ process }: Broker, listener: string): number {

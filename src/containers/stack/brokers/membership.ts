@@ -18,7 +18,7 @@ export type Membership = {
 
 /** Matches a variable or a flag with which a node names its peers. */
 const PEER_SETTING =
-  /(?:\bKAFKA_(?:CFG_)?(?:ZOOKEEPER_CONNECT|CONTROLLER_QUORUM_\w+)|--seeds|\s-s)[=\s]+(.+?)(?=\s-|$)/gm;
+  /(?:\bKAFKA_(?:CFG_)?(?:ZOOKEEPER_CONNECT|CONTROLLER_QUORUM_\w+)|\bREDPANDA_SEEDS|--seeds|\s-s)[=\s]+(.+?)(?=\s-|$)/gm;
 
 /** Returns the port of the ZooKeeper that the image would run beside the broker. */
 export function embeddedZookeeperPort(
