@@ -1,5 +1,5 @@
-# A drop-in replacement for Kafka's image. `npm run image` prepares the build context and builds it, so nothing is
-# downloaded or compiled here.
+# A drop-in replacement for Kafka's image. `npm run image` or `odradek compose` prepares the build context, so nothing
+# is downloaded or compiled here.
 FROM node:24-bookworm-slim AS parts
 COPY . /build/
 RUN sh /build/collect.sh /image

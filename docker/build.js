@@ -30,6 +30,10 @@ const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
 const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'ssh2', 'vitest'];
 /** The repository's oldest Node cannot load this version of the SQLite driver, so it is no development dependency. */
 const IMAGE_VERSIONS = { 'better-sqlite3': '13.2.0' };
+const RECIPE = [
+  ...['Dockerfile', 'collect.sh', 'describe.js', 'strip.js'],
+  ...['root', 'system-tools.txt', 'kafka-tools.txt'],
+];
 
 const args = process.argv.slice(2);
 const givenPackage = takeOption('--package');
@@ -39,7 +43,7 @@ try {
     givenPackage === undefined ? pack() : resolve(process.env['INIT_CWD'] ?? '', givenPackage);
   const [version] = architectures().map((architecture) => install(packed, architecture));
   if (givenPackage === undefined) rmSync(packed);
-  for (const name of ['root', 'collect.sh', 'describe.js', 'strip.js', 'Dockerfile']) {
+  for (const name of RECIPE) {
     cpSync(join(here, name), join(context, name), { recursive: true });
   }
   cpSync(join(root, 'config/build/bill-of-materials.js'), join(context, 'bill-of-materials.js'));
@@ -113,8 +117,8 @@ function install(packed, architecture) {
   removeReadmes(join(prefix, 'lib', 'node_modules'));
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
-    // The worker threads of the services load ES modules, although the command itself is CommonJS.
-    const isUnused = /^(?!service-|connect\.js$).*\.js$/.test(name);
+    // The worker threads load ES modules, although the command itself is CommonJS.
+    const isUnused = /^(?!service-|(?:connect|summary-worker)\.js$).*\.js$/.test(name);
     if (isUnused) rmSync(join(bundle, name));
   }
   writeNotices(prefix, inPackage(''));

@@ -1,17 +1,13 @@
 #!/bin/sh
 # collect.sh DIRECTORY: assembles the image's file system in DIRECTORY. From the base image it copies Node and the tools
-# that scripts and health checks use, with their libraries. It adds the files that `npm run image` put next to this script.
+# that scripts and health checks use, with their libraries. It adds the files that `npm run image` or
+# `odradek compose` put next to this script. src/containers/docker/image-sources.ts lists the resulting programs.
 set -eu
 image=$1
 here=$(dirname "$0")
 
-TOOLS='awk basename bash cat chmod chown cp cut dash date dirname du echo egrep env expr false fgrep find flock grep head
-  hostname id ln ls mkdir mktemp mv printenv printf pwd readlink realpath rm rmdir sed seq sleep sort stat tail tee
-  test timeout touch tr true uname uniq wc xargs'
-KAFKA_TOOLS='acls broker-api-versions client-metrics cluster configs console-consumer console-producer console-share-consumer
-  consumer-groups consumer-perf-test delegation-tokens delete-records dump-log features get-offsets groups
-  leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions share-consumer-perf-test share-groups
-  storage streams-groups topics transactions'
+TOOLS=$(cat "$here/system-tools.txt")
+KAFKA_TOOLS=$(cat "$here/kafka-tools.txt")
 
 mkdir -p "$image/usr/bin" "$image/usr/sbin" "$image/usr/lib" "$image/usr/lib64" "$image/usr/local/bin"
 for name in bin sbin lib lib64; do ln -s "usr/$name" "$image/$name"; done
@@ -36,6 +32,9 @@ for file in /etc/nsswitch.conf /usr/local/LICENSE /usr/share/doc/*/copyright; do
   if [ -e "$file" ]; then copy "$file"; fi
 done
 
+# The files may come from Windows, or from a user with a strict umask.
+chmod -R 755 "$here/root"
+chmod -R u=rwX,go=rX "$here/odradek"
 cp -R "$here/root/." "$image/"
 cp -R "$here/odradek/$(node -p process.arch)/." "$image/usr/local/"
 for addon in $(find "$image/usr/local/lib/node_modules" -name '*.node'); do
@@ -44,7 +43,9 @@ for addon in $(find "$image/usr/local/lib/node_modules" -name '*.node'); do
   done
   node "$here/strip.js" "$addon"
 done
-node "$here/describe.js" "$image/usr/local/share/doc/odradek/sbom.cdx.json" "$here/copied"
+# Only an image that can be published has a bill of materials.
+bill=$image/usr/local/share/doc/odradek/sbom.cdx.json
+if [ -e "$bill" ]; then node "$here/describe.js" "$bill" "$here/copied"; fi
 
 mkdir -p "$image/opt/kafka/bin"
 for tool in $KAFKA_TOOLS; do
@@ -66,7 +67,9 @@ for script in opt/bitnami/scripts/kafka/run.sh run.sh usr/bin/start-kafka.sh; do
 done
 
 mkdir -p "$image/proc" "$image/dev" "$image/sys" "$image/run" "$image/root" "$image/tmp" "$image/var/tmp"
-chmod 1777 "$image/tmp" "$image/var/tmp"
+# `odradek compose` keeps the data here, as whichever user the service has.
+mkdir -p "$image/var/lib/odradek"
+chmod 1777 "$image/tmp" "$image/var/tmp" "$image/var/lib/odradek"
 printf 'root:x:0:0:root:/root:/bin/bash\nappuser:x:1000:0::/home/appuser:/bin/bash\n' >"$image/etc/passwd"
 printf 'root:x:0:\nappuser:x:1000:\n' >"$image/etc/group"
 

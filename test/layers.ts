@@ -97,7 +97,7 @@ export const LAYERS: Record<string, readonly string[]> = {
     ...['testing/audit/core', 'testing/chaos/core'],
   ],
   containers: [
-    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
+    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'install', 'start', 'testing'],
     ...['connect/data', 'connect/core', 'connect', 'connect/start'],
     ...['schema-registry/start', 'rest', 'rest/start', 'console'],
   ],
@@ -164,6 +164,7 @@ const CONTAINER_PARTS: readonly string[] = [
   'shell',
   'stack',
   'compose',
+  'docker',
   'testcontainers',
 ];
 

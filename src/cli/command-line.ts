@@ -22,6 +22,11 @@ export async function runCommandLine(words: readonly string[]): Promise<void> {
     } else if (name === 'rpk') {
       const { runRpk } = await import('./rpk/rpk.ts');
       await runRpk(rest, runOwn);
+    } else if (name === 'compose') {
+      await (await import('./compose/run-compose.ts')).runCompose(rest);
+      await runOwn([name, '--help']);
+    } else if (name === 'zookeeper-stand-in') {
+      await (await import('./compose/zookeeper-stand-in.ts')).runZookeeperStandIn(rest[0]);
     } else if (name === 'kcat' && routesFile) {
       await (await import('./kcat/kcat.ts')).runKcat(rest[0]!);
     } else {

@@ -8,6 +8,7 @@ import { addAccessCommands, addFeatures } from './access/admin-commands.ts';
 import { clientCommand, collect, collectNumber, wholeNumber, withAdmin } from './client-command.ts';
 import { addQuorum } from './cluster/quorum-commands.ts';
 import { addCompletion } from './completion/completion-command.ts';
+import { addCompose } from './compose/compose-command.ts';
 import { addConnect } from './connect/connect-command.ts';
 import { addConnectors } from './connect/connectors-command.ts';
 import { addConsole } from './console/console-command.ts';
@@ -35,7 +36,7 @@ const DEFAULT_MAX_TRANSACTION_TIMEOUT_MINUTES = 15;
 
 /** The commands by task, in the order of `--help`. */
 const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void)[]])[] = [
-  ['Run a broker:', addRun, addDetachedCommands],
+  ['Run a broker:', addRun, addCompose, addDetachedCommands],
   ['Write and read records:', addProduce, addConsume, addSql, addResend, addMirror],
   ['Manage topics, groups and schemas:', addTopics, addGroups, addConfigs, addSchemas],
   ['Find problems:', addWhy, addConsole, addTransactions],

@@ -14,14 +14,17 @@ import type { ProgressLine } from '../platform/feedback.ts';
 import type { LockedPackage } from './generated/library-lock.ts';
 import type { PackageRegistry } from './package-registry.ts';
 
+type Machine = { readonly os: NodeJS.Platform; readonly cpu: NodeJS.Architecture };
+
 /** The directory appears by one rename, so no process sees a partial library. A complete one is left as it is. */
 export async function installPackages(
   packages: readonly LockedPackage[],
   directory: string,
   registry: PackageRegistry,
   progress?: ProgressLine,
+  machine: Machine = { os: process.platform, cpu: process.arch },
 ): Promise<void> {
-  const wanted = packages.filter(fitsThisPlatform);
+  const wanted = packages.filter((it) => fits(it, machine));
   const isComplete = (): boolean =>
     wanted.every(({ path }) => existsSync(join(directory, path, 'package.json')));
   if (isComplete()) return;
@@ -72,6 +75,6 @@ function unpack(tar: typeof Tar, tarball: Buffer, directory: string): void {
 }
 
 /** The builds for glibc and for musl are both installed, because containers of either kind may share a cache. */
-function fitsThisPlatform({ os, cpu }: LockedPackage): boolean {
-  return (os?.includes(process.platform) ?? true) && (cpu?.includes(process.arch) ?? true);
+function fits({ os, cpu }: LockedPackage, machine: Machine): boolean {
+  return (os?.includes(machine.os) ?? true) && (cpu?.includes(machine.cpu) ?? true);
 }

@@ -1,7 +1,7 @@
 /** The table that says what stands for each service of a Compose file, and the advice for the services that Docker must run. */
 
 import type { ComposeStack } from '../../containers/compose/compose-stack.ts';
-import type { ProjectChoice } from '../../containers/compose/file/project.ts';
+import type { ComposeProject, ProjectChoice } from '../../containers/compose/file/project.ts';
 import { hostEndpoints } from '../../containers/compose/host-addresses.ts';
 import type { PlannedService } from '../../containers/compose/roles.ts';
 import type { Container } from '../../containers/stack/container.ts';
@@ -16,23 +16,40 @@ const SERVICES = [
   ['connect', 'Connect, built-in connectors'],
 ] as const;
 
-export function stackLines(stack: ComposeStack, { files }: ProjectChoice): string[] {
+export function stackLines(
+  stack: ComposeStack,
+  { files, envFiles = [] }: ProjectChoice,
+  { sharedNetworks }: ComposeProject,
+): string[] {
   const rows = stack.services.flatMap((it) => rowsOf(it, stack).map((row) => [it.name, ...row]));
   const lines = tableText(['SERVICE', 'RUNS AS', 'ADDRESS'], rows).split('\n');
   const others = stack.services.filter(({ role }) => role === 'other');
-  const words = [
+  const options = [
     ...files.flatMap((it) => ['-f', it]),
-    'up',
-    '--no-deps',
-    ...others.map(({ name }) => name),
+    ...envFiles.flatMap((it) => ['--env-file', it]),
   ];
-  if (others.length > 0)
-    lines.push(`Start the other services with: docker compose ${words.map(shellWord).join(' ')}`);
+  const command = (program: string, ...words: string[]): string =>
+    [program, 'compose', ...[...options, 'up', ...words].map(shellWord)].join(' ');
   const users = others.filter((it) => it.refersToKafka).map(({ name }) => name);
-  if (users.length > 0)
+  const rest = others.filter((it) => !it.refersToKafka).map(({ name }) => name);
+  if (rest.length > 0)
+    lines.push(`Start the other services with: ${command('docker', '--no-deps', ...rest)}`);
+  const workers = [...stack.running].filter(([, it]) => it.container.image.kind === 'connect');
+  const limits = [
+    ...(users.length > 0
+      ? [
+          `${users.join(', ')} ${users.length === 1 ? 'refers' : 'refer'} to Kafka, but a container cannot reach this stack`,
+        ]
+      : []),
+    ...sharedNetworks.map((it) => `No container can reach this stack through the network ${it}`),
+    ...(others.length > 0 ? workers : []).map(
+      ([name]) => `The connectors of ${name} cannot reach the other services, such as a database`,
+    ),
+  ];
+  if (limits.length > 0)
     lines.push(
-      `${users.join(', ')} ${users.length === 1 ? 'refers' : 'refer'} to Kafka, but a container cannot reach this stack: ` +
-        "run such a service on the host, or use Odradek's image in the file (docker/README.md)",
+      ...limits,
+      `To run the whole project in Docker instead, with Odradek in Kafka's place: ${command('odradek')}`,
     );
   return lines;
 }

@@ -83,7 +83,7 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
       announce({
         ...addresses,
         configuredPorts: [...stack.ownerByPort.keys()],
-        lines: stackLines(stack, choice),
+        lines: stackLines(stack, choice, project),
       });
     logger.level = logLevel;
   } catch (error) {
@@ -98,10 +98,12 @@ export async function startCompose(options: OptionValues, announce: Announcer): 
 
 /**
  * A stack that is started from a subfolder belongs to the folder of its file, where `stop` and the client commands look
- * for it. The process stays in a subfolder whose `.env` contributes to the project.
+ * for it. The process stays in a subfolder whose variables contribute to the project.
  */
 export function enterProjectDirectory(options: OptionValues): void {
-  if (options['compose'] !== true || process.env['COMPOSE_FILE'] || existsSync('.env')) return;
+  const hasVariables =
+    options['composeEnvFile'] || process.env['COMPOSE_ENV_FILES'] || existsSync('.env');
+  if (options['compose'] !== true || process.env['COMPOSE_FILE'] || hasVariables) return;
   options['dataDir'] &&= resolve(options['dataDir']);
   process.chdir(dirname(findFiles(process.cwd())[0]!));
 }

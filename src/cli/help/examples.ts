@@ -18,6 +18,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
     'odradek run --topic orders:3 -- go test ./...',
     "odradek run --env APP_BROKERS --env 'KAFKA_URL=kafka://{host}:{port}' -- pytest",
   ],
+  compose: ['odradek compose up -d', 'odradek compose -f stack.yaml logs kafka'],
   status: ['odradek status'],
   logs: ['odradek logs --tail 20'],
   restart: ['odradek restart'],

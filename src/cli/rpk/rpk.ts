@@ -2,6 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { readLocalBroker } from '../../containers/image/runtime/local-broker.ts';
 import { findBootstrapServers } from '../client-options.ts';
+import { findProjectBroker, surveyProject } from '../default-broker.ts';
 import { printNote } from '../output.ts';
 
 type Words = readonly string[];
@@ -48,8 +49,12 @@ export async function runRpk(
     const { startAsRedpanda } = await import('../start/container.ts');
     return startAsRedpanda(rest);
   }
-  const local = readLocalBroker()?.bootstrapServer;
-  const bootstrapServer = brokers ?? findBootstrapServers(process.env) ?? local;
+  const named = brokers ?? findBootstrapServers(process.env);
+  if (named === undefined) await surveyProject();
+  // The file of a container's broker outlives `start --container` on a host, so the project's broker comes first.
+  const isOfProject = named === undefined && findProjectBroker() !== undefined;
+  const local = isOfProject ? undefined : readLocalBroker()?.bootstrapServer;
+  const bootstrapServer = named ?? local;
   if (command === 'cluster health') {
     const { printHealth } = await import('./cluster.ts');
     const waits = rest.some((it) => /^(?:-e|--exit-when-healthy)(?:=true)?$/.test(it));

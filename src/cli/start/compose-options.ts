@@ -29,6 +29,11 @@ export function addComposeOptions(command: Command): Command {
       append,
     )
     .option(
+      '--compose-env-file <file>',
+      'with --compose: read the variables from this file instead of .env; may be repeated',
+      append,
+    )
+    .option(
       '--compose-skip <service>',
       'with --compose: leave this service out; may be repeated',
       append,
@@ -36,10 +41,15 @@ export function addComposeOptions(command: Command): Command {
     .hook('preAction', checkOptions);
 }
 
-export function projectChoiceOf({ compose, composeProfile = [] }: OptionValues): ProjectChoice {
+export function projectChoiceOf({
+  compose,
+  composeProfile = [],
+  composeEnvFile,
+}: OptionValues): ProjectChoice {
   return {
     files: compose === true ? [] : compose,
     profiles: composeProfile,
+    envFiles: composeEnvFile,
     directory: process.cwd(),
     environment: process.env,
   };
@@ -57,7 +67,7 @@ function checkOptions(command: Command): void {
         command.getOptionValueSource(it.attributeName()) === 'cli',
     )?.long;
   if (findGiven(['compose']) === undefined) {
-    const stray = findGiven(['composeProfile', 'composeSkip']);
+    const stray = findGiven(['composeProfile', 'composeEnvFile', 'composeSkip']);
     if (stray !== undefined) command.error(`error: ${stray} requires --compose`);
     return;
   }

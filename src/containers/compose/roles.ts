@@ -1,10 +1,13 @@
 /** Decides what stands for each service of a Compose project. */
 
+import { join } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
+import { listUserDirectory } from '../../platform/files/user-file.ts';
+import { pathWord } from '../../platform/process/shell-word.ts';
 import { containerRole } from '../image/container-role.ts';
 import { findUtilityImage, splitReference } from '../image/images.ts';
 import { anyOf } from '../shell/patterns.ts';
-import type { ComposeProject } from './file/project.ts';
+import { type ComposeProject, readProject } from './file/project.ts';
 import type { ComposeService } from './file/service.ts';
 import { shownPath } from './file/yaml-value.ts';
 import { scriptText } from './script-text.ts';
@@ -24,7 +27,7 @@ export type PlannedService = ComposeService & {
 const UI_IMAGE =
   /(?:^|\/)(?:kafka-ui|kafdrop|akhq|kowl|(?:redpandadata|vectorized)\/console|cp-enterprise-control-center(?:-next-gen)?)$/;
 /** The images that have no purpose besides the command that they are given. */
-const TOOLBOX_IMAGE =
+export const TOOLBOX_IMAGE: RegExp =
   /(?:^|\/)(?:alpine|bash|busybox|debian|ubuntu|os-shell|[\w-]*curl[\w-]*|cp-base(?:-new)?|(?:strimzi|debezium|ubuntu)\/kafka)$/;
 export const STARTS_SERVER: RegExp = anyOf(
   /\/docker\/(?:run|launch)\b|start-kafka\.sh|(?:\s|bitnami\S*)\/run\.sh/,
@@ -52,7 +55,24 @@ export function planServices(
     throw new UserError(
       `there is no service ${unknown} to skip: the services are ${names.join(', ')}`,
     );
-  const kept = services.filter((it) => !skipped.includes(it.name) && it.replicas !== 0);
+  const planned = assignRoles(
+    services,
+    project,
+    (it) => skipped.includes(it.name) || it.replicas === 0,
+  );
+  for (const it of planned) if (isStarted(it)) check(it);
+  const kept = planned.filter(({ role }) => role !== 'skipped');
+  if (!kept.some((it) => it.role === 'server' && isBroker(it))) throw noBrokerError(project, kept);
+  return planned;
+}
+
+/** Unlike `planServices`, this function accepts any project, even one without a broker. */
+export function assignRoles(
+  services: readonly ComposeService[],
+  project: ComposeProject,
+  isSkipped: (service: ComposeService) => boolean = () => false,
+): PlannedService[] {
+  const kept = services.filter((it) => !isSkipped(it));
   const servers = kept.filter(isServer);
   const hosts = servers.flatMap((it) => hostsOf(it, project));
   const otherHosts = services
@@ -66,7 +86,7 @@ export function planServices(
       ? 'set-up'
       : 'other';
   };
-  const planned = services.map((it) => ({
+  return services.map((it) => ({
     ...it,
     role: roleOf(it),
     hosts: hostsOf(it, project),
@@ -74,9 +94,6 @@ export function planServices(
       (host) => hosts.includes(host.toLowerCase()),
     ),
   }));
-  for (const it of planned) if (isStarted(it)) check(it);
-  if (!servers.some(isBroker)) throw noBrokerError(project, kept);
-  return planned;
 }
 
 export function isStarted({ role }: PlannedService): boolean {
@@ -121,7 +138,7 @@ export function addressedHosts(
   );
 }
 
-function repositoryOf({ image, isBuilt }: ComposeService): string {
+export function repositoryOf({ image, isBuilt }: ComposeService): string {
   return isBuilt ? '' : splitReference(image).repository;
 }
 
@@ -200,10 +217,27 @@ function check(service: PlannedService): void {
     );
 }
 
-function noBrokerError(
-  { files, inactive }: ComposeProject,
-  kept: readonly ComposeService[],
-): UserError {
+/** Names a Compose file with a broker beside the project's file, if there is one. */
+function siblingAdvice({ files, directory, envFiles }: ComposeProject): string {
+  const hasBroker = (path: string): boolean => {
+    try {
+      const choice = { files: [path], profiles: ['*'], envFiles, directory, environment: {} };
+      return readProject(choice).services.some(isBroker);
+    } catch (error) {
+      if (error instanceof UserError) return false;
+      throw error;
+    }
+  };
+  const sibling = listUserDirectory(directory)
+    .filter((it) => /\.ya?ml$/.test(it))
+    .map((it) => join(directory, it))
+    .find((it) => !files.includes(it) && hasBroker(it));
+  if (sibling === undefined) return '';
+  return `, but ${shownPath(sibling)} has one: use --compose ${pathWord(shownPath(sibling))}`;
+}
+
+function noBrokerError(project: ComposeProject, kept: readonly ComposeService[]): UserError {
+  const { files, inactive } = project;
   const unread = kept.find((it) => it.image === '' && !it.isBuilt && it.errors.length > 0);
   if (unread !== undefined) return unread.errors[0]!;
   const untagged = kept.find(({ image }) => image.endsWith(':'));
@@ -222,7 +256,9 @@ function noBrokerError(
       /kafka$/.test(repositoryOf(it)),
   );
   if (foreign === undefined || (isBroker(foreign) && !foreign.isBuilt))
-    return new UserError(`${shownPath(files[0]!)} has no Kafka broker to start`);
+    return new UserError(
+      `${shownPath(files[0]!)} has no Kafka broker to start${siblingAdvice(project)}`,
+    );
   const reason = foreign.isBuilt ? 'is built from a Dockerfile' : `uses the image ${foreign.image}`;
   return new UserError(
     `${foreign.where}: the broker ${foreign.name} ${reason}, which Odradek does not replace. ` +

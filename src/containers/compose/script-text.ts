@@ -26,10 +26,14 @@ export function scriptText(
 
 /** Returns the lists of ZooKeeper servers and controllers in a service's command, scripts and properties files. */
 export function peerListsOf(service: ComposeService): string[] {
+  return [...configText(service).matchAll(PEER_CONFIG)].map(([, list]) => list!);
+}
+
+/** Returns a broker's command, scripts and properties files, with the values of its variables. */
+export function configText(service: ComposeService): string {
   const expand = (text: string): string =>
     text.replace(/\$\{?(\w+)\}?/g, (all, name) => service.environment.get(name) ?? all);
   // Apache's image reads this file without being told to.
   const command = [...(service.command ?? []).map(expand), '/mnt/shared/config/server.properties'];
-  const text = expand(scriptText({ ...service, command }, SCRIPT_OR_CONFIG));
-  return [...text.matchAll(PEER_CONFIG)].map(([, list]) => list!);
+  return expand(scriptText({ ...service, command }, SCRIPT_OR_CONFIG));
 }

@@ -8,6 +8,8 @@ export type Mount = {
 
 export type ContainerFiles = {
   readonly mounts: readonly Mount[];
+  /** The only directory in which the broker may keep data, whatever its configs say and its volumes hold. */
+  readonly forcedLogDir?: string | undefined;
   /** Returns whether this process can write to a directory, or create it if it does not exist. */
   isWritable(directory: string): boolean;
   /** Returns the file names in a directory, or none if it does not exist. Throws a `UserError` if it cannot be read. */

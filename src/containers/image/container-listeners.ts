@@ -12,7 +12,8 @@ const LISTS: readonly string[] = [
 ];
 const VOTERS = 'controller.quorum.voters';
 
-export function completeListeners(properties: Map<string, string>): void {
+/** `defaultHost` is advertised by a broker that configures no listener. */
+export function completeListeners(properties: Map<string, string>, defaultHost: string): void {
   for (const key of LISTS) {
     const text = properties.get(key);
     if (text !== undefined) properties.set(key, entriesOf(text).join(','));
@@ -23,7 +24,7 @@ export function completeListeners(properties: Map<string, string>): void {
   const [controllerName = 'CONTROLLER'] = entriesOf(properties.get('controller.listener.names'));
   if (!properties.has('listeners')) {
     if (roles.includes('broker') && !properties.has('advertised.listeners')) {
-      properties.set('advertised.listeners', `PLAINTEXT://localhost:${DEFAULT_PORT}`);
+      properties.set('advertised.listeners', `PLAINTEXT://${defaultHost}:${DEFAULT_PORT}`);
     }
     const advertised = entriesOf(properties.get('advertised.listeners'));
     // Leave invalid entries alone, so that the error names the user's variable instead of the derived listeners.

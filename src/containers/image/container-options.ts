@@ -17,6 +17,7 @@ import { completeListeners, entriesOf, hostOf } from './container-listeners.ts';
 import {
   DEFAULT_CLUSTER_ID,
   findDataDir,
+  forceLogDir,
   readStoredIds,
   warnOfUnusedVolumes,
 } from './data-volumes.ts';
@@ -195,6 +196,7 @@ function completeNode(
   { environment, configFile, hostName, warn }: ContainerInput,
   files: ContainerFiles,
 ): void {
+  forceLogDir(properties, files);
   const logDirs = properties.get('log.dirs') ?? properties.get('log.dir') ?? findDataDir(files);
   if (!properties.has('log.dir')) properties.set('log.dirs', logDirs);
   const directories = [...entriesOf(properties.get('metadata.log.dir')), ...entriesOf(logDirs)];
@@ -204,7 +206,8 @@ function completeNode(
   const describesQuorum =
     QUORUM_CONFIGS.some((key) => properties.has(key)) ||
     /\bCONTROLLER:\/\//.test(properties.get('listeners') ?? '');
-  completeListeners(properties);
+  // Only Bitnami's image has this variable, and it advertises the container's name by default.
+  completeListeners(properties, environment['ALLOW_PLAINTEXT_LISTENER'] ? hostName : 'localhost');
   if (!describesQuorum) {
     const isSingle =
       storedId === properties.get(CLUSTER_ID)

@@ -41,6 +41,13 @@ export function readStoredIds(
   return parseProperties(files.readText(join(formatted, META_PROPERTIES_FILE)));
 }
 
+/** Replaces every config that names a directory for records or metadata, if the container forces one. */
+export function forceLogDir(properties: Map<string, string>, files: ContainerFiles): void {
+  if (files.forcedLogDir === undefined) return;
+  const given = ['log.dir', 'metadata.log.dir'].filter((key) => properties.has(key));
+  for (const key of ['log.dirs', ...given]) properties.set(key, files.forcedLogDir);
+}
+
 /** Returns the directory that holds data. If there is none, returns the first usable one on a mounted volume. */
 export function findDataDir(files: ContainerFiles): string {
   const used = BINDING_DIRS.find((it) => readStoredIds([it], files) !== null);
@@ -61,6 +68,7 @@ export function warnOfUnusedVolumes(
   files: ContainerFiles,
   warn: Warn,
 ): void {
+  if (files.forcedLogDir !== undefined) return;
   const volumes = mountedVolumes(files);
   const holds = (volume: string, logDir: string): boolean =>
     isBelow(logDir, volume) && (volumes.includes(DATA_DIR) || !isBelow(logDir, DATA_DIR));

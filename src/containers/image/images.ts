@@ -51,6 +51,8 @@ const UTILITY_REPOSITORIES: readonly (readonly [Utility, RegExp])[] = [
 ];
 /** Confluent Platform 7.x contains Kafka 3.x, and 8.x contains 4.x. */
 const CONFLUENT_MAJOR_LEAD = 4;
+/** With ZooKeeper and in Redpanda, every release has SCRAM. The metadata log has it since this one. */
+const FIRST_WITH_SCRAM = '3.5';
 const LOCAL_REST_PROXY = ['KAFKA_REST_LISTENERS', 'http://0.0.0.0:8082'] as const;
 
 export const KAFKA_ENTRY_POINT = '/etc/kafka/docker/run';
@@ -96,6 +98,11 @@ export function otherImage(name: string): Image {
     ports: [],
     variables: new Map(),
   };
+}
+
+/** Returns the Kafka release that a broker offers in place of an image. */
+export function servedRelease({ release }: Image, needsScram: boolean): string {
+  return needsScram && release < FIRST_WITH_SCRAM ? FIRST_WITH_SCRAM : release;
 }
 
 /** Returns the command line of a container's main process, with the image's defaults. */

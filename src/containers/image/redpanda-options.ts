@@ -14,7 +14,7 @@ import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-pro
 import { NeedsDockerError } from '../errors.ts';
 import type { ContainerFiles, Warn } from './container-files.ts';
 import { entriesOf } from './container-listeners.ts';
-import { readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
+import { forceLogDir, readStoredIds, warnOfUnusedVolumes } from './data-volumes.ts';
 import { isNonConfigVariable } from './non-config-variables.ts';
 import { joinSeeds, type RedpandaNode } from './redpanda-cluster.ts';
 import { type RedpandaSecurity, redpandaSecurity, SECURITY_SETTING } from './redpanda-security.ts';
@@ -116,6 +116,7 @@ export function redpandaOptions(
     warn,
   );
   for (const text of sets.filter(isLeft)) applySet(properties, text, warn);
+  forceLogDir(properties, files);
   const logDirs = [properties.get('log.dirs')!];
   const stored = readStoredIds(logDirs, files);
   joinSeeds(properties, { ...clusterSettings(node, flags), hostName, stored }, warn);

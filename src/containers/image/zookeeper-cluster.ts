@@ -14,7 +14,7 @@ const PROTOCOL_MAP = 'listener.security.protocol.map';
 const OFFSETS_REPLICAS = 'offsets.topic.replication.factor';
 const ONE_REPLICA = 'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1';
 /** Each node adds its id to this port, because containers may share the host's network. */
-const CONTROLLER_PORT_BASE = 19200;
+export const CONTROLLER_PORT_BASE = 19200;
 const USUAL_VOTER_COUNT = 3;
 const ANONYMOUS = 'User:ANONYMOUS';
 

@@ -86,3 +86,16 @@ export const LIBRARY_LOCK: { readonly [library: string]: readonly LockedPackage[
     {"path":"node_modules/xtend","name":"xtend","version":"4.0.2","integrity":"sha512-LKYU1iAXJXUgAXn9URjiu+MWhyUXHsvfp7mcuYm9dSUKK0/CjtrUwFAxD82/mCWbtLsGjFIad0wIsod4zrTAEQ=="},
   ],
 };
+
+/** Odradek's own dependencies, for the image that odradek compose builds. */
+export const RUNTIME_LOCK: readonly LockedPackage[] = [
+  {"path":"node_modules/@bokuweb/zstd-wasm","name":"@bokuweb/zstd-wasm","version":"0.0.27","integrity":"sha512-GDm2uOTK3ESjnYmSeLQifJnBsRCWajKLvN32D2ZcQaaCIJI/Hse9s74f7APXjHit95S10UImsRGkTsbwHmrtmg=="},
+  {"path":"node_modules/lz4-napi","name":"lz4-napi","version":"2.10.0","integrity":"sha512-NEW7rrcRA+6928P2X9IB4TCeHXT1VKTz63+lmiKkWBMORI2OtenveC+DsqtYfWMZZ52gULHcon5Z7QgXvDpRHg=="},
+  {"path":"node_modules/@antoniomuso/lz4-napi-linux-arm64-gnu","name":"@antoniomuso/lz4-napi-linux-arm64-gnu","version":"2.10.0","integrity":"sha512-Ai0MfalUR4par5YI0AciKUUGCuMeshU3KLzaCavEgA3VHc//fU37VrbmzU/SgNjcJzdKFB9d3JZZAAe2wZ1tSQ==","os":["linux"],"cpu":["arm64"]},
+  {"path":"node_modules/@antoniomuso/lz4-napi-linux-x64-gnu","name":"@antoniomuso/lz4-napi-linux-x64-gnu","version":"2.10.0","integrity":"sha512-UQQZephsIQrEbMM+Wp7SKYUqVR9DJLCMkZkOoLU9DDf2Ctvy6jXuqQoFF3ajh/mPh8gFp/s1WEcnUO8IRBiDpw==","os":["linux"],"cpu":["x64"]},
+  {"path":"node_modules/@koromix/koffi-linux-arm64","name":"@koromix/koffi-linux-arm64","version":"3.3.6","integrity":"sha512-8LuJcdH74wTg7JcZjnRnb3z+qWPKcEDSv8HRPkWTVD56TFm0CXZXgl/WJ4maDbWem6ZoXxc87a8nQEA+wABzNA==","os":["linux"],"cpu":["arm64"]},
+  {"path":"node_modules/@koromix/koffi-linux-x64","name":"@koromix/koffi-linux-x64","version":"3.3.6","integrity":"sha512-RTRbVTZ1rf1GFowSsbuU2acYoRq66ZwJGh+rTgau1Cat3muv2884p0FRH6UKfwlgWkpjIHJ7N8N0liM7Oe2eAQ==","os":["linux"],"cpu":["x64"]},
+  {"path":"node_modules/@node-rs/crc32","name":"@node-rs/crc32","version":"1.10.8","integrity":"sha512-gOYKFwkojSdWrSmreCcGocRcAXSpRkNZYxv6nscmtddSWBKVGypdMbfLxu5qgmymdaCNApajuwZblYEfs7HswA=="},
+  {"path":"node_modules/@node-rs/crc32-linux-arm64-gnu","name":"@node-rs/crc32-linux-arm64-gnu","version":"1.10.8","integrity":"sha512-Vr1P3+WF+RsUVI8CNLiunl1vuzdpgTR1sf9PxgQFr3o//hh2KdqJeU4zZsFVTn+GbGZtqvRoba0wi8nKMzRLeg==","os":["linux"],"cpu":["arm64"]},
+  {"path":"node_modules/@node-rs/crc32-linux-x64-gnu","name":"@node-rs/crc32-linux-x64-gnu","version":"1.10.8","integrity":"sha512-DFd0eV47MAykz4PQDcBSlEvY3CtXqPt2gkBpvPngCpOUoIJgEk9tKtPjEgUwLatMkvsy4fEvAg7gckGickOyEw==","os":["linux"],"cpu":["x64"]},
+];

@@ -161,6 +161,17 @@ it('runs every example of --help', { timeout: 6 * TIMEOUT_MS }, async () => {
         await expect(withoutJava).rejects.toThrow('Java plug-ins need Java');
         continue;
       }
+      // The suite `image` runs Docker.
+      if (command === 'compose') {
+        const files =
+          'echo "services: {kafka: {image: apache/kafka}}" | tee stack.yaml >compose.yaml';
+        const noDaemon = 'DOCKER_HOST="unix://$PWD/no-daemon.sock"';
+        const withoutDocker = shell(
+          `mkdir -p project && cd project && ${files} && ${noDaemon} ${line}`,
+        );
+        await expect(withoutDocker).rejects.toThrow('use odradek start --compose');
+        continue;
+      }
       if (line.includes('$HMAC')) {
         const token = await shell(`odradek tokens create --json --user alice -b ${secureServers}`);
         env['HMAC'] = /"hmac":"([^"]+)"/.exec(token)![1];

@@ -46,6 +46,7 @@ const OPTIONS: readonly (readonly [args: string, decisions: string, fact: RegExp
   ['--record-megabytes 5 --record t',    '++++ xx +ww xx +xx x', /recordMegabytes: 5/],
   ['--compose one.yaml',                 '+x++ xx xxx ++ ++x .', /service kafka1: server/],
   ['--compose-profile db',               'xxxx xx xxx ++ x+x .', /service db: other/],
+  ['--compose-env-file db.env',          'xxxx xx xxx ++ x+x .', /service db: other/],
   ['--compose-skip cache',               'xxxx xx xxx ++ x+x .', /service cache: skipped/],
   ['--detach',                           '++++ ++ +xx ++ ... .', /detached: true/],
   ['--fresh',                            '++++ ++ xxx ++ ... .', /fresh: true/],

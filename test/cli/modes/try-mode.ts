@@ -92,6 +92,7 @@ export function writeModeFiles(): void {
   };
   writeFileSync('one.yaml', stringify({ services: one }));
   writeFileSync('two.yaml', stringify({ services: { ...one, kafka2: broker(2) } }));
+  writeFileSync('db.env', 'COMPOSE_PROFILES=db\n');
   writeFileSync('server.properties', 'num.partitions=2\n');
   mkdirSync('volume');
 }

@@ -129,6 +129,7 @@ it('restart keeps the addresses, the variables and the data, and --fresh deletes
   const { stdout: status } = await odradek('status');
   expect(status).toContain(`console on ${consoleUrl}\n  schema registry on ${schemaRegistryUrl}`);
   await odradek('topics create orders');
+  expect((await odradek('rpk cluster info')).stdout).toContain(bootstrapServers.split(':')[1]);
   const second = JSON.parse((await odradek('restart --json')).stdout);
   expect(second).toMatchObject({ bootstrapServers, consoleUrl, schemaRegistryUrl });
   expect(second.pid).not.toBe(first.pid);

@@ -5,7 +5,7 @@ import type { ComposeProject } from '../../../src/containers/compose/file/projec
 type Json = ReturnType<typeof JSON.parse>;
 
 export function ourFields({ name, services, directory }: ComposeProject): object {
-  const entries = services.map(({ name, where: _, ...it }) => {
+  const entries = services.map(({ name, where: _, writtenTargets: __, ...it }) => {
     const mounts = [...it.mounts].map(([target, mount]) => [
       target,
       'path' in mount ? { path: relative(directory, mount.path) } : mount,
@@ -55,6 +55,11 @@ export function composeFields(json: string, directory: string): object {
         })),
       mounts: mountsOf(it, config, directory),
       dependsOn: Object.keys(it.depends_on ?? {}).sort(),
+      awaited: Object.keys(it.depends_on ?? {}).filter(
+        (key) => it.depends_on[key].condition !== 'service_started',
+      ),
+      tmpfs: it.tmpfs ?? [],
+      volumesFrom: it.volumes_from ?? [],
       profiles: it.profiles ?? [],
       replicas: it.scale ?? it.deploy?.replicas ?? 1,
       errors: [],

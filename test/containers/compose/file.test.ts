@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import { type ProjectChoice, readProject } from '../../../src/containers/compose/file/project.ts';
+import { planServices } from '../../../src/containers/compose/roles.ts';
 import { composeFields, ourFields } from './compared-fields.ts';
 
 const fixture = fileURLToPath(new URL('../../fixtures/compose/project', import.meta.url));
@@ -63,4 +64,44 @@ it.each([
   expect(() => {
     throw read(temporary).services[0]!.errors[0];
   }).toThrow(new RegExp(`compose.yaml:3: ${message}`));
+});
+
+/** Writes a new directory with these files, and returns its path. */
+function directoryWith(files: { readonly [name: string]: string }): string {
+  const directory = mkdtempSync(join(temporary, 'project-'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+  return directory;
+}
+
+it.each([{ envFiles: ['a.env', 'b.env'] }, { environment: { COMPOSE_ENV_FILES: 'a.env,b.env' } }])(
+  'the files of %j replace .env, and the last one takes precedence',
+  (choice) => {
+    const directory = directoryWith({
+      'compose.yaml': 'services: { app: { image: "${A}-${B}-${C:-none}" } }',
+      ...{ '.env': 'C=c', 'a.env': 'A=a\nB=a', 'b.env': 'B=b' },
+    });
+    expect(read(directory, choice).services[0]!.image).toBe('a-b-none');
+  },
+);
+
+it('--project-directory is where the search begins, and names the project', () => {
+  expect(read(temporary, { projectDirectory: fixture }).files).toEqual(read(fixture).files);
+  const directory = directoryWith({ 'a.yaml': 'services: { app: { image: a } }' });
+  const choice = { files: ['a.yaml'], projectDirectory: join(temporary, 'Shop') };
+  expect(read(directory, choice).name).toBe('shop');
+});
+
+it('an error names a no-break space after a key', () => {
+  const directory = directoryWith({ 'compose.yaml': 'services:\n  kafka:\u00a0\n    image: a\n' });
+  expect(() => read(directory)).toThrow('compose.yaml:2: the line has a no-break space (U+00A0)');
+});
+
+it('the error for a file without a broker names the file beside it that has one', () => {
+  const directory = directoryWith({
+    'compose.yaml': 'services: { app: { image: a } }\nnetworks: { default: { name: shared } }',
+    'broken.yaml': '[',
+    'queue.yml': 'services: { queue: { image: apache/kafka } }',
+  });
+  expect(() => planServices(read(directory), [])).toThrow(/has one: use --compose .*queue\.yml/);
+  expect(read(directory).sharedNetworks).toEqual(['shared']);
 });

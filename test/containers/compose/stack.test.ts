@@ -115,10 +115,10 @@ it('a Compose stack is set up before it is ready, and again only for a changed f
   };
   const output = await startWith('1', '--log-level', 'info');
   expect(output).toMatch(new RegExp(`^kafka +broker, as Kafka 3.6 +localhost:${port}$`, 'm'));
-  expect(output).toContain('docker compose up --no-deps db app\n');
+  expect(output).toContain('docker compose up --no-deps db\n');
   // Confluent 7 responds to a registration with the id alone.
   expect(output).toContain(JSON.stringify('schemas: {"id":1}'));
-  expect(output).toMatch(/^app refers to Kafka/m);
+  expect(output).toMatch(/^app refers to Kafka.*\n.*: odradek compose up$/m);
   await startWith('1');
   writeFileSync(join(directory, 'init/records'), 'b\nc\n');
   await startWith('3');

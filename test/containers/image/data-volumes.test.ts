@@ -96,3 +96,15 @@ it('an unreadable meta.properties in a directory that is not opened does not fai
     `the data in /kafka/kafka-logs-3f2a is not opened: the broker uses /kafka/kafka-logs. The container cannot inspect it: cannot read ${unreadable}: EACCES`,
   );
 });
+
+it('a forced log directory takes precedence over every config and over stored data', () => {
+  const environment = { KAFKA_LOG_DIRS: '/a,/b', KAFKA_METADATA_LOG_DIR: '/c' };
+  const files = { '/var/lib/kafka/data/meta.properties': FORMATTED };
+  for (const variables of [environment, {}]) {
+    const { config, warnings } = translate(variables, files, {
+      volumes: ['/bitnami'],
+      forcedLogDir: '/own',
+    });
+    expect([config.logDirs, config.metadataLogDir, warnings]).toEqual([['/own'], '/own', '']);
+  }
+});

@@ -15,17 +15,19 @@ export type Variables = Record<string, string>;
 export type Machine = Partial<ContainerInput> & {
   readonly volumes?: readonly string[];
   readonly isReadOnly?: boolean;
+  readonly forcedLogDir?: string;
   /** A directory or file that the container's user cannot read. */
   readonly unreadable?: string;
 };
 
 export function filesOf(
   texts: Variables,
-  { volumes = [], isReadOnly, unreadable }: Machine = {},
+  { volumes = [], isReadOnly, unreadable, forcedLogDir }: Machine = {},
 ): ContainerFiles {
   const own = volumes.map((path) => ({ path, isAnonymous: false }));
   return {
     mounts: [{ path: '/var/lib/kafka/data', isAnonymous: true }, ...own],
+    forcedLogDir,
     isWritable: (directory) => isReadOnly !== true && directory !== unreadable,
     list: (directory) => {
       if (directory in texts || directory === unreadable) {

@@ -4,7 +4,7 @@ import { readPeerCredentials } from '../../../src/broker/core/authentication/pee
 import { readSaslConfig } from '../../../src/broker/core/authentication/sasl-config.ts';
 import { newAuthorizer } from '../../../src/broker/core/metadata/authorizer.ts';
 import { listedTopics } from '../../../src/containers/image/wurstmeister-variables.ts';
-import { configOf, translate } from './fake-container.ts';
+import { configOf, propertiesOf, translate, type Variables } from './fake-container.ts';
 
 describe('Bitnami', () => {
   const sasl = {
@@ -203,4 +203,10 @@ it('a client listener that is bound to localhost causes a warning', () => {
   expect(warnings).toBe(
     'a published port cannot reach the listener OUT://localhost:9092: use OUT://0.0.0.0:9092 in KAFKA_LISTENERS',
   );
+});
+
+it("advertises the container's name by default only with Bitnami's variable", () => {
+  const advertised = (variables: Variables) => propertiesOf(variables).get('advertised.listeners');
+  expect(advertised({ ALLOW_PLAINTEXT_LISTENER: 'yes' })).toBe('PLAINTEXT://0a1b2c3d4e5f:9092');
+  expect(advertised({})).toBe('PLAINTEXT://localhost:9092');
 });

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { UserError } from '../../../base/user-error.ts';
+import { entriesOf } from '../../image/container-listeners.ts';
 import { type ComposeService, readService, valuesOf } from './service.ts';
 import { parseEnvFile, type Variables } from './variables.ts';
 import { readText, readYamlFile, shownPath, type YamlValue } from './yaml-value.ts';
@@ -10,6 +11,14 @@ export type ProjectChoice = {
   /** The files, as with Compose's `--file`. Without any, Compose's search applies. */
   readonly files: readonly string[];
   readonly profiles: readonly string[];
+  /** The files that replace `.env`, as with `--env-file`. */
+  readonly envFiles?: readonly string[] | undefined;
+  /** As with `--project-directory`. */
+  readonly projectDirectory?: string | undefined;
+  /** As with `--project-name`. */
+  readonly name?: string | undefined;
+  /** The option with which the user names a file, for errors. Default: `--compose`. */
+  readonly fileOption?: string;
   /** The working directory. */
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
@@ -19,6 +28,12 @@ export type ComposeProject = {
   readonly name: string;
   readonly directory: string;
   readonly files: readonly string[];
+  /** The files of variables that were read. A later one takes precedence. */
+  readonly envFiles: readonly string[];
+  /** Returns a variable of the environment or of those files. */
+  readonly variable: Variables['get'];
+  /** The networks whose name another project can refer to, because the file sets it or declares them `external`. */
+  readonly sharedNetworks: readonly string[];
   readonly services: readonly ComposeService[];
   /** The services of profiles that are not active. */
   readonly inactive: readonly ComposeService[];
@@ -42,18 +57,14 @@ export function readProject(choice: ProjectChoice): ComposeProject {
     get: (it) => choice.environment[it],
     onUnset: (it) => unset.add(it),
   };
-  const isNamed = choice.files.length > 0;
-  const outer = isNamed ? inherited : withEnvFiles(inherited, dotEnvOf(choice.directory));
-  const listed = isNamed ? choice.files : listedFiles(outer);
-  const files = listed?.map((it) => resolve(choice.directory, it)) ?? findFiles(choice.directory);
-  const directory = dirname(files[0]!);
-  const variables = withEnvFiles(outer, dotEnvOf(directory));
+  const { files, directory, envFiles, variables } = locate(choice, inherited);
   let name = '';
   const get: Variables['get'] = (it) => (it === 'COMPOSE_PROJECT_NAME' ? name : variables.get(it));
   const own = files.flatMap((it) =>
     readYamlFile(it, { directory, variables: { ...variables, get } }),
   );
-  const given = variables.get('COMPOSE_PROJECT_NAME') || valuesOf(own, 'name').at(-1)?.text();
+  const given =
+    choice.name || variables.get('COMPOSE_PROJECT_NAME') || valuesOf(own, 'name').at(-1)?.text();
   name = (given || basename(directory)).toLowerCase().replace(/^[^a-z\d]+|[^\w-]/g, '');
   const roots = withIncludes(own, { count: 0 });
   const sections = valuesOf(roots, 'services');
@@ -74,7 +85,55 @@ export function readProject(choice: ProjectChoice): ComposeProject {
       profiles.length === 0 || active.some((it) => it === '*' || profiles.includes(it)),
   );
   const inactive = all.filter((it) => !services.includes(it));
-  return { name, directory, files, services, inactive, unsetVariables };
+  unset = new Set();
+  return {
+    ...{ name, directory, files, envFiles, variable: get, services, inactive, unsetVariables },
+    sharedNetworks: sharedNetworksOf(roots),
+  };
+}
+
+/** Without `--file`, the working directory's `.env` can name the files, and takes precedence over the project's. */
+function locate(
+  choice: ProjectChoice,
+  inherited: Variables,
+): Pick<ComposeProject, 'files' | 'directory' | 'envFiles'> & { variables: Variables } {
+  const absolute = (path: string): string => resolve(choice.directory, path);
+  const named = (
+    choice.envFiles?.length ? choice.envFiles : entriesOf(inherited.get('COMPOSE_ENV_FILES'))
+  ).map(absolute);
+  const readsDotEnv = named.length === 0 && !isTrue(inherited.get('COMPOSE_DISABLE_ENV_FILE'));
+  const isNamed = choice.files.length > 0;
+  const start = absolute(choice.projectDirectory ?? '.');
+  const first = readsDotEnv && !isNamed ? dotEnvOf(start) : named;
+  const outer = withEnvFiles(inherited, first);
+  const files =
+    (isNamed ? choice.files : listedFiles(outer))?.map(absolute) ??
+    findFiles(start, choice.fileOption);
+  const directory = choice.projectDirectory === undefined ? dirname(files[0]!) : start;
+  const second = readsDotEnv ? dotEnvOf(directory).filter((it) => !first.includes(it)) : [];
+  const variables = withEnvFiles(outer, second);
+  return { files, directory, envFiles: [...second, ...first], variables };
+}
+
+/** Reads a variable such as `COMPOSE_REMOVE_ORPHANS`. */
+export function isTrue(text: string | undefined): boolean {
+  return /^(?:1|t|true|y)$/i.test(text?.trim() ?? '');
+}
+
+/** Docker reports the errors of this section, which no service that Odradek runs depends on. */
+function sharedNetworksOf(roots: readonly YamlValue[]): string[] {
+  try {
+    const networks = valuesOf(roots, 'networks').flatMap((it) => [...it.entries()]);
+    const names = networks.flatMap(([key, network]) => {
+      const external = network.get('external');
+      const name = (external?.isMapping ? external : network).get('name')?.text();
+      return name ?? (external?.text() === 'true' ? key : []);
+    });
+    return [...new Set(names)];
+  } catch (error) {
+    if (error instanceof UserError) return [];
+    throw error;
+  }
 }
 
 function listedFiles({ get }: Variables): string[] | undefined {
@@ -88,13 +147,13 @@ function firstFile(directory: string, names: readonly string[]): string[] {
 }
 
 /** Returns the Compose file in `start` or the nearest directory above it, and its override file. */
-export function findFiles(start: string): string[] {
+export function findFiles(start: string, option: string = '--compose'): string[] {
   for (let directory = start; ; directory = dirname(directory)) {
     const [file] = firstFile(directory, FILE_NAMES);
     if (file !== undefined) return [file, ...firstFile(directory, OVERRIDE_NAMES)];
     if (directory === dirname(directory))
       throw new UserError(
-        `there is no compose.yaml or docker-compose.yml in ${start} or above it: name the file with --compose FILE`,
+        `there is no compose.yaml or docker-compose.yml in ${start} or above it: name the file with ${option} FILE`,
       );
   }
 }

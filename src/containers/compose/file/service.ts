@@ -41,7 +41,15 @@ export type ComposeService = {
   readonly ports: readonly ComposePort[];
   /** The volumes, configs and secrets, by their path in the container. */
   readonly mounts: ReadonlyMap<string, ComposeMount>;
+  /** The target of each mount in the long syntax as it is written, which is the key by which Compose merges it. */
+  readonly writtenTargets: ReadonlyMap<string, string>;
+  /** The paths of the field `tmpfs`. */
+  readonly tmpfs: readonly string[];
+  /** The services or containers of `volumes_from`. */
+  readonly volumesFrom: readonly string[];
   readonly dependsOn: readonly string[];
+  /** Those of `dependsOn` that must be healthy, or have completed, before this service starts. */
+  readonly awaited: readonly string[];
   readonly profiles: readonly string[];
   readonly replicas: number;
   /** The errors of fields that could not be read. They matter only if the service is started. */
@@ -111,7 +119,11 @@ export function readService(name: string, definitions: Values, roots: Values): C
       ...list('configs', (it) => [configOf(it, valuesOf(roots, 'configs'), '/')]),
       ...list('secrets', (it) => [configOf(it, valuesOf(roots, 'secrets'), '/run/secrets')]),
     ]),
+    writtenTargets: new Map(list('volumes', writtenTargetOf)),
+    tmpfs: list('tmpfs', (it) => [posix.resolve('/', it.text().split(':')[0]!)]),
+    volumesFrom: list('volumes_from', (it) => [it.text().replace(/:r[ow]$/, '')]),
     dependsOn: field('depends_on', namesOf),
+    awaited: field('depends_on', awaitedOf),
     profiles: field('profiles', namesOf),
     replicas: Number(replicas || 1),
     errors,
@@ -132,6 +144,13 @@ function namesOf(values: Values): string[] {
     it.isMapping ? [...it.entries().keys()] : it.items().map((item) => item.text()),
   );
   return [...new Set(names)];
+}
+
+function awaitedOf(values: Values): string[] {
+  const mappings = values.filter((it) => it.isMapping);
+  return namesOf(mappings).filter((name) =>
+    /healthy|completed/.test(lastText(valuesOf(valuesOf(mappings, name), 'condition'))),
+  );
 }
 
 function aliasesOf(values: Values): string[] {
@@ -226,6 +245,11 @@ function volumeOf(item: YamlValue): [string, ComposeMount] {
     ? item.get('type')?.text() === 'bind'
     : /^(?:[./~\\]|\w:)/.test(source);
   return [posix.resolve('/', target), isBind ? { path: item.path(source) } : { volume: source }];
+}
+
+function writtenTargetOf(item: YamlValue): [string, string][] {
+  const target = item.isMapping ? item.get('target')?.text() : undefined;
+  return target === undefined ? [] : [[posix.resolve('/', target), target]];
 }
 
 function configOf(item: YamlValue, sections: Values, directory: string): [string, ComposeMount] {

@@ -172,9 +172,22 @@ function parse(original: string, name: string): Parsed[] {
     const [error] = documents.flatMap((it) => it.errors);
     if (error === undefined) return documents.map((document) => ({ document, lineCounter }));
     const [at] = error.pos;
-    firstError ??= new UserError(`${name}:${lineCounter.linePos(at).line}: ${error.message}`);
+    const { line } = lineCounter.linePos(at);
+    firstError ??= new UserError(
+      findNoBreakSpace(text, line, name) ?? `${name}:${line}: ${error.message}`,
+    );
     if (!/^Missing closing|sufficiently indented/.test(error.message)) break;
     text = text.slice(0, at) + text.slice(at).replace(/\S/, `${' '.repeat(16)}$&`);
   }
   throw firstError;
+}
+
+/** Describes a no-break space in the indentation or after the key of the line with an error, or of a line next to it. */
+function findNoBreakSpace(text: string, errorLine: number, name: string): string | null {
+  const lines = text.split('\n');
+  const line = [errorLine, errorLine - 1, errorLine + 1].find((it) =>
+    /^ *(?:-|[\w.-]+:)? *\u00a0/.test(lines[it - 1] ?? ''),
+  );
+  if (line === undefined) return null;
+  return `${name}:${line}: the line has a no-break space (U+00A0), as text from a web page often does: replace it with a space`;
 }

@@ -11,6 +11,7 @@ const COMMAND_TIMEOUT_MS = 10_000;
 export function containerFiles(): ContainerFiles {
   return {
     mounts: existsSync(MOUNT_INFO) ? parseMounts(readFileSync(MOUNT_INFO, 'utf8')) : [],
+    forcedLogDir: process.env['ODRADEK_LOG_DIR'] || undefined,
     isWritable,
     list: listUserDirectory,
     readText: readUserText,

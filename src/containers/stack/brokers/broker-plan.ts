@@ -10,8 +10,10 @@ import { jaasProperties } from '../../../start/jaas-file.ts';
 import { NeedsDockerError } from '../../errors.ts';
 import { entriesOf, listenerNameOf, protocolsOf } from '../../image/container-listeners.ts';
 import { type ImageBroker, kafkaBroker, redpandaBroker } from '../../image/image-broker.ts';
+import { servedRelease } from '../../image/images.ts';
 import { redpandaOptions, withRedpandaVariables } from '../../image/redpanda-options.ts';
 import { parseServers } from '../../image/server-list.ts';
+import { findUnreadBrokerFile, isBrokerFile } from '../../image/unread-files.ts';
 import type { Properties, ServerCall } from '../../shell/machine.ts';
 import type { ServerContext } from '../server.ts';
 import { AdvertisedOverride } from './advertised-override.ts';
@@ -56,13 +58,6 @@ const PLACEMENT_PREFIXES: readonly string[] = [
 ];
 /** The stack lays out its quorum itself. The launcher warns about an override of these configs. */
 const QUORUM_CONFIG = /^(?:process\.roles|controller\.quorum\.(?:voters|bootstrap\.servers))$/;
-/** Files that a real broker would load, and that the translation of the image's settings does not read. */
-const UNREAD_FILE =
-  /^(?!\/mnt\/shared\/config\/).*(?:\/(?:server|kafka)\.properties|\.jar|initdb\.d\/.+)$/;
-/** Monitoring agents, and the build files of a project that is mounted as a whole. */
-const HARMLESS_JAR = /(?:jmx|jolokia|javaagent|-wrapper|\/(?:target|build\/libs)\/)[^/]*\.jar$/;
-/** With ZooKeeper and in Redpanda, every release has SCRAM. The metadata log has it since this one. */
-const FIRST_WITH_SCRAM = '3.5';
 
 export function planBroker(call: ServerCall, context: ServerContext): BrokerPlan {
   const { container, settings, confinement } = context;
@@ -139,13 +134,8 @@ function readKafka(
   advertised: AdvertisedOverride,
 ): ImageBroker {
   const { files, hostName } = container;
-  const ownFiles = files.paths.filter((it) => UNREAD_FILE.test(it) || it === configFile);
-  // A broker that is given a properties file reads no other.
-  const isUnused = (path: string): boolean =>
-    configFile !== undefined && path.endsWith('.properties');
-  const unread = ownFiles.find(
-    (it) => !HARMLESS_JAR.test(it) && it !== configFile && !isUnused(it),
-  );
+  const ownFiles = files.paths.filter((it) => isBrokerFile(it) || it === configFile);
+  const unread = findUnreadBrokerFile(ownFiles, configFile);
   if (unread !== undefined) throw new NeedsDockerError(`it has its own ${unread}`);
   const environment = Object.fromEntries(variables);
   settings.checkBroker?.(propertiesFromEnvironment(environment), ownFiles);
@@ -189,13 +179,10 @@ function imageDefaults(
   const usesScram = [...own].some(
     ([key, it]) => key.endsWith('sasl.enabled.mechanisms') && it.includes('SCRAM'),
   );
-  const { release } = container.image;
-  const lacksScram =
-    (security !== undefined || (usesScram && zookeeper !== undefined)) &&
-    release < FIRST_WITH_SCRAM;
+  const needsScram = security !== undefined || (usesScram && zookeeper !== undefined);
   return new Map([
     [STRICT_CONFIG, String(settings.strict ?? !isRedpanda)],
-    [KAFKA_VERSION_CONFIG, lacksScram ? FIRST_WITH_SCRAM : release],
+    [KAFKA_VERSION_CONFIG, servedRelease(container.image, needsScram)],
     ['odradek.later.topic.configs', String(isRedpanda && settings.kafkaVersion === undefined)],
     ['odradek.strict.zookeeper', String(zookeeper !== undefined)],
     ...(settings.defaults ?? []),

@@ -6,6 +6,7 @@ import { NeedsDockerError, RejectedSettingError } from '../../errors.ts';
 import { serviceVariables } from '../../image/container-role.ts';
 import type { ServiceKind } from '../../image/images.ts';
 import { parseServers, parseZookeeperConnect } from '../../image/server-list.ts';
+import { findUnreadServiceFile } from '../../image/unread-files.ts';
 import type { Properties } from '../../shell/machine.ts';
 import { PEER_TIMEOUT_MS, type ServerContext, untilFound, untilOpen } from '../server.ts';
 
@@ -17,7 +18,7 @@ export const PREFIXES: Readonly<Record<ServiceKind, string>> = {
   connect: 'CONNECT_',
 };
 /** The variables with which old releases found their brokers, and the successor of each. */
-const ZOOKEEPER_VARIABLES: Properties = new Map([
+export const ZOOKEEPER_VARIABLES: Properties = new Map([
   ['SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL', 'SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS'],
   ['KAFKA_REST_ZOOKEEPER_CONNECT', 'KAFKA_REST_BOOTSTRAP_SERVERS'],
 ]);
@@ -25,8 +26,6 @@ const ZOOKEEPER_VARIABLES: Properties = new Map([
 const OUTSIDE_SETTING = /^odradek\.|resource\.extension\.class/;
 /** The directories of `plugin.path` are the container's, which has no plug-ins. */
 const UNUSED_SETTING = /^(?:plugin\.path|offset\.storage\.file\.filename|log4j\..*)$/;
-const UNREAD_FILE =
-  /\.(?:jar|zip|class)$|\/(?:schema-registry|kafka-rest|kafka-connect)\.properties$/;
 const JAVA_OPTIONS: readonly string[] = ['KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'KAFKAREST_OPTS'];
 
 /** Returns the variables that hold the service's settings. None of them names a file of the host. */
@@ -35,7 +34,7 @@ export async function confineVariables(
   given: Properties,
   context: ServerContext,
 ): Promise<Variables> {
-  const unread = context.container.files.paths.find((it) => UNREAD_FILE.test(it));
+  const unread = findUnreadServiceFile(context.container.files.paths);
   if (unread !== undefined) throw new NeedsDockerError(`it has its own ${unread}`);
   const prefix = PREFIXES[kind];
   const variables: Variables = {};

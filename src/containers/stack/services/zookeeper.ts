@@ -1,6 +1,7 @@
 /** Stands in for a ZooKeeper that only brokers use. It passes the checks that wait for it, and refuses a real client. */
 import { createServer, type Socket } from 'node:net';
 import { listenOn, portOf } from '../../../platform/net/listen.ts';
+import type { HostAndPort } from '../../../protocol/config/endpoints.ts';
 import type { Warn } from '../../image/container-files.ts';
 import { zookeeperReadyLines } from '../../image/ready-log-lines.ts';
 import { ZOOKEEPER_PORT } from '../../image/server-list.ts';
@@ -27,10 +28,14 @@ export function zookeeperPortOf(variables: Properties): number {
   return PORT_VARIABLES.map((name) => Number(variables.get(name))).find(Boolean) ?? ZOOKEEPER_PORT;
 }
 
-/** `port` is the port in the container. */
-export async function startZookeeper(port: number, warn: Warn): Promise<Server> {
+/** `port` is the port in the container, and `address` the one to bind. */
+export async function startZookeeper(
+  port: number,
+  warn: Warn,
+  address: HostAndPort = { host: '127.0.0.1', port: 0 },
+): Promise<Server> {
   const server = createServer((socket) => respond(socket, warn));
-  await listenOn({ host: '127.0.0.1', port: 0 }, () => server);
+  await listenOn(address, () => server);
   return {
     title: 'a ZooKeeper that only brokers can use',
     endpoints: new Map([[port, { kind: 'zookeeper', port: portOf(server) }]]),

@@ -1,0 +1,28 @@
+/** Defines `odradek compose`, for the help and the completion. `runCompose` reads the arguments, which are Compose's. */
+import type { Command } from 'commander';
+
+export function addCompose(program: Command): void {
+  program
+    .command('compose')
+    .description(
+      "Run a command of docker compose, with Odradek in place of the project's Kafka images.",
+    )
+    .usage('[options] [options of docker compose] <command> [arguments...]')
+    .argument('[arguments...]', 'a command of docker compose, such as up, logs, exec, ps or down')
+    .option(
+      '--image <name>',
+      "use this ready image instead of building Odradek's (default: $ODRADEK_IMAGE)",
+    )
+    .option(
+      '--keep <service>',
+      'leave a service its own image; may be repeated (default: $ODRADEK_KEEP)',
+    )
+    .allowUnknownOption()
+    .addHelpText(
+      'after',
+      "\nThe project's files and real Kafka's data stay as they are. This needs Docker Compose 2.26 or newer." +
+        '\nOptions such as -f, -p, --profile and --env-file work as in docker compose, whose --help lists them.' +
+        '\nWithout Docker, use odradek start --compose.',
+    )
+    .action((_, __, command: Command) => command.help());
+}

@@ -1,0 +1,116 @@
+/**
+ * Refuses the commands that could lose real Kafka's data. Compose recreates a container whose image differs, which deletes
+ * its own layer and hands its anonymous volumes to the new container.
+ */
+import { UserError } from '../../base/user-error.ts';
+import { type ComposeProject, isTrue } from '../compose/file/project.ts';
+import { findImage } from '../image/images.ts';
+import { withDependencies } from './clusters.ts';
+import { type ComposeArguments, hasFlag } from './compose-arguments.ts';
+import type { ProjectContainer } from './docker-cli.ts';
+import type { ServicePlan } from './project-plan.ts';
+
+/** These commands create, start and remove no container. Any other may, including one that a later Compose adds. */
+const HARMLESS_COMMANDS: readonly string[] = [
+  ...'attach build commit config convert cp events exec export images kill'.split(' '),
+  ...'logs pause port ps pull push stats stop top unpause volumes wait'.split(' '),
+];
+
+export function isHarmless({ command }: ComposeArguments): boolean {
+  return HARMLESS_COMMANDS.includes(command);
+}
+
+export function deletesVolumes({ command, commandOptions }: ComposeArguments): boolean {
+  return (
+    /^(?:down|rm)$/.test(command) && ['volumes', 'volume'].some((it) => hasFlag(commandOptions, it))
+  );
+}
+
+/** Returns the services that a command may create, start or remove. */
+export function affectedServices(
+  { command, services, commandOptions }: ComposeArguments,
+  project: ComposeProject,
+  plans: readonly ServicePlan[],
+): ServicePlan[] {
+  const named = services?.map((it) => it.split('=')[0]!);
+  if (named === undefined || named.some((name) => !plans.some((it) => it.name === name)))
+    return [...plans];
+  const roots = named.length > 0 ? named : project.services.map(({ name }) => name);
+  if (command === 'rm' || hasFlag(commandOptions, 'no-deps'))
+    return plans.filter(({ name }) => roots.includes(name));
+  const isDependent = ({ name }: ServicePlan): boolean =>
+    roots.some((it) => withDependencies([name], plans).has(it));
+  if (command === 'down' && named.length > 0) return plans.filter(isDependent);
+  const needed = withDependencies(roots, plans);
+  return plans.filter(({ name }) => needed.has(name));
+}
+
+/** @throws {UserError} With the ways out, if the command must not run. */
+export function guardData(
+  args: ComposeArguments,
+  project: ComposeProject,
+  plans: readonly ServicePlan[],
+  containers: readonly ProjectContainer[],
+): void {
+  if (isHarmless(args)) return;
+  const { command, commandOptions } = args;
+  const affected = affectedServices(args, project, plans);
+  const removesOrphans =
+    hasFlag(commandOptions, 'remove-orphans') || isTrue(project.variable('COMPOSE_REMOVE_ORPHANS'));
+  const isAtRisk = ({ service, image }: ProjectContainer): boolean => {
+    const plan = plans.find(({ name }) => name === service);
+    if (plan !== undefined)
+      return plan.replacement !== undefined && (removesOrphans || affected.includes(plan));
+    // An image whose tag has moved on is listed by its id.
+    return (
+      removesOrphans && (findImage(image) !== null || /kafka|broker|zoo|redpanda/.test(service))
+    );
+  };
+  const real = containers.filter((it) => !it.isOurs && isAtRisk(it));
+  if (real.length > 0) throw realContainersError(command, real, project, plans);
+  const kept = affected.find(({ part, replacement }) => part === 'broker' && !replacement);
+
+  if (kept !== undefined && deletesVolumes(args))
+    throw new UserError(
+      `${command} --volumes would delete the data of the real broker ${kept.name}, which Odradek never does. ` +
+        `Leave out --volumes, or use docker compose ${command} --volumes`,
+    );
+  refuseScaling(args, plans);
+}
+
+/** The replicas of a service would all get the same node id. */
+function refuseScaling(
+  { command, rest, commandOptions }: ComposeArguments,
+  plans: readonly ServicePlan[],
+): void {
+  for (const text of command === 'scale' ? rest : (commandOptions.get('scale') ?? [])) {
+    const [name, count] = text.split('=');
+    const plan = plans.find((it) => it.name === name);
+    if (Number(count) > 1 && plan?.part === 'broker' && plan.replacement !== undefined)
+      throw new UserError(
+        `cannot scale the broker ${name}: give each broker a service of its own, or add --keep ${name} to run the file's image`,
+      );
+  }
+}
+
+function realContainersError(
+  command: string,
+  containers: readonly ProjectContainer[],
+  project: ComposeProject,
+  plans: readonly ServicePlan[],
+): UserError {
+  const named = plans.find(({ containerName }) => containerName !== '');
+  const beside = `run docker compose stop, and then use another project: odradek compose -p ${project.name}-odradek up`;
+  return new UserError(
+    [
+      `${command} was not run, because it could replace, start or remove containers that may hold real Kafka's data:`,
+      ...containers.map(({ name, image }) => `  ${name} (${image})`),
+      'Choose one of these:',
+      '- Remove them with docker compose down. Named volumes and bind mounts keep their data, and any other data is lost.',
+      named === undefined
+        ? `- Keep them: ${beside}`
+        : `- Keep them: remove container_name, as in ${named.where}, ${beside}`,
+      '- Go on with real Kafka: use docker compose',
+    ].join('\n'),
+  );
+}

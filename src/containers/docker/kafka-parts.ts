@@ -1,0 +1,79 @@
+/** Recognizes the services of a project that belong to its Kafka stack, even those that Odradek cannot replace. */
+import { statSync } from 'node:fs';
+import { MountedFiles } from '../compose/mounted-files.ts';
+import { addressedHosts, type PlannedService, repositoryOf } from '../compose/roles.ts';
+import { scriptText } from '../compose/script-text.ts';
+import { imageOf } from '../compose/service-image.ts';
+import { NeedsDockerError } from '../errors.ts';
+import type { ServiceKind } from '../image/images.ts';
+import { parseServers } from '../image/server-list.ts';
+import { settingOf } from './clusters.ts';
+
+export type KafkaPart = 'broker' | 'zookeeper' | ServiceKind | 'set-up';
+
+const BROKER_NAME = /^(?:kafka|(?:kafka[-_]?)?broker|redpanda)[-_]?\d*$/;
+const BROKER_REPOSITORY = /(?:^|\/|docker-)kafka(?:-kraft|-native|-docker)?$|fast-data-dev$/;
+const CONFIG_FILE = /\.(?:xml|ya?ml|properties|conf|cfg|toml|json|ini)$/;
+const CONFIG_DIRECTORY = /^\/etc\/|conf/;
+const CONFIG_BYTES_MAX = 2 ** 20;
+
+export function partOf(service: PlannedService): KafkaPart | null {
+  const { role, environment, isBuilt, name } = service;
+  const { kind, vendor } = imageOf(service) ?? {};
+  if (vendor === 'odradek') return null;
+  if (role === 'set-up') return kind === undefined ? null : 'set-up';
+  if (role === 'server' || (isBuilt && kind !== undefined))
+    return kind === 'kafka' || kind === 'redpanda' ? 'broker' : (kind as KafkaPart);
+  if (kind !== undefined) return null;
+  if (environment.has('CONNECT_GROUP_ID') && /connect|debezium/.test(name + service.image))
+    return 'connect';
+  if (isBuilt && /^zoo(?:keeper)?[-_]?\d*$/.test(name)) return 'zookeeper';
+  return isForeignBroker(service) ? 'broker' : null;
+}
+
+/** Returns whether a service's variables or scripts name a server. */
+export function names(service: PlannedService, { hosts }: PlannedService): boolean {
+  const values = [...service.environment.values()].map((it) => it.toLowerCase());
+  return [...addressedHosts(service, scriptText(service)), ...values].some((it) =>
+    hosts.includes(it),
+  );
+}
+
+/** Returns whether a mounted config file has a server's name, as those of ClickHouse and Solr have ZooKeeper's. */
+export function mentionsInFiles({ mounts }: PlannedService, { hosts }: PlannedService): boolean {
+  const isConfig = (target: string, path: string): boolean => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats?.isFile() ? stats.size < CONFIG_BYTES_MAX : CONFIG_DIRECTORY.test(target);
+  };
+  try {
+    const files = new MountedFiles(
+      new Map([...mounts].filter(([target, it]) => !('path' in it) || isConfig(target, it.path))),
+    );
+    return files.paths
+      .filter((it) => CONFIG_FILE.test(it))
+      .some((it) =>
+        files
+          .readText(it)
+          .toLowerCase()
+          .split(/[^\w.-]+/)
+          .some((word) => hosts.includes(word)),
+      );
+  } catch (error) {
+    // A file that cannot be read may name it.
+    if (error instanceof NeedsDockerError || (error as NodeJS.ErrnoException).syscall) return true;
+    throw error;
+  }
+}
+
+/** An application can share a broker's `env_file`, so the variables count only if they describe this very service. */
+function isForeignBroker(service: PlannedService): boolean {
+  const { name, hosts, ports, isBuilt, role, environment } = service;
+  const advertised =
+    settingOf(service, 'ADVERTISED_LISTENERS') || environment.get('ADVERTISED_LISTENERS');
+  const isOwn = parseServers(advertised).some(
+    ({ host, port }) =>
+      hosts.includes(host.toLowerCase()) || ports.some((it) => it.published === port),
+  );
+  const hasName = isBuilt ? BROKER_NAME.test(name) : BROKER_REPOSITORY.test(repositoryOf(service));
+  return role === 'other' && (isOwn || hasName);
+}

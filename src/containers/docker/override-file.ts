@@ -1,0 +1,123 @@
+/**
+ * Writes the Compose file that puts Odradek's image into a project. Compose merges mounts by their target, so an empty
+ * `tmpfs` takes the place of each mount with Kafka's data. A recreated container inherits no `tmpfs`, in either direction.
+ */
+import { isAbsolute, relative } from 'node:path';
+import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
+import { REPLACES_LABEL } from './docker-cli.ts';
+import { IMAGE_VOLUME, sourceOf } from './kafka-data.ts';
+import type { ServicePlan } from './project-plan.ts';
+import type { Replacement } from './replacement.ts';
+
+/** No replaced image declares a volume at this path, so real Kafka never inherits Odradek's data. */
+const OWN_VOLUME = '/var/lib/odradek';
+
+export type OverrideSettings = {
+  readonly image: string;
+  /** Whether Compose may download the image. */
+  readonly isPulled: boolean;
+  readonly platform: string;
+  /** The value of `--pull`, for the services that keep their image. */
+  readonly pullPolicy: string | undefined;
+  /** Whether the command is `down`, which must not count Kafka's volumes among those that it may delete. */
+  readonly isDown: boolean;
+  readonly projectDirectory: string;
+};
+
+export function overrideFileText(
+  plans: readonly ServicePlan[],
+  settings: OverrideSettings,
+): string {
+  const services = plans.flatMap((plan) => {
+    const hidden = hiddenTargets(plan, plans, settings.projectDirectory);
+    const fields =
+      plan.replacement === undefined
+        ? {
+            ...(settings.pullPolicy !== undefined && { pull_policy: settings.pullPolicy }),
+            ...(hidden.length > 0 && { volumes: emptyMounts(plan, hidden) }),
+          }
+        : replacedFields(plan, plan.replacement, hidden, settings);
+    return Object.keys(fields).length === 0 ? [] : [[plan.name, fields]];
+  });
+  const volumes = [
+    ...plans.flatMap((it) => (it.replacement?.data.survivesDown ? `"${ownVolumeOf(it)}": {}` : [])),
+    // Compose never deletes an external volume.
+    ...(settings.isDown ? kafkaVolumes(plans) : []).map(
+      (it) => `${JSON.stringify(it)}: !override {external: true}`,
+    ),
+  ];
+  const json = JSON.stringify(Object.fromEntries(services)).split('$').join('$$');
+  return `services: ${json}\nvolumes: {${volumes.join(', ')}}\n`;
+}
+
+/** Returns the targets at which a service would reach real Kafka's data. A helper, such as a `chown`, must not either. */
+export function hiddenTargets(
+  plan: ServicePlan,
+  plans: readonly ServicePlan[],
+  projectDirectory: string,
+): string[] {
+  const own = [...(plan.replacement?.data.mounts.keys() ?? [])];
+  const isHelper = plan.role === 'set-up' || TOOLBOX_IMAGE.test(repositoryOf(plan));
+  if (plan.replacement === undefined && !isHelper) return [];
+  // A broker that mounts the whole project shares it with services that only need their scripts.
+  const isProject = (source: string): boolean =>
+    isAbsolute(source) && !relative(source, projectDirectory).startsWith('..');
+  const sources = dataSources(plans).filter((it) => !isProject(it));
+  const shared = [...plan.mounts].filter(([, it]) => sources.includes(sourceOf(it)));
+  return [...new Set([...own, ...shared.map(([target]) => target)])];
+}
+
+function dataSources(plans: readonly ServicePlan[]): string[] {
+  const mounts = plans.flatMap(({ replacement, part }) =>
+    [...(replacement?.data.mounts ?? [])].filter(
+      ([target]) => part === 'broker' || /data|log|zookeeper\/?$/.test(target),
+    ),
+  );
+  return mounts.map(([, it]) => sourceOf(it)).filter((it) => it !== '');
+}
+
+/** Returns the named volumes of brokers and their ZooKeepers, except those that only pass files from other services. */
+function kafkaVolumes(plans: readonly ServicePlan[]): string[] {
+  const volumesOf = ({ mounts }: ServicePlan): string[] =>
+    [...mounts.values()].flatMap((it) => ('volume' in it && it.volume) || []);
+  const servers = plans.filter(({ part }) => part === 'broker' || part === 'zookeeper');
+  const ofOthers = plans.filter((it) => !servers.includes(it)).flatMap(volumesOf);
+  const data = dataSources(plans);
+  const volumes = servers.flatMap((server) =>
+    volumesOf(server).filter(
+      (it) => !server.replacement || data.includes(it) || !ofOthers.includes(it),
+    ),
+  );
+  return [...new Set(volumes)];
+}
+
+function replacedFields(
+  plan: ServicePlan,
+  { data, variables, fields }: Replacement,
+  hidden: readonly string[],
+  { image, isPulled, platform, pullPolicy }: OverrideSettings,
+): object {
+  const isBroker = plan.part === 'broker';
+  const source = data.survivesDown ? { source: ownVolumeOf(plan) } : {};
+  const isCovered = plan.mounts.has(IMAGE_VOLUME) || plan.tmpfs.includes(IMAGE_VOLUME);
+  return {
+    image,
+    platform,
+    pull_policy: isPulled ? (pullPolicy ?? 'missing') : 'never',
+    labels: { [REPLACES_LABEL]: plan.image },
+    environment: { ...variables, ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }) },
+    volumes: [
+      ...emptyMounts(plan, isCovered ? hidden : [...hidden, IMAGE_VOLUME]),
+      ...(isBroker ? [{ type: 'volume', ...source, target: OWN_VOLUME }] : []),
+    ],
+    ...fields,
+  };
+}
+
+function emptyMounts({ writtenTargets }: ServicePlan, targets: readonly string[]): object[] {
+  return targets.map((it) => ({ type: 'tmpfs', target: writtenTargets.get(it) ?? it }));
+}
+
+function ownVolumeOf({ name }: ServicePlan): string {
+  return `odradek-${name}`;
+}

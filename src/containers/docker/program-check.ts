@@ -1,0 +1,143 @@
+/**
+ * Finds out, without running it, whether Odradek's image has every program of a command and of its mounted scripts. In
+ * doubt, a program counts as missing: the service then keeps its own image, which is always correct.
+ */
+import { posix } from 'node:path';
+import type * as Bash from 'unbash';
+import { forEachChild, parse } from 'unbash';
+import type { ComposeService } from '../compose/file/service.ts';
+import { MountedFiles } from '../compose/mounted-files.ts';
+import { REDPANDA_ENTRY_POINT } from '../image/images.ts';
+import { anyOf } from '../shell/patterns.ts';
+import type { ToolSyntax } from '../shell/tool-syntax.ts';
+
+type Words = readonly string[];
+
+export type ImageContents = { readonly programs: ReadonlySet<string>; readonly tools: ToolSyntax };
+
+const PATH: Words = ['/usr/local/bin', '/usr/bin', '/opt/kafka/bin'];
+const BUILTINS: Words = [
+  ...': [ break cd continue declare exit export getopts kill let local mapfile read'.split(' '),
+  ...'readarray readonly return set shift shopt trap ulimit umask unset wait'.split(' '),
+];
+/** These programs run their first argument that is no option, number or assignment. */
+const WRAPPER = /^(?:env|exec|timeout|xargs)$/;
+const WRAPPER_ARGUMENT = /^(?:-|\d|\w+=|\{\}$|(?:SIG)?(?:KILL|TERM|INT)$)/;
+/** These programs of the image start a server from a properties file, whose paths Odradek does not control. */
+const STARTS_FROM_FILE = /(?:server|registry|rest)-start|^connect-/;
+/** The options of the programs that the image has only in part. */
+const OPTIONS: ReadonlyMap<string, RegExp> = new Map(
+  Object.entries({
+    curl: anyOf(
+      /^-[fsSkIi]*(?:[fsSkIi]$|[ouwmXHd])/,
+      /^--(?:fail|silent|show-error|insecure|head|include|output|user|write-out|max-time)$/,
+      /^--(?:connect-timeout|request|header|data|data-raw|data-binary)$/,
+    ),
+    wget: /^-(?:q|nv|T|q?O.*|-(?:quiet|no-verbose|tries=1|spider|timeout=.*|no-check-certificate))$/,
+    nc: /^-[46nNvz]*(?:[wq]\d*)?$/,
+  }),
+);
+const SUBCOMMANDS: ReadonlyMap<string, RegExp> = new Map(
+  Object.entries({ cub: /^(?:kafka|sr|kr|zk)-ready$/, ub: /^kafka-ready$/, dub: /^wait$/ }),
+);
+const SCRIPTS_MAX = 100;
+
+export class ProgramCheck {
+  /** Every command that was found, with the values of the known variables. */
+  readonly commands: Words[] = [];
+  private readonly image: ImageContents;
+  private readonly files: MountedFiles;
+  private readonly variables: Map<string, string>;
+  private readonly functions: Set<string> = new Set();
+  private directory: string;
+  private scriptCount: number = 0;
+
+  constructor(service: ComposeService, image: ImageContents) {
+    this.image = image;
+    this.files = new MountedFiles(service.mounts);
+    this.variables = new Map([['KAFKA_HOME', '/opt/kafka'], ...service.environment]);
+    this.directory = service.workingDir || '/';
+  }
+
+  /** Returns the first program, subcommand or option of a command that the image lacks. */
+  findMissing(words: Words): string | undefined {
+    const [word, ...args] = words;
+    if (word === undefined || this.functions.has(word)) return undefined;
+    this.commands.push(words);
+    if (word === 'cd') this.directory = posix.resolve(this.directory, args[0] ?? '/');
+    if (BUILTINS.includes(word)) return undefined;
+    if (word === '.' || word === 'source') return this.inFile(args[0] ?? '');
+    const paths = word.includes('/')
+      ? [posix.resolve(this.directory, word)]
+      : PATH.map((it) => `${it}/${word}`);
+    const mounted = paths.find((it) => this.files.has(it));
+    if (mounted !== undefined) return this.inFile(mounted);
+    const name = posix.basename(word);
+    const exists = word === 'exec' || paths.some((it) => this.image.programs.has(it));
+    if (!exists || STARTS_FROM_FILE.test(name)) return word;
+    return this.inArguments(word === REDPANDA_ENTRY_POINT ? word : name, args);
+  }
+
+  private inArguments(name: string, args: Words): string | undefined {
+    const from = (at: number): Words => (at < 0 ? [] : args.slice(at));
+    if (WRAPPER.test(name))
+      return this.findMissing(from(args.findIndex((it) => !WRAPPER_ARGUMENT.test(it))));
+    if (/^(?:ba|da)?sh$/.test(name)) {
+      const at = args.findIndex((it) => !/^[-+]|^(?:pipefail|errexit)$/.test(it));
+      if (at < 0) return undefined;
+      const isInline = args.slice(0, at).some((it) => /^-\w*c/.test(it));
+      return isInline ? this.inScript(args[at]!) : this.inFile(args[at]!);
+    }
+    if (
+      name.endsWith('entrypoint.sh') &&
+      !/^(?:redpanda|topic|group|cluster)\b/.test(args[0] ?? '')
+    )
+      return this.findMissing(args);
+    if (name === 'rpk' || name === REDPANDA_ENTRY_POINT) return this.inRpk(args);
+    if (SUBCOMMANDS.get(name)?.test(args[0] ?? '') === false) return `${name} ${args[0]}`;
+    const option = args.find((it) => /^-./.test(it) && OPTIONS.get(name)?.test(it) === false);
+    return option === undefined ? undefined : `${name} ${option}`;
+  }
+
+  private inRpk(args: Words): string | undefined {
+    if (/^redpanda\s+start\b/.test(args.join(' '))) return undefined;
+    const { others, ignored } = this.image.tools.parseRpk(args, {});
+    const command = others.slice(0, 2).join(' ');
+    if (!this.image.tools.isRpkCommand(command)) return `rpk ${command}`;
+    return ignored.length === 0 ? undefined : `rpk -X ${ignored[0]}`;
+  }
+
+  private inFile(word: string): string | undefined {
+    const path = posix.resolve(this.directory, word);
+    if (!this.files.has(path)) return this.image.programs.has(path) ? undefined : word;
+    const text = this.files.readText(path);
+    const interpreter = /^#!\s*(?:\S*\/env\s+)?(\S+)/.exec(text)?.[1] ?? 'sh';
+    return /(?:^|\/)(?:ba|da)?sh$/.test(interpreter) ? this.inScript(text) : interpreter;
+  }
+
+  private inScript(text: string): string | undefined {
+    if (++this.scriptCount > SCRIPTS_MAX) return 'a script that calls itself';
+    const commands: Bash.Command[] = [];
+    const visit = (node: Bash.SyntaxNode): void => {
+      if (node.type === 'Function') this.functions.add(node.name.value);
+      if (node.type === 'Command') commands.push(node);
+      forEachChild(node, visit);
+    };
+    visit(parse(text));
+    for (const { name, args, prefix } of commands) {
+      for (const it of [...prefix, ...args])
+        if (it.type === 'Assignment' && it.value.type === 'Word')
+          this.variables.set(it.name, this.expand(it.value.value));
+      const words = args.map((it) => this.expand(it.type === 'Word' ? it.value : it.text));
+      // A variable such as `$TOOL` may hold a program and its first options.
+      const first = name === undefined ? [] : this.expand(name.value).trim().split(/\s+/);
+      const missing = first.length === 0 ? undefined : this.findMissing([...first, ...words]);
+      if (missing !== undefined) return missing;
+    }
+    return undefined;
+  }
+
+  private expand(text: string): string {
+    return text.replace(/\$(?:(\w+)|\{(\w+)\})/g, (all, a, b) => this.variables.get(a ?? b) ?? all);
+  }
+}

@@ -1,0 +1,211 @@
+/** Decides whether Odradek's image serves one service truthfully, and what the service needs for that. */
+import { UserError } from '../../base/user-error.ts';
+import type { ComposeService } from '../compose/file/service.ts';
+import { MountedFiles } from '../compose/mounted-files.ts';
+import type { PlannedService } from '../compose/roles.ts';
+import { imageOf } from '../compose/service-image.ts';
+import { entriesOf } from '../image/container-listeners.ts';
+import { containerRole, serviceVariables } from '../image/container-role.ts';
+import { commandOf, type Image, REDPANDA_ENTRY_POINT, servedRelease } from '../image/images.ts';
+import { redpandaOptions } from '../image/redpanda-options.ts';
+import { findUnreadBrokerFile, findUnreadServiceFile } from '../image/unread-files.ts';
+import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
+import { settingOf, zookeeperConnectOf } from './clusters.ts';
+import { brokerData, isBelow, type KafkaData, zookeeperData } from './kafka-data.ts';
+import type { KafkaPart } from './kafka-parts.ts';
+import { type ImageContents, ProgramCheck } from './program-check.ts';
+
+type Words = readonly string[];
+
+export type Replacement = {
+  /** What the table says, such as `broker, as Kafka 3.6`. */
+  readonly title: string;
+  readonly data: KafkaData;
+  /** The variables to add. They never repeat a value of the file that could be a secret. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** The other fields of the service that differ, in Compose's terms. */
+  readonly fields: Readonly<Record<string, unknown>>;
+};
+
+const TITLES: Readonly<Record<KafkaPart, string>> = {
+  broker: 'broker',
+  zookeeper: 'stand-in: no ZooKeeper needed',
+  'schema-registry': 'schema registry',
+  rest: 'REST proxy',
+  connect: 'Connect, built-in connectors',
+  'set-up': 'set-up script',
+};
+const NO_DATA: KafkaData = { mounts: new Map(), survivesDown: false };
+const OWN_CHECK = { test: ['CMD', 'odradek-ready'] };
+const PLUGIN_DIRS = '/usr/share/java,/usr/share/confluent-hub-components,/kafka/connect';
+const OWN_CLASS = /_(?:EXTENSION|AUTHORIZER|POLICY|BUILDER)_CLASS(?:ES|_NAME)?$/;
+
+/** Returns the reason, which completes "because …", if the service must keep its image. */
+export function planReplacement(
+  service: PlannedService,
+  part: KafkaPart,
+  contents: ImageContents,
+): Replacement | string {
+  const image = imageOf(service);
+  if (service.isBuilt) return 'it is built from a Dockerfile';
+  if (image === null) return 'Odradek does not replace its image';
+
+  if (service.errors.length > 0) return `it cannot be read: ${service.errors[0]!.message}`;
+  if (service.volumesFrom.length > 0) return 'it has volumes_from';
+  if (part === 'broker' && service.replicas !== 1) return `it has ${service.replicas} replicas`;
+  try {
+    return part === 'zookeeper' ? standIn(service) : replace(service, part, image, contents);
+  } catch (error) {
+    if (error instanceof UserError || (error as NodeJS.ErrnoException).syscall !== undefined)
+      return (error as Error).message;
+    throw error;
+  }
+}
+
+function standIn(service: PlannedService): Replacement {
+  const files = new MountedFiles(service.mounts);
+  return {
+    title: TITLES.zookeeper,
+    data: zookeeperData(service, (it) => files.has(it)),
+    variables: {},
+    fields: {
+      entrypoint: ['odradek', 'zookeeper-stand-in', String(zookeeperPortOf(service.environment))],
+      command: [],
+      ...(service.healthCheck.length > 0 && { healthcheck: OWN_CHECK }),
+    },
+  };
+}
+
+function replace(
+  given: PlannedService,
+  part: KafkaPart,
+  image: Image,
+  contents: ImageContents,
+): Replacement | string {
+  const data = part === 'broker' ? brokerData(given, image) : NO_DATA;
+  const mounts = new Map([...given.mounts].filter(([target]) => !data.mounts.has(target)));
+  const service = { ...given, mounts };
+  const { words, fields } = commandFor(service, image);
+  const check = new ProgramCheck(service, contents);
+  const missing = [words, ...service.hooks, ...variableCommands(service)]
+    .map((it) => check.findMissing(it))
+    .find((it) => it !== undefined);
+  if (missing !== undefined) return `it runs ${missing}, which Odradek's image cannot run`;
+  const obstacle = part === 'set-up' ? undefined : findObstacle(service, part, check.commands);
+  if (obstacle !== undefined) return obstacle;
+  const unchecked = new ProgramCheck(service, contents).findMissing(service.healthCheck);
+  const createsTopics = /--create|topic create/.test(service.healthCheck.join(' '));
+  if (unchecked !== undefined && (part === 'set-up' || createsTopics))
+    return `its health check runs ${unchecked}, which Odradek's image cannot run`;
+  const variables = part === 'broker' ? brokerVariables(service, image) : {};
+  const release = variables['KAFKA_ODRADEK_KAFKA_VERSION'];
+  const notes = [
+    release && `as Kafka ${release}`,
+    unchecked && `with its own health check in place of ${unchecked}`,
+  ];
+  return {
+    title: [TITLES[part], ...notes].filter(Boolean).join(', '),
+    data,
+    variables,
+    fields: {
+      ...fields,
+      ...identityFields(service, image),
+      ...(unchecked !== undefined && { healthcheck: OWN_CHECK }),
+      // The image's own check waits for a server, so `up --wait` would never see a set-up container as ready.
+      ...(part === 'set-up' &&
+        service.healthCheck.length === 0 && { healthcheck: { disable: true } }),
+    },
+  };
+}
+
+/** Returns the container's command line, and the fields that supply what the replaced image would add to it. */
+function commandFor(
+  { entrypoint, command }: ComposeService,
+  image: Image,
+): { words: Words; fields: Replacement['fields'] } {
+  const words = commandOf(image, entrypoint ?? [], command ?? []);
+  if (image.kind !== 'redpanda' || entrypoint !== null) return { words, fields: {} };
+  if (!command?.length) return { words, fields: { command: words.slice(1) } };
+  if (command[0] !== 'start') return { words, fields: {} };
+  const prefix = [REDPANDA_ENTRY_POINT, 'redpanda'];
+  return { words: [...prefix, ...command], fields: { entrypoint: prefix } };
+}
+
+/** Returns the commands of variables such as wurstmeister's `HOSTNAME_COMMAND`. */
+function variableCommands({ environment, role }: PlannedService): Words[] {
+  const isCommand = (name: string): boolean =>
+    /^(?:HOSTNAME|PORT|RACK|\w+_ID|\w+_VOTERS)_COMMAND$/.test(name);
+  return [...environment].flatMap(([name, it]) =>
+    role === 'server' && isCommand(name) ? [['bash', '-c', it]] : [],
+  );
+}
+
+function findObstacle(
+  service: PlannedService,
+  part: KafkaPart,
+  commands: readonly Words[],
+): string | undefined {
+  const files = new MountedFiles(service.mounts);
+  const unread = (part === 'broker' ? findUnreadBrokerFile : findUnreadServiceFile)(files.paths);
+  if (unread !== undefined) return `it has its own ${unread}`;
+  const [variable] =
+    [...service.environment].find(
+      ([name, it]) => OWN_CLASS.test(name) && !/^(?:$|(?:org\.apache\.)?kafka\.)/.test(it),
+    ) ?? [];
+  if (variable !== undefined) return `${variable} names a Java class`;
+  if (part === 'broker') return findRedpandaObstacle(service, commands, files);
+  const plugins = entriesOf(
+    `${PLUGIN_DIRS},${service.environment.get('CONNECT_PLUGIN_PATH') ?? ''}`,
+  );
+  const [target] =
+    [...service.mounts].find(
+      ([path, it]) => 'volume' in it && plugins.some((dir) => isBelow(path, dir)),
+    ) ?? [];
+  if (part === 'connect' && target !== undefined)
+    return `it has a volume for plug-ins at ${target}`;
+  const role = containerRole(serviceVariables(Object.fromEntries(service.environment)));
+  return role === part
+    ? undefined
+    : `its variables do not describe a ${TITLES[part].split(',')[0]} alone`;
+}
+
+function findRedpandaObstacle(
+  { name }: PlannedService,
+  commands: readonly Words[],
+  files: MountedFiles,
+): string | undefined {
+  const flags = commands
+    .map((it) => /\bredpanda\s+start\b(.*)/s.exec(it.join(' '))?.[1])
+    .findLast((it) => it !== undefined);
+  if (flags === undefined) return undefined;
+  const { security } = redpandaOptions(flags.match(/\S+/g) ?? [], files, name, () => {}, true);
+  return security === undefined ? undefined : "it uses Redpanda's TLS or authentication";
+}
+
+function brokerVariables(service: PlannedService, image: Image): Record<string, string> {
+  if (image.kind === 'redpanda') return {};
+  const usesScram = [...service.environment].some(
+    ([name, it]) => name.endsWith('SASL_ENABLED_MECHANISMS') && it.includes('SCRAM'),
+  );
+  const release = servedRelease(image, usesScram && zookeeperConnectOf(service) !== '');
+  return Object.fromEntries([
+    ...[...image.variables].filter(([name]) => !service.environment.has(name)),
+    ['KAFKA_ODRADEK_KAFKA_VERSION', settingOf(service, 'ODRADEK_KAFKA_VERSION') || release],
+    // With this variable, Odradek's image advertises the container's name by default, as every real image does.
+    ...(/confluent-local|^apache/.test(image.name) ? [] : [['ALLOW_PLAINTEXT_LISTENER', 'yes']]),
+  ]);
+}
+
+/** Mounted files are readable for the replaced image's user, and relative paths start in its working directory. */
+function identityFields(
+  { user, workingDir }: ComposeService,
+  { vendor, name }: Image,
+): Replacement['fields'] {
+  const isOldConfluent = vendor === 'confluentinc' && /:[3-5]\./.test(name);
+  const isRoot = isOldConfluent || /^(?:wurstmeister|obsidiandynamics)$/.test(vendor);
+  const own = isRoot ? '0' : /^(?:bitnami|soldevelo)/.test(vendor) ? '1001' : undefined;
+  return {
+    ...(user === '' && own !== undefined && { user: own }),
+    ...(workingDir === '' && (vendor !== 'confluentinc' || isOldConfluent) && { working_dir: '/' }),
+  };
+}

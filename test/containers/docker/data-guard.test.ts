@@ -1,0 +1,108 @@
+import { expect, it } from 'vitest';
+import { parseComposeArguments } from '../../../src/containers/docker/compose-arguments.ts';
+import { guardData } from '../../../src/containers/docker/data-guard.ts';
+import type { ProjectContainer } from '../../../src/containers/docker/docker-cli.ts';
+import { broker, plan, ZOOKEEPER } from './planned-project.ts';
+
+const SERVICES = {
+  zookeeper: ZOOKEEPER,
+  kafka: broker('kafka', {}, { depends_on: ['zookeeper'] }),
+  app: { build: '.', links: ['kafka:queue'] },
+  db: { image: 'postgres' },
+};
+const REAL = {
+  name: 'shop-kafka-1',
+  service: 'kafka',
+  image: 'confluentinc/cp-kafka',
+  isOurs: false,
+};
+
+function guard(line: string, containers: readonly ProjectContainer[], kept: string[] = []): void {
+  const { project, plans } = plan(SERVICES, {}, kept);
+  guardData(parseComposeArguments(line.split(' ')), project, plans, containers);
+}
+
+it.each([
+  ...[
+    'up -d',
+    'create',
+    'down',
+    'down -v',
+    'rm -fs',
+    'start',
+    'restart kafka',
+    'watch',
+    'later-command',
+  ],
+  ...[
+    'up app',
+    'run --rm -e A=1 app db',
+    'down zookeeper',
+    'up --exit-code-from db',
+    'up --later-option db',
+  ],
+  ...['up --remove-orphans db', 'scale kafka=0', '--dry-run=false up --no-deps=false app'],
+])('refuses %s while the broker has a container of its own image', (line) => {
+  expect(() => guard(line, [REAL])).toThrow(
+    /shop-kafka-1 \(confluentinc.*docker compose down.*-p shop-odradek/s,
+  );
+  expect(() => guard(line, [{ ...REAL, isOurs: true }])).not.toThrow();
+});
+
+it.each([
+  'ps',
+  'logs -f',
+  'stop',
+  'exec kafka rm -v a',
+  'up -d db',
+  'up --no-deps app',
+  'run db kafka',
+  'down -t 0 app',
+  'rm app',
+])('allows %s, which leaves that container alone', (line) =>
+  expect(() => guard(line, [REAL])).not.toThrow(),
+);
+
+it('refuses to remove a real broker of another file as an orphan', () => {
+  const orphan = { ...REAL, service: 'queue' };
+  expect(() => guard('down --remove-orphans', [orphan])).toThrow('shop-kafka-1');
+  expect(() => guard('down', [orphan])).not.toThrow();
+  expect(() => guard('down --remove-orphans', [{ ...orphan, image: 'redis' }])).not.toThrow();
+});
+
+it('runs a broker that keeps its image, but never deletes its volumes', () => {
+  for (const line of ['up', 'down', 'down --volumes=false'])
+    expect(() => guard(line, [REAL], ['kafka'])).not.toThrow();
+  for (const line of ['down -vt 0', 'down --volume', 'rm -fv'])
+    expect(() => guard(line, [], ['kafka'])).toThrow(
+      'would delete the data of the real broker kafka',
+    );
+});
+
+it('refuses to scale a replaced broker', () => {
+  expect(() => guard('up --scale kafka=3', [])).toThrow('cannot scale the broker kafka');
+  expect(() => guard('up --scale app=3', [])).not.toThrow();
+});
+
+it("separates the options of Odradek, of the project and of the container's command", () => {
+  const line =
+    '-fa.yaml --file b.yaml -p=shop --keep db --profile x run --pull always app tool --pull never -f c';
+  const { options, passed, rest, pullPolicy } = parseComposeArguments(line.split(' '));
+  expect(Object.fromEntries(options)).toMatchObject({
+    file: ['a.yaml', 'b.yaml'],
+    'project-name': ['shop'],
+    keep: ['db'],
+  });
+  expect([passed, rest.join(' '), pullPolicy]).toEqual([
+    ['--profile=x'],
+    'app tool --pull never -f c',
+    'always',
+  ]);
+});
+
+it.each([
+  ['--context=other up', 'unknown option --context'],
+  ['--file', '--file needs a value'],
+])('refuses the command line %s', (line, message) => {
+  expect(() => parseComposeArguments(line.split(' '))).toThrow(message);
+});

@@ -1,0 +1,93 @@
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { sourceOf } from '../../../src/containers/docker/kafka-data.ts';
+import { broker, plan, ZOOKEEPER } from './planned-project.ts';
+
+const CONFLUENT = 'confluentinc/cp-kafka';
+
+it.each([
+  [CONFLUENT, 'data:/var/lib/kafka/data', {}, true],
+  [CONFLUENT, './data:/var/lib/kafka/data/', {}, true],
+  [CONFLUENT, '/var/lib/kafka/data', {}, false],
+  // The image's own volume hides the directory `data` of this one.
+  [CONFLUENT, 'data:/var/lib/kafka', {}, false],
+  [CONFLUENT, 'data:/mnt', { KAFKA_LOG_DIRS: '/a, /mnt/logs' }, true],
+  [CONFLUENT, 'data:/meta', { KAFKA_METADATA_LOG_DIR: '/meta' }, true],
+  ['apache/kafka', 'data:/var/lib/kafka/data', {}, false],
+  ['apache/kafka', 'data:/tmp/kraft-combined-logs', {}, true],
+  ['bitnami/kafka', 'data:/bitnami', {}, true],
+  ['wurstmeister/kafka', './data:/kafka', {}, false],
+  ['redpandadata/redpanda', 'data:/var/lib/redpanda/data', {}, true],
+])(
+  'in place of %s with %s and %j, hides the data, and survives down: %s',
+  (image, volume, environment, survives) => {
+    const { mounts, environment: variables } = plan({
+      kafka: { image, environment, volumes: [volume] },
+    }).merged('kafka');
+    const sources = [...mounts].flatMap(([target, it]) =>
+      sourceOf(it) ? [[target, sourceOf(it)]] : [],
+    );
+    expect(sources).toEqual(survives ? [['/var/lib/odradek', 'odradek-kafka']] : []);
+    expect(variables.get('ODRADEK_LOG_DIR')).toBe('/var/lib/odradek/data');
+  },
+);
+
+it('hides a data directory that only a mounted properties file names', () => {
+  const kafka = {
+    image: 'apache/kafka',
+    volumes: ['./config:/mnt/shared/config', 'data:/records'],
+  };
+  const { mounts } = plan({ kafka }, { 'config/server.properties': 'log.dirs=/records/a' }).merged(
+    'kafka',
+  );
+  expect(sourceOf(mounts.get('/records'))).toBe('');
+  expect(sourceOf(mounts.get('/mnt/shared/config'))).toMatch(/config$/);
+});
+
+it('writes the target of a mount as the file does, because Compose would otherwise keep both', () => {
+  const volumes = [{ type: 'volume', source: 'data', target: '/var/lib/kafka/data/' }];
+  expect(
+    parse(plan({ kafka: { image: CONFLUENT, volumes } }).textFor(false)).services.kafka.volumes,
+  ).toEqual([
+    { type: 'tmpfs', target: '/var/lib/kafka/data/' },
+    { type: 'volume', source: 'odradek-kafka', target: '/var/lib/odradek' },
+  ]);
+});
+
+const SHARING = {
+  zookeeper: { ...ZOOKEEPER, volumes: ['zk:/var/lib/zookeeper/data'] },
+  kafka: broker(
+    'kafka',
+    { SECRET: 'hunter2' },
+    { volumes: ['data:/var/lib/kafka/data', 'certs:/etc/kafka/secrets'] },
+  ),
+  wipe: { image: 'busybox', command: 'rm -r /data/a', volumes: ['data:/data', 'certs:/certs'] },
+  db: { image: 'postgres', volumes: ['rows:/var/lib/postgresql'] },
+};
+
+it("hides Kafka's data from a helper container, and leaves every other mount", () => {
+  const { merged } = plan(SHARING);
+  const sources = (name: string): string[] =>
+    [...merged(name).mounts.values()].map(sourceOf).filter(Boolean);
+  expect(Object.keys(SHARING).map(sources)).toEqual([
+    [],
+    ['certs', 'odradek-kafka'],
+    ['certs'],
+    ['rows'],
+  ]);
+});
+
+it("takes Kafka's and ZooKeeper's volumes from those that down may delete", () => {
+  const { textFor } = plan(SHARING);
+  expect(textFor(true).match(/\w+(?=": !override \{external: true\})/g)).toEqual(['zk', 'data']);
+  expect(textFor(false)).not.toContain('external');
+});
+
+it("repeats no secret, and applies --pull only to the file's own images", () => {
+  const text = plan(SHARING).textFor(false, 'always');
+  expect(text).not.toContain('hunter2');
+  expect(parse(text).services).toMatchObject({
+    kafka: { pull_policy: 'never', platform: 'linux/arm64' },
+    db: { pull_policy: 'always' },
+  });
+});

@@ -1,0 +1,72 @@
+// Plans a project as `odradek compose` does, and merges the generated file into it.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { TOOL_SYNTAX } from '../../../src/cli/rpk/tool-syntax.ts';
+import { readProject } from '../../../src/containers/compose/file/project.ts';
+import { imagePrograms } from '../../../src/containers/docker/image-sources.ts';
+import { overrideFileText } from '../../../src/containers/docker/override-file.ts';
+import { planProject } from '../../../src/containers/docker/project-plan.ts';
+
+type Files = { readonly [path: string]: string };
+
+export const ZOOKEEPER = { image: 'confluentinc/cp-zookeeper:7.4.0' };
+
+/** Returns a broker of Confluent's image that uses the service `zookeeper`. */
+export function broker(name: string, environment: object = {}, fields: object = {}) {
+  return {
+    image: 'confluentinc/cp-kafka:7.4.0',
+    environment: {
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${name}:9092`,
+      ...environment,
+    },
+    ...fields,
+  };
+}
+
+export function plan(services: object, files: Files = {}, kept: readonly string[] = []) {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  for (const [path, text] of Object.entries({
+    ...files,
+    'compose.yaml': JSON.stringify({ services }),
+  })) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
+  }
+  const choice = {
+    directory,
+    files: ['compose.yaml'],
+    profiles: [],
+    environment: {},
+    name: 'shop',
+  };
+  const project = readProject(choice);
+  const plans = planProject(project, kept, { programs: imagePrograms(), tools: TOOL_SYNTAX });
+  const textFor = (isDown: boolean, pullPolicy?: string): string =>
+    overrideFileText(plans, {
+      ...{ image: 'ours', isPulled: false, platform: 'linux/arm64' },
+      ...{ isDown, pullPolicy, projectDirectory: directory },
+    });
+  writeFileSync(join(directory, 'generated.yaml'), textFor(false));
+  const merged = readProject({
+    ...choice,
+    files: ['compose.yaml', 'generated.yaml'],
+    profiles: ['*'],
+  });
+  return {
+    project,
+    plans,
+    textFor,
+    /** The title of each replaced service, and the reason of each that is kept. */
+    outcomes: Object.fromEntries(
+      plans.map((it) => [
+        it.name,
+        it.keptBecause ? `kept: ${it.keptBecause}` : it.replacement?.title,
+      ]),
+    ),
+    merged: (name: string) => merged.services.find((it) => it.name === name)!,
+  };
+}

@@ -1,0 +1,224 @@
+import { expect, it } from 'vitest';
+import { broker, plan, ZOOKEEPER } from './planned-project.ts';
+
+const STACK = { zookeeper: ZOOKEEPER, kafka: broker('kafka') };
+const BROKER = 'broker, as Kafka 3.4';
+const STAND_IN = 'stand-in: no ZooKeeper needed';
+const REGISTRY = {
+  image: 'confluentinc/cp-schema-registry',
+  environment: { SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092' },
+};
+const DEBEZIUM = {
+  image: 'debezium/connect',
+  environment: { BOOTSTRAP_SERVERS: 'kafka:9092', CONFIG_STORAGE_TOPIC: 'configs' },
+};
+const CREATE = 'kafka-topics --bootstrap-server kafka:9092 --create --topic a';
+
+function setUp(script: string, fields: object = {}) {
+  return {
+    image: 'confluentinc/cp-kafka:7.4.0',
+    depends_on: ['kafka'],
+    command: ['bash', '-c', script],
+    ...fields,
+  };
+}
+
+it('replaces the Kafka stack, and neither the UI nor an application with the variables of the broker', () => {
+  const { outcomes, merged } = plan({
+    ...STACK,
+    ...{ registry: REGISTRY, connect: DEBEZIUM, init: setUp(CREATE) },
+    ui: {
+      image: 'provectuslabs/kafka-ui',
+      environment: { KAFKA_CLUSTERS_0_ZOOKEEPER: 'zookeeper:2181' },
+    },
+    app: {
+      build: '.',
+      depends_on: ['zookeeper', 'kafka'],
+      environment: { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092' },
+    },
+  });
+  expect(outcomes).toEqual({
+    ...{ zookeeper: STAND_IN, kafka: BROKER, registry: 'schema registry' },
+    ...{ connect: 'Connect, built-in connectors', init: 'set-up script' },
+  });
+  expect(['kafka', 'ui'].map((it) => merged(it).image)).toEqual(['ours', 'provectuslabs/kafka-ui']);
+});
+
+it.each([
+  ['it is built from a Dockerfile', { build: '.' }],
+  ['Odradek does not replace its image', { image: 'example/own-broker' }],
+  ['it has 3 replicas', { scale: 3 }],
+  ['it has volumes_from', { volumes_from: ['zookeeper'] }],
+  ['it has its own /usr/share/java/auth.jar', { volumes: ['./auth.jar:/usr/share/java/auth.jar'] }],
+  [
+    "it runs kafka-server-start, which Odradek's image cannot run",
+    { command: 'kafka-server-start /a.properties' },
+  ],
+])(
+  'keeps a whole cluster with its ZooKeeper and its clients if one broker stays because %s',
+  (reason, fields) => {
+    const services = {
+      ...STACK,
+      other: broker('other', {}, fields),
+      registry: REGISTRY,
+      init: setUp(CREATE),
+    };
+    expect(plan(services, { 'auth.jar': '' }).outcomes).toEqual({
+      other: `kept: ${reason}`,
+      kafka: 'kept: it forms a cluster with other',
+      ...Object.fromEntries(
+        ['zookeeper', 'registry', 'init'].map((it) => [
+          it,
+          'kept: its broker kafka keeps its image',
+        ]),
+      ),
+    });
+  },
+);
+
+it('replaces one cluster although another stays real', () => {
+  const other = broker('other', { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' });
+  expect(plan({ ...STACK, zk: ZOOKEEPER, other }, {}, ['other']).outcomes).toEqual({
+    ...{ zookeeper: STAND_IN, kafka: BROKER },
+    ...{ zk: 'kept: its broker other keeps its image', other: 'kept: --keep names it' },
+  });
+});
+
+it('keeps a broker and a registry that belong to a cluster outside the project', () => {
+  const environment = { SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'cloud.example:9092' };
+  expect(plan({ kafka: broker('kafka'), registry: { ...REGISTRY, environment } }).outcomes).toEqual(
+    {
+      kafka: 'kept: its ZooKeeper or controller zookeeper is not in this project',
+      registry: 'kept: it uses no broker of this project',
+    },
+  );
+});
+
+it.each([
+  [{ environment: { ZK_HOST: 'zookeeper:2181' } }],
+  [{ depends_on: ['zookeeper'] }],
+  [{ volumes: ['./config:/etc/clickhouse-server'] }],
+])('keeps a ZooKeeper that another service uses through %j', (fields) => {
+  const { outcomes } = plan(
+    { ...STACK, db: { image: 'db', ...fields } },
+    { 'config/a.xml': '<host>zookeeper</host>' },
+  );
+  expect(outcomes).toEqual({
+    kafka: BROKER,
+    zookeeper: "kept: db may use it. Odradek's brokers do not register in it",
+  });
+});
+
+it.each([
+  ['python3', `${CREATE} && python3 seed.py`],
+  ['jq', 'for a in $$(cat /topics | jq .); do echo; done'],
+  ['jq', 'TOOL="timeout 5 jq"; f() { $$TOOL; }; f'],
+  ['python', '/scripts/seed'],
+  ['zookeeper-shell', 'cd /scripts && . ./inner.sh'],
+  ['curl --retry', 'curl --retry 3 http://kafka:8081'],
+  ['rpk acl create', 'rpk acl create --brokers kafka:9092'],
+  ['$UNKNOWN', '$$UNKNOWN --list'],
+])('keeps the image of a set-up container that runs %s', (program, script) => {
+  const files = {
+    'scripts/seed': '#!/usr/bin/env python\n',
+    'scripts/inner.sh': 'sh -ec zookeeper-shell',
+  };
+  const { outcomes } = plan(
+    { ...STACK, init: setUp(script, { volumes: ['./scripts:/scripts'] }) },
+    files,
+  );
+  expect(outcomes).toMatchObject({
+    kafka: BROKER,
+    init: `kept: it runs ${program}, which Odradek's image cannot run`,
+  });
+});
+
+it.each([
+  `until nc -z kafka 9092; do sleep 1; done; ${CREATE} | grep -v x`,
+  'T=/opt/bitnami/kafka/bin/kafka-topics.sh; create() { "$$T" --create --topic "$$1"; }; create a',
+  'cub kafka-ready -b kafka:9092 1 20 && curl -sX POST -H "a: b" -d @/a.json http://kafka:8081',
+])('replaces the set-up container %s', (script) => {
+  expect(plan({ ...STACK, init: setUp(script) }).outcomes['init']).toBe('set-up script');
+});
+
+it('gives the brokers to the tools and the registry that would find them in ZooKeeper', () => {
+  const registry = {
+    ...REGISTRY,
+    environment: { SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: 'zookeeper:2181' },
+  };
+  const { merged } = plan({
+    ...STACK,
+    registry,
+    init: setUp('kafka-topics --zookeeper zookeeper:2181 --list'),
+  });
+  expect(merged('init').environment.get('KAFKA_BOOTSTRAP_SERVERS')).toBe('kafka:9092');
+  expect(Object.fromEntries(merged('registry').environment)).toEqual({
+    SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: '',
+    SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092',
+  });
+});
+
+it('keeps the brokers that a real tool must find in ZooKeeper', () => {
+  const init = setUp('kafka-topics --zookeeper zookeeper:2181 --list | python3');
+  expect(plan({ ...STACK, init }).outcomes['kafka']).toBe(
+    'kept: init finds the brokers in ZooKeeper',
+  );
+});
+
+it.each([
+  [
+    'it has a volume for plug-ins at /kafka/connect/own',
+    { volumes: ['plugins:/kafka/connect/own'] },
+    {},
+  ],
+  [
+    "it runs confluent-hub, which Odradek's image cannot run",
+    { command: 'confluent-hub install a' },
+    {},
+  ],
+  ['Odradek has no built-in connector for db', {}, { db: { image: 'mongo:7' } }],
+])('keeps a Connect worker because %s', (reason, fields, others) => {
+  expect(
+    plan({ ...STACK, connect: { ...DEBEZIUM, ...fields }, ...others }).outcomes['connect'],
+  ).toBe(`kept: ${reason}`);
+});
+
+it('keeps Redpanda with authentication, and replaces it without', () => {
+  const image = 'redpandadata/redpanda';
+  const secured = { image, command: 'redpanda start --set redpanda.enable_sasl=true' };
+  const { outcomes, merged } = plan({ secured, open: { image } });
+  expect(outcomes).toEqual({
+    secured: "kept: it uses Redpanda's TLS or authentication",
+    open: 'broker',
+  });
+  expect(merged('open').command).toEqual(['redpanda', 'start']);
+});
+
+it("replaces a health check that the image cannot run with the image's own, and says so", () => {
+  const { outcomes, merged } = plan({
+    ...STACK,
+    kafka: broker('kafka', {}, { healthcheck: { test: 'jps | grep Kafka' } }),
+  });
+  expect(outcomes['kafka']).toBe(`${BROKER}, with its own health check in place of jps`);
+  expect(merged('kafka').healthCheck).toEqual(['odradek-ready']);
+});
+
+it.each([
+  ['1@a:19201,2@b:19202,1003@c:19203', {}, { depends_on: ['a'] }],
+  ['1@a:19201,2@b:19202', {}, { depends_on: { a: { condition: 'service_healthy' } } }],
+  ['1@a:19201,2@b:19202', {}, { profiles: ['large'] }],
+  ['1@a:19201,2@b:19202', { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181/other' }, {}],
+  ['1@a:19201', { KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer' }, {}],
+])(
+  'gives the brokers of a ZooKeeper the voters %s if the third has %j and %j',
+  (voters, variables, fields) => {
+    const { merged } = plan({
+      zookeeper: ZOOKEEPER,
+      a: broker('a', { KAFKA_BROKER_ID: 1 }),
+      b: broker('b', { KAFKA_BROKER_ID: 2 }),
+      c: broker('c', variables, fields),
+    });
+    for (const name of ['a', 'b'])
+      expect(merged(name).environment.get('KAFKA_CONTROLLER_QUORUM_VOTERS')).toBe(voters);
+  },
+);
