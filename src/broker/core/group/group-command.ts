@@ -25,6 +25,8 @@ export type JoinCommand = {
   readonly groupInstanceId: string | null;
   readonly protocolType: string;
   readonly protocols: readonly GroupProtocol[];
+  /** The least initial rebalance delay, if this member is the first of its group. */
+  readonly initialDelayMsMin?: number;
 };
 
 export type SyncCommand = {

@@ -10,6 +10,11 @@ import type { GroupPorts } from './group-ports.ts';
 
 /** The first JoinGroup version with a rebalance timeout. Version 0 uses the session timeout instead. */
 const FIRST_VERSION_WITH_REBALANCE_TIMEOUT = 1;
+/**
+ * kafka-python asks for its topics' metadata 100 ms after it has connected. A leader that has joined before then assigns
+ * nothing and joins again, and version 3 hangs if a `poll` times out during that second join.
+ */
+const KAFKA_PYTHON_DELAY_MS = 100;
 
 export function handleJoinGroup(
   broker: GroupPorts,
@@ -18,6 +23,7 @@ export function handleJoinGroup(
 ): void {
   const { apiVersion, requester, ticket } = context;
   const { groupId, sessionTimeoutMs } = request;
+  const needsMetadata = requester.clientSoftwareName === 'kafka-python' && !broker.config.isStrict;
   const command = {
     kind: 'join',
     ticket,
@@ -40,6 +46,7 @@ export function handleJoinGroup(
       name,
       metadata: Buffer.from(metadata),
     })),
+    initialDelayMsMin: needsMetadata ? KAFKA_PYTHON_DELAY_MS : 0,
   } as const;
   if (!broker.access.isAllowedOnGroup(requester, AclOperation.READ, groupId)) {
     const withoutMemberId = { ...command, memberId: '' };

@@ -256,7 +256,11 @@ function addMemberAndRebalance(
   // Limit how long the new member's JoinGroup stays pending. The member cannot send heartbeats until it knows its
   // generation, and a client that times out retries as another new member.
   d.soft.timers.schedule(member.session, d.nowMs + NEW_MEMBER_JOIN_TIMEOUT_MS);
+  const isFirst = group.state === 'Empty';
   rebalanceOrCompleteJoin(d, group);
+  const { initialDelayMsMin = 0 } = command;
+  if (isFirst && initialDelayMsMin > d.soft.config.initialRebalanceDelayMs)
+    d.soft.timers.schedule(group.joinTimer, d.nowMs + initialDelayMsMin);
 }
 
 /** Handles a static member that rejoins without a member id: it gets a new id and keeps its assignment. */
