@@ -5,7 +5,7 @@ import { ENVIRONMENT, javaArguments } from './broker.js';
 
 const driverByName = new Map();
 
-/** Returns the path of the driver `load`, `group`, `mock`, `kfake` or `prebuilt`, and builds it if necessary. */
+/** Returns the path of the driver `load`, `group`, `mock`, `kfake`, `prebuilt` or `waits`, and builds it if necessary. */
 export function driverPath(name) {
   if (!driverByName.has(name)) {
     const script = fileURLToPath(new URL('drivers/prepare.sh', import.meta.url));

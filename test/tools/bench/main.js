@@ -54,6 +54,8 @@ const WITHOUT_DATA = [
   'groups-large',
   'compose',
   'consumer-restart',
+  'waits',
+  'idle-consumers',
   'checksums',
   'tests',
   'snapshots',
@@ -75,7 +77,7 @@ const OF_TWO = [
   ...['cluster', 'replicated', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];
 /** These benchmarks can compare two Odradek builds. */
-const OF_TWO_BUILDS = [...OF_TWO, 'beside', 'stalls'];
+const OF_TWO_BUILDS = [...OF_TWO, 'beside', 'stalls', 'waits', 'idle-consumers'];
 /** These benchmarks take the words after their name as arguments. */
 const WITH_ARGUMENT = ['profile', 'guard'];
 

@@ -36,6 +36,7 @@ const TIMES = {
   ],
   'Startup of a Compose stack, against Kafka alone': ['compose', 'exec to ready'],
   'Memory of that stack': ['compose', 'resident memory when ready'],
+  'An ordinary test with each of eight clients, in total': ['waits', 'all eight clients'],
 };
 
 /** Each title maps to a benchmark and a load, which has a row for its throughput and one for its CPU time. */
@@ -88,6 +89,8 @@ const JAVA_PLUGINS = Object.fromEntries(
 /** The figures of the README. */
 const HEADLINE = {
   Startup: TIMES['Startup, until the first response'],
+  'A test with each of eight clients, in total':
+    TIMES['An ordinary test with each of eight clients, in total'],
   'Idle memory': TIMES['Idle memory'],
 };
 

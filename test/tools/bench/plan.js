@@ -22,6 +22,8 @@ export const PLAN = {
   memory: { seconds: [0, 150], megabytes: 1000 },
   groups: { seconds: [95, 16] },
   'consumer-restart': { seconds: [60, 0] },
+  waits: { seconds: [70, 12] },
+  'idle-consumers': { seconds: [65, 12] },
   suite: { seconds: [10, 34] },
   hosts: { seconds: [20, 18] },
   tests: { seconds: [0, 80] },

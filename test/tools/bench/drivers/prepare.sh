@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# prepare.sh load|group|mock|kfake|prebuilt: builds that benchmark driver, and prints its path. The last two are Go
+# prepare.sh load|group|mock|kfake|prebuilt|waits: builds that benchmark driver, and prints its path. The last three are Go
 # modules, and the others link against Debian's librdkafka.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -1,0 +1,94 @@
+// Measures an ordinary test with each of eight clients and their default settings: create a topic, receive a record in
+// a new group, and close. Each broker has the defaults with which a developer starts it.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { usualLauncher } from '../broker.js';
+import { driverPath } from '../load.js';
+import { kindNames } from '../report.js';
+import { startServer } from '../server.js';
+import { CLIENTS, Consumers } from '../waits/consumers.js';
+
+/** A test that takes longer is only waiting, so the next one starts beside it. */
+const STAGGER_MS = 600;
+const KAFKA_DEFAULTS = { 'group.initial.rebalance.delay.ms': '3000' };
+
+async function openBroker(bench, kind) {
+  if (kind === 'kafka') {
+    const broker = await bench.start(kind, { configs: KAFKA_DEFAULTS });
+    return { address: broker.bootstrap, stop: () => broker.discard() };
+  }
+  const launcher = kind === 'other' ? bench.options.other.launcher : usualLauncher;
+  const [command, ...args] =
+    kind === 'kfake'
+      ? [driverPath(kind), 'serve']
+      : [process.execPath, launcher, 'start', '--memory', '--port', '0', '--log-level', 'warn'];
+  const { lines, stop } = await startServer(command, args, { address: /(127\.0\.0\.1:\d+)/ });
+  return { address: lines.address.text, stop };
+}
+
+/** Resolves to the milliseconds of each round, by client. A client that fails its warm-up is left out. */
+async function measure(consumers, rounds) {
+  const warmUps = await Promise.all(CLIENTS.map((client) => consumers.test(client)));
+  const clients = CLIENTS.filter((_, index) => Number.isFinite(warmUps[index]));
+  const tests = new Map(clients.map((client) => [client, []]));
+  for (let round = 0; round < rounds; round++) {
+    for (const [client, own] of tests) {
+      own.push(consumers.test(client));
+      await Promise.race([own.at(-1), sleep(STAGGER_MS)]);
+    }
+  }
+  const times = new Map();
+  for (const [client, own] of tests) times.set(client, await Promise.all(own));
+  return times;
+}
+
+function addSum(report, kind, label, times, clients, ratioMax) {
+  if (!clients.every((client) => times.has(client))) return;
+  for (const round of times.get(clients[0]).keys()) {
+    const sum = clients.reduce((total, client) => total + times.get(client)[round], 0);
+    report.add(kind, label, 'ms', sum, { goal: { ratioMax } });
+  }
+}
+
+export async function run(bench) {
+  const kinds =
+    bench.kinds.includes('kafka') && bench.kinds.length > 1
+      ? [...bench.kinds, 'kfake']
+      : bench.kinds;
+  const report = bench.report(
+    'waits',
+    "an ordinary test with each client's default settings",
+    kinds,
+  );
+  const timesByKind = new Map();
+  for (const kind of kinds) {
+    bench.progress(kind);
+    const broker = await openBroker(bench, kind);
+    const consumers = new Consumers(broker.address, CLIENTS);
+    try {
+      timesByKind.set(kind, await measure(consumers, bench.rounds(5)));
+    } finally {
+      consumers.stop();
+      await broker.stop();
+    }
+  }
+  for (const [kind, times] of timesByKind) {
+    for (const client of CLIENTS) {
+      if (!times.has(client)) report.note(`${client} does not finish on ${kindNames[kind]}.`);
+      for (const ms of times.get(client) ?? []) report.add(kind, client, 'ms', ms);
+    }
+    if (kind !== 'kfake')
+      addSum(
+        report,
+        kind,
+        'all eight clients',
+        times,
+        CLIENTS,
+        kinds.includes('other') ? 1 : 0.066,
+      );
+  }
+  const onKfake = [...(timesByKind.get('kfake')?.keys() ?? [])];
+  for (const kind of onKfake.length === 0 ? [] : ['odradek', 'kfake'])
+    addSum(report, kind, 'all clients that finish on kfake', timesByKind.get(kind), onKfake, 0.2);
+  report.note('A test creates a topic, receives a record in a new group, and closes its clients.');
+  return report;
+}

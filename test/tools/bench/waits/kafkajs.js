@@ -1,0 +1,34 @@
+// Drives KafkaJS. consumers.js describes the input and the output.
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+
+async function run([action, , address, topic]) {
+  const startMs = performance.now();
+  const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
+  const admin = kafka.admin();
+  await admin.createTopics({ topics: [{ topic, numPartitions: 2 }] });
+  await admin.disconnect();
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  await producer.connect();
+  const consumer = kafka.consumer({ groupId: topic });
+  await consumer.subscribe({ topic, fromBeginning: true });
+  let hasRecord = false;
+  await consumer.run({
+    eachMessage: async () => {
+      hasRecord = true;
+    },
+  });
+  while (!hasRecord) {
+    await producer.send({
+      topic,
+      messages: [0, 1].map((partition) => ({ partition, value: 'x' })),
+    });
+    await sleep(50);
+  }
+  await Promise.all([producer.disconnect(), action === 'test' && consumer.disconnect()]);
+  console.log(topic, performance.now() - startMs);
+}
+
+for await (const line of createInterface({ input: process.stdin })) run(line.split(' '));
+process.exit();
