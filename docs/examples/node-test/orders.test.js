@@ -12,7 +12,7 @@ const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
 
 test('consumes the order that was produced', async (context) => {
   const producer = kafka.producer();
-  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  const consumer = kafka.consumer({ groupId: 'billing' });
   context.after(() => Promise.all([producer.disconnect(), consumer.disconnect()]));
 
   await producer.connect();

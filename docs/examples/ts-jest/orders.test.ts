@@ -11,7 +11,7 @@ beforeAll(async () => {
   const brokers = broker.bootstrapServers.split(',');
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
   producer = kafka.producer();
-  consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  consumer = kafka.consumer({ groupId: 'billing' });
   await Promise.all([producer.connect(), consumer.connect()]);
 });
 

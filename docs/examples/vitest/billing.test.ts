@@ -14,7 +14,7 @@ const kafka = await startTestBroker({
 async function startBilling(bootstrapServers: string) {
   const client = new Kafka({ brokers: bootstrapServers.split(','), logLevel: logLevel.NOTHING });
   const producer = client.producer();
-  const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  const consumer = client.consumer({ groupId: 'billing' });
   await Promise.all([producer.connect(), consumer.connect()]);
   await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
   await consumer.run({
