@@ -90,11 +90,10 @@ export const LAYERS: Record<string, readonly string[]> = {
     'rest/start',
     'console',
   ],
-  'testing/audit/core': [...PURE, 'broker/core'],
-  'testing/chaos/core': ['base'],
+  'testing/verdict': [...PURE, 'broker/core'],
   testing: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
-    ...['testing/audit/core', 'testing/chaos/core'],
+    'testing/verdict',
   ],
   containers: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'install', 'start', 'testing'],
@@ -104,7 +103,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   cli: [
     ...['containers', 'csv', 'sql', 'mirror', 'install'],
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
-    ...['testing/audit/core', 'testing/chaos/core'],
+    'testing/verdict',
     ...[
       'connect/data',
       'connect/core',
@@ -201,7 +200,10 @@ export function layerOf(path: string): string {
 
 /** Whether the layer is deterministic: it has no I/O, real time, randomness or asynchronous code of its own. */
 export function isDeterministic(layer: string): boolean {
-  return /\/core$/.test(layer) || [...PURE, 'broker/log', 'broker', 'connect/data'].includes(layer);
+  return (
+    /\/core$/.test(layer) ||
+    [...PURE, 'broker/log', 'broker', 'connect/data', 'testing/verdict'].includes(layer)
+  );
 }
 
 /** Whether the rules allow the file `from` to import the file `to`. */

@@ -5,12 +5,6 @@
 export { ConfigError } from '../protocol/config/config-value.ts';
 export type { AuditAccess } from './audit/audit-access.ts';
 export type {
-  AuditFinding,
-  AuditKind,
-  AuditOptions,
-  AuditReport,
-} from './audit/core/report-types.ts';
-export type {
   ConnectAccess,
   ConnectConfig,
   ConnectorStatus,
@@ -64,4 +58,10 @@ export type {
   TopicAccess,
   TopicValues,
 } from './topics/topic-types.ts';
+export type {
+  AuditFinding,
+  AuditKind,
+  AuditOptions,
+  AuditReport,
+} from './verdict/findings/report-types.ts';
 export { WaitError, type WaitOptions } from './wait.ts';

@@ -1,10 +1,10 @@
 /** Tests the parts of `odradek run --chaos` that need no broker. */
 import { expect, it } from 'vitest';
 import { repeatingCommand } from '../../src/cli/run/chaos-options.ts';
-import type { AuditFinding, AuditKind } from '../../src/testing/audit/core/report-types.ts';
-import type { ChaosFault } from '../../src/testing/chaos/core/fault-text.ts';
-import { summaryLine, trialLine } from '../../src/testing/run/campaign/chaos-report.ts';
-import { outcomeOf, type Trial } from '../../src/testing/run/campaign/trial.ts';
+import { summaryLine, trialLine } from '../../src/testing/run/report/seeds-text.ts';
+import type { ChaosFault } from '../../src/testing/verdict/faults/fault-text.ts';
+import type { AuditFinding, AuditKind } from '../../src/testing/verdict/findings/report-types.ts';
+import { outcomeOf, type SeedTrial } from '../../src/testing/verdict/judge/outcome.ts';
 
 it.each<[boolean, AuditKind[], AuditKind[], string]>([
   [false, [], ['storedTwice', 'notResent'], 'passed'],
@@ -33,7 +33,7 @@ it('a missing retry is no probable loss if another fault may have ended the comm
 
 it('the report says which seeds passed without a fault', () => {
   const trial = (seed: number | null, faults: object[]) =>
-    ({ seed, outcome: 'passed', faults, audit: { risks: [] } }) as unknown as Trial;
+    ({ seed, outcome: 'passed', faults, audit: { risks: [] } }) as unknown as SeedTrial;
   const seeded = [trial(1, []), trial(2, [{}])];
   expect([trial(null, []), ...seeded].map(trialLine)).toEqual([
     'odradek chaos: without faults: passed',

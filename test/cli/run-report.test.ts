@@ -1,44 +1,52 @@
 /** The verdict of `odradek run --audit` and `--chaos`, and its formats. */
 import { expect, it } from 'vitest';
-import { trialLine } from '../../src/testing/run/campaign/chaos-report.ts';
-import { DistinctFindings } from '../../src/testing/run/campaign/distinct-findings.ts';
-import { trialOf } from '../../src/testing/run/campaign/trial.ts';
 import {
   gitHubAnnotations,
   gitHubSummary,
   junitXml,
 } from '../../src/testing/run/report/ci-formats.ts';
+import { DistinctFindings } from '../../src/testing/run/report/distinct-findings.ts';
+import { trialLine } from '../../src/testing/run/report/seeds-text.ts';
 import { checksOf } from '../../src/testing/run/report/verdict.ts';
+import { Runs } from '../../src/testing/run/search/runs.ts';
+import type { ChaosKind } from '../../src/testing/verdict/faults/chaos-kinds.ts';
+import { faultOf } from '../../src/testing/verdict/faults/fault-form.ts';
+import { withOutcome } from '../../src/testing/verdict/judge/outcome.ts';
 
-function trial(seed: number, kind: string, exitStatus: number, kinds: string[] = []) {
-  const risks = kinds.map((it) => ({ kind: it, severity: 'risk' }));
-  const observed = { faults: [{}], audit: { losses: [], risks, accepted: [], gaps: [] } };
-  return trialOf(
-    { observed, exitStatus, durationMs: 1, problem: null } as never,
-    { chaos: { seed, kind, outputs: [] } } as never,
-  );
+/** Returns how the run of a seed is judged that ends as `ended` says. */
+async function judged(seed: number, kind: ChaosKind, ended: object) {
+  const runOnce = async () => ({ traffic: [], problem: null, ...ended });
+  const runs = new Runs({ audit: { worker: null, relations: [] }, runOnce } as never, 'seeds');
+  const chaos = { seed, fault: faultOf(kind, {}), only: null };
+  return withOutcome(runs, await runs.run({ chaos, isShown: false, limitMs: 100 }));
 }
 
-it('a failure that has not been reduced names no cause', () => {
-  expect(trialLine(trial(1, 'rollingRestart', 1, ['storedTwice']))).toBe(
+function trial(seed: number, kind: ChaosKind, exitStatus: number, kinds: string[] = []) {
+  const risks = kinds.map((it) => ({ kind: it, severity: 'risk' }));
+  const observed = { faults: [{}], audit: { losses: [], risks, accepted: [], gaps: [] } };
+  return judged(seed, kind, { ...observed, exitStatus, durationMs: 1 });
+}
+
+it('a failure that has not been reduced names no cause', async () => {
+  expect(trialLine(await trial(1, 'rollingRestart', 1, ['storedTwice']))).toBe(
     'odradek chaos: seed 1, 1 fault: the command failed (exit code 1), and a retry was also stored twice',
   );
 });
 
-it.each([
+it.each<[ChaosKind, string]>([
   ['failWrite', 'passed'],
   ['slowAck', 'passed'],
   ['redeliver', 'failed'],
   ['killWorker', 'failed'],
-])('a command that fails under %s has %s', (kind, outcome) =>
-  expect(trial(1, kind, 1).outcome).toBe(outcome),
+])('a command that fails under %s has %s', async (kind, outcome) =>
+  expect((await trial(1, kind, 1)).outcome).toBe(outcome),
 );
 
-it('the report keeps each finding of all runs once, with its first seed', () => {
+it('the report keeps each finding of all runs once, with its first seed', async () => {
   const findings = new DistinctFindings();
-  findings.add(trial(1, 'rollingRestart', 0, ['keySplit']));
-  expect(findings.add(trial(2, 'slowAck', 0, ['keySplit', 'notFlushed']))).toHaveLength(1);
-  findings.add(trial(3, 'killWorker', 1, ['transactionAbandoned']));
+  findings.add(await trial(1, 'rollingRestart', 0, ['keySplit']));
+  expect(findings.add(await trial(2, 'slowAck', 0, ['keySplit', 'notFlushed']))).toHaveLength(1);
+  findings.add(await trial(3, 'killWorker', 1, ['transactionAbandoned']));
   expect(findings.report().risks).toMatchObject([
     { kind: 'keySplit', seed: 1 },
     { kind: 'notFlushed', seed: 2, inject: 'slowAck' },
@@ -52,8 +60,8 @@ it.each([
     ['commitAhead', 'untested'],
     [false, true, true],
   ],
-])('--fail-on %j selects what fails the job', (failOn, expected) => {
-  const { audit } = trial(1, 'rollingRestart', 0, ['keySplit', 'commitAhead']);
+])('--fail-on %j selects what fails the job', async (failOn, expected) => {
+  const { audit } = await trial(1, 'rollingRestart', 0, ['keySplit', 'commitAhead']);
   expect(checksOf({ ...audit, untested: 'no fault' }, null, failOn).map((it) => it.fails)).toEqual(
     expected,
   );
@@ -76,11 +84,10 @@ it.each([
   ['reaches its time limit', 1, true, 100, 0],
 ])(
   'notFlushed under slowAck, if the command %s',
-  (_, exitStatus, isLastWrite, durationMs, count) => {
+  async (_, exitStatus, isLastWrite, durationMs, count) => {
     const audit = { losses: [], risks: [{ kind: 'notFlushed', clientId: 'shop' }] };
     const observed = { faults: [{ clientId: 'shop', isLastWrite }], audit };
-    const plan = { chaos: { kind: 'slowAck' }, limitMs: 100 };
-    const run = { observed, exitStatus, durationMs, problem: null };
-    expect(trialOf(run as never, plan as never).audit.risks).toHaveLength(count);
+    const run = await judged(1, 'slowAck', { ...observed, exitStatus, durationMs });
+    expect(run.audit.risks).toHaveLength(count);
   },
 );

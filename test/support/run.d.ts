@@ -9,5 +9,5 @@ export function installDebianPackages(...packages: string[]): Promise<string>;
 export function run(
   command: string,
   args: readonly string[],
-  options?: { env?: Record<string, string> },
+  options?: { env?: Record<string, string>; cwd?: string; exitCode?: number },
 ): Promise<string>;

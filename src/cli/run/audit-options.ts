@@ -1,7 +1,7 @@
 /** The options of `odradek run --audit`. */
 import { type Command, InvalidArgumentError, type OptionValues } from 'commander';
-import { AUDIT_KINDS, findAcceptanceError } from '../../testing/audit/core/acceptance.ts';
 import type { AuditSettings, Relation } from '../../testing/run/run-settings.ts';
+import { AUDIT_KINDS, findAcceptanceError } from '../../testing/verdict/findings/acceptance.ts';
 
 const RELATION = /^([\w.-]+):([\w.-]+(?:,[\w.-]+)*)$/;
 

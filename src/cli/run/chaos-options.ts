@@ -1,14 +1,14 @@
 /** The options of `odradek run --chaos`, and the command line that repeats a run. */
 import { type Command, Option, type OptionValues } from 'commander';
 import { shellWord } from '../../platform/process/shell-word.ts';
+import type { ChaosSettings } from '../../testing/run/run-settings.ts';
 import {
   CHAOS_KINDS,
   type ChaosKind,
   hasFault,
   splitFaultId,
-} from '../../testing/chaos/core/chaos-kinds.ts';
-import { SEED_MAX } from '../../testing/chaos/core/schedule.ts';
-import type { ChaosSettings } from '../../testing/run/run-settings.ts';
+} from '../../testing/verdict/faults/chaos-kinds.ts';
+import { SEED_MAX } from '../../testing/verdict/faults/schedule.ts';
 import { wholeNumber } from '../client-command.ts';
 import { wordsAmong } from './audit-options.ts';
 

@@ -61,18 +61,25 @@ export async function runCampaign(
   settings: RunOptions,
   faults: ChaosSettings | CheckSettings,
 ): Promise<void> {
+  const { runOnce } = await import('../../testing/run/search/run-once.ts');
   const campaign: CampaignSettings = {
-    ...settings,
+    printer: settings.printer,
     audit: settings.audit!,
-    startBroker: (run) => startRunBroker(settings, run),
+    runOnce: async (plan) => {
+      const broker = await startRunBroker(settings, {
+        isFirst: plan.isFirst,
+        isQuiet: plan.output === 'none',
+      });
+      return runOnce(command, settings, broker, plan);
+    },
     commandOf: (...run) => repeatingCommand(process.argv.slice(2), ...run),
   };
   if ('seed' in faults) {
-    const { runWithChaos } = await import('../../testing/run/campaign/chaos-run.ts');
-    exitLike(await runWithChaos(command, campaign, faults));
+    const { runWithChaos } = await import('../../testing/run/search/seed-plan.ts');
+    exitLike(await runWithChaos(campaign, faults));
   }
-  const { runCheck } = await import('../../testing/run/check/check.ts');
-  exitLike(await runCheck(command, campaign, faults));
+  const { runCheck } = await import('../../testing/run/search/point-plan.ts');
+  exitLike(await runCheck(campaign, faults));
 }
 
 /** Publishes the audit. Returns whether the job fails, which it also does without a report. */

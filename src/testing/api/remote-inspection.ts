@@ -1,7 +1,7 @@
 /** Reads the audit and the groups of a broker in another process. */
 import { acceptedOf } from '../audit/audit-options.ts';
-import type { AuditOptions, AuditReport } from '../audit/core/report-types.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
+import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import type { TestingClient } from './testing-client.ts';
 
 /** An explanation only extends the message of a wait that has already timed out, so it must not delay that error. */

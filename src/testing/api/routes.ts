@@ -4,12 +4,7 @@
  */
 import type { Explanation } from '../../broker/inspect/why.ts';
 import type { ClusterBroker } from '../../start/library/cluster-options.ts';
-import type { AuditReport } from '../audit/core/report-types.ts';
 import type { KillState } from '../chaos/application/kill-worker.ts';
-import type { FaultForm, Target } from '../chaos/core/aim.ts';
-import type { ChaosKind } from '../chaos/core/chaos-kinds.ts';
-import type { ChaosFault } from '../chaos/core/fault-text.ts';
-import type { Traffic, UsualWriter } from '../chaos/core/traffic.ts';
 import type { ConnectorStatus } from '../connect/connect-types.ts';
 import type { PendingRequest } from '../faults/failure-report.ts';
 import type { ListedFault } from '../faults/faults.ts';
@@ -20,6 +15,12 @@ import type { SnapshotManifest } from '../snapshot-manifest.ts';
 import type { Duration } from '../time/time-types.ts';
 import type { ReadOptions, TestRecord } from '../topics/record-types.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
+import type { Target } from '../verdict/faults/aim.ts';
+import type { ChaosKind } from '../verdict/faults/chaos-kinds.ts';
+import type { FaultForm } from '../verdict/faults/fault-form.ts';
+import type { ChaosFault } from '../verdict/faults/fault-text.ts';
+import type { AuditReport } from '../verdict/findings/report-types.ts';
+import type { Traffic, UsualWriter } from '../verdict/model/traffic.ts';
 import type { WaitOptions } from '../wait.ts';
 
 /** A route that returns a JSON object. */

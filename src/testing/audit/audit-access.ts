@@ -1,5 +1,5 @@
 /** The public methods of the audit. */
-import type { AuditOptions, AuditReport } from './core/report-types.ts';
+import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 
 /** The audit of a test broker or cluster. */
 export type AuditAccess = {

@@ -1,7 +1,7 @@
 /** Validates the options of `kafka.audit()`. */
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
-import { findAcceptanceError } from './core/acceptance.ts';
-import type { AuditOptions } from './core/report-types.ts';
+import { findAcceptanceError } from '../verdict/findings/acceptance.ts';
+import type { AuditOptions } from '../verdict/findings/report-types.ts';
 
 const OPTION_TYPES: OptionTypes<AuditOptions> = { accept: 'any' };
 

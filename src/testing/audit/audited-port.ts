@@ -16,8 +16,8 @@ import type {
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { isClientRequest } from '../../protocol/client-kind.ts';
 import type { ProduceResponse } from '../../protocol/generated/produce.ts';
+import type { Audit } from '../verdict/audit.ts';
 import { BatchCopies } from './batch-copies.ts';
-import type { Audit } from './core/audit.ts';
 import { ProduceWatch } from './produce-watch.ts';
 import { watchAdministration, watchClient } from './request-watch.ts';
 import { partitionNameOf, type Watch } from './watch.ts';
@@ -40,14 +40,14 @@ type InFlight = {
 export class AuditedPort implements FaultPort, AuditPort {
   readonly audit: AuditPort = this;
   private readonly port: FaultPort;
-  private readonly rules: () => Audit;
+  private readonly current: () => Audit;
   private readonly connections: WeakMap<Requester, Connection> = new WeakMap();
   private readonly byTicket: Map<number, InFlight> = new Map();
   private readonly copies: BatchCopies = new BatchCopies();
 
-  constructor(port: FaultPort, rules: () => Audit) {
+  constructor(port: FaultPort, current: () => Audit) {
     this.port = port;
-    this.rules = rules;
+    this.current = current;
   }
 
   holds(waiting: WaitingRequest): boolean {
@@ -59,7 +59,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   }
 
   onRequest(taken: TakenRequest): object | null {
-    this.rules().eventCount++;
+    this.current().eventCount++;
     const { node, request, context } = taken;
     const { ticket, apiKey, apiVersion, requester, clientId } = context;
     const connection = this.connections.get(requester) ?? {
@@ -69,7 +69,7 @@ export class AuditedPort implements FaultPort, AuditPort {
     };
     this.connections.set(requester, connection);
     const watched = {
-      audit: this.rules(),
+      audit: this.current(),
       node,
       request,
       apiVersion,
@@ -90,7 +90,7 @@ export class AuditedPort implements FaultPort, AuditPort {
     const partitionCount = node.image.topicsByName.get(topic)?.partitions.length ?? 1;
     const watch = this.byTicket.get(ticket)?.watch;
     if (watch instanceof ProduceWatch && watch.onAppend(name, info, partitionCount)) return;
-    this.rules().onOtherAppend(name, records, info);
+    this.current().apply({ type: 'seeded', name, bytes: records, append: info });
   }
 
   onUnsentErrors(ticket: number, response: ProduceResponse): void {
@@ -122,7 +122,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   onClosed(requester: Requester): void {
     const connection = this.connections.get(requester);
     if (connection === undefined) return;
-    this.rules().eventCount++;
+    this.current().eventCount++;
     connection.isOpen = false;
     for (const entry of connection.inFlight) {
       if (entry.state !== 'waiting') continue;
@@ -133,7 +133,7 @@ export class AuditedPort implements FaultPort, AuditPort {
   }
 
   facts(wallMs: number): AuditFact[] {
-    const { losses, risks } = this.rules().report(wallMs);
+    const { losses, risks } = this.current().report(wallMs);
     return [...losses, ...risks].map(
       ({ kind, severity, sentence, fix, topic, clientId, group }) => ({
         cause: severity === 'loss' ? 'auditLoss' : 'auditRisk',

@@ -1,4 +1,4 @@
-/** Translates the requests of group members, and their responses, into the events of the audit's rules. */
+/** Translates the requests of group members, and their responses, into the events of the model. */
 import { configsOf } from '../../broker/core/metadata/image.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
@@ -16,7 +16,8 @@ import type {
   OffsetCommitResponse,
 } from '../../protocol/generated/offset-commit.ts';
 import type { SyncGroupResponse } from '../../protocol/generated/sync-group.ts';
-import { historyOf, type TopicFields, type Watch, type Watched } from './watch.ts';
+import { partitionKey } from '../verdict/model/partition-history.ts';
+import { partitionNameOf, type TopicFields, type Watch, type Watched } from './watch.ts';
 
 type MemberFields = { readonly groupId: string; readonly memberId: string };
 type Assignment = readonly (TopicFields & { readonly partitions: readonly number[] })[];
@@ -44,14 +45,10 @@ export function watchMembership(apiKey: number, watched: Watched): Watch | null 
 
 function watchJoin({ audit, client, node, request }: Watched): null {
   const { groupId, memberId, reason, rebalanceTimeoutMs } = request as JoinGroupRequest;
-  const { reads, commits } = audit;
-  reads.onMembership(groupId, 'joined');
-  if (memberId === '') return null;
-  const known = commits.members.find(groupId, memberId);
   // Java's reason (KIP-800) reveals a rejoin for new partitions, which the application has not asked for.
-  const isVoluntary = known?.mustRejoin === false && !reason?.includes('metadata has changed');
-  if (isVoluntary && known.connection === client.connection) reads.onResubscribed(client);
-  commits.members.of(groupId, memberId, client).pollTimeoutAtMs = node.wallMs + rebalanceTimeoutMs;
+  const isForMetadata = reason?.includes('metadata has changed') ?? false;
+  const pollTimeoutAtMs = node.wallMs + rebalanceTimeoutMs;
+  audit.apply({ type: 'joined', client, groupId, memberId, pollTimeoutAtMs, isForMetadata });
   return null;
 }
 
@@ -70,20 +67,30 @@ function watchSync(watched: Watched): Watch {
 function watchGroupHeartbeat(watched: Watched): Watch {
   const { groupId, memberId, memberEpoch, rebalanceTimeoutMs } =
     watched.request as ConsumerGroupHeartbeatRequest;
-  if (memberEpoch === 0) watched.audit.reads.onMembership(groupId, 'joined');
+  const { audit, client, node } = watched;
+  const timeoutAtMs = (): number => node.wallMs + rebalanceTimeoutMs;
+  // The member has no id until the coordinator has accepted it.
+  if (memberEpoch === 0)
+    audit.apply({
+      type: 'joined',
+      client,
+      groupId,
+      memberId: '',
+      pollTimeoutAtMs: timeoutAtMs(),
+      isForMetadata: false,
+    });
   if (memberEpoch < 0) noteLeave(watched, memberId);
   const onHandled = (response: Partial<ConsumerGroupHeartbeatResponse> | null): void => {
     if (response === null || memberEpoch < 0) return;
-    const member = watched.audit.commits.members.of(
-      groupId,
-      response.memberId || memberId,
-      watched.client,
-    );
-    if (memberEpoch === 0) member.pollTimeoutAtMs = watched.node.wallMs + rebalanceTimeoutMs;
+    const member = { client, groupId, memberId: response.memberId || memberId };
+    audit.apply({
+      type: 'heartbeat',
+      pollTimeoutAtMs: memberEpoch === 0 ? timeoutAtMs() : null,
+      ...member,
+    });
     noteError(watched, response.errorCode!);
     const assigned = response.assignment?.topicPartitions;
-    if (assigned !== undefined)
-      noteAssignment(watched, response.memberId || memberId, assigned, memberEpoch > 0);
+    if (assigned !== undefined) noteAssignment(watched, member.memberId, assigned, memberEpoch > 0);
   };
   return { onHandled };
 }
@@ -94,65 +101,52 @@ function noteAssignment(
   topics: Assignment,
   isIncremental: boolean,
 ): void {
-  const { commits } = watched.audit;
-  const { groupId } = watched.request as MemberFields;
-  const partitions = topics.flatMap((topic) =>
-    topic.partitions.map((it) => historyOf(watched, topic, it)),
+  const { audit, client, node, request } = watched;
+  const { groupId } = request as MemberFields;
+  const names = topics.flatMap((topic) =>
+    topic.partitions.map((it) => partitionNameOf(node, topic, it)),
   );
-  commits.onAssigned(
-    groupId,
-    commits.members.of(groupId, memberId, watched.client),
-    partitions,
-    isIncremental,
-  );
+  audit.apply({ type: 'assigned', client, groupId, memberId, names, isIncremental });
 }
 
 function noteLeave({ audit, client, node, request }: Watched, memberId: string): void {
   const { groupId } = request as MemberFields;
-  audit.reads.onMembership(groupId, 'left');
-  const member = audit.commits.members.find(groupId, memberId);
-  if (member === undefined) return;
-  member.hasLeft = true;
-  if (!member.mustRejoin && node.wallMs < member.pollTimeoutAtMs)
-    audit.reads.onResubscribed(client);
+  audit.apply({ type: 'left', client, groupId, memberId, wallMs: node.wallMs });
 }
 
-function noteError({ audit, request }: Watched, errorCode: number): void {
-  if (errorCode === ErrorCode.NONE) return;
+function noteError({ audit, client, request }: Watched, errorCode: number): void {
   const { groupId, memberId } = request as MemberFields;
-  const member = audit.commits.members.find(groupId, memberId);
-  if (member !== undefined) member.mustRejoin = true;
+  if (errorCode !== ErrorCode.NONE) audit.apply({ type: 'rejected', client, groupId, memberId });
 }
 
 /** Watches OffsetCommit or TxnOffsetCommit. */
 export function watchCommit(watched: Watched): Watch {
-  const { audit, client, request } = watched;
+  const { audit, client, node, request } = watched;
   const { groupId, memberId, topics } = request as OffsetCommitRequest;
-  const { transactionalId } = request as { transactionalId?: string };
+  const { transactionalId = null } = request as { transactionalId?: string };
   const onHandled = (response: OffsetCommitResponse | null): void => {
     const stored = new Set(
       (response?.topics ?? []).flatMap((topic) =>
         topic.partitions
           .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-          .map(({ partitionIndex }) => historyOf(watched, topic, partitionIndex)),
+          .map(({ partitionIndex }) => partitionKey(partitionNameOf(node, topic, partitionIndex))),
       ),
     );
     for (const topic of topics) {
       for (const { partitionIndex, committedOffset: offset } of topic.partitions) {
-        const history = historyOf(watched, topic, partitionIndex);
-        const isCompacted = (): boolean => hasCompaction(watched, history.name.topic);
-        const commit = {
+        const name = partitionNameOf(node, topic, partitionIndex);
+        audit.apply({
+          type: 'committed',
           client,
           groupId,
           memberId,
-          history,
+          name,
           offset,
-          isCompacted,
-          wallMs: watched.node.wallMs,
-        };
-        if (!stored.has(history)) audit.commits.onRefused(commit);
-        else if (transactionalId === undefined) audit.onCommitted(commit);
-        else audit.commits.onStaged(transactionalId, commit);
+          transactionalId,
+          isStored: stored.has(partitionKey(name)),
+          isCompacted: () => hasCompaction(watched, name.topic),
+          wallMs: node.wallMs,
+        });
       }
     }
   };

@@ -1,9 +1,9 @@
 /** Follows the batches of one Produce request, from their arrival to what the client learns about them. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceRequest, ProduceResponse } from '../../protocol/generated/produce.ts';
+import type { PartitionName } from '../verdict/model/partition-history.ts';
+import type { Append, SentBatch } from '../verdict/model/sent-batch.ts';
 import type { BatchCopies } from './batch-copies.ts';
-import type { PartitionName } from './core/partition-history.ts';
-import type { Append, SentBatch } from './core/sent-batch.ts';
 import { partitionNameOf, type Watch, type Watched } from './watch.ts';
 
 export class ProduceWatch implements Watch {
@@ -20,24 +20,31 @@ export class ProduceWatch implements Watch {
     this.watched = { audit, client, node };
     this.copies = copies;
     const { transactionalId, acks, topicData } = request as ProduceRequest;
-    const transaction = transactionalId
-      ? audit.transactions.onProduce(client, transactionalId, node.wallMs)
-      : null;
     for (const topic of topicData) {
       for (const { index, records } of topic.partitionData) {
         if (records === null) continue;
         const bytes = copies.copy(records);
         this.copyCount++;
         const name = partitionNameOf(node, topic, index);
-        this.batches.set(batchKey(name), { client, name, acks, bytes, transaction, append: null });
+        this.batches.set(batchKey(name), {
+          client,
+          name,
+          acks,
+          bytes,
+          transaction: null,
+          append: null,
+        });
       }
     }
+    const batches = [...this.batches.values()];
+    audit.apply({ type: 'produced', client, transactionalId, batches, wallMs: node.wallMs });
   }
 
   /** Returns false if the request has no such batch. */
   onAppend(name: PartitionName, append: Append, partitionCount: number): boolean {
     const batch = this.batches.get(batchKey(name));
-    if (batch !== undefined) this.watched.audit.onAppend(batch, append, partitionCount);
+    if (batch !== undefined)
+      this.watched.audit.apply({ type: 'appended', batch, append, partitionCount });
     return batch !== undefined;
   }
 
@@ -68,7 +75,8 @@ export class ProduceWatch implements Watch {
       // A broker that lags reads the request and the close together, and stores the batch without building a response.
       const isStored = own === undefined ? batch.append !== null : isAcknowledged;
       const isAbandoned = this.isAbandoned && isStored && audit.expectsFlushes;
-      audit.onResult(batch, { errorCode, isAcknowledged, isAbandoned }, node.wallMs);
+      const result = { errorCode, isAcknowledged, isAbandoned };
+      audit.apply({ type: 'answered', batch, result, wallMs: node.wallMs });
     }
     this.copies.release(this.copyCount);
   }

@@ -1,4 +1,4 @@
-/** Translates requests other than Produce, and their responses, into the events of the audit's rules. */
+/** Translates requests other than Produce, and their responses, into the events of the model. */
 import { ALL_RECORDS } from '../../client/admin/offsets.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -24,8 +24,9 @@ import type {
 } from '../../protocol/generated/offset-fetch.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { endOffsetOf } from '../../protocol/records/end-offset.ts';
+import { partitionKey } from '../verdict/model/partition-history.ts';
 import { watchCommit, watchMembership } from './group-watch.ts';
-import { historyOf, type Watch, type Watched } from './watch.ts';
+import { inPartition, partitionNameOf, type Watch, type Watched } from './watch.ts';
 
 const ENDS: ReadonlyMap<number, 'earliest' | 'latest'> = new Map([
   [EARLIEST_TIMESTAMP, 'earliest'],
@@ -41,11 +42,11 @@ export function watchAdministration(apiKey: number, watched: Watched): Watch | n
     case ApiKey.DeleteRecords:
       return watchDeleteRecords(watched);
     case ApiKey.OffsetDelete:
-      audit.reads.onMembership((request as { groupId: string }).groupId, 'deleted');
+      audit.apply({ type: 'offsetsDeleted', groupId: (request as { groupId: string }).groupId });
       return null;
     case ApiKey.DeleteGroups:
       for (const groupId of (request as DeleteGroupsRequest).groupsNames)
-        audit.reads.onMembership(groupId, 'deleted');
+        audit.apply({ type: 'offsetsDeleted', groupId });
       return null;
     default:
       return null;
@@ -68,11 +69,13 @@ export function watchClient(apiKey: number, watched: Watched): Watch | null {
       return watchCommit(watched);
     case ApiKey.ApiVersions: {
       const { audit, client, apiVersion, request } = watched;
-      audit.libraries.onApiVersions(
-        client.clientId,
-        apiVersion,
-        (request as ApiVersionsRequest).clientSoftwareName,
-      );
+      const softwareName = (request as ApiVersionsRequest).clientSoftwareName;
+      audit.apply({
+        type: 'identified',
+        clientId: client.clientId,
+        version: apiVersion,
+        softwareName,
+      });
       return null;
     }
     default:
@@ -81,11 +84,15 @@ export function watchClient(apiKey: number, watched: Watched): Watch | null {
 }
 
 function watchFetch(watched: Watched): Watch {
-  const { audit, client } = watched;
+  const { audit } = watched;
   const { topics, isolationLevel } = watched.request as FetchRequest;
   for (const topic of topics) {
     for (const { partition, fetchOffset } of topic.partitions) {
-      audit.onFetch(client, historyOf(watched, topic, partition), fetchOffset);
+      audit.apply({
+        type: 'fetched',
+        offset: fetchOffset,
+        ...inPartition(watched, topic, partition),
+      });
     }
   }
   const onSent = ({ responses }: FetchResponse): void => {
@@ -97,12 +104,18 @@ function watchFetch(watched: Watched): Watch {
         logStartOffset,
         highWatermark,
       } of topic.partitions) {
-        const history = historyOf(watched, topic, partitionIndex);
-        history.startOffset = Math.max(history.startOffset, logStartOffset);
-        if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) audit.reads.onOutOfRange(client, history);
-        if (errorCode !== ErrorCode.NONE) continue;
-        history.highWatermark = Math.max(history.highWatermark, highWatermark);
-        audit.onFetched(client, history, endOffsetOf(records), isolationLevel === 1);
+        const place = {
+          startOffset: logStartOffset,
+          ...inPartition(watched, topic, partitionIndex),
+        };
+        if (errorCode === ErrorCode.NONE) {
+          const endOffset = endOffsetOf(records);
+          const isCommittedOnly = isolationLevel === 1;
+          audit.apply({ type: 'delivered', endOffset, highWatermark, isCommittedOnly, ...place });
+        } else {
+          const isOutOfRange = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
+          audit.apply({ type: 'fetchFailed', isOutOfRange, ...place });
+        }
       }
     }
   };
@@ -120,12 +133,12 @@ function watchListOffsets(watched: Watched): Watch {
       for (const { partitionIndex, errorCode, offset } of topic.partitions) {
         const end = endByPartition.get(`${topic.name} ${partitionIndex}`);
         if (errorCode !== ErrorCode.NONE) continue;
-        watched.audit.onListed(
-          watched.client,
-          historyOf(watched, topic, partitionIndex),
+        watched.audit.apply({
+          type: 'listed',
           end,
           offset,
-        );
+          ...inPartition(watched, topic, partitionIndex),
+        });
       }
     }
   };
@@ -140,8 +153,12 @@ function watchOffsetFetch(watched: Watched): Watch {
       for (const topic of group.errorCode === ErrorCode.NONE ? group.topics : []) {
         for (const it of topic.partitions) {
           if (it.errorCode !== ErrorCode.NONE) continue;
-          const history = historyOf(watched, topic, it.partitionIndex);
-          watched.audit.onLookup(watched.client, group.groupId, history, it.committedOffset);
+          watched.audit.apply({
+            type: 'lookedUp',
+            groupId: group.groupId,
+            offset: it.committedOffset,
+            ...inPartition(watched, topic, it.partitionIndex),
+          });
         }
       }
     }
@@ -154,16 +171,15 @@ function watchDeleteRecords(watched: Watched): Watch {
     (watched.request as DeleteRecordsRequest).topics.flatMap((topic) =>
       topic.partitions
         .filter(({ offset }) => offset === ALL_RECORDS)
-        .map((it) => historyOf(watched, topic, it.partitionIndex)),
+        .map((it) => partitionKey(partitionNameOf(watched.node, topic, it.partitionIndex))),
     ),
   );
   const onHandled = (response: DeleteRecordsResponse | null): void => {
     for (const topic of response?.topics ?? []) {
       for (const { partitionIndex, lowWatermark } of topic.partitions) {
-        const history = historyOf(watched, topic, partitionIndex);
-        history.startOffset = Math.max(history.startOffset, lowWatermark);
-        if (purged.has(history))
-          history.purgedBefore = Math.max(history.purgedBefore, lowWatermark);
+        const name = partitionNameOf(watched.node, topic, partitionIndex);
+        const isPurge = purged.has(partitionKey(name));
+        watched.audit.apply({ type: 'trimmed', name, startOffset: lowWatermark, isPurge });
       }
     }
   };
@@ -177,23 +193,18 @@ function watchInitProducerId({ audit, client, node, request }: Watched): Watch |
   const init = { transactionalId, timeoutMs: transactionTimeoutMs, isNewInstance: producerId < 0 };
   const onHandled = (response: InitProducerIdResponse | null): void => {
     if (response?.errorCode !== ErrorCode.NONE) return;
-    audit.commits.onTransactionEnded(transactionalId, false);
-    audit.transactions.onInit(client, init, node.wallMs);
+    audit.apply({ type: 'producerStarted', client, init, wallMs: node.wallMs });
   };
   return { onHandled };
 }
 
 function watchEndTxn({ audit, request }: Watched): Watch {
   const { transactionalId, committed } = request as EndTxnRequest;
-  audit.transactions.onEndRequest(transactionalId);
+  audit.apply({ type: 'transactionEnding', transactionalId });
   const onHandled = (response: EndTxnResponse | null): void => {
-    if (response?.errorCode === ErrorCode.NONE)
-      audit.commits.onTransactionEnded(transactionalId, committed);
     const ending = committed ? 'committed' : 'aborted';
-    audit.transactions.onEnded(
-      transactionalId,
-      response?.errorCode === ErrorCode.NONE ? ending : 'failed',
-    );
+    const result = response?.errorCode === ErrorCode.NONE ? ending : 'failed';
+    audit.apply({ type: 'transactionEnded', transactionalId, result });
   };
   return { onHandled };
 }

@@ -3,12 +3,15 @@
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
 import type { TestClock } from '../time/test-clock.ts';
+import { Audit } from '../verdict/audit.ts';
+import type { ClientLibrary } from '../verdict/clients.ts';
+import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
+import { Model } from '../verdict/model/model.ts';
+import type { OutputObserver } from '../verdict/model/open-write.ts';
+import { findUnknownFates } from '../verdict/rules/output-rules.ts';
 import type { AuditAccess } from './audit-access.ts';
 import { acceptedOf } from './audit-options.ts';
 import { AuditedPort } from './audited-port.ts';
-import { Audit } from './core/audit.ts';
-import type { OutputObserver } from './core/open-write.ts';
-import type { AuditOptions, AuditReport } from './core/report-types.ts';
 
 /** A socket's end, its shutdown, its close event and the broker's tick each take a turn of the event loop. */
 const QUIET_TURNS = 8;
@@ -16,39 +19,41 @@ const QUIET_TURNS = 8;
 const CATCH_UP_TURNS_MAX = 200;
 
 export class TestAudit {
-  private rules: Audit = new Audit();
+  private current: Audit = new Audit();
 
   /** Returns a port that passes everything on to `port`, and shows it to the audit. */
   watching(port: FaultPort): FaultPort {
-    return new AuditedPort(port, () => this.rules);
+    return new AuditedPort(port, () => this.current);
   }
 
   onRewind(): void {
-    this.rules.onRewind();
+    this.current.onRewind();
   }
 
   clear(): void {
-    const { libraries, expectsFlushes, outputs } = this.rules;
-    this.rules = Object.assign(new Audit(), { libraries, expectsFlushes });
-    this.observeOutputs(outputs.observer);
+    const {
+      model: { libraries, outputs },
+      expectsFlushes,
+    } = this.current;
+    this.current = Object.assign(new Audit(new Model({ libraries, outputs })), { expectsFlushes });
   }
 
   observeOutputs(observer: OutputObserver | null): void {
-    this.rules.outputs.observer = observer;
+    this.current.model.outputs.observer = observer;
   }
 
   setReachable(nodeId: number, isReachable: boolean): void {
-    if (isReachable) this.rules.unreachableIds.delete(nodeId);
-    else this.rules.unreachableIds.add(nodeId);
+    if (isReachable) this.current.unreachableIds.delete(nodeId);
+    else this.current.unreachableIds.add(nodeId);
   }
 
-  libraryOf(clientId: string): string | null {
-    return this.rules.libraries.of(clientId);
+  libraryOf(clientId: string): ClientLibrary | null {
+    return this.current.model.libraries.of(clientId);
   }
 
   /** Returns how many records of a topic a group has committed, and whether those are all. */
   progressOf(groupId: string, topic: string): { committedCount: number; isCaughtUp: boolean } {
-    const own = [...this.rules.commits.progresses()].filter(
+    const own = [...this.current.model.commits.progresses()].filter(
       (it) => it.groupId === groupId && it.history.name.topic === topic,
     );
     return {
@@ -61,19 +66,24 @@ export class TestAudit {
 
   /** Returns whether a client's write to a topic may be the output of records that a running group has received. */
   hasInput(clientId: string, topic: string): boolean {
-    return this.rules.outputs.hasInput(clientId, topic);
+    return this.current.model.outputs.hasInput(clientId, topic);
+  }
+
+  /** Returns the topics with a failed write that may or may not have been given up. */
+  unknownFates(): string[] {
+    return findUnknownFates(this.current.model);
   }
 
   isDisconnected(groupId: string, memberId: string): boolean {
-    return this.rules.commits.members.find(groupId, memberId)?.connection.isOpen === false;
+    return this.current.model.commits.members.find(groupId, memberId)?.connection.isOpen === false;
   }
 
   disconnectedTransactionalIds(): string[] {
-    return this.rules.transactions.disconnectedIds();
+    return this.current.model.transactions.disconnectedIds();
   }
 
   expectFlushes(isExpected: boolean): void {
-    this.rules.expectsFlushes = isExpected;
+    this.current.expectsFlushes = isExpected;
   }
 
   /**
@@ -83,14 +93,14 @@ export class TestAudit {
   async catchUp(): Promise<void> {
     let quietTurns = 0;
     for (let turn = 0; turn < CATCH_UP_TURNS_MAX && quietTurns < QUIET_TURNS; turn++) {
-      const { eventCount } = this.rules;
+      const { eventCount } = this.current;
       await yieldToEventLoop();
-      quietTurns = this.rules.eventCount === eventCount ? quietTurns + 1 : 0;
+      quietTurns = this.current.eventCount === eventCount ? quietTurns + 1 : 0;
     }
   }
 
   report(wallMs: number, options: AuditOptions = {}): AuditReport {
-    return this.rules.report(wallMs, acceptedOf(options));
+    return this.current.report(wallMs, acceptedOf(options));
   }
 
   /** Returns the methods for a test. They still work when the brokers have stopped. */

@@ -1,7 +1,7 @@
 /** What the watchers of all requests share. */
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
-import type { Audit } from './core/audit.ts';
-import type { AuditClient, PartitionHistory, PartitionName } from './core/partition-history.ts';
+import type { Audit } from '../verdict/audit.ts';
+import type { AuditClient, PartitionName } from '../verdict/model/partition-history.ts';
 
 export type Watch = {
   /** Receives the broker's own response before a fault changes it, or null if there is none. */
@@ -37,10 +37,11 @@ export function partitionNameOf(
   };
 }
 
-export function historyOf(
-  { audit, node }: Watched,
+/** Returns the fields of an event of the request's client in one partition. */
+export function inPartition(
+  { client, node }: Watched,
   topic: TopicFields,
   partition: number,
-): PartitionHistory {
-  return audit.partitions.of(partitionNameOf(node, topic, partition));
+): { client: AuditClient; name: PartitionName } {
+  return { client, name: partitionNameOf(node, topic, partition) };
 }

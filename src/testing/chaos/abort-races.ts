@@ -4,7 +4,7 @@
  */
 import { ApiKey } from '../../protocol/api-keys.ts';
 import type { SeenRequest } from '../faults/seen-request.ts';
-import type { PlannedFault } from './core/schedule.ts';
+import type { PlannedFault } from '../verdict/faults/schedule.ts';
 
 /** How long chaos waits for a retry or a rejoin. Clients send a heartbeat every 3 or 5 s by default. */
 const RECOVERY_MS_MAX = 10_000;

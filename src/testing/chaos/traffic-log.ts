@@ -6,16 +6,21 @@ import { isApplication } from '../../protocol/client-kind.ts';
 import type { JoinGroupRequest } from '../../protocol/generated/join-group.ts';
 import { hasProducerId } from '../../protocol/records/record-batch.ts';
 import { type FieldDigests, fieldDigests } from '../../protocol/records/record-digests.ts';
-import type { Input, OutputObserver } from '../audit/core/open-write.ts';
-import type { SentBatch } from '../audit/core/sent-batch.ts';
 import { findMemberships, type Membership } from '../faults/events/event-targets.ts';
 import type { Trigger } from '../faults/events/trigger.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import type { FetchedPartition, SeenRequest } from '../faults/seen-request.ts';
-import { topicOf } from './core/aim.ts';
-import { isPlainAssignor } from './core/assignors.ts';
-import { NameMatcher } from './core/name-matcher.ts';
-import type { Reader, Traffic, UsualWriter, Writer } from './core/traffic.ts';
+import { isPlainAssignor } from '../verdict/faults/assignors.ts';
+import { NameMatcher } from '../verdict/model/name-matcher.ts';
+import type { Input, OutputObserver } from '../verdict/model/open-write.ts';
+import type { SentBatch } from '../verdict/model/sent-batch.ts';
+import {
+  type Reader,
+  type Traffic,
+  topicOf,
+  type UsualWriter,
+  type Writer,
+} from '../verdict/model/traffic.ts';
 import { LatestStarts } from './latest-starts.ts';
 
 const STREAMS_MAX = 500;
@@ -77,6 +82,7 @@ export class TrafficLog implements Trigger, OutputObserver {
       readers,
       writers: [...this.writers.values()].map(writerOf),
       transactionalIds: [...this.transactionalIds],
+      unknownFates: this.faults.audit.unknownFates(),
       gaps: [
         ...this.gaps,
         ...others.map(

@@ -10,6 +10,7 @@
  * consumer sends nothing else, so a position is assumed after a while. The first Fetch request shows if that was wrong.
  */
 import { nowMs } from '../../platform/real-time.ts';
+import { byConnections } from '../verdict/model/attribution.ts';
 
 /**
  * How long ambiguous evidence is distrusted. The number of connections never adds up if groups share one client, or if
@@ -110,8 +111,8 @@ export class PartitionClaims {
       claim.fetchers!.add(connection);
       claim.noteEvidence();
     }
-    const connections = new Set(open.flatMap(({ fetchers }) => [...fetchers!]));
-    if (connections.size >= open.length) for (const claim of open) claim.fetchers = null;
+    if (byConnections(open, ({ fetchers }) => fetchers!).certainty === 'certain')
+      for (const claim of open) claim.fetchers = null;
     return begun;
   }
 

@@ -3,12 +3,12 @@
 import type { ConfigOptions } from '../../start/node-properties.ts';
 import type { BrokerTls } from '../../start/security/broker-tls.ts';
 import type { ClientSettings } from '../../start/security/client-settings.ts';
-import type { AuditOptions, AuditReport } from '../audit/core/report-types.ts';
 import type { TestConnectOptions, TestConnector } from '../connect/connect-types.ts';
 import type { FaultOptions, HitOptions, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
 import type { TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import type { WaitOptions } from '../wait.ts';
 
 /** The options of a hosted broker. */

@@ -9,11 +9,11 @@ import {
   TEXT,
   WHOLE_NUMBER,
 } from '../../http/open-api.ts';
-import { AUDIT_KINDS } from '../audit/core/acceptance.ts';
-import { TIMINGS } from '../chaos/core/aim.ts';
-import { CHAOS_KINDS } from '../chaos/core/chaos-kinds.ts';
-import { CHAOS_ACTIONS, MOMENTS, SEED_MAX } from '../chaos/core/schedule.ts';
 import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
+import { CHAOS_KINDS } from '../verdict/faults/chaos-kinds.ts';
+import { TIMINGS } from '../verdict/faults/fault.ts';
+import { CHAOS_ACTIONS, MOMENTS, SEED_MAX } from '../verdict/faults/schedule.ts';
+import { AUDIT_KINDS } from '../verdict/findings/acceptance.ts';
 import { checkedOnUse, withRule } from './body-rules.ts';
 
 const INT64: Schema = { type: 'integer', format: 'int64' };
@@ -139,6 +139,10 @@ const FAULT_SCHEMAS: Properties = {
       }),
     ),
     transactionalIds: arrayOf(TEXT),
+    unknownFates: described(
+      arrayOf(TEXT),
+      'The topics with a failed write that may have been given up',
+    ),
     gaps: arrayOf(TEXT),
   }),
   ChaosFault: objectOf(

@@ -2,8 +2,8 @@
 import type { FastifyInstance } from 'fastify';
 import type { Url } from '../../http/fastify.ts';
 import { BadRequestError } from '../../http/query.ts';
-import { findAcceptanceError } from '../audit/core/acceptance.ts';
 import type { TestTarget } from '../control/test-target.ts';
+import { findAcceptanceError } from '../verdict/findings/acceptance.ts';
 
 export function addAuditRoutes(
   app: FastifyInstance,

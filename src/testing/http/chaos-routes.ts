@@ -1,5 +1,6 @@
 /** The `/testing` routes through which `odradek run --chaos` starts chaos and reads what it has injected. */
 import type { FastifyInstance } from 'fastify';
+import { unreachable } from '../../base/assert.ts';
 import { type CallerAccess, callerClient } from '../../client/caller-authorization.ts';
 import type { Client } from '../../client/client.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
@@ -12,23 +13,25 @@ import { Redeliver } from '../chaos/application/redeliver.ts';
 import { RetriedInput } from '../chaos/application/retried-input.ts';
 import { SecondMember } from '../chaos/application/second-member.ts';
 import { SlowAck } from '../chaos/application/slow-ack.ts';
+import { Withhold } from '../chaos/application/withhold.ts';
 import { Chaos } from '../chaos/chaos.ts';
-import { Aim, type FaultForm } from '../chaos/core/aim.ts';
-import { type ChaosKind, hasFault } from '../chaos/core/chaos-kinds.ts';
-import { ChaosSchedule } from '../chaos/core/schedule.ts';
 import { TrafficLog } from '../chaos/traffic-log.ts';
 import type { TestFaults } from '../faults/faults.ts';
+import { Aim } from '../verdict/faults/aim.ts';
+import { hasFault } from '../verdict/faults/chaos-kinds.ts';
+import type { Fault } from '../verdict/faults/fault.ts';
+import { faultOf } from '../verdict/faults/fault-form.ts';
+import { ChaosSchedule } from '../verdict/faults/schedule.ts';
 
 /** A plan names up to 500 streams, and a client id or a group id can have 32 KiB. */
 const PLAN_OPTIONS = { bodyLimit: 32 * 1024 * 1024 };
 
 type ChaosRequest = {
   readonly seed: number;
-  readonly kind: ChaosKind;
+  readonly fault: Fault;
   readonly only: readonly string[] | null;
   readonly outputs: readonly string[];
   readonly aim: Aim | null;
-  readonly form: FaultForm;
 };
 
 export function addChaosRoutes(
@@ -72,18 +75,33 @@ export function addChaosRoutes(
 
 function newChaos(
   faults: TestFaults,
-  { seed, kind, only, outputs, aim, form }: ChaosRequest,
+  { outputs, ...request }: ChaosRequest,
   connect: (clientId: string) => Promise<Client>,
 ): Chaos | ApplicationChaos {
-  const context = { faults, seed, only, aim, form };
-  return {
-    rollingRestart: () => new Chaos(faults, aim ?? new ChaosSchedule(seed, only)),
-    failWrite: () => new FailWrite(context),
-    secondMember: () => new SecondMember(context, connect),
-    redeliver: () => (form.timing === 'retry' ? new RetriedInput(context) : new Redeliver(context)),
-    slowAck: () => new SlowAck(context),
-    killWorker: () => new KillWorker(context, outputs),
-  }[kind]();
+  const { seed, only, aim, fault } = request;
+  const context = { faults, ...request };
+  switch (fault.type) {
+    case 'restart':
+      return new Chaos(faults, aim ?? new ChaosSchedule(seed, only));
+    case 'refuse':
+      return new FailWrite(context);
+    case 'delay':
+      return new SlowAck(context);
+    case 'kill':
+      return new KillWorker(context, outputs);
+    case 'join':
+      return new SecondMember(context, connect);
+    case 'rewind':
+    case 'rebalance':
+    case 'split':
+      return new Redeliver(context);
+    case 'duplicate':
+      return new RetriedInput(context);
+    case 'withhold':
+      return new Withhold(context, fault.durationMs);
+    default:
+      return unreachable(fault);
+  }
 }
 
 /** Spares a restarted worker the wait for the session timeout of its predecessor. */
@@ -107,8 +125,9 @@ function chaosRequestOf(body: BodyOf<'POST /testing/chaos'>): ChaosRequest {
   )
     throw new BadRequestError('this form requires targets');
   const kind = body.kind ?? 'rollingRestart';
-  if (faults === undefined) return { seed, kind, only: null, outputs, aim, form };
+  const fault = faultOf(kind, form);
+  if (faults === undefined) return { seed, fault, only: null, outputs, aim };
   const unknown = faults.find((id) => typeof id !== 'string' || !hasFault(seed, kind, id));
-  if (unknown === undefined) return { seed, kind, only: faults, outputs, aim, form };
+  if (unknown === undefined) return { seed, fault, only: faults, outputs, aim };
   throw new BadRequestError(`seed ${seed} has no fault ${JSON.stringify(unknown)}`);
 }

@@ -22,7 +22,6 @@ import {
 } from '../../start/security/client-settings.ts';
 import { fetchAudit, remoteGroupInspector } from '../api/remote-inspection.ts';
 import { TestingClient } from '../api/testing-client.ts';
-import type { AuditFinding, AuditOptions, AuditReport } from '../audit/core/report-types.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import type { ConnectAccess } from '../connect/connect-types.ts';
 import { deleteConnectors, testConnector } from '../connect/test-connector.ts';
@@ -30,6 +29,7 @@ import { reportText } from '../faults/failure-report.ts';
 import { checkName, topicAccess } from '../topics/topic-access.ts';
 import { seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestSchema, TestTopics, TopicAccess, TopicValues } from '../topics/topic-types.ts';
+import type { AuditFinding, AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from '../wait.ts';
 import { launchTestBroker } from './launch-test-broker.ts';
 

@@ -4,11 +4,13 @@ import type { Login } from '../../client/caller-authorization.ts';
 import { isApplication } from '../../protocol/client-kind.ts';
 import { fetchAudit } from '../api/remote-inspection.ts';
 import { TestingClient } from '../api/testing-client.ts';
-import type { AuditFinding, AuditReport } from '../audit/core/report-types.ts';
-import type { FaultForm, Target } from '../chaos/core/aim.ts';
-import { type ChaosKind, splitFaultId } from '../chaos/core/chaos-kinds.ts';
-import type { ChaosFault } from '../chaos/core/fault-text.ts';
-import type { Traffic, UsualWriter } from '../chaos/core/traffic.ts';
+import type { Target } from '../verdict/faults/aim.ts';
+import { splitFaultId } from '../verdict/faults/chaos-kinds.ts';
+import { type Fault, kindOf } from '../verdict/faults/fault.ts';
+import { formOf } from '../verdict/faults/fault-form.ts';
+import type { AuditFinding } from '../verdict/findings/report-types.ts';
+import type { Seen } from '../verdict/judge/trial.ts';
+import type { UsualWriter } from '../verdict/model/traffic.ts';
 
 /** Provides brokers besides the run's own. It is opened for each run of the command, and stopped when that has ended. */
 export type BrokerSource = (
@@ -27,11 +29,10 @@ type WatchedBroker = {
 
 export type ChaosPlan = {
   readonly seed: number;
-  readonly kind: ChaosKind;
+  readonly fault: Fault;
   readonly only: readonly string[] | null;
   /** The topics that the worker writes to. */
   readonly outputs: readonly string[];
-  readonly form?: FaultForm | undefined;
   /** Replaces the seed. It has an entry for each broker. */
   readonly targets?: readonly (readonly Target[])[];
 };
@@ -44,13 +45,7 @@ export type WatchPlan = {
   readonly note: (text: string) => void;
 };
 
-export type Observed = {
-  readonly hasClient: boolean;
-  readonly audit: AuditReport;
-  readonly faults: readonly ChaosFault[];
-  /** An entry for each broker, by its ordinal. */
-  readonly traffic: readonly Traffic[];
-};
+export type Observed = Seen & { readonly hasClient: boolean };
 
 export class BrokerWatch {
   private readonly plan: WatchPlan | null;
@@ -78,9 +73,16 @@ export class BrokerWatch {
     if (plan.usual !== undefined)
       await api.call('POST /testing/chaos/traffic', { body: { usual: plan.usual[ordinal] ?? [] } });
     if (plan.chaos !== null) {
-      const { only, targets, ...chaos } = plan.chaos;
+      const { seed, fault, only, outputs, targets } = plan.chaos;
       const faults = only?.map(splitFaultId).flatMap(([at, id]) => (at === ordinal ? [id] : []));
-      const body = { ...chaos, faults, targets: targets && (targets[ordinal] ?? []) };
+      const body = {
+        seed,
+        kind: kindOf(fault),
+        form: formOf(fault),
+        outputs,
+        faults,
+        targets: targets && (targets[ordinal] ?? []),
+      };
       await api.call('POST /testing/chaos', { body });
     }
     let result: Promise<Observed | null> | undefined;

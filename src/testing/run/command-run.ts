@@ -1,40 +1,19 @@
 /** One run of the command against a broker that is ready, with what the options put around it. */
 
 import { nowMs } from '../../platform/real-time.ts';
-import { isAccepted } from '../audit/core/acceptance.ts';
-import type { AuditReport } from '../audit/core/report-types.ts';
-import { BrokerWatch, type ChaosPlan, type Observed, type WatchPlan } from './broker-watch.ts';
-import {
-  type CommandOutput,
-  type ExitStatus,
-  INTERRUPTS,
-  runInForeground,
-} from './foreground-command.ts';
-import type { RunBroker, RunSettings } from './run-settings.ts';
+import { isAccepted } from '../verdict/findings/acceptance.ts';
+import type { AuditReport } from '../verdict/findings/report-types.ts';
+import type { Ending } from '../verdict/judge/trial.ts';
+import { BrokerWatch, type Observed } from './broker-watch.ts';
+import { type ExitStatus, INTERRUPTS, runInForeground } from './foreground-command.ts';
+import type { RunBroker, RunPlan, RunSettings } from './run-settings.ts';
 import { testCacheAdvice } from './test-cache-advice.ts';
 import type { WorkerResult } from './worker/with-worker.ts';
 
-export type RunPlan = Pick<WatchPlan, 'usual'> & {
-  /** Whether a worker runs until it has committed its input. */
-  readonly awaitsCommits?: boolean;
-  /** Null for a run without faults. */
-  readonly chaos: ChaosPlan | null;
-  readonly output: CommandOutput;
-  readonly limitMs?: number | undefined;
-  /** Whether to print the notes that are the same in every run. */
-  readonly isFirst: boolean;
-};
-
-export type CommandRun = {
-  readonly exitStatus: ExitStatus;
-  readonly durationMs: number;
+export type CommandRun = Ending & {
   readonly interrupt: NodeJS.Signals | undefined;
   /** Null without an audit, or if it could not be read. */
   readonly observed: Observed | null;
-  /** Why the worker has not done its work, or null. */
-  readonly problem: string | null;
-  /** Why the run has tested nothing, or null. */
-  readonly untested: string | null;
 };
 
 /** A campaign runs one command many times, and any run can be the first whose tests are cached. */
@@ -65,7 +44,7 @@ export async function runCommand(
   if (audit === null || (audit.worker === null && audit.relations.length === 0)) await run();
   else {
     const { withWorker } = await import('./worker/with-worker.ts');
-    const mayKill = chaos?.kind === 'killWorker';
+    const mayKill = chaos?.fault.type === 'kill';
     work = await withWorker(
       {
         ...audit,

@@ -1,8 +1,10 @@
 /** What a run of a command needs from its caller: the settings, a way to start brokers, and a place to print. */
 import type { Login } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
-import type { ChaosKind } from '../chaos/core/chaos-kinds.ts';
-import type { BrokerSource } from './broker-watch.ts';
+import type { ChaosKind } from '../verdict/faults/chaos-kinds.ts';
+import type { Ending, Seen } from '../verdict/judge/trial.ts';
+import type { BrokerSource, ChaosPlan, WatchPlan } from './broker-watch.ts';
+import type { CommandOutput } from './foreground-command.ts';
 
 /** Each key, or each value, of the topic `input` must appear in one of `outputs`. */
 export type Relation = {
@@ -74,10 +76,22 @@ export type RunSettings = {
   readonly printer: Printer;
 };
 
+export type RunPlan = Pick<WatchPlan, 'usual'> & {
+  /** Whether a worker runs until it has committed its input. */
+  readonly awaitsCommits?: boolean;
+  /** Null for a run without faults. */
+  readonly chaos: ChaosPlan | null;
+  readonly output: CommandOutput;
+  readonly limitMs?: number | undefined;
+  /** Whether to print the notes that are the same in every run. */
+  readonly isFirst: boolean;
+};
+
 /** The settings of a campaign, which runs the command several times. */
-export type CampaignSettings = RunSettings & {
+export type CampaignSettings = Pick<RunSettings, 'printer'> & {
   readonly audit: AuditSettings;
-  readonly startBroker: (run: Parameters<BrokerSource>[1]) => Promise<RunBroker>;
+  /** Runs the command against a new broker, which it stops afterwards. */
+  readonly runOnce: (plan: RunPlan) => Promise<Seen & Ending>;
   /** Returns the command line that repeats one seed, and optionally only some of its faults. */
   readonly commandOf: (
     seed: number,

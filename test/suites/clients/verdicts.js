@@ -11,13 +11,13 @@ import { launcher } from './target.js';
 
 const RUNS_MAX = 15;
 const TIMEOUT_MS = 600_000;
-const records = Array.from({ length: 10 }, (_, at) => ({
+export const records = Array.from({ length: 10 }, (_, at) => ({
   key: `order-${at}`,
   value: '10',
   partition: at % 2,
 }));
 /** The language, the program, its role, and the finding. The first six are tests with one record. */
-const PAIRS = [
+export const PAIRS = [
   ['node', 'counter', 'test', 'notIdempotent'],
   ['python', 'counter', 'test', 'notIdempotent'],
   ['go', 'sarama-counter', 'test', 'notIdempotent'],
@@ -35,7 +35,7 @@ const PAIRS = [
   ['python', 'batches', 'test', 'notIdempotent'],
 ];
 
-function commandOf(program, name, role, version) {
+export function commandOf(program, name, role, version) {
   if (role === 'test') return ['--', ...program, name, version];
   const worker = ['--worker', [...program, name, version].map((it) => `"${it}"`).join(' ')];
   if (role === 'relay') return [...worker, '--expect-keys', 'orders:bills', '--', 'true'];

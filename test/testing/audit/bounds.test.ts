@@ -4,15 +4,15 @@ import { Prng } from '../../../src/base/prng.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { endOffsetOf } from '../../../src/protocol/records/end-offset.ts';
 import { BatchCopies } from '../../../src/testing/audit/batch-copies.ts';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
-import { FINDINGS_PER_KIND_MAX } from '../../../src/testing/audit/core/finding-log.ts';
-import { KEYS_MAX, WRITER_RECORDS_MAX } from '../../../src/testing/audit/core/key-rule.ts';
-import * as ranges from '../../../src/testing/audit/core/offset-ranges.ts';
-import { PARTITIONS_MAX } from '../../../src/testing/audit/core/partition-history.ts';
-import { READERS_MAX } from '../../../src/testing/audit/core/read-rules.ts';
-import { STORED_BYTES_MAX } from '../../../src/testing/audit/core/stored-batches.ts';
-import { TRANSACTIONAL_IDS_MAX } from '../../../src/testing/audit/core/transaction-rules.ts';
-import { UNCONFIRMED_BATCHES_MAX } from '../../../src/testing/audit/core/unconfirmed-batches.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
+import { FINDINGS_PER_KIND_MAX } from '../../../src/testing/verdict/findings/finding-log.ts';
+import { KEYS_MAX, WRITER_RECORDS_MAX } from '../../../src/testing/verdict/model/keys.ts';
+import { PARTITIONS_MAX } from '../../../src/testing/verdict/model/partition-history.ts';
+import { READERS_MAX } from '../../../src/testing/verdict/model/reads.ts';
+import { STORED_BYTES_MAX } from '../../../src/testing/verdict/model/stored-batches.ts';
+import { TRANSACTIONAL_IDS_MAX } from '../../../src/testing/verdict/model/transactions.ts';
+import { UNCONFIRMED_BATCHES_MAX } from '../../../src/testing/verdict/model/unconfirmed-batches.ts';
+import * as ranges from '../../../src/testing/verdict/offset-ranges.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { CLIENT, NAME, send } from './core-events.ts';
 
@@ -56,19 +56,21 @@ it.each<[string, (audit: Audit) => void]>([
   [
     'partitions',
     (audit) =>
-      times(PARTITIONS_MAX + 1, (partition) => audit.partitions.of({ ...NAME, partition })),
+      times(PARTITIONS_MAX + 1, (partition) => audit.model.partitions.of({ ...NAME, partition })),
   ],
   [
     'pairs of a group',
     (audit) =>
       times(READERS_MAX + 1, (i) =>
-        audit.reads.onLookup(CLIENT, `${i}`, audit.partitions.of(NAME), 0),
+        audit.model.reads.onLookup(CLIENT, `${i}`, audit.model.partitions.of(NAME), 0),
       ),
   ],
   [
     'transactional ids',
     (audit) =>
-      times(TRANSACTIONAL_IDS_MAX + 1, (i) => audit.transactions.onProduce(CLIENT, `${i}`, 0)),
+      times(TRANSACTIONAL_IDS_MAX + 1, (i) =>
+        audit.model.transactions.onProduce(CLIENT, `${i}`, 0),
+      ),
   ],
   [
     'keys',
@@ -125,7 +127,7 @@ it('follows a retry from a broker that did not know the topic id yet', () => {
   expect(audit.report(0).risks).toMatchObject([{ kind: 'notResent' }]);
   send(audit, batchOf(['a']), { offset: 0 });
   expect(audit.report(0).risks).toEqual([]);
-  expect(audit.partitions.of(unknown).name).toEqual(NAME);
+  expect(audit.model.partitions.of(unknown).name).toEqual(NAME);
 });
 
 it('compares a retry with its own first attempt, although a former leader has used the same offset', () => {

@@ -1,9 +1,9 @@
 /** The audit's rules for commits and for lost output. test/suites/clients/mistakes.js runs them against real clients. */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
-import { CLIENT as client, NAME, send } from './core-events.ts';
+import { CLIENT as client, commit, deliver, NAME, send } from './core-events.ts';
 
 /** `text` is `KEY[=VALUE[=TIMESTAMP]]`. Every commit happens at time 100. */
 function output(audit: Audit, topic: string, text: string, errorCode: number | null) {
@@ -18,16 +18,21 @@ function output(audit: Audit, topic: string, text: string, errorCode: number | n
     transaction: null,
     append,
   };
-  audit.onResult(batch, {
-    errorCode,
-    isAcknowledged: !errorCode,
-    isAbandoned: errorCode === null,
+  audit.apply({
+    type: 'answered',
+    batch,
+    result: {
+      errorCode,
+      isAcknowledged: !errorCode,
+      isAbandoned: errorCode === null,
+    },
+    wallMs: 0,
   });
 }
 
 /** Plays the steps of one group on one partition, such as `write 10, join a, fetch 0 10, send bills b, commit 10`. */
 function play(script: string, audit = new Audit()): string[] {
-  const history = audit.partitions.of(NAME);
+  const history = audit.model.partitions.of(NAME);
   let [memberId, end, isCompacted] = ['', 0, false];
   const commitOf = (offset: string) => {
     return {
@@ -50,21 +55,33 @@ function play(script: string, audit = new Audit()): string[] {
     as: (id = '') => (memberId = id),
     join: (id) => {
       memberId = id;
-      audit.commits.onAssigned('g', audit.commits.members.of('g', id, client), [history], false);
+      audit.model.commits.onAssigned(
+        'g',
+        audit.model.commits.members.of('g', id, client),
+        [history],
+        false,
+      );
     },
     revoke: () =>
-      audit.commits.onAssigned('g', audit.commits.members.of('g', memberId, client), [], false),
-    lookup: () => audit.onLookup(client, 'g', history, -1),
-    list: (offset) => audit.onListed(client, history, 'latest', +offset),
+      audit.model.commits.onAssigned(
+        'g',
+        audit.model.commits.members.of('g', memberId, client),
+        [],
+        false,
+      ),
+    lookup: () =>
+      audit.apply({ type: 'lookedUp', client, groupId: 'g', name: history.name, offset: -1 }),
+    list: (offset) =>
+      audit.apply({ type: 'listed', client, name: history.name, end: 'latest', offset: +offset }),
     fetch: (from, to = '-1') => {
-      audit.onFetch(client, history, +from);
-      audit.onFetched(client, history, +to, true);
+      audit.apply({ type: 'fetched', client, name: history.name, offset: +from });
+      deliver(audit, client, history.name, +to, true);
     },
-    commit: (...offsets) => offsets.map((it) => audit.onCommitted(commitOf(it))),
-    refused: (offset) => audit.commits.onRefused(commitOf(offset)),
+    commit: (...offsets) => offsets.map((it) => commit(audit, commitOf(it))),
+    refused: (offset) => audit.model.commits.onRefused(commitOf(offset)),
     transaction: (offset, ending) => {
-      audit.commits.onStaged('pay', commitOf(offset));
-      audit.commits.onTransactionEnded('pay', ending === 'commits');
+      audit.model.commits.onStaged('pay', commitOf(offset));
+      audit.model.commits.onTransactionEnded('pay', ending === 'commits');
     },
     send: (topic, ...keys) => keys.map((key) => output(audit, topic, key, ErrorCode.NONE)),
     fail: (key) => output(audit, 'bills', key, ErrorCode.INVALID_RECORD),
@@ -208,7 +225,7 @@ it.each([
   'a fix names the setting of the library with ApiVersions %i and the name %j',
   (version, name, fix) => {
     const audit = new Audit();
-    audit.libraries.onApiVersions('shop', version, name);
+    audit.model.libraries.onApiVersions('shop', version, name);
     send(audit, batchOf(['a']), { acks: 0, errorCode: ErrorCode.NOT_ENOUGH_REPLICAS });
     expect(audit.report(0).losses[0]!.fix).toContain(fix);
   },

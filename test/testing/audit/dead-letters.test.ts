@@ -1,14 +1,14 @@
 /** How the audit tells a dead letter from a second output, with and without a run to compare with. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
-import { CLIENT, NAME, send } from './core-events.ts';
+import { CLIENT, commit, deliver, NAME, send } from './core-events.ts';
 
 /** A relay fetches `input`, fails to write its first bill, writes to `other`, and commits `offset`. */
 function judge(input: string, other: string, usual: Record<string, number>, offset = 1): string {
   const audit = new Audit();
-  audit.outputs.observer = {
+  audit.model.outputs.observer = {
     onStored: () => {},
     findUsual: (name) => {
       const recordCount = usual[name.split(' ')[0]!];
@@ -17,15 +17,20 @@ function judge(input: string, other: string, usual: Record<string, number>, offs
         : { recordCount, isOutput: true, isOneToOne: recordCount === input.length };
     },
   };
-  const history = audit.partitions.of(NAME);
+  const history = audit.model.partitions.of(NAME);
   const nameOf = (topic: string) => ({ topic, topicId: topic, partition: 0 });
   send(audit, batchOf([...input]), { offset: 0 });
-  audit.commits.onAssigned('g', audit.commits.members.of('g', 'm', CLIENT), [history], false);
-  audit.onFetch(CLIENT, history, 0);
-  audit.onFetched(CLIENT, history, input.length, true);
+  audit.model.commits.onAssigned(
+    'g',
+    audit.model.commits.members.of('g', 'm', CLIENT),
+    [history],
+    false,
+  );
+  audit.apply({ type: 'fetched', client: CLIENT, name: history.name, offset: 0 });
+  deliver(audit, CLIENT, history.name, input.length, true);
   send(audit, batchOf(['a']), { name: nameOf('bills'), errorCode: ErrorCode.INVALID_RECORD });
   send(audit, batchOf(['a']), { name: nameOf(other), offset: 0 });
-  audit.onCommitted({
+  commit(audit, {
     client: CLIENT,
     groupId: 'g',
     memberId: 'm',

@@ -1,15 +1,15 @@
 /** The audit's core where it has seen only a part of the history, or cannot tell two clients apart. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
-import { STORED_BYTES_MAX } from '../../../src/testing/audit/core/stored-batches.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
+import { STORED_BYTES_MAX } from '../../../src/testing/verdict/model/stored-batches.ts';
 import { batchOf } from '../../simulator/topics.ts';
-import { CLIENT, NAME, send } from './core-events.ts';
+import { CLIENT, commit, deliver, NAME, send } from './core-events.ts';
 
 /** Plays steps on one partition. A write has one record for each letter, and names its offset, partition and topic. */
 function play(script: string): string {
   const audit = new Audit();
-  const history = audit.partitions.of(NAME);
+  const history = audit.model.partitions.of(NAME);
   let client = CLIENT;
   const writing =
     (errorCode: number | null) =>
@@ -26,18 +26,37 @@ function play(script: string): string {
     refuse: (letters) =>
       send(audit, batchOf([...letters]), { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }),
     reconnect: () => (client = { ...CLIENT, connection: { isOpen: true } }),
-    lookup: (offset, group = 'g') => audit.onLookup(client, group, history, +offset),
-    list: (end, offset) => audit.onListed(client, history, end as 'latest', +offset),
+    lookup: (offset, group = 'g') =>
+      audit.apply({
+        type: 'lookedUp',
+        client,
+        groupId: group,
+        name: history.name,
+        offset: +offset,
+      }),
+    list: (end, offset) =>
+      audit.apply({
+        type: 'listed',
+        client,
+        name: history.name,
+        end: end as 'latest',
+        offset: +offset,
+      }),
     fetch: (from, to) => {
-      audit.onFetch(client, history, +from);
-      if (to === 'fails') audit.reads.onOutOfRange(client, history);
-      else audit.onFetched(client, history, +(to ?? -1), true);
+      audit.apply({ type: 'fetched', client, name: history.name, offset: +from });
+      if (to === 'fails') audit.model.reads.onOutOfRange(client, history);
+      else deliver(audit, client, history.name, +(to ?? -1), true);
     },
-    join: () => audit.reads.onMembership('g', 'joined'),
+    join: () => audit.model.reads.onMembership('g', 'joined'),
     assign: (id) =>
-      audit.commits.onAssigned('g', audit.commits.members.of('g', id, client), [history], false),
+      audit.model.commits.onAssigned(
+        'g',
+        audit.model.commits.members.of('g', id, client),
+        [history],
+        false,
+      ),
     commit: (offset, memberId = '') =>
-      audit.onCommitted({
+      commit(audit, {
         client,
         groupId: 'g',
         memberId,
@@ -97,13 +116,13 @@ it('a duplicate is compared with a recent first attempt, and one that is too old
 
 it('a fix names no library if two share the client id', () => {
   const audit = new Audit();
-  for (const name of ['sarama', 'kgo']) audit.libraries.onApiVersions('shop', 3, name);
+  for (const name of ['sarama', 'kgo']) audit.model.libraries.onApiVersions('shop', 3, name);
   send(audit, batchOf(['a']), { acks: 0, errorCode: ErrorCode.NOT_ENOUGH_REPLICAS });
   expect(audit.report(0).losses[0]!.fix).toContain('Set acks=all,');
 });
 
 it('a transaction is disconnected once all its connections are closed, until it ends', () => {
-  const { transactions } = new Audit();
+  const { transactions } = new Audit().model;
   const connections = [{ isOpen: true }, { isOpen: true }];
   for (const connection of connections)
     transactions.onProduce({ clientId: 'shop', connection }, 'pay', 0);

@@ -3,9 +3,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
-import { NAME, send } from './core-events.ts';
+import { commit, deliver, NAME, send } from './core-events.ts';
 
 const ROUNDS = 60_000;
 
@@ -24,20 +24,26 @@ it('the audit needs no more memory after three times as many clients, groups, ke
         acks: 0,
         partition: i + 1,
       });
-      const history = audit.partitions.of({ ...NAME, topicId: `topic ${i}` });
-      audit.transactions.onProduce(client, `id ${i}`, 0).add(history, [[0, 1]]);
-      audit.reads.onMembership(`group ${i}`, 'joined');
-      audit.libraries.onApiVersions(client.clientId, 2, '');
-      audit.commits.onAssigned(
+      const history = audit.model.partitions.of({ ...NAME, topicId: `topic ${i}` });
+      audit.model.transactions.onProduce(client, `id ${i}`, 0).add(history, [[0, 1]]);
+      audit.model.reads.onMembership(`group ${i}`, 'joined');
+      audit.model.libraries.onApiVersions(client.clientId, 2, '');
+      audit.model.commits.onAssigned(
         `group ${i}`,
-        audit.commits.members.of(`group ${i}`, 'member', client),
+        audit.model.commits.members.of(`group ${i}`, 'member', client),
         [history],
         false,
       );
-      audit.onLookup(client, `group ${i}`, history, 0);
-      audit.onFetch(client, history, 0);
-      audit.onFetched(client, history, 5, false);
-      const commit = {
+      audit.apply({
+        type: 'lookedUp',
+        client,
+        groupId: `group ${i}`,
+        name: history.name,
+        offset: 0,
+      });
+      audit.apply({ type: 'fetched', client, name: history.name, offset: 0 });
+      deliver(audit, client, history.name, 5, false);
+      const stored = {
         client,
         groupId: `group ${i}`,
         memberId: 'member',
@@ -46,8 +52,8 @@ it('the audit needs no more memory after three times as many clients, groups, ke
         wallMs: 0,
         isCompacted: () => false,
       };
-      audit.onCommitted(commit);
-      audit.commits.onStaged(`id ${i}`, commit);
+      commit(audit, stored);
+      audit.model.commits.onStaged(`id ${i}`, stored);
     }
     collect();
     // The second collection waits until the buffers that the first has found are freed.

@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { Partitioners } from 'kafkajs';
 import { expect, it } from 'vitest';
-import { Audit } from '../../../src/testing/audit/core/audit.ts';
+import { Audit } from '../../../src/testing/verdict/audit.ts';
 import { batchOf } from '../../simulator/topics.ts';
 import { NAME } from './core-events.ts';
 
@@ -36,11 +36,12 @@ function risksOf(writers: Writer[]) {
           transaction: null,
           append: null,
         };
-        audit.onAppend(
+        audit.apply({
+          type: 'appended',
           batch,
-          { firstOffset: offset++, lastOffset: offset++, isDuplicate: false },
+          append: { firstOffset: offset++, lastOffset: offset++, isDuplicate: false },
           partitionCount,
-        );
+        });
       }
   }
   return audit.report(0).risks;

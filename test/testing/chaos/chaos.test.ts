@@ -5,12 +5,12 @@ import type { BrokerProcess } from '../../../src/broker/runtime/broker-process.t
 import { Client } from '../../../src/client/client.ts';
 import { GroupMember } from '../../../src/client/group/group-member.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
-import type { ChaosFault } from '../../../src/testing/chaos/core/fault-text.ts';
+import type { ChaosFault } from '../../../src/testing/verdict/faults/fault-text.ts';
 import {
   type ChaosAction,
   type Moment,
   planStream,
-} from '../../../src/testing/chaos/core/schedule.ts';
+} from '../../../src/testing/verdict/faults/schedule.ts';
 import {
   batchOf,
   FETCH_BY_NAME,

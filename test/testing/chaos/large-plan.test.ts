@@ -11,7 +11,7 @@ it('a broker accepts the plan for 500 streams with long names', async () => {
   const targets = [names.map((name) => ({ name, position: 1 }))];
   const watch = new BrokerWatch({
     usual: [names.map((name) => ({ name, recordCount: 1, isOutput: true, isOneToOne: true }))],
-    chaos: { seed: 0, kind: 'redeliver', only: null, outputs, targets },
+    chaos: { seed: 0, fault: { type: 'rewind' }, only: null, outputs, targets },
     accept: [],
     note: expect.fail,
   });

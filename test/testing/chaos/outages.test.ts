@@ -1,8 +1,8 @@
 /** Tests when an evicted member gets records again, and what the audit concludes. */
 import { expect, it, onTestFinished } from 'vitest';
 import { ApiKey } from '../../../src/protocol/api-keys.ts';
-import { planStream } from '../../../src/testing/chaos/core/schedule.ts';
 import { Outages } from '../../../src/testing/chaos/outages.ts';
+import { planStream } from '../../../src/testing/verdict/faults/schedule.ts';
 import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { RawClient, TOPIC } from '../audit/raw-clients.ts';
 import { brokerWithApi } from '../launch-with-api.ts';

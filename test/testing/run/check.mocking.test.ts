@@ -1,22 +1,19 @@
 /** The planning and the verdict of `odradek run --check`, with runs whose results the tests supply. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nowMs } from '../../../src/platform/real-time.ts';
-import { aimedFaultId } from '../../../src/testing/chaos/core/aim.ts';
-import { CHAOS_KINDS } from '../../../src/testing/chaos/core/chaos-kinds.ts';
-import type { ChaosPlan } from '../../../src/testing/run/broker-watch.ts';
-import { runWithChaos } from '../../../src/testing/run/campaign/chaos-run.ts';
-import { runTrial, trialOf } from '../../../src/testing/run/campaign/trial.ts';
-import { runCheck } from '../../../src/testing/run/check/check.ts';
-
-vi.mock('../../../src/testing/run/campaign/trial.ts', async (original) => ({
-  ...(await original<object>()),
-  runTrial: vi.fn(),
-}));
+import type { ChaosPlan as Plan } from '../../../src/testing/run/broker-watch.ts';
+import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
+import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
+import { runWithChaos } from '../../../src/testing/run/search/seed-plan.ts';
+import { aimedFaultId } from '../../../src/testing/verdict/faults/aim.ts';
+import { CHAOS_KINDS } from '../../../src/testing/verdict/faults/chaos-kinds.ts';
+import { kindOf } from '../../../src/testing/verdict/faults/fault.ts';
+import { type FaultForm, formOf } from '../../../src/testing/verdict/faults/fault-form.ts';
 
 vi.mock('../../../src/platform/real-time.ts', { spy: true });
 
 const COUNTS = { batchCount: 10, recordCount: 10, copyCount: 0, repeatedKeyCount: 0 };
-const FEEDER = { ...COUNTS, name: 'orders test', hasAcks: true, inputs: [] };
+const FEEDER = { ...COUNTS, name: 'orders test', library: null, hasAcks: true, inputs: [] };
 const OUTPUT = { ...FEEDER, name: 'bills shop', inputs: ['orders billing'], hasBusyInput: true };
 const COPIED = [FEEDER, { ...OUTPUT, recordCount: 11, copyCount: 1, repeatedKeyCount: 1 }];
 const readerOf = (topic: string, group: string) => ({
@@ -40,7 +37,7 @@ type Result = {
   hangs?: boolean;
   durationMs?: number;
   risk?: string;
-  gaps?: string[];
+  unknownFates?: string[];
   /** Fields of every fault, or a function that returns those of each stream. */
   fault?: object;
   /** The number of streams that appear before the command ends. */
@@ -48,6 +45,8 @@ type Result = {
   writers?: object[];
   readers?: object[];
 };
+/** A plan with its fault as a broker receives it. */
+type ChaosPlan = Pick<Plan, 'targets'> & { kind: string; form?: FaultForm };
 type Script = (plan: ChaosPlan) => Result | false;
 
 function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number): object[] {
@@ -72,15 +71,19 @@ function faultsOf(chaos: ChaosPlan | null, fault?: object, streamCount?: number)
 /** `options` has the settings, and the traffic of every run. With `seed`, the faults are not planned. */
 async function judge(script: Script, options: Result & Record<string, unknown> = {}) {
   const plans: ChaosPlan[] = [];
-  vi.mocked(runTrial).mockImplementation(async (_command, _settings, plan) => {
-    const { chaos } = plan;
+  const runOnce = async (plan: RunPlan) => {
+    const chaos = plan.chaos && {
+      ...plan.chaos,
+      kind: kindOf(plan.chaos.fault),
+      form: formOf(plan.chaos.fault),
+    };
     if (chaos !== null) plans.push(chaos);
     const {
       fails,
       hangs,
       durationMs = 1,
       risk,
-      gaps = [],
+      unknownFates = [],
       fault,
       streamCount,
       writers = [FEEDER, OUTPUT],
@@ -90,23 +93,20 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     const risks = risk
       ? [{ kind: risk, severity: 'risk', sentence: 'seen', group: 'billing' }]
       : [];
-    const audit = { ...EMPTY_AUDIT, risks, gaps };
+    const audit = { ...EMPTY_AUDIT, risks, gaps: [] };
     const observed = {
       faults,
       audit,
-      traffic: [{ writers, readers, transactionalIds: [], gaps: [] }],
+      traffic: [{ writers, readers, transactionalIds: [], unknownFates, gaps: [] }],
     };
-    return trialOf(
-      {
-        observed,
-        exitStatus: fails ? 3 : 0,
-        durationMs: hangs ? plan.limitMs : durationMs,
-        problem: null,
-        untested: null,
-      } as never,
-      plan,
-    );
-  });
+    return {
+      ...observed,
+      exitStatus: fails ? 3 : 0,
+      durationMs: hangs ? plan.limitMs : durationMs,
+      problem: null,
+      untested: null,
+    };
+  };
   const lines: string[] = [];
   const audit = {
     accept: [],
@@ -116,7 +116,12 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     worker: null,
     ...options,
   };
-  const settings = { audit, printer: { note: (it: string) => lines.push(it) }, commandOf: String };
+  const settings = {
+    audit,
+    printer: { note: (it: string) => lines.push(it) },
+    commandOf: String,
+    runOnce,
+  };
   const faults = {
     kinds: CHAOS_KINDS,
     namedKinds: [],
@@ -128,7 +133,6 @@ async function judge(script: Script, options: Result & Record<string, unknown> =
     ...options,
   };
   const status = await ('seed' in options ? runWithChaos : runCheck)(
-    [],
     settings as never,
     faults as never,
   );
@@ -162,7 +166,7 @@ const unknownFateIn =
   (topic: string): Script =>
   () => ({
     fault: { topic: 'bills' },
-    gaps: [`the audit cannot tell whether a failed write to ${topic} was given up`],
+    unknownFates: [topic],
   });
 /** A second test writes its input while the group of the first is busy. */
 const MAILS = { ...OUTPUT, name: 'mails test', hasAcks: false };

@@ -14,14 +14,15 @@ import {
   withoutRecords,
 } from '../../faults/seen-request.ts';
 import type { FaultOptions } from '../../faults/types.ts';
-import type { Aim, FaultForm } from '../core/aim.ts';
+import type { Aim } from '../../verdict/faults/aim.ts';
 import {
   APPLICATION_STREAMS_MAX,
   type ApplicationKind,
   type ApplicationPlan,
   planApplicationFault,
-} from '../core/chaos-kinds.ts';
-import type { ChaosFault } from '../core/fault-text.ts';
+} from '../../verdict/faults/chaos-kinds.ts';
+import type { Fault } from '../../verdict/faults/fault.ts';
+import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
 
 export type ChaosContext = {
   readonly faults: TestFaults;
@@ -30,7 +31,7 @@ export type ChaosContext = {
   readonly only: readonly string[] | null;
   /** Replaces the seed. */
   readonly aim: Aim | null;
-  readonly form: FaultForm;
+  readonly fault: Fault;
 };
 
 /** Keeps a consumer without records from polling in a tight loop. */

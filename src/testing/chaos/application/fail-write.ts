@@ -5,12 +5,11 @@ import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import { recordDigests } from '../../../protocol/records/record-digests.ts';
 import { partitionNameOf } from '../../audit/watch.ts';
 import type { SeenRequest } from '../../faults/seen-request.ts';
-import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
-import { ordinal, producerText } from '../core/fault-text.ts';
+import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
+import { VARIANTS } from '../../verdict/faults/fault.ts';
+import { ordinal, producerText } from '../../verdict/faults/fault-text.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
-/** How often each variant refuses the record. Six times outlast a usual retry loop, and still let an endless one finish. */
-const REFUSAL_COUNTS = [1, 1, 6] as const;
 /** No other write fails for this long, because it may be the dead letter. */
 const RECOVERY_MS = 5000;
 const ERROR = 'INVALID_RECORD';
@@ -50,7 +49,7 @@ export class FailWrite extends ApplicationChaos {
   private findRefusal(seen: SeenRequest, topic: string, records: Buffer): Refusal | null {
     const known = this.byTopic.get(topic);
     if (known !== undefined) {
-      const isActive = known.count < REFUSAL_COUNTS[known.plan.variant];
+      const isActive = known.count < VARIANTS.refusalCount[known.plan.variant];
       return isActive && recordDigests(records).includes(known.digest) ? known : null;
     }
     const clientId = seen.clientId ?? '';

@@ -12,8 +12,8 @@ import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts
 import type { Membership } from '../../faults/events/event-targets.ts';
 import type { FaultRule } from '../../faults/fault-rule.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
-import type { Timing } from '../core/aim.ts';
-import type { ApplicationPlan } from '../core/chaos-kinds.ts';
+import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
+import { type Timing, timingOf } from '../../verdict/faults/fault.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
 /** A fault that begins at a later request delays the member's responses until the heartbeat instead. */
@@ -76,7 +76,8 @@ export abstract class GroupChaos extends ApplicationChaos {
   /** Returns null for a fault that begins at a later request. */
   protected timingOf({ position, variant }: ApplicationPlan): Timing | null {
     return (
-      this.context.form.timing ?? (position > 1 ? null : variant === 1 ? 'heartbeat' : 'heldAck')
+      timingOf(this.context.fault) ??
+      (position > 1 ? null : variant === 1 ? 'heartbeat' : 'heldAck')
     );
   }
 
@@ -145,10 +146,9 @@ export abstract class GroupChaos extends ApplicationChaos {
     this.acksByConnection.set(seen.requester, topic);
   }
 
-  private holdsAckOf(topic: string): boolean {
-    const { aim, form } = this.context;
-    if (form.stallMs !== undefined) return false;
-    if (aim !== null) return form.timing === 'heldAck' && aim.hitsTopic(topic);
+  protected holdsAckOf(topic: string): boolean {
+    const { aim, fault } = this.context;
+    if (aim !== null) return timingOf(fault) === 'heldAck' && aim.hitsTopic(topic);
     return this.faults.events.brokers.some((broker) =>
       broker.groups.groupIds().some((groupId) => {
         const members = broker.groups.statusOf(groupId, broker.nowMs, broker.wallMs)?.members ?? [];

@@ -5,15 +5,14 @@
 import { nowMs } from '../../../platform/real-time.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
-import { type ApplicationKind, planApplicationFault } from '../core/chaos-kinds.ts';
-import { type ChaosFault, ordinal } from '../core/fault-text.ts';
+import { type ApplicationKind, planApplicationFault } from '../../verdict/faults/chaos-kinds.ts';
+import { VARIANTS } from '../../verdict/faults/fault.ts';
+import { type ChaosFault, ordinal } from '../../verdict/faults/fault-text.ts';
 import { ApplicationChaos, type ChaosContext } from './application-chaos.ts';
 
 /** `stalled` while a write is withheld, and `due` when the worker is to be killed. */
 export type KillState = 'none' | 'stalled' | 'due';
 
-/** How long each variant leaves a write pending. 6 s outlast the default `auto.commit.interval.ms`. */
-const STALLS_MS = [6000, 300, 0] as const;
 /** An estimate of the time that a worker needs to resume. */
 const RESTART_MS = 3000;
 const COMMIT_DELAY_MS = 2000;
@@ -34,12 +33,10 @@ export class KillWorker extends ApplicationChaos {
   constructor(context: ChaosContext, outputs: readonly string[]) {
     super(context);
     this.outputs = outputs;
-    this.stallMs =
-      outputs.length === 0
-        ? 0
-        : STALLS_MS[
-            context.form.variant ?? planApplicationFault(context.seed, this.kind, 1).variant
-          ];
+    const { fault, seed } = context;
+    const seeded = VARIANTS.killDelayMs[planApplicationFault(seed, this.kind, 1).variant];
+    const delayMs = fault.type === 'kill' ? fault.delayMs : undefined;
+    this.stallMs = outputs.length === 0 ? 0 : (delayMs ?? seeded);
   }
 
   get state(): KillState {

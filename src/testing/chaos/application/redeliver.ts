@@ -18,10 +18,12 @@ import {
   partitionsOf,
   type SeenRequest,
 } from '../../faults/seen-request.ts';
-import { BATCH_MS } from '../core/aim.ts';
-import { isEagerAssignor } from '../core/assignors.ts';
-import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
-import { ordinal } from '../core/fault-text.ts';
+import { hasTrait } from '../../verdict/clients.ts';
+import { isEagerAssignor } from '../../verdict/faults/assignors.ts';
+import type { ApplicationKind, ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
+import { BATCH_MS, VARIANTS } from '../../verdict/faults/fault.ts';
+import { ordinal } from '../../verdict/faults/fault-text.ts';
+import { byAssignment, byLookup } from '../../verdict/model/attribution.ts';
 import { looksUpOffsets } from '../offset-lookup.ts';
 import { GROUP_API_KEYS, GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 import { LastRecord } from './last-record.ts';
@@ -54,7 +56,7 @@ type Rewind = {
   isHandled: boolean;
   rejoinedAtMs: number | null;
   /** The client ids that have looked up where to continue since the rejoin. No other client's fetch is the repeat. */
-  readonly lookups: Set<string | null>;
+  readonly lookups: Set<string>;
   repeatedAtMs: number | null;
 };
 
@@ -82,9 +84,10 @@ export class Redeliver extends GroupChaos {
       for (const { topic } of fetched) {
         const plan = this.planOf(this.streamOf(groupId, topic));
         if (plan === null || this.injected.has(plan.id) || this.rewinds.has(groupId)) continue;
-        const { splitMs } = this.context.form;
-        if (splitMs !== undefined) {
-          if (this.next(this.streamOf(groupId, topic))) this.withholdLast(seen, topic, splitMs);
+        const { fault } = this.context;
+        if (fault.type === 'split') {
+          if (this.next(this.streamOf(groupId, topic)))
+            this.withholdLast(seen, topic, fault.delayMs);
           continue;
         }
         if ((this.timingOf(plan) ?? 'immediate') === 'immediate') continue;
@@ -144,13 +147,17 @@ export class Redeliver extends GroupChaos {
 
   private onLookup(seen: SeenRequest): void {
     for (const it of this.rewinds.values())
-      if (it.rejoinedAtMs !== null && findsEarlierOffset(seen, it)) it.lookups.add(seen.clientId);
+      if (it.rejoinedAtMs !== null && findsEarlierOffset(seen, it))
+        it.lookups.add(seen.clientId ?? '');
   }
 
   private onFetch(seen: SeenRequest): void {
     const { connectionId } = seen.requester;
-    const own = [...this.rewinds.values()].filter(
-      (it) => it.membership.member.clientId === (seen.clientId ?? ''),
+    const clientId = seen.clientId ?? '';
+    const { candidates: own } = byAssignment(
+      clientId,
+      this.rewinds.values(),
+      (it) => it.membership.member,
     );
     for (const topic of (seen.request as FetchRequest).topics) {
       for (const { partition, fetchOffset: offset } of topic.partitions) {
@@ -162,11 +169,13 @@ export class Redeliver extends GroupChaos {
           offset,
           start: known?.connectionId === connectionId ? known.start : offset,
         });
-        for (const it of this.rewinds.values()) {
+        const { candidates } = byLookup({ clientId, offset }, this.rewinds.values(), (it) => {
+          const committed = it.lookups.has(clientId) ? it.offsets.get(name) : undefined;
+          return committed === undefined ? null : { clientId, committed, earliest: -1, latest: -1 };
+        });
+        for (const it of candidates) {
           if (
-            it.lookups.has(seen.clientId) &&
             it.repeatedAtMs === null &&
-            it.offsets.get(name) === offset &&
             (it.withheld?.last.hasDelivered(partition, offset) ?? true)
           )
             this.onRepeat(it, name, offset);
@@ -182,7 +191,7 @@ export class Redeliver extends GroupChaos {
         nowMs() - (it.rejoinedAtMs ?? Infinity) >= SETTLING_MS
       ) {
         // A control run has no repeat, and must take as long as the run that has one.
-        if (this.context.form.keepsCommits) this.end(it);
+        if (this.context.fault.type === 'rebalance') this.end(it);
       }
     }
   }
@@ -190,7 +199,7 @@ export class Redeliver extends GroupChaos {
   /**
    * Returns whether the application got the first delivery. Only a commit proves that. The delivery is assumed for a member
    * that could not commit because it was evicted, and for one that had `BATCH_MS` to poll. It is never assumed for
-   * librdkafka, which discards a batch that it is still collecting.
+   * a library that discards a batch that it is still collecting.
    */
   private hasTakenFirstDelivery({
     isHandled,
@@ -200,7 +209,8 @@ export class Redeliver extends GroupChaos {
     membership,
   }: Rewind): boolean {
     if (isHandled) return true;
-    if (this.faults.audit.libraryOf(membership.member.clientId) === 'librdkafka') return false;
+    if (hasTrait(this.faults.audit.libraryOf(membership.member.clientId), 'discardsOpenBatch'))
+      return false;
     return withheld !== undefined || (isEvicted && !isEager);
   }
 
@@ -251,7 +261,7 @@ export class Redeliver extends GroupChaos {
     if (timing === 'immediate') return event;
     if (nowMs() >= rewind.endsAtMs) return undefined;
     this.hitNow(seen, timing === null ? { delayMs: SLOWED_RESPONSE_MS } : {}).replacedFields = {
-      topics: this.context.form.keepsCommits ? topics : earlier,
+      topics: this.context.fault.type === 'rebalance' ? topics : earlier,
       // A commit that has waited behind the held heartbeat was sent before the eviction, so it succeeds.
       ...(timing !== null &&
         rewind.isEvicted && { memberId: '', generationIdOrMemberEpoch: -1, groupInstanceId: null }),
@@ -261,7 +271,7 @@ export class Redeliver extends GroupChaos {
 
   private beginAtCommit(seen: SeenRequest): Rewind | null {
     const [membership] = findMemberships(this.faults.events.brokers, {}, { seen });
-    if (membership === undefined || this.context.form.splitMs !== undefined) return null;
+    if (membership === undefined || this.context.fault.type === 'split') return null;
     const offsets = this.offsetsBefore(seen, membership);
     const topic = partitionsOf(seen).find((it) => offsets.has(topicPartitionKey(it)))?.topic;
     if (topic === undefined) return null;
@@ -291,7 +301,7 @@ export class Redeliver extends GroupChaos {
       isEager: false,
       isHandled: false,
       rejoinedAtMs: null,
-      lookups: new Set<string | null>(),
+      lookups: new Set<string>(),
       repeatedAtMs: null,
     };
     this.rewinds.set(groupId, rewind);
@@ -315,14 +325,14 @@ export class Redeliver extends GroupChaos {
       },
     } = rewind;
     const library = this.faults.audit.libraryOf(clientId);
-    // During a rebalance, aiokafka fails a commit without sending it, and keeps fetching without its handler.
-    if (library === 'aiokafka') this.amend(plan, { mayHaveStopped: true });
-    // Only an eager member gives up its positions in a rebalance, and kafka-python keeps them even then.
+    if (hasTrait(library, 'failsCommitsLocally')) this.amend(plan, { mayHaveStopped: true });
+    // Only an eager member gives up its positions in a rebalance.
     rewind.isEager =
-      library !== 'python' &&
+      !hasTrait(library, 'keepsPositions') &&
       protocol === 'classic' &&
       isEagerAssignor(this.assignors.find(groupId) ?? '');
-    rewind.isEvicted = !rewind.isEager || plan.variant === 2 || this.timingOf(plan) === 'immediate';
+    rewind.isEvicted =
+      !rewind.isEager || VARIANTS.evicts[plan.variant] || this.timingOf(plan) === 'immediate';
     if (rewind.rejoinedAtMs === null) rewind.endsAtMs = nowMs() + SLOWED_MS_MAX;
     return this.faults.events.applyToGroup({
       kind: rewind.isEvicted ? 'evict' : 'rebalance',

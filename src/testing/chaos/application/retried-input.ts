@@ -13,8 +13,8 @@ import {
   partitionsOf,
   type SeenRequest,
 } from '../../faults/seen-request.ts';
-import type { ApplicationKind } from '../core/chaos-kinds.ts';
-import type { ChaosFault } from '../core/fault-text.ts';
+import type { ApplicationKind } from '../../verdict/faults/chaos-kinds.ts';
+import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
 const RETRY_MS_MAX = 3000;

@@ -11,21 +11,16 @@ import { newUuid } from '../../../platform/new-uuid.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
-import { isApplication, SECOND_MEMBER_CLIENT_IDS } from '../../../protocol/client-kind.ts';
+import { SECOND_MEMBER_CLIENT_IDS } from '../../../protocol/client-kind.ts';
 import { findMemberships, type Membership } from '../../faults/events/event-targets.ts';
 import { FaultRule } from '../../faults/fault-rule.ts';
-import {
-  type FetchedPartition,
-  partitionsOf,
-  type SeenRequest,
-} from '../../faults/seen-request.ts';
-import { isPlainAssignor } from '../core/assignors.ts';
-import type { ApplicationKind, ApplicationPlan } from '../core/chaos-kinds.ts';
+import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
+import type { ApplicationPlan } from '../../verdict/faults/chaos-kinds.ts';
+import { VARIANTS } from '../../verdict/faults/fault.ts';
 import type { ChaosContext } from './application-chaos.ts';
-import { GROUP_API_KEYS, GroupChaos, SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
+import { DeliveryChaos, type DueDelivery } from './delivery-chaos.ts';
+import { SLOWED_MS_MAX, SLOWED_RESPONSE_MS } from './group-chaos.ts';
 
-/** How long each variant keeps its partitions. The longest outlasts the default `auto.commit.interval.ms`. */
-const STAYS_MS = [3000, 1500, 6000] as const;
 const POLL_INTERVAL_MS = 100;
 const JOIN_MS_MAX = 2000;
 const LEAVE_TIMEOUT_MS = 5000;
@@ -38,9 +33,7 @@ class FirstRangeMember extends ConsumerGroupMember {
   protected override readonly memberId: string = `(${newUuid()})`;
 }
 
-export class SecondMember extends GroupChaos {
-  protected readonly kind: ApplicationKind = 'secondMember';
-  protected readonly apiKeys: readonly number[] = GROUP_API_KEYS;
+export class SecondMember extends DeliveryChaos {
   private readonly connect: (clientId: string) => Promise<Client>;
   private readonly clients: Set<Client> = new Set();
 
@@ -54,29 +47,8 @@ export class SecondMember extends GroupChaos {
     for (const client of this.clients) void client.close();
   }
 
-  override beforeResponse(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
-    if (fetched.length > 0 && isApplication(seen)) this.count(seen, fetched);
-  }
-
-  protected override onRequest(seen: SeenRequest): Promise<unknown> | undefined {
-    if (seen.api.key === ApiKey.OffsetCommit && this.context.aim === null) this.count(seen, []);
-    return super.onRequest(seen);
-  }
-
-  /** The stream of a group consists of its deliveries and its commits. */
-  private count(seen: SeenRequest, fetched: readonly FetchedPartition[]): void {
-    for (const membership of findMemberships(this.faults.events.brokers, {}, { seen, fetched })) {
-      const { groupId, protocol } = membership.group;
-      const canJoin =
-        protocol === 'consumer' || isPlainAssignor(this.assignors.find(groupId) ?? '');
-      const { stallMs } = this.context.form;
-      const topic = (fetched[0] ?? partitionsOf(seen)[0])?.topic ?? '';
-      const plan =
-        canJoin || this.context.aim !== null ? this.next(this.streamOf(groupId, topic)) : null;
-      if (plan === null) continue;
-      if (stallMs !== undefined) this.withhold(topic, stallMs);
-      else if (canJoin) void this.visit(plan, seen, topic, membership);
-    }
+  protected onDue({ plan, seen, topic, membership }: DueDelivery): void {
+    if (this.canJoin(membership)) void this.visit(plan, seen, topic, membership);
   }
 
   /** Never rejects: the fault's text says what went wrong. */
@@ -89,7 +61,7 @@ export class SecondMember extends GroupChaos {
     const { groupId } = membership.group;
     const moment = seen.api.key === ApiKey.Fetch ? 'read' : 'commit';
     const timing = this.timingOf(plan);
-    const stayMs = timing === 'immediate' ? 0 : STAYS_MS[plan.variant];
+    const stayMs = timing === 'immediate' ? 0 : VARIANTS.stayMs[plan.variant];
     const startMs = nowMs();
     const missText = (reason: string): string =>
       `A second member got no partition of group ${groupId}: ${reason}.`;

@@ -4,12 +4,11 @@
  */
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { partitionsOf, type SeenRequest } from '../../faults/seen-request.ts';
-import type { ApplicationKind } from '../core/chaos-kinds.ts';
-import { ordinal, producerText } from '../core/fault-text.ts';
+import type { ApplicationKind } from '../../verdict/faults/chaos-kinds.ts';
+import { VARIANTS } from '../../verdict/faults/fault.ts';
+import { ordinal, producerText } from '../../verdict/faults/fault-text.ts';
 import { ApplicationChaos } from './application-chaos.ts';
 
-/** The longest delay of each variant. All are far below the request timeout of common clients. */
-const DELAYS_MS = [1000, 300, 2000] as const;
 /** The number of round trips that get the longest delay. Pipelined writes share a round trip. */
 const SLOWEST_ROUND_TRIPS = 3;
 const DELAY_MS_MIN = 10;
@@ -42,7 +41,7 @@ export class SlowAck extends ApplicationChaos {
     const key = `${topic} ${seen.clientId ?? ''}`;
     const plan = this.next(key);
     if (plan !== null) {
-      const longestMs = DELAYS_MS[plan.variant];
+      const longestMs = VARIANTS.ackDelayMs[plan.variant];
       this.byStream.set(key, {
         id: plan.id,
         longestMs,

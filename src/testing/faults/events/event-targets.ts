@@ -2,6 +2,7 @@
 import type { GroupStatus, MemberStatus } from '../../../broker/core/group/group-status.ts';
 import type { Parts } from '../../../broker/parts.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
+import { byAssignment } from '../../verdict/model/attribution.ts';
 import {
   type FetchedPartition,
   partitionsOf,
@@ -59,11 +60,11 @@ function pickMember(
   const partitions = fetched.length > 0 ? fetched : partitionsOf(seen);
   // An incremental fetch may list no partition.
   if (partitions.length === 0) return own[0];
-  return own.find(({ assignment }) =>
+  const ownsOne = ({ assignment }: MemberStatus): boolean =>
     partitions.some(({ topic, partition }) =>
       assignment.some((it) => it.topic === topic && it.partitions.includes(partition)),
-    ),
-  );
+    );
+  return byAssignment(seen.clientId ?? '', own, (it) => (ownsOne(it) ? it : null)).candidates[0];
 }
 
 /** Returns the ids whose coordinators an event moves: the one that the fault names, or else those of the request. */

@@ -1,8 +1,8 @@
 /** Warns of entries of `--fail-on` and `--accept` that have no effect. */
 import { formatList } from '../../../broker/core/why/formatting.ts';
-import { isAccepted } from '../../audit/core/acceptance.ts';
-import type { AuditKind, AuditReport } from '../../audit/core/report-types.ts';
-import type { ChaosKind } from '../../chaos/core/chaos-kinds.ts';
+import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import { isAccepted } from '../../verdict/findings/acceptance.ts';
+import type { AuditKind, AuditReport } from '../../verdict/findings/report-types.ts';
 import type { AuditSettings } from '../run-settings.ts';
 
 /** A suite can cause a failed write or a rebalance itself, but the audit judges flushes only under `slowAck`. */

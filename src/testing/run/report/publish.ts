@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { messageOf } from '../../../base/error-message.ts';
 import { printableText } from '../../../base/text/printable-text.ts';
 import { UserError } from '../../../base/user-error.ts';
-import type { ChaosKind } from '../../chaos/core/chaos-kinds.ts';
+import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import type { AuditSettings, Printer } from '../run-settings.ts';
 import { auditLines, verdictLine } from './audit-text.ts';
 import { gitHubAnnotations, gitHubSummary, junitXml } from './ci-formats.ts';

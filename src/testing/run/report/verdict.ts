@@ -1,6 +1,7 @@
 /** The result of `odradek run --audit` or `--chaos`, and what in it fails the job. */
-import type { AuditFinding, AuditReport } from '../../audit/core/report-types.ts';
-import type { ChaosKind } from '../../chaos/core/chaos-kinds.ts';
+
+import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import type { AuditFinding, AuditReport } from '../../verdict/findings/report-types.ts';
 
 /** Under chaos, a finding names the first run that had it. Its seed is null for the run without faults. */
 export type RunFinding = AuditFinding & {

@@ -8,10 +8,10 @@ import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../../client/consumer/topic-reader.ts';
 import { fetchOffsets, topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../../protocol/list-offsets-timestamps.ts';
-import { findingOf } from '../../audit/core/finding-kinds.ts';
-import { boundedSubset, type Range, union } from '../../audit/core/offset-ranges.ts';
-import type { AuditFinding } from '../../audit/core/report-types.ts';
 import { findTopic } from '../../find-topic.ts';
+import { findingOf } from '../../verdict/findings/finding-kinds.ts';
+import type { AuditFinding } from '../../verdict/findings/report-types.ts';
+import { boundedSubset, type Range, union } from '../../verdict/offset-ranges.ts';
 import type { Relation } from '../run-settings.ts';
 
 const DISTINCT_MAX = 2_000_000;

@@ -1,0 +1,109 @@
+/** Puts the reasons of the verdict table, and the progress of a check, into words. */
+
+import { assert } from '../../../base/assert.ts';
+import { formatCount } from '../../../broker/core/why/formatting.ts';
+import { type Fault, type Timing, timingOf } from '../../verdict/faults/fault.ts';
+import type { Reason } from '../../verdict/judge/table.ts';
+import type { Trial } from '../../verdict/judge/trial.ts';
+import type { Reader } from '../../verdict/model/traffic.ts';
+import type { Miss, PointState } from '../../verdict/search/point-queue.ts';
+import type { Point } from '../../verdict/search/points.ts';
+import { failureText } from './seeds-text.ts';
+
+/** What one attempt has brought. */
+export type Progress =
+  | { readonly type: 'failed' | 'accepted' | 'split' }
+  | { readonly type: 'covered'; readonly missedCount: number }
+  | { readonly type: 'missed'; readonly miss: Miss };
+
+const TIMING_TEXTS: Readonly<Record<Timing, string>> = {
+  heldAck: 'with a delayed acknowledgement',
+  heartbeat: 'at a heartbeat',
+  lastRecord: 'before the last record',
+  immediate: 'without a delay',
+  retry: "with a producer's retry",
+};
+
+/** Why a run that needs no explanation has not covered a point. */
+const POINT_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
+  notReached: 'the fault did not reach the application',
+  retried:
+    'inconclusive: the run had more input or more consumers than without faults, ' +
+    'so the test runner may have retried a failed test: turn its retries off',
+  unhandled: 'the client fetched the repeat, but nothing shows that the application handled it',
+  inputCommitted:
+    'inconclusive: the input was already committed, which is a bug if it causes this write: add --expect-keys',
+  unknownFate:
+    'inconclusive: the audit cannot tell whether a failed write was given up: add --expect-keys or --expect-values',
+};
+
+/** What follows the words for a failed command. */
+const FAILURE_REMARKS: Readonly<Partial<Record<Reason, string>>> = {
+  proved: ', which the same delay alone does not cause',
+  incomplete: ' before the fault was complete',
+  copies: ', perhaps because of duplicates, which at least once allows',
+  uncommitted: ', but nothing shows a lost record',
+  fixedCount: ', perhaps because the test takes a fixed number of records',
+  impatient: ', but the delay or the rebalance alone can explain that',
+  unrepeated: ', but that did not happen again',
+  batches: ', but it also fails without a repeat if the records arrive in two batches',
+};
+
+/** `observer` is the test's own consumer that the fault has reached, if any. */
+export function failureDetail(reason: Reason, trial: Trial, observer?: Reader): string {
+  const remark =
+    reason === 'observer'
+      ? `, but the repeat has reached group ${observer!.group}, which seems to be a test's own consumer`
+      : FAILURE_REMARKS[reason];
+  assert(remark !== undefined, 'each reason of a failure has its words');
+  return `${failureText(trial)}${remark}`;
+}
+
+export function missOf(reason: Reason, trial: Trial, observer?: Reader): Miss {
+  return {
+    reason,
+    text: POINT_TEXTS[reason] ?? `inconclusive: ${failureDetail(reason, trial, observer)}`,
+  };
+}
+
+export function coverageText(states: readonly PointState[]): string {
+  return `${states.filter((it) => it.isCovered).length} of ${formatCount(states.length, 'point')}`;
+}
+
+/** Returns the line that follows an attempt at `points`. `next` is the form in which the first of them is tried again. */
+export function progressLine(
+  states: readonly PointState[],
+  points: readonly Point[],
+  progress: Progress,
+  next: Fault | undefined,
+): string {
+  const { title, place } = points[0]!;
+  const places = points.length === 1 ? place : formatCount(points.length, 'point');
+  const parts = [progressText(progress, points.length)];
+  if (next !== undefined && progress.type !== 'split' && progress.type !== 'failed') {
+    const timing = timingOf(next);
+    // Only the last form reports that a fault did not arrive.
+    if (progress.type === 'missed' && progress.miss.reason === 'notReached') parts.pop();
+    parts.push(`trying again ${timing ? TIMING_TEXTS[timing] : 'in another form'}`);
+  }
+  return `[${coverageText(states)}] ${title}, for ${places}: ${parts.join('; ')}`;
+}
+
+function progressText(progress: Progress, pointCount: number): string {
+  switch (progress.type) {
+    case 'failed':
+      return 'FAILED';
+    case 'accepted':
+      return 'the finding is accepted';
+    case 'split':
+      return 'the command failed, so these points are tried separately';
+    case 'missed':
+      return progress.miss.text;
+    default: {
+      const { missedCount } = progress;
+      return missedCount === 0
+        ? 'passed'
+        : `${pointCount - missedCount} passed, ${missedCount} not covered`;
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/** Collects the findings of all runs of a check, including the inconclusive ones, each with whether it fails the job. */
+
+import { isAccepted } from '../../verdict/findings/acceptance.ts';
+import type { AuditFinding } from '../../verdict/findings/report-types.ts';
+import { surveyFinding } from '../../verdict/judge/survey.ts';
+import { judge, type Verdict } from '../../verdict/judge/table.ts';
+import type { Trial } from '../../verdict/judge/trial.ts';
+import { repeatedOutputs } from '../../verdict/rules/comparison-rules.ts';
+import { DistinctFindings } from '../report/distinct-findings.ts';
+import { isFailing } from '../report/verdict.ts';
+import type { AuditSettings } from '../run-settings.ts';
+import type { Runs } from './runs.ts';
+
+export class CheckFindings {
+  readonly distinct: DistinctFindings = new DistinctFindings();
+  /** The first run with a finding that fails the job. */
+  red: Trial | null = null;
+  private readonly runs: Runs;
+  private readonly settings: AuditSettings;
+
+  constructor(runs: Runs, settings: AuditSettings) {
+    this.runs = runs;
+    this.settings = settings;
+  }
+
+  /** Adds the findings of the audit, and those of a comparison with the run without faults. */
+  addRun(trial: Trial): void {
+    const { baseline, mode } = this.runs;
+    const verdictOf = (it: AuditFinding): Verdict => judge(surveyFinding(mode, trial, it)).verdict;
+    if (trial.inject === 'redeliver') baseline.learnFromRepeat(trial.traffic);
+    this.add(trial, trial.audit.risks, verdictOf);
+    this.add(trial, repeatedOutputs(baseline, trial), verdictOf);
+  }
+
+  /** Adds the finding of a failed command, whose verdict its control runs have decided. */
+  addFailure(trial: Trial, finding: AuditFinding, verdict: Verdict): void {
+    this.add(trial, [finding], () => verdict);
+  }
+
+  private add(
+    trial: Trial,
+    found: readonly AuditFinding[],
+    verdictOf: (it: AuditFinding) => Verdict,
+  ): void {
+    const { accept, failOn } = this.settings;
+    const { audit, inject } = trial;
+    const judged = (it: AuditFinding) => ({
+      ...it,
+      fails: isFailing(it, failOn) || verdictOf(it) === 'fail',
+    });
+    const losses = audit.losses.map(judged);
+    const risks = found.filter((it) => !isAccepted(it, accept)).map(judged);
+    const accepted = [...audit.accepted, ...found.filter((it) => isAccepted(it, accept))];
+    this.distinct.add({ inject, audit: { ...audit, losses, risks, accepted } });
+    if ([...losses, ...risks].some((it) => it.fails)) this.red ??= trial;
+  }
+}

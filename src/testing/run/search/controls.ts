@@ -1,0 +1,49 @@
+/** Makes the further runs that the verdict table asks for, until it can say whether a failure is the application's. */
+import { assert } from '../../../base/assert.ts';
+import { BATCH_MS, controlsOf, type Fault } from '../../verdict/faults/fault.ts';
+import type { Facts } from '../../verdict/judge/facts.ts';
+import { judge, type Reason, type Row } from '../../verdict/judge/table.ts';
+import { hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
+
+/** For each reason of an open verdict, the runs that it calls for. Each returns the facts that it has learned. */
+type Inquiries = { readonly [reason in Reason]?: () => Promise<Facts> };
+
+/** Runs the command with another fault, at the streams of the failed run. */
+type RunControl = (control: Fault) => Promise<Trial>;
+
+export async function explainFailure(facts: Facts, inquiries: Inquiries): Promise<Row> {
+  const row = judge(facts);
+  if (row.verdict !== 'open') return row;
+  const inquire = inquiries[row.reason];
+  assert(inquire !== undefined, 'the plan can make the runs that the table asks for');
+  return explainFailure({ ...facts, ...(await inquire()) }, inquiries);
+}
+
+/** Runs the controls that a fault declares, until one of them shows whether the command fails without the harm too. */
+export async function runControls(
+  fault: Fault,
+  { faults }: Trial,
+  run: RunControl,
+): Promise<Facts> {
+  for (const control of controlsOf(fault, Math.max(0, ...faults.map(({ heldMs = 0 }) => heldMs)))) {
+    // A mere delay cannot tell a repeat that has broken the handler from a failed commit that has.
+    if (control.type === 'withhold' && faults.some((it) => it.mayHaveStopped)) break;
+    const trial = await run(control);
+    if (!hasCommandFailed(trial)) return { control: 'passed' };
+    // A member that has not committed before it rejoins gets a repeat all the same, which spoils that control.
+    if (!hasArrived(trial)) break;
+  }
+  return { control: 'failed' };
+}
+
+/** Returns whether the command fails if its records merely arrive in two batches. */
+export async function dependsOnBatches(
+  failed: readonly Trial[],
+  run: RunControl,
+): Promise<boolean> {
+  if (!hasCommandFailed(await run({ type: 'split', delayMs: BATCH_MS }))) return false;
+  // A test that merely cannot wait for the second batch does not excuse the handler.
+  if (failed.every(({ faults }) => faults.every(({ heldMs = 0 }) => heldMs >= BATCH_MS)))
+    return true;
+  return !hasCommandFailed(await run({ type: 'withhold', durationMs: BATCH_MS }));
+}

@@ -1,0 +1,270 @@
+/** `odradek run --check`: plans faults from a run without any, and tries each until one breaks the application's promise. */
+
+import { messageOf } from '../../../base/error-message.ts';
+import { printableText } from '../../../base/text/printable-text.ts';
+import { durationText, formatCount } from '../../../broker/core/why/formatting.ts';
+import { nowMs } from '../../../platform/real-time.ts';
+import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
+import { type Fault, kindOf } from '../../verdict/faults/fault.ts';
+import type { ChaosFault } from '../../verdict/faults/fault-text.ts';
+import {
+  findReachedObserver,
+  findSuspect,
+  mayHaveChangedBatches,
+  surveyPoint,
+  surveyPointFailure,
+  surveyRun,
+} from '../../verdict/judge/survey.ts';
+import { judge, type Row } from '../../verdict/judge/table.ts';
+import { faultAt, hasArrived, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
+import { Baseline } from '../../verdict/model/baseline.ts';
+import { mayMistakeInput, withoutFalseInputs } from '../../verdict/model/roles.ts';
+import type { Reader } from '../../verdict/model/traffic.ts';
+import { failedCommandFinding } from '../../verdict/rules/comparison-rules.ts';
+import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-queue.ts';
+import { type Point, planPoints, readerSites } from '../../verdict/search/points.ts';
+import type { ExitStatus } from '../foreground-command.ts';
+import { publishCheck } from '../report/check-report.ts';
+import { failureDetail, missOf, type Progress, progressLine } from '../report/check-text.ts';
+import { beginReport } from '../report/publish.ts';
+import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
+import { CheckFindings } from './check-findings.ts';
+import { dependsOnBatches, explainFailure, runControls } from './controls.ts';
+import { InterruptedError } from './run-once.ts';
+import { MARGIN_PER_POINT_MS, Runs, type Site, type Step } from './runs.ts';
+import { type Plan, search } from './search.ts';
+
+/** A failed run is slow if it takes twice as long as the first, and this much more. A test has then usually timed out. */
+const SLOW_MARGIN_MS = 10_000;
+
+/** The attempt is null for the run without faults. */
+type PointStep = Step & { readonly attempt: Attempt | null };
+
+export function runCheck(settings: CampaignSettings, check: CheckSettings): Promise<ExitStatus> {
+  beginReport(settings.audit, settings.printer, check.kinds, true);
+  const runs = new Runs(settings, check.isExactlyOnce ? 'exactlyOnce' : 'atLeastOnce');
+  return search(runs, new PointPlan(runs, settings, check));
+}
+
+class PointPlan implements Plan<PointStep> {
+  private readonly runs: Runs;
+  private readonly settings: CampaignSettings;
+  private readonly check: CheckSettings;
+  private readonly findings: CheckFindings;
+  private queue: PointQueue = new PointQueue([]);
+  private readonly startMs: number = nowMs();
+  /** How long the run without faults took, with the startup of its broker. */
+  private firstMs: number = 0;
+  /** The kind of the latest attempt. Its control run may have another. */
+  private triedKind: ChaosKind | null = null;
+  private isPublished: boolean = false;
+
+  constructor(runs: Runs, settings: CampaignSettings, check: CheckSettings) {
+    this.runs = runs;
+    this.settings = settings;
+    this.check = check;
+    this.findings = new CheckFindings(runs, settings.audit);
+  }
+
+  next(): PointStep | undefined {
+    if (this.runs.trials.length === 0) return { attempt: null, chaos: null, isShown: true };
+    const attempt = this.mayGoOn() ? this.queue.take() : undefined;
+    if (attempt === undefined) return undefined;
+    this.triedKind = kindOf(attempt.form);
+    const chaos = { fault: attempt.form, sites: attempt.points };
+    return { attempt, chaos, isShown: this.check.namedKinds.length > 0 };
+  }
+
+  async settle({ attempt }: PointStep, trial: Trial): Promise<void> {
+    this.findings.addRun(trial);
+    if (attempt === null) return this.planFrom(trial);
+    const { points } = attempt;
+    const isJudged =
+      this.findings.red !== null || judge(surveyRun(this.runs, trial)).verdict === 'pass';
+    const progress = isJudged ? this.cover(attempt, trial) : await this.investigate(attempt, trial);
+    const shown: Progress = this.findings.red === null ? progress : { type: 'failed' };
+    this.note(progressLine(this.queue.results(), points, shown, this.queue.nextFormOf(points[0]!)));
+  }
+
+  async conclude(): Promise<ExitStatus> {
+    const fails = await this.publish(null);
+    return this.runs.trials[0]!.exitStatus || (fails ? 1 : 0);
+  }
+
+  async breakOff(error: unknown): Promise<void> {
+    if (this.runs.trials.length > 0 && !this.isPublished) await this.publish(messageOf(error));
+    if (error instanceof InterruptedError) this.note(error.message);
+  }
+
+  private mayGoOn(): boolean {
+    return (
+      this.findings.red === null && nowMs() + this.firstMs <= this.startMs + this.check.budgetMs
+    );
+  }
+
+  private async planFrom(first: Trial): Promise<void> {
+    const { runs, check } = this;
+    this.firstMs = nowMs() - this.startMs;
+    if (judge(surveyRun(runs, first)).verdict !== 'pass') return;
+    // The command beside a worker has no writes but its own input.
+    const isInDoubt =
+      !runs.application.hasWorker &&
+      runs.baseline.scenes.some((it) => mayMistakeInput(it, it.outputs));
+    if (this.mayGoOn() && isInDoubt) await this.runWithoutDeliveries(first);
+    const points = planPoints(runs.baseline.scenes).filter(({ kind }) =>
+      check.kinds.includes(kind),
+    );
+    this.queue = new PointQueue(points);
+    this.note(
+      `the run without faults took ${durationText(Math.ceil(this.firstMs))}, and shows ${formatCount(points.length, 'point')}`,
+    );
+  }
+
+  /** Runs the command while no group gets any record, and takes each write that still happens for a test's own. */
+  private async runWithoutDeliveries({ traffic, durationMs }: Trial): Promise<void> {
+    this.note("running without deliveries, to tell the tests' input from the application's output");
+    const sites = traffic.flatMap(({ readers }, broker) => {
+      const streams = readers.map(({ name }) => name);
+      return streams.map((_, index) => ({ broker, streams, index, position: 1 }));
+    });
+    const limitMs = durationMs + MARGIN_PER_POINT_MS;
+    const fault: Fault = { type: 'withhold', durationMs: 2 * limitMs };
+    const starved = await this.run({ chaos: { fault, sites }, isShown: false, limitMs });
+    this.runs.baseline = new Baseline(
+      traffic.map((it, broker) => withoutFalseInputs(it, starved.traffic[broker])),
+      this.runs.application,
+    );
+  }
+
+  /** Notes which points a run has covered whose end needs no explanation. */
+  private cover(attempt: Attempt, trial: Trial): Progress {
+    const { points, form } = attempt;
+    const isRed = this.findings.red !== null;
+    const rows = new Map(
+      points.map((it) => [it, judge(surveyPoint(this.runs, it, form, trial, isRed))]),
+    );
+    const misses: Miss[] = [];
+    for (const [point, { verdict, reason }] of rows) {
+      if (verdict === 'pass') this.queue.cover(point);
+      else {
+        misses.push(missOf(reason, trial));
+        this.queue.miss(point, misses.at(-1)!);
+      }
+    }
+    this.continueWith(attempt, trial, (point, { reach }) => {
+      const { verdict } = rows.get(point)!;
+      // A test that has stopped its consumer just after a repeat may have made its assertions before it.
+      return verdict === 'pass' ? reach === 'committed' : verdict === 'inconclusive';
+    });
+    if (!hasCommandFailed(trial)) this.queue.acquit(attempt);
+    if (misses.length === points.length) return { type: 'missed', miss: misses[0]! };
+    return { type: 'covered', missedCount: misses.length };
+  }
+
+  /** Narrows a failed run to one point, and then finds out who is to blame. */
+  private async investigate(attempt: Attempt, trial: Trial): Promise<Progress> {
+    const { queue } = this;
+    const { points } = attempt;
+    const suspects = points.filter((it) => {
+      const fault = faultAt(it, trial);
+      return fault !== undefined && !fault.isIncomplete;
+    });
+    if (points.length > 1 && suspects.length > 0) {
+      const slowMs = 2 * this.runs.trials[0]!.durationMs + SLOW_MARGIN_MS;
+      queue.split(attempt, suspects, trial.timedOut || trial.durationMs > slowMs);
+      return { type: 'split' };
+    }
+    const [{ verdict, reason }, observer] = await this.blame(attempt, trial);
+    if (verdict === 'fail' || verdict === 'note') {
+      const detail = failureDetail(reason, trial, observer);
+      this.findings.addFailure(
+        trial,
+        failedCommandFinding(trial, findSuspect(this.runs, trial)!, detail),
+        verdict,
+      );
+    }
+    if (verdict === 'fail') {
+      queue.cover(points[0]!);
+      queue.finish(points);
+      return { type: 'accepted' };
+    }
+    const miss = missOf(reason, trial, observer);
+    for (const it of points) queue.miss(it, miss);
+    if (verdict === 'inconclusive') queue.abandon(attempt);
+    this.continueWith(attempt, trial, () => verdict === 'inconclusive');
+    return { type: 'missed', miss };
+  }
+
+  /** Returns the row that decides a failure, and the test's own consumer if the fault has reached one. */
+  private async blame({ points, form }: Attempt, trial: Trial): Promise<[Row, Reader | undefined]> {
+    const { runs } = this;
+    const point = points[0]!;
+    const at = (sites: readonly Site[]) => (fault: Fault) =>
+      this.run({ chaos: { fault, sites }, isShown: false });
+    // A kill keeps the records from every group of the worker.
+    const delayed =
+      form.type === 'kill'
+        ? readerSites(runs.baseline.scenes[0]!, () => [form]).map((it) => ({ ...it, broker: 0 }))
+        : points;
+    const failed = [trial];
+    let observer: Reader | undefined;
+    const row = await explainFailure(surveyPointFailure(runs, point, form, trial), {
+      runControls: () => runControls(form, trial, at(delayed)),
+      runAgain: async () => {
+        const again = await this.run({ chaos: { fault: form, sites: points }, isShown: true });
+        if (!hasCommandFailed(again) || !hasArrived(again)) return { control: 'unrepeated' };
+        failed.push(again);
+        observer = findReachedObserver(runs, point, form, failed);
+        return { control: 'repeated', role: observer === undefined ? 'handler' : 'observer' };
+      },
+      splitBatch: async () => {
+        const isExcused =
+          mayHaveChangedBatches(runs, point, failed) &&
+          (await dependsOnBatches(failed, at([point])));
+        return { control: isExcused ? 'batches' : 'confirmed' };
+      },
+    });
+    return [row, observer];
+  }
+
+  /** Plans what follows a run. One fault can keep the command from reaching the next, which then keeps its form. */
+  private continueWith(
+    { points, form }: Attempt,
+    trial: Trial,
+    needsNextForm: (point: Point, fault: ChaosFault) => boolean,
+  ): void {
+    const { queue } = this;
+    const reached = points.filter((it) => faultAt(it, trial) !== undefined);
+    const unreached = points.filter((it) => !reached.includes(it));
+    if (reached.length === 0) queue.advance(unreached);
+    else queue.postpone(unreached, form);
+    const open = reached.filter((it) => needsNextForm(it, faultAt(it, trial)!));
+    queue.advance(open);
+    queue.finish(reached.filter((it) => !open.includes(it)));
+  }
+
+  private async run(step: Step): Promise<Trial> {
+    const trial = await this.runs.run(step);
+    this.findings.addRun(trial);
+    return trial;
+  }
+
+  private publish(interruption: string | null): Promise<boolean> {
+    this.isPublished = true;
+    const { trials, baseline } = this.runs;
+    const { distinct: findings, red } = this.findings;
+    const result = {
+      trials,
+      baseline,
+      findings,
+      red,
+      triedKind: this.triedKind,
+      states: this.queue.results(),
+    };
+    return publishCheck(result, interruption, this.settings, this.check);
+  }
+
+  private note(text: string): void {
+    this.settings.printer.note(`odradek check: ${printableText(text)}`);
+  }
+}

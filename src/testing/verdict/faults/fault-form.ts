@@ -1,0 +1,83 @@
+/** Translates between a `Fault` and the public fields `kind` and `form` of `POST /testing/chaos`. */
+
+import { unreachable } from '../../../base/assert.ts';
+import type { ApplicationPlan, ChaosKind } from './chaos-kinds.ts';
+import { type Fault, type Timing, VARIANTS } from './fault.ts';
+import type { ChaosAction, Moment } from './schedule.ts';
+
+export type FaultForm = {
+  readonly timing?: Timing;
+  readonly variant?: ApplicationPlan['variant'];
+  /** For `rollingRestart`. */
+  readonly moment?: Moment;
+  readonly action?: ChaosAction;
+  /** A control run of `redeliver`: it has the delay and the rebalance, but leaves the commits alone. */
+  readonly keepsCommits?: boolean;
+  /** A control run of `redeliver`: nothing is repeated, and the newest record arrives this long after the others. */
+  readonly splitMs?: number;
+  /** A control run of `secondMember`: no member joins, and the records are only withheld for this long. */
+  readonly stallMs?: number;
+};
+
+export function formOf(fault: Fault): FaultForm {
+  switch (fault.type) {
+    case 'restart':
+      return fault.step ?? {};
+    case 'refuse':
+      return variantOf(VARIANTS.refusalCount, fault.count);
+    case 'delay':
+      return variantOf(VARIANTS.ackDelayMs, fault.delayMs);
+    case 'kill':
+      return variantOf(VARIANTS.killDelayMs, fault.delayMs);
+    case 'join':
+      return fault.timing === undefined ? {} : { timing: fault.timing };
+    case 'rewind':
+      return { ...formOf({ ...fault, type: 'join' }), ...variantOf(VARIANTS.evicts, fault.evicts) };
+    case 'duplicate':
+      return { timing: 'retry' };
+    case 'rebalance':
+      return { ...formOf({ ...fault, type: 'rewind' }), keepsCommits: true };
+    case 'withhold':
+      return { stallMs: fault.durationMs };
+    case 'split':
+      return { splitMs: fault.delayMs };
+    default:
+      return unreachable(fault);
+  }
+}
+
+export function faultOf(kind: ChaosKind, form: FaultForm): Fault {
+  const { timing, variant, moment, action, keepsCommits, splitMs, stallMs } = form;
+  const chosen = <Value>(values: readonly Value[]): Value | undefined =>
+    variant === undefined ? undefined : values[variant];
+  switch (kind) {
+    case 'rollingRestart':
+      return { type: 'restart', step: moment && action && { moment, action } };
+    case 'failWrite':
+      return { type: 'refuse', count: chosen(VARIANTS.refusalCount) };
+    case 'slowAck':
+      return { type: 'delay', delayMs: chosen(VARIANTS.ackDelayMs) };
+    case 'killWorker':
+      return { type: 'kill', delayMs: chosen(VARIANTS.killDelayMs) };
+    case 'secondMember':
+      return stallMs === undefined
+        ? { type: 'join', timing }
+        : { type: 'withhold', durationMs: stallMs };
+    case 'redeliver':
+      if (timing === 'retry') return { type: 'duplicate' };
+      if (splitMs !== undefined) return { type: 'split', delayMs: splitMs };
+      return {
+        type: keepsCommits ? 'rebalance' : 'rewind',
+        timing,
+        evicts: chosen(VARIANTS.evicts),
+      };
+    default:
+      return unreachable(kind);
+  }
+}
+
+function variantOf<Value>(values: readonly Value[], value: Value | undefined): FaultForm {
+  return value === undefined
+    ? {}
+    : { variant: values.indexOf(value) as ApplicationPlan['variant'] };
+}

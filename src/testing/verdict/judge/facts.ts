@@ -1,0 +1,83 @@
+/** What the verdict table may ask about a finding, a run or a point. */
+
+import { CHAOS_KINDS, type ChaosKind } from '../faults/chaos-kinds.ts';
+import { AUDIT_KINDS } from '../findings/acceptance.ts';
+import type { AuditKind } from '../findings/report-types.ts';
+
+type YesOrNo = 'yes' | 'no';
+
+type AllFacts = {
+  /**
+   * What is judged: a finding, a `run` (does its end need an explanation?), the `failure` of a run that needs one (is the
+   * application to blame?), or a `point` of a run that needs none (is it covered?).
+   */
+  readonly subject: AuditKind | 'run' | 'failure' | 'point';
+  /** `seeds` is `--chaos`. The others are the promises that `--check` tests. */
+  readonly mode: 'seeds' | 'atLeastOnce' | 'exactlyOnce';
+  readonly fault: 'none' | ChaosKind;
+  /** How far the fault has come. `fetched`: a repeat has reached the client, but perhaps not the application. */
+  readonly reach: 'none' | 'begun' | 'fetched' | 'arrived';
+  /** `failed`: the command has failed or timed out. `stalled`: the worker has not done its work. */
+  readonly result: 'passed' | 'failed' | 'stalled';
+  /** Whether a fault has killed the worker. */
+  readonly killed: YesOrNo;
+  /** Whether a test's timeout may have cut off a producer that was waiting for one slow acknowledgement after another. */
+  readonly cutOff: YesOrNo;
+  /** Whether the group's library has the trait `keepsRevokedRecords`. */
+  readonly keepsRevoked: YesOrNo;
+  /** Whether `--expect-keys` or `--expect-values` compares the worker's output with its input. */
+  readonly compared: YesOrNo;
+  /** Whether a retry was stored twice. */
+  readonly doubled: YesOrNo;
+  /**
+   * The first explanation of a failure that the run itself offers, in this order. `finding`: the audit suggests a lost or
+   * doubled record. `copies`: the test may reject duplicates. `uncommitted`: no group has committed the records that the
+   * test misses. `fixedCount`: the test has stopped after a number of records.
+   */
+  readonly sign: 'finding' | 'copies' | 'uncommitted' | 'fixedCount' | 'none';
+  /**
+   * What further runs have shown. The fault's controls have `failed` or `passed`. The failure was then `unrepeated` or
+   * `repeated`. A control that only splits a batch has then failed (`batches`), or was no excuse (`confirmed`).
+   */
+  readonly control:
+    | 'untried'
+    | 'failed'
+    | 'passed'
+    | 'unrepeated'
+    | 'repeated'
+    | 'batches'
+    | 'confirmed';
+  /** The role of the client that the fault has hit. A role that is merely possible counts only for an observer. */
+  readonly role: 'handler' | 'observer' | 'feeder' | 'unknown';
+  /** Whether the test runner may have retried a failed test. */
+  readonly retried: YesOrNo;
+  /** Whether the audit can tell what has become of a refused write. */
+  readonly fate: 'known' | 'unknown';
+};
+
+export type FactName = keyof AllFacts;
+export type FactValue<Name extends FactName> = AllFacts[Name];
+
+/** A subject needs only the facts that its rows ask for. */
+export type Facts = Partial<AllFacts>;
+
+const YES_NO = ['yes', 'no'] as const;
+
+/** The values of each fact. */
+export const FACTS: { readonly [Name in FactName]: readonly FactValue<Name>[] } = {
+  subject: [...AUDIT_KINDS, 'run', 'failure', 'point'],
+  mode: ['seeds', 'atLeastOnce', 'exactlyOnce'],
+  fault: ['none', ...CHAOS_KINDS],
+  reach: ['none', 'begun', 'fetched', 'arrived'],
+  result: ['passed', 'failed', 'stalled'],
+  killed: YES_NO,
+  cutOff: YES_NO,
+  keepsRevoked: YES_NO,
+  compared: YES_NO,
+  doubled: YES_NO,
+  sign: ['finding', 'copies', 'uncommitted', 'fixedCount', 'none'],
+  control: ['untried', 'failed', 'passed', 'unrepeated', 'repeated', 'batches', 'confirmed'],
+  role: ['handler', 'observer', 'feeder', 'unknown'],
+  retried: YES_NO,
+  fate: ['known', 'unknown'],
+};

@@ -1,0 +1,196 @@
+/** Collects the facts that the verdict table asks for. It decides nothing. */
+
+import { hasTrait } from '../clients.ts';
+import { type Fault, timingOf } from '../faults/fault.ts';
+import type { AuditFinding } from '../findings/report-types.ts';
+import type { Baseline } from '../model/baseline.ts';
+import { isObserver, roleOfReader } from '../model/roles.ts';
+import type { Application, Reader } from '../model/traffic.ts';
+import { hasSeveralRecords, type Point } from '../search/points.ts';
+import type { Facts, FactValue } from './facts.ts';
+import { mayHaveRetriedTest } from './retried-test.ts';
+import { faultAt, hasArrived, hasCommandFailed, readersOf, type Trial } from './trial.ts';
+
+export type Mode = FactValue<'mode'>;
+
+/** What a search knows when it judges a run. */
+export type Knowledge = {
+  readonly mode: Mode;
+  readonly application: Application;
+  readonly baseline: Baseline;
+  /** Every run so far. In a check, the first has no faults. */
+  readonly trials: readonly Trial[];
+};
+
+export function surveyFinding(
+  mode: Mode,
+  trial: Trial,
+  { kind, clientId, group }: AuditFinding,
+): Facts {
+  const { inject, faults, timedOut, exitStatus } = trial;
+  const hasWaited = !faults.some((it) => it.isLastWrite && it.clientId === clientId);
+  return {
+    subject: kind,
+    mode,
+    fault: inject ?? 'none',
+    killed: yesIf(inject === 'killWorker' && faults.length > 0),
+    cutOff: yesIf(timedOut || (exitStatus !== 0 && hasWaited)),
+    keepsRevoked: yesIf(
+      readersOf(trial).some(
+        (it) => it.group === group && hasTrait(it.library, 'keepsRevokedRecords'),
+      ),
+    ),
+  };
+}
+
+export function surveyRun({ mode, application }: Knowledge, trial: Trial): Facts {
+  const { inject, problem, audit } = trial;
+  const ending = problem === null ? 'failed' : 'stalled';
+  return {
+    subject: 'run',
+    mode,
+    fault: inject ?? 'none',
+    reach: reachOfRun(trial),
+    result: hasCommandFailed(trial) ? ending : 'passed',
+    compared: yesIf(application.outputs.length > 0),
+    doubled: yesIf(audit.risks.some(({ kind }) => kind === 'storedTwice')),
+  };
+}
+
+/** Returns the facts of a seed's failure before any further run. With `hasFinding`, the audit suggests its cause. */
+export function surveySeedFailure(trial: Trial, hasFinding: boolean): Facts {
+  const sign = hasFinding ? 'finding' : 'none';
+  return { subject: 'failure', mode: 'seeds', reach: reachOfRun(trial), sign, control: 'untried' };
+}
+
+/** Returns the facts of a check's failure before any further run. */
+export function surveyPointFailure(
+  known: Knowledge,
+  point: Point,
+  fault: Fault,
+  trial: Trial,
+): Facts {
+  const sign = signOf(known, point, fault, trial);
+  return {
+    subject: 'failure',
+    mode: known.mode,
+    reach: reachOfRun(trial),
+    sign,
+    control: 'untried',
+  };
+}
+
+/** A run that has failed the check anyway has hidden nothing, so `isRed` rules out a retried test. */
+export function surveyPoint(
+  { baseline }: Knowledge,
+  point: Point,
+  fault: Fault,
+  trial: Trial,
+  isRed: boolean,
+): Facts {
+  const hit = faultAt(point, trial);
+  if (hit === undefined || hit.isIncomplete)
+    return { subject: 'point', reach: hit === undefined ? 'none' : 'begun' };
+  const facts: Facts = {
+    subject: 'point',
+    reach: hit.reach === 'fetched' ? 'fetched' : 'arrived',
+    retried: yesIf(!isRed && mayHaveRetriedTest(baseline, point, fault, hit, trial)),
+    fault: point.kind,
+  };
+  if (fault.type !== 'refuse') return facts;
+  const { broker, index } = point;
+  const { name, certainty } = baseline.roleOf(broker, baseline.scenes[broker]!.writers[index]!);
+  return {
+    role: certainty === 'possible' ? 'unknown' : name,
+    fate: trial.traffic.some((it) => it.unknownFates.includes(hit.topic!)) ? 'unknown' : 'known',
+    ...facts,
+  };
+}
+
+/** Returns the test's own consumer that a repeat has reached in the `failed` runs, if any. */
+export function findReachedObserver(
+  { baseline }: Knowledge,
+  point: Point,
+  fault: Fault,
+  failed: readonly Trial[],
+): Reader | undefined {
+  if (point.kind !== 'redeliver') return undefined;
+  const scene = baseline.scenes[point.broker]!;
+  const reader = scene.readers[point.index]!;
+  const grown = failed.flatMap((it) => baseline.grownOutputs(it.traffic)).map((it) => it.before);
+  // A second copy in the topic reaches every group.
+  const isCopy = fault.type === 'duplicate';
+  const reached = isCopy ? scene.readers.filter(({ topic }) => topic === reader.topic) : [reader];
+  return reached.find((it) => roleOfReader(scene, it, { grown, isCopy }).name === 'observer');
+}
+
+/** Returns whether the repeats of the `failed` runs may also have changed the size of the application's batches. */
+export function mayHaveChangedBatches(
+  { baseline }: Knowledge,
+  point: Point,
+  failed: readonly Trial[],
+): boolean {
+  const scene = baseline.scenes[point.broker]!;
+  return (
+    point.kind === 'redeliver' &&
+    failed.every(({ faults }) => faults.every((it) => it.mayChangeBatches)) &&
+    hasSeveralRecords(scene, scene.readers[point.index]!)
+  );
+}
+
+/** Returns the group to blame. Records are missing only if it has committed them. Otherwise the test has not waited. */
+export function findSuspect({ application }: Knowledge, trial: Trial): Reader | undefined {
+  const { inject, faults, traffic } = trial;
+  const hit = readersOf(trial).filter((reader) =>
+    inject === 'killWorker'
+      ? !isObserver({ ...traffic[0]!, ...application }, reader)
+      : faults.some((it) => it.reader === reader.name),
+  );
+  return inject === 'redeliver' || hit.every((it) => it.isCaughtUp) ? hit[0] : undefined;
+}
+
+function signOf(known: Knowledge, point: Point, fault: Fault, trial: Trial): FactValue<'sign'> {
+  if (mayRejectDuplicates(known, trial)) return 'copies';
+  const reader = findSuspect(known, trial);
+  if (reader === undefined) return 'uncommitted';
+  if (trial.inject !== 'redeliver' || trial.problem !== null) return 'none';
+  const isShort =
+    timingOf(fault) === 'lastRecord' ? !reader.isCaughtUp : hasStoppedEarly(known, point, reader);
+  return isShort ? 'fixedCount' : 'none';
+}
+
+/** An identical copy in an output topic is no fault of a handler. Nor is a test that forbids repeats a sign of a loss. */
+function mayRejectDuplicates({ baseline, trials }: Knowledge, trial: Trial): boolean {
+  const grown = baseline.grownOutputs(trial.traffic);
+  const hasOnlyCopies =
+    grown.length > 0 && grown.every(({ before, after }) => after.copyCount > before.copyCount);
+  if (hasOnlyCopies && trial.problem === null) return true;
+  const forbidsRepeats = trials.some(
+    (it) => it.inject === 'redeliver' && hasArrived(it) && hasCommandFailed(it),
+  );
+  return (
+    trial.inject !== 'redeliver' &&
+    forbidsRepeats &&
+    trial.audit.fetchedRecords > trials[0]!.audit.fetchedRecords
+  );
+}
+
+/** In a test that stops after a number of records, a repeat takes the place of the last one, whatever the handler does. */
+function hasStoppedEarly(
+  { baseline }: Knowledge,
+  { broker, index }: Point,
+  { committedCount, isCaughtUp }: Reader,
+): boolean {
+  return (
+    baseline.scenes[broker]!.readers[index]!.committedCount > 1 && committedCount > 0 && !isCaughtUp
+  );
+}
+
+function reachOfRun(trial: Trial): FactValue<'reach'> {
+  if (hasArrived(trial)) return 'arrived';
+  return trial.faults.length > 0 ? 'begun' : 'none';
+}
+
+function yesIf(condition: boolean): 'yes' | 'no' {
+  return condition ? 'yes' : 'no';
+}

@@ -1,0 +1,200 @@
+/**
+ * Decides every verdict of `odradek run --chaos` and `--check`. `survey.ts` collects the facts, and the search applies the
+ * verdict. `--accept` removes a finding before it gets here, and `--fail-on` can turn a note into a failure afterwards.
+ *
+ * Exactly one row matches each combination of facts, so their order does not matter. To add a rule, narrow the row that
+ * covers the case today, and add a row. `table.test.ts` names any two rows that overlap, and a combination with no row.
+ */
+
+import { assert } from '../../../base/assert.ts';
+import { FACTS, type FactName, type Facts, type FactValue } from './facts.ts';
+
+/**
+ * - `pass`: a finding is dropped, a run needs no explanation, and a point is covered.
+ * - `fail`: the job fails.
+ * - `note`: the report has a finding, which does not fail the job.
+ * - `inconclusive`: the point is not covered. The search tries its next form.
+ * - `unprovable`: the same, but no other form would fare better.
+ * - `open`: the reason names the runs that must come first.
+ */
+export type Verdict = 'pass' | 'fail' | 'note' | 'inconclusive' | 'unprovable' | 'open';
+
+/** Why a row has its verdict. The report has the words for each reason. */
+// biome-ignore format: related reasons share a line.
+export type Reason =
+  | 'proved' | 'harmless' | 'imposed' | 'notPromised'
+  | 'allowed' | 'explain'
+  | 'incomplete' | 'copies' | 'uncommitted' | 'fixedCount' | 'impatient' | 'unrepeated' | 'observer' | 'batches'
+  | 'runControls' | 'runAgain' | 'splitBatch'
+  | 'notReached' | 'retried' | 'unhandled' | 'inputCommitted' | 'unknownFate';
+
+export type Row = {
+  /** The values that match, for each fact that matters. */
+  readonly when: { readonly [Name in FactName]?: readonly FactValue<Name>[] };
+  readonly verdict: Verdict;
+  readonly reason: Reason;
+};
+
+type Cells<Columns extends readonly FactName[]> = {
+  readonly [At in keyof Columns]: '*' | FactValue<Columns[At]> | readonly FactValue<Columns[At]>[];
+};
+
+const LOSSES = ['sequenceReused', 'offsetReset', 'refusedWithoutAck', 'outputMissing'] as const;
+/** The risks that any process leaves behind when it is killed. */
+const LEFTOVERS = ['notResent', 'storedTwice', 'transactionAbandoned'] as const;
+const BUGS = [
+  'restartSkipped',
+  'commitSkipped',
+  'commitAhead',
+  'sendErrorIgnored',
+  'notIdempotent',
+  'resultMissing',
+] as const;
+const REPEATS = ['outputRepeated', 'abortedRead'] as const;
+const COMMITS = ['commitBehind', 'commitBackwards', 'commitNotOwned'] as const;
+
+const CHECK = except('mode', 'seeds');
+const FAULTY = except('fault', 'none');
+const REJOINS = ['redeliver', 'secondMember'] as const;
+const NO_REJOIN = except('fault', ...REJOINS);
+const STRUCK = except('reach', 'none');
+const MISSED = ['none', 'begun'] as const;
+const REACHED = ['fetched', 'arrived'] as const;
+const BROKEN = ['failed', 'stalled'] as const;
+const NO_FINDING = except('sign', 'finding');
+const CLEARED = except('control', 'untried', 'failed');
+const AGAIN = ['repeated', 'batches', 'confirmed'] as const;
+const NO_OBSERVER = except('role', 'observer');
+const NO_HANDLER = except('role', 'handler');
+const NO_REFUSAL = except('fault', 'failWrite');
+
+// biome-ignore format: the columns are aligned.
+export const VERDICT_TABLE: readonly Row[] = [
+  ...rows({},
+    ['subject',              'mode',        'fault',   'killed', 'cutOff', 'keepsRevoked'], [
+    [LOSSES,                 '*',           '*',       '*',      '*',      '*',            'fail', 'proved'],
+    [LEFTOVERS,              '*',           '*',       'yes',    '*',      '*',            'pass', 'imposed'],
+    ['notFlushed',           '*',           '*',       '*',      'yes',    '*',            'pass', 'imposed'],
+    // Seeds test no promise. A risk there only suggests why the command has failed.
+    [LEFTOVERS,              'seeds',       '*',       'no',     '*',      '*',            'note', 'notPromised'],
+    ['notFlushed',           'seeds',       '*',       '*',      'no',     '*',            'note', 'notPromised'],
+    [BUGS,                   'seeds',       '*',       '*',      '*',      '*',            'note', 'notPromised'],
+    [REPEATS,                'seeds',       '*',       '*',      '*',      '*',            'note', 'notPromised'],
+    [COMMITS,                'seeds',       '*',       '*',      '*',      '*',            'note', 'notPromised'],
+    ['keySplit',             '*',           '*',       '*',      '*',      '*',            'note', 'notPromised'],
+    [BUGS,                   CHECK,         '*',       '*',      '*',      '*',            'fail', 'proved'],
+    ['notResent',            CHECK,         '*',       'no',     '*',      '*',            'fail', 'proved'],
+    ['notFlushed',           CHECK,         '*',       '*',      'no',     '*',            'fail', 'proved'],
+    [REPEATS,                'atLeastOnce', '*',       '*',      '*',      '*',            'note', 'notPromised'],
+    [REPEATS,                'exactlyOnce', '*',       '*',      '*',      '*',            'fail', 'proved'],
+    ['storedTwice',          'atLeastOnce', '*',       'no',     '*',      '*',            'note', 'notPromised'],
+    ['storedTwice',          'exactlyOnce', '*',       'no',     '*',      '*',            'fail', 'proved'],
+    // A correct processor may exit after a fault, and leave its transaction to its successor.
+    ['transactionAbandoned', 'atLeastOnce', '*',       'no',     '*',      '*',            'note', 'notPromised'],
+    ['transactionAbandoned', 'exactlyOnce', 'none',    'no',     '*',      '*',            'fail', 'proved'],
+    ['transactionAbandoned', 'exactlyOnce', FAULTY,    'no',     '*',      '*',            'note', 'imposed'],
+    // A fault that stops a correct consumer early leaves the same signs.
+    ['commitBehind',         CHECK,         'none',    '*',      '*',      '*',            'fail', 'proved'],
+    ['commitBehind',         CHECK,         FAULTY,    '*',      '*',      '*',            'note', 'imposed'],
+    // A correct consumer may finish a record of its earlier assignment, and then get earlier ones again.
+    ['commitBackwards',      CHECK,         NO_REJOIN, '*',      '*',      '*',            'fail', 'proved'],
+    ['commitBackwards',      CHECK,         REJOINS,   '*',      '*',      '*',            'note', 'imposed'],
+    ['commitNotOwned',       CHECK,         '*',       '*',      '*',      'no',           'fail', 'proved'],
+    ['commitNotOwned',       CHECK,         '*',       '*',      '*',      'yes',          'note', 'imposed'],
+  ]),
+
+  ...rows({ subject: 'run' },
+    ['mode',  'fault',          'reach', 'result',  'compared', 'doubled'], [
+    ['*',     '*',              '*',     'passed',  '*',        '*',       'pass', 'harmless'],
+    ['*',     'none',           '*',     BROKEN,    '*',        '*',       'fail', 'proved'],
+    ['seeds', FAULTY,           'none',  BROKEN,    '*',        '*',       'fail', 'proved'],
+    ['seeds', REJOINS,          STRUCK,  BROKEN,    '*',        '*',       'open', 'explain'],
+    [CHECK,   REJOINS,          '*',     BROKEN,    '*',        '*',       'open', 'explain'],
+    // A correct program may stop after a failed write.
+    ['seeds', 'failWrite',      STRUCK,  BROKEN,    '*',        '*',       'pass', 'allowed'],
+    [CHECK,   'failWrite',      '*',     BROKEN,    '*',        '*',       'pass', 'allowed'],
+    // A test need not wait for slow acknowledgements. A check then tries faster ones.
+    ['seeds', 'slowAck',        STRUCK,  'failed',  '*',        '*',       'pass', 'allowed'],
+    ['seeds', 'slowAck',        STRUCK,  'stalled', '*',        '*',       'fail', 'proved'],
+    [CHECK,   'slowAck',        '*',     BROKEN,    '*',        '*',       'open', 'explain'],
+    // Nor need it wait for a restart, if the comparison of input and output judges the worker.
+    ['seeds', 'killWorker',     STRUCK,  'failed',  'yes',      '*',       'pass', 'allowed'],
+    ['seeds', 'killWorker',     STRUCK,  'failed',  'no',       '*',       'fail', 'proved'],
+    ['seeds', 'killWorker',     STRUCK,  'stalled', '*',        '*',       'fail', 'proved'],
+    [CHECK,   'killWorker',     '*',     'failed',  'yes',      '*',       'pass', 'allowed'],
+    [CHECK,   'killWorker',     '*',     'failed',  'no',       '*',       'open', 'explain'],
+    [CHECK,   'killWorker',     '*',     'stalled', '*',        '*',       'open', 'explain'],
+    // A test may reject a second copy, which the finding storedTwice judges.
+    ['seeds', 'rollingRestart', STRUCK,  BROKEN,    '*',        '*',       'fail', 'proved'],
+    [CHECK,   'rollingRestart', '*',     BROKEN,    '*',        'yes',     'pass', 'allowed'],
+    [CHECK,   'rollingRestart', '*',     BROKEN,    '*',        'no',      'open', 'explain'],
+  ]),
+
+  ...rows({ subject: 'failure' },
+    ['mode',  'reach', 'sign',        'control',    'role'], [
+    ['*',     '*',     'finding',     '*',          '*',         'fail',         'proved'],
+    ['*',     MISSED,  NO_FINDING,    '*',          '*',         'inconclusive', 'incomplete'],
+    ['*',     REACHED, 'copies',      '*',          '*',         'unprovable',   'copies'],
+    ['*',     REACHED, 'uncommitted', '*',          '*',         'inconclusive', 'uncommitted'],
+    ['*',     REACHED, 'fixedCount',  '*',          '*',         'inconclusive', 'fixedCount'],
+    ['*',     REACHED, 'none',        'untried',    '*',         'open',         'runControls'],
+    ['*',     REACHED, 'none',        'failed',     '*',         'inconclusive', 'impatient'],
+    // Seeds repeat only their worst failure, after its reduction.
+    ['seeds', REACHED, 'none',        CLEARED,      '*',         'fail',         'proved'],
+    [CHECK,   REACHED, 'none',        'passed',     '*',         'open',         'runAgain'],
+    [CHECK,   REACHED, 'none',        'unrepeated', '*',         'inconclusive', 'unrepeated'],
+    [CHECK,   REACHED, 'none',        AGAIN,        'observer',  'note',         'observer'],
+    [CHECK,   REACHED, 'none',        'repeated',   NO_OBSERVER, 'open',         'splitBatch'],
+    // A test that depends on the size of a batch may still have a faulty handler.
+    [CHECK,   REACHED, 'none',        'batches',    NO_OBSERVER, 'note',         'batches'],
+    [CHECK,   REACHED, 'none',        'confirmed',  NO_OBSERVER, 'fail',         'proved'],
+  ]),
+
+  ...rows({ subject: 'point' },
+    ['reach',   'retried', 'fault',     'role',     'fate'], [
+    [MISSED,    '*',       '*',         '*',        '*',       'inconclusive', 'notReached'],
+    [REACHED,   'yes',     '*',         '*',        '*',       'unprovable',   'retried'],
+    ['fetched', 'no',      '*',         '*',        '*',       'inconclusive', 'unhandled'],
+    ['arrived', 'no',      NO_REFUSAL,  '*',        '*',       'pass',         'harmless'],
+    // The audit does not judge a failed write that may be a test's own.
+    ['arrived', 'no',      'failWrite', NO_HANDLER, '*',       'inconclusive', 'inputCommitted'],
+    ['arrived', 'no',      'failWrite', 'handler',  'unknown', 'inconclusive', 'unknownFate'],
+    ['arrived', 'no',      'failWrite', 'handler',  'known',   'pass',         'harmless'],
+  ]),
+];
+
+/** Returns the row for the facts. */
+export function judge(facts: Facts): Row {
+  const row = VERDICT_TABLE.find(({ when }) =>
+    Object.entries(when).every(([name, values]) =>
+      values.some((it) => it === facts[name as FactName]),
+    ),
+  );
+  assert(row !== undefined, 'the survey has collected every fact that the subject needs');
+  return row;
+}
+
+/** Builds rows from aligned lines. `shared` has the facts that all of them ask for, and `*` matches every value. */
+function rows<const Columns extends readonly FactName[]>(
+  shared: Facts,
+  columns: Columns,
+  lines: readonly (readonly [...Cells<Columns>, Verdict, Reason])[],
+): Row[] {
+  return lines.map((line) => {
+    const cells: unknown[][] = [
+      ...Object.entries(shared),
+      ...columns.map((name, at) => [name, line[at]]),
+    ];
+    const when = Object.fromEntries(
+      cells.filter(([, cell]) => cell !== '*').map(([name, cell]) => [name, [cell].flat()]),
+    );
+    return { when, verdict: line.at(-2) as Verdict, reason: line.at(-1) as Reason };
+  });
+}
+
+function except<Name extends FactName>(
+  name: Name,
+  ...excluded: FactValue<Name>[]
+): FactValue<Name>[] {
+  return (FACTS[name] as readonly FactValue<Name>[]).filter((it) => !excluded.includes(it));
+}
