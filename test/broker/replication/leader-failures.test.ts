@@ -150,8 +150,8 @@ it('a follower returns to its partition only if a bootstrap belongs to the curre
   const moved = { errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE };
   expect(bench.respondToFetch(moved).next).toBeUndefined();
   const [following] = follower.takeBootstraps();
-  follower.resume({ ...following! }, 'of an earlier leadership');
-  follower.resume(following!, 'the store is down');
+  follower.resume({ ...following! }, { warning: 'of an earlier leadership' });
+  follower.resume(following!, { warning: 'the store is down' });
   expect(bench.logged).toBe('the store is down');
   bench.cluster.runUntil(() => bench.isInFlight, 'the next fetch');
 });
