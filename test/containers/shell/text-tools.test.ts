@@ -43,6 +43,10 @@ it.each([
     'too long a line',
   ],
   ['echo 9007199254740993 | jq .', 'above 2^53'],
+  [`echo € | sed 's/a*/-/g'`, 'between the bytes of a character'],
+  [`echo .a | grep -w -e '^.' -e '^'`, '`grep -w -e ^. -e ^`'],
+  [`echo '{"a' | grep -oE '{"a'`, '`grep -oE {"a`'],
+  [String.raw`echo a | sed -E 's/(\b.)+//'`, String.raw`(\b.)+`],
 ])('the interpreter refuses the costly or inexact script %#', async (script, reason) => {
   expect(await interpret(script, INTERPRETER)).toEqual({
     refusal: expect.stringContaining(reason),

@@ -75,7 +75,8 @@ function escaped(bytes: string, base: number): string {
 
 /** Reverses a `Decoder`. */
 export function encode(text: string): string {
-  return text
+  if (!/\p{Cs}/u.test(text)) return bytesOf(text);
+  return checkedSize(text)
     .split(/(\p{Cs})/u)
     .map((part, at) => (at % 2 ? String.fromCharCode(part.charCodeAt(0) & 0xff) : bytesOf(part)))
     .join('');

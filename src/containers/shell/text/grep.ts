@@ -14,6 +14,9 @@ import { Pattern, Search } from './patterns.ts';
 import { bytesOf, type Call, ExitError, linesOf, type Options, type Work } from './tool.ts';
 
 const EXIT_CODE_TROUBLE = 2;
+const PATTERNS_CHARS_MAX = 100_000;
+const LEADING_BRACE = /(?:^|(?<!\\)[(|^\n])\{/;
+const WIDE_SYMBOL = /[^\p{ASCII}\p{Alphabetic}\p{Nd}]/u;
 const WHOLE_LINE = [AT_START, AT_END] as const;
 const WHOLE_WORD = [
   assertion((before) => !isWordCharacter(before)),
@@ -25,7 +28,7 @@ export function* grep(call: Call, args: readonly string[] = call.args): Work<num
   const operands = [...options.operands];
   const sources = options.has('e') ? options.all('e') : [operands.shift() ?? call.refuse()];
   const [path, other] = operands;
-  if (other !== undefined) call.refuse();
+  if (other !== undefined || sources.join().length > PATTERNS_CHARS_MAX) call.refuse();
   const decode = decoderFor(call.process.environment);
   const pattern = compile(sources, options, decode);
   const [isQuiet, isCounting, isInverted, showsParts] = [...'qcvo'].map(options.has);
@@ -37,24 +40,49 @@ export function* grep(call: Call, args: readonly string[] = call.args): Work<num
     return 1;
   const data = call.read(path, EXIT_CODE_TROUBLE);
   const isBinary = data.includes(0);
+  const allowsEmptyWord = options.has('w') && !options.has('x') && (yield* pattern.test(''));
+  const bare = allowsEmptyWord
+    ? compile(sources, { ...options, has: (it) => it !== 'w' && options.has(it) }, decode)
+    : null;
+  const isOdd = showsParts && !isInverted && hasOddParts(sources, options);
   let count = 0;
   for (const { bytes, ending } of linesOf(data)) {
     // In binary data, a NUL ends a line too.
     for (const part of (ending ? bytes : bytes.replace(/\0$/, '')).split('\0')) {
       const line = decode(part);
-      if ((yield* pattern.test(line)) === isInverted) continue;
+      const isMatch = yield* pattern.test(line);
+      if (bare !== null && (yield* hasOddEmptyWord(bare, line, isMatch))) call.refuse();
+      if (isMatch === isInverted) continue;
       if (isQuiet) return 0;
       count++;
       if (isCounting) continue;
       if (isBinary) throw binaryOutput();
-      // With these options, GNU's program prints an empty line after each match.
-      if (showsParts && !isInverted && options.has('w') && options.has('x')) call.refuse();
+      if (isOdd) call.refuse();
       if (!showsParts) show(line, call);
       else if (!isInverted) yield* showMatches(new Search(pattern, line), call);
     }
   }
   if (isCounting && !isQuiet) call.write(`${count}\n`);
   return Number(count === 0);
+}
+
+/** With `-o`, GNU's program omits a leading brace of an extended pattern, and adds an empty line for `-wx`. */
+function hasOddParts(sources: readonly string[], { has }: Options): boolean {
+  return (has('w') && has('x')) || (has('E') && sources.some((it) => LEADING_BRACE.test(it)));
+}
+
+/**
+ * With `-w`, GNU's program finds an empty word between the bytes of a character, and misses one at the start of a longer
+ * match. `bare` is the pattern without `-w`.
+ */
+function* hasOddEmptyWord(bare: Pattern, line: string, isMatch: boolean): Work<boolean> {
+  if (!isMatch) return WIDE_SYMBOL.test(line);
+  const search = new Search(bare, line);
+  for (let match = yield* search.next(); match !== null; match = yield* search.next()) {
+    const [first] = match.groups[0]!;
+    if (first !== undefined && !isWordCharacter(first)) return true;
+  }
+  return false;
 }
 
 function compile(sources: readonly string[], { has }: Options, decode: Decoder): Pattern {

@@ -21,7 +21,7 @@ export type Filter = (input: Json, emit: Emit) => Work<void>;
 /** Ends the program for the current input. */
 export class FilterError extends Error {}
 
-const TOKEN = /"(?:[^"\\]|\\.)*"|[.$@]?[A-Za-z_]\w*|\.?\d[\w.]*|\.\.|\/\/|[!=]=|[^ \t\n]/gs;
+const TOKEN = /"(?:[^"\\]|\\.)*"?|[.$@]?[A-Za-z_]\w*|\.?\d[\w.]*|\.\.|\/\/|[!=]=|[^ \t\n]/gs;
 const PROGRAM_CHARS_MAX = 2 ** 20;
 const TOKENS_MAX = 1000;
 const ITEMS_MAX = 2 ** 24;

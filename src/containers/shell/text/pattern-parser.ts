@@ -1,7 +1,7 @@
 /** Parses POSIX basic and extended regular expressions, with GNU's extensions. */
 import { UserError } from '../../../base/user-error.ts';
 import { unsupported } from '../process.ts';
-import { CLASSES, isWordCharacter } from './charset.ts';
+import { CLASSES, encode, hasInvalidBytes, isWordCharacter } from './charset.ts';
 
 export type Syntax = {
   readonly kind: 'basic' | 'extended' | 'fixed';
@@ -33,6 +33,7 @@ export class BareClassError extends InvalidPatternError {}
 
 const REPEAT_MAX = 32_767;
 const PATTERN_CHARS_MAX = 100_000;
+const MEMBERS_MAX = 256;
 const DEPTH_MAX = 100;
 const STACKED_REPEATS_MAX = 8;
 const SPACE = CLASSES.get('space')!;
@@ -43,10 +44,10 @@ const ESCAPES: ReadonlyMap<string, Node> = new Map([
   ['W', character((it) => !isWordCharacter(it))],
   ['s', character((it) => SPACE.test(it))],
   ['S', character((it) => !SPACE.test(it))],
-  ['b', assertion((before, after) => isWordCharacter(before) !== isWordCharacter(after))],
-  ['B', assertion((before, after) => isWordCharacter(before) === isWordCharacter(after))],
-  ['<', assertion((before, after) => !isWordCharacter(before) && isWordCharacter(after))],
-  ['>', assertion((before, after) => isWordCharacter(before) && !isWordCharacter(after))],
+  ['b', boundary((before, after) => before !== after)],
+  ['B', boundary((before, after) => before === after)],
+  ['<', boundary((before, after) => !before && after)],
+  ['>', boundary((before, after) => before && !after)],
   ['`', AT_START],
   ["'", AT_END],
 ]);
@@ -57,6 +58,19 @@ export function assertion(holds: Assertion): Node {
 
 function character(accepts: (character: string) => boolean): Node {
   return { type: 'character', accepts };
+}
+
+/** Beside a word boundary, the C library takes an invalid byte for a character of Latin-1. */
+function boundary(holds: (followsWord: boolean, precedesWord: boolean) => boolean): Node {
+  const isWord = (it: string): boolean => isWordCharacter(hasInvalidBytes(it) ? encode(it) : it);
+  return assertion((before, after) => holds(isWord(before), isWord(after)));
+}
+
+function replaceWordBoundaries(node: Node, replacement: Node): Node {
+  if (node.type === 'assertion') return node === AT_START || node === AT_END ? node : replacement;
+  if ('body' in node) return { ...node, body: replaceWordBoundaries(node.body, replacement) };
+  if (!('items' in node)) return node;
+  return { ...node, items: node.items.map((it) => replaceWordBoundaries(it, replacement)) };
 }
 
 /** @throws {InvalidPatternError} */
@@ -155,6 +169,12 @@ class Parser {
         if (this.sees('*') || this.sees('{')) this.fail('invalid preceding regular expression');
       const bounds = this.bounds();
       if (bounds === null) return body;
+      // The C library loses or invents matches once a search reaches a repeated word boundary.
+      if (bounds[1] > 1)
+        body = replaceWordBoundaries(
+          body,
+          assertion(() => this.refuse()),
+        );
       body = { type: 'repeat', min: bounds[0], max: bounds[1], body };
     }
     return this.refuse();
@@ -183,6 +203,7 @@ class Parser {
     const members: ((character: string) => boolean)[] = [];
     do members.push(this.member(this.at === start));
     while (this.source[this.at] !== ']');
+    if (members.length > MEMBERS_MAX) this.refuse();
     const content = this.source.slice(start, this.at++);
     if (this.syntax.program !== 'bash' && /^:[^-[]*[^-[:][^-[]*:$/.test(content.slice(0, 200)))
       throw new BareClassError(`a class needs two pairs of brackets: [[${content}]]`);

@@ -32,7 +32,9 @@ const CONTROLS: Readonly<Record<string, string>> = {
   t: '\t',
   v: '\v',
 };
+/** A script is compiled without yielding, so its size is limited. */
 const SCRIPT_CHARS_MAX = 2 ** 20;
+const INSTRUCTIONS_MAX = 200_000;
 const COMMANDS_MAX = 1000;
 
 export function parseScript(script: string, isExtended: boolean): Command[] {
@@ -48,6 +50,7 @@ class Parser {
   private readonly script: string;
   private readonly isExtended: boolean;
   private at: number = 0;
+  private instructionCount: number = 0;
 
   constructor(script: string, isExtended: boolean) {
     this.script = script;
@@ -105,7 +108,7 @@ class Parser {
   /** Reads up to the delimiter, and removes the backslash before an escaped one. Brackets of a pattern may contain it. */
   private delimited(delimiter: string, isPattern: boolean): string {
     const token = isPattern
-      ? /\\.|\[\^?\]?(?:\[([:.=]).*?\1\]|[^\]\n])*\]?|[^\n]/sy
+      ? /\\.|\[\^?\]?(?:\[([:.=]).{0,32}?\1\]|[^\]\n])*\]?|[^\n]/sy
       : /\\.|[^\n]/sy;
     let text = '';
     while (this.script[this.at] !== delimiter) {
@@ -125,7 +128,9 @@ class Parser {
       return character ?? all;
     });
     const kind = this.isExtended ? 'extended' : 'basic';
-    return new Pattern(parsePattern(source, { kind, program: 'sed', ignoresCase }));
+    const pattern = new Pattern(parsePattern(source, { kind, program: 'sed', ignoresCase }));
+    this.instructionCount += pattern.code.length;
+    return this.instructionCount > INSTRUCTIONS_MAX ? this.refuse() : pattern;
   }
 
   private replacement(text: string): Substitution['replacement'] {

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path/posix';
 import { NeedsDockerError } from '../../errors.ts';
 import { type Decoder, decoderFor, encode } from './charset.ts';
-import { Search } from './patterns.ts';
+import { type Match, type Pattern, Search } from './patterns.ts';
 import { type Address, type Command, parseScript, type Substitution } from './sed-script.ts';
 import { bytesOf, type Call, linesOf, type Work } from './tool.ts';
 
@@ -114,6 +114,15 @@ function* matches(address: Address, { text, number, isLast }: Cycle): Work<boole
   return typeof address === 'number' ? address === number : yield* address.test(text);
 }
 
+/** After an empty match, GNU's program advances by one byte, and may find the next match inside a character. */
+function* splitsCharacter(pattern: Pattern, { start, end }: Match, text: string): Work<boolean> {
+  if (end > start || !/^[^\p{ASCII}\p{Cs}]/u.test(text.slice(end, end + 2))) return false;
+  const search = new Search(pattern, '\udc80\udc80');
+  for (let match = yield* search.next(); match !== null; match = yield* search.next())
+    if (match.start === 1) return true;
+  return false;
+}
+
 /** Returns whether it has replaced anything. */
 function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
   const { pattern, replacement, occurrence, isGlobal } = action;
@@ -122,6 +131,12 @@ function* substitute(action: Substitution, cycle: Cycle): Work<boolean> {
   while (isGlobal || count < occurrence) {
     const match = yield* search.next();
     if (match === null) break;
+    const goesOn = isGlobal || count + 1 < occurrence;
+    const isVisible = replacement.length > 0 || occurrence > 1;
+    if (goesOn && isVisible && (yield* splitsCharacter(pattern, match, cycle.text)))
+      throw new NeedsDockerError(
+        'its `sed` replaces empty matches between the bytes of a character',
+      );
     // An empty match right after another match does not count.
     if (match.end === previousEnd) continue;
     previousEnd = match.end;
