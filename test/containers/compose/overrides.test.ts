@@ -136,6 +136,13 @@ it.each([
   },
 );
 
+it("the usual HOSTNAME_COMMAND of wurstmeister's image advertises the host's loopback", async () => {
+  const HOSTNAME_COMMAND = String.raw`route -n | awk '/UG[ \t]/{print $$2}'`;
+  const queue = wurstmeister({ HOSTNAME_COMMAND, KAFKA_ADVERTISED_PORT: port });
+  expect((await stackOf({ queue }).start()).warnings).toEqual([]);
+  expect(await produce()).toBe('0');
+});
+
 it('a schema registry still reaches a listener whose advertised address is overridden', async () => {
   const services = {
     queue,

@@ -19,6 +19,10 @@ const PLACEHOLDER_BY_VARIABLE: ReadonlyMap<string, string> = new Map([
   ['PORT_COMMAND', '65533'],
 ]);
 
+/** The usual `HOSTNAME_COMMAND` prints the default gateway, which is the host that publishes the container's ports. */
+const GATEWAY_COMMAND = /^\s*route -n *\| *awk '\/UG(?:\[ (?:\\t|\t)\])?\/ *\{ *print \$2 *\}'\s*$/;
+const HOST_ADDRESS = '127.0.0.1';
+
 /** Returns the option with which clients on the host reach the listeners at their published ports. */
 export function advertisingOption(published: readonly Listener[]): string {
   const entries = published.map(({ name, port }) => `${name}://localhost:${port}`);
@@ -42,8 +46,15 @@ export class AdvertisedOverride {
     );
   }
 
-  /** Returns a placeholder for the output of an address command. Throws a `NeedsDockerError` for any other command. */
+  /**
+   * Returns the output of an address command if it is known, or else a placeholder. Throws a `NeedsDockerError` for any other
+   * command.
+   */
   skipCommand(command: string, variables: Properties): string {
+    if (GATEWAY_COMMAND.test(command)) {
+      this.context.settings.checkOptional?.(`it uses \`${command}\``);
+      return HOST_ADDRESS;
+    }
     const [, placeholder] =
       [...PLACEHOLDER_BY_VARIABLE].find(([name]) => variables.get(name) === command) ?? [];
     if (placeholder === undefined || !this.context.settings.hasOneBroker)
