@@ -15,9 +15,9 @@ export type PropertyOptions = {
   readonly oldConfig?: string;
   /**
    * The property keys that the tool supports. Any other key causes a warning if it is given on the command line. In a
-   * properties file it is ignored silently, because other clients may use the same file.
+   * properties file it is ignored silently, because other clients may use the same file. Null if the caller checks the keys.
    */
-  readonly known: readonly string[];
+  readonly known: readonly string[] | null;
   /** A validator for each key. It throws a `UserError` for an invalid value. */
   readonly checks: { readonly [key: string]: (text: string) => unknown };
 };
@@ -38,7 +38,7 @@ export function readClientProperties(
   for (const text of options.all(property)) {
     const at = text.indexOf('=');
     const key = at < 0 ? text : text.slice(0, at);
-    if (!names.known.includes(key)) noteUnknown(property, key);
+    if (names.known?.includes(key) === false) noteUnknown(property, key);
     properties.set(key, at < 0 ? '' : text.slice(at + 1));
     typed.add(key);
   }

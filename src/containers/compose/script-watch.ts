@@ -141,7 +141,7 @@ export class ScriptWatch {
     // A background job may begin before the script reaches its server.
     for (let turns = 0; turns < QUIET_TURNS; turns++) await yieldToEventLoop();
     await this.settings.gate({
-      needsOnlyBrokers: /^(?:c?ub )?kafka-/.test(line),
+      needsOnlyBrokers: /^(?:c?ub )?kafka-(?!avro|json-schema|protobuf)/.test(line),
       isBesideServer: this.hasCalledServer,
     });
   }

@@ -16,6 +16,7 @@ import type { ServerCall, Startup } from './machine.ts';
 import { isListening, type Process, type Program, unsupported } from './process.ts';
 import { runRpkAdmin } from './rpk-admin.ts';
 import { createRpkUser } from './rpk-login.ts';
+import { SCHEMA_PRODUCERS } from './schema-producers.ts';
 import { parseScramUsers } from './scram-users.ts';
 import { ownListeners, runKafkaTool, runRpkTool } from './tools.ts';
 import { id } from './user-id.ts';
@@ -53,6 +54,7 @@ export const IMAGE_SCRIPTS: ReadonlyMap<string, string> = new Map([
 
 const PROGRAMS: ReadonlyMap<string, Program> = new Map(
   Object.entries<Program>({
+    ...Object.fromEntries(SCHEMA_PRODUCERS),
     rpk,
     kcat,
     kafkacat: kcat,

@@ -32,6 +32,7 @@ const BROKER_TIMEOUT_MS = 60_000;
 const POLL_MS = 20;
 /** A dynamic config that would make the broker open a file or a URL of the host. */
 const OUTSIDE_CONFIG = /store\.location|\.endpoint\.url|config\.providers|keyTab/;
+const SCHEMA_FILE = /^\s*((?:key|value)\.schema\.file)\s*=(.*)$/s;
 const NEW_LISTENERS = /^--add-config=advertised\.listeners=\[([^\]]+)\]$/;
 /** The options of `rpk` that are passed on. None of them names a file or a server. */
 const RPK_OPTION = new RegExp(
@@ -59,6 +60,9 @@ export async function runKafkaTool(name: string, args: Words, process: Process):
       );
     if (content !== null)
       return `--${option}=${addFile(option.endsWith('config') ? ownProperties(content, process) : content)}`;
+    const [, key, path] = SCHEMA_FILE.exec(value) ?? [];
+    if (path !== undefined && /prop/.test(option))
+      return `--${option}=${key}=${addFile(readFile(path, process))}`;
     return `--${option}=${/prop/.test(option) ? ownProperty(value, process) : value}`;
   });
   const servers = values.get('bootstrap-server');
@@ -224,6 +228,9 @@ function ownProperty(assignment: string, { machine }: Process): string {
 
 function ownProperties(content: Buffer, { machine, environment }: Process): Buffer {
   const properties = parseProperties(decodeText(content));
+  // The tool would look for that file on the host.
+  const key = [...properties.keys()].find((it) => SCHEMA_FILE.test(`${it}=`));
+  if (key !== undefined) throw unsupported(`${key} in a properties file`);
   return Buffer.from(
     propertiesText(machine.confineClient(properties, environment.get('KAFKA_OPTS'))),
   );

@@ -1,8 +1,9 @@
 /** `odradek kafka-console-producer`: ConsoleProducer of Apache Kafka. */
 import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
+import { CONSOLE_READERS } from '../../../schema/core/console-readers.ts';
 import { openProducer } from '../../records/produce.ts';
-import { produceInput } from '../../records/produce-input.ts';
+import { type LineParser, produceInput } from '../../records/produce-input.ts';
 import { readClientProperties } from '../client-properties.ts';
 import {
   CONNECTION_OPTIONS,
@@ -48,7 +49,7 @@ export const consoleProducerTool: KafkaTool = {
     'max-memory-bytes': ['bytes', TUNING],
     'max-partition-memory-bytes': ['bytes', TUNING],
     'socket-buffer-size': ['bytes', TUNING],
-    'line-reader': ['class', `Only ${LINE_READER} is supported.`],
+    'line-reader': ['class', `${LINE_READER}, or one of Confluent's readers for schemas.`],
     'reader-property': ['key=value', `${READER_PROPERTIES.join(', ')}.`],
     property: ['key=value', 'Deprecated alias of --reader-property.'],
     'reader-config': ['file', 'Properties for the reader.'],
@@ -66,21 +67,8 @@ export const consoleProducerTool: KafkaTool = {
     if (!hasBootstrapServer(options)) {
       throw new UsageError('Error while validating the bootstrap address: no address is specified');
     }
-    const lineReader = options.find('line-reader') ?? LINE_READER;
-    if (lineReader !== LINE_READER)
-      throw new UserError(
-        `unsupported line reader ${lineReader}: only ${LINE_READER} is available`,
-      );
-    const parse = newLineReader(
-      readClientProperties(options, {
-        property: 'reader-property',
-        oldProperty: 'property',
-        config: 'reader-config',
-        known: READER_PROPERTIES,
-        checks: {},
-      }),
-    );
     const producerOptions = readProducerOptions(options);
+    const parse = await openLineReader(options);
     await withToolClient(options, async (client) => {
       const topic = options.find('topic')!;
       const producer = await openProducer(client, topic, producerOptions);
@@ -90,6 +78,25 @@ export const consoleProducerTool: KafkaTool = {
     return 0;
   },
 };
+
+async function openLineReader(options: ToolOptions): Promise<LineParser> {
+  const className = options.find('line-reader') ?? LINE_READER;
+  const schemaType = CONSOLE_READERS.find((it) => it.className === className)?.schemaType;
+  if (className !== LINE_READER && schemaType === undefined)
+    throw new UserError(
+      `unsupported line reader ${className}: only ${LINE_READER} and Confluent's readers for schemas are available`,
+    );
+  const properties = readClientProperties(options, {
+    property: 'reader-property',
+    oldProperty: 'property',
+    config: 'reader-config',
+    known: schemaType === undefined ? READER_PROPERTIES : null,
+    checks: {},
+  });
+  if (schemaType === undefined) return newLineReader(properties);
+  const { openSchemaLineReader } = await import('./schema-line-reader.ts');
+  return openSchemaLineReader(schemaType, options.find('topic')!, properties);
+}
 
 function readProducerOptions(options: ToolOptions): ProducerOptions {
   const properties = readClientProperties(options, {
