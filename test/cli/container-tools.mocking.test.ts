@@ -1,12 +1,16 @@
 /** Tests the commands that the health checks and set-up steps of Compose files run. */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { readLocalBroker } from '../../src/containers/image/runtime/local-broker.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { acceptsConnections } from '../../src/platform/net/listen.ts';
 import { runCommand } from './run-command.ts';
 
 vi.mock('../../src/containers/image/runtime/local-broker.ts');
+
+vi.mock('../../src/platform/net/listen.ts', { spy: true });
 
 let broker: Broker;
 
@@ -41,6 +45,33 @@ describe("Kafka's tools", () => {
     );
     const consume = '--zookeeper=localhost:2181 --whitelist ol. --from-beginning --max-messages 1';
     expect(await run(`kafka-console-consumer ${consume}`)).toBe('one\n');
+  });
+
+  it('in place of a real image, a tool waits for a broker that is still starting', async () => {
+    const [port] = await findFreePorts('127.0.0.1', 1);
+    let late: Broker | undefined;
+    vi.stubEnv('ODRADEK_REPLACES', 'apache/kafka');
+    onTestFinished(async () => {
+      vi.unstubAllEnvs();
+      await late?.stop();
+    });
+    // The broker starts only after the tool has found its port closed.
+    vi.mocked(acceptsConnections)
+      .mockImplementationOnce(async () => false)
+      .mockImplementationOnce(async () => {
+        late = await startBroker({ port: port!, memory: true });
+        return true;
+      });
+    expect(
+      await run(`kafka-topics --bootstrap-server 127.0.0.1:${port} --create --topic late`),
+    ).toBe('Created topic late.\n');
+  });
+
+  it('in place of a real image, its former variables apply', async () => {
+    const variables = { ODRADEK_REPLACES: 'bitnami/kafka:2.8', KAFKA_SEGMENT_BYTES: '2000000' };
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await run('start --container --print-config')).toContain('log.segment.bytes=2000000\n');
   });
 
   it('--broker-list keeps its meaning in a tool that still has it', async () => {

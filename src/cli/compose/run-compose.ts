@@ -1,9 +1,13 @@
 /** `odradek compose`: runs the user's `docker compose` with one more file, which puts Odradek's image into the project. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { UserError } from '../../base/user-error.ts';
-import { type ComposeProject, readProject } from '../../containers/compose/file/project.ts';
+import {
+  type ComposeProject,
+  NoComposeFileError,
+  readProject,
+} from '../../containers/compose/file/project.ts';
 import {
   type ComposeArguments,
   hasFlag,
@@ -49,15 +53,23 @@ export async function runCompose(words: Words): Promise<void> {
   if (command === '' && !asksVersion) return;
   if (asksVersion || NEEDS_NO_PROJECT.test(command) || hasFlag(commandOptions, 'help'))
     exitLike(await run([...(await findCompose()), asksVersion ? 'version' : command, ...rest]));
+  const project = openProject(args);
+  if (project === null) {
+    const name = (options.get('project-name') ?? []).map((it) => `--project-name=${it}`);
+    exitLike(await run([...(await findCompose()), ...name, ...args.passed, command, ...rest]));
+  }
   // Only this user can read the directory.
   const directory = mkdtempSync(join(tmpdir(), 'odradek-compose-'));
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
-  exitLike(await runInProject(args, directory).finally(remove));
+  exitLike(await runInProject(args, project, directory).finally(remove));
 }
 
-async function runInProject(args: ComposeArguments, directory: string): Promise<ExitStatus> {
+async function runInProject(
+  args: ComposeArguments,
+  project: ComposeProject,
+  directory: string,
+): Promise<ExitStatus> {
   const { command, options } = args;
-  const project = openProject(args);
   const kept = options.get('keep') ?? entriesOf(project.variable('ODRADEK_KEEP'));
   const given = options.get('image')?.at(-1) || project.variable('ODRADEK_IMAGE') || undefined;
   const plans = planProject(project, kept, { programs: imagePrograms(), tools: TOOL_SYNTAX });
@@ -94,23 +106,37 @@ async function runInProject(args: ComposeArguments, directory: string): Promise<
   return status === 0 ? run([...words, command, ...args.rest]) : status;
 }
 
-function openProject({ options }: ComposeArguments): ComposeProject {
+/** Returns null if there is no file, and Compose may find the project by its name alone, as for `-p shop logs`. */
+function openProject(args: ComposeArguments): ComposeProject | null {
+  const { options } = args;
   const files = options.get('file') ?? [];
   const remote = files.find((it) => /^-$|^\w\w+:\/\/|^git@/.test(it));
   if (remote !== undefined)
     throw new UserError(
       `--file ${remote} is not supported: save the Compose file first, and name its path`,
     );
-  return readProject({
-    files,
-    profiles: options.get('profile') ?? [],
-    envFiles: options.get('env-file'),
-    projectDirectory: options.get('project-directory')?.at(-1),
-    name: options.get('project-name')?.at(-1),
-    fileOption: '--file',
-    directory: process.cwd(),
-    environment: process.env,
-  });
+  try {
+    return readProject({
+      files,
+      profiles: options.get('profile') ?? [],
+      envFiles: options.get('env-file'),
+      projectDirectory: options.get('project-directory')?.at(-1),
+      name: options.get('project-name')?.at(-1),
+      fileOption: '--file',
+      directory: shellDirectory(),
+      environment: process.env,
+    });
+  } catch (error) {
+    if (error instanceof NoComposeFileError && isHarmless(args)) return null;
+    throw error;
+  }
+}
+
+/** Compose names a project and its mounts after the shell's path of the working directory, which may contain a link. */
+function shellDirectory(): string {
+  const path = process.env['PWD'] ?? '';
+  const isCurrent = isAbsolute(path) && existsSync(path) && realpathSync(path) === process.cwd();
+  return isCurrent ? path : process.cwd();
 }
 
 /** Any `--file` turns off Compose's own search, so the options name all that it would have found. */

@@ -3,11 +3,20 @@
 import { UserError } from '../../base/user-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { type Client, EndpointType } from '../../client/client.ts';
+import { REPLACES_VARIABLE } from '../../containers/image/images.ts';
+import { parseServers } from '../../containers/image/server-list.ts';
+import { acceptsConnections } from '../../platform/net/listen.ts';
+import { nowMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { KAFKA_VERSION } from '../../protocol/generated/kafka-version.ts';
 import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
 import { printLine, printNote } from '../output.ts';
 import { useClient } from '../use-client.ts';
 import { type OptionTable, ToolOptions, UsageError, usageText } from './tool-options.ts';
+
+/** The default of Kafka's `default.api.timeout.ms` and `max.block.ms`. */
+const BROKER_WAIT_MS = 60_000;
+const BROKER_POLL_MS = 100;
 
 export type KafkaTool = {
   /** The first line of the usage text. */
@@ -41,12 +50,31 @@ export async function runTool(tool: KafkaTool, words: readonly string[]): Promis
     const ignored = options.rest.slice(tool.subcommands === undefined ? 0 : 1);
     if (ignored.length > 0) printNote(`ignored: ${ignored.join(' ')}`);
     checkEffects(tool, options);
+    if (process.env[REPLACES_VARIABLE] && 'bootstrap-server' in tool.options)
+      await untilBrokerListens(options);
     return await tool.run(options);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const isUsage = error instanceof UsageError;
     printNote(isUsage ? `${error.message}\n${usageText('', tool.options)}` : error.message);
     return 1;
+  }
+}
+
+/**
+ * Kafka's tools retry for a minute, and set-up containers that start together with their broker rely on that. Elsewhere, a
+ * quick error is more useful. After that time, the tool reports the error itself.
+ */
+async function untilBrokerListens(options: ToolOptions): Promise<void> {
+  const named = options.find('bootstrap-server') ?? findBootstrapServers(process.env);
+  const servers = parseServers(named).filter(({ port }) => port < 2 ** 16);
+  const endMs = nowMs() + BROKER_WAIT_MS;
+  while (servers.length > 0 && nowMs() < endMs) {
+    const results = await Promise.all(
+      servers.map(({ host, port }) => acceptsConnections(host, port)),
+    );
+    if (results.includes(true)) return;
+    await sleep(BROKER_POLL_MS);
   }
 }
 

@@ -10,7 +10,10 @@ import {
   containerRole,
   serviceVariables,
 } from '../../containers/image/container-role.ts';
+import { entryVariables } from '../../containers/image/entry/entry-variables.ts';
+import { foreignVariableWarnings } from '../../containers/image/entry/foreign-variables.ts';
 import { kafkaBroker, redpandaBroker } from '../../containers/image/image-broker.ts';
+import { findImage, REPLACES_VARIABLE } from '../../containers/image/images.ts';
 import {
   redpandaOptions,
   warnOfKafkaVariables,
@@ -68,7 +71,7 @@ export async function runContainer(
   }
   const { givenFlags = [] } = args;
   const { configFile, ...others } = options;
-  const environment = options.environment ?? {};
+  const environment = asInReplacedImage(options.environment ?? {}, configFile === undefined);
   const given = new Map([...settings.map(splitKeyValue), ...(options.overrides ?? [])]);
   const variables = { ...environment, ...Object.fromEntries(given) };
   const role = existsSync(MOUNTED_BROKER_CONFIG) ? 'broker' : containerRole(variables);
@@ -102,6 +105,14 @@ export async function runContainer(
   const level = givenFlags.includes('--log-level') ? undefined : variables[ROOT_LOG_LEVEL];
   const logLevel = rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel;
   await start({ ...startOptions, logLevel });
+}
+
+/** Applies the defaults and the former names of the image that `odradek compose` has replaced, which it names in a variable. */
+function asInReplacedImage(environment: Environment, warns: boolean): Environment {
+  const image = findImage(environment[REPLACES_VARIABLE] ?? '');
+  if (image === null) return environment;
+  for (const text of warns ? foreignVariableWarnings(image, environment) : []) printWarning(text);
+  return entryVariables(image, environment, { publishedPorts: [], isOverridden: false });
 }
 
 async function printConfig(options: StartOptions, givenFlags: readonly string[]): Promise<void> {

@@ -149,7 +149,9 @@ function peerAddresses(broker: PlannedService): HostAndPort[] {
     zookeeperConnectOf(broker),
     settingOf(broker, 'CONTROLLER_QUORUM_VOTERS'),
     settingOf(broker, 'CONTROLLER_QUORUM_BOOTSTRAP_SERVERS'),
-    imageOf(broker)?.kind === 'redpanda' ? (seeds ?? '') : '',
+    imageOf(broker)?.kind === 'redpanda'
+      ? (seeds ?? broker.environment.get('REDPANDA_SEEDS') ?? '')
+      : '',
     ...peerListsOf(broker),
   ];
   return lists.flatMap((it) => parseZookeeperConnect(it).servers);

@@ -4,6 +4,7 @@
  */
 import { isAbsolute, relative } from 'node:path';
 import { repositoryOf, TOOLBOX_IMAGE } from '../compose/roles.ts';
+import { REPLACES_VARIABLE } from '../image/images.ts';
 import { REPLACES_LABEL } from './docker-cli.ts';
 import { IMAGE_VOLUME, sourceOf } from './kafka-data.ts';
 import type { ServicePlan } from './project-plan.ts';
@@ -105,7 +106,11 @@ function replacedFields(
     platform,
     pull_policy: isPulled ? (pullPolicy ?? 'missing') : 'never',
     labels: { [REPLACES_LABEL]: plan.image },
-    environment: { ...variables, ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }) },
+    environment: {
+      ...variables,
+      [REPLACES_VARIABLE]: plan.image,
+      ...(isBroker && { ODRADEK_LOG_DIR: `${OWN_VOLUME}/data` }),
+    },
     volumes: [
       ...emptyMounts(plan, isCovered ? hidden : [...hidden, IMAGE_VOLUME]),
       ...(isBroker ? [{ type: 'volume', ...source, target: OWN_VOLUME }] : []),

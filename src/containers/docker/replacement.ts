@@ -6,9 +6,17 @@ import type { PlannedService } from '../compose/roles.ts';
 import { imageOf } from '../compose/service-image.ts';
 import { entriesOf } from '../image/container-listeners.ts';
 import { containerRole, serviceVariables } from '../image/container-role.ts';
-import { commandOf, type Image, REDPANDA_ENTRY_POINT, servedRelease } from '../image/images.ts';
+import {
+  commandOf,
+  type Image,
+  isBitnami,
+  isConfluentLocal,
+  REDPANDA_ENTRY_POINT,
+  servedRelease,
+} from '../image/images.ts';
 import { redpandaOptions } from '../image/redpanda-options.ts';
 import { findUnreadBrokerFile, findUnreadServiceFile } from '../image/unread-files.ts';
+import { INIT_SCRIPT } from '../image/wurstmeister-variables.ts';
 import { zookeeperPortOf } from '../stack/services/zookeeper.ts';
 import { settingOf, zookeeperConnectOf } from './clusters.ts';
 import { brokerData, isBelow, type KafkaData, zookeeperData } from './kafka-data.ts';
@@ -29,7 +37,7 @@ export type Replacement = {
 
 const TITLES: Readonly<Record<KafkaPart, string>> = {
   broker: 'broker',
-  zookeeper: 'stand-in: no ZooKeeper needed',
+  zookeeper: 'stand-in for ZooKeeper',
   'schema-registry': 'schema registry',
   rest: 'REST proxy',
   connect: 'Connect, built-in connectors',
@@ -153,6 +161,7 @@ function findObstacle(
       ([name, it]) => OWN_CLASS.test(name) && !/^(?:$|(?:org\.apache\.)?kafka\.)/.test(it),
     ) ?? [];
   if (variable !== undefined) return `${variable} names a Java class`;
+  if (service.environment.get(INIT_SCRIPT)) return `it has a ${INIT_SCRIPT}`;
   if (part === 'broker') return findRedpandaObstacle(service, commands, files);
   const plugins = entriesOf(
     `${PLUGIN_DIRS},${service.environment.get('CONNECT_PLUGIN_PATH') ?? ''}`,
@@ -191,19 +200,19 @@ function brokerVariables(service: PlannedService, image: Image): Record<string, 
   return Object.fromEntries([
     ...[...image.variables].filter(([name]) => !service.environment.has(name)),
     ['KAFKA_ODRADEK_KAFKA_VERSION', settingOf(service, 'ODRADEK_KAFKA_VERSION') || release],
-    // With this variable, Odradek's image advertises the container's name by default, as every real image does.
-    ...(/confluent-local|^apache/.test(image.name) ? [] : [['ALLOW_PLAINTEXT_LISTENER', 'yes']]),
+    // With this variable, Odradek's image advertises the container's name by default, as the other images do.
+    ...(image.vendor === 'apache' || isConfluentLocal(image)
+      ? []
+      : [['ALLOW_PLAINTEXT_LISTENER', 'yes']]),
   ]);
 }
 
 /** Mounted files are readable for the replaced image's user, and relative paths start in its working directory. */
-function identityFields(
-  { user, workingDir }: ComposeService,
-  { vendor, name }: Image,
-): Replacement['fields'] {
+function identityFields({ user, workingDir }: ComposeService, image: Image): Replacement['fields'] {
+  const { vendor, name } = image;
   const isOldConfluent = vendor === 'confluentinc' && /:[3-5]\./.test(name);
   const isRoot = isOldConfluent || /^(?:wurstmeister|obsidiandynamics)$/.test(vendor);
-  const own = isRoot ? '0' : /^(?:bitnami|soldevelo)/.test(vendor) ? '1001' : undefined;
+  const own = isRoot ? '0' : isBitnami(image) ? '1001' : undefined;
   return {
     ...(user === '' && own !== undefined && { user: own }),
     ...(workingDir === '' && (vendor !== 'confluentinc' || isOldConfluent) && { working_dir: '/' }),

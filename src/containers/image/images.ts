@@ -55,6 +55,8 @@ const CONFLUENT_MAJOR_LEAD = 4;
 const FIRST_WITH_SCRAM = '3.5';
 const LOCAL_REST_PROXY = ['KAFKA_REST_LISTENERS', 'http://0.0.0.0:8082'] as const;
 
+/** The variable that tells Odradek's image which image it replaces. */
+export const REPLACES_VARIABLE = 'ODRADEK_REPLACES';
 export const KAFKA_ENTRY_POINT = '/etc/kafka/docker/run';
 export const REDPANDA_ENTRY_POINT = '/entrypoint.sh';
 

@@ -3,7 +3,7 @@ import { broker, plan, ZOOKEEPER } from './planned-project.ts';
 
 const STACK = { zookeeper: ZOOKEEPER, kafka: broker('kafka') };
 const BROKER = 'broker, as Kafka 3.4';
-const STAND_IN = 'stand-in: no ZooKeeper needed';
+const STAND_IN = 'stand-in for ZooKeeper';
 const REGISTRY = {
   image: 'confluentinc/cp-schema-registry',
   environment: { SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092' },
@@ -153,6 +153,7 @@ it('gives the brokers to the tools and the registry that would find them in ZooK
   });
   expect(merged('init').environment.get('KAFKA_BOOTSTRAP_SERVERS')).toBe('kafka:9092');
   expect(Object.fromEntries(merged('registry').environment)).toEqual({
+    ODRADEK_REPLACES: REGISTRY.image,
     SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: '',
     SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092',
   });

@@ -41,6 +41,8 @@ export type ComposeProject = {
   readonly unsetVariables: ReadonlyMap<string, ReadonlySet<string>>;
 };
 
+export class NoComposeFileError extends UserError {}
+
 const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const OVERRIDE_NAMES = [
   'compose.override.yml',
@@ -152,7 +154,7 @@ export function findFiles(start: string, option: string = '--compose'): string[]
     const [file] = firstFile(directory, FILE_NAMES);
     if (file !== undefined) return [file, ...firstFile(directory, OVERRIDE_NAMES)];
     if (directory === dirname(directory))
-      throw new UserError(
+      throw new NoComposeFileError(
         `there is no compose.yaml or docker-compose.yml in ${start} or above it: name the file with ${option} FILE`,
       );
   }
