@@ -4,17 +4,28 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { TOOL_SYNTAX } from '../../../src/cli/rpk/tool-syntax.ts';
-import { readProject } from '../../../src/containers/compose/file/project.ts';
+import { type ComposeProject, readProject } from '../../../src/containers/compose/file/project.ts';
+import type { ComposeService } from '../../../src/containers/compose/file/service.ts';
 import { imagePrograms } from '../../../src/containers/docker/image-sources.ts';
 import { overrideFileText } from '../../../src/containers/docker/override-file.ts';
-import { planProject } from '../../../src/containers/docker/project-plan.ts';
+import { planProject, type ServicePlan } from '../../../src/containers/docker/project-plan.ts';
 
 type Files = { readonly [path: string]: string };
+
+type PlannedProject = {
+  readonly project: ComposeProject;
+  readonly plans: readonly ServicePlan[];
+  /** The title of each replaced service, and the reason of each that is kept. */
+  readonly outcomes: { readonly [service: string]: string | undefined };
+  textFor(isDown: boolean, pullPolicy?: string): string;
+  /** Returns a service as it is with the generated file. */
+  merged(name: string): ComposeService;
+};
 
 export const ZOOKEEPER = { image: 'confluentinc/cp-zookeeper:7.4.0' };
 
 /** Returns a broker of Confluent's image that uses the service `zookeeper`. */
-export function broker(name: string, environment: object = {}, fields: object = {}) {
+export function broker(name: string, environment: object = {}, fields: object = {}): object {
   return {
     image: 'confluentinc/cp-kafka:7.4.0',
     environment: {
@@ -26,7 +37,11 @@ export function broker(name: string, environment: object = {}, fields: object = 
   };
 }
 
-export function plan(services: object, files: Files = {}, kept: readonly string[] = []) {
+export function plan(
+  services: object,
+  files: Files = {},
+  kept: readonly string[] = [],
+): PlannedProject {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [path, text] of Object.entries({
@@ -60,7 +75,7 @@ export function plan(services: object, files: Files = {}, kept: readonly string[
     project,
     plans,
     textFor,
-    /** The title of each replaced service, and the reason of each that is kept. */
+
     outcomes: Object.fromEntries(
       plans.map((it) => [
         it.name,
