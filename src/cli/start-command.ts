@@ -64,7 +64,11 @@ export function addStart(program: Command): void {
     .addHelpText('after', '\nKAFKA_* environment variables set configs: KAFKA_NUM_PARTITIONS=3.')
     .action(async (settings: string[], _, command: Command) => {
       const inherited = takeInheritedOptions();
-      const options = { ...parsedOptionsOf(command), ...inherited };
+      // The parent has decided how much to log.
+      const options = {
+        ...(inherited === null ? parsedOptionsOf(command) : command.opts()),
+        ...inherited,
+      };
       if (options['dryRun'] !== undefined) return runDry(settings, options);
       if (inherited === null) await prepareUserStart(settings, options);
       // A stack has clients of its own, so it watches its published ports instead.

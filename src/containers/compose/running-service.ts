@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { posix } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { UserError } from '../../base/user-error.ts';
-import { NeedsDockerError } from '../errors.ts';
+import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Container } from '../stack/container.ts';
 import type { Stack } from '../stack/stack.ts';
@@ -16,6 +16,7 @@ import type { ScriptTopics } from './script-topics.ts';
 import { CREATES, type Gate, ScriptWatch } from './script-watch.ts';
 
 const SHOWN_LINES_MAX = 10;
+const RUN_IN_DOCKER = 'To run its scripts in a real shell, in Docker, use `odradek compose up`';
 
 type ServiceSettings = {
   readonly stack: Stack;
@@ -165,6 +166,8 @@ export class RunningService {
     } catch (error) {
       const reason = messageOf(error);
       const output = this.lastOutput.replace(`\n  ${reason.slice(0, 300)}`, '');
+      const needsShell =
+        error instanceof NeedsDockerError && !(error instanceof RejectedSettingError);
       const isOldData =
         this.settings.setUps !== null && /already exists|cluster.id|node.id/i.test(reason + output);
       throw serviceError(
@@ -172,6 +175,7 @@ export class RunningService {
         reason +
           output +
           this.missingSources(reason) +
+          (needsShell ? `\n${RUN_IN_DOCKER}` : '') +
           (isOldData ? '\nTo start from empty data, add --fresh' : ''),
       );
     }

@@ -20,7 +20,7 @@ const FAILURES_MAX = 20;
 const POLL_MS = 50;
 /** A sleep of this length only keeps the container alive. */
 const IDLE_MS_MIN = 600_000;
-/** A loop yields to the event loop after each round, so a running script can be silent for some turns. */
+/** A script yields to the event loop between its steps, so a running one can be silent for some turns. */
 const QUIET_TURNS = 20;
 const EXIT_CODE_NOT_FOUND = 127;
 const CLIENT =
@@ -110,9 +110,10 @@ export class ScriptWatch {
     const client = { ...process, startup: null };
     if (process.loop === 'endless' || NEVER_EXITS.test(line)) {
       this.isPermanent = true;
+      const work = this.untilReady(line).then(() => run(words, client));
+      if (process.isCutShort) return this.track(work);
       this.onIdle();
-      await this.untilReady(line);
-      return run(words, client);
+      return work;
     }
     return isRepeated && createsOrDeletes(line, args)
       ? 0
@@ -160,9 +161,9 @@ export class ScriptWatch {
     return work;
   }
 
-  private async pause(durationMs: number, { loop, signal }: Process): Promise<number> {
+  private async pause(durationMs: number, { loop, isCutShort, signal }: Process): Promise<number> {
     if (loop === 'endless' || durationMs >= IDLE_MS_MIN) {
-      this.onIdle();
+      if (!isCutShort) this.onIdle();
       await sleep(durationMs, signal);
     } else {
       await this.track(sleep(Math.min(durationMs, loop === undefined ? 0 : POLL_MS), signal));

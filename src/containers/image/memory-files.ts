@@ -12,7 +12,10 @@ const BLOCK_BYTES = 512;
 
 export class MemoryFiles implements ContainerFiles {
   readonly mounts: readonly Mount[] = [];
+  /** The files that a script has created and not made executable. */
+  readonly plainPaths: Set<string> = new Set();
   private readonly chunksByPath: Map<string, Buffer[]> = new Map();
+  private readonly sizeByPath: Map<string, number> = new Map();
   private sizeBytes: number = 0;
 
   get paths(): string[] {
@@ -39,6 +42,11 @@ export class MemoryFiles implements ContainerFiles {
     );
   }
 
+  /** Returns the size of a file that is in memory. */
+  sizeOf(path: string): number | undefined {
+    return this.sizeByPath.get(path);
+  }
+
   readText(path: string): string {
     return decodeText(this.read(path));
   }
@@ -49,7 +57,8 @@ export class MemoryFiles implements ContainerFiles {
   }
 
   remove(path: string): void {
-    for (const { length } of this.chunksByPath.get(path) ?? []) this.sizeBytes -= length;
+    this.sizeBytes -= this.sizeOf(path) ?? 0;
+    this.sizeByPath.delete(path);
     this.chunksByPath.delete(path);
   }
 
@@ -57,6 +66,7 @@ export class MemoryFiles implements ContainerFiles {
     if (this.sizeBytes + content.length > FILES_BYTES_MAX)
       throw new NeedsDockerError(`its files exceed ${FILES_BYTES_MAX / 2 ** 20} MiB`);
     this.sizeBytes += content.length;
+    this.sizeByPath.set(path, (this.sizeOf(path) ?? 0) + content.length);
     if (!this.has(path)) this.chunksByPath.set(path, []);
     this.chunksByPath.get(path)!.push(content);
   }

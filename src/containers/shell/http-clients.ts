@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { basename } from 'node:path/posix';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
+import { openOutput } from './files.ts';
 import { findEndpoint, type Process, readFile, unsupported } from './process.ts';
-import { openOutput } from './redirects.ts';
 import { unescaped } from './utilities.ts';
 
 type Args = readonly string[];

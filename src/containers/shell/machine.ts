@@ -1,4 +1,5 @@
 /** A container as its commands see it. Nothing here is the host's. */
+import type { SyntaxNode } from 'unbash';
 import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import type { Launch } from '../../start/launch.ts';
 import type { Image, ServiceKind } from '../image/images.ts';
@@ -86,14 +87,22 @@ export type ServerCall = {
   readonly advertised?: string | null;
 };
 
+/** What a script is about to do. */
+export type Step =
+  | { readonly kind: 'command'; readonly words: readonly string[] }
+  /** A node is run or expanded. A whole word is reported only for its braces. */
+  | { readonly kind: 'syntax'; readonly node: SyntaxNode }
+  /** The result of a command depends on a path that only the real image could have. */
+  | { readonly kind: 'image-path'; readonly command: string; readonly path: string };
+
 /** What only the container's main process can do. */
 export type Startup = {
   /** Runs the image's server until the container stops. */
   runServer(call: ServerCall): Promise<void>;
   /** Opens a port that leads to another container until `signal` is aborted. */
   forward(port: number, target: HostAndPort, signal: AbortSignal): Promise<void>;
-  /** Throws a `NeedsDockerError` if only a basic start script may run here (`basic-scripts.ts`). */
-  onAdvancedScript(feature: string): void;
+  /** May end the script with a `NeedsDockerError`. */
+  onStep(step: Step): void;
   format(clusterId: string): void;
   /** Sleeps. A short sleep ends when a file is copied in, because that is what start scripts poll for. */
   idle(durationMs: number): Promise<void>;

@@ -1,6 +1,7 @@
 /** What an interpreted command can reach: its container, its variables and its streams. Nothing here is the host's. */
 
 import { resolve } from 'node:path/posix';
+import { UserError } from '../../base/user-error.ts';
 import { NeedsDockerError } from '../errors.ts';
 import type { Endpoint, KafkaAccess, Machine, Startup } from './machine.ts';
 
@@ -21,6 +22,8 @@ export type Process = {
   readonly depth: number;
   /** The kind of loop that encloses this command, also through functions and scripts. */
   readonly loop?: 'finite' | 'endless' | undefined;
+  /** Whether `timeout` or `head` is going to end this command, even if it would never exit by itself. */
+  readonly isCutShort?: boolean;
   /** Learns of a change that an HTTP server has refused. `curl` exits with 0 then, unless it has `--fail`. */
   readonly onRefusal?: (text: string) => void;
   /** Learns of the topics that a client may create, before the client runs. */
@@ -46,6 +49,20 @@ export type Supervisor = (
 /** Returns the exit code. A `UserError` stands for exit code 1, and a `NeedsDockerError` ends the whole script. */
 export type Program = (args: readonly string[], process: Process) => number | Promise<number>;
 
+/** Turns a `UserError` into a message and exit code 1. */
+export async function reportingErrors(
+  { err }: Pick<Process, 'err'>,
+  work: () => Promise<number>,
+): Promise<number> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof UserError) || error instanceof NeedsDockerError) throw error;
+    err(`${error.message}\n`);
+    return 1;
+  }
+}
+
 export function inputOf(data: Buffer | string): Process['input'] {
   let unread = Buffer.from(data);
   return (amount) => {
@@ -61,10 +78,9 @@ export function unsupported(what: string): NeedsDockerError {
 
 /** Reads a file of the container. The libraries look for listening ports in `/proc/net/tcp*`. */
 export function readFile(path: string, { machine, directory, input }: Process): Buffer {
-  if (path === '/dev/null') return Buffer.alloc(0);
+  if (path === '/dev/null' || path === '/proc/net/tcp6') return Buffer.alloc(0);
   if (path === '/dev/stdin' || path === '-') return input();
-  if (!/^\/proc\/net\/tcp(?:\*|\{,6\})?$/.test(path))
-    return machine.files.read(resolve(directory, path));
+  if (!/^\/proc\/net\/tcp\*?$/.test(path)) return machine.files.read(resolve(directory, path));
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const rows = machine.openPorts().map((it, at) => `${at}: 00000000:${hex(it)} 00000000:0000 0A\n`);
   return Buffer.from(rows.join(''));

@@ -1,31 +1,53 @@
 /** `id` and `whoami`. The container's files have no permissions, so its user has no other effect. */
+import type { Machine } from './machine.ts';
 import { type Process, unsupported } from './process.ts';
 import { matchArgs, print } from './utilities.ts';
 
-type Account = { readonly name?: string; readonly uid: number; readonly gid: number };
+type Account = {
+  readonly name?: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly home: string;
+};
 
-const ROOT: Account = { name: 'root', uid: 0, gid: 0 };
+const ROOT: Account = { name: 'root', uid: 0, gid: 0, home: '/root' };
 const ACCOUNTS: readonly (readonly [image: RegExp, Account])[] = [
-  [/confluentinc\/(?!.*:[3-5]\.)|apache\//, { name: 'appuser', uid: 1000, gid: 1000 }],
-  [/bitnami|soldevelo/, { uid: 1001, gid: 0 }],
-  [/redpanda/, { name: 'redpanda', uid: 101, gid: 101 }],
+  [
+    /confluentinc\/(?!.*:[3-5]\.)|apache\//,
+    { name: 'appuser', uid: 1000, gid: 1000, home: '/home/appuser' },
+  ],
+  [/bitnami|soldevelo/, { uid: 1001, gid: 0, home: '/' }],
+  [/redpanda/, { name: 'redpanda', uid: 101, gid: 101, home: '/var/lib/redpanda' }],
 ];
+
+/** Returns the container's user. An id is NaN if only the real image knows its name. */
+export function accountOf(machine: Machine): Account {
+  const [owner, group] = machine.user.split(':');
+  const account = owner
+    ? (findAccount(owner, machine) ?? { uid: Number(owner), gid: 0, home: '/' })
+    : imageAccountOf(machine);
+  return group ? { ...account, gid: findAccount(group, machine)?.uid ?? Number(group) } : account;
+}
+
+function imageAccountOf({ image }: Machine): Account {
+  return ACCOUNTS.find(([it]) => it.test(image.name))?.[1] ?? ROOT;
+}
+
+function findAccount(text: string | number, machine: Machine): Account | undefined {
+  return [ROOT, imageAccountOf(machine)].find((it) => it.name === text || it.uid === Number(text));
+}
 
 export function id(args: readonly string[], process: Process): number {
   const [flag] = matchArgs('id', /^(?:-(u|g|un|nu))?$/, args);
-  const { image, user } = process.machine;
-  const ofImage = ACCOUNTS.find(([it]) => it.test(image.name))?.[1] ?? ROOT;
-  const find = (text: string | number): Account | undefined =>
-    [ROOT, ofImage].find((it) => it.name === text || it.uid === Number(text));
-  const [owner, group] = user.split(':');
-  const account: Account = owner ? (find(owner) ?? { uid: Number(owner), gid: 0 }) : ofImage;
-  const { uid, name } = account;
-  const gid = group ? (find(group)?.uid ?? Number(group)) : account.gid;
-  if (Number.isNaN(uid + gid)) throw unsupported(`id of ${user}`);
+  const { machine } = process;
+  const { uid, gid, name } = accountOf(machine);
+  if (Number.isNaN(uid + gid)) throw unsupported(`id of ${machine.user}`);
   if (flag === 'u' || flag === 'g') return print([String(flag === 'u' ? uid : gid)], process);
   if (flag !== undefined)
     return print([name ?? String(uid)], process) || Number(name === undefined);
-  const shown = (number: number): string =>
-    find(number)?.name ? `${number}(${find(number)!.name})` : String(number);
+  const shown = (number: number): string => {
+    const known = findAccount(number, machine)?.name;
+    return known === undefined ? String(number) : `${number}(${known})`;
+  };
   return print([`uid=${shown(uid)} gid=${shown(gid)} groups=${shown(gid)}`], process);
 }

@@ -1,85 +1,53 @@
 /** The Unix utilities that start scripts and wait strategies use, each in its common forms. Other forms are refused. */
-import { randomUUID } from 'node:crypto';
-import { basename, dirname, resolve } from 'node:path/posix';
+import { basename } from 'node:path/posix';
 import { sleep } from '../../platform/timers.ts';
-import { calculate } from './arithmetic.ts';
-import { test } from './conditions.ts';
-import { type Process, type Program, readFile, unsupported } from './process.ts';
-import { openOutput } from './redirects.ts';
-import { sequence } from './words.ts';
+import { sequence } from './limits.ts';
+import { echo, printf } from './printf.ts';
+import { type Process, type Program, unsupported } from './process.ts';
+import { bracket, test } from './test-command.ts';
 
 type Args = readonly string[];
+
+/** The forms are regular expressions, which may take quadratic time. */
+const FORM_CHARS_MAX = 8192;
 
 export const UTILITIES: ReadonlyMap<string, Program> = new Map(
   Object.entries<Program>({
     ':': () => 0,
     true: () => 0,
     false: () => 1,
-    // The container's files have no permissions.
-    chmod: () => 0,
-    chown: () => 0,
-    mkdir: (args, { machine, directory }) => {
-      for (const path of args)
-        machine.files.write(`${resolve(directory, path)}/.`, Buffer.alloc(0));
-      return 0;
-    },
-    '[': (args, process) => test(args.slice(0, -1), process),
+    '[': bracket,
     test,
     echo,
     printf,
     date,
     sleep: pause,
-    cat: (args, process) => {
-      if (args.some((it) => /^-./.test(it))) throw unsupported(`cat ${args[0]}`);
-      for (const path of args.length === 0 ? ['-'] : args) process.out(readFile(path, process));
-      return 0;
-    },
-    touch: (args, { machine, directory }) => {
-      for (const path of args) machine.files.append(resolve(directory, path), Buffer.alloc(0));
-      return 0;
-    },
     hostname: (args, process) => {
       const [flag] = matchArgs('hostname', /^(-[if])?$/, args);
       return print([flag === '-i' ? process.machine.address : process.machine.hostName], process);
     },
-    cp: copy,
-    mv: (args, process) => copy(args, process) || remove([args.at(-2)!], process),
-    rm: remove,
-    ls: list,
-    tee: (args, process) => {
-      const [appends, path = ''] = matchArgs('tee', /^(-a )?([^-\s]\S*)$/, args);
-      const content = process.input();
-      for (const write of [openOutput(path, appends !== undefined, process), process.out])
-        write(content);
-      return 0;
-    },
-    mktemp: (args, process) => {
-      const [isDirectory] = matchArgs('mktemp', /^(-d)?$/, args);
-      const path = `/tmp/tmp.${randomUUID()}`;
-      process.machine.files.write(isDirectory ? `${path}/.` : path, Buffer.alloc(0));
-      return print([path], process);
-    },
     pwd: (_, process) => print([process.directory], process),
-    dirname: (args, process) => print([dirname(args.at(-1) ?? '')], process),
+    dirname: (args, process) => print(operandsOf('dirname', args).map(parentOf), process),
     basename: (args, process) => {
-      matchArgs('basename', /^(?!-)/, args);
-      return print([basename(args[0] ?? '', args[1])], process);
+      const [path = '', suffix = '', other] = operandsOf('basename', args);
+      if (other !== undefined) throw unsupported(['basename', ...args].join(' '));
+      const name = basename(path) || path.slice(0, 1);
+      const hasSuffix = suffix !== name && name.endsWith(suffix);
+      return print([hasSuffix ? name.slice(0, name.length - suffix.length) : name], process);
     },
     seq: (args, process) => {
-      const [first = 1, step = 1, last] = matchArgs('seq', /^(?:(\d+) )?(?:(-?\d+) )?(\d+)$/, args);
-      return print(sequence(Number(first), Number(step), Number(last)), process);
+      const form = /^(?:(-?\d{1,18}) (?:(-?0*[1-9]\d{0,17}) )?)?(-?\d{1,18})$/;
+      const [first = 1, step = 1, last] = matchArgs('seq', form, args);
+      return print(sequence(BigInt(first), BigInt(step), BigInt(last!)).map(String), process);
     },
-    expr: (args, process) => {
-      const [a, operator, b] = matchArgs('expr', /^(-?\d+) (\S+) (-?\d+)$/, args);
-      const result = calculate(BigInt(a!), operator!, BigInt(b!));
-      return print([String(result)], process) || Number(result === 0n);
-    },
+    expr,
   }),
 );
 
 /** Returns the groups of `form` in the joined arguments, and refuses arguments of any other form. */
 export function matchArgs(name: string, form: RegExp, args: Args): (string | undefined)[] {
-  const match = form.exec(args.join(' '));
+  const line = args.join(' ');
+  const match = line.length > FORM_CHARS_MAX ? null : form.exec(line);
   if (match === null) throw unsupported([name, ...args].join(' '));
   return match.slice(1);
 }
@@ -102,67 +70,37 @@ export function unescaped(text: string): string {
   });
 }
 
-function copy(args: Args, process: Process): number {
-  const { files } = process.machine;
-  const [from = '', to = ''] = matchArgs('cp', /^(?:-f )?([^-\s]\S*) (\S+)$/, args);
-  const target = resolve(process.directory, to);
-  const isDirectory = /\/$|^\/tmp$/.test(to) || files.list(target).length > 0;
-  files.write(isDirectory ? resolve(target, basename(from)) : target, readFile(from, process));
-  return 0;
+function operandsOf(name: string, args: Args): Args {
+  matchArgs(name, /^(?:-- |(?!-\S))/, args);
+  if (args.length === 0) throw unsupported(name);
+  return args.slice(Number(args[0] === '--'));
 }
 
-/** Without `-f`, an unknown path is refused, because the real image may have it. */
-function remove(args: Args, { machine: { files }, directory }: Process): number {
-  const flags = args.filter((it) => it.startsWith('-')).join('');
-  for (const path of args.filter((it) => !it.startsWith('-')).map((it) => resolve(directory, it))) {
-    const found = files.paths.filter(
-      (it) => it === path || (/r/i.test(flags) && it.startsWith(`${path}/`)),
-    );
-    if (found.length === 0 && !flags.includes('f')) throw unsupported('rm');
-    for (const it of found) files.remove(it);
-  }
-  return 0;
+function parentOf(path: string): string {
+  const names = path.split('/');
+  const last = names.findLastIndex(Boolean);
+  const parent = names.slice(0, last).findLastIndex(Boolean);
+  if (last >= 0 && parent >= 0) return names.slice(0, parent + 1).join('/');
+  return path.startsWith('/') ? '/' : '.';
 }
 
-function list(args: Args, process: Process): number {
-  const { files } = process.machine;
-  const operands = args.filter((it) => it !== '-1');
-  const pathOf = (name: string = ''): string => resolve(process.directory, name);
-  if (operands.length > 0 && operands.every((it) => files.has(pathOf(it))))
-    return print(operands.sort(), process);
-  const prefix = `${pathOf(operands[0])}/`;
-  const names = files.paths
-    .filter((it) => it.startsWith(prefix))
-    .map((it) => it.slice(prefix.length).split('/')[0]!);
-  if (operands.length > 1 || names.length === 0) throw unsupported(['ls', ...args].join(' '));
-  return print([...new Set(names)].filter((it) => !it.startsWith('.')).sort(), process);
-}
-
-function echo(args: Args, { out }: Process): number {
-  const words = [...args];
-  let flags = '';
-  while (/^-[ne]+$/.test(words[0] ?? '')) flags += words.shift();
-  const text = words.join(' ');
-  out((flags.includes('e') ? unescaped(text) : text) + (flags.includes('n') ? '' : '\n'));
-  return 0;
-}
-
-function printf(args: Args, { out }: Process): number {
-  const [format = '', ...values] = args[0] === '--' ? args.slice(1) : args;
-  if (args[0] === '-v') throw unsupported('printf -v');
-  let at = 0;
-  const convert = (all: string, flag: string, width: string, kind: string): string => {
-    if (kind === '%') return '%';
-    const value = values[at++] ?? '';
-    if (!(kind === 'd' ? /^-?\d+$/.test(value) : /[bs]/.test(kind)))
-      throw unsupported(`printf ${all}`);
-    const text = kind === 'b' ? unescaped(value) : value;
-    return flag === '-' ? text.padEnd(Number(width)) : text.padStart(Number(width), flag || ' ');
+/** Unlike the shell's integers, those of `expr` do not overflow. */
+function expr(args: Args, process: Process): number {
+  const form = /^(-?\d{1,99}) ([-+*/%]|[<>=!]?=|[<>]) (-?\d{1,99})$/;
+  const [left, operator = '', right] = matchArgs('expr', form, args);
+  const [a, b] = [BigInt(left!), BigInt(right!)];
+  if (args.length !== 3 || (b === 0n && /[/%]/.test(operator)))
+    throw unsupported(['expr', ...args].join(' '));
+  const holding = a === b ? /^[<>=]?=$/ : a < b ? /[<!]/ : /[>!]/;
+  const results: Record<string, bigint> = {
+    '+': a + b,
+    '-': a - b,
+    '*': a * b,
+    '/': b && a / b,
+    '%': b && a % b,
   };
-  const template = unescaped(format.replace(/\\(?:(["'])|.)/g, (all, quote) => quote ?? all));
-  do out(template.replace(/%([-0]?)(\d{0,3})(.?)/g, convert));
-  while (at > 0 && at < values.length);
-  return 0;
+  const result = results[operator] ?? BigInt(holding.test(operator));
+  return print([String(result)], process) || Number(result === 0n);
 }
 
 /** A container's time zone is UTC. */

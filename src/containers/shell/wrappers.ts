@@ -1,5 +1,6 @@
 /** The utilities that run another program. */
 import { waitAtMost } from '../../platform/timers.ts';
+import { checkSize } from './limits.ts';
 import { inputOf, type Process, type Program, unsupported } from './process.ts';
 import { durationMsOf, linesOf, matchArgs, print } from './utilities.ts';
 
@@ -7,6 +8,10 @@ type Wrapper = (args: readonly string[], process: Process, run: Program) => Retu
 
 const EXIT_CODE_XARGS = 123;
 const EXIT_CODE_TIMEOUT = 124;
+/** A command with this exit code stops `xargs`, which then exits with the code of a timeout. */
+const EXIT_CODE_ABORT = 255;
+/** A longer timeout is no step of a set-up, but the lifetime of a generator. */
+const STEP_MS_MAX = 60_000;
 
 export const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(
   Object.entries<Wrapper>({
@@ -22,7 +27,7 @@ export const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(
     env: (args, process, run) => {
       const environment = new Map(process.environment);
       const words = [...args];
-      while (/^\w+=/.test(words[0] ?? '')) {
+      while (/^[^-][^=]*=/.test(words[0] ?? '')) {
         const [name = '', value = ''] = words.shift()!.split(/=(.*)/s);
         environment.set(name, value);
       }
@@ -36,15 +41,19 @@ export const WRAPPERS: ReadonlyMap<string, Wrapper> = new Map(
       const timeoutMs = durationMsOf('timeout', [duration]) || Infinity;
       const expiry = new AbortController();
       const signal = AbortSignal.any([process.signal, expiry.signal]);
-      const work = Promise.resolve(run(words, { ...process, signal }));
+      const isCutShort = process.isCutShort === true || timeoutMs <= STEP_MS_MAX;
+      const work = Promise.resolve(run(words, { ...process, signal, isCutShort }));
       if (await waitAtMost(work, timeoutMs)) return work;
       expiry.abort();
       return EXIT_CODE_TIMEOUT;
     },
     xargs: async (args, process, run) => {
       let status = 0;
-      for (const words of xargsCommands(args, process.input()))
-        if ((await run(words, { ...process, input: inputOf('') })) !== 0) status = EXIT_CODE_XARGS;
+      for (const words of xargsCommands(args, process.input())) {
+        const code = await run(words, { ...process, input: inputOf('') });
+        if (code === EXIT_CODE_ABORT) return EXIT_CODE_TIMEOUT;
+        if (code !== 0) status = EXIT_CODE_XARGS;
+      }
       return status;
     },
   }),
@@ -63,12 +72,17 @@ function xargsCommands(args: readonly string[], input: Buffer): string[][] {
     /["'\\]/.test(input.toString())
   )
     throw unsupported(['xargs', ...args].join(' '));
+  checkSize(input.length * 4);
   if (words.length === 0) words.push('echo');
   const mark = options.get('I');
   const lines = linesOf(input)
-    .map((it) => it.trimStart())
+    .map((it) => it.replace(/^[ \t-\r]+/, ''))
     .filter(Boolean);
-  if (mark !== undefined) return lines.map((line) => words.map((it) => it.split(mark).join(line)));
-  const items = input.toString().match(/\S+/g) ?? [];
-  return options.has('n') ? items.map((it) => [...words, it]) : [[...words, ...items]];
+  if (mark !== undefined)
+    return lines.map((line) => words.map((it, at) => (at === 0 ? it : it.split(mark).join(line))));
+  const items = input.toString().match(/[^ \t\n]+/g) ?? [];
+  checkSize(0, items.length);
+  return options.has('n') && items.length > 0
+    ? items.map((it) => [...words, it])
+    : [[...words, ...items]];
 }

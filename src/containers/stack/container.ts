@@ -10,7 +10,7 @@ import type { Warn } from '../image/container-files.ts';
 import { containerRole } from '../image/container-role.ts';
 import { foreignVariableWarnings } from '../image/entry/foreign-variables.ts';
 import { BALANCE_DELAY_MS, balanceLines, inOwnImageForm } from '../image/ready-log-lines.ts';
-import type { Properties, ServerCall, Startup } from '../shell/machine.ts';
+import type { Properties, ServerCall, Startup, Step } from '../shell/machine.ts';
 import type { Output, Process } from '../shell/process.ts';
 import { runProgram } from '../shell/shell.ts';
 import type { Cluster } from './brokers/cluster.ts';
@@ -201,9 +201,8 @@ export class Container extends ContainerMachine implements Startup {
     return startSocat(port, target, this.ports, this.newContext(signal));
   }
 
-  onAdvancedScript(feature: string): void {
-    if (!this.hasServed)
-      this.stack.settings.checkOptional?.(`its start script uses \`${feature}\``);
+  onStep(step: Step): void {
+    if (!this.hasServed) this.stack.settings.checkStartStep?.(step);
   }
 
   format(clusterId: string): void {

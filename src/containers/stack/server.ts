@@ -7,7 +7,7 @@ import type { BrokerHost } from '../../testing/host/broker-host.ts';
 import type { BrokerWatch } from '../../testing/run/broker-watch.ts';
 import { NeedsDockerError, RejectedSettingError } from '../errors.ts';
 import type { Warn } from '../image/container-files.ts';
-import type { Endpoint, KafkaAccess, Machine, Properties } from '../shell/machine.ts';
+import type { Endpoint, KafkaAccess, Machine, Properties, Step } from '../shell/machine.ts';
 import type { ToolSyntax } from '../shell/tool-syntax.ts';
 import type { Confinement } from './confinement.ts';
 import { DEFAULT_NETWORK, type NetworkHost, type StackNetwork } from './network.ts';
@@ -37,6 +37,8 @@ export type StackSettings = {
     | undefined;
   /** Sees the reason why a container is not replaced by default beside a daemon, and may throw a `NeedsDockerError`. */
   readonly checkOptional?: ((reason: string) => void) | undefined;
+  /** Sees each step of a start script until its server runs, and may throw a `NeedsDockerError`. */
+  readonly checkStartStep?: ((step: Step) => void) | undefined;
   /** Returns whether a host name belongs to a container outside the stack. */
   readonly isOutside?: ((host: string, from: NetworkHost) => boolean) | undefined;
 };

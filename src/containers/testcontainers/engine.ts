@@ -15,6 +15,7 @@ import { GENERATED_NAME_PREFIX } from '../stack/container-machine.ts';
 import { DEFAULT_NETWORK } from '../stack/network.ts';
 import type { StackSettings } from '../stack/server.ts';
 import { Stack } from '../stack/stack.ts';
+import { checkBasicStep } from './basic-scripts.ts';
 import { type ContainerSpec, type ExecSpec, networksOf } from './container-spec.ts';
 import type { Daemon } from './daemon.ts';
 import { DockerContainer } from './docker-container.ts';
@@ -83,6 +84,7 @@ export class Engine {
       ...settings,
       checkBroker: this.replacesAll ? undefined : checkSinglePlaintext,
       checkOptional: this.replacesAll ? undefined : refuseOptional,
+      checkStartStep: this.replacesAll ? undefined : checkBasicStep,
       isOutside: (host, from) => this.real.isNamed(host, from),
     });
   }

@@ -200,7 +200,7 @@ it.each([
 it('an override does not spare HOSTNAME_COMMAND if another config needs its output', async () => {
   const services = { queue: wurstmeister({ KAFKA_BROKER_RACK: '_{HOSTNAME_COMMAND}' }) };
   await expect(stackOf(services, { 'advertised.listeners': ON_HOST }).start()).rejects.toThrow(
-    /it uses `route -n`, which Odradek does not imitate$/,
+    /it uses `route -n`, which Odradek does not imitate\nTo run .* `odradek compose up`$/,
   );
 });
 

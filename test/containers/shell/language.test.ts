@@ -16,7 +16,12 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 async function interpret(script: string) {
   let stdout = '';
   const status = await runProgram(['bash', '-c', script], {
-    machine: { files: new MemoryFiles(), tools: { kafkaToolNames: [] } } as unknown as Machine,
+    machine: {
+      files: new MemoryFiles(),
+      user: '',
+      image: { name: '' },
+      tools: { kafkaToolNames: [] },
+    } as unknown as Machine,
     startup: null,
     signal: new AbortController().signal,
     directory: '/',
@@ -94,9 +99,9 @@ it.each([
   ['f() { f; }; f', 'nests more than'],
   ['echo {1..999999999}', 'counts more than'],
   ['a=x; while true; do a=$a$a; done', 'too large'],
-  ['(trap "echo bye" EXIT)', '`trap EXIT in a subshell`'],
   ['trap "echo step" DEBUG', '`trap DEBUG`'],
-  ['trap "exit 1" ERR; false; echo late', '`trap ERR without set -e`'],
+  ['command -v python3 || echo skipped', '`command -v python3`'],
+  ['echo $((1 / 0))', '`$((1 / 0))`'],
   ['sed -n 1l', '`sed 1l`'],
   ["jq 'map(.a)'", '`jq map(.a)`'],
 ])('the interpreter refuses %s', async (script, reason) => {

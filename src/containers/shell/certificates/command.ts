@@ -20,8 +20,8 @@ import {
   type Pair,
 } from '../../../platform/tls/x509-fields.ts';
 import { NeedsDockerError } from '../../errors.ts';
+import { openOutput } from '../files.ts';
 import { type Process, readFile, unsupported } from '../process.ts';
-import { openOutput } from '../redirects.ts';
 
 /** The options are separated by spaces. A trailing `=` marks one that takes a value, and `OPERAND` admits one operand. */
 export type Subcommand = readonly [

@@ -4,9 +4,8 @@
  */
 import { resolve } from 'node:path/posix';
 import { UserError } from '../../../base/user-error.ts';
-import { nowMs } from '../../../platform/real-time.ts';
-import { yieldToEventLoop } from '../../../platform/timers.ts';
 import { NeedsDockerError } from '../../errors.ts';
+import { isSliceOver, pace } from '../limits.ts';
 import { type Output, type Process, type Program, readFile, unsupported } from '../process.ts';
 
 export type Work<Result> = Generator<void, Result, void>;
@@ -18,7 +17,6 @@ export type Options = {
   all(letter: string): string[];
 };
 
-const TIME_SLICE_MS = 20;
 const CHUNK_BYTES = 64 * 1024;
 /** A tool may handle one line without yielding. */
 const LINE_BYTES_MAX = 8 * 2 ** 20;
@@ -37,13 +35,10 @@ export async function runInterruptibly<Result>(
   work: Work<Result>,
   signal: AbortSignal,
 ): Promise<Result> {
-  for (let sliceEndMs = nowMs() + TIME_SLICE_MS; ; ) {
+  for (;;) {
     const step = work.next();
     if (step.done === true) return step.value;
-    if (nowMs() < sliceEndMs) continue;
-    await yieldToEventLoop();
-    signal.throwIfAborted();
-    sliceEndMs = nowMs() + TIME_SLICE_MS;
+    if (isSliceOver()) await pace(signal);
   }
 }
 

@@ -2,7 +2,10 @@
  * The generators of the differential test. To add one, list it here and record its answers:
  * `npm run suite -- shell --case NAME --record`.
  */
-import { WORDS } from './language/words.ts';
+import { BUILTINS, FILES, REDIRECTIONS, VARIABLES } from './language/builtins.ts';
+import { CONTROL } from './language/control.ts';
+import { ARITHMETIC, CONDITIONS } from './language/expressions.ts';
+import { GLOBS, WORDS } from './language/words.ts';
 import type { Generator } from './random.ts';
 import { FILTERS } from './text/filters.ts';
 import { JQ } from './text/jq.ts';
@@ -10,6 +13,14 @@ import { BASH_MATCH, GREP, SED } from './text/patterns.ts';
 
 export const GENERATORS: Readonly<Record<string, Generator>> = {
   words: WORDS,
+  globs: GLOBS,
+  arithmetic: ARITHMETIC,
+  conditions: CONDITIONS,
+  control: CONTROL,
+  variables: VARIABLES,
+  builtins: BUILTINS,
+  redirections: REDIRECTIONS,
+  files: FILES,
   grep: GREP,
   sed: SED,
   jq: JQ,

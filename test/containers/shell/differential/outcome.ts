@@ -6,7 +6,7 @@ import type { runProgram } from '../../../../src/containers/shell/shell.ts';
 
 /** The working directory in the interpreter. It replaces the real one in the real output. */
 export const DIRECTORY = '/work';
-export const ENVIRONMENT: Readonly<Record<string, string>> = { LANG: 'C.UTF-8' };
+export const ENVIRONMENT: Readonly<Record<string, string>> = { LANG: 'C.UTF-8', HOME: '/nowhere' };
 const RUN_MS_MAX = 20_000;
 
 /** The texts are decoded as Latin-1, so that every byte is compared. */
@@ -28,7 +28,12 @@ export type Interpreter = {
 export async function interpret(script: string, interpreter: Interpreter): Promise<Outcome> {
   const files = new interpreter.MemoryFiles();
   files.write(`${DIRECTORY}/.`, Buffer.alloc(0));
-  const machine = { files, image: { name: '', vendor: '' }, tools: { kafkaToolNames: [] } };
+  const machine = {
+    files,
+    user: '',
+    image: { name: '', vendor: '' },
+    tools: { kafkaToolNames: [] },
+  };
   const chunks: Buffer[] = [];
   const life = new AbortController();
   const timer = setTimeout(() => life.abort(new Error('the script does not end')), RUN_MS_MAX);

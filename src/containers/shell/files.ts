@@ -1,0 +1,74 @@
+/** Opens the container's files for commands. A directory is known by the files in it, or by an entry named `.`. */
+import { resolve } from 'node:path/posix';
+import { UserError } from '../../base/user-error.ts';
+import { inputOf, type Output, type Process, readFile, unsupported } from './process.ts';
+
+/** The directories that every image has. */
+const STANDARD_DIRECTORY = /^\/(?:tmp|etc|usr|var|opt|home)?$/;
+
+export function isDirectory(path: string, { machine }: Process): boolean {
+  const prefix = `${path}/`;
+  return STANDARD_DIRECTORY.test(path) || machine.files.paths.some((it) => it.startsWith(prefix));
+}
+
+export function makeDirectory(path: string, { machine }: Process): void {
+  machine.files.write(`${path === '/' ? '' : path}/.`, Buffer.alloc(0));
+}
+
+/** Creates an empty file, unless it exists. */
+export function createFile(name: string, process: Process): string {
+  const { files } = process.machine;
+  const path = resolve(process.directory, name);
+  if (name === '') throw new UserError('No such file or directory');
+  if (files.has(path)) return path;
+  if (name.endsWith('/') || isDirectory(path, process))
+    throw new UserError(`${name}: Is a directory`);
+  files.write(path, Buffer.alloc(0));
+  files.plainPaths.add(path);
+  return path;
+}
+
+export function openOutput(name: string, appends: boolean, process: Process): Output {
+  if (name === '/dev/null') return () => {};
+  if (/^\/(?:dev\/stdout|dev\/fd\/1|proc\/(?:self|1)\/fd\/1)$/.test(name)) return process.out;
+  if (/^\/(?:dev\/stderr|dev\/fd\/2|proc\/(?:self|1)\/fd\/2)$/.test(name)) return process.err;
+  const { files } = process.machine;
+  const path = createFile(name, process);
+  if (appends) return (data) => files.append(path, Buffer.from(data));
+  files.write(path, Buffer.alloc(0));
+  let offset = 0;
+  return (data) => {
+    const bytes = Buffer.from(data);
+    if (bytes.length === 0) return;
+    if (!files.has(path)) throw unsupported(`> ${name} after its removal`);
+    // Another descriptor may have changed the file. This one keeps its own offset.
+    if (files.sizeOf(path) === offset) files.append(path, bytes);
+    else files.write(path, overwritten(files.read(path), offset, bytes));
+    offset += bytes.length;
+  };
+}
+
+function overwritten(old: Buffer, offset: number, bytes: Buffer): Buffer {
+  const content = Buffer.concat([old], Math.max(old.length, offset + bytes.length));
+  bytes.copy(content, offset);
+  return content;
+}
+
+/** The stream also delivers what is written to the file after it was opened. */
+export function openInput(name: string, process: Process): Process['input'] {
+  if (name === '/dev/stdin') return process.input;
+  const { files } = process.machine;
+  const path = resolve(process.directory, name);
+  let content = readFile(path, process);
+  let read = inputOf(content);
+  let offset = 0;
+  return (amount) => {
+    if ((files.sizeOf(path) ?? content.length) !== content.length) {
+      content = files.read(path);
+      read = inputOf(content.subarray(offset));
+    }
+    const taken = read(amount);
+    offset += taken.length;
+    return taken;
+  };
+}

@@ -1,0 +1,126 @@
+/** The last steps of an expansion: field splitting at `IFS`, and pathname expansion over the container's files. */
+import { resolve } from 'node:path/posix';
+import { checkSize, pace } from '../limits.ts';
+import { Glob, hasWildcard, PATTERN_CHARS_MAX } from './glob.ts';
+import type { Context } from './shell-state.ts';
+import { DEFAULT_IFS, lookUp } from './variables.ts';
+
+/**
+ * A part of an expanded word. `literal` text may have wildcards, `expanded` text is also split, and `quoted` text is
+ * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`. Where a word
+ * is not split, those two stand for their text. `none` is a quoted list without items.
+ */
+export type Piece = {
+  readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
+  readonly text: string;
+};
+
+export function textOf(pieces: readonly Piece[]): string {
+  return pieces.map((it) => it.text).join('');
+}
+
+/** Returns a glob, or with `quote` another kind of pattern, in which the quoted pieces match themselves. */
+export function patternOf(
+  pieces: readonly Piece[],
+  quote: (text: string) => string = quoteGlob,
+): string {
+  checkSize(textOf(pieces).length * 32);
+  return pieces.map(({ kind, text }) => (kind === 'quoted' ? quote(text) : text)).join('');
+}
+
+function quoteGlob(text: string): string {
+  return text.replace(/[-\\*?[\]!^(:#%]/g, '\\$&');
+}
+
+export function ifsOf({ shell }: Context): string {
+  return lookUp(shell, 'IFS') ?? DEFAULT_IFS;
+}
+
+/** Returns the arguments that the pieces of one word stand for. */
+export async function fieldsOf(pieces: readonly Piece[], context: Context): Promise<string[]> {
+  const fields: string[] = [];
+  for (const field of split(pieces, ifsOf(context))) {
+    // A long document in an unquoted variable often has brackets. It matches no file.
+    const mayBeGlob =
+      textOf(field).length <= PATTERN_CHARS_MAX / 2 &&
+      field.some(({ kind, text }) => kind !== 'quoted' && /[*?[]/.test(text));
+    const pattern = mayBeGlob ? patternOf(field) : '';
+    const paths = hasWildcard(pattern) ? await findPaths(pattern, context) : null;
+    if (paths?.length || (paths && context.shell.options.has('nullglob')))
+      for (const path of paths) fields.push(path);
+    else fields.push(textOf(field));
+    checkSize(0, fields.length);
+  }
+  return fields;
+}
+
+/** Blanks of `IFS` only end a field. Any other character of it also ends an empty one, and absorbs the blanks around it. */
+export function split(pieces: readonly Piece[], ifs: string): Piece[][] {
+  const fields: Piece[][] = [];
+  const set = [...new Set(ifs)].map((it) => `\\u{${it.codePointAt(0)!.toString(16)}}`).join('');
+  const blanks = [...new Set(ifs)].filter(isBlank).join('');
+  const token = new RegExp(`([${blanks}]+)|([${set}])|[^${set}]+`, 'gu');
+  let field: Piece[] | null = null;
+  let isAfterBlank = false;
+  const end = (): void => {
+    checkSize(0, fields.push(field ?? []));
+    field = null;
+  };
+  const append = (piece: Piece): void => {
+    field ??= [];
+    field.push(piece);
+    isAfterBlank = false;
+  };
+  for (const piece of pieces) {
+    const { kind } = piece;
+    if (kind === 'quoted' || kind === 'literal') append(piece);
+    else if (kind === 'break' || (kind === 'gap' && ifs === '')) {
+      if (field !== null) end();
+    } else
+      for (const [text, blank, mark] of (kind === 'gap' ? ifs[0]! : piece.text).matchAll(token)) {
+        if (blank === undefined && mark === undefined) append({ kind, text });
+        else if (field !== null || (mark !== undefined && !isAfterBlank)) {
+          end();
+          isAfterBlank = blank !== undefined;
+        } else if (mark !== undefined) isAfterBlank = false;
+      }
+  }
+  if (field !== null) end();
+  return fields;
+}
+
+export function isBlank(character: string): boolean {
+  return /^[ \t-\r]$/.test(character);
+}
+
+async function findPaths(pattern: string, { machine, directory, signal }: Context) {
+  const { paths } = machine.files;
+  const namesIn = (prefix: string): Set<string> => {
+    const root = resolve(directory, prefix).replace(/\/?$/, '/');
+    const inside = paths.filter((it) => it.startsWith(root));
+    return new Set(inside.map((it) => it.slice(root.length).split('/', 1)[0]!));
+  };
+  const components = pattern.split('/');
+  let found = [''];
+  for (const [at, component] of components.entries()) {
+    const isLast = at === components.length - 1;
+    const next: string[] = [];
+    for (const prefix of found) {
+      await pace(signal);
+      const names = at === 0 && component === '' ? [''] : matchNames(component, namesIn(prefix));
+      for (const name of names) next.push(prefix + name + (isLast ? '' : '/'));
+    }
+    found = next;
+  }
+  return found.sort();
+}
+
+/** `names` is empty unless they are those of a directory. */
+function matchNames(component: string, names: ReadonlySet<string>): string[] {
+  if (names.size === 0) return [];
+  const glob = new Glob(component);
+  const { literal } = glob;
+  if (literal !== null) return /^\.{0,2}$/.test(literal) || names.has(literal) ? [literal] : [];
+  const hidden = /^\\?\./.test(component) ? /^\.$/ : /^\./;
+  return [...names].filter((it) => !hidden.test(it) && glob.matches(it));
+}

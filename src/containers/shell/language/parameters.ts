@@ -1,0 +1,241 @@
+/** Parameter expansion: `$NAME`, and `${NAME}` with its operators. */
+import type * as Bash from 'unbash';
+import { checkSize, pace } from '../limits.ts';
+import { unsupported } from '../process.ts';
+import { keyOf } from './arithmetic.ts';
+import { ifsOf, type Piece, patternOf, textOf } from './fields.ts';
+import { Glob, type Span } from './glob.ts';
+import type { Context } from './shell-state.ts';
+import { assign, entriesOf, lookUp, NAME, unsetError } from './variables.ts';
+
+export type Parameter = Pick<Bash.ParameterExpansionPart, 'text' | 'parameter'> &
+  Partial<Pick<Bash.ParameterExpansionPart, 'prefix' | 'index' | 'operation'>>;
+
+export type Operands = {
+  readonly context: Context;
+  /** Whether the parameter is in double quotes. */
+  readonly isQuoted: boolean;
+  readonly isInDocument: boolean;
+  expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
+  calculate(word: Bash.Word): Promise<bigint>;
+};
+
+/** A variable or one of its items, or with `list` all items or all parameters. */
+type Target = { readonly name: string; readonly key?: string; readonly list?: string };
+type Entry = readonly [key: string, value: string];
+
+const SURROGATE = /[\ud800-\udbff]/;
+
+export async function expandParameter(part: Parameter, operands: Operands): Promise<Piece[]> {
+  const { prefix, operation } = part;
+  const { context, isQuoted } = operands;
+  if (operation && /^(?:Transform|Names|Unknown)$/.test(operation.type))
+    throw unsupported(part.text);
+  const target = await targetOf(part, operands);
+  const entries = read(target, context);
+  const piecesOf = (texts: readonly string[]): Piece[] => joined(texts, target, part, operands);
+  const values = entries.map(([, value]) => value);
+  if (prefix === '!' && target.name === part.parameter && target.list !== undefined) {
+    if (operation !== undefined) throw unsupported(part.text);
+    return piecesOf(entries.map(([key]) => key));
+  }
+  if (operation?.type === 'Default') {
+    const isNull = textOf(piecesOf(values)) === '' && operation.operator.startsWith(':');
+    const isSet = values.length > 0 && !isNull;
+    if (isSet === operation.operator.endsWith('+')) return useOperand(target, operation, operands);
+    return isSet || values.length === 0 ? piecesOf(values) : piecesOf(['']);
+  }
+  if (values.length === 0 && target.list === undefined && context.shell.options.has('nounset'))
+    throw unsetError(target.name);
+  if (prefix === '#') {
+    if (operation !== undefined) throw unsupported(part.text);
+    const length = target.list === undefined ? charactersOf(values[0] ?? '').length : values.length;
+    return [{ kind: isQuoted ? 'quoted' : 'expanded', text: String(length) }];
+  }
+  if (operation === undefined || (values.length === 0 && !/^[@*]$/.test(target.name)))
+    return piecesOf(values);
+  if (operation.type === 'Slice') return piecesOf(await slice(entries, target, part, operands));
+  const modify = await modifierOf(part, operands);
+  let size = 0;
+  for (const [at, value] of values.entries()) {
+    await pace(context.signal);
+    values[at] = modify(value);
+    size += values[at].length;
+    checkSize(size);
+  }
+  return piecesOf(values);
+}
+
+async function targetOf(part: Parameter, operands: Operands): Promise<Target> {
+  const { parameter: name, index, prefix } = part;
+  const { shell } = operands.context;
+  if (!/^(?:[A-Za-z_]\w*|\d+|[-@*#?$!])$/.test(name)) throw unsupported(part.text);
+  const list = index?.text ?? name;
+  if (list === '@' || list === '*') return { name, list };
+  const subscript = index && textOf(await operands.expand(index, false));
+  const key = subscript === undefined ? {} : { key: keyOf(name, subscript, shell) };
+  if (prefix !== '!') return { name, ...key };
+  const reference = lookUp(shell, name, key.key) ?? '';
+  const [, other, item] = /^([A-Za-z_]\w*|\d+$|[@*#?]$)(?:\[(.+)\])?$/.exec(reference) ?? [];
+  if (other === undefined) throw unsupported(part.text);
+  if (/^[@*]$/.test(item ?? other)) return { name: other, list: item ?? other };
+  return item === undefined ? { name: other } : { name: other, key: keyOf(other, item, shell) };
+}
+
+function read({ name, key, list }: Target, { shell }: Context): Entry[] {
+  if (name === list) return shell.args.slice(1).map((it, at) => [String(at + 1), it]);
+  if (list !== undefined) return entriesOf(shell, name);
+  const value = lookUp(shell, name, key);
+  return value === undefined ? [] : [['0', value]];
+}
+
+function joined(
+  texts: readonly string[],
+  target: Target,
+  part: Parameter,
+  operands: Operands,
+): Piece[] {
+  const { list } = target;
+  const { isQuoted } = operands;
+  const kind = isQuoted ? 'quoted' : 'expanded';
+  checkSize(texts.reduce((sum, it) => sum + it.length, 0));
+  if (list === undefined) return [{ kind, text: texts[0] ?? '' }];
+  const separator = separatorOf(target, part, operands);
+  if (isQuoted && list === '*') return [{ kind, text: texts.join(separator) }];
+  if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '' }];
+  const between: Piece = { kind: isQuoted ? 'break' : 'gap', text: separator };
+  return texts.flatMap((text, at): Piece[] => [...(at > 0 ? [between] : []), { kind, text }]);
+}
+
+/** Returns what joins the items of a list where a word is not split. In Bash, that depends on the operator too. */
+function separatorOf({ name, list }: Target, part: Parameter, operands: Operands): string {
+  const [first = ''] = ifsOf(operands.context);
+  const type = part.operation?.type ?? (part.prefix === '!' && part.index ? 'Keys' : 'Default');
+  if (operands.isInDocument) {
+    if (list === '*' && name !== list && type === 'Default') return first;
+    return list === '*' && first === '' && /Case|Replace/.test(type) ? '' : ' ';
+  }
+  if (list === '*') return first;
+  return ((type === 'Remove' || (operands.isQuoted && type !== 'Default')) && first) || ' ';
+}
+
+async function useOperand(
+  target: Target,
+  { operator, operand }: Bash.ParameterDefaultOperation,
+  operands: Operands,
+): Promise<Piece[]> {
+  const { name, key, list } = target;
+  if (operator.endsWith('?')) throw unsetError(name);
+  const pieces = await operands.expand(operand, operands.isQuoted);
+  if (operator.endsWith('=')) {
+    if (list !== undefined || !NAME.test(name)) throw unsupported(`\${${name}${operator}}`);
+    assign(operands.context.shell, name, textOf(pieces), key);
+    return [{ kind: operands.isQuoted ? 'quoted' : 'expanded', text: textOf(pieces) }];
+  }
+  return pieces
+    .filter(({ kind }) => kind !== 'none')
+    .map((it) => (it.kind === 'literal' ? { ...it, kind: 'expanded' } : it));
+}
+
+async function slice(
+  entries: readonly Entry[],
+  { name, list }: Target,
+  { operation, text }: Parameter,
+  { context: { shell }, calculate }: Operands,
+): Promise<string[]> {
+  const { offset, length } = operation as Bash.ParameterSliceOperation;
+  const array = name === list ? 'indexed' : list && shell.variables.get(name)?.array;
+  if (offset.text === '' && length === undefined) throw unsupported(text);
+  const characters = array ? [] : charactersOf(entries[0]![1]);
+  const isByPosition = array === 'associative';
+  const items = name === list ? [['0', shell.args[0]!] as const, ...entries] : entries;
+  const lastIndex = isByPosition ? items.length : Number(items.at(-1)![0]);
+  const size = array ? lastIndex + 1 : characters.length;
+  const given = Number(await calculate(offset));
+  const start = given < 0 ? given + size : given;
+  if (start < 0 || start > size) return [];
+  const count = length === undefined ? size : Number(await calculate(length));
+  if (count < 0 && (array || size + count < start)) throw unsupported(text);
+  if (array) {
+    const rest = items.filter(([key], at) => (isByPosition ? at + 1 : Number(key)) >= start);
+    return rest.slice(0, count).map(([, value]) => value);
+  }
+  const part = characters.slice(start, count < 0 ? count : start + count);
+  return [typeof part === 'string' ? part : part.join('')];
+}
+
+function charactersOf(text: string): string | string[] {
+  if (!SURROGATE.test(text)) return text;
+  checkSize(text.length * 4);
+  return [...text];
+}
+
+async function modifierOf(
+  { operation, text }: Parameter,
+  { expand }: Operands,
+): Promise<(value: string) => string> {
+  if (operation?.type === 'Remove') {
+    const glob = new Glob(patternOf(await expand(operation.operand, false)));
+    const length = operation.operator.length === 1 ? 'shortest' : 'longest';
+    return operation.operator.startsWith('#')
+      ? (value) => value.slice(glob.prefixEnd(value, length))
+      : (value) => value.slice(0, glob.suffixStart(value, length));
+  }
+  if (operation?.type === 'Replace') {
+    const pattern = patternOf(await expand(operation.pattern, false));
+    const [, anchor = ''] = /^\/([#%])/.exec(operation.operator + pattern) ?? [];
+    const isExpandedAnchor = anchor !== '' && operation.operator === '/';
+    const glob = new Glob(isExpandedAnchor ? pattern.slice(1) : pattern);
+    // Bash takes `[!]]` for two characters when it looks for a match of a fixed length, and so finds none.
+    if (/\[[!^]\]/.test(pattern) && glob.hasFixedLength) return (value) => value;
+    const template = templateOf(await expand(operation.replacement, false));
+    return (value) =>
+      replace(value, findMatches(value, glob, anchor || operation.operator), template);
+  }
+  if (operation?.type !== 'CaseModification' || operation.operand?.text) throw unsupported(text);
+  const convert = (it: string): string =>
+    operation.operator.startsWith('^') ? it.toUpperCase() : it.toLowerCase();
+  // Bash maps each character to one other, so `ß` stays.
+  const convertRun = (it: string): string => (convert(it).length === it.length ? convert(it) : it);
+  const runs = operation.operator.length === 1 ? /^./su : /[\0-\x7f]+|./gsu;
+  return (value) => {
+    checkSize(value.length * 32);
+    return value.replace(runs, convertRun);
+  };
+}
+
+/** `mode` is `#` or `%` for a match at the start or the end, `/` for the first match and `//` for all. */
+function* findMatches(value: string, glob: Glob, mode: string): Generator<Span> {
+  if (mode === '#' || mode === '%') {
+    const start = mode === '#' ? 0 : glob.suffixStart(value, 'longest');
+    const end = mode === '%' ? value.length : glob.prefixEnd(value, 'longest');
+    if (start !== undefined && end !== undefined) yield { start, end };
+  } else if (glob.literal !== '')
+    for (let span = glob.find(value, 0); span !== undefined; span = glob.find(value, span.end)) {
+      yield span;
+      if (mode === '/' || span.end === value.length) break;
+    }
+}
+
+/** Returns the texts between the occurrences of `&` that are not quoted, each of which stands for the match. */
+function templateOf(pieces: readonly Piece[]): string[] {
+  const texts = [''];
+  for (const [token] of patternOf(pieces, (it) => it.replace(/[&\\]/g, '\\$&')).matchAll(
+    /\\[&\\]|[^&\\]+|./gs,
+  )) {
+    if (token === '&') checkSize(0, texts.push(''));
+    else texts.push(texts.pop() + token.replace(/^\\(?=.)/, ''));
+  }
+  return texts;
+}
+
+function replace(value: string, matches: Iterable<Span>, template: readonly string[]): string {
+  let result = '';
+  let position = 0;
+  for (const { start, end } of matches) {
+    checkSize(result.length + template.length * (end - start));
+    result += value.slice(position, start) + template.join(value.slice(start, end));
+    position = end;
+  }
+  return result + value.slice(position);
+}

@@ -1,0 +1,220 @@
+/** Expands the words of a command in the order of Bash: braces, tildes, parameters and commands, fields, and pathnames. */
+import { isUtf8 } from 'node:buffer';
+import { randomUUID } from 'node:crypto';
+import type * as Bash from 'unbash';
+import { parse } from 'unbash';
+import { NeedsDockerError } from '../../errors.ts';
+import { checkSize, pace } from '../limits.ts';
+import { unsupported } from '../process.ts';
+import { evaluate } from './arithmetic.ts';
+import { expandBraces } from './braces.ts';
+import { fieldsOf, type Piece, patternOf, textOf } from './fields.ts';
+import { expandParameter, type Parameter } from './parameters.ts';
+import type { Context } from './shell-state.ts';
+import { lookUp } from './variables.ts';
+
+export type Scope = Context & {
+  /** Runs the script of `$(…)` or `<(…)`, and returns its output. */
+  substitute(script: Bash.ParsedScript, kind: 'command' | 'process'): Promise<Buffer>;
+  readonly isInDocument?: boolean;
+};
+
+type Word = Pick<Bash.Word, 'parts' | 'text' | 'value'>;
+type Part = Bash.WordPart | Pick<Bash.LiteralPart, 'type' | 'text' | 'value'>;
+
+/** Returns the arguments that the words stand for. */
+export async function expandFields(words: readonly Bash.Word[], scope: Scope): Promise<string[]> {
+  const fields: string[] = [];
+  let size = 0;
+  for (const word of words) {
+    const texts = expandBraces(word);
+    if (texts !== null) scope.startup?.onStep({ kind: 'syntax', node: word });
+    for (const text of texts ?? [null]) {
+      await pace(scope.signal);
+      const pieces = await expandPieces(text === null ? word : parseWord(text), scope);
+      for (const field of await fieldsOf(pieces, scope)) {
+        size += field.length;
+        checkSize(size, fields.push(field));
+      }
+    }
+  }
+  return fields;
+}
+
+/** Returns the text of a word that is not split, such as that of `case`. */
+export async function expandText(word: Word, scope: Scope): Promise<string> {
+  return textOf(await expandPieces(word, scope));
+}
+
+/** Returns the value of an assignment, in which a tilde may also follow a colon. */
+export async function expandValue(word: Word, scope: Scope): Promise<string> {
+  return textOf(await expandParts(partsOf(word), false, scope, /(?<=^|:)~(?=[/:]|$)/g));
+}
+
+/** Returns a glob, or with `quote` another kind of pattern. */
+export async function expandPattern(
+  word: Word,
+  scope: Scope,
+  quote?: (text: string) => string,
+): Promise<string> {
+  return patternOf(await expandPieces(word, scope), quote);
+}
+
+/** Expands the body of a here-document whose delimiter is not quoted. */
+export async function expandDocument(text: string, scope: Scope): Promise<string> {
+  return textOf(await expandParts(parseDocument(text), true, { ...scope, isInDocument: true }));
+}
+
+export async function expandArithmetic(text: string, scope: Scope): Promise<bigint> {
+  const expanded = /[$`\\]/.test(text) ? await expandDocument(`${text}\n`, scope) : text;
+  return evaluate(expanded.replaceAll('"', ''), scope.shell);
+}
+
+/** Returns the text of a command's output, or of a line that `read` has read. Bash drops its null bytes. */
+export function decode(data: Buffer): string {
+  checkSize(data.length);
+  if (!isUtf8(data)) throw new NeedsDockerError('it keeps bytes that are not UTF-8 in a variable');
+  return data.toString().replace(/\0+/g, '');
+}
+
+function parseWord(text: string): Word {
+  if (/^[\w.,:/=+-]*$/.test(text)) return { text, value: text };
+  const { commands, errors } = parse(`: ${text.replace(/^#/, '\\#')}`);
+  const command = commands[0]?.command;
+  const [word, other] = command?.type === 'Command' ? command.args : [];
+  if (errors?.length || word?.type !== 'Word' || other) throw unsupported(text);
+  return word;
+}
+
+function parseDocument(text: string): readonly Part[] {
+  if (!/[$`\\]/.test(text)) return [{ type: 'Literal', text, value: text }];
+  const end = randomUUID();
+  const { commands, errors } = parse(`: <<${end}\n${text}${end}\n`);
+  if (errors?.length) throw unsupported(text);
+  const { body } = (commands[0]!.command as Bash.Command).redirects[0] as Bash.HereDoc;
+  const value = text.replace(/\\(?:\n|([$`\\]))/g, '$1');
+  return body.parts ?? [{ type: 'Literal', text, value }];
+}
+
+function partsOf({ parts, text, value }: Word): readonly Part[] {
+  return parts ?? [{ type: 'Literal', text, value }];
+}
+
+function expandPieces(word: Word, scope: Scope): Promise<Piece[]> {
+  const tilde = /^[A-Za-z_]\w*=/.test(word.text) ? /(?<=^\w+=|:)~(?=[/:]|$)/g : /^~(?=[/:]|$)/g;
+  if (/^~(?:[-+]|root)(?:\/|$)/.test(word.text)) throw unsupported(word.text);
+  return expandParts(partsOf(word), false, scope, tilde);
+}
+
+/** `tilde` finds the tildes that stand for the home directory in the text of a word. */
+async function expandParts(
+  parts: readonly Part[],
+  isQuoted: boolean,
+  scope: Scope,
+  tilde?: RegExp,
+): Promise<Piece[]> {
+  const pieces: Piece[] = [];
+  let size = 0;
+  for (const [at, part] of parts.entries()) {
+    if (part.type !== 'Literal') await pace(scope.signal);
+    const expanded =
+      part.type === 'Literal' && !isQuoted
+        ? unquote(part.text, findTildes(parts, at, tilde), scope)
+        : await expandPart(part, isQuoted, scope);
+    for (const piece of expanded) {
+      size += piece.text.length;
+      checkSize(size, pieces.push(piece) / 2);
+    }
+  }
+  return pieces;
+}
+
+/** Returns the positions of the tildes to expand in one part of a word. A dot stands for the parts around it. */
+function findTildes(parts: readonly Part[], at: number, tilde: RegExp | undefined): number[] {
+  const { text } = parts[at]!;
+  if (tilde === undefined || !text.includes('~')) return [];
+  const [before, after] = [at > 0 ? '.' : '', at < parts.length - 1 ? '.' : ''];
+  return [...(before + text + after).matchAll(tilde)].map((it) => it.index - before.length);
+}
+
+/** Removes the backslashes from text outside of quotes. */
+function unquote(source: string, tildes: readonly number[], { shell }: Scope): Piece[] {
+  return [...source.matchAll(/\\.|[^\\~]+|./gsu)].flatMap(({ 0: text, index }): Piece[] => {
+    if (text === '\\\n') return [];
+    if (text.startsWith('\\')) return [{ kind: 'quoted', text: text.slice(1) || text }];
+    if (!tildes.includes(index)) return [{ kind: 'literal', text }];
+    const home = lookUp(shell, 'HOME');
+    if (home === undefined) throw unsupported('~');
+    return [{ kind: 'quoted', text: home }];
+  });
+}
+
+async function expandPart(part: Part, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
+  if (part.type === 'Literal') return [{ kind: 'quoted', text: part.value }];
+  scope.startup?.onStep({ kind: 'syntax', node: part });
+  const kind = isQuoted ? 'quoted' : 'expanded';
+  switch (part.type) {
+    case 'SingleQuoted':
+    case 'AnsiCQuoted':
+      return [{ kind: 'quoted', text: part.value }];
+    case 'DoubleQuoted': {
+      const pieces = await expandParts(part.parts, true, scope);
+      const isNone = pieces.some((it) => it.kind === 'none') && textOf(pieces) === '';
+      return isNone ? [{ kind: 'none', text: '' }] : [{ kind: 'quoted', text: '' }, ...pieces];
+    }
+    case 'Glob':
+    case 'BraceExpansion':
+      return expandParts(innerParts(part), isQuoted, scope);
+    case 'SimpleExpansion':
+      return expandVariable({ text: part.text, parameter: part.text.slice(1) }, isQuoted, scope);
+    case 'ParameterExpansion':
+      return expandVariable(part, isQuoted, scope);
+    case 'ArithmeticExpansion': {
+      const text = part.text.startsWith('$[') ? part.text.slice(2, -1) : part.text.slice(3, -2);
+      return [{ kind, text: String(await expandArithmetic(text, scope)) }];
+    }
+    case 'CommandExpansion': {
+      if (part.script === undefined) break;
+      const output = await scope.substitute(part.script, 'command');
+      const end = output.findLastIndex((it) => it !== 0x0a && it !== 0) + 1;
+      return [{ kind, text: decode(output.subarray(0, end)) }];
+    }
+    case 'ProcessSubstitution': {
+      if (part.script === undefined || part.operator === '>') break;
+      const path = `/dev/fd/${randomUUID()}`;
+      scope.machine.files.write(path, await scope.substitute(part.script, 'process'));
+      return [{ kind: 'quoted', text: path }];
+    }
+  }
+  throw unsupported(part.text);
+}
+
+/** Brackets, and braces that are not expanded, are plain text around other parts. */
+function innerParts({ text, parts }: Bash.GlobPart | Bash.BraceExpansionPart): Part[] {
+  const literal = (it: string): Part => ({ type: 'Literal', text: it, value: it });
+  return parts === undefined
+    ? [literal(text)]
+    : [literal(text[0]!), ...parts, literal(text.at(-1)!)];
+}
+
+/** In a here-document, the parser reads the word of `${NAME:-word}` as if it had no double quotes around it. */
+function requoted(part: Part): Part[] {
+  const { type, text } = part;
+  if (type === 'Glob') return innerParts(part).flatMap(requoted);
+  if (type !== 'Literal' && type !== 'SingleQuoted') return [part];
+  if (type === 'SingleQuoted' && /[$`"]/.test(text)) throw unsupported(text);
+  return [{ type: 'Literal', text, value: text.replace(/\\(?:\n|([$`"\\}]))/g, '$1') }];
+}
+
+function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
+  return expandParameter(part, {
+    context: scope,
+    isQuoted,
+    isInDocument: scope.isInDocument === true,
+    expand: (word, inQuotes) =>
+      inQuotes
+        ? expandParts(partsOf(word).flatMap(requoted), true, scope)
+        : expandPieces(word, scope),
+    calculate: (word) => expandArithmetic(word.text, scope),
+  });
+}
