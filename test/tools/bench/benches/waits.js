@@ -8,7 +8,7 @@ import { startServer } from '../server.js';
 import { CLIENTS, Consumers } from '../waits/consumers.js';
 
 /** A test that takes longer is only waiting, so the next one starts beside it. */
-const STAGGER_MS = 600;
+const STAGGER_MS = 500;
 const KAFKA_DEFAULTS = { 'group.initial.rebalance.delay.ms': '3000' };
 
 async function openBroker(bench, kind) {
@@ -60,7 +60,8 @@ export async function run(bench) {
     kinds,
   );
   const timesByKind = new Map();
-  for (const kind of kinds) {
+  // Odradek is last, because its times are the most sensitive to what the startup of the benchmark leaves running.
+  for (const kind of kinds.toReversed()) {
     bench.progress(kind);
     const broker = await openBroker(bench, kind);
     const consumers = new Consumers(broker.address, CLIENTS);

@@ -20,7 +20,8 @@ public class Consumers {
       try {
         run(words[0], words[2], words[3]);
       } catch (Exception error) {
-        error.printStackTrace();
+        System.err.println(error);
+        System.out.println(words[3] + " NaN");
       }
     }).start());
     System.exit(0);

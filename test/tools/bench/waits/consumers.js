@@ -25,7 +25,14 @@ function pythonPath() {
 const node = () => [process.execPath, join(here, 'kafkajs.js')];
 const python = () => [pythonPath(), join(here, 'consumers.py')];
 const go = () => [driverPath('waits')];
-const java = () => ['java', '-Xmx256m', '-cp', classPath(), join(here, 'Consumers.java')];
+const java = () => [
+  'java',
+  '-Xmx256m',
+  '-XX:TieredStopAtLevel=1',
+  '-cp',
+  classPath(),
+  join(here, 'Consumers.java'),
+];
 
 const COMMAND_BY_CLIENT = {
   KafkaJS: node,
@@ -57,7 +64,8 @@ export class Consumers {
   }
 
   async idle(client) {
-    if ((await this.ask('idle', client)) === undefined) throw new Error(`${client} got no record`);
+    if (Number.isNaN(Number(await this.ask('idle', client))))
+      throw new Error(`${client} got no record`);
   }
 
   stop() {

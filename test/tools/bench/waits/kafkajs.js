@@ -7,7 +7,9 @@ async function run([action, , address, topic]) {
   const startMs = performance.now();
   const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
-  await admin.createTopics({ topics: [{ topic, numPartitions: 2 }] });
+  // KafkaJS's own wait fails if Apache Kafka does not list the new topic at once.
+  await admin.createTopics({ topics: [{ topic, numPartitions: 2 }], waitForLeaders: false });
+  while (!(await admin.listTopics()).includes(topic)) await sleep(5);
   await admin.disconnect();
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
