@@ -112,7 +112,11 @@ function asInReplacedImage(environment: Environment, warns: boolean): Environmen
   const image = findImage(environment[REPLACES_VARIABLE] ?? '');
   if (image === null) return environment;
   for (const text of warns ? foreignVariableWarnings(image, environment) : []) printWarning(text);
-  return entryVariables(image, environment, { publishedPorts: [], isOverridden: false });
+  return entryVariables(image, environment, {
+    publishedPorts: null,
+    hasMountedConfigs: existsSync(MOUNTED_BROKER_CONFIG),
+    isOverridden: false,
+  });
 }
 
 async function printConfig(options: StartOptions, givenFlags: readonly string[]): Promise<void> {

@@ -45,7 +45,8 @@ export const IMAGE_SCRIPTS: ReadonlyMap<string, string> = new Map([
   [`${CONFLUENT}/launch`, `${KAFKA_ENTRY_POINT} "$@"`],
   [
     `${CONFLUENT}/run`,
-    `. ${CONFLUENT}/bash-config; ${CONFLUENT}/configure && ${CONFLUENT}/ensure && ${CONFLUENT}/launch "$@"`,
+    `. ${CONFLUENT}/bash-config; [ -z "$*" ] || export "$@"; ` +
+      `${CONFLUENT}/configure && ${CONFLUENT}/ensure && ${CONFLUENT}/launch "$@"`,
   ],
   // Redpanda's image splits its arguments at spaces. Bitnami's images have a script with the same name.
   [REDPANDA_ENTRY_POINT, 'if echo "$1" | grep -q ^/; then env "$@"; else rpk $@; fi'],
@@ -109,7 +110,12 @@ const PROGRAMS: ReadonlyMap<string, Program> = new Map(
 );
 
 export function findImageProgram(path: string, { machine }: Process): Program | undefined {
-  if (path === KAFKA_ENTRY_POINT || START_SCRIPT.test(path)) return runKafka;
+  if (path === KAFKA_ENTRY_POINT) return runKafka;
+  if (START_SCRIPT.test(path))
+    return (args, process) => {
+      matchArgs(path, /^$/, args);
+      return runServer({}, process);
+    };
   const name = basename(path, '.sh');
   const tool: Program = (args, process) => runKafkaTool(name, args, process);
   return PROGRAMS.get(name) ?? (machine.tools.kafkaToolNames.includes(name) ? tool : undefined);
@@ -120,9 +126,14 @@ function startupOf({ startup }: Process): Startup {
   throw new NeedsDockerError('it formats or starts a broker outside of the start script');
 }
 
+/** The `run` scripts of Apache's and Confluent's images pass each argument to `export`. */
 function runKafka(args: readonly string[], process: Process): Promise<number> {
-  matchArgs(KAFKA_ENTRY_POINT, /^$/, args);
-  return runServer({}, process);
+  const environment = new Map(process.environment);
+  for (const arg of args) {
+    const [name, value] = matchArgs(KAFKA_ENTRY_POINT, /^([A-Za-z_]\w*)(?:=(.*))?$/s, [arg]);
+    if (value !== undefined) environment.set(name!, value);
+  }
+  return runServer({}, { ...process, environment });
 }
 
 async function runServer(call: Omit<ServerCall, 'variables'>, process: Process): Promise<number> {

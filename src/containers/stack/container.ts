@@ -287,7 +287,11 @@ export class Container extends ContainerMachine implements Startup {
     if (clusterId !== null) variables.set('CLUSTER_ID', clusterId);
     const { log } = this;
     const process = this.newProcess({}, log.write.bind(log, 1), log.write.bind(log, 2));
-    const prepared = await afterInitScript({ ...call, variables, advertised }, process);
+    const prepared = await afterInitScript(
+      { ...call, variables, advertised },
+      process,
+      context.warn,
+    );
     this.broker ??= new ContainerBroker(this.stack.clusters);
     return this.broker.start(prepared, context);
   }

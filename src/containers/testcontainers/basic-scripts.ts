@@ -12,8 +12,8 @@ import { refuseOptional } from './selection.ts';
 type Args = readonly string[];
 
 const BASIC_COMMAND = anyOf(
-  /^(?::|\.|true|false|chmod|mkdir|touch|hostname|source|exit|export|wait|run)(?: |$)/,
-  /^(?:break|continue|set(?: -[euxo]+| pipefail)*|sleep (?:[\d.]+s?|infinity))$/,
+  /^(?::|\.|true|false|chmod|mkdir|touch|hostname|source|exit|export|wait)(?: |$)/,
+  /^(?:run|break|continue|set(?: -[euxo]+| pipefail)*|sleep (?:[\d.]+s?|infinity))$/,
   /^(?:cat(?!.* -\S)(?: |$)|cd (?!-$)|exec |unset[\w ]*$|wc -l$)/,
   /^(?:rpk(?!.* (?:registry|config|user) )|zookeeper-server-start|cub kafka-ready (?:-b \S+ )?1)(?: |$)/,
   // With any other file, the check of the broker's own files gives the reason.

@@ -6,10 +6,11 @@ import { serviceVariables } from '../../../src/containers/image/container-role.t
 import { foreignVariableWarnings } from '../../../src/containers/image/entry/foreign-variables.ts';
 import { findImage } from '../../../src/containers/image/images.ts';
 import { Stack } from '../../../src/containers/stack/stack.ts';
+import { checkBasicStep } from '../../../src/containers/testcontainers/basic-scripts.ts';
 import { configNameOf } from '../../../src/platform/config/environment.ts';
 
 type Variables = Record<string, string>;
-type Options = { ports?: number[]; command?: string[]; strict?: boolean };
+type Options = { ports?: number[]; command?: string[]; strict?: boolean; files?: Variables };
 
 const LOCAL = 'confluentinc/confluent-local:7.6.0';
 const CONFLUENT = 'confluentinc/cp-kafka:7.6.0';
@@ -29,7 +30,7 @@ const KRAFT = {
 
 /** Starts a container, and returns the advertised address behind each of its Kafka ports. */
 async function start(image: string, variables: Variables, options: Options = {}) {
-  const { ports = [], command, strict } = options;
+  const { ports = [], command, strict, files = {} } = options;
   const settings = { tools: TOOL_SYNTAX, overrides: new Map(), isComplete: true, strict };
   const stack = new Stack({ ...settings, logLevel: 'silent' });
   onTestFinished(() => stack.close());
@@ -43,6 +44,7 @@ async function start(image: string, variables: Variables, options: Options = {})
     },
     { warn: (text, kind) => void (kind === 'note' || warnings.push(text)) },
   );
+  for (const [path, text] of Object.entries(files)) container.files.write(path, Buffer.from(text));
   await container.start();
   await container.untilServing();
   const listeners = [...container.ports.endpoints].filter(([, { kind }]) => kind === 'kafka');
@@ -97,6 +99,36 @@ describe('confluent-local', () => {
       expect((await start(LOCAL, given, { ports })).addresses).toEqual(expected);
     },
   );
+
+  it.each<[Variables, Variables]>([
+    [
+      { KAFKA_LISTENERS: 'PLAINTEXT://kafka:29092,CONTROLLER://:29093,PLAINTEXT_HOST://:9092' },
+      { 29092: 'kafka:29092', 9092: 'kafka:9092' },
+    ],
+    [
+      { KAFKA_LISTENERS: 'PLAINTEXT://:9093,CONTROLLER://:29093,PLAINTEXT_HOST://:9094' },
+      { 9093: 'kafka:9093', 9094: 'kafka:9094' },
+    ],
+    [
+      { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:29092,PLAINTEXT_HOST://kafka:19092' },
+      { 29092: 'kafka:29092', 19092: 'kafka:19092' },
+    ],
+  ])(
+    'confluent-local with a protocol map and %j is reachable where it advertises',
+    async (given, expected) => {
+      const map = 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT';
+      const variables = { ...given, KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: map };
+      expect((await start(LOCAL, variables)).addresses).toEqual(expected);
+    },
+  );
+
+  it("confluent-local's defaults do not override a mounted file", async () => {
+    const text = 'listeners=PLAINTEXT://:9094\ngroup.initial.rebalance.delay.ms=7\n';
+    const files = { '/mnt/shared/config/server.properties': text };
+    const { addresses, config } = await start(LOCAL, {}, { files });
+    expect(addresses).toEqual({ 9094: 'kafka:9094' });
+    expect(config.int('group.initial.rebalance.delay.ms')).toBe(7);
+  });
 });
 
 describe('Bitnami', () => {
@@ -150,13 +182,55 @@ describe('CUSTOM_INIT_SCRIPT', () => {
   });
 
   it.each([
-    ['false; true', /CUSTOM_INIT_SCRIPT ends with exit code 1/],
-    ['sed -i s/a/b/ $KAFKA_HOME/config/server.properties', /CUSTOM_INIT_SCRIPT ends|sed/],
-    ['export KAFKA_OPTS=-Dx', /CUSTOM_INIT_SCRIPT uses KAFKA_OPTS/],
-    ['apk add curl', /apk/],
-  ])('a container with the CUSTOM_INIT_SCRIPT %s does not start', async (script, reason) => {
-    await expect(withScript(script)).rejects.toThrow(reason);
+    [`${APPEND}; false; true`, 'it ends with exit code 1'],
+    ['sed -i s/a/b/ $KAFKA_HOME/config/server.properties', 'it ends with exit code 2'],
+    ['export KAFKA_OPTS=-Dx', 'it uses KAFKA_OPTS'],
+    [`${APPEND}; apk add curl`, 'it uses `apk`'],
+  ])('a broker starts without the CUSTOM_INIT_SCRIPT %s, and warns', async (script, reason) => {
+    const { addresses, config, warnings } = await withScript(script);
+    expect([addresses, config.int('num.partitions')]).toEqual([{ 9092: 'kafka:9092' }, 2]);
+    expect(warnings).toEqual([expect.stringContaining(`CUSTOM_INIT_SCRIPT, because ${reason}`)]);
   });
+});
+
+describe('the arguments of run', () => {
+  const APACHE_RUN = '/etc/kafka/docker/run';
+  const CONFLUENT_RUN = '/etc/confluent/docker/run';
+
+  it.each([
+    ['apache/kafka', APACHE_RUN],
+    [CONFLUENT, CONFLUENT_RUN],
+  ])('%s exports each argument of %s', async (image, run) => {
+    const command = [run, 'KAFKA_NUM_PARTITIONS=5', 'KAFKA_BROKER_RACK=a=b c', 'KAFKA_NODE_ID'];
+    const { config } = await start(image, { ...KRAFT, KAFKA_NUM_PARTITIONS: '2' }, { command });
+    expect(config.int('num.partitions')).toBe(5);
+    expect(config.staticProperties.get('broker.rack')).toBe('a=b c');
+  });
+
+  it('beside a Docker daemon, only run without arguments is served by default', () => {
+    const check = (...args: string[]): void =>
+      checkBasicStep({ kind: 'command', words: [APACHE_RUN, ...args] });
+    check();
+    expect(() => check('KAFKA_NUM_PARTITIONS=5')).toThrow('its start script uses `run`');
+  });
+
+  it("Confluent's configure script sees the arguments of run", async () => {
+    const files = { '/etc/confluent/docker/configure': 'echo $STAGE > /stage' };
+    const command = [CONFLUENT_RUN, 'STAGE=test'];
+    const { container } = await start(CONFLUENT, KRAFT, { command, files });
+    expect(container.files.readText('/stage')).toBe('test\n');
+  });
+
+  it.each([
+    ['apache/kafka', APACHE_RUN, 'num.partitions=5'],
+    [CONFLUENT, CONFLUENT_RUN, '--override'],
+    [WURSTMEISTER, 'start-kafka.sh', 'KAFKA_NUM_PARTITIONS=5'],
+  ])(
+    '%s does not start with %s %s, which the real script does not export',
+    async (image, ...command) => {
+      await expect(start(image, KRAFT, { command })).rejects.toThrow(command[1]);
+    },
+  );
 });
 
 describe('Redpanda', () => {

@@ -19,21 +19,27 @@ const INDEPENDENT_DEFAULTS: Environment = {
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: '0',
 };
 
-export type ListenerFacts = {
-  /** The container's ports that are published on the host. */
-  readonly publishedPorts: readonly number[];
+export type ContainerFacts = {
+  /** The container's ports that are published on the host, or null if they are unknown. */
+  readonly publishedPorts: readonly number[] | null;
+  /** Whether configs are mounted. A default would override them, as every variable does. */
+  readonly hasMountedConfigs: boolean;
   /** Whether an option sets the listeners or the advertised listeners, which then refer to those that are derived. */
   readonly isOverridden: boolean;
 };
 
 /** Returns the defaults for the variables that are unset or empty. */
-export function confluentLocalDefaults(variables: Environment, facts: ListenerFacts): Environment {
+export function confluentLocalDefaults(variables: Environment, facts: ContainerFacts): Environment {
+  if (facts.hasMountedConfigs) return {};
   const read = (name: string): string | undefined =>
     variables[`KAFKA_${name}`] || variables[`KAFKA_CFG_${name}`] || undefined;
   const listeners = read('LISTENERS') ?? (fitsDefaultListeners(read, facts) ? LISTENERS : '');
   const names = entriesOf(listeners || read('ADVERTISED_LISTENERS')).map(listenerNameOf);
   const onHost = entriesOf(listeners).find((it) => listenerNameOf(it) === HOST_LISTENER);
   const usesDefaultNames = names.includes(HOST_LISTENER) && names.every((it) => NAMES.includes(it));
+  // With a protocol map, listeners are complete unless one binds a wildcard address, which cannot be advertised.
+  const advertisesItself =
+    read('LISTENER_SECURITY_PROTOCOL_MAP') !== undefined && hostOf(onHost ?? '') === '';
   const hasRoles = read('PROCESS_ROLES') !== undefined;
   const defaults: Environment = {
     ...INDEPENDENT_DEFAULTS,
@@ -45,6 +51,7 @@ export function confluentLocalDefaults(variables: Environment, facts: ListenerFa
     ...(usesDefaultNames &&
       names.includes('PLAINTEXT') &&
       onHost !== undefined &&
+      !advertisesItself &&
       isAnyHost(hostOf(onHost)) && { KAFKA_ADVERTISED_LISTENERS: ADVERTISED_LISTENERS }),
     // A node without roles gets these two, and its quorum, from the defaults of a single node.
     ...(hasRoles && { KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER' }),
@@ -56,7 +63,7 @@ export function confluentLocalDefaults(variables: Environment, facts: ListenerFa
 
 function fitsDefaultListeners(
   read: (name: string) => string | undefined,
-  { publishedPorts, isOverridden }: ListenerFacts,
+  { publishedPorts, isOverridden }: ContainerFacts,
 ): boolean {
   const roles = entriesOf(read('PROCESS_ROLES') ?? 'broker,controller');
   const voters = parseServers(read('CONTROLLER_QUORUM_VOTERS') ?? '1@localhost:29093');
@@ -77,12 +84,12 @@ function fitsDefaultListeners(
     advertised.map((it) => [listenerNameOf(it), parseServers(it)[0]?.port]),
   );
   const hostPort = portByName.get(HOST_LISTENER);
-  // The host's clients reach the default listener through any published port that leads to 9092.
-  const isPublishedItself = hostPort !== DEFAULT_PORT && publishedPorts.includes(hostPort ?? 0);
+  if (hostPort === undefined || portByName.size !== 2 || portByName.get('PLAINTEXT') !== 29092)
+    return false;
+  // Another advertised port reaches the default listener only as a published port that leads to 9092.
   return (
-    hostPort !== undefined &&
-    !isPublishedItself &&
-    portByName.size === 2 &&
-    portByName.get('PLAINTEXT') === 29092
+    hostPort === DEFAULT_PORT ||
+    publishedPorts === null ||
+    (publishedPorts.includes(DEFAULT_PORT) && !publishedPorts.includes(hostPort))
   );
 }

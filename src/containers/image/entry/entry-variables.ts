@@ -1,7 +1,7 @@
 /** What an image's entry script does to the variables before it turns them into configs. */
 import type { Environment } from '../../../platform/config/config-sources.ts';
 import { type Image, isBitnami, isConfluentLocal } from '../images.ts';
-import { confluentLocalDefaults, type ListenerFacts } from './confluent-local.ts';
+import { type ContainerFacts, confluentLocalDefaults } from './confluent-local.ts';
 
 /** The former variables of bitnami/kafka, and the successor of each (`kafka_create_alias_environment_variables`). */
 const BITNAMI_RENAMES: ReadonlyMap<string, string> = new Map([
@@ -15,7 +15,7 @@ const BITNAMI_RENAMES: ReadonlyMap<string, string> = new Map([
 export function entryVariables(
   image: Image,
   variables: Environment,
-  facts: ListenerFacts,
+  facts: ContainerFacts,
 ): Environment {
   if (isConfluentLocal(image)) return { ...variables, ...confluentLocalDefaults(variables, facts) };
   if (!isBitnami(image)) return variables;

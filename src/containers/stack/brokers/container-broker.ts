@@ -5,6 +5,7 @@ import type { Login } from '../../../client/caller-authorization.ts';
 import { KAFKA_VERSION_CONFIG } from '../../../protocol/kafka-release.ts';
 import type { ServiceSpec } from '../../../start/services/service-spec.ts';
 import { NeedsDockerError } from '../../errors.ts';
+import { MOUNTED_CONFIGS } from '../../image/container-options.ts';
 import { entryVariables } from '../../image/entry/entry-variables.ts';
 import { createListedTopics } from '../../image/listed-topics.ts';
 import type { Endpoint, KafkaAccess, Properties, ServerCall } from '../../shell/machine.ts';
@@ -190,6 +191,9 @@ function withEntryVariables(call: ServerCall, { container, settings }: ServerCon
   const overridden = [...settings.overrides.keys(), ...(call.overrides?.keys() ?? [])];
   const variables = entryVariables(container.image, Object.fromEntries(call.variables), {
     publishedPorts: [...container.ports.hostPorts.keys()],
+    hasMountedConfigs: container.files
+      .list(MOUNTED_CONFIGS)
+      .some((it) => it.endsWith('.properties')),
     isOverridden: overridden.some((it) => /^(?:advertised\.)?listeners$/.test(it)),
   });
   return {

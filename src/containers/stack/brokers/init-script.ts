@@ -4,6 +4,7 @@
  */
 import { parseProperties } from '../../../base/text/properties.ts';
 import { NeedsDockerError } from '../../errors.ts';
+import type { Warn } from '../../image/container-files.ts';
 import { INIT_SCRIPT } from '../../image/wurstmeister-variables.ts';
 import type { ServerCall } from '../../shell/machine.ts';
 import type { Process } from '../../shell/process.ts';
@@ -12,23 +13,40 @@ import { runProgram } from '../../shell/shell.ts';
 const KAFKA_HOME = '/opt/kafka';
 const CONFIG_FILE = `${KAFKA_HOME}/config/server.properties`;
 
-/** Runs the script in `process`, and returns the call with the configs that the script has appended. */
-export async function afterInitScript(call: ServerCall, process: Process): Promise<ServerCall> {
+/**
+ * Runs the script in `process`, and returns the call with the configs that the script has appended. A script that fails only
+ * causes a warning, because most of them prepare a JVM or edit files that do not exist here.
+ */
+export async function afterInitScript(
+  call: ServerCall,
+  process: Process,
+  warn: Warn,
+): Promise<ServerCall> {
   const { image, files } = process.machine;
   const script = call.variables.get(INIT_SCRIPT);
   // A container with its own file either bypasses the entry script, or is refused for that file.
   if (image.vendor !== 'wurstmeister' || !script || call.configFile || files.has(CONFIG_FILE))
     return call;
-  // The script runs in a shell of its own, whose variables do not reach the broker.
-  if (script.includes('KAFKA_OPTS'))
-    throw new NeedsDockerError(`its ${INIT_SCRIPT} uses KAFKA_OPTS`);
   const environment = new Map([['KAFKA_HOME', KAFKA_HOME], ...call.variables]);
   try {
-    const code = await runProgram(['bash', '-e', '-c', script], { ...process, environment });
-    if (code !== 0) throw new NeedsDockerError(`its ${INIT_SCRIPT} ends with exit code ${code}`);
+    await runInitScript(script, { ...process, environment });
     const appended = files.has(CONFIG_FILE) ? parseProperties(files.readText(CONFIG_FILE)) : [];
     return { ...call, overrides: new Map([...appended, ...(call.overrides ?? [])]) };
+  } catch (error) {
+    if (!(error instanceof NeedsDockerError)) throw error;
+    warn(
+      `the broker starts without the configs and the remaining steps of ${INIT_SCRIPT}, because ${error.message}`,
+    );
+    return call;
   } finally {
     files.remove(CONFIG_FILE);
   }
+}
+
+/** Throws a `NeedsDockerError` if the script cannot have its whole effect. */
+async function runInitScript(script: string, process: Process): Promise<void> {
+  // The script runs in a shell of its own, whose variables do not reach the broker.
+  if (script.includes('KAFKA_OPTS')) throw new NeedsDockerError('it uses KAFKA_OPTS');
+  const code = await runProgram(['bash', '-e', '-c', script], process);
+  if (code !== 0) throw new NeedsDockerError(`it ends with exit code ${code}`);
 }
