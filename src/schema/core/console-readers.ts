@@ -2,7 +2,13 @@
 
 const PACKAGE = 'io.confluent.kafka.formatter';
 
-export const CONSOLE_READERS = [
+type ConsoleReader = {
+  readonly tool: string;
+  readonly className: string;
+  readonly schemaType: 'AVRO' | 'JSON' | 'PROTOBUF';
+};
+
+export const CONSOLE_READERS: readonly ConsoleReader[] = [
   {
     tool: 'kafka-avro-console-producer',
     className: `${PACKAGE}.AvroMessageReader`,
@@ -18,7 +24,7 @@ export const CONSOLE_READERS = [
     className: `${PACKAGE}.protobuf.ProtobufMessageReader`,
     schemaType: 'PROTOBUF',
   },
-] as const;
+];
 
 /** Matches each supported `key=value`. Any other property could change the subject or the bytes, so it is refused. */
 export const CONSOLE_READER_PROPERTY: RegExp = new RegExp(
