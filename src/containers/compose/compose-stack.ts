@@ -282,7 +282,8 @@ export class ComposeStack {
     if (listeners.length > 0) return listeners;
     const { where, name } = this.servers.map((it) => it.service).find(isBroker)!;
     throw new UserError(
-      `${where}: the broker ${name} publishes no port of a Kafka listener, so no client on the host can reach it`,
+      `${where}: the broker ${name} publishes no port of a Kafka listener, so no client on the host can reach it. ` +
+        'For clients in containers, use odradek compose up',
     );
   }
 

@@ -71,7 +71,7 @@ export class ProgramCheck {
       ? [posix.resolve(this.directory, word)]
       : PATH.map((it) => `${it}/${word}`);
     const mounted = paths.find((it) => this.files.has(it));
-    if (mounted !== undefined) return this.inFile(mounted);
+    if (mounted !== undefined) return this.inFile(mounted, args);
     const name = posix.basename(word);
     const exists = word === 'exec' || paths.some((it) => this.image.programs.has(it));
     if (!exists || STARTS_FROM_FILE.test(name)) return word;
@@ -86,7 +86,7 @@ export class ProgramCheck {
       const at = args.findIndex((it) => !/^[-+]|^(?:pipefail|errexit)$/.test(it));
       if (at < 0) return undefined;
       const isInline = args.slice(0, at).some((it) => /^-\w*c/.test(it));
-      return isInline ? this.inScript(args[at]!) : this.inFile(args[at]!);
+      return isInline ? this.inScript(args[at]!) : this.inFile(args[at]!, args.slice(at + 1));
     }
     if (
       name.endsWith('entrypoint.sh') &&
@@ -107,10 +107,13 @@ export class ProgramCheck {
     return ignored.length === 0 ? undefined : `rpk -X ${ignored[0]}`;
   }
 
-  private inFile(word: string): string | undefined {
+  private inFile(word: string, args: Words = []): string | undefined {
     const path = posix.resolve(this.directory, word);
     if (!this.files.has(path)) return this.image.programs.has(path) ? undefined : word;
     const text = this.files.readText(path);
+    // The widespread wait-for-it.sh builds its commands in variables. It needs nothing else than the command after `--`.
+    if (text.includes('WAITFORIT_CLI'))
+      return args.includes('--') ? this.findMissing(args.slice(args.indexOf('--') + 1)) : undefined;
     const interpreter = /^#!\s*(?:\S*\/env\s+)?(\S+)/.exec(text)?.[1] ?? 'sh';
     return /(?:^|\/)(?:ba|da)?sh$/.test(interpreter) ? this.inScript(text) : interpreter;
   }

@@ -114,12 +114,14 @@ it.each([
   ['jq', 'for a in $$(cat /topics | jq .); do echo; done'],
   ['jq', 'TOOL="timeout 5 jq"; f() { $$TOOL; }; f'],
   ['python', '/scripts/seed'],
+  ['ruby', '/scripts/wait kafka:9092 -- ruby'],
   ['zookeeper-shell', 'cd /scripts && . ./inner.sh'],
   ['curl --retry', 'curl --retry 3 http://kafka:8081'],
   ['rpk acl create', 'rpk acl create --brokers kafka:9092'],
   ['$UNKNOWN', '$$UNKNOWN --list'],
 ])('keeps the image of a set-up container that runs %s', (program, script) => {
   const files = {
+    'scripts/wait': 'exec "$WAITFORIT_CLI"',
     'scripts/seed': '#!/usr/bin/env python\n',
     'scripts/inner.sh': 'sh -ec zookeeper-shell',
   };
