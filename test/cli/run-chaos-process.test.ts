@@ -148,10 +148,7 @@ it.each([
   ['--chaos --exactly-once', '--exactly-once requires --check'],
   ['--inject redeliver', '--inject requires --chaos or --check'],
   ['--budget 1m', '--budget requires --check'],
-  [
-    '--check',
-    'FAILED for at-least-once delivery: covered 0 of 0 points in 1 run; no Kafka client connected',
-  ],
+  ['--check', 'NOT TESTED: covered 0 of 0 points in 1 run; no Kafka client connected'],
 ])('%s fails for a command that does nothing', async (options, message) => {
   const [code, output] = await run(options.split(' '), node('0'));
   expect(output).toContain(message);

@@ -22,40 +22,59 @@ const relay = (onError: string): string => `
     });
   })();`;
 
+const LOST = {
+  verdict: 'failed',
+  outcomes: ['failed'],
+  failure: {
+    record: { topic: 'orders', partition: 0, offset: 0, key: 'order-1' },
+    timeline: [
+      'client shop wrote offset 0 of orders-0 (key "order-1")',
+      'group billing received offset 0 of orders-0',
+      'client shop sent 1 record (key "order-1") to bills-0, which the broker refused with INVALID_RECORD',
+      'group billing committed offset 1 of orders-0',
+      'offset 0 was never delivered again',
+    ],
+  },
+};
+
 beforeAll(buildProgram);
 
 it.each([
-  ['ignores', 'null', 1, [{ kind: 'sendErrorIgnored', topic: 'bills', fails: true }]],
-  ['stops at', 'process.exit(1)', 0, []],
-])('the check judges a relay that %s a failed write', async (_, onError, exitCode, risks) => {
-  const options = [
-    '--check',
-    '--json',
-    '--inject',
-    'failWrite',
-    '--topic',
-    'orders',
-    '--topic',
-    'bills',
-  ];
-  // Newer versions of Node warn about a negative timeout in KafkaJS.
-  const command = [
-    process.execPath,
-    '--disable-warning=TimeoutNegativeWarning',
-    '-e',
-    relay(onError),
-  ];
-  const output = await run(
-    process.execPath,
-    ['bin/odradek.js', 'run', ...options, '--', ...command],
-    { cwd: root, exitCode },
-  );
-  expect(JSON.parse(output.split('\n').findLast((it) => it.startsWith('{'))!)).toMatchObject({
-    losses: [],
-    risks,
-    chaos: {
-      points: [{ kind: 'failWrite', place: 'the writes to bills', isCovered: true }],
-      runs: [{ inject: null }, { inject: 'failWrite' }],
-    },
-  });
-});
+  ['ignores', 'null', 1, [{ kind: 'sendErrorIgnored', topic: 'bills', fails: true }], LOST],
+  ['stops at', 'process.exit(1)', 0, [], { verdict: 'noBugFound', outcomes: ['doubtful'] }],
+])(
+  'the check judges a relay that %s a failed write',
+  async (_, onError, exitCode, risks, check) => {
+    const options = [
+      '--check',
+      '--json',
+      '--inject',
+      'failWrite',
+      '--topic',
+      'orders',
+      '--topic',
+      'bills',
+    ];
+    // Newer versions of Node warn about a negative timeout in KafkaJS.
+    const command = [
+      process.execPath,
+      '--disable-warning=TimeoutNegativeWarning',
+      '-e',
+      relay(onError),
+    ];
+    const output = await run(
+      process.execPath,
+      ['bin/odradek.js', 'run', ...options, '--', ...command],
+      { cwd: root, exitCode },
+    );
+    expect(JSON.parse(output.split('\n').findLast((it) => it.startsWith('{'))!)).toMatchObject({
+      losses: [],
+      risks,
+      check,
+      chaos: {
+        points: [{ kind: 'failWrite', place: 'the writes to bills', isCovered: true }],
+        runs: [{ inject: null }, { inject: 'failWrite' }],
+      },
+    });
+  },
+);

@@ -7,25 +7,20 @@ const RELATION = /^([\w.-]+):([\w.-]+(?:,[\w.-]+)*)$/;
 
 export function addAuditOptions(run: Command): Command {
   return run
-    .option('--audit', 'report where clients lose records, and exit with 1 after a loss')
-    .option(
-      '--accept <kind[:topic]>',
-      'with --audit: accept a known finding; may be repeated',
-      collectAccepted,
-    )
+    .option('--accept <kind[:topic]>', 'accept a known finding; may be repeated', collectAccepted)
     .option(
       '--fail-on <kinds>',
-      'with --audit: also exit with 1 for these kinds of findings, for any "risk", or if "untested"',
+      'also exit with 1 for these kinds of findings, for any "risk", or if "untested"',
       wordsAmong(['risk', 'untested', ...AUDIT_KINDS]),
     )
     .option(
       '--worker <command>',
-      'with --audit: run this shell command too, which --chaos kills and restarts',
+      'test crashes: run this shell command too, and kill and restart it',
       onlyWorker,
     )
     .option(
       '--expect-keys <input:outputs>',
-      'with --audit: each key of the input topic must appear in an output topic; may be repeated',
+      'each key of the input topic must appear in an output topic; may be repeated',
       relationsOf('key'),
     )
     .option(
@@ -33,15 +28,10 @@ export function addAuditOptions(run: Command): Command {
       'like --expect-keys, but for values',
       relationsOf('value'),
     )
-    .option(
-      '--json',
-      "with --audit: print the report as JSON, and the command's output on standard error",
-    )
-    .option('--junit <file>', 'with --audit: also write the findings as JUnit XML')
-    .option(
-      '--github',
-      'with --audit: also write annotations and a job summary for GitHub Actions',
-    );
+    .option('--json', "print the report as JSON, and the command's output on standard error")
+    .option('--junit <file>', 'also write the report as JUnit XML')
+    .option('--github', 'also write annotations and a job summary for GitHub Actions')
+    .option('--audit', 'only watch one run, without faults, and exit with 1 after a loss');
 }
 
 /** Separates the options of the audit from the others. Exits with a usage error if they do not fit together. */
@@ -66,7 +56,7 @@ export function takeAuditOptions(
     const own = run.options.find(
       (it) => it.attributeName() in all && !(it.attributeName() in others),
     );
-    if (own !== undefined) run.error(`error: ${own.long} requires --audit`);
+    if (own !== undefined) run.error(`error: ${own.long} requires --audit, --chaos or --check`);
     return [null, others];
   }
   const relations = [...expectKeys, ...expectValues];

@@ -19,10 +19,13 @@ const OWN_OPTION = /^--(?:seed|runs|faults|inject)(=|$)/;
 
 export function addChaosOptions(run: Command): Command {
   return run
-    .option('--chaos', 'inject the faults of a rolling restart into the traffic; includes --audit')
+    .option(
+      '--chaos',
+      'inject faults that a seed selects, by default those of a rolling restart; includes --audit',
+    )
     .option(
       '--inject <kinds>',
-      `with --chaos or --check: the kinds of faults, each in its own runs: ${CHAOS_KINDS.join(', ')}, or all`,
+      `only these kinds of faults, each in its own runs: ${CHAOS_KINDS.join(', ')}, or all`,
       wordsAmong([...CHAOS_KINDS, 'all']),
     )
     .option(

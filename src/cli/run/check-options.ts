@@ -11,7 +11,7 @@ export function addCheckOptions(run: Command): Command {
     .addOption(
       new Option(
         '--check',
-        'plan faults from the traffic, and exit with 1 if the application can lose a record or cannot bear a repeat',
+        'run the command again with a fault wherever it writes, reads and commits, and exit with 1 for a bug',
       ).conflicts(['chaos', 'seed', 'runs', 'faults', 'dataDir', 'record']),
     )
     .option('--exactly-once', 'with --check: also exit with 1 for duplicates in a topic')

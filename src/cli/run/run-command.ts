@@ -11,6 +11,7 @@ import { addAuditOptions, takeAuditOptions } from './audit-options.ts';
 import { addChaosOptions, takeChaosOptions } from './chaos-options.ts';
 import { addCheckOptions, takeCheckOptions } from './check-options.ts';
 import type { Variable } from './run-environment.ts';
+import { groupOptions } from './run-help.ts';
 import {
   containerSource,
   replaceAllOption,
@@ -31,13 +32,10 @@ export function addRun(program: Command): Command {
       '-e, --env <name[=text]>',
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
-    )
-    .addOption(testcontainersOption())
-    .addOption(replaceAllOption());
-  addComposeOptions(run);
-  return refuseOptionsAsValues(
-    addBrokerOptions(addChaosOptions(addAuditOptions(addCheckOptions(run))), true),
-  )
+    );
+  addChaosOptions(addAuditOptions(addCheckOptions(run)));
+  addComposeOptions(run.addOption(testcontainersOption()).addOption(replaceAllOption()));
+  return refuseOptionsAsValues(groupOptions(addBrokerOptions(run, true)))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
       const [check, rest] = takeCheckOptions(run, parsedOptionsOf(run));

@@ -31,7 +31,10 @@ export function fieldDigests(batch: Buffer): FieldDigests[] {
 }
 
 /** Returns null if the batch is malformed. */
-function mapRecords<Result>(batch: Buffer, map: (record: RecordCursor) => Result): Result[] | null {
+export function mapRecords<Result>(
+  batch: Buffer,
+  map: (record: RecordCursor) => Result,
+): Result[] | null {
   if (!hasWholeBatch(batch, 0, batch.length)) return null;
   const cursor = new RecordCursor();
   const results: Result[] = [];

@@ -8,6 +8,7 @@ import type { ClientLibrary } from '../verdict/clients.ts';
 import type { AuditOptions, AuditReport } from '../verdict/findings/report-types.ts';
 import { Model } from '../verdict/model/model.ts';
 import type { OutputObserver } from '../verdict/model/open-write.ts';
+import { Timeline, type TimelineStep } from '../verdict/model/timeline.ts';
 import { findUnknownFates } from '../verdict/rules/output-rules.ts';
 import type { AuditAccess } from './audit-access.ts';
 import { acceptedOf } from './audit-options.ts';
@@ -32,14 +33,22 @@ export class TestAudit {
 
   clear(): void {
     const {
-      model: { libraries, outputs },
+      model: { libraries, outputs, timeline },
       expectsFlushes,
     } = this.current;
-    this.current = Object.assign(new Audit(new Model({ libraries, outputs })), { expectsFlushes });
+    this.current = Object.assign(new Audit(new Model({ libraries, outputs, timeline })), {
+      expectsFlushes,
+    });
   }
 
+  /** Also starts a timeline, which a broker without an observer does not keep. */
   observeOutputs(observer: OutputObserver | null): void {
     this.current.model.outputs.observer = observer;
+    this.current.model.timeline = observer && new Timeline();
+  }
+
+  timeline(): TimelineStep[] {
+    return this.current.model.timeline?.list() ?? [];
   }
 
   setReachable(nodeId: number, isReachable: boolean): void {

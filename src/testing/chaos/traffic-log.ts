@@ -83,6 +83,8 @@ export class TrafficLog implements Trigger, OutputObserver {
       writers: [...this.writers.values()].map(writerOf),
       transactionalIds: [...this.transactionalIds],
       unknownFates: this.faults.audit.unknownFates(),
+      ungroupedTopics: others,
+      timeline: this.faults.audit.timeline(),
       gaps: [
         ...this.gaps,
         ...others.map(

@@ -14,6 +14,7 @@ import { CHAOS_KINDS } from '../verdict/faults/chaos-kinds.ts';
 import { TIMINGS } from '../verdict/faults/fault.ts';
 import { CHAOS_ACTIONS, MOMENTS, SEED_MAX } from '../verdict/faults/schedule.ts';
 import { AUDIT_KINDS } from '../verdict/findings/acceptance.ts';
+import { STEP_TYPES } from '../verdict/model/timeline.ts';
 import { checkedOnUse, withRule } from './body-rules.ts';
 
 const INT64: Schema = { type: 'integer', format: 'int64' };
@@ -144,6 +145,19 @@ const FAULT_SCHEMAS: Properties = {
       'The topics with a failed write that may have been given up',
     ),
     gaps: arrayOf(TEXT),
+    ungroupedTopics: described(arrayOf(TEXT), 'The topics that are read only outside groups'),
+    timeline: arrayOf(
+      objectOf({
+        type: { type: 'string', enum: STEP_TYPES },
+        topic: TEXT,
+        partition: { type: 'integer' },
+        actor: described(TEXT, 'The client id of a write, and the group of any other step'),
+        offset: INT64,
+        recordCount: WHOLE_NUMBER,
+        keys: arrayOf(NULLABLE_TEXT),
+        error: NULLABLE_TEXT,
+      }),
+    ),
   }),
   ChaosFault: objectOf(
     {

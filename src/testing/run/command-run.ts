@@ -6,6 +6,7 @@ import type { AuditReport } from '../verdict/findings/report-types.ts';
 import type { Ending } from '../verdict/judge/trial.ts';
 import { BrokerWatch, type Observed } from './broker-watch.ts';
 import { type ExitStatus, INTERRUPTS, runInForeground } from './foreground-command.ts';
+import { OutputTail } from './output-tail.ts';
 import type { RunBroker, RunPlan, RunSettings } from './run-settings.ts';
 import { testCacheAdvice } from './test-cache-advice.ts';
 import type { WorkerResult } from './worker/with-worker.ts';
@@ -35,9 +36,17 @@ export async function runCommand(
   const signals: NodeJS.Signals[] = [];
   const onSignal = (signal: NodeJS.Signals): number => signals.push(signal);
   const ended = { exitStatus: 0 as ExitStatus, durationMs: 0 };
+  const tail = output === 'none' ? new OutputTail() : undefined;
+  const onOutput = tail?.write;
   const run = async (): Promise<void> => {
     const startMs = nowMs();
-    ended.exitStatus = await runInForeground(command, env, { output, limitMs, onSignal, note });
+    ended.exitStatus = await runInForeground(command, env, {
+      output,
+      limitMs,
+      onSignal,
+      onOutput,
+      note,
+    });
     ended.durationMs = Math.ceil(nowMs() - startMs);
   };
   let work: WorkerResult | null = null;
@@ -52,6 +61,7 @@ export async function runCommand(
         connection: broker.clientOptions(),
         env,
         output,
+        onOutput,
         mayKill,
         awaitsCommits,
         onSignal,
@@ -65,22 +75,26 @@ export async function runCommand(
     seen && work ? { ...seen, audit: withRelations(seen.audit, work, audit!.accept) } : seen;
   // Only an audit shows whether clients have used the brokers of containers.
   const isUnused = !hasClient(broker, seen) && (source === undefined || seen !== null);
-  const advice = isUnused && ended.exitStatus === 0 ? testCacheAdvice(command) : null;
-  if (advice !== null && !advisedCommands.has(command)) {
-    advisedCommands.add(command);
-    note(`odradek: ${advice}`);
-  }
+  if (isUnused && ended.exitStatus === 0) adviseOnTestCache(command, note);
   const interrupt = signals.find((it) => INTERRUPTS.includes(it));
   // A signal may arrive while only the worker runs.
   if (work !== null && interrupt !== undefined && ended.exitStatus === 0)
     ended.exitStatus = interrupt;
   return {
     ...ended,
+    output: tail?.lines(),
     interrupt,
     observed,
     problem: work?.problem ?? null,
     untested: findUntested(broker, seen, work),
   };
+}
+
+function adviseOnTestCache(command: readonly string[], note: (text: string) => void): void {
+  const advice = testCacheAdvice(command);
+  if (advice === null || advisedCommands.has(command)) return;
+  advisedCommands.add(command);
+  note(`odradek: ${advice}`);
 }
 
 function hasClient(broker: RunBroker, seen: Observed | null): boolean {

@@ -6,6 +6,7 @@ import { loadPackage } from '../../base/load-package.ts';
 import { exitText } from '../../platform/process/exit-text.ts';
 import { isForegroundScript, onPackageManagerExit } from '../../platform/process/parent-exit.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 
 /** An exit code, or the signal that ended a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -47,6 +48,9 @@ const STDIO: Readonly<Record<CommandOutput, StdioOptions>> = {
   stderr: [0, 2, 2],
   none: 'ignore',
 };
+const PIPED: StdioOptions = ['ignore', 'pipe', 'pipe'];
+/** How long to wait for the last output. A descendant that outlives the command, such as a build daemon, keeps the pipes open. */
+const DRAIN_MS_MAX = 200;
 /** How long a command that has reached its time limit may take to shut down. */
 const KILL_DELAY_MS = 10_000;
 
@@ -56,6 +60,8 @@ export type CommandSettings = {
   readonly limitMs?: number | undefined;
   /** Called when a user or a supervisor signals this process, besides passing the signal on. */
   readonly onSignal?: (signal: NodeJS.Signals) => void;
+  /** Receives the output with `none`, which is dropped without this function. */
+  readonly onOutput?: ((chunk: Buffer) => void) | undefined;
   /** Prints why the command cannot be started. */
   readonly note?: (text: string) => void;
 };
@@ -63,7 +69,7 @@ export type CommandSettings = {
 export async function runInForeground(
   [name = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
-  { output, limitMs, onSignal, note }: CommandSettings,
+  { output, limitMs, onSignal, onOutput, note }: CommandSettings,
 ): Promise<ExitStatus> {
   // Node's own `spawn` cannot run the `.cmd` files through which Windows provides npm, Maven and Gradle.
   const start = IS_WINDOWS ? (loadPackage('cross-spawn') as typeof spawn) : spawn;
@@ -85,10 +91,9 @@ export async function runInForeground(
     : null;
   const endLimit = limitMs === undefined ? null : enforceLimit(limitMs, send);
   try {
-    return await new Promise<ExitStatus>((resolve, reject) => {
-      child = start(name, args, { env, stdio: STDIO[output], detached });
-      child.on('error', reject).once('exit', (code, signal) => resolve(code ?? signal!));
-    });
+    const isPiped = output === 'none' && onOutput !== undefined;
+    child = start(name, args, { env, stdio: isPiped ? PIPED : STDIO[output], detached });
+    return await exitOf(child, isPiped ? onOutput : undefined);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = { ENOENT: 'command not found', EACCES: 'permission denied' }[code ?? ''];
@@ -100,6 +105,19 @@ export async function runInForeground(
     stopWatching?.();
     endLimit?.();
   }
+}
+
+async function exitOf(
+  child: ChildProcess,
+  onOutput: CommandSettings['onOutput'],
+): Promise<ExitStatus> {
+  const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
+  if (onOutput) for (const pipe of [child.stdout, child.stderr]) pipe?.on('data', onOutput);
+  const status = await new Promise<ExitStatus>((resolve, reject) => {
+    child.on('error', reject).once('exit', (code, signal) => resolve(code ?? signal!));
+  });
+  if (onOutput) await waitAtMost(closed, DRAIN_MS_MAX);
+  return status;
 }
 
 /** Returns the function to call when the command has exited. After a timeout, it kills the remaining descendants. */

@@ -7,9 +7,11 @@ const FETCH = 1;
 const UNWATCHED = [3, 10, 15, 16, 32, 71];
 
 /** Keeps the traffic of each run with a finding or a gap, and of the first run of each type of fault that reaches the code. */
-export function writeRecording(file, { runs, ...recording }) {
+export function writeRecording(file, { runs, report: { check: _, ...report }, ...recording }) {
   const types = new Set(['refuse', 'rewind', 'join', 'delay']);
-  const kept = runs.map(({ events, ...run }) => {
+  const kept = runs.map(({ events, plan, ended: { output: _, ...ended } }) => {
+    // A program's output has the paths of this machine, and so has the field `check` of the report.
+    const run = { plan, ended };
     const { losses, risks, gaps } = run.ended.audit;
     const isFirst = types.delete(run.plan.chaos?.fault.type);
     return isFirst || losses.length + risks.length + gaps.length > 0
@@ -17,7 +19,10 @@ export function writeRecording(file, { runs, ...recording }) {
       : run;
   });
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
-  writeFileSync(file, brotliCompressSync(JSON.stringify({ ...recording, runs: kept }), { params }));
+  writeFileSync(
+    file,
+    brotliCompressSync(JSON.stringify({ ...recording, report, runs: kept }), { params }),
+  );
 }
 
 /** Leaves out the requests that tell the audit nothing, and what an earlier event has said. */

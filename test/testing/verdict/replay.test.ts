@@ -45,7 +45,8 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
     const printer = { note: () => {}, json: (value: unknown) => void reports.push(value) };
     const check = { ...settings, isExactlyOnce: false, budgetMs: Infinity, commandOf: String };
     expect(await runCheck({ audit, printer, runOnce, commandOf: String }, check)).toBe(status);
-    expect(reports).toEqual([report]);
+    const verdict = status === 0 ? expect.stringMatching(/noBugFound|notTested/) : 'failed';
+    expect(reports).toEqual([{ ...report, check: expect.objectContaining({ verdict }) }]);
     expect(status).toBe(file.includes('-buggy.') ? 1 : 0);
   });
 });

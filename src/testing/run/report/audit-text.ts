@@ -17,8 +17,7 @@ export function auditLines(verdict: Verdict): string[] {
 }
 
 export function verdictLine(verdict: Verdict): string {
-  const { losses, accepted, untested, producedRecords, fetchedRecords } = verdict;
-  const risks = verdict.risks.filter((it: RunFinding) => it.fails !== false);
+  const { losses, risks, accepted, untested, producedRecords, fetchedRecords } = verdict;
   const counts = [
     losses.length === 0 ? 'no loss' : formatCount(losses.length, 'loss', 'losses'),
     risks.length === 0 ? 'no risk' : formatCount(risks.length, 'risk'),

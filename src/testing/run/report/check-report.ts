@@ -1,4 +1,5 @@
 /** Publishes the verdict of `odradek run --check`, and what it has covered. */
+import { printableText } from '../../../base/text/printable-text.ts';
 import { durationText, formatCount, formatList } from '../../../broker/core/why/formatting.ts';
 import type { ChaosKind } from '../../verdict/faults/chaos-kinds.ts';
 import type { Trial } from '../../verdict/judge/trial.ts';
@@ -8,14 +9,19 @@ import { type Scene, topicOf } from '../../verdict/model/traffic.ts';
 import type { PointState } from '../../verdict/search/point-queue.ts';
 import type { Point } from '../../verdict/search/points.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
-import { coverageText } from './check-text.ts';
+import { explainRun } from './check-failure.ts';
+import { type CheckReport, type CheckVerdict, renderCheck } from './check-rendering.ts';
+import { coverageText, missText } from './check-text.ts';
 import type { DistinctFindings } from './distinct-findings.ts';
-import { publishReport } from './publish.ts';
-import { failureText, faultLines } from './seeds-text.ts';
-import { checksOf } from './verdict.ts';
+import { findNeverTried } from './never-tried.ts';
+import { pointResults, type SettledAttempt } from './point-results.ts';
+import { publish } from './publish.ts';
+import { failureText } from './seeds-text.ts';
+import type { RunFinding } from './verdict.ts';
 
 type CheckResult = {
   readonly trials: readonly Trial[];
+  readonly attempts: readonly SettledAttempt[];
   readonly baseline: Baseline;
   readonly findings: DistinctFindings;
   /** The first run with a finding that fails the job. */
@@ -25,7 +31,7 @@ type CheckResult = {
 };
 
 /** A point as `--json` lists it. */
-type PointResult = Pick<Point, 'kind' | 'title' | 'place'> & {
+type ListedPoint = Pick<Point, 'kind' | 'title' | 'place'> & {
   readonly isCovered: boolean;
   /** Why the point is not covered. Null if it is, or if no run has tried it. */
   readonly reason: string | null;
@@ -38,58 +44,78 @@ export function publishCheck(
   settings: CampaignSettings,
   check: CheckSettings,
 ): Promise<boolean> {
-  const { trials: all, red, states } = result;
-  const points = states.map(resultOf);
-  const first = all[0]!;
+  const { trials, red, states, baseline } = result;
+  const points = states.map(listed);
+  const first = trials[0]!;
   const broken = failureText(first);
   const failure = interruption ?? (broken === null ? first.untested : `without faults, ${broken}`);
   const isComplete = red === null && failure === null;
-  const report = result.findings.report();
+  const found = result.findings.report();
+  const failing = [...found.losses, ...found.risks].filter((it: RunFinding) => it.fails);
+  const results = pointResults(states, result.attempts, baseline.scenes, failing);
+  const untested = isComplete ? findUntested(points, check.namedKinds) : first.untested;
   const command = red && check.commandOf(kindsToRepeat(result));
-  const verdict = {
+  const gaps = (ofScene: (scene: Scene) => string[]): string[] => [
+    ...found.gaps,
+    ...new Set(baseline.scenes.flatMap(ofScene)),
+    ...pointGaps(points, isComplete ? check.budgetMs : null),
+  ];
+  const runs = trials.map(({ inject, exitStatus, durationMs, faults }) => ({
+    inject,
+    exitStatus,
+    durationMs,
+    faults,
+  }));
+  const verdict = verdictOf(red, interruption, failure ?? untested);
+  const stop = red === null ? '' : ', and stopped at the first failure';
+  const reason = failure ?? untested;
+  const ending = reason === null ? stop : `; ${printableText(reason)}`;
+  const report: CheckReport = {
+    verdict,
+    promise: check.isExactlyOnce ? 'exactly-once' : 'at-least-once',
+    coverage: `covered ${coverageText(states)} in ${formatCount(trials.length, 'run')}${ending}`,
+    findings: [...found.losses, ...found.risks],
+    // The list of what was never tried names the observers.
+    gaps: gaps(sceneGaps),
+    results,
+    neverTried: isComplete ? findNeverTried(baseline.scenes, results, check.kinds) : [],
+    red: red && { trial: red, failure: explainRun(red, failing), command: command! },
+  };
+  const json = {
     ...(red ?? first).audit,
-    ...report,
-    gaps: [
-      ...report.gaps,
-      ...new Set(result.baseline.scenes.flatMap(sceneGaps)),
-      ...pointGaps(points, isComplete ? check.budgetMs : null),
-    ],
-    untested: isComplete ? findUntested(points, check.namedKinds) : first.untested,
-    chaos: {
-      points,
-      command,
-      runs: all.map(({ inject, exitStatus, durationMs, faults }) => ({
-        inject,
-        exitStatus,
-        durationMs,
-        faults,
-      })),
+    ...found,
+    gaps: gaps((it) => [...sceneGaps(it), ...observerGaps(it)]),
+    untested,
+    chaos: { points, command, runs },
+    check: {
+      verdict,
+      outcomes: results.map(({ outcome }) => outcome),
+      neverTried: report.neverTried,
+      failure: report.red?.failure ?? null,
     },
   };
-  const fails = checksOf(verdict, failure, settings.audit.failOn).some((it) => it.fails);
-  const ending =
-    failure === null ? (red === null ? '' : ', and stopped at the first failure') : `; ${failure}`;
-  const lines = [
-    ...(red === null || red.faults.length === 0
-      ? []
-      : ['The faults of the failed run:', ...faultLines(red)]),
-    ...(command === null ? [] : [`To repeat it: ${command}`]),
-    `odradek check: ${fails ? 'FAILED' : 'passed'} for ${check.isExactlyOnce ? 'exactly' : 'at-least'}-once delivery: ` +
-      `covered ${coverageText(states)} in ${formatCount(all.length, 'run')}${ending}`,
-  ];
-  return publishReport(verdict, failure, lines, settings.audit, settings.printer);
+  return publish(
+    json,
+    failure,
+    (job) => renderCheck(report, job),
+    settings.audit,
+    settings.printer,
+  );
 }
 
-function resultOf({
-  point: { kind, title, place },
-  isCovered,
-  miss,
-  isSuspect,
-}: PointState): PointResult {
-  const reason = isSuspect
-    ? 'inconclusive: the command failed in a run with several points'
-    : (miss?.text ?? null);
-  return { kind, title, place, isCovered, reason };
+function verdictOf(
+  red: Trial | null,
+  interruption: string | null,
+  untested: string | null,
+): CheckVerdict {
+  if (red !== null) return 'failed';
+  if (interruption !== null) return 'interrupted';
+  return untested === null ? 'noBugFound' : 'notTested';
+}
+
+function listed(state: PointState): ListedPoint {
+  const { kind, title, place } = state.point;
+  return { kind, title, place, isCovered: state.isCovered, reason: missText(state) };
 }
 
 function kindsToRepeat({ triedKind: inject, baseline }: CheckResult): ChaosKind[] {
@@ -97,7 +123,7 @@ function kindsToRepeat({ triedKind: inject, baseline }: CheckResult): ChaosKind[
   return inject === 'failWrite' && baseline.hasLearned ? ['redeliver', inject] : [inject];
 }
 
-function findUntested(points: readonly PointResult[], named: readonly ChaosKind[]): string | null {
+function findUntested(points: readonly ListedPoint[], named: readonly ChaosKind[]): string | null {
   if (!points.some((it) => it.isCovered)) return 'no point was covered';
   const missed = named.filter((kind) => {
     const own = points.filter((it) => it.kind === kind);
@@ -115,24 +141,27 @@ function sceneGaps(scene: Scene): string[] {
         ({ name }) =>
           `the writes to ${topicOf(name)} have acks=0 and can be lost, but get no faults, because they seem to be a test's input`,
       ),
-    ...scene.readers.flatMap((it) => {
-      const { name, reason } = roleOfReader(scene, it);
-      if (name !== 'observer') return [];
-      const sign =
-        reason === 'leavesWithoutCommit'
-          ? 'leaves without a commit'
-          : "only reads another group's output";
-      return [
-        `group ${it.group} on ${it.topic} gets no faults, because it ${sign}, as a test's own consumer does`,
-      ];
-    }),
   ];
 }
 
+function observerGaps(scene: Scene): string[] {
+  return scene.readers.flatMap((it) => {
+    const { name, reason } = roleOfReader(scene, it);
+    if (name !== 'observer') return [];
+    const sign =
+      reason === 'leavesWithoutCommit'
+        ? 'leaves without a commit'
+        : "only reads another group's output";
+    return [
+      `group ${it.group} on ${it.topic} gets no faults, because it ${sign}, as a test's own consumer does`,
+    ];
+  });
+}
+
 /** `budgetMs` is null if something else has ended the check early. */
-function pointGaps(points: readonly PointResult[], budgetMs: number | null): string[] {
+function pointGaps(points: readonly ListedPoint[], budgetMs: number | null): string[] {
   const untried = budgetMs === null ? null : `not tried within --budget ${durationText(budgetMs)}`;
-  const byCause = new Map<string, PointResult[]>();
+  const byCause = new Map<string, ListedPoint[]>();
   for (const it of points) {
     const key = `${it.title} ${it.reason}`;
     if (!it.isCovered && (it.reason ?? untried) !== null)

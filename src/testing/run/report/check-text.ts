@@ -8,13 +8,8 @@ import type { Trial } from '../../verdict/judge/trial.ts';
 import type { Reader } from '../../verdict/model/traffic.ts';
 import type { Miss, PointState } from '../../verdict/search/point-queue.ts';
 import type { Point } from '../../verdict/search/points.ts';
+import type { Doubt, PointResult, Progress } from './point-results.ts';
 import { failureText } from './seeds-text.ts';
-
-/** What one attempt has brought. */
-export type Progress =
-  | { readonly type: 'failed' | 'accepted' | 'split' }
-  | { readonly type: 'covered'; readonly missedCount: number }
-  | { readonly type: 'missed'; readonly miss: Miss };
 
 const TIMING_TEXTS: Readonly<Record<Timing, string>> = {
   heldAck: 'with a delayed acknowledgement',
@@ -66,20 +61,35 @@ export function missOf(reason: Reason, trial: Trial, observer?: Reader): Miss {
   };
 }
 
+/** Returns why a point is not covered. Returns null if it is, or if no run has tried it. */
+export function missText({ isSuspect, miss }: PointState): string | null {
+  return isSuspect
+    ? 'inconclusive: the command failed in a run with several points'
+    : (miss?.text ?? null);
+}
+
+export function doubtText({ type, form, trial }: Doubt): string {
+  if (type === 'consumerStopped')
+    return 'no finding, but the consumer stopped before it committed its input';
+  const timing = timingOf(form);
+  return `no finding, but ${failureText(trial)}${timing ? ` when the fault came ${TIMING_TEXTS[timing]}` : ''}`;
+}
+
 export function coverageText(states: readonly PointState[]): string {
   return `${states.filter((it) => it.isCovered).length} of ${formatCount(states.length, 'point')}`;
 }
 
 /** Returns the line that follows an attempt at `points`. `next` is the form in which the first of them is tried again. */
 export function progressLine(
-  states: readonly PointState[],
+  states: readonly PointResult[],
   points: readonly Point[],
   progress: Progress,
   next: Fault | undefined,
 ): string {
   const { title, place } = points[0]!;
   const places = points.length === 1 ? place : formatCount(points.length, 'point');
-  const parts = [progressText(progress, points.length)];
+  const doubt = states.find((it) => it.outcome === 'doubtful' && points.includes(it.point))?.doubt;
+  const parts = [progressText(progress, points.length, doubt)];
   if (next !== undefined && progress.type !== 'split' && progress.type !== 'failed') {
     const timing = timingOf(next);
     // Only the last form reports that a fault did not arrive.
@@ -89,7 +99,7 @@ export function progressLine(
   return `[${coverageText(states)}] ${title}, for ${places}: ${parts.join('; ')}`;
 }
 
-function progressText(progress: Progress, pointCount: number): string {
+function progressText(progress: Progress, pointCount: number, doubt?: Doubt | null): string {
   switch (progress.type) {
     case 'failed':
       return 'FAILED';
@@ -101,9 +111,9 @@ function progressText(progress: Progress, pointCount: number): string {
       return progress.miss.text;
     default: {
       const { missedCount } = progress;
-      return missedCount === 0
-        ? 'passed'
-        : `${pointCount - missedCount} passed, ${missedCount} not covered`;
+      const result = doubt ? doubtText(doubt) : 'passed';
+      if (missedCount === 0) return result;
+      return `${pointCount - missedCount} ${doubt ? 'with ' : ''}${result}, ${missedCount} not covered`;
     }
   }
 }

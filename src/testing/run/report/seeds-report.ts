@@ -35,7 +35,7 @@ export function publishSeeds(
   const named = missed.find((it) => chaos.namedKinds.includes(it));
   const gaps = [...report.gaps, ...(chaos.kinds.length > 1 ? idle : missed).map(missText)];
   const untested = findUntested(runs) ?? (named === undefined ? null : missText(named));
-  const listed = ({ traffic: _traffic, ...run }: SeedTrial): object => run;
+  const listed = ({ traffic: _traffic, output: _output, ...run }: SeedTrial): object => run;
   const verdict = {
     ...report,
     gaps,

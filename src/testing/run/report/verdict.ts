@@ -20,7 +20,13 @@ export type Verdict = AuditReport & {
 };
 
 /** One entry of a report for a CI system. */
-export type Check = { readonly title: string; readonly text: string; readonly fails: boolean };
+export type Check = {
+  readonly title: string;
+  readonly text: string;
+  readonly fails: boolean;
+  /** Without this field, an entry that does not fail the job is a warning, and a skipped test. */
+  readonly level?: 'passed' | 'note';
+};
 
 export function isFailing(
   { kind, severity, fails }: RunFinding,

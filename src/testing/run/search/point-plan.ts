@@ -25,7 +25,8 @@ import { type Attempt, type Miss, PointQueue } from '../../verdict/search/point-
 import { type Point, planPoints, readerSites } from '../../verdict/search/points.ts';
 import type { ExitStatus } from '../foreground-command.ts';
 import { publishCheck } from '../report/check-report.ts';
-import { failureDetail, missOf, type Progress, progressLine } from '../report/check-text.ts';
+import { failureDetail, missOf, progressLine } from '../report/check-text.ts';
+import { type Progress, pointResults, type SettledAttempt } from '../report/point-results.ts';
 import { beginReport } from '../report/publish.ts';
 import type { CampaignSettings, CheckSettings } from '../run-settings.ts';
 import { CheckFindings } from './check-findings.ts';
@@ -52,6 +53,7 @@ class PointPlan implements Plan<PointStep> {
   private readonly check: CheckSettings;
   private readonly findings: CheckFindings;
   private queue: PointQueue = new PointQueue([]);
+  private readonly attempts: SettledAttempt[] = [];
   private readonly startMs: number = nowMs();
   /** How long the run without faults took, with the startup of its broker. */
   private firstMs: number = 0;
@@ -83,7 +85,9 @@ class PointPlan implements Plan<PointStep> {
       this.findings.red !== null || judge(surveyRun(this.runs, trial)).verdict === 'pass';
     const progress = isJudged ? this.cover(attempt, trial) : await this.investigate(attempt, trial);
     const shown: Progress = this.findings.red === null ? progress : { type: 'failed' };
-    this.note(progressLine(this.queue.results(), points, shown, this.queue.nextFormOf(points[0]!)));
+    this.attempts.push({ ...attempt, points, trial, progress: shown });
+    const results = pointResults(this.queue.results(), this.attempts, this.runs.baseline.scenes);
+    this.note(progressLine(results, points, shown, this.queue.nextFormOf(points[0]!)));
   }
 
   async conclude(): Promise<ExitStatus> {
@@ -92,8 +96,10 @@ class PointPlan implements Plan<PointStep> {
   }
 
   async breakOff(error: unknown): Promise<void> {
-    if (this.runs.trials.length > 0 && !this.isPublished) await this.publish(messageOf(error));
-    if (error instanceof InterruptedError) this.note(error.message);
+    const hasReport = this.runs.trials.length > 0 && !this.isPublished;
+    if (hasReport) await this.publish(messageOf(error));
+    if (error instanceof InterruptedError && (!hasReport || this.settings.audit.isJson))
+      this.note(error.message);
   }
 
   private mayGoOn(): boolean {
@@ -255,6 +261,7 @@ class PointPlan implements Plan<PointStep> {
     const { distinct: findings, red } = this.findings;
     const result = {
       trials,
+      attempts: this.attempts,
       baseline,
       findings,
       red,

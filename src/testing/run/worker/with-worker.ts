@@ -23,6 +23,8 @@ type WorkerPlan = Pick<AuditSettings, 'worker' | 'relations'> & {
   readonly connection: ClientOptions;
   readonly env: NodeJS.ProcessEnv;
   readonly output: CommandOutput;
+  /** Receives the worker's output with `none`. */
+  readonly onOutput?: ((chunk: Buffer) => void) | undefined;
   readonly mayKill: boolean;
   readonly awaitsCommits: boolean;
   readonly onSignal: (signal: NodeJS.Signals) => void;
@@ -65,7 +67,7 @@ export async function withWorker(
       : new Supervisor(
           plan.adminUrl,
           admin,
-          () => new WorkerProcess(worker, env, output),
+          () => new WorkerProcess(worker, env, output, plan.onOutput),
           plan.mayKill,
         );
   try {

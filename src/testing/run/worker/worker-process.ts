@@ -19,7 +19,12 @@ export class WorkerProcess {
   /** Whether every descendant has exited, which closes the pipes that they share. */
   private isClosed: boolean = false;
 
-  constructor(command: string, env: NodeJS.ProcessEnv, output: CommandOutput) {
+  constructor(
+    command: string,
+    env: NodeJS.ProcessEnv,
+    output: CommandOutput,
+    onOutput?: (chunk: Buffer) => void,
+  ) {
     this.child = spawn(command, {
       env,
       shell: true,
@@ -27,7 +32,7 @@ export class WorkerProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const forward = (to: NodeJS.WriteStream) => (bytes: Buffer) =>
-      output !== 'none' && to.write(bytes);
+      output === 'none' ? onOutput?.(bytes) : to.write(bytes);
     this.child.stdout?.on('data', forward(output === 'inherit' ? process.stdout : process.stderr));
     this.child.stderr?.on('data', forward(process.stderr));
     this.child.once('close', () => {

@@ -12,7 +12,8 @@ const FIXES: Readonly<Record<AuditKind, (terms: Terms) => string>> = {
   refusedWithoutAck: (it) =>
     `Set ${it.allAcks}, so that the producer sees the error and can retry.`,
   outputMissing: () =>
-    'Commit a record only after its output has been acknowledged. Auto-commit does not wait for that.',
+    'Commit a record only after its output has been acknowledged: wait for the send, and then commit. ' +
+    'If auto-commit is on, it does not wait.',
   notResent: (it) => it.retries,
   storedTwice: (it) => `${it.idempotence}, or make consumers tolerate duplicates.`,
   restartSkipped: (it) =>

@@ -23,6 +23,8 @@ export type Ending = {
   readonly problem: string | null;
   /** Why the run has tested nothing, or null. */
   readonly untested: string | null;
+  /** The last lines of the command and the worker, if the user has not seen them. */
+  readonly output?: readonly string[] | undefined;
 };
 
 export type Trial = Seen &

@@ -23,6 +23,7 @@ import {
 } from './partition-history.ts';
 import { Reads } from './reads.ts';
 import type { Append } from './sent-batch.ts';
+import type { Timeline } from './timeline.ts';
 import { Transactions } from './transactions.ts';
 import { Writes } from './writes.ts';
 
@@ -39,6 +40,8 @@ export class Model {
   readonly transactions: Transactions;
   readonly keys: Keys;
   readonly outputs: Outputs;
+  /** Null unless `odradek run` watches the traffic. */
+  timeline: Timeline | null;
   producedRecords: number;
   fetchedRecords: number;
 
@@ -47,6 +50,7 @@ export class Model {
     this.log = earlier.log ?? new FindingLog();
     this.libraries = earlier.libraries ?? new ClientLibraries();
     this.writes = earlier.writes ?? new Writes(this.log);
+    this.timeline = earlier.timeline ?? null;
     this.producedRecords = earlier.producedRecords ?? 0;
     this.fetchedRecords = earlier.fetchedRecords ?? 0;
     this.partitions = new PartitionHistories(this.log);
@@ -59,6 +63,7 @@ export class Model {
   }
 
   apply(event: AuditEvent): void {
+    this.timeline?.apply(event);
     switch (event.type) {
       case 'identified':
         this.libraries.onApiVersions(event.clientId, event.version, event.softwareName);
@@ -211,6 +216,7 @@ export class Model {
     for (const progress of this.commits.ownedBy(client, history)) {
       progress.onDelivered(endOffset - count, endOffset);
       this.outputs.onDelivered(progress, endOffset - count);
+      this.timeline?.onDelivered(name, progress.groupId, endOffset - count, count);
     }
   }
 

@@ -1,5 +1,6 @@
 /** What the application has written, read and committed on one broker, in the order of first appearance. */
 import type { ClientLibrary } from '../clients.ts';
+import type { TimelineStep } from './timeline.ts';
 
 /** The writes of one client id to one topic. */
 export type Writer = {
@@ -52,6 +53,9 @@ export type Traffic = {
   readonly unknownFates: readonly string[];
   /** A sentence for each part of the traffic that has no points. */
   readonly gaps: readonly string[];
+  /** The topics that are read only outside consumer groups. */
+  readonly ungroupedTopics?: readonly string[];
+  readonly timeline?: readonly TimelineStep[];
 };
 
 /** What earlier runs have shown about a writer. `isOutput` says that the records of a reader cause its writes. */

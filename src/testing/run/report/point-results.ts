@@ -1,0 +1,90 @@
+/** What a check may say about each point. A covered point has passed only if nothing went wrong in any run that hit it. */
+import type { Fault } from '../../verdict/faults/fault.ts';
+import type { AuditFinding } from '../../verdict/findings/report-types.ts';
+import { faultAt, hasCommandFailed, type Trial } from '../../verdict/judge/trial.ts';
+import type { Scene } from '../../verdict/model/traffic.ts';
+import { topicOf } from '../../verdict/model/traffic.ts';
+import type { Attempt, Miss, PointState } from '../../verdict/search/point-queue.ts';
+import type { Point } from '../../verdict/search/points.ts';
+
+/** What one attempt has brought. */
+export type Progress =
+  | { readonly type: 'failed' | 'accepted' | 'split' }
+  | { readonly type: 'covered'; readonly missedCount: number }
+  | { readonly type: 'missed'; readonly miss: Miss };
+
+export type SettledAttempt = Attempt & { readonly trial: Trial; readonly progress: Progress };
+
+/** What has gone wrong at a point, without a finding. With `consumerStopped`, the tests have not noticed. */
+export type Doubt = {
+  readonly type: 'commandFailed' | 'consumerStopped';
+  readonly form: Fault;
+  readonly trial: Trial;
+};
+
+export type PointResult = PointState & {
+  /** `doubtful`: covered and without a finding, but with a doubt. `untried`: the check has ended first. */
+  readonly outcome: 'passed' | 'failed' | 'accepted' | 'doubtful' | 'notCovered' | 'untried';
+  readonly doubt: Doubt | null;
+};
+
+/** `failing` has the findings that fail the job. */
+export function pointResults(
+  states: readonly PointState[],
+  attempts: readonly SettledAttempt[],
+  scenes: readonly Scene[],
+  failing: readonly AuditFinding[] = [],
+): PointResult[] {
+  const blamed = blamedPoints(attempts.at(-1), failing);
+  return states.map((state) => {
+    const { point, isCovered, isSuspect, miss } = state;
+    // A run that is split has failed at a point that is still unknown.
+    const own = attempts.filter((it) => it.points.includes(point) && it.progress.type !== 'split');
+    const doubt = own.map((it) => doubtAt(point, it, scenes)).findLast(Boolean) ?? null;
+    const result = (outcome: PointResult['outcome']): PointResult => ({ ...state, outcome, doubt });
+    if (blamed.includes(point)) return result('failed');
+    if (!isCovered) return result(miss === null && !isSuspect ? 'untried' : 'notCovered');
+    if (own.some(({ progress }) => progress.type === 'accepted')) return result('accepted');
+    return result(doubt === null ? 'passed' : 'doubtful');
+  });
+}
+
+/** One run hits many points. Those whose topic a finding names are to blame, or else all that the fault has hit. */
+function blamedPoints(
+  last: SettledAttempt | undefined,
+  failing: readonly AuditFinding[],
+): readonly Point[] {
+  if (last?.progress.type !== 'failed') return [];
+  const hit = last.points.filter((it) => faultAt(it, last.trial) !== undefined);
+  const named = hit.filter(({ streams, index }) =>
+    failing.some(({ topic }) => topic === topicOf(streams[index]!)),
+  );
+  return [named, hit].find((it) => it.length > 0) ?? last.points;
+}
+
+function doubtAt(
+  point: Point,
+  { form, trial }: SettledAttempt,
+  scenes: readonly Scene[],
+): Doubt | null {
+  if (faultAt(point, trial) === undefined) return null;
+  if (hasCommandFailed(trial)) return { type: 'commandFailed', form, trial };
+  const hasStopped = point.kind === 'failWrite' && hasLeftInput(point, trial, scenes);
+  return hasStopped ? { type: 'consumerStopped', form, trial } : null;
+}
+
+/** Returns whether a writer's input, which its group commits in the run without faults, has stayed uncommitted. */
+function hasLeftInput(
+  { broker, streams, index }: Point,
+  { traffic }: Trial,
+  scenes: readonly Scene[],
+): boolean {
+  const { writers, readers } = scenes[broker]!;
+  const inputs = writers.find(({ name }) => name === streams[index])?.inputs ?? [];
+  return readers.some(({ name, isCaughtUp }, at) => {
+    const later = traffic[broker]?.readers ?? [];
+    // A random name is recognized by its order.
+    const same = later.find((it) => it.name === name) ?? later[at];
+    return inputs.includes(name) && isCaughtUp && same?.isCaughtUp === false;
+  });
+}

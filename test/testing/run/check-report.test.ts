@@ -1,0 +1,272 @@
+/** What `odradek run --check` says about recorded and scripted runs, as text, as JUnit XML and on GitHub. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runInForeground } from '../../../src/testing/run/foreground-command.ts';
+import { OutputTail } from '../../../src/testing/run/output-tail.ts';
+import { storyOf } from '../../../src/testing/run/report/record-story.ts';
+import { recordText, timelineLines } from '../../../src/testing/run/report/story-text.ts';
+import type { RunPlan } from '../../../src/testing/run/run-settings.ts';
+import { runCheck } from '../../../src/testing/run/search/point-plan.ts';
+import { InterruptedError } from '../../../src/testing/run/search/run-once.ts';
+import { aimedFaultId } from '../../../src/testing/verdict/faults/aim.ts';
+import type { Fault } from '../../../src/testing/verdict/faults/fault.ts';
+import { STEPS_PER_END_MAX, Timeline } from '../../../src/testing/verdict/model/timeline.ts';
+import { readRecording, replay } from '../verdict/recording.ts';
+
+const FEEDER = { name: 'orders test', batchCount: 1, recordCount: 1, hasAcks: true, inputs: [] };
+const OUTPUT = { ...FEEDER, name: 'bills shop', inputs: ['orders billing'], hasBusyInput: true };
+const BILLING = {
+  name: 'orders billing',
+  topic: 'orders',
+  group: 'billing',
+  commits: 'directly',
+  canShare: true,
+  committedCount: 1,
+  isCaughtUp: true,
+};
+const KINDS = ['rollingRestart', 'failWrite', 'secondMember', 'redeliver', 'slowAck', 'killWorker'];
+const IGNORED = { kind: 'sendErrorIgnored', severity: 'risk', topic: 'bills', sentence: 'lost' };
+
+type Result = {
+  exitStatus?: number;
+  risks?: object[];
+  readers?: object[];
+  writers?: object[];
+  ungroupedTopics?: string[];
+  isIncomplete?: boolean;
+};
+type Script = (fault: Fault) => Result | false;
+
+function endOf({ chaos, output }: RunPlan, result: Result): object {
+  const { exitStatus = 0, risks = [], isIncomplete, ...traffic } = result;
+  const faults = (chaos?.targets?.[0] ?? []).flatMap(({ name, position }, at) =>
+    position === 0 ? [] : [{ id: aimedFaultId(at), text: 'A fault.', reader: name, isIncomplete }],
+  );
+  const none = { transactionalIds: [], unknownFates: [], gaps: [] };
+  return {
+    faults,
+    audit: { losses: [], risks, accepted: [], gaps: [], producedRecords: 1, fetchedRecords: 1 },
+    traffic: [{ ...none, writers: [FEEDER, OUTPUT], readers: [BILLING], ...traffic }],
+    exitStatus,
+    durationMs: 1,
+    problem: null,
+    untested: null,
+    output: output === 'none' ? ['::error::not ok 1 - bills an order'] : undefined,
+  };
+}
+
+async function check(script: Script, usual: Result = {}, options: object = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'odradek-check-'));
+  const [junitFile, summaryFile] = [join(folder, 'junit.xml'), join(folder, 'summary')];
+  vi.stubEnv('GITHUB_STEP_SUMMARY', summaryFile);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const notes: string[] = [];
+  const audit = { accept: [], failOn: [], relations: [], worker: null, junitFile, isGitHub: true };
+  const status = await runCheck(
+    {
+      audit: { ...audit, ...options },
+      printer: { note: (text: string) => notes.push(text) },
+      runOnce: async (plan: RunPlan) =>
+        endOf(plan, { ...usual, ...(plan.chaos && script(plan.chaos.fault)) }),
+    } as never,
+    {
+      kinds: KINDS,
+      namedKinds: [],
+      budgetMs: Infinity,
+      commandOf: (kinds: string[]) => `odradek run --check --inject ${kinds}`,
+      ...options,
+    } as never,
+  );
+  const all = notes.join('\n').split('\n');
+  const lines = all.filter((it) => !it.startsWith('::'));
+  return {
+    status,
+    lines,
+    text: lines.join('\n'),
+    annotations: all.filter((it) => it.startsWith('::')),
+    junit: readFileSync(junitFile, 'utf8'),
+    summary: readFileSync(summaryFile, 'utf8'),
+  };
+}
+
+const never: Script = () => false;
+/** Returns the heading of the gap that contains `words`. */
+function placesOf(lines: readonly string[], words: string): string | undefined {
+  const at = lines.findIndex((it) => it.startsWith('- ') && it.includes(words));
+  return lines.slice(0, at + 1).findLast((it) => it.startsWith('Never tried'));
+}
+
+describe('a check without a finding', () => {
+  it('ends with "no bug found", and has a passed test case for each point', async () => {
+    const { status, lines, text, junit, annotations, summary } = await check(never);
+    const pointCount = Number(
+      /^odradek check: no bug found: covered (\d+) of \1 /.exec(lines.at(-1)!)![1],
+    );
+    expect(status).toBe(0);
+    expect(text).not.toMatch(/passed for|odradek audit/);
+    expect(junit).toContain(
+      `name="odradek check" tests="${pointCount + 1}" failures="0" errors="0" skipped="0"`,
+    );
+    expect(junit).toContain('a repeated delivery, for group billing on orders"></testcase>');
+    expect(summary).toMatch(/^<h3>odradek check: no bug found.*\n<pre>Never tried, for/);
+    expect(annotations).toEqual([]);
+  });
+
+  const GROUP = 'group billing on orders';
+  const silent = { ...BILLING, commits: 'never', hasLeft: true };
+  const failsAt =
+    (type: Fault['type']): Script =>
+    (it) =>
+      it.type === type && { exitStatus: 1, isIncomplete: type !== 'refuse' };
+  // biome-ignore format: one case a line
+  it.each<[string, string, Script, Result, object]>([
+    ['A crash after a commit', GROUP, never, {}, {}],
+    ['own database', GROUP, never, {}, {}],
+    ['A tombstone', GROUP, never, {}, {}],
+    ['poll loop', GROUP, never, {}, {}],
+    ["producer's queue", 'the writes to orders and the writes to bills', never, {}, {}],
+    ['leaves without a commit', GROUP, never, { readers: [silent], writers: [FEEDER] }, {}],
+    ['outside a consumer group', 'the reader of schemas', never, { ungroupedTopics: ['schemas'] }, {}],
+    ['A restart of a group', GROUP, never, { readers: [{ ...BILLING, isCaughtUp: false }] }, {}],
+    ['moves to another member', GROUP, (it) => it.type === 'join' && { isIncomplete: true }, {}, {}],
+    ['resumes after a rebalance', GROUP, failsAt('rewind'), {}, {}],
+    ['survives a failed write', 'the writes to bills', failsAt('refuse'), {}, {}],
+    ["the worker's output", 'the writes to bills', never, {}, { worker: 'w' }],
+    ['--inject has left out', GROUP, never, {}, { kinds: KINDS.filter((it) => it !== 'redeliver') }],
+  ])('names the gap "%s" for %s', async (words, place, script, usual, options) => {
+    expect(placesOf((await check(script, usual, options)).lines, words)).toBe(`Never tried, for ${place}:`);
+  });
+
+  it('names no gap that the runs have closed', async () => {
+    const { lines } = await check(never, {}, { worker: 'w' });
+    for (const words of [
+      'A crash',
+      'A restart',
+      'another member',
+      'Whether',
+      'Any fault',
+      '--inject',
+    ])
+      expect(placesOf(lines, words), words).toBeUndefined();
+  });
+
+  it.each<[string, Result]>([
+    ['the command failed (exit code 1)', { exitStatus: 1 }],
+    ['the consumer stopped', { readers: [{ ...BILLING, isCaughtUp: false }] }],
+  ])('does not call a point passed at which %s', async (doubt, result) => {
+    const { status, lines, junit } = await check((it) => it.type === 'refuse' && result);
+    expect(status).toBe(0);
+    expect(lines.find((it) => it.includes('a write that keeps failing'))).toContain(
+      `no finding, but ${doubt}`,
+    );
+    expect(lines.at(-1)).toContain('but the tests failed or the consumer stopped at');
+    expect(junit).toContain(`the writes to bills"><skipped message="no finding, but ${doubt}`);
+  });
+
+  it('does not call a point passed whose tests have failed in an earlier form', async () => {
+    const { lines } = await check(failsAt('rewind'), {}, { kinds: ['redeliver'] });
+    expect(lines.filter((it) => it.endsWith('passed'))).toEqual([]);
+    expect(lines.at(-1)).toMatch(/covered 1 of 1 point.*the tests failed/);
+  });
+
+  it('annotates a note as a notice', async () => {
+    const risks = [{ ...IGNORED, kind: 'storedTwice' }];
+    const { annotations, junit } = await check(() => ({ risks }));
+    expect(annotations).toEqual([expect.stringMatching(/^::notice .*storedTwice/)]);
+    expect(junit).toContain('failures="0" errors="0" skipped="0"');
+  });
+});
+
+it.each([
+  [[], 0, 'skipped', 'warning'],
+  [['untested'], 1, 'failure', 'error'],
+])(
+  'a check that covers nothing is NOT TESTED, with --fail-on %j',
+  async (failOn, code, tag, level) => {
+    const report = await check(() => ({ isIncomplete: true }), {}, { failOn });
+    expect(report.status).toBe(code);
+    expect(report.lines.at(-1)).toMatch(/^odradek check: NOT TESTED: covered 0 of/);
+    expect(report.junit).toContain(`name="1: NOT TESTED"><${tag} `);
+    expect(report.summary).toContain('<h3>odradek check: NOT TESTED');
+    expect(report.annotations).toEqual([expect.stringMatching(`^::${level} .*NOT TESTED`)]);
+  },
+);
+
+it('an interrupted check says so, and gives no verdict', async () => {
+  const { status, lines, text, junit } = await check(() => {
+    throw new InterruptedError('the run of redeliver', 'SIGTERM', []);
+  });
+  expect(status).toBe('SIGTERM');
+  expect(lines.at(-1)).toMatch(
+    /^odradek check: INTERRUPTED: .*interrupted in the run of redeliver$/,
+  );
+  expect(text).not.toMatch(/FAILED|no loss|no bug/);
+  expect(junit).toContain('name="1: INTERRUPTED"><failure');
+});
+
+it('a failed check ends with the output of its run, and with the command that repeats it', async () => {
+  const report = await check((it) => it.type === 'refuse' && { exitStatus: 1, risks: [IGNORED] });
+  const command = 'To repeat it: odradek run --check --inject failWrite';
+  expect(report.lines.slice(-4)).toEqual([
+    'In the failed run, the command failed (exit code 1). Its output ends with:',
+    '  | ::error::not ok 1 - bills an order',
+    command,
+    expect.stringMatching(/^odradek check: FAILED for at-least-once delivery/),
+  ]);
+  expect(report.text).not.toMatch(/no loss|Never tried/);
+  expect(report.junit).toContain('failures="2"');
+  expect(report.junit).toMatch(RegExp(`the writes to bills"><failure [^<]*${command}</failure>`));
+  expect(report.summary).toContain(command);
+  expect(report.annotations).toEqual([expect.stringContaining(command)]);
+});
+
+it.each([
+  [
+    'python-unchecked',
+    /received offset.*\n(.*\n)*.*refused with INVALID_RECORD.*\n(.*\n)*.*committed offset.*\n(.*\n)*offset \d+ was never delivered again$/,
+  ],
+  ['node-counter', /received offset.*\n(.*\n)*.*received offset.* again/],
+])('the recorded failure of %s has its record and a timeline', (name, timeline) => {
+  const { runs, report } = readRecording(
+    join(import.meta.dirname, `../../fixtures/verdicts/${name}-buggy.json.br`),
+  );
+  const { losses, risks } = report as Record<string, { fails: boolean; inject: string }[]>;
+  const finding = [...losses!, ...risks!].find((it) => it.fails)!;
+  const run = runs.find(
+    ({ events, plan }) =>
+      events && plan.chaos?.fault.type === (finding.inject === 'failWrite' ? 'refuse' : 'rewind'),
+  )!;
+  const story = storyOf(finding as never, [replay(run).traffic])!;
+  expect(recordText(story.record!)).toMatch(
+    /^(no key|key "order-\d+"), topic orders, partition 0, offset 0$/,
+  );
+  expect(timelineLines(story).join('\n')).toMatch(timeline);
+});
+
+it('a timeline keeps its first and its latest steps, and marks the gap between them', () => {
+  const timeline = new Timeline();
+  const count = 5 * STEPS_PER_END_MAX;
+  for (let offset = 0; offset < count; offset++)
+    timeline.onDelivered({ topic: 'orders', topicId: '', partition: 0 }, 'billing', offset, 1);
+  const steps = timeline.list();
+  expect(steps).toHaveLength(2 * STEPS_PER_END_MAX + 1);
+  expect([0, STEPS_PER_END_MAX, -1].map((at) => steps.at(at))).toMatchObject([
+    { offset: 0 },
+    { type: 'omitted' },
+    { offset: count - 1 },
+  ]);
+});
+
+it('a hidden run keeps the last lines of its output, without colours', async () => {
+  const tail = new OutputTail();
+  const program = `for (let i = 0; i < 9999; i++) console.error('\\x1b[31mline', i); process.exitCode = 3`;
+  const settings = { output: 'none', onOutput: tail.write } as const;
+  expect(await runInForeground([process.execPath, '-e', program], process.env, settings)).toBe(3);
+  expect(tail.lines()).toHaveLength(40);
+  expect(tail.lines().at(-1)).toMatch(/^line \S*9998/);
+});
