@@ -134,6 +134,8 @@ describe('a check without a finding', () => {
     ['outside a consumer group', 'the reader of schemas', never, { ungroupedTopics: ['schemas'] }, {}],
     ['A restart of a group', GROUP, never, { readers: [{ ...BILLING, isCaughtUp: false }] }, {}],
     ['moves to another member', GROUP, (it) => it.type === 'join' && { isIncomplete: true }, {}, {}],
+    ['gets twice', GROUP, (it) => ['rewind', 'duplicate'].includes(it.type) && { isIncomplete: true }, {}, {}],
+    ['the budget had no time', `${GROUP}, the writes to bills and the writes to orders`, never, {}, { budgetMs: -1 }],
     ['resumes after a rebalance', GROUP, failsAt('rewind'), {}, {}],
     ['survives a failed write', 'the writes to bills', failsAt('refuse'), {}, {}],
     ["the worker's output", 'the writes to bills', never, {}, { worker: 'w' }],
@@ -147,6 +149,8 @@ describe('a check without a finding', () => {
     for (const words of [
       'A crash',
       'A restart',
+      'gets twice',
+      'budget',
       'another member',
       'Whether',
       'Any fault',

@@ -67,6 +67,25 @@ const GAPS: readonly Gap[] = [
       'It gets a handled record again if the last commit is missing or one too low',
   },
   {
+    id: 'budget',
+    what: 'The faults for which the budget had no time left',
+    places: ({ results }) =>
+      results.filter(({ outcome }) => outcome === 'untried').map(({ point }) => point.place),
+    advice: 'raise --budget, or check fewer tests at a time',
+  },
+  {
+    id: 'repeat',
+    what: 'A record that the handler gets twice',
+    places: (it) =>
+      groupPlaces(
+        handlers(it)
+          .filter(({ commits }) => commits !== 'inTransactions')
+          .filter(lacksPoint(it, 'redeliver')),
+      ),
+    advice:
+      'let a test send several records, and keep its consumer running until it has seen the last',
+  },
+  {
     id: 'rebalance',
     what: 'A partition that moves to another member while its records are in flight',
     places: (it) => groupPlaces(handlers(it).filter(lacksPoint(it, 'secondMember'))),
@@ -177,14 +196,15 @@ function doubtedPlaces({ results }: Shown, kinds: readonly ChaosKind[]): string[
     .map(({ point }) => point.place);
 }
 
-/** Returns a filter for the streams at which no point of a kind is covered. */
+/** Returns a filter for the streams at which no point of a kind is covered, unless `--inject` or the budget is the cause. */
 function lacksPoint(shown: Shown, wanted: string): (stream: Reader | Writer) => boolean {
-  return ({ name }) =>
-    !isLeftOut(shown, wanted) &&
-    !shown.results.some(
-      ({ isCovered, point: { kind, streams, index } }) =>
-        isCovered && kind === wanted && streams[index] === name,
+  return ({ name }) => {
+    const own = shown.results.filter(
+      ({ point: { kind, streams, index } }) => kind === wanted && streams[index] === name,
     );
+    const isPostponed = own.length > 0 && own.every(({ outcome }) => outcome === 'untried');
+    return !isLeftOut(shown, wanted) && !isPostponed && !own.some(({ isCovered }) => isCovered);
+  };
 }
 
 /** Returns whether a check without `--inject` would have had this kind, and this one has not. */
