@@ -8,7 +8,6 @@ import { DECLARATIONS, expandDeclared, runAssignment, runDeclaration } from './d
 import {
   type Context,
   type Hidden,
-  isExiting,
   land,
   refreshed,
   restore,
@@ -31,8 +30,7 @@ type Runner = (args: Args, context: Context, programs: Programs) => Promise<numb
 /** The builtins that run or look up other commands. */
 const RUNNERS: ReadonlyMap<string, Runner> = new Map(
   Object.entries<Runner>({
-    eval: (args, context) =>
-      runScript(parseScript(args.slice(Number(args[0] === '--')).join(' ')), context),
+    eval: (args, context) => runText(args.slice(Number(args[0] === '--')).join(' '), context),
     '.': source,
     source,
     exec: async (args, context, programs) => {
@@ -154,19 +152,36 @@ async function runFunction(
   context: Context,
 ): Promise<number> {
   const { shell } = context;
-  const callerArgs = shell.args;
+  const { args: callerArgs, unwindsAtExit } = shell;
   const callerTrap = shell.options.has('errtrace') ? undefined : shell.traps.get('ERR');
   if (callerTrap !== undefined) shell.traps.delete('ERR');
   shell.args = [callerArgs[0]!, ...args];
+  shell.unwindsAtExit = false;
   shell.calls.push({ name: name.value, hidden: new Map() });
   const status = await run(body, { ...nested(context), loopCount: 0, canReturn: true });
-  if (isExiting(shell)) shell.unwindsAtExit = false;
   // The `EXIT` trap sees the variables of the function that has called `exit`.
   if (shell.jump === 'exit') return status;
   land(shell, 'return');
   restore(shell.variables, shell.calls.pop()!.hidden);
   shell.args = callerArgs;
+  if (shell.jump === 'errexit') return status;
+  shell.unwindsAtExit = unwindsAtExit;
   if (callerTrap !== undefined && !shell.traps.has('ERR')) shell.traps.set('ERR', callerTrap);
+  return status;
+}
+
+/** Runs the text of `eval` or `source`. In a condition, Bash suspends the `ERR` trap meanwhile. */
+async function runText(text: string, context: Context): Promise<number> {
+  if (!context.isTested) return runScript(parseScript(text), context);
+  const { traps } = context.shell;
+  const suspended = traps.get('ERR');
+  traps.delete('ERR');
+  const status = await runScript(parseScript(text), {
+    ...context,
+    isTested: false,
+    ignoresErrexit: true,
+  });
+  if (suspended !== undefined) traps.set('ERR', suspended);
   return status;
 }
 
@@ -182,7 +197,7 @@ async function source(words: Args, context: Context, programs: Programs): Promis
   const hidden: Hidden = new Map([['BASH_SOURCE', shell.variables.get('BASH_SOURCE')]]);
   shell.args = ownArgs;
   update(shell, 'BASH_SOURCE', { items: new Map([['0', path]]) });
-  const status = await runScript(parseScript(text), { ...context, canReturn: true });
+  const status = await runText(text, { ...context, canReturn: true });
   land(shell, 'return');
   restore(shell.variables, hidden);
   // Outside of a function, the parameters that the script has set stay.

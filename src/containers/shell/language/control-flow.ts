@@ -130,11 +130,15 @@ function runForked(node: Node, context: Context): Promise<number> {
   return run(node, context, node.type !== 'Command' && node.type !== 'Subshell');
 }
 
+function exitsOnError({ shell, ignoresErrexit }: Context): boolean {
+  return shell.options.has('errexit') && ignoresErrexit !== true;
+}
+
 async function checkStatus(context: Context, isTrapped: boolean): Promise<void> {
   const { shell, isTested } = context;
   if (shell.status === 0 || isTested) return;
   if (isTrapped) await runTrap('ERR', context);
-  if (shell.options.has('errexit')) shell.jump ??= 'errexit';
+  if (exitsOnError(context)) shell.jump ??= 'errexit';
 }
 
 async function runNode(node: Node, context: Context): Promise<number> {
@@ -317,7 +321,7 @@ async function runPipeline(node: Bash.Pipeline, outer: Context): Promise<number>
     const name = command.type === 'Command' ? (command.name?.text ?? '') : '';
     if (/^[\w-]+$/.test(name) && !outer.commands.has(name, outer)) throw unsupported(name);
   }
-  const isIgnored = isNegated(node) && outer.shell.options.has('errexit');
+  const isIgnored = isNegated(node) && exitsOnError(outer);
   const context = { ...outer, isTested: outer.isTested || isIgnored };
   let input = outer.shell.streams.get(0) ?? {};
   let status = 0;
@@ -337,7 +341,11 @@ async function runPipeline(node: Bash.Pipeline, outer: Context): Promise<number>
     }
     status = own || (outer.shell.options.has('pipefail') ? status : 0);
   }
-  if (isNegated(node)) return Number(status === 0);
+  if (isNegated(node)) {
+    if (outer.shell.jump === 'break' || outer.shell.jump === 'continue')
+      outer.shell.status = Number(status === 0);
+    return Number(status === 0);
+  }
   // Bash checks a subshell at the end, and then the pipeline again.
   if (commands.length > 1 && commands.at(-1)!.type === 'Subshell') {
     outer.shell.status = status;

@@ -15,7 +15,8 @@ export type Operands = {
   readonly context: Context;
   /** Whether the parameter is in double quotes. */
   readonly isQuoted: boolean;
-  readonly isInDocument: boolean;
+  /** The text of the here-document that the parameter is in. */
+  readonly document: string | undefined;
   expand(word: Bash.Word, isQuoted: boolean): Promise<Piece[]>;
   calculate(word: Bash.Word): Promise<bigint>;
 };
@@ -111,9 +112,10 @@ function joined(
 function separatorOf({ name, list }: Target, part: Parameter, operands: Operands): string {
   const [first = ''] = ifsOf(operands.context);
   const type = part.operation?.type ?? (part.prefix === '!' && part.index ? 'Keys' : 'Default');
-  if (operands.isInDocument) {
+  if (operands.document !== undefined) {
     if (list === '*' && name !== list && type === 'Default') return first;
-    return list === '*' && first === '' && /Case|Replace/.test(type) ? '' : ' ';
+    const isSplitAgain = first !== '' && /\$\{?@|\[@\]/.test(operands.document);
+    return list === '*' && /Case|Replace/.test(type) && !isSplitAgain ? first : ' ';
   }
   if (list === '*') return first;
   return ((type === 'Remove' || (operands.isQuoted && type !== 'Default')) && first) || ' ';

@@ -79,6 +79,8 @@ export type Context = Process & {
   };
   /** True in a condition, where `set -e` does not apply. */
   readonly isTested: boolean;
+  /** True in an `eval` or a `source` that is a condition. `set -e` does not apply there, but a new `ERR` trap does. */
+  readonly ignoresErrexit?: boolean;
   /** The number of loops that `break` can leave. */
   readonly loopCount: number;
   /** True in a function, and in a script that `source` runs. */

@@ -16,7 +16,8 @@ import { lookUp } from './variables.ts';
 export type Scope = Context & {
   /** Runs the script of `$(…)` or `<(…)`, and returns its output. */
   substitute(script: Bash.ParsedScript, kind: 'command' | 'process'): Promise<Buffer>;
-  readonly isInDocument?: boolean;
+  /** The text of the here-document that is being expanded. */
+  readonly document?: string;
 };
 
 type Word = Pick<Bash.Word, 'parts' | 'text' | 'value'>;
@@ -62,7 +63,7 @@ export async function expandPattern(
 
 /** Expands the body of a here-document whose delimiter is not quoted. */
 export async function expandDocument(text: string, scope: Scope): Promise<string> {
-  return textOf(await expandParts(parseDocument(text), true, { ...scope, isInDocument: true }));
+  return textOf(await expandParts(parseDocument(text), true, { ...scope, document: text }));
 }
 
 export async function expandArithmetic(text: string, scope: Scope): Promise<bigint> {
@@ -198,22 +199,28 @@ function innerParts({ text, parts }: Bash.GlobPart | Bash.BraceExpansionPart): P
 }
 
 /** In a here-document, the parser reads the word of `${NAME:-word}` as if it had no double quotes around it. */
-function requoted(part: Part): Part[] {
+function requoted(part: Part, isInDocument: boolean): Part[] {
   const { type, text } = part;
-  if (type === 'Glob') return innerParts(part).flatMap(requoted);
+  if (type === 'Glob') return innerParts(part).flatMap((it) => requoted(it, isInDocument));
+  if (type === 'AnsiCQuoted' && text.includes("\\'") && isInDocument) throw unsupported(text);
   if (type !== 'Literal' && type !== 'SingleQuoted') return [part];
   if (type === 'SingleQuoted' && /[$`"]/.test(text)) throw unsupported(text);
   return [{ type: 'Literal', text, value: text.replace(/\\(?:\n|([$`"\\}]))/g, '$1') }];
 }
 
 function expandVariable(part: Parameter, isQuoted: boolean, scope: Scope): Promise<Piece[]> {
+  const { document } = scope;
   return expandParameter(part, {
     context: scope,
     isQuoted,
-    isInDocument: scope.isInDocument === true,
+    document,
     expand: (word, inQuotes) =>
       inQuotes
-        ? expandParts(partsOf(word).flatMap(requoted), true, scope)
+        ? expandParts(
+            partsOf(word).flatMap((it) => requoted(it, document !== undefined)),
+            true,
+            scope,
+          )
         : expandPieces(word, scope),
     calculate: (word) => expandArithmetic(word.text, scope),
   });
