@@ -249,6 +249,12 @@ it('run --compose waits for its worker after a set-up that has fetched, on a clu
   });
 });
 
+it("run --log-level info shows a script's output", async () => {
+  const directory = project({ init: { image, command: ['sh', '-c', 'echo step $$((1 + 1))'] } });
+  const args = ['run', '--compose', '--log-level', 'info', '--', 'true'];
+  expect((await resultOf(odradek(directory, ...args))).output).toContain('init: step 2');
+});
+
 it("a set-up script's ignored failure is a warning, and its tools do not count as the command's clients", async () => {
   const command = [
     'sh',

@@ -23,10 +23,7 @@ export class InterpreterThread {
   async run(scripts: readonly string[]): Promise<Outcome[]> {
     const outcomes: Outcome[] = [];
     for (const script of scripts) {
-      this.worker ??= new Worker(new URL(import.meta.url), {
-        workerData: this.urls,
-        execArgv: ['--import', HOOKS],
-      });
+      this.worker ??= await this.start();
       this.worker.postMessage(script);
       try {
         const signal = AbortSignal.timeout(FROZEN_MS);
@@ -39,6 +36,14 @@ export class InterpreterThread {
     return outcomes;
   }
 
+  /** Resolves when the thread has loaded the interpreter, which does not count towards a script's time. */
+  private async start(): Promise<Worker> {
+    const options = { workerData: this.urls, execArgv: ['--import', HOOKS] };
+    const worker = new Worker(new URL(import.meta.url), options);
+    await once(worker, 'message');
+    return worker;
+  }
+
   async close(): Promise<void> {
     await this.worker?.terminate();
     this.worker = null;
@@ -48,6 +53,7 @@ export class InterpreterThread {
 if (parentPort !== null) {
   const modules = await Promise.all(workerData.map((url: string) => import(url)));
   const interpreter = Object.assign({}, ...modules);
+  parentPort.postMessage('loaded');
   parentPort.on('message', async (script: string) =>
     parentPort!.postMessage(await interpret(script, interpreter)),
   );

@@ -7,11 +7,12 @@ import { DEFAULT_IFS, lookUp } from './variables.ts';
 
 /**
  * A part of an expanded word. `literal` text may have wildcards, `expanded` text is also split, and `quoted` text is
- * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`. Where a word
- * is not split, those two stand for their text. `none` is a quoted list without items.
+ * neither. The items of a list such as `$@` have a `break` between them in quotes, and otherwise a `gap`, or `glue`
+ * for a space that is not split. Where a word is not split, those three stand for their text.
+ * `none` is a quoted list without items.
  */
 export type Piece = {
-  readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'none';
+  readonly kind: 'quoted' | 'literal' | 'expanded' | 'break' | 'gap' | 'glue' | 'none';
   readonly text: string;
 };
 
@@ -74,6 +75,7 @@ export function split(pieces: readonly Piece[], ifs: string): Piece[][] {
   for (const piece of pieces) {
     const { kind } = piece;
     if (kind === 'quoted' || kind === 'literal') append(piece);
+    else if (kind === 'glue') append({ kind: 'quoted', text: ' ' });
     else if (kind === 'break' || (kind === 'gap' && ifs === '')) {
       if (field !== null) end();
     } else

@@ -104,7 +104,10 @@ function joined(
   const separator = separatorOf(target, part, operands);
   if (isQuoted && list === '*') return [{ kind, text: texts.join(separator) }];
   if (isQuoted && texts.length === 0) return [{ kind: 'none', text: '' }];
-  const between: Piece = { kind: isQuoted ? 'break' : 'gap', text: separator };
+  // With an empty `IFS`, Bash joins the shortened items of an array with spaces, and cannot split them again.
+  const isGlued =
+    part.operation?.type === 'Remove' && target.name !== list && ifsOf(operands.context) === '';
+  const between: Piece = { kind: isQuoted ? 'break' : isGlued ? 'glue' : 'gap', text: separator };
   return texts.flatMap((text, at): Piece[] => [...(at > 0 ? [between] : []), { kind, text }]);
 }
 

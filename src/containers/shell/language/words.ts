@@ -49,7 +49,9 @@ export async function expandText(word: Word, scope: Scope): Promise<string> {
 
 /** Returns the value of an assignment, in which a tilde may also follow a colon. */
 export async function expandValue(word: Word, scope: Scope): Promise<string> {
-  return textOf(await expandParts(partsOf(word), false, scope, /(?<=^|:)~(?=[/:]|$)/g));
+  return textOf(
+    await expandParts(partsOf(word), false, scope, /(?<=^|:)~(?=(?:\\\n)*(?:[/:]|$))/g),
+  );
 }
 
 /** Returns a glob, or with `quote` another kind of pattern. */
@@ -102,7 +104,9 @@ function partsOf({ parts, text, value }: Word): readonly Part[] {
 }
 
 function expandPieces(word: Word, scope: Scope): Promise<Piece[]> {
-  const tilde = /^[A-Za-z_]\w*=/.test(word.text) ? /(?<=^\w+=|:)~(?=[/:]|$)/g : /^~(?=[/:]|$)/g;
+  const tilde = /^[A-Za-z_]\w*=/.test(word.text)
+    ? /(?<=^\w+=|:)~(?=(?:\\\n)*(?:[/:]|$))/g
+    : /^~(?=(?:\\\n)*(?:[/:]|$))/g;
   if (/^~(?:[-+]|root)(?:\/|$)/.test(word.text)) throw unsupported(word.text);
   return expandParts(partsOf(word), false, scope, tilde);
 }
