@@ -2,6 +2,7 @@
  * Evaluates arithmetic with 64-bit integers. Bash parses an expression after it has expanded it, and evaluates the value
  * of a variable as an expression too. The tree that `unbash` builds from the unexpanded text therefore does not fit.
  */
+import { NeedsDockerError } from '../../errors.ts';
 import { stepCounter } from '../limits.ts';
 import { anyOf } from '../patterns.ts';
 import { unsupported } from '../process.ts';
@@ -45,7 +46,9 @@ const OPERATORS: ReadonlyMap<string, { level: number; apply: Operation }> = new 
   ),
 );
 
-/** Refuses an invalid expression and a division by zero, at which Bash skips the rest of the script's line. */
+/** An invalid expression, or a division by zero. Outside `((…))`, Bash then skips the rest of the line, which is refused. */
+export class InvalidExpressionError extends NeedsDockerError {}
+
 export function evaluate(text: string, shell: ShellState): bigint {
   return new Evaluator(text, shell, { count: stepCounter('arithmetic'), depth: 0 }).run();
 }
@@ -158,6 +161,7 @@ class Evaluator {
         ? 8
         : 16
       : Number.parseInt(prefix || '10', 10);
+    if (base > 36) throw unsupported(token);
     const values = [...digits].map((it) => Number.parseInt(it, base));
     if (values.length === 0 || values.some(Number.isNaN)) throw this.invalid();
     return values.reduce((sum, it) => BigInt.asIntN(64, sum * BigInt(base) + BigInt(it)), 0n);
@@ -188,8 +192,9 @@ class Evaluator {
   }
 
   private apply(a: bigint, operator: string, b: bigint): bigint {
-    if (this.isSkipping) return 0n;
-    if (operator === '**' ? b < 0n : b === 0n && /[/%]/.test(operator)) throw this.invalid();
+    const dividesByZero = b === 0n && /[/%]/.test(operator);
+    if (dividesByZero && this.isSkipping) return a;
+    if (dividesByZero || (operator === '**' && b < 0n)) throw this.invalid();
     return BigInt.asIntN(64, BigInt(OPERATORS.get(operator)!.apply(a, b)));
   }
 
@@ -199,7 +204,7 @@ class Evaluator {
 
   private nested(operand: () => bigint, skips: boolean = false): bigint {
     const { isSkipping, effort } = this;
-    if (++effort.depth > DEPTH_MAX) throw this.invalid();
+    if (++effort.depth > DEPTH_MAX) throw unsupported(`$((${this.text}))`);
     this.isSkipping ||= skips;
     const value = operand();
     this.isSkipping = isSkipping;
@@ -230,6 +235,6 @@ class Evaluator {
   }
 
   private invalid(): Error {
-    return unsupported(`$((${this.text.trim()}))`);
+    return new InvalidExpressionError(unsupported(`$((${this.text.trim()}))`).message);
   }
 }

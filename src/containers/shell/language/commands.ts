@@ -118,7 +118,8 @@ function dropTemporaries(outer: Hidden, shell: ShellState): void {
   for (const [name, hidden] of outer) {
     const temporary = shell.variables.get(name)?.temporary;
     if (temporary?.callCount !== shell.calls.length) continue;
-    if (temporary.isKept) update(shell, name, { temporary: hidden?.temporary });
+    const enclosing = hidden?.temporary && { ...hidden.temporary, isKept: true };
+    if (temporary.isKept) update(shell, name, { temporary: enclosing });
     else restore(shell.variables, new Map([[name, temporary.hidden]]));
   }
 }

@@ -5,6 +5,7 @@ import { NeedsDockerError } from '../../errors.ts';
 import { FILES_BYTES_MAX } from '../../image/memory-files.ts';
 import { pace } from '../limits.ts';
 import { inputOf, readFile, reportingErrors, unsupported } from '../process.ts';
+import { evaluate, InvalidExpressionError } from './arithmetic.ts';
 import { isEndless } from './endless-loops.ts';
 import { Glob } from './glob.ts';
 import { redirect } from './redirects.ts';
@@ -19,7 +20,14 @@ import {
 } from './shell-state.ts';
 import { holdsExpression } from './test-expression.ts';
 import { assign, NAME } from './variables.ts';
-import { expandArithmetic, expandFields, expandPattern, expandText, type Scope } from './words.ts';
+import {
+  expandArithmetic,
+  expandExpression,
+  expandFields,
+  expandPattern,
+  expandText,
+  type Scope,
+} from './words.ts';
 
 type Node = Bash.PipelineNode | Bash.AndOr | Bash.CompoundList;
 type Work = (context: Context) => Promise<number>;
@@ -172,7 +180,7 @@ async function runNode(node: Node, context: Context): Promise<number> {
     case 'TestCommand':
       return Number(!(await holdsExpression(node.expression, scopeOf(context))));
     case 'ArithmeticCommand':
-      return Number(!(await expandArithmetic(node.body, scopeOf(context))));
+      return runArithmetic(await expandExpression(node.body, scopeOf(context)), context);
     case 'Function':
       context.shell.functions.set(node.name.value, node);
       return 0;
@@ -212,6 +220,16 @@ async function runRedirected(node: Bash.Redirected, context: Context): Promise<n
   shell.status = 1;
   await checkStatus(context, true);
   return shell.status;
+}
+
+function runArithmetic(expression: string, { shell, err }: Context): number {
+  try {
+    return Number(evaluate(expression, shell) === 0n);
+  } catch (error) {
+    if (!(error instanceof InvalidExpressionError)) throw error;
+    err(`((: invalid expression: ${expression}\n`);
+    return 1;
+  }
 }
 
 async function holds(condition: Node, context: Context): Promise<boolean> {

@@ -68,9 +68,13 @@ export async function expandDocument(text: string, scope: Scope): Promise<string
   return textOf(await expandParts(parseDocument(text), true, { ...scope, document: text }));
 }
 
-export async function expandArithmetic(text: string, scope: Scope): Promise<bigint> {
+export async function expandExpression(text: string, scope: Scope): Promise<string> {
   const expanded = /[$`\\]/.test(text) ? await expandDocument(`${text}\n`, scope) : text;
-  return evaluate(expanded.replaceAll('"', ''), scope.shell);
+  return expanded.replaceAll('"', '');
+}
+
+export async function expandArithmetic(text: string, scope: Scope): Promise<bigint> {
+  return evaluate(await expandExpression(text, scope), scope.shell);
 }
 
 /** Returns the text of a command's output, or of a line that `read` has read. Bash drops its null bytes. */
