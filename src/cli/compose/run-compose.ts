@@ -98,16 +98,12 @@ async function runInProject(
     overrideFileText(plans, { ...settings, isDown, projectDirectory: project.directory }),
     { mode: 0o600 },
   );
-  // Any list of files turns off Compose's own search. `--file` also changes which `.env` it reads, and the variable does not.
-  const files = [...project.files, file];
-  const variables = { COMPOSE_FILE: files.join('\n'), COMPOSE_PATH_SEPARATOR: '\n' };
-  const fileOptions = options.has('file') ? files.map((it) => `--file=${it}`) : [];
-  const words = [...compose, `--project-name=${project.name}`, ...fileOptions, ...args.passed];
+  const words = [...compose, ...projectOptions(project, file), ...args.passed];
   // If `COMPOSE_PROJECT_NAME` is set and the files have an error, `down` ignores them and deletes all of the project's volumes.
   const status = deletesVolumes(args)
-    ? await run([...words, 'config', '--quiet', ...(args.services ?? [])], variables)
+    ? await run([...words, 'config', '--quiet', ...(args.services ?? [])])
     : 0;
-  return status === 0 ? run([...words, command, ...args.rest], variables) : status;
+  return status === 0 ? run([...words, command, ...args.rest]) : status;
 }
 
 /** Returns null if there is no file, and Compose may find the project by its name alone, as for `-p shop logs`. */
@@ -141,6 +137,18 @@ function shellDirectory(): string {
   const path = process.env['PWD'] ?? '';
   const isCurrent = isAbsolute(path) && existsSync(path) && realpathSync(path) === process.cwd();
   return isCurrent ? path : process.cwd();
+}
+
+/**
+ * Any `--file` turns off Compose's own search, so the options name all that it would have found. `COMPOSE_FILE` cannot
+ * replace them: with a project name and no `--file`, `down` ignores the files and deletes all of the project's volumes.
+ */
+function projectOptions({ name, files, envFiles }: ComposeProject, generated: string): string[] {
+  return [
+    `--project-name=${name}`,
+    ...envFiles.map((it) => `--env-file=${it}`),
+    ...[...files, generated].map((it) => `--file=${it}`),
+  ];
 }
 
 /** Like `Promise.all`, but rejects with the first error in the list, which is the most basic one. */
@@ -192,10 +200,6 @@ async function buildImage(image: string, platform: Platform, context: string): P
   return status;
 }
 
-function run(command: Words, variables: NodeJS.ProcessEnv = {}): Promise<ExitStatus> {
-  return runInForeground(
-    command,
-    { ...process.env, ...variables },
-    { output: 'inherit', note: printNote },
-  );
+function run(command: Words): Promise<ExitStatus> {
+  return runInForeground(command, process.env, { output: 'inherit', note: printNote });
 }

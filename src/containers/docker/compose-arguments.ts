@@ -10,7 +10,7 @@ type Words = readonly string[];
 export type ComposeArguments = {
   /** The values of each option before the command, by its long name. A flag has the value `true`. */
   readonly options: ReadonlyMap<string, Words>;
-  /** Those options as Compose gets them, without Odradek's own and those that name the files and the project. */
+  /** Those options as Compose gets them, without Odradek's own and those that choose the files. */
   readonly passed: Words;
   /** Empty if there is none. */
   readonly command: string;
@@ -28,9 +28,9 @@ type Token = NonNullable<ReturnType<typeof parseArgs>['tokens']>[number];
 
 /** Each entry is `[SHORT,]LONG`, followed by `=` if the option takes a value. */
 const OWN_OPTIONS = 'image= keep=';
-const FILE_OPTIONS = 'f,file= p,project-name=';
-const GLOBAL_OPTIONS = `${OWN_OPTIONS} ${FILE_OPTIONS} env-file= profile= project-directory= ansi= no-ansi
-  progress= parallel= all-resources compatibility dry-run verbose h,help v,version`;
+const FILE_OPTIONS = 'f,file= env-file= p,project-name=';
+const GLOBAL_OPTIONS = `${OWN_OPTIONS} ${FILE_OPTIONS} profile= project-directory= ansi= no-ansi progress= parallel=
+  all-resources compatibility dry-run verbose h,help v,version`;
 const CREATE_OPTIONS = `build no-build force-recreate no-recreate pull= quiet-build quiet-pull remove-orphans scale= y,yes`;
 const COMMAND_OPTIONS: ReadonlyMap<string, string> = new Map(
   Object.entries({
