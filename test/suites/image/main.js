@@ -3,6 +3,7 @@
 //
 //   --release DIR   take the npm package from the output of `npm run release`. Default: pack it
 //   --time          only measure the time to the first response
+//   --first-record  only compare `odradek compose up` with a container of Apache Kafka's jars
 import { npmPackage } from '../../support/release.js';
 import { root, run } from '../../support/run.js';
 import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
@@ -16,6 +17,10 @@ import { buildBaseImage, installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
 import { noticeCases } from './notices.js';
+import { printFirstRecords } from './projects/first-record.js';
+import { CURRENT_COMPOSE, installCompose, prepareProjects } from './projects/project.js';
+import { realDataCases } from './projects/real-data.js';
+import { wholeProjectCases } from './projects/whole-projects.js';
 import { replacedImageCases } from './replaced-images.js';
 import { serviceCases } from './services.js';
 import { sizeCases } from './size.js';
@@ -23,6 +28,7 @@ import { sizeCases } from './size.js';
 const options = parseOptions({
   release: { type: 'string' },
   time: { type: 'boolean', default: false },
+  'first-record': { type: 'boolean', default: false },
 });
 
 const withFlags = (flags, cases) =>
@@ -37,6 +43,7 @@ const cases = [
   ]),
   // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
   ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases, ...replacedImageCases]),
+  ...withFlags({ isExclusive: true }, [...wholeProjectCases, ...realDataCases]),
   ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
 ];
 let daemon;
@@ -44,20 +51,27 @@ let daemon;
 async function buildImage() {
   daemon = await startDaemon();
   await buildBaseImage();
-  const args = ['--package', await npmPackage(options.release), '--tag', image];
+  const packed = await npmPackage(options.release);
+  await prepareProjects(packed);
+  const args = ['--package', packed, '--tag', image];
   await run('npm', ['run', 'image', '--', ...args], {
     cwd: root,
     env: { DOCKER_BUILDKIT: '0' },
   });
 }
 
+const measurements = [
+  ...(options.time ? [{ name: 'time to the first response', run: () => printFirstAnswers() }] : []),
+  ...(options['first-record']
+    ? [{ name: 'time to the first record', run: () => printFirstRecords() }]
+    : []),
+];
+
 await runSuite(
   {
-    cases: options.time
-      ? [{ name: 'time to the first response', run: () => printFirstAnswers() }]
-      : selectByPattern(cases, options),
+    cases: measurements.length > 0 ? measurements : selectByPattern(cases, options),
     jobs: 2,
-    prepare: installDocker,
+    prepare: () => installDocker().then(() => installCompose(CURRENT_COMPOSE)),
     setUp: buildImage,
     tearDown: () => daemon?.stop(),
   },

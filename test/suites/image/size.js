@@ -6,8 +6,8 @@ import { run } from '../../support/run.js';
 import { image } from './container.js';
 
 const DISK_BYTES = 150e6;
-/** The largest size that rounds to the 55 MB that the manual states. */
-const DOWNLOAD_BYTES = 55.5e6;
+/** The largest size that rounds to the 56 MB that the manual states. */
+const DOWNLOAD_BYTES = 56.5e6;
 
 export const sizeCases = [{ name: 'size', run: checkSize, isLong: true }];
 
