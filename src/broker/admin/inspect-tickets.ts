@@ -51,7 +51,7 @@ export function inspectTickets(broker: Parts, request: Request, nowMs: number): 
   }
   const connection = query['connection'];
   const connectionId = connection === undefined ? null : integerParam('connection', connection);
-  const chosen = openRequests(broker).filter((one) => {
+  const chosen = openRequests(broker, nowMs).filter((one) => {
     if (place !== undefined && one.place.kind !== place) return false;
     return connectionId === null || one.connectionId === connectionId;
   });
@@ -61,7 +61,7 @@ export function inspectTickets(broker: Parts, request: Request, nowMs: number): 
 
 export function inspectTicket(broker: Parts, { params }: Request, nowMs: number): object {
   const ticket = integerParam('the ticket', params['ticket']);
-  const found = openRequests(broker).find((one) => one.ticket === ticket);
+  const found = openRequests(broker, nowMs).find((one) => one.ticket === ticket);
   if (found === undefined) throw new NotFoundError(`no request with ticket ${ticket} is open`);
   return describe(broker, found, nowMs);
 }

@@ -4,9 +4,11 @@
  */
 import { apiName } from '../../protocol/api-keys.ts';
 import type { ReplySlot } from '../connections/connection.ts';
+import type { AskedWait } from '../coordinators/groups/early-fetches.ts';
 import { NO_TICKET } from '../node/response-queue.ts';
 import type { TicketPlace } from '../node/ticket-place.ts';
 import type { Parts } from '../parts.ts';
+import { fetchPlace } from '../replication/produce-fetch-purgatory.ts';
 
 export type OpenRequest = {
   readonly ticket: number;
@@ -21,27 +23,40 @@ export type OpenRequest = {
 
 const UNKNOWN_PLACE: TicketPlace = { kind: 'unknown' };
 
-/** Returns the requests in flight, oldest first. */
-export function openRequests(broker: Parts): OpenRequest[] {
+/** Returns the requests in flight, oldest first. A Fetch and its repeats after early responses are one request. */
+export function openRequests(broker: Parts, nowMs: number = broker.nowMs): OpenRequest[] {
+  const { earlyFetches } = broker;
   const places = placesOf(broker);
   const requests: OpenRequest[] = [];
-  for (const { slots } of broker.connections.values()) {
+  for (const { slots, requester } of broker.connections.values()) {
     for (let i = 0; i < slots.size; i++) {
       const slot = slots.at(i)!;
       const place: TicketPlace =
         slot.chunks === null
           ? (places.get(slot.ticket) ?? UNKNOWN_PLACE)
           : { kind: 'replyQueue', behindTicket: slots.peek()!.ticket };
-      requests.push(openRequest(slot, place));
+      requests.push(withAskedWait(openRequest(slot, place), earlyFetches?.findAskedWait(slot)));
     }
+    const unrepeated = earlyFetches?.findUnrepeated(requester.connectionId, nowMs);
+    if (unrepeated === undefined || slots.size > 0) continue;
+    const { slot, plan } = unrepeated;
+    const wait = earlyFetches!.findAskedWait(slot)!;
+    requests.push(withAskedWait(openRequest(slot, fetchPlace(plan, wait.untilMs)), wait));
   }
-  return requests.sort((a, b) => a.ticket - b.ticket);
+  return requests.sort((a, b) => a.takenAtMs - b.takenAtMs || a.ticket - b.ticket);
 }
 
 function openRequest(slot: ReplySlot, place: TicketPlace): OpenRequest {
   const { ticket, apiKey, apiVersion, correlationId, connectionId, clientId, takenAtMs } = slot;
   const api = apiName(slot.inner?.apiKey ?? apiKey) ?? `API ${apiKey}`;
   return { ticket, api, apiVersion, correlationId, connectionId, clientId, takenAtMs, place };
+}
+
+function withAskedWait(request: OpenRequest, wait: AskedWait | undefined): OpenRequest {
+  const { place } = request;
+  if (wait === undefined || place.kind !== 'parkedFetch') return request;
+  const deadlineMs = place.deadlineMs === null ? null : Math.min(place.deadlineMs, wait.untilMs);
+  return { ...request, takenAtMs: wait.fromMs, place: { ...place, deadlineMs } };
 }
 
 function placesOf(broker: Parts): Map<number, TicketPlace> {

@@ -32,8 +32,8 @@ export type ProduceWait = {
   isSettled: boolean;
 };
 
-/** A partition of a fetch session that fetches skip until it is woken. `wake` returns the ticket of the session's fetch. */
-export type IdleReader = { wake(): number };
+/** A partition of a fetch session that fetches skip until it is woken. `ticket` is that of the session's fetch. */
+export type IdleReader = { readonly session: { readonly ticket: number }; wake(): void };
 
 export class Partition {
   readonly topic: string;

@@ -8,7 +8,7 @@ import { type Deadline, DeadlineHeap, newDeadline } from '../../base/collections
 import type { RingQueue } from '../../base/collections/ring-queue.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { finiteDeadline, type NotePlace } from '../node/ticket-place.ts';
+import { finiteDeadline, type NotePlace, type TicketPlace } from '../node/ticket-place.ts';
 import { type FetchPlan, requestedItems } from './fetch-plan.ts';
 import type { ParkedProduce, Partition, ProduceWait } from './partition.ts';
 
@@ -163,7 +163,8 @@ export class ProduceFetchPurgatory {
     if (idleReaders === null || idleReaders.size === 0) return false;
     let hasWoken = false;
     for (const reader of idleReaders) {
-      const ticket = reader.wake();
+      reader.wake();
+      const { ticket } = reader.session;
       if (!this.fetches.has(ticket)) continue;
       this.woken.add(ticket);
       hasWoken = true;
@@ -206,17 +207,7 @@ export class ProduceFetchPurgatory {
 
   notePlaces(note: NotePlace): void {
     for (const [ticket, { plan, deadlineMs }] of this.fetches) {
-      const hasDeadline = this.deadlineByTicket.has(ticket);
-      note(ticket, {
-        kind: 'parkedFetch',
-        waitsFor: hasDeadline ? 'bytes' : 'disk',
-        replicaId: plan.replicaId,
-        minBytes: plan.minBytes,
-        deadlineMs: hasDeadline ? finiteDeadline(deadlineMs) : null,
-        partitions: requestedItems(plan).map(({ asked, fetchOffset }) => {
-          return { topic: asked.topic, partition: asked.partitionIndex, fetchOffset };
-        }),
-      });
+      note(ticket, fetchPlace(plan, this.deadlineByTicket.has(ticket) ? deadlineMs : null));
     }
     for (const [ticket, { waits }] of this.produces) {
       const deadlineMs = this.deadlineByTicket.get(ticket)?.deadlineMs ?? Infinity;
@@ -302,6 +293,20 @@ export class ProduceFetchPurgatory {
     this.deadlineByTicket.delete(ticket);
     this.deadlines.cancel(deadline);
   }
+}
+
+/** Describes a parked fetch. One that waits for a disk read has no deadline. */
+export function fetchPlace(plan: FetchPlan, deadlineMs: number | null): TicketPlace {
+  return {
+    kind: 'parkedFetch',
+    waitsFor: deadlineMs === null ? 'disk' : 'bytes',
+    replicaId: plan.replicaId,
+    minBytes: plan.minBytes,
+    deadlineMs: deadlineMs === null ? null : finiteDeadline(deadlineMs),
+    partitions: requestedItems(plan).map(({ asked, fetchOffset }) => {
+      return { topic: asked.topic, partition: asked.partitionIndex, fetchOffset };
+    }),
+  };
 }
 
 /** Returns the set in which a fetch waits. Followers wait for writes, and consumers for the high watermark. */

@@ -112,11 +112,7 @@ export class SessionPartitions {
 
   makeIdle(entry: FetchPartition, partition: Partition): void {
     if (this.isClosed || !this.active.delete(entry)) return;
-    const wake = (): number => {
-      this.activate(entry);
-      return this.ticket;
-    };
-    const reader = { partition, wake };
+    const reader = { partition, session: this, wake: () => this.activate(entry) };
     this.idle.set(entry, reader);
     partition.idleReaders ??= new Set();
     partition.idleReaders.add(reader);

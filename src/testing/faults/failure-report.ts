@@ -34,7 +34,7 @@ export function reportOf(
 }
 
 export function pendingRequestsOf(broker: Parts, nowMs: number): PendingRequest[] {
-  return openRequests(broker).map(({ api, clientId, takenAtMs, place }) => {
+  return openRequests(broker, nowMs).map(({ api, clientId, takenAtMs, place }) => {
     return { api, clientId, ageMs: nowMs - takenAtMs, place };
   });
 }

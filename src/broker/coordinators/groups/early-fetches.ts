@@ -5,17 +5,22 @@
  * Other readers keep the whole wait, because some take an empty response for their timeout. The wait grows with the
  * member's idle time, so an idle application soon fetches as rarely as it has asked to.
  *
- * A member repeats its Fetch after an early response. Until the deadline of the first one, these repeats stand for one
- * pending Fetch, and fault injection and the request log treat them as one.
+ * A member repeats its Fetch after an early response. The repeats stand for one pending Fetch and end at its deadline.
+ * Fault injection, the request log and diagnostics treat them as one.
  */
 import { javaAddress } from '../../../base/text/java-address.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import { isOwnSoftware } from '../../../protocol/node-software.ts';
+import type { ReplySlot } from '../../connections/connection.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Assignee } from '../../core/group/assignees.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { type FetchPlan, requestedPartitions } from '../../replication/fetch-plan.ts';
+import {
+  type FetchPlan,
+  requestedItems,
+  requestedPartitions,
+} from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
 import type { GroupHost } from './group-host.ts';
@@ -35,13 +40,19 @@ type EarlyFetchPorts = NodeView & {
   readonly connections: Connections;
 };
 
+/** A Fetch that has received an early response. */
+type AnsweredFetch = { readonly slot: ReplySlot; readonly plan: FetchPlan };
+
+/** When the latest Fetch that was not a repeat arrived, and its deadline. */
+export type AskedWait = { readonly fromMs: number; readonly untilMs: number };
+
 /** A consumer's connection, and its latest Fetch. */
 type Reader = {
   ticket: number;
   request: FetchRequest;
-  /** The deadline of the latest Fetch that was not a repeat. */
-  askedUntilMs: number;
-  wasAnsweredEarly: boolean;
+  asked: AskedWait;
+  /** Null unless the latest Fetch has received an early response. */
+  answered: AnsweredFetch | null;
   /** When the connection last received records, or changed its partitions. */
   activeAtMs: number;
   /** The members that may be the reader, by partition. Empty unless each fetched partition has one. */
@@ -64,8 +75,8 @@ export class EarlyFetches {
   /** Returns whether a Fetch would not have been sent yet without the early response to the connection's last one. */
   isRepeat(connectionId: number, request: FetchRequest): boolean {
     const reader = this.readers.get(connectionId);
-    if (reader?.wasAnsweredEarly !== true || this.broker.nowMs >= reader.askedUntilMs) return false;
-    if (request.maxWaitMs <= 0) return false;
+    if (reader?.answered == null || this.broker.nowMs >= reader.asked.untilMs) return false;
+    if (request.maxWaitMs <= 0 || request.minBytes > 1) return false;
     if (request.sessionEpoch > 0)
       return request.topics.length === 0 && request.forgottenTopicsData.length === 0;
     return positionsOf(request) === positionsOf(reader.request);
@@ -78,14 +89,14 @@ export class EarlyFetches {
     if (isOwnSoftware(requester)) return;
     const { connectionId } = requester;
     const { nowMs } = this.broker;
-    const askedUntilMs = nowMs + request.maxWaitMs;
+    const asked = { fromMs: nowMs, untilMs: nowMs + request.maxWaitMs };
     const reader = this.readers.get(connectionId);
     if (reader === undefined || hasNewPartitions) {
       this.readers.set(connectionId, {
         ticket,
         request,
-        askedUntilMs,
-        wasAnsweredEarly: false,
+        asked,
+        answered: null,
         activeAtMs: nowMs,
         assignees: NO_ASSIGNEES,
         members: NO_MEMBERS,
@@ -93,42 +104,45 @@ export class EarlyFetches {
       });
       return;
     }
-    if (!this.isRepeat(connectionId, request)) reader.askedUntilMs = askedUntilMs;
+    if (!this.isRepeat(connectionId, request)) reader.asked = asked;
     reader.ticket = ticket;
     reader.request = request;
-    reader.wasAnsweredEarly = false;
+    reader.answered = null;
   }
 
   /**
-   * Returns when a Fetch that has found no records may be answered, or Infinity. Membership is decided now, because a
+   * Returns when a Fetch that has found no records may be answered. Membership is decided now, because a
    * closing consumer leaves its group before it waits for its Fetch.
    */
   earliestResponseMs(fetch: ParkedFetch): number {
     const reader = this.findReader(fetch);
-    if (reader === undefined || fetch.plan.minBytes > 1) return Infinity;
+    if (reader === undefined || fetch.plan.minBytes > 1) return fetch.deadlineMs;
     if (this.broker.nowMs - reader.attributedAtMs >= WAIT_MS_MIN)
       this.attribute(reader, fetch.plan);
-    if (reader.members.size === 0) return Infinity;
+    if (reader.members.size === 0) return reader.asked.untilMs;
     let { activeAtMs } = reader;
     for (const member of reader.members)
       activeAtMs = Math.max(activeAtMs, this.activeAtMsByMember.get(member) ?? -Infinity);
     const idleMs = fetch.arrivedAtMs - activeAtMs;
-    return fetch.arrivedAtMs + Math.max(WAIT_MS_MIN, Math.ceil(idleMs * WAIT_PER_IDLE_TIME));
+    const waitMs = Math.max(WAIT_MS_MIN, Math.ceil(idleMs * WAIT_PER_IDLE_TIME));
+    return Math.min(fetch.arrivedAtMs + waitMs, reader.asked.untilMs);
   }
 
   /**
    * Returns whether more connections of the client wait for a partition than it has members for it. One of them is
-   * then a reader outside the groups, and the broker cannot tell which. `fetch` must not be in the purgatory.
+   * then a reader outside the groups, and the broker cannot tell which.
    */
   isAmbiguous(fetch: ParkedFetch): boolean {
     const reader = this.findReader(fetch);
     if (reader === undefined) return true;
     const { connections } = this.broker;
-    for (const [{ fetchTickets }, { length: memberCount }] of reader.assignees) {
-      if (fetchTickets.size < memberCount) continue;
+    const isOther = (ticket: number): boolean =>
+      ticket !== fetch.ticket &&
+      connections.findSlot(ticket)?.clientId === fetch.plan.requester.clientId;
+    for (const [{ fetchTickets, idleReaders }, { length: memberCount }] of reader.assignees) {
       let otherCount = 0;
-      for (const ticket of fetchTickets)
-        if (connections.findSlot(ticket)?.clientId === fetch.plan.requester.clientId) otherCount++;
+      for (const ticket of fetchTickets) if (isOther(ticket)) otherCount++;
+      for (const { session } of idleReaders ?? []) if (isOther(session.ticket)) otherCount++;
       if (otherCount >= memberCount) return true;
     }
     return false;
@@ -136,11 +150,25 @@ export class EarlyFetches {
 
   /** Returns when the Fetch would end if the connection had received no early response. */
   wholeWaitEndMs(fetch: ParkedFetch): number {
-    return Math.min(fetch.deadlineMs, this.findReader(fetch)?.askedUntilMs ?? Infinity);
+    return Math.min(fetch.deadlineMs, this.findReader(fetch)?.asked.untilMs ?? Infinity);
+  }
+
+  /** Returns the wait that a request belongs to, if it is its connection's latest Fetch. */
+  findAskedWait({ connectionId, ticket }: ReplySlot): AskedWait | undefined {
+    const reader = this.readers.get(connectionId);
+    return reader?.ticket === ticket ? reader.asked : undefined;
+  }
+
+  /** Returns the connection's Fetch that would still be pending without its early response, unless it has been repeated. */
+  findUnrepeated(connectionId: number, nowMs: number): AnsweredFetch | undefined {
+    const reader = this.readers.get(connectionId);
+    if (reader?.answered == null || nowMs >= reader.asked.untilMs) return undefined;
+    return isCaughtUp(reader.answered.plan) ? reader.answered : undefined;
   }
 
   onEarlyResponse(fetch: ParkedFetch): void {
-    this.findReader(fetch)!.wasAnsweredEarly = true;
+    const slot = this.broker.connections.findSlot(fetch.ticket);
+    if (slot !== undefined) this.findReader(fetch)!.answered = { slot, plan: fetch.plan };
   }
 
   onRecords(fetch: ParkedFetch): void {
@@ -172,6 +200,14 @@ export class EarlyFetches {
 
 const NO_ASSIGNEES: Reader['assignees'] = new Map();
 const NO_MEMBERS: Reader['members'] = new Set();
+
+function isCaughtUp(plan: FetchPlan): boolean {
+  return requestedItems(plan).every(({ partition, fetchOffset }) => {
+    const log = partition?.log;
+    if (log == null) return false;
+    return fetchOffset >= (plan.isReadCommitted ? log.lastStableOffset : log.highWatermark);
+  });
+}
 
 /** Returns a full Fetch's partitions and offsets as a text. Some clients change their order in every request. */
 function positionsOf({ topics }: FetchRequest): string {

@@ -183,7 +183,9 @@ function fetchFacts(broker: RequestPorts, connectionId: number, nowMs: number): 
   }
   return {
     agoMs: nowMs - atMs,
-    isWaiting: broker.connections.findSlot(ticket) !== undefined,
+    isWaiting:
+      broker.connections.findSlot(ticket) !== undefined ||
+      broker.earlyFetches?.findUnrepeated(connectionId, nowMs) !== undefined,
     isReadCommitted: plan.isReadCommitted,
     partitions: items.map((item) => {
       const { topic, partitionIndex: partition } = item.asked;

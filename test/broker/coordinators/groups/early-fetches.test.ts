@@ -5,6 +5,10 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { apiVersionsRequest } from '../../../../src/client/request-builders.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import {
+  type PendingRequest,
+  pendingRequestsOf,
+} from '../../../../src/testing/faults/failure-report.ts';
 import { TestFaults } from '../../../../src/testing/faults/faults.ts';
 import type { FaultOptions } from '../../../../src/testing/faults/types.ts';
 import { openRecording } from '../../../../src/testing/library/recording.ts';
@@ -19,6 +23,16 @@ const MAX_WAIT_MS = 5000;
 /** A ConsumerProtocolAssignment of `orders-0`. */
 const ASSIGNMENT = Buffer.from('00000000000100066f72646572730000000100000000ffffffff', 'hex');
 
+function firstPartitions(
+  topic: string,
+  count: number,
+): NonNullable<PartialRequest<'Fetch'>['topics']> {
+  const partitions = Array.from({ length: count }, (_, partition) => {
+    return { partition, fetchOffset: 0, partitionMaxBytes: 1000 };
+  });
+  return [{ topic, partitions }];
+}
+
 /** A connection that sends its next Fetch as soon as it has a response. */
 class Fetcher {
   readonly client: NamedClient;
@@ -26,6 +40,8 @@ class Fetcher {
   readonly waitsMs: number[] = [];
   /** When each response with an error arrived. */
   readonly errorsAtMs: number[] = [];
+  /** Whether the application keeps the client from sending its next Fetch. */
+  isBusy = false;
   private readonly sim: SimBroker;
   private readonly partition: number;
   private readonly fields: PartialRequest<'Fetch'>;
@@ -46,6 +62,7 @@ class Fetcher {
   }
 
   step(): void {
+    if (this.isBusy) return;
     const { connection } = this.client;
     const { nowMs } = this.sim.clock;
     if (this.sentAtMs !== null) {
@@ -113,6 +130,10 @@ class Scene {
     new NamedClient(this.sim, 'writer').produce('orders', partition, ['a']);
   }
 
+  pendingRequests(): PendingRequest[] {
+    return pendingRequestsOf(this.sim.broker, this.sim.clock.nowMs);
+  }
+
   run(ms: number): void {
     const { sim } = this;
     for (const endMs = sim.clock.nowMs + ms; sim.clock.nowMs < endMs; ) {
@@ -130,7 +151,8 @@ describe("a member's empty Fetch", () => {
     scene.run(70_000);
     let idleMs = 0;
     for (const waitMs of waitsMs) {
-      expect(waitMs).toBe(Math.min(MAX_WAIT_MS, Math.max(50, Math.ceil(idleMs * 0.1))));
+      const leftMs = MAX_WAIT_MS - (idleMs % MAX_WAIT_MS);
+      expect(waitMs).toBe(Math.min(leftMs, Math.max(50, Math.ceil(idleMs * 0.1))));
       idleMs += waitMs;
     }
     expect(waitsMs.at(-1)).toBe(MAX_WAIT_MS);
@@ -140,7 +162,7 @@ describe("a member's empty Fetch", () => {
     const scene = new Scene();
     new NamedClient(scene.sim, 'modern').heartbeat('shipping', 0, ['orders']);
     const fetchers = [scene.fetcher('modern', 0), scene.fetcher('modern', 1)];
-    scene.run(10_000);
+    scene.run(9900);
     for (const { waitsMs } of fetchers) expect(waitsMs.splice(0).at(-1)).toBeGreaterThan(800);
     for (let count = 0; count < 10; count++) {
       scene.produce(0);
@@ -155,7 +177,7 @@ describe("a member's empty Fetch", () => {
     scene.run(10);
     scene.member.request('LeaveGroup', 1, { groupId: 'billing', memberId: scene.memberId });
     scene.run(6000);
-    expect(waitsMs).toEqual([50, MAX_WAIT_MS]);
+    expect(waitsMs).toEqual([50, MAX_WAIT_MS - 50]);
   });
 
   it('is answered early for two groups with one client id', () => {
@@ -199,10 +221,19 @@ describe('the whole wait', () => {
   const cases: Record<string, (scene: Scene) => Fetcher> = {
     'another client id': (scene) => scene.fetcher('tool'),
     "the member's client id in another partition": (scene) => scene.fetcher('app', 1),
+    "the member's partition and another one": (scene) =>
+      scene.fetcher('app', 0, { topics: firstPartitions('orders', 2) }),
     "a further connection with the member's client id and partition": (scene) => {
       scene.fetcher();
       scene.run(120);
       return scene.fetcher();
+    },
+    'the client id of a member whose fetch session skips the partition': (scene) => {
+      createSimTopic(scene.sim, scene.sim.connect(), 'wide', 64);
+      new NamedClient(scene.sim, 'modern').heartbeat('shipping', 0, ['wide']);
+      scene.fetcher('modern', 0, { sessionEpoch: 0, topics: firstPartitions('wide', 64) });
+      scene.run(320);
+      return scene.fetcher('modern', 0, { topics: firstPartitions('wide', 1) });
     },
     'min_bytes above 1': (scene) => scene.fetcher('app', 0, { minBytes: 2 }),
     'a fetch quota': setQuota('consumer_byte_rate'),
@@ -251,8 +282,9 @@ describe('with and without early responses', () => {
     { ...error, probability: 0.5, seed: 3 },
   ];
 
-  // At 100 ms, the fault is added between an early response and the Fetch that repeats it.
-  it.each(faults.flatMap((fault) => [100, 120].map((atMs) => ({ fault, atMs }))))(
+  // At 100 ms, the fault is added between an early response and the Fetch that repeats it. At 4,990 ms, the last repeat
+  // is pending.
+  it.each(faults.flatMap((fault) => [100, 120, 4990].map((atMs) => ({ fault, atMs }))))(
     'the fault $fault, added at $atMs ms, hits at the same times',
     ({ fault, atMs }) => {
       const [early, whole] = [true, false].map((isOn) => {
@@ -287,13 +319,58 @@ describe('with and without early responses', () => {
     const [early, whole] = [true, false].map((isOn) => {
       const scene = new Scene({ isOn });
       scene.fetcher('app', 0, { sessionEpoch });
-      scene.run(7000);
+      scene.run(41_000);
       return scene.faults
         .requests({ api: 'Fetch' })
         .map(({ topics, errors }) => ({ topics, errors }));
     });
-    expect(whole).toHaveLength(2);
+    expect(whole).toHaveLength(9);
     expect(early).toEqual(whole);
+  });
+
+  it.each([
+    ['during a repeat', 120, false, 1],
+    ['between two repeats', 1000, true, 1],
+    ['after the deadline of a Fetch that is not repeated', MAX_WAIT_MS + 100, true, 0],
+  ])('a failure report and `why` are the same %s', (_name, atMs, isBusy, pendingCount) => {
+    const [early, whole] = [true, false].map((isOn) => {
+      const scene = new Scene({ isOn });
+      const fetcher = scene.fetcher();
+      scene.run(70);
+      fetcher.isBusy = isBusy;
+      scene.run(atMs - 70);
+      return { pending: scene.pendingRequests(), why: why(scene.sim, 'app') };
+    });
+    expect(whole!.pending).toHaveLength(pendingCount);
+    expect(early).toEqual(whole);
+  });
+
+  it('a failure report lists no Fetch that a record would have ended', () => {
+    const scene = new Scene();
+    const fetcher = scene.fetcher();
+    scene.run(10);
+    fetcher.isBusy = true;
+    scene.run(100);
+    scene.produce();
+    expect(scene.pendingRequests()).toEqual([]);
+  });
+
+  it.each([
+    ['another offset', 0, {}],
+    ['min_bytes above 1', 1, { minBytes: 2 }],
+    ['no wait', 1, { maxWaitMs: 0 }],
+  ])('a Fetch with %s after an early response is no repeat', (_name, offset, fields) => {
+    const scene = new Scene();
+    scene.produce();
+    const client = new NamedClient(scene.sim, 'app');
+    const fetch = (at: number, more: PartialRequest<'Fetch'>) => {
+      const request = fetchRequest('orders', 0, at, { maxWaitMs: MAX_WAIT_MS, ...more });
+      client.request('Fetch', FETCH_BY_NAME, request);
+    };
+    fetch(1, {});
+    fetch(1, {});
+    fetch(offset, fields);
+    expect(scene.faults.requests({ api: 'Fetch' })).toHaveLength(2);
   });
 
   it('the request log lists the Fetch after a record, and an error that a repeat gets', () => {
